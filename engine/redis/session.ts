@@ -208,7 +208,7 @@ export class RespSession implements Requester {
     this.node.counters.errorsTotal++;
     // It may still be applied, at this index or before: WAIT goes by that.
     if (failure === 'writeLate' || failure === 'writeLost')
-      this.lastWriteIndex = this.node.status().raft.lastIndex;
+      this.lastWriteIndex = this.node.raft.log.lastIndex;
     this.reply(slot, this.node.failures[failure]);
   }
 

@@ -17,8 +17,7 @@ function unused(): never {
 }
 
 /** Leader of term 1 of three, its first entry committed. */
-function openLeader() {
-  const clock = PROCESS_CLOCK;
+function openLeader(clock = PROCESS_CLOCK) {
   const hosted = hostedQueue({}, { clock });
   const { raft, keyspace, counters, time, queue, turn } = hosted;
   const member = { client: '127.0.0.1:1', peer: '127.0.0.1:2' };
@@ -63,7 +62,7 @@ function openLeader() {
   elect(hosted);
   expect(raft.commitIndex).toBe(1);
   return {
-    ...{ raft, client, turn, confirm, hear: hosted.hear },
+    ...{ raft, queue, client, turn, confirm, hear: hosted.hear },
     acknowledge: (matchIndex: number) => acknowledge(hosted, matchIndex),
   };
 }
@@ -244,4 +243,15 @@ test('[R7] a read whose round is over, behind a write that is lost with its lead
   hear({ type: 'Heartbeat', from: 3, term: 2, leaderCommit: 1, readRound: 0 });
   expect(replies[0]).toMatch(/^-TIMEOUT .*may have happened/);
   expect(replies[1]).toMatch(/^-TRYAGAIN /);
+});
+
+test('WAIT counts nobody for a write whose time ran out before a follower had it', () => {
+  let now = 0;
+  const { client, turn, queue } = openLeader({ ...PROCESS_CLOCK, now: () => now });
+  const { send, replies } = client();
+  send(['SET', 'k', '1']);
+  turn();
+  for (; now < 600_000; now += 1000) queue.expire();
+  send(['WAIT', '0', '0']);
+  expect(replies).toEqual([expect.stringMatching(/^-TIMEOUT /), ':0\r\n']);
 });
