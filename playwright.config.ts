@@ -37,7 +37,8 @@ export default defineConfig({
       use: {
         browserName: 'chromium',
         viewport: { width: 1440, height: 900 },
-        trace: { mode: 'retain-on-failure', screenshots: false, snapshots: true },
+        // A copy of the page at every step would cost more than most steps do.
+        trace: { mode: 'retain-on-failure', screenshots: false, snapshots: false },
         screenshot: 'only-on-failure',
         launchOptions: {
           executablePath: process.env.QUORUMLAB_CHROMIUM ?? '/usr/bin/chromium',

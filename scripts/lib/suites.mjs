@@ -167,7 +167,9 @@ export async function runSuite(suite, { command, args, env }) {
   const report = reportOf(suite.name);
   mkdirSync(inProject('test-results', 'reports'), { recursive: true });
   rmSync(report, { force: true });
-  const options = { cwd: projectRoot, show: true, timeLimitMs: suite.timeLimitMs, ...(env && { env }) };
+  // Tests reach nothing but loopback, and each of their hundreds of processes would take 90 ms to read a proxy's certificates.
+  const { NODE_EXTRA_CA_CERTS: _unneeded, ...needed } = env ?? process.env;
+  const options = { cwd: projectRoot, show: true, timeLimitMs: suite.timeLimitMs, env: needed };
   const result = await run(command, args, options);
   const counted = suite.readReport(report);
   if (result.timedOut) {

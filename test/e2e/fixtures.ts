@@ -67,9 +67,9 @@ export async function closeDesktop(app: ElectronApplication): Promise<void> {
   clearTimeout(timer);
 }
 
-/** Snapshots only: a film of an animated window costs more than the app itself. */
+/** Steps and console only: a film, or a copy of the page at every step, costs more than the app itself. */
 async function startTrace(desktop: Desktop): Promise<void> {
-  await desktop.app.context().tracing.start({ screenshots: false, snapshots: true });
+  await desktop.app.context().tracing.start({ screenshots: false, snapshots: false });
 }
 
 /** Playwright keeps traces and screenshots by itself for browsers only. */

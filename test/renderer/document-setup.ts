@@ -11,6 +11,8 @@ class NoLayout {
 }
 globalThis.ResizeObserver ??= NoLayout;
 Element.prototype.scrollIntoView ??= () => {};
+// It cannot draw either, and would say so each time.
+HTMLCanvasElement.prototype.getContext = () => null;
 
 // Nor has it our styles: what an element hides by is written on it. Roles ask for the style of every element, and
 // jsdom spends a quarter of these tests on it.

@@ -8,8 +8,7 @@ import { Raft } from '../../engine/raft/raft.ts';
 import type { Ready } from '../../engine/raft/ready.ts';
 import { type Configuration, type Entry, EntryKind } from '../../engine/raft/types.ts';
 import { drawPlan, type FaultKind, type SimulationPlan } from '../../engine/simulator/plan.ts';
-import { simulate } from '../../engine/simulator/simulation.ts';
-import { settle } from './patched-engine.ts';
+import { importUnpatched } from './patched-engine.ts';
 
 /** Round trips of three ticks and more, heartbeats every two. */
 function slowLinks(seed: number, faults: ReadonlyMap<FaultKind, number>): SimulationPlan {
@@ -46,13 +45,14 @@ function drain(raft: Raft): Ready[] {
 
 describe('bugs that simulations found', () => {
   it('[E14] a member without memory comes back even where a round trip takes longer than a heartbeat', async () => {
+    const { simulate } = await importUnpatched();
     let rejoined = 0;
     for (let seed = 1; seed <= 5; seed++) {
       const faults: [FaultKind, number][] = [
         ['kill', 1],
         ['wipe', 1],
       ];
-      const result = await simulate(slowLinks(seed, new Map(faults)), settle);
+      const result = await simulate(slowLinks(seed, new Map(faults)));
       expect(result.violation, `seed ${seed}`).toBeNull();
       rejoined += result.counts.get('rejoined') ?? 0;
     }

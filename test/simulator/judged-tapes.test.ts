@@ -2,11 +2,11 @@
 // them, and planted bugs are found with the simulator's own checkers looking away.
 import { expect, it } from 'vitest';
 import { drawPlan } from '../../engine/simulator/plan.ts';
-import { type SimulationOptions, simulate } from '../../engine/simulator/simulation.ts';
+import type { SimulationOptions } from '../../engine/simulator/simulation.ts';
 import { judgeTape } from '../../engine/tape/judges/judge-tape.ts';
 import { readTape } from '../../engine/tape/tape-reader.ts';
 import { SEED, seedsFrom } from '../randomised.ts';
-import { importPatched, settle } from './patched-engine.ts';
+import { importPatched, importUnpatched } from './patched-engine.ts';
 import { PLANTED_BUGS } from './planted-bugs.ts';
 
 async function judge(run: (options: SimulationOptions) => Promise<unknown>) {
@@ -16,7 +16,8 @@ async function judge(run: (options: SimulationOptions) => Promise<unknown>) {
 }
 
 it.each(seedsFrom(SEED, 4))('seed %i breaks no promise', async (seed) => {
-  const verdict = await judge((options) => simulate(drawPlan(seed), settle, options));
+  const { simulate } = await importUnpatched();
+  const verdict = await judge((options) => simulate(drawPlan(seed), options));
   expect(verdict).toMatchObject({ verdict: 'ok', findings: [] });
 });
 
@@ -37,16 +38,12 @@ it.each([
   const bug = PLANTED_BUGS.find((planted) => planted.name === name);
   if (bug === undefined) throw new Error(`no bug is called ${name}`);
   const patched = await importPatched(bug);
-  try {
-    const plan = patched.drawPlan(bug.seed ?? 1);
-    const verdict = await judge((options) =>
-      patched.simulate(plan, {
-        ...options,
-        withoutCheckers: [...WITHOUT, 'acknowledgement', 'read freshness'],
-      }),
-    );
-    expect(verdict.findings.map((finding) => finding.rule)).toContain(rule);
-  } finally {
-    patched.remove();
-  }
+  const plan = patched.drawPlan(bug.seed ?? 1);
+  const verdict = await judge((options) =>
+    patched.simulate(plan, {
+      ...options,
+      withoutCheckers: [...WITHOUT, 'acknowledgement', 'read freshness'],
+    }),
+  );
+  expect(verdict.findings.map((finding) => finding.rule)).toContain(rule);
 });

@@ -14,11 +14,10 @@ const ENGINE = resolve(import.meta.dirname, '../../engine');
 export interface PatchedEngine {
   simulate(plan: Plans.SimulationPlan, options?: SimulationOptions): Promise<SimulationResult>;
   drawPlan: typeof Plans.drawPlan;
-  remove(): void;
 }
 
 /** Promises that were kept go on before this resolves. */
-export function settle(): Promise<void> {
+function settle(): Promise<void> {
   return new Promise((resolve) => process.nextTick(resolve));
 }
 
@@ -60,6 +59,7 @@ export async function importPatched(bug: Pick<PlantedBug, 'name' | 'edits'>): Pr
   const load = (file: string): Promise<unknown> => import(pathToFileURL(join(outdir, file)).href);
   const { simulate } = (await load('simulation.mjs')) as typeof Simulations;
   const { drawPlan } = (await load('plan.mjs')) as typeof Plans;
+  rmSync(outdir, { recursive: true });
   return {
     simulate: async (plan, options) => {
       // Nothing else runs during a simulation, and the test runner wants to hear from its worker now and then.
@@ -67,6 +67,13 @@ export async function importPatched(bug: Pick<PlantedBug, 'name' | 'edits'>): Pr
       return await simulate(plan, settle, options);
     },
     drawPlan,
-    remove: () => rmSync(outdir, { recursive: true, force: true }),
   };
+}
+
+let unpatched: Promise<PatchedEngine> | undefined;
+
+/** The engine as it is. All tests of a worker share it, and so what has been compiled of it. */
+export function importUnpatched(): Promise<PatchedEngine> {
+  unpatched ??= importPatched({ name: 'nothing', edits: [] });
+  return unpatched;
 }

@@ -3,7 +3,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import type { PlanOverrides } from '../../engine/simulator/plan.ts';
 import { SEED, VOLUME } from '../randomised.ts';
-import { importPatched } from './patched-engine.ts';
+import { importPatched, importUnpatched } from './patched-engine.ts';
 import { PLANTED_BUGS, type PlantedBug } from './planted-bugs.ts';
 
 /** A bug that takes more than this has escaped. */
@@ -36,20 +36,16 @@ function seedsFor({ seed }: PlantedBug): number[] {
 async function hunt(bug: PlantedBug): Promise<Finding> {
   const patched = await importPatched(bug);
   const finding: Finding = { bug, firstSeed: 0, found: 0, tried: 0, checkers: new Map(), example: '' };
-  try {
-    for (const seed of seedsFor(bug)) {
-      if (COUNTED_SEEDS === 0 && finding.found > 0) break;
-      const plan = patched.drawPlan(seed, overridesOf(bug));
-      const { violation } = await patched.simulate(plan, { withoutCheckers: bug.withoutCheckers });
-      finding.tried += 1;
-      if (violation === null) continue;
-      finding.found += 1;
-      if (finding.found === 1) finding.firstSeed = seed;
-      if (finding.found === 1) finding.example = `${violation.checker}: ${violation.message}`;
-      finding.checkers.set(violation.checker, (finding.checkers.get(violation.checker) ?? 0) + 1);
-    }
-  } finally {
-    patched.remove();
+  for (const seed of seedsFor(bug)) {
+    if (COUNTED_SEEDS === 0 && finding.found > 0) break;
+    const plan = patched.drawPlan(seed, overridesOf(bug));
+    const { violation } = await patched.simulate(plan, { withoutCheckers: bug.withoutCheckers });
+    finding.tried += 1;
+    if (violation === null) continue;
+    finding.found += 1;
+    if (finding.found === 1) finding.firstSeed = seed;
+    if (finding.found === 1) finding.example = `${violation.checker}: ${violation.message}`;
+    finding.checkers.set(violation.checker, (finding.checkers.get(violation.checker) ?? 0) + 1);
   }
   return finding;
 }
@@ -73,19 +69,13 @@ describe('a planted bug is found', () => {
   it(
     'and the engine as it is passes the seeds that found them',
     async () => {
-      const whole = await importPatched({ name: 'nothing', edits: [] });
+      const whole = await importUnpatched();
       expect(findings.length).toBeGreaterThan(0);
-      try {
-        // A sixth of them shows that the checkers do not cry wolf; `npm run explore` takes them all.
-        const some = findings.filter(
-          ({ found }, position) => found > 0 && (VOLUME > 1 || position % 6 === 0),
-        );
-        for (const { bug, firstSeed } of some) {
-          const { violation } = await whole.simulate(whole.drawPlan(firstSeed, overridesOf(bug)));
-          expect(violation, `seed ${firstSeed}, ${JSON.stringify(overridesOf(bug))}`).toBeNull();
-        }
-      } finally {
-        whole.remove();
+      // A sixth of them shows that the checkers do not cry wolf; `npm run explore` takes them all.
+      const some = findings.filter(({ found }, position) => found > 0 && (VOLUME > 1 || position % 6 === 0));
+      for (const { bug, firstSeed } of some) {
+        const { violation } = await whole.simulate(whole.drawPlan(firstSeed, overridesOf(bug)));
+        expect(violation, `seed ${firstSeed}, ${JSON.stringify(overridesOf(bug))}`).toBeNull();
       }
     },
     TIMEOUT_MS,

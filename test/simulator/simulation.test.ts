@@ -5,8 +5,7 @@ import { Application } from '../../engine/simulator/checkers/application.ts';
 import type { AppliedEntry, NodeView } from '../../engine/simulator/checkers/checker.ts';
 import { drawPlan } from '../../engine/simulator/plan.ts';
 import { replayCommand } from '../../engine/simulator/shrink.ts';
-import { simulate } from '../../engine/simulator/simulation.ts';
-import { importPatched, settle } from './patched-engine.ts';
+import { importUnpatched } from './patched-engine.ts';
 
 /** These meet each of the LIMITS several times. */
 const [FIRST_SEED, SEEDS] = [75, 25];
@@ -22,8 +21,7 @@ describe('simulated clusters', () => {
     `${SEEDS} seeds keep every promise, and heal`,
     async () => {
       const totals = new CampaignTotals();
-      // As plain JavaScript, outside of the test runner's module system: twice as fast.
-      const engine = await importPatched({ name: 'nothing', edits: [] });
+      const engine = await importUnpatched();
       for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
         const result = await engine.simulate(engine.drawPlan(seed));
         totals.add(result);
@@ -32,7 +30,6 @@ describe('simulated clusters', () => {
         const what = `${violation.checker} [${violation.rule}] ${violation.message}`;
         expect.fail(`seed ${seed}, step ${violation.step}: ${what}\nreplay: ${replayCommand(seed, {})}`);
       }
-      engine.remove();
       // A campaign that meets no trouble proves nothing.
       expect(totals.elections).toBeGreaterThan(SEEDS);
       expect(totals.operations).toBeGreaterThan(SEEDS * 20);
@@ -46,11 +43,12 @@ describe('simulated clusters', () => {
 
 describe('one seed', () => {
   it('decides everything: two runs give the same trace, line by line', async () => {
+    const { simulate } = await importUnpatched();
     for (const seed of [3, 21]) {
       const traces: string[][] = [[], []];
       for (const lines of traces) {
         const trace = (line: string): void => void lines.push(line);
-        await simulate(drawPlan(seed, { steps: 2500 }), settle, { trace, tracesMessages: true });
+        await simulate(drawPlan(seed, { steps: 2500 }), { trace, tracesMessages: true });
       }
       expect(traces[0]?.length).toBeGreaterThan(300);
       expect(traces[0]).toEqual(traces[1]);
