@@ -71,6 +71,11 @@ export class Raft {
     sendHeartbeats(core);
   }
 
+  /** Time that the host does not make up for. It has passed for the followers, so it counts towards the next heartbeat. */
+  ticksMissed(count: number): void {
+    this.#core.heartbeatElapsedTicks += count;
+  }
+
   /** A message from a peer. Anything may come, in any order, any number of times. */
   step(message: Message): void {
     step(this.#core, message);

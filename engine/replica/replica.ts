@@ -111,7 +111,7 @@ export class Replica {
     this.#events = new EventRecorder(config.nodeId, clock, parts.events);
     this.#alarms = new Alarms(this.#events);
     this.#entryTimes = new EntryTimes(clock, raft);
-    this.#ticker = new Ticker(clock, tickIntervalMsOf(config), (count) => this.#tick(count));
+    this.#ticker = new Ticker(clock, tickIntervalMsOf(config), (...ticks) => this.#tick(...ticks));
     const wake = (): void => this.#loop.wake();
     this.#watchdog = new Watchdog({
       ...{ config, raft, store, alarms: this.#alarms },
@@ -243,8 +243,9 @@ export class Replica {
   }
 
   /** Runs a hundred times a second or more, so it does as little as possible while nothing happens. */
-  #tick(count: number): void {
+  #tick(count: number, missed: number): void {
     const { raft, config } = this.#parts;
+    raft.ticksMissed(missed);
     for (let done = 0; done < count; done++) raft.tick();
     this.#time.tick();
     this.#ticksSinceHousekeeping += count;

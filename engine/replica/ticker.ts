@@ -8,11 +8,11 @@ const CATCH_UP_TICKS_MAX = 2;
 export class Ticker {
   readonly #clock: Clock;
   readonly #intervalMs: number;
-  readonly #tick: (count: number) => void;
+  readonly #tick: (count: number, missed: number) => void;
   #stop: (() => void) | null = null;
   #lastAt = 0;
 
-  constructor(clock: Clock, intervalMs: number, tick: (count: number) => void) {
+  constructor(clock: Clock, intervalMs: number, tick: (count: number, missed: number) => void) {
     this.#clock = clock;
     this.#intervalMs = intervalMs;
     this.#tick = tick;
@@ -33,6 +33,7 @@ export class Ticker {
     const due = Math.floor((now - this.#lastAt) / this.#intervalMs);
     if (due <= 0) return;
     this.#lastAt = due > CATCH_UP_TICKS_MAX ? now : this.#lastAt + due * this.#intervalMs;
-    this.#tick(Math.min(due, CATCH_UP_TICKS_MAX));
+    const count = Math.min(due, CATCH_UP_TICKS_MAX);
+    this.#tick(count, due - count);
   }
 }
