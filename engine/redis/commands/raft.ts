@@ -76,14 +76,16 @@ const transfer: Subcommand = (argv, session) => {
 };
 
 const POLL_MS = 20;
+const ELECTION_MS_MAX = 10_000;
 
-/** Another node takes over within an election timeout, or the leader goes on. */
-async function transferEnded(node: RespSession['node']): Promise<ByteString> {
-  const now = () => node.status().raft;
-  while (now().role === 'leader' && now().leadTransferee !== 0)
-    await new Promise<void>((done) => void node.clock.after(POLL_MS, done));
-  return now().role === 'leader'
-    ? resp.error('ERR nobody took over in time, and this node leads on')
+/** Another node campaigns within an election timeout, or the leader goes on. It has taken over only when it is followed. */
+async function transferEnded({ raft, clock }: RespSession['node']): Promise<ByteString> {
+  const until = clock.now() + ELECTION_MS_MAX;
+  while (raft.isTransferring || (raft.leaderId === 0 && clock.now() < until))
+    await new Promise<void>((done) => void clock.after(POLL_MS, done));
+  if (raft.role === 'leader') return resp.error('ERR nobody took over in time, and this node leads on');
+  return raft.leaderId === 0
+    ? resp.error('ERR this node has stepped down, and knows no leader yet')
     : resp.OK;
 }
 
