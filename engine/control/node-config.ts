@@ -18,7 +18,7 @@ export const limitsSchema = z.strictObject({
   keyBytesMax: count(1, MIB).default(64 * 1024),
   valueBytesMax: count(1, 32 * MIB).default(8 * MIB),
   bulkItemsMax: count(1, 1_000_000).default(10_000),
-  lineBytesMax: count(1024, 48 * MIB).default(16 * MIB),
+  lineBytesMax: count(1024, 48 * MIB).default(17 * MIB),
   /** Keys that one page of a scan may have. */
   scanItemsMax: count(1, 100_000).default(10_000),
   connectionsMax: count(1, 1_000_000).default(10_000),

@@ -43,7 +43,8 @@ export const DEFAULT_JSON_LIMITS: JsonLimits = {
   keyBytesMax: 64 * 1024,
   valueBytesMax: 8 * 1024 * 1024,
   bulkItemsMax: 10_000,
-  lineBytesMax: 16 * 1024 * 1024,
+  // The longest value with every byte escaped, as a restore may send it, and its key.
+  lineBytesMax: 17 * 1024 * 1024,
   scanItemsMax: 10_000,
 };
 

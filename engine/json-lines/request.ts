@@ -202,7 +202,7 @@ export function parseRequest(line: string, limits: JsonLimits = DEFAULT_JSON_LIM
   try {
     body = JSON.parse(line) as Body;
   } catch (error) {
-    // The parser's message may quote the line, which may be 16 MiB long.
+    // The parser's message may quote the line, which may be many MiB long.
     return refused(
       null,
       'INVALID_JSON',

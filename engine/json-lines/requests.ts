@@ -227,19 +227,16 @@ export class JsonRequests {
   }
 
   #serveOf(request: JsonRead): ReadServe<JsonSession, Identified> {
-    const { raft, queue, time, clock } = this.#options;
+    const { raft, time, clock } = this.#options;
     const { id } = request;
     switch (request.type) {
       case 'scan':
         return (keyspace) => {
-          const startedAt = clock.now();
           const { match } = request;
           const page = keyspace.scan(request.range, match === null ? undefined : (key) => match.matches(key));
-          const line = match?.isTooSlow
+          return match?.isTooSlow
             ? errorReply(id, 'TOO_LARGE', PATTERN_TOO_SLOW)
             : scanReply(id, page, raft.lastApplied, time.datesAhead);
-          queue.reads.spent(clock.now() - startedAt);
-          return line;
         };
       case 'backup':
         return (_keyspace, client) => this.#backups.begin(id, client, clock.now(), time.datesAhead);

@@ -68,8 +68,9 @@ export interface WatchesOptions {
 const PENDING_BYTES_MAX = 256 * 1024;
 /** Changes looked at in one call, for all watches together: some 10 ms. */
 const LOOKS_MAX = 100_000;
-/** Sending an event takes as long as so many looks. */
+/** Sending an event takes as long as so many looks, and so many more for each KiB: a call sends some 5 MiB. */
 const LOOKS_PER_EVENT = 10;
+const LOOKS_PER_KIB = 20;
 const PROGRESS_INTERVAL_MS = 5000;
 
 export class Watches {
@@ -226,7 +227,7 @@ export class Watches {
     const sendChange = (change: Change, more: boolean) => {
       const line = eventLine(watcher.watch, lines.membersOf(change), more);
       room -= line.length;
-      pass.looksLeft -= LOOKS_PER_EVENT;
+      pass.looksLeft -= LOOKS_PER_EVENT + LOOKS_PER_KIB * Math.floor(line.length / 1024);
       send(connection, line);
     };
     // The history may have dropped changes that this watcher did not need. If it had needed them, `#sendTo` would have

@@ -11,7 +11,7 @@ import { STRING_COMMANDS } from './commands/strings.ts';
 import { TRANSACTION_COMMANDS } from './commands/transactions.ts';
 import { queueFunctionsOf } from './key-command.ts';
 import type { RespArgs } from './parser.ts';
-import type { BoundCommand, CommandBody, RespServe } from './session.ts';
+import type { BoundCommand, CommandBody } from './session.ts';
 
 const BODIES: Readonly<Record<string, CommandBody>> = {
   ...STRING_COMMANDS,
@@ -38,6 +38,7 @@ function bind(spec: RespCommandSpec): BoundCommand {
   const isMeasured = !spec.flags.includes('fast');
   const facts = {
     ...{ spec, body, isMeasured },
+    hasPatterns: ['keys', 'scan', 'config', 'command'].includes(spec.name),
     isSet: spec.name === 'set',
     isWrite: body.kind === 'write' || spec.name === 'exec',
     changesReplies: spec.name === 'hello' || spec.name === 'reset',
@@ -46,19 +47,7 @@ function bind(spec: RespCommandSpec): BoundCommand {
   if (body.kind === 'local') {
     return { ...facts, serve: () => unreachable(spec), reply: () => unreachable(spec) };
   }
-  const { serve, reply } = queueFunctionsOf(body);
-  return { ...facts, serve: isMeasured ? measured(serve) : serve, reply };
-}
-
-/** Tells the queue how long the command took, so that a slow one ends the turn for others. */
-function measured(serve: RespServe): RespServe {
-  return (keyspace, session, argv) => {
-    const { clock } = session.node;
-    const startedAt = clock.now();
-    const reply = serve(keyspace, session, argv);
-    session.node.queue.reads.spent(clock.now() - startedAt);
-    return reply;
-  };
+  return { ...facts, ...queueFunctionsOf(body) };
 }
 
 function unreachable(spec: RespCommandSpec): never {

@@ -26,6 +26,9 @@ const NOTHING: readonly ByteString[] = [];
 /** Of a command or a whole transaction: a million keys take a second, in which the node does nothing else. */
 const ARGUMENTS_MAX = 100_000;
 const TOO_MANY_ARGUMENTS = `ERR more than ${ARGUMENTS_MAX} arguments in one command or transaction`;
+/** Likewise. Twice the longest key; to parse as much takes a tenth of a second at worst. */
+const PATTERN_BYTES_MAX = 128 * 1024;
+const PATTERNS_TOO_LONG = `ERR more than ${PATTERN_BYTES_MAX} bytes of patterns in one command or transaction`;
 
 export class RespDispatcher implements RespSink {
   readonly #session: RespSession;
@@ -80,10 +83,15 @@ export class RespDispatcher implements RespSink {
     }
   }
 
-  #misuseOf({ spec, isWrite }: BoundCommand, args: RespArgs): string | null {
+  #misuseOf({ spec, isWrite, hasPatterns }: BoundCommand, args: RespArgs): string | null {
     if (!arityFits(spec, args.argc)) return arityError(spec);
     // Those of writes have a limit that can be set.
     if (args.argc > ARGUMENTS_MAX && !isWrite) return TOO_MANY_ARGUMENTS;
+    if (
+      hasPatterns &&
+      argumentBytes(args) + (this.#session.transaction?.patternBytes ?? 0) > PATTERN_BYTES_MAX
+    )
+      return PATTERNS_TOO_LONG;
     if (spec.subcommands.length === 0 || args.argc === 1) return null;
     return subcommandError(spec, args.text(1), args.argc);
   }
@@ -117,6 +125,7 @@ export class RespDispatcher implements RespSink {
       return error(TOO_MANY_ARGUMENTS);
     }
     transaction.bytes += args.requestBytes;
+    if (bound.hasPatterns) transaction.patternBytes += argumentBytes(args);
     transaction.add(bound, argvOf(args));
     return QUEUED;
   }
@@ -179,6 +188,13 @@ export class RespDispatcher implements RespSink {
     }
     session.write(command, bound.reply, argv);
   }
+}
+
+/** Without the command's name. */
+function argumentBytes(args: RespArgs): number {
+  let bytes = 0;
+  for (let at = 1; at < args.argc; at++) bytes += args.end(at) - args.start(at);
+  return bytes;
 }
 
 /** Copies the arguments out of the parser's buffer. With `name` given, the first one need not be copied. */

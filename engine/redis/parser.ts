@@ -14,7 +14,7 @@ export interface RespLimits {
 
 export const RESP_LIMITS_DEFAULT: RespLimits = {
   elementsMax: 1_048_576,
-  requestBytesMax: 16 * 1024 * 1024,
+  requestBytesMax: 17 * 1024 * 1024,
 };
 
 /** The command that was parsed last. Valid until the parser is used again: copy what is kept. */

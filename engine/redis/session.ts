@@ -60,6 +60,8 @@ export interface BoundCommand {
   readonly isMeasured: boolean;
   /** The command may change the protocol version of the replies after it. */
   readonly changesReplies: boolean;
+  /** Its arguments may be patterns, which cost far more than their bytes. */
+  readonly hasPatterns: boolean;
   /** True also for EXEC. */
   readonly isWrite: boolean;
   /** SET is encoded in a faster way: see set-entry.ts. */
@@ -83,6 +85,7 @@ export class RespTransaction {
   bytes = 0;
   /** Of all queued commands. */
   arguments = 0;
+  patternBytes = 0;
   /** A command had an error when it was queued. EXEC will fail. */
   hasError = false;
 

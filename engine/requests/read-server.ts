@@ -15,17 +15,19 @@ export interface ReadServerOptions {
   keyspace: Keyspace;
   counters: ClientCounters;
   replyBytesPerTurnMax: number;
+  /** Milliseconds, monotonic. */
+  now(): number;
   /** Asks for another turn. */
   wake(): void;
 }
 
-/** For reads, in one turn. Only those that can take long, such as KEYS, are measured. */
+/** For reads, in one turn. */
 const TURN_MS_MAX = 20;
 
 export class ReadServer {
   readonly #options: ReadServerOptions;
   readonly #postponed = new Map<Requester, PostponedRead[]>();
-  /** Time that the measured reads of this turn have taken. */
+  /** Time that the reads of this turn have taken. */
   #spentMs = 0;
   /** Size of the replies of this turn. */
   #replyBytes = 0;
@@ -51,18 +53,19 @@ export class ReadServer {
   }
 
   #answer(client: Requester, { slot, serve, context }: PostponedRead): void {
-    this.#options.counters.readsTotal++;
-    const reply = serve(this.#options.keyspace, client, context);
+    const { counters, keyspace, now } = this.#options;
+    counters.readsTotal++;
+    const startedAt = now();
+    const reply = serve(keyspace, client, context);
     client.reply(slot, reply);
-    const wasOver = this.isTurnOver;
-    this.#replyBytes += reply.length;
-    if (this.isTurnOver && !wasOver) this.#options.wake();
+    this.spent(now() - startedAt, reply.length);
   }
 
-  /** A read that can take long has taken so long. */
-  spent(milliseconds: number): void {
+  /** Counts towards this turn. Also for what a protocol answers by itself, and may take long. */
+  spent(milliseconds: number, replyBytes = 0): void {
     const wasOver = this.isTurnOver;
     this.#spentMs += milliseconds;
+    this.#replyBytes += replyBytes;
     if (this.isTurnOver && !wasOver) this.#options.wake();
   }
 

@@ -16,6 +16,8 @@ import { refusedLocally } from '../../engine/client/client-error.ts';
 import { type RestoreProgress, restoreItems } from '../../engine/client/restore.ts';
 import { Backups } from '../../engine/json-lines/backups.ts';
 import { encodeRequest, type OkReply, parseReply } from '../../engine/json-lines/client.ts';
+import { valueFields } from '../../engine/json-lines/client-value.ts';
+import { DEFAULT_JSON_LIMITS } from '../../engine/json-lines/line.ts';
 import { writeReply } from '../../engine/json-lines/reply.ts';
 import { parseRequest } from '../../engine/json-lines/request.ts';
 import { Keyspace } from '../../engine/kv/keyspace.ts';
@@ -298,4 +300,11 @@ test('text that JSON makes six times as long goes as base64', () => {
   const [key, bytes] = readItem(line);
   expect(key).toBe('k');
   expect(Buffer.from(value).equals(bytes as Uint8Array)).toBe(true);
+});
+
+test('[K11] the longest key with the longest JSON fits into a line, though every byte is escaped', () => {
+  const { keyBytesMax, valueBytesMax, lineBytesMax } = DEFAULT_JSON_LIMITS;
+  const value = new JsonText(JSON.stringify(['"'.repeat(valueBytesMax / 2 - 2)]));
+  const item = { key: '\u0001'.repeat(keyBytesMax), ...valueFields(value) };
+  expect(JSON.stringify({ command: 'bulk_set', items: [item] }).length).toBeLessThan(lineBytesMax);
 });

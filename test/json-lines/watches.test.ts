@@ -450,3 +450,15 @@ function mirrorOf(lines: readonly Line[]): Map<string, number> {
 function contentOf(keyspace: Keyspace): Map<string, number> {
   return new Map([...recordsOf(keyspace)].map(([key, { revision }]) => [key, revision]));
 }
+
+test('a large value that many watch is sent in several turns', () => {
+  const { watches, sendAll, set, ask } = open({ historyBytesMax: 4_000_000 });
+  const connections = Array.from({ length: 12 }, () => new Connection());
+  for (const connection of connections) ask(connection, { command: 'watch', key: 'k' });
+  set('k', 'x'.repeat(1024 * 1024));
+  const sent = () => connections.flatMap(({ lines }) => lines).length;
+  watches.sendChanges();
+  expect(sent()).toBe(5);
+  sendAll();
+  expect(sent()).toBe(12);
+});

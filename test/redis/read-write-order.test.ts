@@ -255,3 +255,12 @@ test('WAIT counts nobody for a write whose time ran out before a follower had it
   send(['WAIT', '0', '0']);
   expect(replies).toEqual([expect.stringMatching(/^-TIMEOUT /), ':0\r\n']);
 });
+
+test.each([
+  ['GET', 'k'],
+  ['SET', 'k', '1'],
+])('transactions that may take long are not taken all at once: with %s', (...other) => {
+  const { send, unanswered } = openLeader().client();
+  send(...Array.from({ length: 50 }, () => [['MULTI'], other, ['LCS', 'k', 'k'], ['EXEC']]).flat());
+  expect(unanswered()).toBeLessThanOrEqual(2);
+});

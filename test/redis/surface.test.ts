@@ -146,6 +146,11 @@ describe('three nodes', () => {
     const half = ['EXISTS', ...keys.slice(0, 60_000)];
     const replies = await leader.pipeline([['MULTI'], half, half, ['EXEC']]);
     expect(replies.slice(2).map((reply) => reply.slice(0, 10))).toEqual(['-ERR more ', '-EXECABORT']);
+    const pattern = '[]'.repeat(40_000);
+    for (const command of ['KEYS', 'SCAN 0 MATCH', 'CONFIG GET', 'COMMAND LIST FILTERBY PATTERN'])
+      expect(await leader.ask(...command.split(' '), pattern + pattern)).toMatch(/^-ERR more .* of patterns/);
+    const queued = await leader.pipeline([['MULTI'], ['KEYS', pattern], ['KEYS', pattern], ['EXEC']]);
+    expect(queued.slice(1).map((reply) => reply.slice(0, 7))).toEqual(['+QUEUED', '-ERR mo', '-EXECAB']);
     await leader.ask('SET', 'text', 'x'.repeat(2048));
     expect(await leader.ask('LCS', 'text', 'text')).toMatch(/^-ERR the values are too long for LCS/);
   });

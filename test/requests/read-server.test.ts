@@ -6,15 +6,16 @@ import { ReadServer } from '../../engine/requests/read-server.ts';
 
 const MIB = 1024 * 1024;
 
-function openReads(): ReadServer {
+function openReads(now = () => 0): ReadServer {
   return new ReadServer({
-    ...{ keyspace: new Keyspace(), counters: new ClientCounters(), wake: () => {} },
+    ...{ keyspace: new Keyspace(), counters: new ClientCounters(), wake: () => {}, now },
     replyBytesPerTurnMax: 5 * MIB,
   });
 }
 
 test('a client that asks for much that takes long does not keep the others waiting', () => {
-  const reads = openReads();
+  let now = 0;
+  const reads = openReads(() => now);
   const served: string[] = [];
   const client = (name: string) => ({
     ...{ closed: false, hasRoomFor: () => true, writesWaiting: 0, readsWaiting: 0, readsBehindWrites: 0 },
@@ -23,7 +24,7 @@ test('a client that asks for much that takes long does not keep the others waiti
   });
   const [slow, quick] = [client('slow'), client('quick')];
   const takesLong = (): string => {
-    reads.spent(30);
+    now += 30;
     return '';
   };
   reads.turnBegins();

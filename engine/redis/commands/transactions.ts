@@ -12,7 +12,7 @@ import {
   type ReadOperation,
 } from '../../operations/command.ts';
 import { refusalOfWrite } from '../../operations/write-limits.ts';
-import { replyBytesOf } from '../../requests/reply-size.ts';
+import { ANY_REPLY_BYTES, replyBytesOf } from '../../requests/reply-size.ts';
 import { replyOf, sizeRefusal } from '../key-command.ts';
 import { array, error, nullArray, OK } from '../reply.ts';
 import {
@@ -122,9 +122,12 @@ function exec(session: RespSession): ByteString | null {
     ...{ type: 'txn' as const, onFailure: 'continue' as const },
     ...{ compare: guardsOf(watched), success: operations, failure: [] },
   };
+  // What may take long counts as a large reply, so that a pipeline of it is not carried out in one turn.
+  const isSlow = queued.some(({ bound }) => bound.isMeasured && !bound.isWrite);
+  const slowBytes = isSlow ? ANY_REPLY_BYTES : 0;
   if (areReads(operations)) {
     const slot = session.reserve(0);
-    session.owed.add(replyBytesOf(node.keyspace, command, session.owed.writtenBytes));
+    session.owed.add(slowBytes + replyBytesOf(node.keyspace, command, session.owed.writtenBytes));
     readTogether(session, slot, { queued, steps, operations, watched });
     return null;
   }
@@ -137,6 +140,7 @@ function exec(session: RespSession): ByteString | null {
     return repliesOf(queued, steps, result.results, session);
   };
   session.write(command, reply, NOTHING);
+  session.owed.add(slowBytes);
   return null;
 }
 
