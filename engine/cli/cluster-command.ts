@@ -150,7 +150,7 @@ async function openFolder({
     path,
     nodes,
     engine,
-    wayOut: 'choose another --data-dir',
+    wayOut: '--data-dir DIR',
   }).catch((error: Error) => {
     throw new UsageError(error.message);
   });

@@ -85,6 +85,13 @@ function leaderOf(rows: readonly NodeRow[]): StatusFields | null {
   return leader;
 }
 
+/** As the leader has them; none without one. */
+function memberIds(leader: StatusFields | null): number[] {
+  return Array.isArray(leader?.members)
+    ? leader.members.map((member) => count(member as StatusFields, 'id'))
+    : [];
+}
+
 function asJson(rows: readonly NodeRow[], leader: StatusFields | null): object {
   return {
     leader: leader === null ? null : count(leader, 'node_id'),
@@ -105,6 +112,7 @@ function colouredRole(role: string): string {
 function asTable(rows: readonly NodeRow[], leader: StatusFields | null): string {
   const head = ['node', 'endpoint', 'role', 'term', 'commit', 'applied', 'last', 'behind', 'keys', 'alarms'];
   const committed = leader === null ? 0 : count(leader, 'commitIndex');
+  const members = memberIds(leader);
   const cells = rows.map(({ endpoint, status, error }): Cell[] => {
     if (status === null) {
       return [pc.red('–'), endpoint, { content: pc.red(error ?? 'no answer'), colSpan: head.length - 2 }];
@@ -115,7 +123,11 @@ function asTable(rows: readonly NodeRow[], leader: StatusFields | null): string 
     return [
       `n${text(status, 'node_id')}`,
       endpoint,
-      colouredRole(text(status, 'role')),
+      colouredRole(
+        members.includes(count(status, 'node_id')) || members.length === 0
+          ? text(status, 'role')
+          : 'no member',
+      ),
       text(status, 'currentTerm'),
       text(status, 'commitIndex'),
       text(status, 'lastApplied'),
@@ -134,5 +146,8 @@ function summary(rows: readonly NodeRow[], leader: StatusFields | null): string 
   const share = `${up} of ${rows.length} up`;
   if (leader === null)
     return pc.yellow(`Nobody leads (${share}): no reads but --stale, and no writes, until a majority is up`);
-  return `${pc.green(`n${text(leader, 'node_id')} leads`)} in term ${text(leader, 'currentTerm')}, ${share}`;
+  const unasked = memberIds(leader).filter((id) => !rows.some(({ status }) => status?.node_id === id));
+  // An endpoint that does not answer may be any of them.
+  const more = unasked.length > rows.length - up ? `; not heard from here: n${unasked.join(', n')}` : '';
+  return `${pc.green(`n${text(leader, 'node_id')} leads`)} in term ${text(leader, 'currentTerm')}, ${share}${more}`;
 }

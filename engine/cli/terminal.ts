@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import pc from 'picocolors';
 import { JsonText } from '../bytes/json-text.ts';
 import type { Receipt } from '../client/call.ts';
-import type { ErrorReport } from './exit-code.ts';
+import { CliExitCode, type ErrorReport } from './exit-code.ts';
 
 const output = new AbortController();
 /** Aborted when the reader has closed standard output, so that a command that only prints can end. */
@@ -16,7 +16,10 @@ let mustPrint = true;
 export function tolerateClosedPipes(): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     // EIO: the terminal is gone.
-    if (mustPrint && error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
+    if (mustPrint && error.code !== 'EPIPE' && error.code !== 'EIO') {
+      process.stderr.write(`The output cannot be written, and is not whole: ${error.message}\n`);
+      process.exit(CliExitCode.usage);
+    }
     output.abort();
   });
   // What cannot be told to anybody is no reason to end.
