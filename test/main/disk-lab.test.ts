@@ -125,7 +125,6 @@ it('of two nodes that are wiped at once one keeps its data; the other has no vot
   expect(more).toEqual([]);
   await waitUntil('it is stopped', () => node(nodeId).process.state === 'stopped');
   expect(node(nodeId).process.exit?.reason).toMatch(/folder was emptied/);
-  await run(`restart n${other}`);
   await expect(run(`wipe n${other}`)).rejects.toThrow(/no memory yet/);
   expect(node(other).process.state).toBe('running');
   await run(`restart n${nodeId}`);

@@ -40,6 +40,7 @@ export interface SupervisorOptions extends Omit<LocalClusterOptions, 'settings'>
 }
 
 export class Supervisor {
+  readonly #beingWiped = new Set<ManagedNode>();
   readonly #options: SupervisorOptions;
   readonly #cluster: LocalCluster;
   readonly #changes = new NodeChanges();
@@ -182,22 +183,24 @@ export class Supervisor {
     const { folder, listener } = this.#options;
     this.#othersMustRemember(node);
     this.mustNotReset();
-    await this.#changes.run(nodeId, async (mustGoOn) => {
+    this.#beingWiped.add(node);
+    const wiped = this.#changes.run(nodeId, async (mustGoOn) => {
       listener.onDisruption(nodeId);
       if (node.alive) node.kill();
       await node.gone();
       mustGoOn();
-      // Another one may have been wiped in the meantime.
-      this.#othersMustRemember(node);
       folder.wipe(nodeId);
       node.noteWiped();
       this.#tell(`Wiped the folder of ${node.name}`, nodeId);
     });
+    await wiped.finally(() => this.#beingWiped.delete(node));
   }
 
   #othersMustRemember(node: ManagedNode): void {
     const { folder } = this.#options;
-    const forgetful = this.#nodes.filter((other) => other !== node && !folder.hasMemory(other.nodeId));
+    const forgetful = this.#nodes.filter(
+      (other) => other !== node && (this.#beingWiped.has(other) || !folder.hasMemory(other.nodeId)),
+    );
     if (forgetful.length === 0) return;
     throw new Error(
       `${forgetful.map(({ name }) => name).join(' and ')} has no memory yet. Without that of ${node.name} no majority would ` +
