@@ -53,9 +53,7 @@ interface FactsProps {
 function Facts({ index, term, holders, isCommitted }: FactsProps) {
   const entry = useEntry(holders.join(' '), index, term);
   const past = usePastHistory(holders, index);
-  const isOwn = useTape(showsOwnCluster);
-  const isAttached = useAttached() !== null && isOwn;
-  const silence = isAttached ? NOT_TOLD : isOwn ? GONE : NOT_RECORDED;
+  const silence = useSilence();
   const at = useCluster(({ pastAt }) => pastAt);
   // The nodes say what they know now.
   const said = entry && at !== null ? historyAt(entry, at) : entry;
@@ -77,13 +75,21 @@ function Facts({ index, term, holders, isCommitted }: FactsProps) {
         {entry ? `${bytes(entry.sizeBytes)}, ${facts}` : `${facts[0]?.toUpperCase()}${facts.slice(1)}`}
         {entry === null ? ` ${silence}` : ''}
       </p>
-      {isAttached || entry === undefined || history === null ? null : firstAt === null ? (
+      {silence === NOT_TOLD || entry === undefined || history === null ? null : firstAt === null ? (
         <p className="mt-2 text-dim">{SUMMED_UP}</p>
       ) : (
         <Life history={history} firstAt={firstAt} />
       )}
     </>
   );
+}
+
+/** What to say of an entry whose words nobody has told. */
+export function useSilence(): string {
+  const isOwn = useTape(showsOwnCluster);
+  const isAttached = useAttached() !== null;
+  if (!isOwn) return NOT_RECORDED;
+  return isAttached ? NOT_TOLD : GONE;
 }
 
 const GONE = 'What it holds is not known: no running node has it in its log now.';

@@ -21,22 +21,37 @@ export function EntryPopover({ logs, chosen, window, grid, isOpen, onClose }: En
   return (
     <Popover.Root open={isOpen} onOpenChange={(open) => (open ? undefined : onClose())}>
       <Popover.Anchor className="pointer-events-none absolute inset-y-0" style={place} />
-      <Popover.Portal>
-        <Popover.Content
-          className="floating w-96 p-4"
-          side="top"
-          sideOffset={6}
-          collisionPadding={8}
-          aria-label={`Entry ${count(chosen.index)}`}
-          // A click on another cell shows that one instead.
-          onInteractOutside={(event) => {
-            if (event.target instanceof Element && event.target.closest('.log-cells')) event.preventDefault();
-          }}
-          data-testid="entry"
-        >
-          <EntryCard logs={logs} chosen={chosen} />
-        </Popover.Content>
-      </Popover.Portal>
+      <EntryPopoverContent logs={logs} chosen={chosen} staysFor=".log-cells" />
     </Popover.Root>
+  );
+}
+
+/** `staysFor`: a selector of where a click chooses another entry, and does not close it. */
+export function EntryPopoverContent({
+  logs,
+  chosen,
+  staysFor,
+}: {
+  logs: Logs;
+  chosen: Chosen;
+  staysFor?: string;
+}) {
+  return (
+    <Popover.Portal>
+      <Popover.Content
+        className="floating w-96 p-4"
+        side="top"
+        sideOffset={6}
+        collisionPadding={8}
+        aria-label={`Entry ${count(chosen.index)}`}
+        onInteractOutside={(event) => {
+          if (staysFor && event.target instanceof Element && event.target.closest(staysFor))
+            event.preventDefault();
+        }}
+        data-testid="entry"
+      >
+        <EntryCard logs={logs} chosen={chosen} />
+      </Popover.Content>
+    </Popover.Portal>
   );
 }

@@ -1,24 +1,23 @@
 // The logs of all nodes as rows of cells, aligned by index. They show which entries are replicated, committed, in conflict or
 // compacted.
-import { type KeyboardEvent, type MouseEvent, useMemo, useRef, useState } from 'react';
+import { type KeyboardEvent, type MouseEvent, useMemo, useState } from 'react';
 import { nodeName } from '../model/appearance.ts';
 import { count } from '../model/figures.ts';
 import { isInside } from '../parts/is-inside.ts';
 import { useCanvas } from '../parts/use-canvas.ts';
 import { useSize } from '../parts/use-size.ts';
 import { useWheel } from '../parts/use-wheel.ts';
-import { useView } from '../store/panel-context.tsx';
 import { EntryPopover } from './entry-popover.tsx';
 import { LogFoot } from './log-foot.tsx';
 import { type CellGrid, gridFor } from './log-window.ts';
-import { isCommitted, type Logs, logsOf, termAt, termColours } from './node-logs.ts';
+import { entryWords, type Logs, termColours } from './node-logs.ts';
 import { type Chosen, paintLog, RULER_PX } from './paint-log.ts';
 import { type LogView, useLogWindow } from './use-log-window.ts';
+import { useHasLogs, useLogs } from './use-logs.ts';
 
 /** Nothing for nodes that tell nothing about their logs. */
 export function LogCells() {
-  const isTold = useView(({ nodes }) => nodes.every(({ status }) => status?.etcd === undefined));
-  return isTold ? <LogsOfNodes /> : null;
+  return useHasLogs() ? <LogsOfNodes /> : null;
 }
 
 function LogsOfNodes() {
@@ -94,25 +93,6 @@ function LogsOfNodes() {
 /** Recordings may have many nodes, and the rest of the window needs its room. Pixels. */
 function rowHeightOf(nodes: number): number {
   return nodes <= 3 ? 20 : nodes <= 5 ? 15 : Math.max(3, Math.min(11, Math.floor(110 / nodes)));
-}
-
-/** Returns the same object until a log has changed, so that not every status causes a redraw. */
-function useLogs(): Logs {
-  const previous = useRef<{ logs: Logs; text: string }>(null);
-  return useView((view) => {
-    const logs = logsOf(view);
-    const text = JSON.stringify(logs);
-    if (previous.current?.text !== text) previous.current = { logs, text };
-    return previous.current.logs;
-  });
-}
-
-function entryWords(logs: Logs, { nodeId, index }: Chosen): string {
-  const log = logs.nodes.find((other) => other.nodeId === nodeId);
-  const term = log === undefined ? null : termAt(log, index);
-  const where = `${count(index)} on ${nodeName(nodeId)}`;
-  if (log === undefined || term === null) return `${where}: not there`;
-  return `${where}: term ${term}, ${isCommitted(logs, log, index) ? 'committed' : 'not committed'}`;
 }
 
 interface Hit {

@@ -6,7 +6,7 @@ import { count } from '../model/figures.ts';
 import { Button } from '../parts/button.tsx';
 import { useView } from '../store/panel-context.tsx';
 import type { CellGrid } from './log-window.ts';
-import { type Logs, loneWords, partsOf } from './node-logs.ts';
+import { type Logs, loneWords, partsOf, termColour } from './node-logs.ts';
 import type { LogView } from './use-log-window.ts';
 
 const TERMS_MAX = 4;
@@ -24,14 +24,16 @@ export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
   const to = from + grid.columns * entriesPerCell;
   const parts = logs.nodes.flatMap((log) => partsOf(logs, log, { from: Math.max(1, from), to }));
   const terms = [...new Set(parts.map(({ term }) => term))].sort((a, b) => a - b).slice(-TERMS_MAX);
+  const hasSnapshot = logs.nodes.some(({ firstIndex }) => firstIndex > Math.max(1, from));
   const alone = useView((state) => loneWords(state, logs).join(' · '));
   return (
     <div className="log-foot">
+      {hasSnapshot ? <span className="log-snapshot">snapshot</span> : null}
       {terms.map((term) => (
         <span
           key={term}
           className="log-term"
-          style={{ ['--term' as string]: `var(${term === 0 ? '--paused' : `--term-${colours.get(term)}`})` }}
+          style={{ ['--term' as string]: `var(${termColour(colours, term)})` }}
         >
           {term !== 0 ? `term ${term}` : terms.length > 1 ? 'older terms' : 'terms not told'}
         </span>

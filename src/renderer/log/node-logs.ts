@@ -80,6 +80,22 @@ export function isCommitted({ commitIndex, committedLog }: Logs, log: NodeLog, i
   return own === committed || own === 0 || !committed;
 }
 
+/** For screen readers: `118 on n2: term 4, committed`. */
+export function entryWords(logs: Logs, { nodeId, index }: { nodeId: NodeId; index: number }): string {
+  const log = logs.nodes.find((other) => other.nodeId === nodeId);
+  const term = log === undefined ? null : termAt(log, index);
+  const where = `${count(index)} on ${nodeName(nodeId)}`;
+  if (log === undefined || term === null) return `${where}: not there`;
+  return `${where}: term ${term}, ${isCommitted(logs, log, index) ? 'committed' : 'not committed'}`;
+}
+
+/** The first and the last index that any log has. */
+export function endsOf({ nodes }: Logs): { firstIndex: number; lastIndex: number } {
+  const lastIndex = Math.max(0, ...nodes.map((log) => log.lastIndex));
+  const firsts = nodes.flatMap(({ runs, firstIndex }) => (runs.length === 0 ? [] : firstIndex));
+  return { firstIndex: Math.min(lastIndex + 1, ...firsts), lastIndex };
+}
+
 /** Entries of a log that look alike, from `first` to `last`. */
 export interface LogPart extends TermRun {
   committed: boolean;
@@ -154,4 +170,9 @@ export function termColours({ nodes }: Logs): ReadonlyMap<number, number> {
     colours.set(term, before);
   }
   return colours;
+}
+
+/** The name of a term's colour in tokens.css. */
+export function termColour(colours: ReadonlyMap<number, number>, term: number): string {
+  return colours.has(term) ? `--term-${colours.get(term)}` : '--paused';
 }

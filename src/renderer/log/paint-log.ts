@@ -4,7 +4,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { count } from '../model/figures.ts';
 import { CANVAS_FONT } from '../parts/use-canvas.ts';
 import { type CellGrid, LABEL_CELLS, type LogWindow } from './log-window.ts';
-import { type LogPart, type Logs, type NodeLog, partsOf } from './node-logs.ts';
+import { type LogPart, type Logs, type NodeLog, partsOf, termColour } from './node-logs.ts';
 
 export interface Chosen {
   nodeId: NodeId;
@@ -149,8 +149,7 @@ function paintPart(
   { part, box, log }: { part: LogPart; box: Box; log: NodeLog },
 ): void {
   const { isDead, runs } = log;
-  const slot = termColours.get(part.term);
-  const paint = colour(slot === undefined ? '--paused' : `--term-${slot}`);
+  const paint = colour(termColour(termColours, part.term));
   brush.fillStyle = paint;
   brush.strokeStyle = paint;
   brush.globalAlpha = part.committed ? (isDead ? 0.5 : 0.92) : 0.2;
@@ -162,9 +161,9 @@ function paintPart(
     brush.stroke();
     brush.setLineDash([]);
   }
-  const isFirst = runs.some(({ first }) => first === part.first);
+  const isFirst = part.first === Math.ceil(window.from) || runs.some(({ first }) => first === part.first);
   if (window.entriesPerCell > 1 || !isFirst || part.term === 0) return;
-  // The first entry of a term tells its number.
+  // The first entry of a term that is in sight tells its number.
   const words = String(part.term);
   brush.font = `600 ${box.height > 14 ? 10.5 : 9}px ${CANVAS_FONT}`;
   if (brush.measureText(words).width + 4 > box.width) return;

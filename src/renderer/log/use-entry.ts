@@ -29,7 +29,7 @@ export function usePastHistory(holders: readonly NodeId[], index: number): Entry
  * blanks. Undefined before the answer; null when no node has the entry any more.
  */
 export function useEntry(holders: string, index: number, term: number): KnownEntry | null | undefined {
-  const { readEntry } = useActions();
+  const { readEntries } = useActions();
   const [known, setKnown] = useState<KnownEntry | null>();
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -37,7 +37,7 @@ export function useEntry(holders: string, index: number, term: number): KnownEnt
     const ask = async () => {
       const ids: NodeId[] = holders.split(' ').map(Number);
       const answers = await Promise.allSettled(
-        ids.map(async (nodeId) => ({ nodeId, read: await readEntry(nodeId, index) })),
+        ids.map(async (nodeId) => ({ nodeId, read: await readEntries(nodeId, { from: index, count: 1 }) })),
       );
       if (!isWanted) return;
       const entry = knownEntry(
@@ -52,6 +52,6 @@ export function useEntry(holders: string, index: number, term: number): KnownEnt
       isWanted = false;
       clearTimeout(timer);
     };
-  }, [readEntry, holders, index, term]);
+  }, [readEntries, holders, index, term]);
   return known;
 }

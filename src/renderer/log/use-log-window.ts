@@ -12,7 +12,7 @@ import {
   windowAround,
   zoomedWindow,
 } from './log-window.ts';
-import type { Logs } from './node-logs.ts';
+import { endsOf, type Logs } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
 
 interface Stay {
@@ -36,10 +36,7 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
   }, [recording, clusterId, replays]);
   const scale = useRef(1);
   scale.current = followScale(useEntryRate(), grid, scale.current);
-  const ends = {
-    firstIndex: Math.min(...logs.nodes.map(({ firstIndex }) => firstIndex)),
-    lastIndex: Math.max(0, ...logs.nodes.map(({ lastIndex }) => lastIndex)),
-  };
+  const ends = endsOf(logs);
   const window = stay?.window ?? followWindow(ends.lastIndex, scale.current, grid);
   const look = (wanted: LogWindow) => {
     const next = scrolledWindow(wanted, ends, grid);

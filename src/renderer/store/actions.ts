@@ -76,10 +76,10 @@ export function createActions(options: RecordingActionsOptions) {
       await lessons.startLesson({ text: await file.text() });
     },
     /** Also while the past is shown: it may still be there. Rejects when the node does not run, and in a recording. */
-    readEntry: async (nodeId: NodeId, index: number) => {
+    readEntries: async (nodeId: NodeId, range: { from: number; count: number }) => {
       // The live cluster has nodes with the same numbers, and other entries.
       if (tape.store.getState().recording !== null) throw new Error('A recording does not hold it.');
-      return await bridge.call('node:entries', { nodeId, from: index, count: 1 });
+      return await bridge.call('node:entries', { nodeId, ...range });
     },
     ...nodeActions(ask),
     ...faultActions(ask),

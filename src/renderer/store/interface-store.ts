@@ -11,7 +11,7 @@ import type { ValueForm } from '../model/key-words.ts';
 import type { Question } from '../why/explanation.ts';
 import { recall, remember } from './remember.ts';
 
-export type Tab = 'console' | 'keys' | 'members' | 'messages' | 'charts' | 'events';
+export type Tab = 'console' | 'keys' | 'members' | 'log' | 'messages' | 'charts' | 'events';
 export type Theme = 'system' | 'dark' | 'light';
 export type Overlay = 'palette' | 'shortcuts' | 'reset' | 'lessons' | 'attach' | null;
 
@@ -120,7 +120,7 @@ export const WATCH_LINES_MAX = 200;
 export const CHART_MINUTES = [1, 2, 5] as const;
 
 const THEMES: readonly Theme[] = ['system', 'dark', 'light'];
-const TABS: readonly Tab[] = ['console', 'keys', 'members', 'messages', 'charts', 'events'];
+const TABS: readonly Tab[] = ['console', 'keys', 'members', 'log', 'messages', 'charts', 'events'];
 const KINDS: readonly EventKind[] = ['election', 'members', 'vote', 'log', 'process', 'fault', 'you'];
 
 export type InterfaceStore = StoreApi<InterfaceState>;

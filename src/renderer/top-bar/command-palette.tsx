@@ -221,6 +221,7 @@ function windowItems({ actions, ui, tape }: Panel): PaletteItem[] {
     },
     ...(hasLive ? hostItems({ actions, ui }) : []),
     { group, label: 'Show members', run: () => ui.setState({ tab: 'members' }) },
+    { group, label: 'Show the whole log', run: () => ui.setState({ tab: 'log' }) },
     { group, label: 'Show charts', run: () => ui.setState({ tab: 'charts' }) },
     { group, label: 'Show events', run: () => ui.setState({ tab: 'events' }) },
     { group, label: 'Theme: dark', run: () => ui.setState({ theme: 'dark' }) },

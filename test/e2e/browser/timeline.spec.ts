@@ -62,6 +62,10 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   await page.getByLabel('Go to entry').fill('5');
   await page.getByLabel('Go to entry').press('Enter');
   await expect(page.getByTestId('entry')).toContainText('Milliseconds since the first of it');
+
+  await page.getByRole('tab', { name: 'Log' }).click();
+  await page.getByRole('slider', { name: 'Place in the whole log' }).press('Home');
+  await expect(page.getByRole('row', { name: /^1 .*an empty entry/ })).toBeVisible();
 });
 
 test('what was saved is opened again, in place of the live cluster', async ({ page, panelUrl }, testInfo) => {
