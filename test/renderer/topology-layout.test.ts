@@ -177,3 +177,9 @@ test.each([4, 5, 6, 7])('among %i nodes the words of a message lie on no card th
     expect(Math.max(...overlaps)).toBeLessThan(6);
   }
 });
+
+test.each([5, 6, 7])('the links of %i nodes have room between the rows of the smallest window', (count) => {
+  const { nodes, card } = layoutTopology(COUNTS.slice(0, count), LOW);
+  const [above = 0, below = 0] = nodes.map(({ center }) => center.y);
+  expect(below - above - card.height).toBeGreaterThan(70);
+});

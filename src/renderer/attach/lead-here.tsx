@@ -26,8 +26,13 @@ export function LeadHere({ process: { nodeId, state } }: { process: ProcessView 
   if (attached === null || !isOwn || !canLead || state !== 'running') return null;
   return (
     <>
-      <Button size="small" aria-label={`Let ${nodeName(nodeId)} lead`} onClick={() => setAsking(true)}>
-        <Crown size={13} /> Lead here…
+      <Button
+        size="small"
+        className="node-lead"
+        aria-label={`Let ${nodeName(nodeId)} lead`}
+        onClick={() => setAsking(true)}
+      >
+        <Crown size={13} /> <span>Lead here…</span>
       </Button>
       {isAsking ? <LeadDialog nodeId={nodeId} onClose={() => setAsking(false)} /> : null}
     </>

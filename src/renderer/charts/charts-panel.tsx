@@ -79,19 +79,21 @@ export function ChartsPanel() {
     { title: 'Sync time, p99', series: sync, format: milliseconds, axisFormat: axisMs, empty: none },
   ];
   return (
-    <div className="charts flex h-full flex-col bg-sunken">
-      <ChartsHead />
-      <ScrollRegion label="Charts" className="charts-grid">
-        {charts.map((chart, at) => (
-          <LiveChart
-            key={`${chart.title} ${minutes}`}
-            {...chart}
-            {...{ rows, marks, span }}
-            isPast={pastAt !== null}
-            offsetShare={at / charts.length}
-          />
-        ))}
-      </ScrollRegion>
+    <div className="charts">
+      <div className="charts-layout">
+        <ChartsHead />
+        <ScrollRegion label="Charts" className="charts-grid">
+          {charts.map((chart, at) => (
+            <LiveChart
+              key={`${chart.title} ${minutes}`}
+              {...chart}
+              {...{ rows, marks, span }}
+              isPast={pastAt !== null}
+              offsetShare={at / charts.length}
+            />
+          ))}
+        </ScrollRegion>
+      </div>
     </div>
   );
 }
@@ -144,15 +146,15 @@ function ChartsHead() {
   const running = useView((view) => view.workload.running);
   const canLoad = useCan('processes');
   return (
-    <div className="flex h-9 shrink-0 items-center gap-3 px-3 text-small text-dim">
+    <div className="charts-head text-small text-dim">
       <fieldset aria-label="Time shown">
-        <div className="flex gap-0.5">
+        <div className="flex flex-wrap gap-x-0.5">
           {CHART_MINUTES.map((value) => (
             <button
               key={value}
               type="button"
               aria-pressed={value === minutes}
-              className={`h-6 rounded-sm px-2 ${value === minutes ? 'bg-hover font-semibold text-text' : 'hover:text-text'}`}
+              className={`rounded-sm px-2 ${value === minutes ? 'bg-hover font-semibold text-text' : 'hover:text-text'}`}
               onClick={() => ui.setState({ chartMinutes: value })}
             >
               {value} min

@@ -65,8 +65,9 @@ const Chart = memo(function Chart(props: LiveChartProps) {
   const last = rows.at(-1);
   return (
     <figure
-      className="flex min-h-33 min-w-0 flex-col rounded-lg border border-line bg-surface px-3 pt-2 pb-1"
+      className="flex min-w-0 snap-start flex-col rounded-lg border border-line bg-surface px-3 pt-2 pb-1"
       aria-label={title}
+      data-wide={series.length > 2}
     >
       <figcaption className="flex flex-wrap items-baseline gap-x-3">
         <span className="mr-auto font-semibold">{title}</span>
@@ -126,7 +127,14 @@ function Plot({ series, rows, marks, span, format, axisFormat, isPast }: LiveCha
           }
           height={18}
         />
-        <YAxis {...axis} width={54} domain={[0, 'auto']} tickCount={4} tickFormatter={axisFormat} />
+        <YAxis
+          {...axis}
+          width={54}
+          domain={[0, 'auto']}
+          tickCount={3}
+          interval={0}
+          tickFormatter={axisFormat}
+        />
         <Tooltip
           isAnimationActive={false}
           cursor={{ stroke: 'var(--line-strong)' }}

@@ -36,8 +36,8 @@ export interface PlacedLink {
   isCrowded?: boolean;
 }
 
-/** How much of itself a node shows: everything, the same closer together, or who it is and one figure. */
-export type Density = 'full' | 'compact' | 'small';
+/** How much of itself a node shows: everything, the same closer together, one figure, or only who it is and its menu. */
+export type Density = 'full' | 'compact' | 'small' | 'tiny';
 
 export interface CardSize extends Size {
   density: Density;
@@ -52,12 +52,15 @@ export interface TopologyLayout {
   links: readonly PlacedLink[];
 }
 
-export const CARD_SIZES: readonly CardSize[] = [
-  { density: 'full', width: 232, height: 136 },
-  { density: 'compact', width: 196, height: 116 },
-  { density: 'small', width: 148, height: 88 },
-  { density: 'small', width: 136, height: 70, isBare: true },
+const BARE_CARD: CardSize = { density: 'small', width: 176, height: 70, isBare: true };
+const CARD_SIZES: readonly CardSize[] = [
+  { density: 'full', width: 248, height: 136 },
+  { density: 'compact', width: 220, height: 116 },
+  { density: 'small', width: 188, height: 88 },
+  BARE_CARD,
 ];
+/** Where the links of more than four nodes would have no room otherwise. */
+const TINY_CARD: CardSize = { density: 'tiny', width: 144, height: 42 };
 
 const MARGIN = 14;
 const LANE_OFFSET = 5;
@@ -71,6 +74,7 @@ const CLEARANCE = 6;
 /** From a card's side to where a link leaves it above or below. */
 const CORNER = 14;
 const LABEL_HEIGHT = 24;
+const BRIEF_LABEL_WIDTH = 64;
 /** A triangle wider than this, against its height, reads as a line. */
 const STRETCH_MAX = 2.2;
 
@@ -78,10 +82,9 @@ const STRETCH_MAX = 2.2;
  * Nodes on an ellipse, never three in a line: an odd number with the first at the top, an even one with an edge
  * there, so that two, four and six use a wide space well. Read anticlockwise; one node more moves the others least.
  */
-export function layoutTopology(ids: readonly NodeId[], area: Size, sizes = CARD_SIZES): TopologyLayout {
-  const round = sizes.map((card) => ({ card, nodes: placeNodes(ids, area, card) }));
-  const { card, nodes } =
-    round.find((layout) => fits(layout.nodes, layout.card)) ?? inTwoRows(ids, area, sizes);
+export function layoutTopology(ids: readonly NodeId[], area: Size): TopologyLayout {
+  const round = CARD_SIZES.map((card) => ({ card, nodes: placeNodes(ids, area, card) }));
+  const { card, nodes } = round.find((layout) => fits(layout.nodes, layout.card)) ?? inTwoRows(ids, area);
   const links = nodes.flatMap((left, position) =>
     nodes.slice(position + 1).map((right) => {
       const isHidden = nodes.some(
@@ -94,19 +97,13 @@ export function layoutTopology(ids: readonly NodeId[], area: Size, sizes = CARD_
 }
 
 /** Where a round would hide links: the nodes from left to right, in turn above and below. */
-function inTwoRows(
-  ids: readonly NodeId[],
-  area: Size,
-  sizes: readonly CardSize[],
-): { card: CardSize; nodes: PlacedNode[] } {
+function inTwoRows(ids: readonly NodeId[], area: Size): { card: CardSize; nodes: PlacedNode[] } {
   const card =
-    sizes.find(
+    CARD_SIZES.find(
       ({ width, height }) =>
         area.height - 2 * height - MARGIN >= BETWEEN_ROWS &&
         (2 * (area.width - width - 2 * MARGIN)) / (ids.length - 1) - width >= APART_X,
-    ) ??
-    sizes.at(-1) ??
-    NO_CARD;
+    ) ?? (ids.length > 4 ? TINY_CARD : BARE_CARD);
   const reachX = Math.max(0, (area.width - card.width) / 2 - MARGIN);
   const reachY = Math.max(0, (area.height - card.height) / 2 - MARGIN / 2);
   const nodes = ids.map((id, position) => ({
@@ -118,8 +115,6 @@ function inTwoRows(
   }));
   return { card, nodes };
 }
-
-const NO_CARD: CardSize = { density: 'small', width: 0, height: 0 };
 
 function placeNodes(ids: readonly NodeId[], area: Size, card: Size): PlacedNode[] {
   const middle = { x: area.width / 2, y: area.height / 2 };
@@ -181,7 +176,7 @@ function withFreeMiddles(
   nodes: readonly PlacedNode[],
   card: CardSize,
 ): PlacedLink[] {
-  const label = { width: card.density === 'full' ? 132 : 64, height: LABEL_HEIGHT };
+  const label = { width: card.density === 'full' ? 132 : BRIEF_LABEL_WIDTH, height: LABEL_HEIGHT };
   const isBare = (point: Point, { width, height }: Size) =>
     nodes.every(
       ({ center }) =>
@@ -287,6 +282,11 @@ export function wordsPath(
     const edge = (from: Point, to: Point) =>
       from.y + Math.sign(to.y - from.y) * (card.height / 2 + words.height / 2 + 3);
     const y = edge(sender, receiver);
+    if (apartY < 3 * words.height && Math.abs(receiver.x - sender.x) > card.width) {
+      // There is no way past the link's label: it stands before it.
+      const x = link.middle.x - (Math.sign(receiver.x - sender.x) * (BRIEF_LABEL_WIDTH + words.width)) / 2;
+      return { start: { x, y }, end: { x, y } };
+    }
     // On a short way it stays at the card from which it comes, because the answer would meet it.
     const isShort = apartY < 5 * words.height;
     return { start: { x: start.x, y }, end: { x: end.x, y: isShort ? y : edge(receiver, sender) } };

@@ -20,16 +20,24 @@ export function JudgementBadge() {
   if (broken !== null) return <Alarm broken={broken} />;
   if (judgement === null) return null;
   const { operations } = judgement;
-  const what = `${count(operations)} answers to console, load and Kill the leader: linearizable`;
+  const answers = `${count(operations)} ${operations === 1 ? 'answer' : 'answers'}`;
+  const what =
+    operations === 0
+      ? 'No answer was judged yet'
+      : `${answers} to console, load and Kill the leader: linearizable`;
   return (
     <output
-      className="flex items-center gap-1 whitespace-nowrap text-good"
+      className="whitespace-nowrap"
       title={`${what}. Nothing that the nodes said breaks a rule of Raft.`}
       data-testid="promises"
     >
-      <ShieldCheck size={15} aria-hidden="true" />
       <span className="sr-only">{what}</span>
-      <span aria-hidden="true">{shortCount(operations)}</span>
+      <span aria-hidden="true" className="block text-small leading-3.5 text-faint">
+        Linearizable
+      </span>
+      <span aria-hidden="true" className="flex items-center gap-1 leading-4.5 text-good">
+        <ShieldCheck size={13} /> {shortCount(operations)} {operations === 1 ? 'op' : 'ops'}
+      </span>
     </output>
   );
 }

@@ -180,7 +180,7 @@ function HealthWords() {
       data-level={level}
       data-past={past !== null}
       aria-live="polite"
-      className={`flex h-7 max-w-105 min-w-25 items-center gap-1.5 rounded-full bg-sunken px-3 font-semibold ring-1 ring-line ring-inset ${HEALTH_COLOURS[level]}`}
+      className={`flex min-h-7 py-0.5 max-w-105 min-w-25 items-center gap-1.5 rounded-full bg-sunken px-3 font-semibold ring-1 ring-line ring-inset ${HEALTH_COLOURS[level]}`}
       title={words}
     >
       <span className="shrink-0" aria-hidden="true">
@@ -192,7 +192,7 @@ function HealthWords() {
           <span className="max-w-40 truncate">{past.when}</span>:
         </span>
       )}
-      <span className="truncate">
+      <span className="line-clamp-2 leading-3.5">
         {past === null ? null : <span className="sr-only">In the past: </span>}
         {/* The colour says it, too, and a narrow window has room for little. */}
         <span className="max-[1180px]:hidden">{words.startsWith(DEGRADED) ? DEGRADED : ''}</span>

@@ -17,6 +17,9 @@ const COLOURS: Record<Flight['message'], string> = {
   TimeoutNow: 'var(--leader)',
 };
 
+/** Among more nodes, words would cover each other faster than they are read: they are dots, and the replay has the words. */
+const NODES_WITH_WORDS_MAX = 4;
+
 export function FlightLayer({ layout }: { layout: TopologyLayout }) {
   const { cluster } = usePanel();
   const layer = useRef<HTMLDivElement>(null);
@@ -81,6 +84,7 @@ function launch(layer: HTMLElement, flight: Flight, layout: TopologyLayout, lost
     )
   )
     return;
+  if (layout.nodes.length > NODES_WITH_WORDS_MAX) sign.textContent = '';
   // Not as far as the mark of the cut.
   const reached = lost ? 0.25 : 1;
   const at = (share: number) => {

@@ -79,7 +79,7 @@ export const NodeCard = memo(function NodeCard(props: NodeCardProps) {
         >
           <header className="node-head">
             <CountdownRing nodeId={process.nodeId} appearance={appearance} />
-            <div className="min-w-0 flex-1">
+            <div className="node-lines">
               <div className="node-title">
                 <button
                   type="button"
@@ -91,9 +91,11 @@ export const NodeCard = memo(function NodeCard(props: NodeCardProps) {
                   {name}
                 </button>
                 <span className="node-role">{word}</span>
-                {term === null ? null : <span className="node-term">term {count(term)}</span>}
               </div>
-              <SecondLine node={node} badge={badge} change={props.change} otherLeader={props.otherLeader} />
+              <div className="node-subtitle">
+                {term === null ? null : <span className="node-term">term {count(term)}</span>}
+                <Note node={node} badge={badge} change={props.change} otherLeader={props.otherLeader} />
+              </div>
             </div>
           </header>
           <Body {...props} />
@@ -151,9 +153,9 @@ function CatchUp({ nodeId, share, words }: { nodeId: number; share: number; word
   );
 }
 
-type SecondLineProps = Pick<NodeCardProps, 'node' | 'badge' | 'change' | 'otherLeader'>;
+type NoteProps = Pick<NodeCardProps, 'node' | 'badge' | 'change' | 'otherLeader'>;
 
-function SecondLine({ node, badge, change, otherLeader }: SecondLineProps) {
+function Note({ node, badge, change, otherLeader }: NoteProps) {
   const { process, status, disk, links } = node;
   const alarms = status?.alarms ?? [];
   // `noQuorum` comes last, because the line above the topology says it as well.
@@ -175,15 +177,15 @@ function SecondLine({ node, badge, change, otherLeader }: SecondLineProps) {
       </span>
     );
   }
-  const address = (
-    <div className="node-address">
-      <span dir="ltr">{process.clientAddress || UNKNOWN}</span>
-    </div>
-  );
-  if (otherLeader === null) return address;
+  if (otherLeader === null) {
+    return (
+      <div className="node-address">
+        <span dir="ltr">{process.clientAddress}</span>
+      </div>
+    );
+  }
   return (
     <div className="node-disagrees">
-      {address}
       <Trouble
         tone="warn"
         words={believesWords(otherLeader, process.nodeId)}

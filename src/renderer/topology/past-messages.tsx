@@ -1,10 +1,10 @@
 // The messages between the nodes as they were at the moment that is shown. Live ones are flight-layer.tsx's.
 import type { TapeMessage } from '../../../engine/tape/messages.ts';
 import { useMessages } from '../messages/use-messages.ts';
-import { type MessageUnderWay, messagesUnderWay } from '../model/messages-under-way.ts';
-import { pointAt, type TopologyLayout, wordsPath } from '../model/topology-layout.ts';
+import { messagesUnderWay } from '../model/messages-under-way.ts';
+import type { TopologyLayout } from '../model/topology-layout.ts';
 import { useCluster, useTape } from '../store/panel-context.tsx';
-import { signSize, signWords } from './sign.ts';
+import { placeSigns } from './sign.ts';
 
 /** So long can a message be read while the past plays. */
 const LEGIBLE_MS = 700;
@@ -27,30 +27,20 @@ function Messages({ at, speed, layout }: { at: number; speed: number; layout: To
   const legibleMs = LEGIBLE_MS * speed;
   const { messages: all } = useMessages({ from: at - legibleMs, to: at });
   // Among many small cards they would cover what matters, and entries are seen to flow anyway.
-  const isTight = layout.nodes.length > 3 && layout.card.density === 'small';
+  const isTight = layout.nodes.length > 3 && ['small', 'tiny'].includes(layout.card.density);
   const messages = isTight ? all.filter(({ type }) => !type.startsWith('AppendEntries')) : all;
   return (
     <div className="topology-layer topology-signs" aria-hidden="true" data-testid="past-messages">
-      {messagesUnderWay(messages, at, legibleMs).map((each) => (
-        <Sign key={`${each.message.from} ${each.message.to}`} {...each} layout={layout} />
+      {placeSigns(messagesUnderWay(messages, at, legibleMs), layout).map(({ message, words, x, y }) => (
+        <div
+          key={`${message.from} ${message.to}`}
+          className="flight"
+          data-filled={isAnswer(message)}
+          style={{ transform: `translate(${x}px, ${y}px)`, ['--sign' as string]: colourOf(message) }}
+        >
+          {words}
+        </div>
       ))}
-    </div>
-  );
-}
-
-function Sign({ message, share, layout }: MessageUnderWay & { layout: TopologyLayout }) {
-  const said = signWords(message, layout);
-  const words = message.lost ? `✕ ${said}` : said;
-  const path = wordsPath(layout, message, signSize(words));
-  if (path === null) return null;
-  const { x, y } = pointAt(path, share);
-  return (
-    <div
-      className="flight"
-      data-filled={isAnswer(message)}
-      style={{ transform: `translate(${x}px, ${y}px)`, ['--sign' as string]: colourOf(message) }}
-    >
-      {words}
     </div>
   );
 }

@@ -1,12 +1,16 @@
 // How a message between two nodes is drawn on the stage.
 import { messageWords } from '../../../engine/tape/message-words.ts';
 import { textWidth } from '../messages/paint-shapes.ts';
-import type { Size, TopologyLayout } from '../model/topology-layout.ts';
+import type { MessageUnderWay } from '../model/messages-under-way.ts';
+import { type Point, pointAt, type Size, type TopologyLayout, wordsPath } from '../model/topology-layout.ts';
 
-/** What the message says; among many nodes only the first words of it, for which there is room. */
-export function signWords(message: Parameters<typeof messageWords>[0], { nodes }: TopologyLayout): string {
+/** What the message says; among many nodes or on a low stage only the first words of it, for which there is room. */
+export function signWords(
+  message: Parameters<typeof messageWords>[0],
+  { nodes, card }: TopologyLayout,
+): string {
   const words = messageWords(message);
-  if (nodes.length <= 3) return words;
+  if (nodes.length <= 3 && card.isBare !== true) return words;
   return message.type === 'PreVote' ? 'may I?' : (words.split(', ')[0] ?? words);
 }
 
@@ -14,4 +18,27 @@ export function signWords(message: Parameters<typeof messageWords>[0], { nodes }
 export function signSize(words: string): Size {
   // Bold letters are a little wider.
   return { width: textWidth(words, 11) * 1.07 + 17, height: 18 };
+}
+
+export interface PlacedSign extends Point, Size, Pick<MessageUnderWay, 'message'> {
+  /** Empty where it is a dot. */
+  words: string;
+}
+
+/** Where words would cover each other, the message that has come further keeps them, and the other one passes as a dot. */
+export function placeSigns(messages: readonly MessageUnderWay[], layout: TopologyLayout): PlacedSign[] {
+  const placed: PlacedSign[] = [];
+  for (const { message, share } of [...messages].sort((left, right) => right.share - left.share)) {
+    const words = `${message.lost ? '✕ ' : ''}${signWords(message, layout)}`;
+    const size = signSize(words);
+    const path = wordsPath(layout, message, size);
+    if (path === null) continue;
+    const { x, y } = pointAt(path, share);
+    const covers = (other: PlacedSign) =>
+      other.words !== '' &&
+      Math.abs(other.x - x) < (other.width + size.width) / 2 &&
+      Math.abs(other.y - y) < size.height;
+    placed.push({ message, x, y, ...size, words: placed.some(covers) ? '' : words });
+  }
+  return placed;
 }

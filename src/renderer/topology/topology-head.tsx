@@ -37,11 +37,11 @@ function Quorum() {
       <p className="quorum" data-testid="quorum" data-joint={isJoint} data-holds={holds}>
         {isJoint ? <span className="quorum-joint">Joint</span> : null}
         <span>
-          <span className="text-faint">Majority</span> {majority}
+          <span className="quorum-name text-dim">Majority</span> {majority}
         </span>
         <span className={holds ? 'text-faint' : 'font-semibold text-bad'}>
           {up}
-          {spare === '' ? null : `, ${spare}`}
+          {spare === '' ? null : <span className="font-normal text-faint">, {spare}</span>}
         </span>
       </p>
     </Hint>

@@ -85,7 +85,7 @@ function Links({ layout, width, height }: { layout: TopologyLayout; width: numbe
           crowded={isCrowded}
           quiet={
             showsMessages ||
-            place.isCrowded === true ||
+            isCrowded ||
             (layout.nodes.length > 3 && place.a !== leaderId && place.b !== leaderId)
           }
           open={open === key}
