@@ -2,8 +2,9 @@
 // rows one by one and keeps none of them.
 
 import { ChosenOperations, ClientLines } from './client-operations.ts';
+import { NodeJudges } from './judges/judge-tape.ts';
 import { type Outline, OutlineBuilder } from './outline.ts';
-import type { ClusterItem, ClusterView, LessonView } from './picture.ts';
+import type { ClusterItem, ClusterView, Judgement, LessonView } from './picture.ts';
 import { reduceBatch } from './reduce.ts';
 import { TapeError } from './tape-format.ts';
 import { CLOCKS_APART_MS, type TapeHeader, type TimedItem, type UnderWay } from './tape-line.ts';
@@ -36,6 +37,7 @@ export class TapeIndex {
   #waiting: ClusterItem[] = [];
   readonly #clients = new ClientLines();
   readonly #operations = new ChosenOperations();
+  readonly #judges = new NodeJudges();
   #rows = 0;
   #characters = 0;
   #latest = Number.NEGATIVE_INFINITY;
@@ -43,6 +45,8 @@ export class TapeIndex {
   isOrdered = true;
   /** The last lesson on the tape, as it was at its end. */
   lesson: LessonView | null = null;
+  /** The first rule that its nodes have broken. What clients saw is not judged here: that needs the whole history. */
+  broken: Judgement['broken'] = null;
 
   /** `startedAt`: of a tape that does not say when it began, in milliseconds since 1970. `told`: hears every item. */
   constructor(startedAt = 0, told: (item: TimedItem) => void = () => {}) {
@@ -73,6 +77,7 @@ export class TapeIndex {
       if (item.type === 'lesson' && item.lesson !== null) this.lesson = item.lesson;
       this.#waiting.push(item);
     }
+    this.broken ??= this.#judges.checkAt(line, at);
     if (this.#waiting.length >= ITEMS_MAX) this.#picture();
     return place;
   }

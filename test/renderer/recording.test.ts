@@ -230,3 +230,10 @@ test('saving much shows how far it is, and ends when it is not wanted any more',
   expect(shares).toEqual([0, 0.25, 0.5]);
   expect(notices).toEqual([]);
 });
+
+test('a recording that nobody has judged is judged as it is opened', async () => {
+  const leads = (n: string, t: number) => ({ t, n, term: 3, role: 'leader' });
+  const lines = [{ tape: 1, nodes: ['1', '2', '3'], startedAt: 1000 }, leads('1', 0), leads('2', 50)];
+  const recording = await openRecording(new Blob(lines.map((line) => `${JSON.stringify(line)}\n`)), 'two');
+  expect(recording?.broken).toMatchObject({ rule: 'oneLeaderATerm', from: 1000, to: 1050 });
+});

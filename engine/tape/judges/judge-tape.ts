@@ -1,6 +1,7 @@
 // Checks whether everything on a tape is as Raft promises. Finds the rule that was broken first, and the lines that show
 // it. A rule for which the tape says too little is reported as not seen, never as broken.
 import type { CheckOptions } from '../../checker/check.ts';
+import type { Judgement } from '../picture.ts';
 import { plainItemOf, type TapeLine } from '../tape-line.ts';
 import type { NumberedLine, Tape } from '../tape-reader.ts';
 import { type ClientsJudgement, judgeClients } from './clients.ts';
@@ -51,6 +52,12 @@ export class NodeJudges {
       if (broken !== null) found = this.#found({ rule: judge.rule, ...broken }) ?? found;
     }
     return found;
+  }
+
+  /** The same for a window, which shows moments and not lines. `at`: milliseconds since 1970. */
+  checkAt(line: TapeLine, at: number): Judgement['broken'] {
+    const found = this.check({ number: at, line });
+    return found && { rule: found.rule, message: found.message, from: found.witnesses[0] ?? at, to: at };
   }
 
   /** In the order in which they were broken. */

@@ -40,10 +40,8 @@ export class LiveJudge {
 
   /** A line of the tape; `at`: milliseconds since 1970. */
   check(line: TapeLine, at: number): void {
-    const found = this.#nodes.check({ number: at, line });
-    if (found === null) return;
-    const { rule, message, witnesses } = found;
-    this.#found({ rule, message, from: witnesses[0] ?? at, to: at });
+    const broken = this.#nodes.checkAt(line, at);
+    if (broken !== null) this.#found(broken);
   }
 
   /** To be called when a new cluster begins. */

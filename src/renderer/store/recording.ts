@@ -71,7 +71,7 @@ export async function openRecording(
     title: header.title ?? name.replace(/(\.tape)?\.\w+(\.gz)?$/, ''),
     all,
     lesson: index.lesson,
-    broken: end?.judgement?.broken ?? brokenIn(verdict),
+    broken: end?.judgement?.broken ?? brokenIn(verdict) ?? index.broken,
     names: namesOf(header, end),
     verdict,
     outline: async () => all,
