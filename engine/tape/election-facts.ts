@@ -12,6 +12,8 @@ export interface Answer {
   reason: string;
   /** A rule of engine/SPEC.md. */
   rule: string;
+  /** Of the voter's log at that time. */
+  logEnd: LogEnd;
 }
 
 /** One node asks all others for votes, or for pre-votes before it raises its term. */
@@ -22,6 +24,8 @@ export interface Campaign {
   preVote: boolean;
   reason: string;
   rule: string;
+  /** Of the candidate's log at that time. */
+  logEnd: LogEnd;
   answers: readonly Answer[];
 }
 
@@ -73,11 +77,11 @@ export function electionFacts(episode: Episode): ElectionFacts {
       candidates.add(nodeId);
     if (event.type === 'electionStarted') {
       candidates.add(nodeId);
-      const { term, preVote, reason, rule } = event;
-      campaigns.push({ at, candidate: nodeId, term, preVote, reason, rule, answers: [] });
-      logEnds.set(nodeId, event.logEnd);
+      const { term, preVote, reason, rule, logEnd } = event;
+      campaigns.push({ at, candidate: nodeId, term, preVote, reason, rule, logEnd, answers: [] });
+      logEnds.set(nodeId, logEnd);
     } else if (event.type === 'voteCast') {
-      const { granted, reason, rule } = event;
+      const { granted, reason, rule, logEnd } = event;
       const asked = campaigns.findLast(
         ({ candidate, term, preVote }) =>
           candidate === event.candidate && term === event.term && preVote === event.preVote,
@@ -85,8 +89,8 @@ export function electionFacts(episode: Episode): ElectionFacts {
       // A node that was paused votes late, and changes nothing. Others may still be asked in vain.
       const isLate = event.candidate === winner || at - (asked?.at ?? at) > LATE_MS;
       if (winner !== null && isLate) continue;
-      asked?.answers.push({ at, voter: nodeId, granted, reason, rule });
-      if (winner === null) logEnds.set(nodeId, event.logEnd);
+      asked?.answers.push({ at, voter: nodeId, granted, reason, rule, logEnd });
+      if (winner === null) logEnds.set(nodeId, logEnd);
     } else if (event.type === 'leaderElected') {
       winner = nodeId;
       facts = { ...facts, votes: [...event.votes].sort((left, right) => left - right), wonAt: at };
@@ -101,8 +105,10 @@ export function electionFacts(episode: Episode): ElectionFacts {
 function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | null {
   const { before, cause, items } = episode;
   if (before === null) return null;
+  // When all have died together, the election begins only after they are back.
+  const since = Math.min(episode.from - WITHIN_MS, cause?.kind === 'outage' ? cause.from : episode.from);
   const ends = [...(cause?.items ?? []), ...items].flatMap((item) =>
-    item.nodeId === before.leaderId && item.at >= episode.from - WITHIN_MS ? (endIn(item) ?? []) : [],
+    item.nodeId === before.leaderId && item.at >= since ? (endIn(item) ?? []) : [],
   );
   const told = items.findLast((item) => item.source === 'node' && item.event.type === 'transferEnded');
   const hasKept = told?.source === 'node' && told.event.type === 'transferEnded' && !told.event.completed;

@@ -90,16 +90,28 @@ test('a follower that stays behind is catching up; one that is merely in flight 
   expect(healthOf(late(20)).words).toBe('Healthy');
 });
 
+const cutFrom = (...peers: number[]) => ({
+  disk: [],
+  links: peers.map((peer) => ({ id: `l${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const),
+});
+
+test('where waiting does not help, nobody is said to be electing, or merely degraded', () => {
+  const cutOff = statusItem(2, { faults: cutFrom(1, 3), at: START + 1 });
+  expect(healthOf(viewAfter(cutOff, dead(1)))).toEqual({ level: 'bad', words: 'No quorum: links are cut' });
+  const full = [2, 3].map((id) => statusItem(id, { alarms: ['noSpace'], at: START + 1 }));
+  expect(healthOf(viewAfter(...full)).words).toBe('No writes: n2 and n3 can store nothing');
+});
+
+test('two leaders of one term are not healthy', () => {
+  const view = viewAfter(statusItem(2, { raft: { role: 'leader', leaderId: 2 }, at: START + 1 }));
+  expect(healthOf(view)).toEqual({ level: 'bad', words: 'n1 and n2 both lead term 4' });
+});
+
 test('many troubles are counted, not listed', () => {
   const view = viewAfter(
-    dead(2),
-    statusItem(1, {
-      raft: { role: 'leader' },
-      alarms: ['diskHung', 'noSpace'],
-      at: START + 1,
-    }),
+    statusItem(2, { faults: cutFrom(1, 3), alarms: ['diskHung', 'noSpace'], at: START + 1 }),
   );
-  expect(healthOf(view).words).toBe('Degraded: n2 is down, and 2 more');
+  expect(healthOf(view).words).toBe('Degraded: n2 is cut off, and 2 more');
 });
 
 test('a faulty link says what is wrong with it', () => {

@@ -6,17 +6,21 @@ import { type Episode, episodesOf } from '../../engine/tape/episodes.ts';
 import type { FeedEvent, FeedItem } from '../../engine/tape/picture.ts';
 import { headlineOf } from '../../src/renderer/model/episode-words.ts';
 import { markStyle } from '../../src/renderer/model/mark-words.ts';
+import { standstillOf } from '../../src/renderer/model/standstill.ts';
 import { explain } from '../../src/renderer/why/explain.ts';
 import type { Explanation } from '../../src/renderer/why/explanation.ts';
 import { recordedFeed } from '../tape/recorded-feed.ts';
-import { killed, processOf, START } from './sample-view.ts';
+import { killed, processOf, START, statusItem, viewAfter } from './sample-view.ts';
 
 const RECORDED = [
   ...['first-start', 'leader-killed', 'leader-paused', 'leader-cut-off', 'follower-cut-off', 'handed-over'],
   ...['asked-in-vain', 'disk-hangs', 'disk-fails', 'no-majority', 'member-added'],
 ];
 
-const CALM = { experiment: null, hasMajority: true };
+const CALM = { experiment: null, standstill: null };
+const TWO_DOWN = standstillOf(
+  viewAfter(...[1, 3].map((id) => ({ type: 'process', process: killed(id) }) as const)),
+);
 
 function answers(name: string): (Explanation & { episode: Episode })[] {
   const episodes = episodesOf(recordedFeed(name));
@@ -114,7 +118,7 @@ test('what an experiment has counted is said of its own failover alone, whoever 
 
 test('a leader that chose its successor, and one that let nobody take over', () => {
   expect(election('handed-over')).toMatchObject({
-    question: 'Why does n1 lead, and n2 no more?',
+    question: 'Why does n1 lead in place of n2?',
     otherwise: null,
   });
   expect(election('asked-in-vain')).toMatchObject({
@@ -129,7 +133,7 @@ test('while nobody leads it is said why, and what was acknowledged is safe', () 
   const episodes = episodesOf(feed.slice(0, isOver));
   const [outage, lost] = episodes;
   const ask = (episode: Episode | undefined) =>
-    explain({ episode: episode as Episode, item: null }, { ...CALM, episodes, hasMajority: false });
+    explain({ episode: episode as Episode, item: null }, { ...CALM, episodes, standstill: TWO_DOWN });
   expect(ask(outage)?.question).toBe('Why can nobody write without n1 and n3?');
   expect(ask(lost)).toMatchObject({
     question: 'Why does nobody lead?',
@@ -208,7 +212,9 @@ test('without a majority no writes go on, also where the leader lives', () => {
     const episodes = episodesOf(feed);
     const outages = episodes.filter(({ kind }) => kind === 'outage');
     return outages.map(
-      (episode) => explain({ episode, item: null }, { ...CALM, episodes, hasMajority })?.question,
+      (episode) =>
+        explain({ episode, item: null }, { ...CALM, episodes, standstill: hasMajority ? null : TWO_DOWN })
+          ?.question,
     );
   };
   expect(questions(two)).toEqual(['Why do writes go on without n2?']);
@@ -328,4 +334,65 @@ test.each(RECORDED)('%s: nothing is left open in a sentence', (name) => {
     expect(question).toMatch(/^[A-Z].*\?$/);
     expect(steps.length).toBeGreaterThan(0);
   }
+});
+
+function asks(at: number, nodeId: number, { term, index }: { term: number; index: number }): FeedItem {
+  const words = { reason: 'heard nobody', rule: 'E2', logEnd: { index, term: 2 } };
+  return happened(at, nodeId, { type: 'electionStarted', term, preVote: false, ...words });
+}
+
+function runs(at: number, nodeId: number): FeedItem {
+  return { id: at, at: 10_000 + at, source: 'process', nodeId, process: processOf(nodeId) };
+}
+
+/** The card of the last episode of a kind. */
+function cardOf(kind: Episode['kind'], feed: readonly FeedItem[], view = viewAfter()) {
+  const episodes = episodesOf([happened(1, 1, elected), ...feed]);
+  const episode = episodes.findLast((each) => each.kind === kind) as Episode;
+  const card = explain({ episode, item: null }, { ...CALM, episodes, standstill: standstillOf(view) });
+  return {
+    ...card,
+    headline: headlineOf(episode).text,
+    told: card?.steps.map(({ text }) => text).join('\n'),
+  };
+}
+
+test('a follower is cut off, and then the leader dies: every card names both', () => {
+  const faults: NodeFaults = {
+    disk: [],
+    links: [{ id: 'l', peer: 3, direction: 'both', effect: { kind: 'cut' } }],
+  };
+  const feed = [
+    happened(5000, 2, { type: 'faultsChanged', faults }),
+    died(20_000, 1),
+    asks(20_100, 3, { term: 3, index: 9 }),
+  ];
+  const view = viewAfter(statusItem(2, { faults, at: START + 1 }), { type: 'process', process: killed(1) });
+  for (const kind of ['fault', 'outage', 'election'] as const)
+    expect(cardOf(kind, feed, view).answer).toContain('links are cut');
+  expect(cardOf('fault', feed, view).answer).toContain('Nobody leads. n1 was killed');
+  expect(cardOf('election', feed, view).told).toContain('n2: link with n3 cut');
+});
+
+test('after the death of all, who runs again is not called down, and the election has its cause', () => {
+  const feed = [
+    died(5000, 1),
+    died(5001, 2),
+    died(5002, 3),
+    runs(20_000, 2),
+    asks(21_000, 2, { term: 3, index: 9 }),
+  ];
+  expect(cardOf('outage', feed).headline).toBe('n1 and n3 are down: killed by SIGKILL. n2 is running again');
+  expect(cardOf('election', feed).headline).toBe('Nobody leads. n1 was killed by SIGKILL');
+});
+
+test('each campaign is told with the log of its time', () => {
+  const feed = [
+    died(5000, 1),
+    asks(5100, 2, { term: 3, index: 215 }),
+    asks(9000, 2, { term: 4, index: 166 }),
+  ];
+  expect(cardOf('election', feed).told).toMatch(
+    /term 3, with a log up to entry 215.*\n.*term 4, with a log up to entry 166/,
+  );
 });

@@ -89,22 +89,55 @@ export function outageBegin({ items }: Episode): 'start' | 'pause' | 'end' {
   return first.state === 'paused' ? 'pause' : 'start';
 }
 
+const OUTAGE_STATES = {
+  ...{ crashed: 'down', stopped: 'down', unreachable: 'out of reach' },
+  ...{ paused: 'paused', starting: 'starting', running: 'running' },
+} as const;
+
+/** How each node of an outage is at its last item. One that runs is back only when it follows a leader. */
+export function outageStates({ items, nodes }: Episode) {
+  const states = items.flatMap((item) =>
+    item.source === 'process' && nodes.includes(item.nodeId)
+      ? [[item.nodeId, OUTAGE_STATES[item.process.state]] as const]
+      : [],
+  );
+  return new Map(states.sort(([left], [right]) => left - right));
+}
+
+/** From the first change of a process: what was near an outage may have been before it. */
+export function outageMs({ items, from }: Episode, to: number): number {
+  return to - (items.find(({ source }) => source === 'process')?.at ?? from);
+}
+
+/** `n2 and n3 are down: power cut. n1 is running again` */
+function openOutageWords(episode: Episode): string {
+  const states = [...outageStates(episode)];
+  const sentences = [...new Set(Object.values(OUTAGE_STATES))].flatMap((state) => {
+    const ids = states.flatMap(([id, its]) => (its === state ? id : []));
+    if (ids.length === 0) return [];
+    const last = episode.items.findLast(({ source, nodeId }) => source === 'process' && nodeId === ids[0]);
+    const exit = last?.source === 'process' && state !== 'paused' ? last.process.exit : null;
+    const why = exit === null ? '' : `: ${firstReason(exit.reason)}`;
+    const isBack = state === 'starting' || state === 'running';
+    return `${namesOf(ids)} ${ids.length === 1 ? 'is' : 'are'} ${state}${isBack ? ' again' : why}`;
+  });
+  return sentences.join('. ');
+}
+
 function outageHeadline(episode: Episode): Headline {
   const { nodes, items, to } = episode;
   const first = items.find((item) => item.source === 'process');
-  // What was near an outage may have been before it.
-  const from = first?.at ?? episode.from;
-  const names = listed(nodes.map(nodeName));
+  const names = namesOf(nodes);
   const begin = outageBegin(episode);
   const [is, was] = nodes.length === 1 ? ['is', 'was'] : ['are', 'were'];
   if (begin === 'start')
     return { text: to === null ? `${names} ${is} starting` : `${names} started`, tone: 'good' };
+  if (to === null) return { text: openOutageWords(episode), tone: 'bad' };
   const { exit, state } = first?.process ?? {};
   const how = state === 'unreachable' ? 'out of reach' : begin === 'pause' ? 'paused' : 'down';
   // Before a pause, the exit is that of an earlier process.
   const why = exit == null || begin === 'pause' ? '' : `: ${firstReason(exit.reason)}`;
-  if (to === null) return { text: `${names} ${is} ${how}${why}`, tone: 'bad' };
-  return { text: `${names} ${was} ${how} for ${spanWords(to - from)}${why}`, tone: 'plain' };
+  return { text: `${names} ${was} ${how} for ${spanWords(outageMs(episode, to))}${why}`, tone: 'plain' };
 }
 
 function faultHeadline({ items, from, to }: Episode): Headline {

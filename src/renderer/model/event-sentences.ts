@@ -127,7 +127,7 @@ function raftSentence(event: RaftEvent): Sentence {
           ? `entry ${count(event.fromIndex)}`
           : `entries ${count(event.fromIndex)} to ${count(event.toIndex)}`;
       return {
-        text: `Removed ${entries} that conflict with the leader's log`,
+        text: `Removed ${entries}, in conflict with the leader's log`,
         kind: 'log',
         tone: 'warn',
         rule,

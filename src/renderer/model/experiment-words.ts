@@ -6,6 +6,7 @@ import { type FailoverStep, findingsWords, nextFailoverStep } from '../../shared
 import { nodeName } from './appearance.ts';
 import { count, listed } from './figures.ts';
 import { currentLeader, memoryLoss } from './health.ts';
+import { standstillOf } from './standstill.ts';
 
 /** Flat, so that two of them can be compared. */
 export interface ExperimentWords {
@@ -29,7 +30,16 @@ export function experimentWords(view: ClusterView): ExperimentWords {
   const button = { label: next.label, does: step.kind, nodeId: 'nodeId' in step ? step.nodeId : null };
   const loss = hasMajority(view) ? memoryLoss(view) : null;
   if (loss !== null) return { ...lossWords(loss), ...button, tone: 'bad' };
-  if (experiment === null || !hasMajority(view) || isPast(experiment, step, view)) {
+  const standstill = standstillOf(view);
+  if (standstill !== null && standstill.cause !== 'down') {
+    return {
+      headline: 'No majority can work together.',
+      detail: `Writes wait: ${standstill.reason}.`,
+      ...button,
+      tone: 'bad',
+    };
+  }
+  if (experiment === null || standstill !== null || isPast(experiment, step, view)) {
     return { ...next, ...button, tone: 'plain' };
   }
   if (experiment.stage === 'stopped') {

@@ -8,6 +8,7 @@ import { alarmSentence } from './alarm-words.ts';
 import { isDown, isUp, nodeName } from './appearance.ts';
 import { count, listed } from './figures.ts';
 import { type LinkState, linkCondition, linkFaultsInWords, linkStates } from './links.ts';
+import { standstillOf } from './standstill.ts';
 
 export interface Health {
   level: 'good' | 'warn' | 'bad' | 'waiting';
@@ -20,20 +21,20 @@ export const CATCHING_UP_MS = 1500;
 export function healthOf(view: ClusterView): Health {
   const { nodes } = view;
   if (nodes.length === 0) return { level: 'waiting', words: 'Starting…' };
-  const short = votingSides(view).find((side) => side.up < side.needed);
-  if (short !== undefined) {
+  const rivals = rivalLeaders(nodes);
+  if (rivals !== null) return { level: 'bad', words: rivals };
+  const standstill = standstillOf(view);
+  if (standstill !== null) {
     const starting = nodes.some(({ process }) => process.state === 'starting');
     const fallen = nodes.some((node) => isDown(node) || node.process.state === 'paused');
-    if (starting && !fallen) return { level: 'waiting', words: 'Starting…' };
-    return { level: 'bad', words: `No quorum: ${short.up} of ${short.voters.length} up` };
+    if (standstill.cause === 'down' && starting && !fallen) return { level: 'waiting', words: 'Starting…' };
+    return { level: 'bad', words: standstill.words };
   }
   if (nodes.some(isUp) && nodes.filter(isUp).every(({ status }) => status === null)) {
     return { level: 'waiting', words: 'Starting…' };
   }
   if (currentLeader(view) === null && followedLeader(view) === null) {
-    const loss = memoryLoss(view);
-    if (loss === null) return { level: 'warn', words: 'Electing…' };
-    return { level: 'bad', words: `Nobody can lead: ${loss.names} lost entries` };
+    return { level: 'warn', words: 'Electing…' };
   }
   const troubles = [...troublesOf(settled(view)), ...catchingUp(view)];
   if (troubles.length === 0) {
@@ -43,6 +44,18 @@ export function healthOf(view: ClusterView): Health {
   const more = troubles.length > 2 ? `, and ${troubles.length - 1} more` : '';
   const named = more === '' ? troubles.join(', ') : troubles[0];
   return { level: 'warn', words: `Degraded: ${named}${more}` };
+}
+
+/** What Raft rules out, and a recording of another program may show. [E4] */
+function rivalLeaders(nodes: readonly NodeView[]): string | null {
+  const leaders = new Map<number, string>();
+  for (const { process, status } of nodes) {
+    if (status?.raft.role !== 'leader' || status.raft.currentTerm === 0) continue;
+    const [term, name] = [status.raft.currentTerm, nodeName(process.nodeId)];
+    if (leaders.has(term)) return `${leaders.get(term)} and ${name} both lead term ${term}`;
+    leaders.set(term, name);
+  }
+  return null;
 }
 
 /** The leader. Null also when a majority is in a later term already, and does not follow it any more. */

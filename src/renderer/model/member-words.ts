@@ -3,6 +3,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
 import {
   forecastRemoval,
+  hasMajority,
   type Membership,
   majorityWords,
   membershipOf,
@@ -13,6 +14,7 @@ import {
 import type { ClusterView, MemberChangeView, NodeView } from '../../../engine/tape/picture.ts';
 import { nodeName } from './appearance.ts';
 import { bytes, count } from './figures.ts';
+import { standstillOf } from './standstill.ts';
 
 /** `null` where nothing has to be said: a voter in quiet times. */
 export function membershipBadge(membership: Membership): string | null {
@@ -71,7 +73,7 @@ export interface QuorumSentence {
   majority: string;
   /** `3 up`, `2 up and 2 up` */
   up: string;
-  /** `can lose 1 more`; empty when a majority is missing, or nobody knows. */
+  /** `can lose 1 more`; empty when too few are up, or nobody knows. */
   spare: string;
   isJoint: boolean;
   holds: boolean;
@@ -89,12 +91,13 @@ export function quorumSentence(view: Pick<ClusterView, 'nodes'>): QuorumSentence
     learners === ''
       ? ''
       : ` ${learners} ${members.learners.length === 1 ? 'is' : 'are'} sent everything and not counted.`;
+  const holds = standstillOf(view) === null;
   return {
     majority,
     up: sides.map((side) => `${side.up} up`).join(' and '),
-    spare: spareWords(spareVoters(view, sides)),
+    spare: holds ? spareWords(spareVoters(view, sides)) : hasMajority(view) ? 'too few can take part' : '',
     isJoint,
-    holds: sides.every((side) => side.up >= side.needed),
+    holds,
     why: isJoint
       ? `The members are changing: until it is done every election and every write needs a majority of the old voters and of the new ones, ${majority} [M2].${rest}`
       : `Every election and every write needs ${majority}.${rest}`,

@@ -9,24 +9,37 @@ import {
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { FailoverFindings, FailoverGap } from '../../../engine/tape/picture.ts';
 import { nodeName } from '../model/appearance.ts';
-import { spanWords } from '../model/episode-words.ts';
+import { headlineOf, outageBegin, spanWords } from '../model/episode-words.ts';
 import { count, listed } from '../model/figures.ts';
 import { compareLogs, electionSteps, moreWords } from './election-steps.ts';
-import type { Context, Explanation, Step } from './explanation.ts';
+import { type Context, type Explanation, episodesDuring, type Step } from './explanation.ts';
 
 export function explainElection(episode: Episode, context: Context): Explanation {
   const facts = electionFacts(episode);
   const winner = episode.after?.leaderId ?? null;
   const rival = winner === null ? null : rivalOf(winner, episode, facts);
+  const steps = electionSteps(episode, facts);
+  const troubles = troubleSteps(episode, steps[0]?.at ?? episode.from, context);
   return {
     question: questionOf(episode, facts, rival, context),
     answer: winner === null ? withoutWinner(episode, facts, context) : decisive(winner, rival, facts),
-    steps: [...electionSteps(episode, facts), ...removalSteps(episode, context)].sort(
+    steps: [...steps, ...troubles, ...removalSteps(episode, context)].sort(
       (left, right) => left.at - right.at,
     ),
     otherwise: winner === null || rival === null ? null : otherwise(winner, rival, facts),
     clients: clientsWords(facts, context),
   };
+}
+
+/** What else was broken, beside its cause. What is older than the first step, at `firstAt`, stands right behind that. */
+function troubleSteps(episode: Episode, firstAt: number, context: Context): readonly Step[] {
+  return episodesDuring(episode, context).flatMap((other) => {
+    const isTrouble = other.kind === 'fault' || (other.kind === 'outage' && outageBegin(other) !== 'start');
+    const isTold = other.id === episode.cause?.id && (other.kind === 'fault' || other.nodes.length === 1);
+    if (!isTrouble || isTold) return [];
+    const text = `Meanwhile, ${headlineOf(other).text}.`;
+    return { at: Math.max(firstAt, other.from), nodeId: null, text, rules: [], about: other };
+  });
 }
 
 /** What the old leader alone still had when it came back. */
@@ -81,26 +94,25 @@ function questionOf(
   const leads = !episodes.some(({ kind, from }) => kind === 'election' && from > episode.from);
   const others =
     facts.end?.how === 'handedOver' && before !== null
-      ? `, and ${nodeName(before.leaderId)} no more`
+      ? ` in place of ${nodeName(before.leaderId)}`
       : rival === null
         ? ''
         : `, and not ${nodeName(rival)}`;
   return leads ? `Why does ${name} lead${others}?` : `Why was ${name} elected${others}?`;
 }
 
-function withoutWinner({ before, to }: Episode, facts: ElectionFacts, { hasMajority }: Context): string {
+function withoutWinner({ before, to }: Episode, facts: ElectionFacts, { standstill }: Context): string {
   const isAnswered = facts.campaigns.some(({ answers }) => answers.length > 0);
   const leadsOn = to !== null && before !== null;
   if (leadsOn && isAnswered && facts.end?.how === 'silent') {
     return `${nodeName(before.leaderId)} led and was well, so the others refused.`;
   }
   const asked = listed(facts.candidates.map(nodeName));
-  if (asked === '') return 'Nobody has asked for votes yet.';
+  const why = to === null && standstill !== null ? `: ${standstill.reason}` : '';
+  if (asked === '') return why === '' ? 'Nobody has asked for votes yet.' : `Nobody can be elected${why}.`;
   const isUntold = facts.campaigns.length === 0;
-  if (isAnswered || isUntold) return `${asked} asked for votes, and too few said yes.`;
-  if (!leadsOn && !hasMajority)
-    return `${asked} asked for votes, and nobody answered: no majority is up and in reach.`;
-  return `${asked} asked for votes, and nobody ${to === null ? 'has answered yet' : 'answered'}.`;
+  if (isAnswered || isUntold) return `${asked} asked for votes, and too few said yes${why}.`;
+  return `${asked} asked for votes, and nobody ${to === null && why === '' ? 'has answered yet' : 'answered'}${why}.`;
 }
 
 /** What decided between the two. */
@@ -202,11 +214,15 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
   };
 }
 
-function clientsWords({ failover }: ElectionFacts, { experiment }: Context): string | null {
+function clientsWords({ failover }: ElectionFacts, { experiment, standstill }: Context): string | null {
   if (failover === null) return null;
   const { id, gapMs, measuredFrom, writes } = failover;
   if (gapMs === null) {
-    return 'No write is acknowledged at the moment. What was acknowledged before is on a majority of the disks.';
+    const before =
+      standstill?.cause === 'memory'
+        ? 'Disks have lost entries, so a leader elected now might lack writes that were acknowledged.'
+        : 'Every write before was on a majority of the disks when it was acknowledged.';
+    return `No write is acknowledged at the moment. ${before}`;
   }
   const gap =
     measuredFrom === 'acknowledgement'

@@ -33,7 +33,7 @@ export function electionSteps({ before, after, cause }: Episode, facts: Election
   }
   for (const { campaign, times } of folded(campaigns)) {
     const hasWon = campaign.candidate === after?.leaderId && campaign.term === after.term;
-    steps.push(campaignStep(campaign, times, { logEnds: facts.logEnds, votes: hasWon ? votes : [] }));
+    steps.push(campaignStep(campaign, times, hasWon ? votes : []));
   }
   if (after !== null && wonAt !== null) {
     const name = nodeName(after.leaderId);
@@ -77,18 +77,13 @@ function folded(campaigns: readonly Campaign[]): readonly Folded[] {
 }
 
 /** `votes`: those that made the candidate leader; empty when they did not. */
-function campaignStep(
-  campaign: Campaign,
-  times: number,
-  { logEnds, votes }: Pick<ElectionFacts, 'logEnds' | 'votes'>,
-): Step {
-  const { at, candidate, term, preVote, answers, reason, rule } = campaign;
+function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[]): Step {
+  const { at, candidate, term, preVote, answers, reason, rule, logEnd } = campaign;
   const name = nodeName(candidate);
   // Who is cut off goes on asking, also when this is long over.
   const often =
     times === 1 ? '' : times > 5 && answers.length === 0 ? ' again and again' : ` ${count(times)} times`;
-  const log = logEnds.get(candidate);
-  const upTo = log === undefined || log.index === 0 ? '' : `, with a log up to entry ${count(log.index)}`;
+  const upTo = logEnd.index === 0 ? '' : `, with a log up to entry ${count(logEnd.index)}`;
   const what = preVote
     ? `asked${often} whether it could win term ${term}`
     : `asked${often} for votes in term ${term}${upTo}`;
@@ -99,7 +94,7 @@ function campaignStep(
     : ['E5', ...refusals.map((answer) => answer.rule)];
   return {
     ...{ at, nodeId: null, rules: [...new Set(rules)] },
-    text: `${why} ${what}. ${answersWords(campaign, { logEnds, votes })}`,
+    text: `${why} ${what}. ${answersWords(campaign, votes)}`,
   };
 }
 
@@ -109,41 +104,52 @@ function whyAsked(name: string, reason: string): string {
   return reason.startsWith('heard') ? `${name} ${reason} and` : `${capital(reason)}: ${name}`;
 }
 
-function answersWords(
-  { candidate, answers, preVote }: Campaign,
-  { logEnds, votes: counted }: Pick<ElectionFacts, 'logEnds' | 'votes'>,
-): string {
+function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
+  const { answers, preVote } = campaign;
   if (answers.length === 0) return 'Nobody answered.';
-  // Whoever is asked again says so again.
-  const yes = [...new Set(answers.filter(({ granted }) => granted).map(({ voter }) => voter))];
+  const granted = answers.filter((answer) => answer.granted);
+  const hasAgreed = ({ voter }: Answer) => granted.some((answer) => answer.voter === voter);
   const isLast = (answer: Answer) => answers.findLast(({ voter }) => voter === answer.voter) === answer;
-  const refused = answers.filter(
-    (answer) => !answer.granted && (isLast(answer) || yes.includes(answer.voter)),
+  const refused = answers.filter((answer) => !answer.granted && (isLast(answer) || hasAgreed(answer)));
+  const yes = together(granted, (answer, voters) => {
+    if (preVote) return `${listed(voters)} said yes.`;
+    // A vote leaves a node only when it is on its disk.
+    const isLate = counted.length > 0 && !counted.includes(answer.voter);
+    return isLate
+      ? `${listed(voters)} agreed as well, when a majority had voted.`
+      : voteWords(voters, answer, campaign);
+  });
+  const no = together(refused, (answer, voters) =>
+    hasAgreed(answer)
+      ? `Before that ${listed(voters)} had refused: ${answer.reason}.`
+      : `${listed(voters)} refused: ${answer.reason}.`,
   );
-  const no = refused.map(({ voter, reason }) =>
-    yes.includes(voter)
-      ? `Before that ${nodeName(voter)} had refused: ${reason}.`
-      : `${nodeName(voter)} refused: ${reason}.`,
-  );
-  // A vote leaves a node only when it is on its disk.
-  const isLate = (voter: NodeId) => counted.length > 0 && !counted.includes(voter);
-  const votes = preVote
-    ? []
-    : yes.map((voter) =>
-        isLate(voter)
-          ? `${nodeName(voter)} agreed as well, when a majority had voted.`
-          : voteWords(voter, candidate, logEnds),
-      );
-  const agreed = preVote && yes.length > 0 ? [`${listed(yes.map(nodeName))} said yes.`] : [];
-  return [...agreed, ...votes, ...new Set(no)].join(' ');
+  return [...yes, ...no].join(' ');
 }
 
-function voteWords(voter: NodeId, candidate: NodeId, logEnds: ElectionFacts['logEnds']): string {
-  const voted = `${nodeName(voter)} voted for it`;
-  const [log, own] = [logEnds.get(candidate), logEnds.get(voter)];
-  if (log === undefined || own === undefined || log.index === 0) return `${voted}.`;
-  if (compareLogs(log, own) === 0) return `${voted}: its own log ends with the same entry.`;
-  return `${voted}: its own log ends with entry ${count(own.index)}, so it has nothing that ${nodeName(candidate)} lacks.`;
+/** One sentence for all voters of whom the same is to be said. */
+function together(
+  answers: readonly Answer[],
+  say: (answer: Answer, voters: readonly string[]) => string,
+): string[] {
+  const sentences = answers.map((answer) => {
+    const alike = answers.filter((other) => say(other, []) === say(answer, []));
+    return say(answer, [...new Set(alike.map(({ voter }) => nodeName(voter)))]);
+  });
+  return [...new Set(sentences)];
+}
+
+function voteWords(
+  voters: readonly string[],
+  { logEnd: own }: Answer,
+  { candidate, logEnd }: Campaign,
+): string {
+  const voted = `${listed(voters)} voted for it`;
+  if (logEnd.index === 0) return `${voted}.`;
+  const [ends, has] =
+    voters.length === 1 ? ['its own log ends', 'it has'] : ['their own logs end', 'they have'];
+  if (compareLogs(logEnd, own) === 0) return `${voted}: ${ends} with the same entry.`;
+  return `${voted}: ${ends} with entry ${count(own.index)}, so ${has} nothing that ${nodeName(candidate)} lacks.`;
 }
 
 function capital(text: string): string {

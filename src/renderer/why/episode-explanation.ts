@@ -3,14 +3,16 @@ import { electionFacts } from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { isDown, nodeName } from '../model/appearance.ts';
-import { headlineOf, outageBegin, spanWords } from '../model/episode-words.ts';
+import { headlineOf, outageBegin, outageMs, outageStates, spanWords } from '../model/episode-words.ts';
 import { isEcho, logWords, sentenceOf } from '../model/event-sentences.ts';
 import { listed } from '../model/figures.ts';
-import type { Context, Explanation, Step } from './explanation.ts';
+import { type Context, type Explanation, episodesDuring, type Step } from './explanation.ts';
 
 export function explainOutage(episode: Episode, context: Context): Explanation {
-  const { nodes, items, from, to } = episode;
-  const names = listed(nodes.map(nodeName));
+  const { nodes, items, to } = episode;
+  const { standstill } = context;
+  const away = [...outageStates(episode)].flatMap(([id, state]) => (state === 'running' ? [] : id));
+  const names = listed((to === null && away.length > 0 ? away : nodes).map(nodeName));
   const common = { steps: stepsOf(episode, context), otherwise: null, clients: null };
   if (outageBegin(episode) === 'start') {
     const answer =
@@ -23,11 +25,15 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
       started?.source === 'node' && started.event.type === 'started' && nodes.length === 1
         ? ` It had ${logWords(started.event.lastIndex)} on its disk, and gets from its leader what it missed.`
         : '';
-    const away = `${names} ${nodes.length === 1 ? 'was' : 'were'} away for ${spanWords(to - from)}.`;
-    return { ...common, question: `How did ${names} come back?`, answer: `${away}${had}` };
+    const span = `${names} ${nodes.length === 1 ? 'was' : 'were'} away for ${spanWords(outageMs(episode, to))}.`;
+    return { ...common, question: `How did ${names} come back?`, answer: `${span}${had}` };
   }
-  if (!context.hasMajority) {
-    const answer = 'Too few are left for a majority, so nobody can lead and no write can be acknowledged.';
+  if (away.length === 0) {
+    const answer = `A leader to follow${standstill === null ? '' : `, and there is none: ${standstill.reason}`}.`;
+    return { ...common, question: `What ${nodes.length === 1 ? 'does' : 'do'} ${names} wait for?`, answer };
+  }
+  if (standstill !== null) {
+    const answer = `A write must reach the disks of a majority, but ${standstill.reason}.`;
     const otherwise = {
       title: 'Had they acknowledged writes all the same',
       text: 'The others, once they are back, could elect a leader that has never heard of them.',
@@ -63,22 +69,37 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
 }
 
 export function explainFault(episode: Episode, context: Context): Explanation {
-  const effects = effectsOf(episode, context).map((effect) => `${headlineOf(effect).text}.`);
-  const name = nodeName(episode.nodes[0] ?? 0);
-  const isDisk = episode.items.some(
-    (item) =>
-      item.source === 'node' && item.event.type === 'faultsChanged' && item.event.faults.disk.length > 0,
-  );
+  const faulty = (where: 'disk' | 'links') => {
+    const ids = episode.items.flatMap((item) =>
+      item.source === 'node' && item.event.type === 'faultsChanged' && item.event.faults[where].length > 0
+        ? item.nodeId
+        : [],
+    );
+    return [...new Set(ids)].map((id) => `${nodeName(id)}’s`);
+  };
+  const disks = faulty('disk');
+  const where = disks.length > 0 ? `with ${listed(disks)} disk` : `on ${listed(faulty('links'))} links`;
+  const { standstill } = context;
+  const now =
+    episode.to === null && standstill !== null ? ` Nothing can be written now: ${standstill.reason}.` : '';
   return {
-    question: `What came of the trouble ${isDisk ? `with ${name}’s disk` : `on ${name}’s links`}?`,
-    answer:
-      effects.length > 0
-        ? effects.join(' ')
-        : 'No other leader was needed: a majority heard the one that there was.',
+    question: `What came of the trouble ${where}?`,
+    answer: `${faultOutcome(episode, context)}${now}`,
     steps: stepsOf(episode, context),
     otherwise: deposed(effectsOf(episode, context)),
     clients: null,
   };
+}
+
+function faultOutcome(episode: Episode, context: Context): string {
+  const told = (episodes: readonly Episode[]) =>
+    episodes.map((each) => `${headlineOf(each).text}.`).join(' ');
+  const effects = effectsOf(episode, context);
+  if (effects.length > 0) return told(effects);
+  const elections = episodesDuring(episode, context).filter(({ kind }) => kind === 'election');
+  if (elections.length > 0) return `It came together with something else. ${told(elections.slice(-1))}`;
+  if (episode.to === null && context.standstill !== null) return 'No other leader has been elected.';
+  return 'No other leader was needed: a majority heard the one that there was.';
 }
 
 /** Where a leader heard no majority any more, and another one was elected. */

@@ -2,6 +2,7 @@
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { ClusterView, FeedItem } from '../../../engine/tape/picture.ts';
+import type { Standstill } from '../model/standstill.ts';
 
 /** The user asks why: about a whole episode, or one event of it. */
 export interface Question {
@@ -32,9 +33,17 @@ export interface Explanation {
   clients: string | null;
 }
 
-/** What an explanation may look up beside the episode: the others, the last experiment, and whether a majority is up. */
+/** What an explanation may look up beside the episode: the others, the last experiment, and what keeps the cluster from writing now. */
 export interface Context {
   episodes: readonly Episode[];
-  hasMajority: boolean;
+  standstill: Standstill | null;
   experiment: ClusterView['experiment'];
+}
+
+/** The others that went on at some time during this one. */
+export function episodesDuring(episode: Episode, { episodes }: Context): readonly Episode[] {
+  const endOf = ({ to }: Episode) => to ?? Number.POSITIVE_INFINITY;
+  return episodes.filter(
+    (other) => other.id !== episode.id && other.from < endOf(episode) && episode.from < endOf(other),
+  );
 }

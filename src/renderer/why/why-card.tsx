@@ -2,10 +2,11 @@
 // clients saw, and the rules behind it.
 import { RotateCcw, X } from 'lucide-react';
 import { type ReactNode, useRef } from 'react';
+import { useShallow } from 'zustand/react/shallow';
 import type { Episode } from '../../../engine/tape/episodes.ts';
-import { hasMajority } from '../../../engine/tape/membership.ts';
 import { headlineOf } from '../model/episode-words.ts';
 import { episodesIn } from '../model/feed-episodes.ts';
+import { standstillOf } from '../model/standstill.ts';
 import { Button, IconButton } from '../parts/button.tsx';
 import { useCluster, usePanel, useView } from '../store/panel-context.tsx';
 import { explain } from './explain.ts';
@@ -64,13 +65,13 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   const isPast = useCluster(({ pastAt }) => pastAt !== null);
   const feed = useView((view) => view.feed);
   const experiment = useView((view) => view.experiment);
-  const isMajorityUp = useView(hasMajority);
+  const standstill = useView(useShallow(standstillOf));
   const last = useRef<{ asked: Question; episode: Episode; explanation: Explanation | null }>(null);
   const episodes = episodesIn(feed);
   const episode = episodes.find((other) => isSame(other, asked.episode)) ?? asked.episode;
   const kept = last.current?.asked === asked ? last.current : null;
   if (kept !== null && isPast && episode.items.length <= kept.episode.items.length) return kept;
-  const explanation = explain({ ...asked, episode }, { episodes, experiment, hasMajority: isMajorityUp });
+  const explanation = explain({ ...asked, episode }, { episodes, experiment, standstill });
   last.current = { asked, episode, explanation };
   return last.current;
 }

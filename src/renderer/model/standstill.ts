@@ -1,0 +1,64 @@
+// Why nothing can be written, however long one waits. The top bar, the stage and every "Why?" say it from here.
+import type { Alarm } from '../../../engine/control/node-status.ts';
+import { isCut, votingSides } from '../../../engine/tape/membership.ts';
+import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
+import { nodeName } from './appearance.ts';
+import { listed } from './figures.ts';
+
+export interface Standstill {
+  cause: 'down' | 'links' | 'memory' | 'disks';
+  /** For the top bar. */
+  words: string;
+  /** Goes on after a colon. */
+  reason: string;
+}
+
+/** Null while a majority can work together, also when it has no leader yet. */
+export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | null {
+  const sides = votingSides(view);
+  const short = sides.find(({ up, needed }) => up < needed);
+  if (short !== undefined) {
+    const words = `No quorum: ${short.up} of ${short.voters.length} up`;
+    return { cause: 'down', words, reason: 'no majority is up and in reach' };
+  }
+  const running = view.nodes.filter(
+    (node) => node.process.state === 'running' && sides.some(({ voters }) => voters.includes(idOf(node))),
+  );
+  // Of members elsewhere, all may be up and none in reach from here.
+  if (running.length === 0) return null;
+  const hasMajority = (leader: NodeView, without: readonly NodeView[]) => {
+    const lost = running.filter((other) => without.includes(other) || isCut(leader, other)).map(idOf);
+    return sides.every(
+      ({ voters, up, needed }) => up - lost.filter((id) => voters.includes(id)).length >= needed,
+    );
+  };
+  const canDoWithout = (some: readonly NodeView[]) => running.some((leader) => hasMajority(leader, some));
+  if (!canDoWithout([])) {
+    const reason = 'links are cut, so no node that is up reaches a majority';
+    return { cause: 'links', words: 'No quorum: links are cut', reason };
+  }
+  // A leader sends them what they have lost, and then they vote again. [E11] [E14]
+  const isLed = running.some(({ status }) => status?.raft.role === 'leader');
+  const forgetful = isLed ? [] : withAlarm(running, ['refetching']);
+  if (!canDoWithout(forgetful)) {
+    const lost = `${namesOf(forgetful)} lost entries`;
+    const reason = `${lost}, and may not vote until a leader has sent them again`;
+    return { cause: 'memory', words: `Nobody can lead: ${lost}`, reason };
+  }
+  const unable = withAlarm(running, ['noSpace', 'diskHung']);
+  if (canDoWithout([...forgetful, ...unable])) return null;
+  const stuck = `${namesOf(unable)} can store nothing`;
+  return { cause: 'disks', words: `No writes: ${stuck}`, reason: `${stuck}, and the others are no majority` };
+}
+
+function withAlarm(nodes: readonly NodeView[], alarms: readonly Alarm[]): readonly NodeView[] {
+  return nodes.filter(({ status }) => status?.alarms.some((alarm) => alarms.includes(alarm)));
+}
+
+function idOf({ process }: NodeView) {
+  return process.nodeId;
+}
+
+function namesOf(nodes: readonly NodeView[]): string {
+  return listed(nodes.map(idOf).map(nodeName));
+}
