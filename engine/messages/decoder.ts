@@ -10,7 +10,7 @@ import { crc32 } from '../bytes/crc32.ts';
 import { DecodeError } from '../bytes/decode-error.ts';
 import { readU16, readU32, readU48 } from '../bytes/little-endian.ts';
 import { decodeConfiguration } from '../operations/configuration-codec.ts';
-import { FRAME_HEADER_BYTES, type FramedEntry, readEntry } from '../operations/entry-frame.ts';
+import { copyFrames, FRAME_HEADER_BYTES, type FramedEntry, readEntry } from '../operations/entry-frame.ts';
 import {
   type AppendEntries,
   EntryKind,
@@ -240,9 +240,17 @@ function decodePlain({ from, to, term }: Prefix, code: number, flag: boolean, re
     case MessageCode.RequestVoteResponse:
       return { type: 'RequestVoteResponse', from, to, term, voteGranted: flag };
     case MessageCode.AppendEntriesResponse: {
-      const numbers = { matchIndex: reader.u48(), prevLogIndex: reader.u48() };
-      const conflict = { conflictIndex: reader.u48(), conflictTerm: reader.u48() };
-      return { type: 'AppendEntriesResponse', from, to, term, success: flag, ...numbers, ...conflict };
+      return {
+        type: 'AppendEntriesResponse',
+        from,
+        to,
+        term,
+        success: flag,
+        matchIndex: reader.u48(),
+        prevLogIndex: reader.u48(),
+        conflictIndex: reader.u48(),
+        conflictTerm: reader.u48(),
+      };
     }
     case MessageCode.Heartbeat:
       unflagged(flag, reader);
@@ -283,18 +291,11 @@ function readRest(reader: ByteReader): Uint8Array {
   return reader.bytes.subarray(start, reader.end);
 }
 
-/** Not `slice`: on a Buffer of Node.js that is a view. */
-function copyOf(bytes: Uint8Array, start: number, end: number): Uint8Array {
-  const copy = new Uint8Array(end - start);
-  copy.set(bytes.subarray(start, end));
-  return copy;
-}
-
 function decodeAppendEntries({ from, to, term }: Prefix, reader: ByteReader, shared: boolean): AppendEntries {
   const prevLogIndex = reader.u48();
   const prevLogTerm = reader.u48();
   const leaderCommit = reader.u48();
-  const placed = { requestId: reader.u48(), firstIndex: reader.u48() };
+  const place = { requestId: reader.u48(), firstIndex: reader.u48() };
   const entries = decodeEntries(reader, prevLogIndex, shared);
   let lastTerm = prevLogTerm;
   for (const { index, term: termThere } of entries) {
@@ -304,10 +305,8 @@ function decodeAppendEntries({ from, to, term }: Prefix, reader: ByteReader, sha
     }
     lastTerm = termThere;
   }
-  return {
-    ...{ type: 'AppendEntries', from, to, term, prevLogIndex, prevLogTerm, entries, leaderCommit },
-    placed: placed.requestId === 0 ? null : placed,
-  };
+  const placed = place.requestId === 0 ? null : place;
+  return { type: 'AppendEntries', from, to, term, prevLogIndex, prevLogTerm, entries, leaderCommit, placed };
 }
 
 /** All entries up to the end of the frame. The first one has the index after `indexBefore`. */
@@ -315,8 +314,8 @@ function decodeEntries(reader: ByteReader, indexBefore: number, shared: boolean)
   const count = reader.u32();
   // A faulty count must not make this loop for long.
   if (count * FRAME_HEADER_BYTES > reader.left) reader.fail(`${count} entries in ${reader.left} bytes`);
-  const start = reader.skip(reader.left);
-  const bytes = shared ? copyOf(reader.bytes, start, reader.end) : reader.bytes.subarray(start, reader.end);
+  const frames = readRest(reader);
+  const bytes = shared ? copyFrames(frames) : frames;
   const entries: FramedEntry[] = [];
   let offset = 0;
   for (let index = indexBefore + 1; index <= indexBefore + count; index++) {
@@ -370,9 +369,8 @@ function decodeInstallSnapshot(
   };
   const start = reader.skip(dataBytes);
   reader.finish();
-  const data = shared
-    ? copyOf(reader.bytes, start, start + dataBytes)
-    : reader.bytes.subarray(start, start + dataBytes);
+  const view = reader.bytes.subarray(start, start + dataBytes);
+  const data = shared ? new Uint8Array(view) : view;
   return {
     type: 'InstallSnapshot',
     ...prefix,

@@ -36,6 +36,8 @@ function seedOf({ clusterId, peerSecret, password }: NodeConfig): number {
 /** To be called before anything is stored. `config` is null in a process that will not run a node. */
 export function installHostCodecs(config: NodeConfig | null): void {
   if (config !== null) installHashSeed(seedOf(config));
+  // Messages to peers are joined in this pool. With its usual 8 KiB, every second or third one needs new memory.
+  Buffer.poolSize = 64 * 1024;
   installByteStringCodec(NODE_CODEC);
   installCrc32((bytes, seed) => crc32(bytes, seed));
 }

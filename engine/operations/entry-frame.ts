@@ -80,13 +80,26 @@ export function allocateEntry(kind: EntryKind, dataBytes: number): FramedEntry {
     );
   }
   if (length > SLAB_FRAME_BYTES_MAX) return new FramedEntry(kind, new Uint8Array(length), 0, length);
+  const start = reserveInSlab(length);
+  return new FramedEntry(kind, slab, start, slabUsed);
+}
+
+/** A copy of frames that have come in a message. Short runs share a slab, like proposals. */
+export function copyFrames(frames: Uint8Array): Uint8Array {
+  if (frames.length > SLAB_FRAME_BYTES_MAX) return new Uint8Array(frames);
+  const start = reserveInSlab(frames.length);
+  slab.set(frames, start);
+  return slab.subarray(start, slabUsed);
+}
+
+/** Returns where the bytes begin in `slab`, which may be a new one afterwards. */
+function reserveInSlab(length: number): number {
   if (slabUsed + length > slab.length) {
     slab = new Uint8Array(SLAB_BYTES);
     slabUsed = 0;
   }
-  const start = slabUsed;
   slabUsed += length;
-  return new FramedEntry(kind, slab, start, slabUsed);
+  return slabUsed - length;
 }
 
 /** Writes the header of the frame `bytes[start, end)`, whose data is already in place, and its CRC. */

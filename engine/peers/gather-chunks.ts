@@ -12,8 +12,8 @@ export function gatherChunks(chunks: readonly Uint8Array[]): Uint8Array[] {
       runBytes += chunk.length;
       continue;
     }
-    if (at - runStart === 1) gathered.push(chunks[runStart] as Uint8Array);
-    else if (at > runStart) gathered.push(joinChunks(chunks, { start: runStart, end: at, bytes: runBytes }));
+    // A single one too: V8 keeps a short array on its heap, and to move it out for the socket costs more than this copy.
+    if (at > runStart) gathered.push(joinChunks(chunks, { start: runStart, end: at, bytes: runBytes }));
     if (chunk !== undefined) gathered.push(chunk);
     runStart = at + 1;
     runBytes = 0;

@@ -96,9 +96,11 @@ export class OutgoingConnection {
   flush(): void {
     if (this.#chunks.length === 0 || this.#closed) return;
     for (const chunk of gatherChunks(this.#chunks)) {
-      for (let at = 0; at < chunk.length; at += PIECE_BYTES) {
-        this.#waiting.push(chunk.subarray(at, at + PIECE_BYTES));
+      let rest = chunk;
+      for (; rest.length > PIECE_BYTES; rest = rest.subarray(PIECE_BYTES)) {
+        this.#waiting.push(rest.subarray(0, PIECE_BYTES));
       }
+      this.#waiting.push(rest);
     }
     this.#waitingBytes += this.#chunkBytes;
     this.#chunks = [];
@@ -111,7 +113,8 @@ export class OutgoingConnection {
     while (this.#waiting.length > 0 && this.#socket.writableLength === 0) {
       let count = 0;
       let bytes = 0;
-      this.#socket.cork();
+      // As a rule there is one, which need not be collected.
+      if (this.#waiting.length > 1) this.#socket.cork();
       for (const chunk of this.#waiting) {
         if (bytes + chunk.length > PIECE_BYTES) break;
         this.#socket.write(chunk, this.#write);

@@ -320,8 +320,11 @@ export class Core {
     this.messagesAfterSync.push(this.#address(outgoing));
   }
 
-  #address(outgoing: Outgoing): Message {
-    return { term: this.currentTerm, ...outgoing, from: this.id } as Message;
+  /** In place: to copy objects of so many shapes is slow. */
+  #address(outgoing: Outgoing & { from?: NodeId }): Message {
+    outgoing.term ??= this.currentTerm;
+    outgoing.from = this.id;
+    return outgoing as Message;
   }
 
   emit(event: RaftEvent): void {

@@ -187,8 +187,10 @@ export function continueChange(core: Core): void {
     appendConfiguration(core, onlyOfMembers({ ...core.configuration, votersOutgoing: [] }));
     return;
   }
+  // Counted, not listed: this runs with every commit.
+  const peerCount = core.configuration.voters.length + core.configuration.learners.length - 1;
   if (!isVoter(core.configuration, core.id)) resign(core);
-  else if (core.dismissAtTick === 0 && core.progress.size > core.peers().length) {
+  else if (core.dismissAtTick === 0 && core.progress.size > peerCount) {
     core.dismissAtTick = core.tickCount + core.options.electionTimeoutTicks[1];
     dismissDeparted(core);
   }

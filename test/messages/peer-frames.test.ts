@@ -188,7 +188,7 @@ describe('peer frames', () => {
       },
     ));
 
-  it('entries travel as their frames, uncopied on the way out, in one buffer of their size on the way in', () => {
+  it('entries travel as their frames, uncopied on the way out, side by side in a copy on the way in', () => {
     const sent = append(0, [1, 1, 2]);
     const chunks: Uint8Array[] = [];
     encodeMessage(sent, chunks);
@@ -204,7 +204,12 @@ describe('peer frames', () => {
     if (received?.type !== 'AppendEntries') throw new Error('not AppendEntries');
     const buffers = new Set(received.entries.flatMap((entry) => [entry.data.buffer, entry.frame?.buffer]));
     expect(buffers.size).toBe(1);
-    expect([...buffers][0]?.byteLength).toBe(bytes.length - APPEND_HEAD_BYTES);
+    expect(buffers.has(bytes.buffer)).toBe(false);
+    const [first, last] = [received.entries[0], received.entries.at(-1)].map(
+      (entry) => entry && frameOf(entry),
+    );
+    const end = (last?.byteOffset ?? 0) + (last?.length ?? 0);
+    expect(end - (first?.byteOffset ?? 0)).toBe(bytes.length - APPEND_HEAD_BYTES);
     expect(received.entries.map((entry) => frameOf(entry))).toEqual(sent.entries.map(frameOf));
   });
 
