@@ -469,8 +469,8 @@ class ClusterClient implements Client {
     try {
       line = encodeRequest(request, { forward: this.#forward || undefined });
     } catch (error) {
-      // JSON.stringify throws for an object that contains a bigint or itself.
-      const message = `this cannot be written as JSON: ${(error as Error).message}`;
+      // Such as a key that is a number, or an object that contains a bigint or itself.
+      const message = `this cannot be sent: ${(error as Error).message}`;
       return Promise.reject(refusedLocally('INVALID_ARGUMENT', message));
     }
     return this.#dispatcher.submit({

@@ -91,6 +91,8 @@ const MEMBER_NAMES: Readonly<Record<string, string>> = {
 export function lineMembers(request: object): Fields {
   const members: Fields = {};
   for (const [name, value] of Object.entries(request)) {
+    // JSON would make null of it, which stands for no such option.
+    if (typeof value === 'number' && !Number.isFinite(value)) throw new TypeError(`${name} is ${value}`);
     if (name === 'key') Object.assign(members, keyFields(value));
     else if (name === 'value') Object.assign(members, valueFields(value));
     else if (name === 'expected') {

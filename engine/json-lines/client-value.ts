@@ -11,12 +11,22 @@ function base64(bytes: Uint8Array): string {
   return btoa(readByteString(bytes));
 }
 
+function asBytes(given: unknown): Uint8Array | null {
+  if (ArrayBuffer.isView(given)) return new Uint8Array(given.buffer, given.byteOffset, given.byteLength);
+  return given instanceof ArrayBuffer ? new Uint8Array(given) : null;
+}
+
 export function keyFields(key: ClientKey): { key: string; key_encoding?: 'base64' } {
-  return typeof key === 'string' ? { key } : { key: base64(key), key_encoding: 'base64' };
+  if (typeof key === 'string') return { key };
+  const bytes = asBytes(key);
+  // From JavaScript anything may come, and would pass for no bytes at all.
+  if (bytes === null) throw new TypeError(`a key is a string or a Uint8Array, not of type ${typeof key}`);
+  return { key: base64(bytes), key_encoding: 'base64' };
 }
 
 export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 'base64' | 'json' } {
-  if (value instanceof Uint8Array) return { value: base64(value), encoding: 'base64' };
+  const bytes = asBytes(value);
+  if (bytes !== null) return { value: base64(bytes), encoding: 'base64' };
   if (typeof value === 'bigint' || value instanceof JsonText) {
     return { value: String(value), encoding: 'json' };
   }

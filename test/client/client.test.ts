@@ -489,6 +489,12 @@ describe('bounds', () => {
     expect(await failure(client.set('k', value))).toMatchObject({ code: 'INVALID_ARGUMENT' });
   });
 
+  test('a number is no key, and NaN no time', async () => {
+    const client = clientOf([await node(leads(1, ok))]);
+    expect((await failure(client.set(1 as never, 'v'))).message).toContain('a key is a string or');
+    expect((await failure(client.set('k', 'v', { ttlMs: Number.NaN }))).message).toContain('ttlMs is NaN');
+  });
+
   test('a closed client refuses', async () => {
     const client = createClient({ addresses: ['127.0.0.1:1'] });
     client.close();
