@@ -55,6 +55,15 @@ export function isNear(other: Draft | null | undefined, at: number): other is Dr
   return other != null && at >= other.from - NEAR_MS && at <= (other.to ?? at) + NEAR_MS;
 }
 
+/** The leader before this election cannot go on, as one that was paused or out of reach could. */
+export function hasEnded({ items, cause }: ElectionDraft, leaderId: NodeId): boolean {
+  const own = [...items, ...(cause?.items ?? [])].filter(({ nodeId }) => nodeId === leaderId);
+  if (own.findLast((item) => item.source === 'process')?.process.state === 'crashed') return true;
+  return own.some(
+    (item) => item.source === 'node' && item.event.type === 'roleChanged' && item.event.from === 'leader',
+  );
+}
+
 /** The episode of an item that neither begins nor ends one. Null: it gets an episode of its own. */
 export function nearestDraft(item: FeedItem, drafts: readonly Draft[]): Draft | null {
   const nodes = nodesOf(item);

@@ -5,6 +5,7 @@ import {
   draft,
   type ElectionDraft,
   type FaultDraft,
+  hasEnded,
   isNear,
   type Leadership,
   NEAR_MS,
@@ -168,7 +169,8 @@ export class FeedReader {
     const election = this.#elections.findLast(
       ({ before, winner }) => winner === null && before?.leaderId === leaderId && before.term === term,
     );
-    if (election?.isLost !== true) return;
+    // Over a slow link, a leader is still heard when it has long stepped down or died.
+    if (election?.isLost !== true || hasEnded(election, leaderId)) return;
     election.isLost = false;
     election.to = at;
   }

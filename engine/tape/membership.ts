@@ -113,7 +113,11 @@ function reserves({ nodes }: Pick<ClusterView, 'nodes'>, sides: readonly VotingS
 /** No message passes between them, because of a fault that was made. */
 export function isCut(left: NodeView, right: NodeView): boolean {
   const cuts = (from: NodeView, to: NodeView) =>
-    from.links.some(({ peer, effect }) => peer === to.process.nodeId && effect.kind === 'cut');
+    from.links.some(
+      ({ peer, effect }) =>
+        peer === to.process.nodeId &&
+        (effect.kind === 'cut' || (effect.kind === 'loss' && effect.probability === 1)),
+    );
   return cuts(left, right) || cuts(right, left);
 }
 

@@ -16,24 +16,40 @@ export function trimFeed(feed: readonly FeedItem[], countMax: number): readonly 
   const newestFirst = [...episodesOf(feed)].sort((left, right) => lastAt(right) - lastAt(left));
   // However old it is, the last election tells who leads.
   const lastWon = newestFirst.filter(({ after }) => after !== null).slice(0, 1);
-  for (const { items, cause } of [...lastWon, ...newestFirst]) {
-    const own = [cause?.items ?? [], items].flatMap((of) => shortened(of, EPISODE_ITEMS_MAX));
+  for (const { items, cause, after } of [...lastWon, ...newestFirst]) {
+    const own = [cause?.items ?? [], items].flatMap((of) => shortened(of, EPISODE_ITEMS_MAX, after));
     const wanted = own.filter((item) => !kept.has(item));
     const isTooLong = kept.size + wanted.length > room;
     if (isTooLong && kept.size > 1) break;
-    for (const item of isTooLong ? shortened(wanted, room / 2) : wanted) kept.add(item);
+    for (const item of isTooLong ? shortened(wanted, room / 2, after) : wanted) kept.add(item);
   }
   return feed.filter((item) => kept.has(item));
 }
 
-/** At most twice `countMax`: whatever begins or ends a fault or an outage stays too. */
-function shortened(items: readonly FeedItem[], countMax: number): readonly FeedItem[] {
+/** At most twice `countMax`: whatever decided something stays too. */
+function shortened(
+  items: readonly FeedItem[],
+  countMax: number,
+  winner: Episode['after'],
+): readonly FeedItem[] {
   const end = items.length - (countMax - BEGINNING_ITEMS);
   if (items.length <= countMax) return items;
-  const telling = items
-    .slice(BEGINNING_ITEMS, end)
-    .filter(
-      (item) => item.source === 'process' || (item.source === 'node' && item.event.type === 'faultsChanged'),
-    );
+  const telling = items.slice(BEGINNING_ITEMS, end).filter((item) => isDecisive(item, winner));
   return [...items.slice(0, BEGINNING_ITEMS), ...telling.slice(-countMax), ...items.slice(end)];
+}
+
+/** It begins or ends a fault, an outage or a leadership, or is a part of the campaign that was won. */
+function isDecisive(item: FeedItem, winner: Episode['after']): boolean {
+  if (item.source !== 'node') return item.source !== 'userAction';
+  const { event, nodeId } = item;
+  switch (event.type) {
+    case 'electionStarted':
+      return nodeId === winner?.leaderId && event.term === winner.term;
+    case 'voteCast':
+      return event.candidate === winner?.leaderId && event.term === winner.term;
+    case 'roleChanged':
+      return event.from === 'leader' || event.to === 'leader';
+    default:
+      return ['faultsChanged', 'leaderElected', 'quorumLost', 'transferStarted'].includes(event.type);
+  }
 }

@@ -44,6 +44,9 @@ test('any place is reached by reading its rows alone, and stays while the log gr
   grow();
   fireEvent.wheel(screen.getByRole('table'), { deltaY: -44 });
   await screen.findByText('499998 of n2');
+  fireEvent.change(screen.getByRole('textbox'), { target: { value: '1,234' } });
+  fireEvent.submit(screen.getByRole('textbox'));
+  await screen.findByText('1234 of n2');
   fireEvent.click(screen.getByRole('button', { name: 'Follow' }));
   await screen.findByText('1000005 of n3');
 });

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { NodeFaults } from '../../engine/control/faults.ts';
 import { type Episode, episodesOf } from '../../engine/tape/episodes.ts';
 import type { FeedEvent, FeedItem } from '../../engine/tape/picture.ts';
+import { trimFeed } from '../../engine/tape/trim-feed.ts';
 import { headlineOf } from '../../src/renderer/model/episode-words.ts';
 import { markStyle } from '../../src/renderer/model/mark-words.ts';
 import { standstillOf } from '../../src/renderer/model/standstill.ts';
@@ -395,4 +396,29 @@ test('each campaign is told with the log of its time', () => {
   expect(cardOf('election', feed).told).toMatch(
     /term 3, with a log up to entry 215.*\n.*term 4, with a log up to entry 166/,
   );
+});
+
+test('a heartbeat that comes after its leader has stepped down brings no leader back', () => {
+  const steppedDown = {
+    type: 'roleChanged',
+    term: 2,
+    from: 'leader',
+    to: 'follower',
+    leaderId: 0,
+    reason: 'heard nobody',
+    rule: 'E8',
+  } as const;
+  const late = { type: 'leaderChanged', term: 2, leaderId: 1, rule: 'E4' } as const;
+  expect(cardOf('election', [happened(5000, 1, steppedDown), happened(5500, 3, late)]).headline).toMatch(
+    /^Nobody leads/,
+  );
+});
+
+test('an election keeps its winner, however much a minority asks before and after', () => {
+  const inVain = (from: number) =>
+    Array.from({ length: 200 }, (_, ms) => asks(from + ms, 2, { term: 3, index: 9 }));
+  const won = [asks(6000, 3, { term: 3, index: 9 }), happened(6010, 3, { ...elected, term: 3, leaderId: 3 })];
+  const feed = trimFeed([died(5000, 1), ...inVain(5100), ...won, ...inVain(7000)], 400);
+  expect(feed.length).toBeLessThan(200);
+  expect(cardOf('election', feed).told).toMatch(/n3 asked for votes.*\nn3 had the votes/);
 });

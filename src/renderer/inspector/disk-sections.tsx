@@ -79,7 +79,7 @@ export function LogSection({ disk, keyspace }: { disk: DiskStatus; keyspace: Nod
           ['Size', bytes(disk.bytes)],
           ['Synced to', count(disk.syncedIndex)],
           ['Syncs', count(disk.syncsTotal)],
-          ['Entries synced', count(disk.entriesSyncedTotal)],
+          ['Entries', count(disk.entriesSyncedTotal)],
           ['Entries/sync', perSync],
           ['Sync p50', latency(disk.syncP50Ms)],
           ['Sync p99', latency(disk.syncP99Ms)],

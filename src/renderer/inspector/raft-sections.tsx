@@ -23,7 +23,7 @@ export function HardStateSection({ raft }: { raft: RaftStatus }) {
           ['First index', count(raft.firstIndex)],
           ['Last index', count(raft.lastIndex)],
           ['Last term', raft.lastLogTerm === 0 && raft.lastIndex > 0 ? UNKNOWN : count(raft.lastLogTerm)],
-          ['Snapshot at', raft.lastIncludedIndex === 0 ? 'none' : count(raft.lastIncludedIndex)],
+          ['Log cut at', raft.lastIncludedIndex === 0 ? 'not cut' : count(raft.lastIncludedIndex)],
         ]}
       />
     </Section>

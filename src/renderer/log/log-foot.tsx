@@ -1,10 +1,10 @@
 // The line under the cells: what their colours mean, what is committed, what one node has alone, and the way to any
 // entry.
 import { ChevronsRight } from 'lucide-react';
-import { type FormEvent, useState } from 'react';
 import { count } from '../model/figures.ts';
 import { Button } from '../parts/button.tsx';
 import { useView } from '../store/panel-context.tsx';
+import { IndexField } from './index-field.tsx';
 import type { CellGrid } from './log-window.ts';
 import { type Logs, loneWords, partsOf, termColour } from './node-logs.ts';
 import type { LogView } from './use-log-window.ts';
@@ -52,28 +52,12 @@ export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
 }
 
 function GoTo({ logs, view, onGoTo }: Pick<LogFootProps, 'logs' | 'view' | 'onGoTo'>) {
-  const [text, setText] = useState('');
-  const submit = (event: FormEvent) => {
-    event.preventDefault();
-    const index = Number(text.replace(/\D/g, ''));
-    if (index === 0) return;
+  const goTo = (index: number) => {
     const holder = logs.nodes.find(({ firstIndex, lastIndex }) => firstIndex <= index && index <= lastIndex);
     const nodeId = (holder ?? logs.nodes[0])?.nodeId;
     if (nodeId === undefined) return;
     view.goTo({ nodeId, index });
-    setText('');
     onGoTo();
   };
-  return (
-    <form onSubmit={submit}>
-      <input
-        className="field"
-        inputMode="numeric"
-        placeholder="Go to entry"
-        aria-label="Go to entry"
-        value={text}
-        onChange={(event) => setText(event.target.value)}
-      />
-    </form>
-  );
+  return <IndexField label="Go to entry" onIndex={goTo} />;
 }

@@ -9,6 +9,7 @@ import { Button } from '../parts/button.tsx';
 import { useSize } from '../parts/use-size.ts';
 import { useWheel } from '../parts/use-wheel.ts';
 import { useTape, useView } from '../store/panel-context.tsx';
+import { IndexField } from './index-field.tsx';
 import { LogRow } from './log-row.tsx';
 import { endsOf, type Logs, termColour, termColours } from './node-logs.ts';
 import { useLogPage } from './use-log-page.ts';
@@ -47,7 +48,9 @@ function LogTable() {
       <table className="log-table" aria-label="Entries of the log">
         <thead>
           <tr>
-            <th scope="col">Entry</th>
+            <td>
+              <IndexField label="Go to row" onIndex={setStay} />
+            </td>
             {logs.nodes.map(({ nodeId }) => (
               <th key={nodeId} scope="col" title={nodeName(nodeId)}>
                 {nodeName(nodeId)}
@@ -55,7 +58,7 @@ function LogTable() {
             ))}
             <td>
               <div className="log-whole">
-                <span>{firstIndex > 1 ? `snapshot to ${count(firstIndex - 1)}` : '1'}</span>
+                <span>{firstIndex > 1 ? `snapshot, then ${count(firstIndex)}` : '1'}</span>
                 <input
                   type="range"
                   aria-label="Place in the whole log"

@@ -33,7 +33,7 @@ export function PastHead() {
         </p>
         <p className="text-dim">
           {ageMs > NEWS_MS
-            ? 'Nothing happened in the half minute before.'
+            ? 'No event in the half minute before.'
             : ageMs < 0.1
               ? 'At this very moment'
               : `${milliseconds(ageMs)} before this moment`}

@@ -111,6 +111,11 @@ function withoutWinner({ before, to }: Episode, facts: ElectionFacts, { standsti
   const why = to === null && standstill !== null ? `: ${standstill.reason}` : '';
   if (asked === '') return why === '' ? 'Nobody has asked for votes yet.' : `Nobody can be elected${why}.`;
   const isUntold = facts.campaigns.length === 0;
+  const isLate = facts.campaigns.some(
+    ({ preVote, answers }) => !preVote && answers.some(({ granted }) => granted),
+  );
+  if (isLate)
+    return `${asked} asked for votes, and too few came back in time${why}. A vote leaves a node only when it is on its disk.`;
   if (isAnswered || isUntold) return `${asked} asked for votes, and too few said yes${why}.`;
   return `${asked} asked for votes, and nobody ${to === null && why === '' ? 'has answered yet' : 'answered'}${why}.`;
 }
@@ -131,10 +136,11 @@ function decisive(
     return `${name} had ${moreWords(own, other)}, which ${nodeName(rival)} lacked.`;
   const inVain = campaigns.filter(({ candidate, answers }) => candidate === winner && answers.length === 0);
   if (inVain.length > 2)
-    return `${name} asked ${count(inVain.length)} times before a majority was there to answer.`;
+    return `${name} asked ${count(inVain.length)} times before a majority answered in time.`;
   const split = splitVote(campaigns);
   if (split !== null) return `${split} ${name} was the first to ask again.`;
-  if (rival === null || own === undefined || other === undefined) return null;
+  if (rival === null || own === undefined || other === undefined)
+    return campaigns.length === 0 ? null : `${name} was the first to have the votes of a majority.`;
   const logs =
     ahead === 0
       ? 'Both logs ended alike'

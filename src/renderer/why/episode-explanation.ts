@@ -79,12 +79,13 @@ export function explainFault(episode: Episode, context: Context): Explanation {
   };
   const disks = faulty('disk');
   const where = disks.length > 0 ? `with ${listed(disks)} disk` : `on ${listed(faulty('links'))} links`;
+  const rule = disks.length > 1 ? ' But a write waits until a majority has it on disk.' : '';
   const { standstill } = context;
   const now =
     episode.to === null && standstill !== null ? ` Nothing can be written now: ${standstill.reason}.` : '';
   return {
     question: `What came of the trouble ${where}?`,
-    answer: `${faultOutcome(episode, context)}${now}`,
+    answer: `${faultOutcome(episode, context)}${now || rule}`,
     steps: stepsOf(episode, context),
     otherwise: deposed(effectsOf(episode, context)),
     clients: null,
