@@ -123,6 +123,7 @@ export class Replica {
       ...{ raft, keyspace, wake, time: this.#time, counters: this.#counters, now: clock.now },
       requestTimeoutMs: config.requestTimeoutMs,
       replyBytesPerTurnMax: this.#limits.replyBytesPerTurnMax,
+      isInputHeld: () => this.clients.gate.waiting > 0,
       isDiskFull: () => this.#alarms.has('noSpace'),
       syncInFlightMs: () => store.health().syncInFlightMs,
     });

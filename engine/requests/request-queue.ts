@@ -41,6 +41,8 @@ export interface RequestQueueOptions {
   replyBytesPerTurnMax: number;
   syncInFlightMs(): number;
   isDiskFull(): boolean;
+  /** Requests wait in sockets that are not read: see input-gate.ts. */
+  isInputHeld(): boolean;
   time: ClusterTime;
   /** Milliseconds, monotonic. */
   now(): number;
@@ -68,6 +70,8 @@ export class RequestQueue {
   /** Reads that wait for their round or their entry, in token order. */
   #reads: ReadBatch[] = [];
   readonly #stallDetector: StallDetector;
+  /** `lastApplied` when the time of a write last ran out. */
+  #stalledAt = -1;
   #token = 0;
   /** The term at the end of the last turn. */
   #term = 0;
@@ -424,9 +428,20 @@ export class RequestQueue {
 
   /** Fails requests that have waited too long, but not while the cluster works and they only wait for their turn. [L7] */
   expire(): void {
-    const { requestTimeoutMs, now } = this.#options;
+    const { raft, requestTimeoutMs, now, isInputHeld } = this.#options;
     const patienceMs = this.#stallDetector.patienceMs(requestTimeoutMs, now());
     const arrivedBefore = now() - (this.#isLeaderSilent ? requestTimeoutMs : patienceMs);
+    // Who was not read meanwhile has waited as long, and with a time of its own each would keep the next ones waiting.
+    const isBackedUp = this.#stalledAt === raft.lastApplied && isInputHeld();
+    this.#expireWrites(isBackedUp ? Number.POSITIVE_INFINITY : arrivedBefore);
+    for (const batch of this.#reads) {
+      if (batch.arrivedAt < arrivedBefore && !batch.done) this.#failReads(batch, 'readLate');
+    }
+    while (this.#reads[0]?.done) this.#reads.shift();
+    this.reads.expire();
+  }
+
+  #expireWrites(arrivedBefore: number): void {
     while ((this.#writes[0]?.arrivedAt ?? arrivedBefore) < arrivedBefore) {
       const batch = this.#writes.shift();
       if (batch !== undefined) this.#failWrites(batch, 'writeLate');
@@ -439,15 +454,11 @@ export class RequestQueue {
     while ((this.#pending[0]?.arrivedAt ?? arrivedBefore) < arrivedBefore) {
       this.#failWrites(this.#pending.shift() as WriteBatch, 'notBegun');
     }
-    for (const batch of this.#reads) {
-      if (batch.arrivedAt < arrivedBefore && !batch.done) this.#failReads(batch, 'readLate');
-    }
-    while (this.#reads[0]?.done) this.#reads.shift();
-    this.reads.expire();
   }
 
   /** Fails the writes of the batch that were not applied yet, and the reads that wait for them. */
   #failWrites(batch: WriteBatch, failure: RequestFailure): void {
+    if (failure === 'writeLate' || failure === 'notBegun') this.#stalledAt = this.#options.raft.lastApplied;
     if (failure === 'writeLost' || failure === 'writeLate') this.#failReadsBefore(batch);
     for (let offset = batch.applied; offset < batch.clients.length; offset++) {
       this.#options.counters.proposalsFailedTotal++;

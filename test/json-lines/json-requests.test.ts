@@ -250,6 +250,23 @@ describe('writes', () => {
     expect(opened.said()).toMatchObject([{ id: 4, code: 'UNAVAILABLE' }]);
   });
 
+  test('[L7] what waited in sockets meanwhile does not wait once more, until something is applied again', () => {
+    const opened = openLeader();
+    opened.input.isHeld = true;
+    const repliesAfter = (id: number, ms: number) => {
+      opened.ask(set(id, 'a', 'v'));
+      opened.turn();
+      opened.queue.expire();
+      opened.clock.ms += ms;
+      opened.queue.expire();
+      return opened.said();
+    };
+    expect(repliesAfter(1, REQUEST_TIMEOUT_MS + 1)).toMatchObject([{ id: 1, code: 'TIMEOUT' }]);
+    expect(repliesAfter(2, 1)).toMatchObject([{ id: 2, code: 'TIMEOUT' }]);
+    acknowledge(opened, 3);
+    expect(repliesAfter(3, 1)).toEqual([]);
+  });
+
   test('[L7] nor does it end while a long write reaches the disk in pieces', () => {
     const opened = openLeader();
     opened.ask(set(1, 'a', 'long'));

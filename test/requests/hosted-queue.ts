@@ -27,10 +27,12 @@ export function hostedQueue(start: SingleStart, { clock, historyBytesMax, goOn }
   const counters = new ClientCounters();
   const time = new ClusterTime({ raft, keyspace, clock });
   const disk = { full: false, syncInFlightMs: 0 };
+  const input = { isHeld: false };
   const queue = new RequestQueue({
     ...{ raft, keyspace, counters, time, now: clock.now, wake: () => {} },
     requestTimeoutMs: REQUEST_TIMEOUT_MS,
     replyBytesPerTurnMax: CLIENT_LIMITS_DEFAULT.replyBytesPerTurnMax,
+    isInputHeld: () => input.isHeld,
     isDiskFull: () => disk.full,
     syncInFlightMs: () => disk.syncInFlightMs,
   });
@@ -59,7 +61,7 @@ export function hostedQueue(start: SingleStart, { clock, historyBytesMax, goOn }
     raft.step({ to: 1, ...message } as Message);
     return carryOut();
   };
-  return { single, raft, keyspace, counters, time, disk, queue, turn, hear };
+  return { single, raft, keyspace, counters, time, disk, input, queue, turn, hear };
 }
 
 type HostedQueue = ReturnType<typeof hostedQueue>;
