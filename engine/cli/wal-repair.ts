@@ -119,7 +119,7 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
       `${folder}: ${pc.red('refused')}, nothing was touched`,
       ...said,
       'Start the node as it is: it votes again when it has heard every other node and caught up.',
-      'If it is the only one, put back a copy of its folder, or restore a backup into a new cluster.',
+      'If it is the only one, it says at its start how to go on with what is left.',
     ];
   }
   const { lost } = repair;
