@@ -108,6 +108,8 @@ export class Core {
   electionTimeoutTicks = 0;
   /** The election timer was cut short because the connection to this leader broke; 0 otherwise. [E9] */
   lostLeaderId: NodeId = 0;
+  /** Terms in which this node has voted since it last knew a leader. [E2] */
+  votesWithoutLeader = 0;
   heartbeatElapsedTicks = 0;
 
   /** Successor while leadership is handed over, else 0. [E10] */

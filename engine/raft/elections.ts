@@ -27,6 +27,9 @@ const WHY_AGAIN: Partial<Record<Role, string>> = {
   candidate: 'the last election brought no majority in time',
 };
 
+/** An election gets at most so many times the patience on top of its timeout. */
+const BACK_OFF_MAX = 16;
+
 /** One tick of a node that does not lead. [E2] */
 export function tickElection(core: Core): void {
   core.electionElapsedTicks += 1;
@@ -55,9 +58,20 @@ export function startPreVote(core: Core, why: TransitionReason): void {
 export function startElection(core: Core, isTransfer: boolean, why: TransitionReason): void {
   if (!core.mayCampaign) return;
   becomeCandidate(core, isTransfer, why);
+  backOff(core);
   const logEnd = logEndOf(core);
   core.emit({ type: 'electionStarted', term: core.currentTerm, preVote: false, logEnd, ...why });
   requestVotes(core);
+}
+
+/**
+ * This node has just voted. If the election before brought no leader, a vote may take longer to reach some disk than anybody
+ * waits for it, and every further one would fail alike: so each gets twice as long as the last. [E2]
+ */
+function backOff(core: Core): void {
+  const failed = core.votesWithoutLeader++;
+  if (failed === 0) return;
+  core.electionTimeoutTicks += core.options.leaderPatienceTicks * Math.min(2 ** (failed - 1), BACK_OFF_MAX);
 }
 
 function requestVotes(core: Core): void {
@@ -135,6 +149,7 @@ export function handleRequestVote(core: Core, message: RequestVote): void {
     if (core.votedFor !== message.from) {
       core.votedFor = message.from;
       core.hardStateDirty = true;
+      backOff(core);
     }
   }
   const voteGranted = refusal === null;

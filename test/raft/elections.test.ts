@@ -282,6 +282,27 @@ describe('patience with a leader that is silent', () => {
     expect(node.raft.role).toBe('preCandidate');
   });
 
+  test('[E2] a vote that takes many timeouts to reach a slow disk counts in the end, and the next election is quick again', () => {
+    const node = following();
+    node.raft.peerLost(2);
+    node.settle();
+    const campaign = () => {
+      const term = node.raft.currentTerm + 1;
+      node.say({ type: 'PreVoteResponse', from: 3, term, voteGranted: true });
+      return term;
+    };
+    for (let elections = 0; elections < 4; elections++) {
+      const term = campaign();
+      node.tick(MAX_TICKS + 3 * PATIENCE);
+      node.say({ type: 'RequestVoteResponse', from: 3, term, voteGranted: true });
+    }
+    expect(node.raft.role).toBe('leader');
+    node.say({ type: 'Heartbeat', from: 2, term: 9, leaderCommit: 0, readRound: 0 });
+    node.raft.peerLost(2);
+    campaign();
+    expect(ofType(node.tick(MAX_TICKS), 'PreVote')).not.toEqual([]);
+  });
+
   test('[E2] [E8] whoever is in the middle of a long message is there', () => {
     const [follower, leader] = [following(), following()];
     leader.becomeLeader();

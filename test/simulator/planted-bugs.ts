@@ -32,7 +32,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'the same, seen only by what comes of it',
-    seed: 67,
+    seed: 363,
     rule: 'C3',
     withoutCheckers: ['own-term commit'],
     theme: 'churn',
@@ -74,7 +74,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'votes without comparing logs',
-    seed: 30,
+    seed: 52,
     rule: 'E5',
     edits: [
       {
@@ -86,7 +86,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'compares logs by length alone',
-    seed: 31,
+    seed: 97,
     rule: 'E5',
     edits: [
       {
@@ -110,7 +110,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'lets a committed suffix be cut',
-    seed: 9,
+    seed: 19,
     rule: 'L4',
     edits: [
       {
@@ -149,7 +149,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'serves reads before its first commit',
-    seed: 3,
+    seed: 10,
     rule: 'R1',
     edits: [
       {
@@ -221,7 +221,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'votes with a hole in its log',
-    seed: 10,
+    seed: 29,
     rule: 'E11',
     edits: [
       {
@@ -305,6 +305,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'a snapshot has what was written while it was taken',
     rule: 'K6',
+    seed: 17,
     edits: [
       {
         file: 'kv/records/records-view.ts',
@@ -315,7 +316,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a snapshot that is behind takes the place of the log',
-    seed: 8,
+    seed: 35,
     rule: 'S8',
     theme: 'lag',
     edits: [
@@ -339,7 +340,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a heartbeat commits in a log with a hole',
-    seed: 396,
+    seed: 208,
     rule: 'C5',
     theme: 'rot',
     edits: [
@@ -538,7 +539,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'asks for the commit index under a new id every time',
-    seed: 24,
+    seed: 408,
     rule: 'E14',
     edits: [
       {
@@ -550,7 +551,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a deposed leader still sends a snapshot',
-    seed: 2308,
+    seed: 269,
     rule: 'E4',
     theme: 'lag',
     edits: [{ file: 'raft/roles.ts', from: 'core.snapshotsWanted = [];', to: '' }],
@@ -607,7 +608,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'sends a damaged snapshot for ever',
-    seed: 1631,
+    seed: 3634,
     rule: 'S3',
     theme: 'lag',
     edits: [

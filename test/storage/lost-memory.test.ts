@@ -89,6 +89,16 @@ it('[E14] whichever segments are deleted or cut short, the vote is remembered or
   }
 });
 
+it('[E14] the segment that was written, all zeros again, does not pass for one that was only prepared', async () => {
+  await killedAfterVote();
+  await (await open(fs)).store.close();
+  const [name, size] = new TextDecoder()
+    .decode(fs.contentOf(`${FOLDER}/newest-segments`) ?? undefined)
+    .split(/\s/);
+  fs.plant(`${FOLDER}/${name}`, new Uint8Array(Number(size)));
+  expect((await open(fs)).recovered.hasLostMemory).toBe(true);
+});
+
 it('[E14] a snapshot without a log beside it is a loss too', async () => {
   fs.plant(`${FOLDER}/snapshot-000000000020-000000000001.snap`, new Uint8Array(100));
   const { store, recovered } = await open(fs, { snapshotIndex: 20 });

@@ -362,6 +362,7 @@ export class LogWriter implements LogStore {
     this.#figures.record(now - this.#startedAt);
     this.#lastWriteAt = now;
     this.#writeFull = false;
+    if (this.#log.active.positionBytes === 0) this.#options.pool.begun();
     this.#log.active.positionBytes += this.#inFlightBytes;
     this.#syncsTotal++;
     this.#entriesSyncedTotal += group.entries;

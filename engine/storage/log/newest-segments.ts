@@ -33,15 +33,21 @@ export async function noteNewest(
   await fs.syncFolder(folder);
 }
 
-/** The name of a noted segment that is missing or too short. Null when there is none, or no valid note. */
+/** The name of a noted segment that is missing, too short or wiped. Null when there is none, or no valid note. */
 export async function findMissingSegment(fs: FileSystem, folder: string): Promise<string | null> {
   const noted = await readNote(fs, folder);
   if (noted === null) return null;
   const { written, next } = noted;
   if (!(await isThere(fs, folder, next))) return next.name;
   // Once the next segment is in use, a snapshot may have replaced the one before.
-  if ((await isThere(fs, folder, written)) || !(await isBlank(fs, joinPath(folder, next.name)))) return null;
-  return written.name;
+  const isWhole = (await isThere(fs, folder, written)) && !(await isWiped(fs, folder, written));
+  return isWhole || !(await isBlank(fs, joinPath(folder, next.name))) ? null : written.name;
+}
+
+/** Nothing but zeros. Where only its header is gone, recovery finds what is left. */
+async function isWiped(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {
+  const path = joinPath(folder, name);
+  return (await isBlank(fs, path)) && (await isBlank(fs, path, sizeBytes));
 }
 
 async function isThere(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {
@@ -49,8 +55,8 @@ async function isThere(fs: FileSystem, folder: string, { name, sizeBytes }: Note
   return found !== null && found.sizeBytes >= sizeBytes;
 }
 
-async function isBlank(fs: FileSystem, path: string): Promise<boolean> {
-  const start = await readStart(fs, path, SEGMENT_HEADER_BYTES);
+async function isBlank(fs: FileSystem, path: string, bytes = SEGMENT_HEADER_BYTES): Promise<boolean> {
+  const start = await readStart(fs, path, bytes);
   return isZero(start, 0, start.length);
 }
 

@@ -39,6 +39,12 @@ export class SegmentPool {
   readonly #options: SegmentPoolOptions;
   #nextSequence: number;
   #written: NotedSegment;
+  /**
+   * True when `#written` has its header on disk, false when the pool was closed before. It is noted only after that, so a
+   * noted segment that is blank has lost something. [E14]
+   */
+  #begun = Promise.resolve(true);
+  #markBegun: (hasBegun: boolean) => void = () => {};
   #ready: PreparedSegment | null = null;
   #preparing: Promise<PreparedSegment> | null = null;
   #closed = false;
@@ -73,8 +79,7 @@ export class SegmentPool {
     const segment = this.#ready;
     if (segment === null || segment.sizeBytes < sizeBytesMin) return null;
     this.#ready = null;
-    this.#written = segment;
-    return segment;
+    return this.#handOut(segment);
   }
 
   /** Waits for the next segment, and enlarges it if necessary. */
@@ -88,13 +93,26 @@ export class SegmentPool {
       await this.#untilRoom(() => this.#fill(segment, sizeBytesMin));
     }
     this.#isAwaited = false;
+    return this.#handOut(segment);
+  }
+
+  #handOut(segment: PreparedSegment): PreparedSegment {
     this.#written = segment;
+    this.#begun = new Promise((resolve) => {
+      this.#markBegun = resolve;
+    });
     return segment;
+  }
+
+  /** The first write to the segment that was taken last is durable. */
+  begun(): void {
+    this.#markBegun(true);
   }
 
   /** Waits for a preparation that is running. A segment that is ready stays on disk, and is recognized as blank. */
   async close(): Promise<void> {
     this.#closed = true;
+    this.#markBegun(false);
     await this.#preparing?.catch(() => undefined);
     await this.#ready?.handle.close();
     this.#ready = null;
@@ -111,6 +129,7 @@ export class SegmentPool {
     try {
       await this.#untilRoom(() => this.#fill(segment, segmentBytes));
       await this.#untilRoom(() => fs.syncFolder(folder));
+      if (!(await this.#begun)) throw closedError(folder);
       await this.#untilRoom(() => noteNewest(fs, folder, { written: this.#written, next: segment }));
       return segment;
     } catch (error) {
