@@ -358,6 +358,11 @@ class ClusterClient implements Client {
 
   watch(options: WatchOptions = {}): Watch {
     if (this.#isClosed) throw refusedLocally('CLOSED', 'this client is closed');
+    if (!Number.isFinite(options.fromRevision ?? 0))
+      throw refusedLocally(
+        'INVALID_ARGUMENT',
+        `fromRevision is ${options.fromRevision}, and must be a number`,
+      );
     const watch = new WatchStream(this.#watchHost, options);
     this.#watches.add(watch);
     return watch;

@@ -493,6 +493,7 @@ describe('bounds', () => {
     const client = clientOf([await node(leads(1, ok))]);
     expect((await failure(client.set(1 as never, 'v'))).message).toContain('a key is a string or');
     expect((await failure(client.set('k', 'v', { ttlMs: Number.NaN }))).message).toContain('ttlMs is NaN');
+    expect(() => client.watch({ fromRevision: Number.NaN })).toThrow('fromRevision is NaN');
   });
 
   test('a closed client refuses', async () => {

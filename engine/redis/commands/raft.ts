@@ -83,7 +83,7 @@ async function transferEnded({ raft, clock }: RespSession['node']): Promise<Byte
   const until = clock.now() + ELECTION_MS_MAX;
   while (raft.isTransferring || (raft.leaderId === 0 && clock.now() < until))
     await new Promise<void>((done) => void clock.after(POLL_MS, done));
-  if (raft.role === 'leader') return resp.error('ERR nobody took over in time, and this node leads on');
+  if (raft.role === 'leader') return resp.error('ERR nobody took over in time, and this node leads');
   return raft.leaderId === 0
     ? resp.error('ERR this node has stepped down, and knows no leader yet')
     : resp.OK;
