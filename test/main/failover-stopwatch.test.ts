@@ -92,11 +92,15 @@ describe('while clients write', () => {
       acknowledge(2, 4, waitingSince);
       acknowledge(2, 4, waitingSince + 4);
       acknowledge(2, 4);
-      stopwatch.unanswered();
+      stopwatch.unanswered(0);
       vi.advanceTimersByTime(1000);
       expect(gaps.at(-1)).toMatchObject({
         ...{ id: 1, gapMs: 1999, measuredFrom: 'acknowledgement', writes: { done: 2, unknown: 1 } },
       });
+      // One that hears late belongs to it, one that was sent afterwards does not.
+      for (const startedAt of [0, Number.MAX_SAFE_INTEGER]) stopwatch.unanswered(startedAt);
+      vi.advanceTimersByTime(1000);
+      expect(gaps.at(-1)).toMatchObject({ id: 1, gapMs: 1999, writes: { done: 2, unknown: 2 } });
     });
   });
 

@@ -99,7 +99,7 @@ test('where waiting does not help, nobody is said to be electing, or merely degr
   const cutOff = statusItem(2, { faults: cutFrom(1, 3), at: START + 1 });
   expect(healthOf(viewAfter(cutOff, dead(1)))).toEqual({ level: 'bad', words: 'No quorum: links are cut' });
   const full = [2, 3].map((id) => statusItem(id, { alarms: ['noSpace'], at: START + 1 }));
-  expect(healthOf(viewAfter(...full)).words).toBe('No writes: n2 and n3 can store nothing');
+  expect(healthOf(viewAfter(...full)).words).toBe('Writes wait for disks: n2 and n3');
 });
 
 test('two leaders of one term are not healthy', () => {

@@ -31,7 +31,8 @@ async function openLongLog() {
 
 test('shows the end of the log, and both entries where logs differ', async () => {
   await openLongLog();
-  await screen.findByText('term 5: 1000000 of n2 · term 4: 1000000 of n3');
+  await screen.findByText('term 5: 1000000 of n2');
+  await screen.findByText('term 4: 1000000 of n3');
   fireEvent.click(screen.getByRole('button', { name: '1,000,000 on n2: term 5, not committed' }));
   expect(screen.getByTestId('entry').textContent).toMatch(/not committed, on n2\./i);
 });

@@ -383,7 +383,9 @@ test('after the death of all, who runs again is not called down, and the electio
     runs(20_000, 2),
     asks(21_000, 2, { term: 3, index: 9 }),
   ];
-  expect(cardOf('outage', feed).headline).toBe('n1 and n3 are down: killed by SIGKILL. n2 is running again');
+  expect(cardOf('outage', feed).headline).toBe(
+    'n1 and n3 are down: killed by SIGKILL. n2 was away, and is running again by now',
+  );
   expect(cardOf('election', feed).headline).toBe('Nobody leads. n1 was killed by SIGKILL');
 });
 
@@ -421,4 +423,12 @@ test('an election keeps its winner, however much a minority asks before and afte
   const feed = trimFeed([died(5000, 1), ...inVain(5100), ...won, ...inVain(7000)], 400);
   expect(feed.length).toBeLessThan(200);
   expect(cardOf('election', feed).told).toMatch(/n3 asked for votes.*\nn3 had the votes/);
+});
+
+test('[E5] a voter with a longer log of an older term is not said to have nothing more', () => {
+  const logs = { logEnd: { index: 48, term: 1 }, candidateLogEnd: { index: 40, term: 2 } };
+  const vote = { type: 'voteCast', term: 3, candidate: 2, preVote: false, granted: true } as const;
+  const voted = happened(5110, 3, { ...vote, ...logs, reason: '', rule: 'E3' });
+  const { told } = cardOf('election', [died(5000, 1), asks(5100, 2, { term: 3, index: 40 }), voted]);
+  expect(told).toContain('its own log ends in term 1, that of n2 in term 2. The later term counts');
 });

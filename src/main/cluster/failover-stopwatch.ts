@@ -91,9 +91,9 @@ export class FailoverStopwatch {
     this.#waiting.acknowledged(ack);
   }
 
-  /** A client's write has an unknown outcome. */
-  unanswered(): void {
-    this.#waiting.unanswered();
+  /** A client's write, sent at that time, has an unknown outcome. */
+  unanswered(startedAt: number): void {
+    this.#waiting.unanswered({ startedAt, at: this.#options.now() });
   }
 
   #take(ack: Acknowledgement): void {
@@ -244,7 +244,7 @@ export class FailoverStopwatch {
     const lostAt = this.#withoutMajority.get(from.nodeId);
     const since = Math.min(struckAt ?? noticedAt, lostAt ?? noticedAt, noticedAt);
     const isWriting = since - this.#lastAcknowledgedAt <= RECENT_MS_MAX;
-    this.#waiting.gapBegins();
+    this.#waiting.gapBegins(since);
     return {
       ...how,
       from,

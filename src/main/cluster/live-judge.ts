@@ -5,6 +5,7 @@ import { NodeJudges } from '../../../engine/tape/judges/judge-tape.ts';
 import type { ClusterItem, Judgement } from '../../../engine/tape/picture.ts';
 import type { TapeLine } from '../../../engine/tape/tape-line.ts';
 import { type AnsweredOperation, ClientJudge } from './client-judge.ts';
+import type { FailoverStopwatch } from './failover-stopwatch.ts';
 import { observedClient } from './observed-client.ts';
 import { SlowOperations } from './slow-operations.ts';
 
@@ -12,6 +13,7 @@ const TELL_INTERVAL_MS = 1000;
 
 export class LiveJudge {
   readonly #tell: (item: ClusterItem) => void;
+  readonly #stopwatch: Pick<FailoverStopwatch, 'unanswered'>;
   readonly #clients = new ClientJudge();
   readonly #operations = new SlowOperations();
   #nodes = new NodeJudges();
@@ -19,7 +21,8 @@ export class LiveJudge {
   #timer: NodeJS.Timeout | null = null;
 
   /** `tell`: the judgement and some of the operations, at most once a second, and never when nothing is new. */
-  constructor(tell: (item: ClusterItem) => void) {
+  constructor(tell: (item: ClusterItem) => void, stopwatch: Pick<FailoverStopwatch, 'unanswered'>) {
+    this.#stopwatch = stopwatch;
     this.#tell = tell;
   }
 
@@ -28,6 +31,7 @@ export class LiveJudge {
     observedClient(client, {
       answered: (operation) => this.#answered(operation),
       ended: (operation) => {
+        if (operation.outcome === 'unknown') this.#stopwatch.unanswered(operation.from);
         this.#operations.add(operation);
         this.#tellSoon();
       },

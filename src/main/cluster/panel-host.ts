@@ -175,7 +175,7 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
     },
   });
   const addresses = () => supervisor.processes().map(({ clientAddress }) => clientAddress);
-  const judge = new LiveJudge((item) => recorder.add(item));
+  const judge = new LiveJudge((item) => recorder.add(item), stopwatch);
   const clients: PanelClients = new PanelClients(addresses, judge.observe, () => supervisor.timing);
   const recorder: Recorder = new Recorder({
     clusterId: folder.clusterId,
@@ -189,7 +189,7 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
     observe: judge.observe,
     random: randomOf(options, 'load'),
     onStatus: (status) => recorder.add({ type: 'workload', workload: status }),
-    ...{ onAcknowledged, onUnknown: () => stopwatch.unanswered() },
+    onAcknowledged,
   });
   const experiment = createExperiment({ judge, supervisor, recorder, onAcknowledged, onRemark });
   const reset = async () => {

@@ -6,6 +6,7 @@ import type { FailoverGap } from '../../../engine/tape/picture.ts';
 const COUNTED_MS = 300;
 /** A write that takes less has not waited for a leader. */
 const WAITED_MS_MIN = 20;
+const RECENT_MAX = 1000;
 
 interface Ended {
   at: number;
@@ -16,7 +17,6 @@ interface Ended {
   /** When the first of them was sent. */
   waitingSince: number;
   done: number;
-  timer: NodeJS.Timeout;
 }
 
 export class WaitingWrites {
@@ -24,21 +24,26 @@ export class WaitingWrites {
   #ended: Ended | null = null;
   /** Since the gap began. */
   #unknown = 0;
+  /** When the last unknown outcomes came: a client may hear of a leader's end before the panel does. */
+  #unknownAt: number[] = [];
+  /** Set while there is something to tell. */
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(report: (gap: FailoverGap) => void) {
     this.#report = report;
   }
 
-  gapBegins(): void {
+  /** All times in milliseconds since 1970. */
+  gapBegins(since: number): void {
     this.#tell();
-    this.#unknown = 0;
+    this.#ended = null;
+    this.#unknown = this.#unknownAt.filter((at) => at >= since).length;
   }
 
-  /** All times in milliseconds since 1970. */
   gapEnds(at: number, lastWriteAt: number): void {
     this.#tell();
-    const timer = setTimeout(() => this.#tell(), COUNTED_MS);
-    this.#ended = { at, lastWriteAt, gap: null, waitingSince: at, done: 0, timer };
+    this.#ended = { at, lastWriteAt, gap: null, waitingSince: at, done: 0 };
+    this.#tellSoon();
   }
 
   reported(gap: FailoverGap): void {
@@ -52,19 +57,28 @@ export class WaitingWrites {
     ended.waitingSince = Math.min(ended.waitingSince, startedAt);
   }
 
-  /** A write has an unknown outcome. */
-  unanswered(): void {
+  /** A write has an unknown outcome. One that was sent to a paused leader learns that long after the gap. */
+  unanswered({ startedAt, at }: { startedAt: number; at: number }): void {
+    this.#unknownAt = [...this.#unknownAt.slice(-RECENT_MAX), at];
+    if (this.#ended !== null && startedAt >= this.#ended.at) return;
     this.#unknown += 1;
+    if (this.#ended !== null) this.#tellSoon();
   }
 
   forget(): void {
-    clearTimeout(this.#ended?.timer);
     this.#ended = null;
+    this.#tell();
+  }
+
+  #tellSoon(): void {
+    this.#timer ??= setTimeout(() => this.#tell(), COUNTED_MS);
   }
 
   #tell(): void {
+    if (this.#timer === undefined) return;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
     const ended = this.#ended;
-    this.forget();
     if (ended === null || ended.gap === null || ended.done + this.#unknown === 0) return;
     const { gap, at, lastWriteAt, waitingSince, done } = ended;
     const writes = { done, unknown: this.#unknown };

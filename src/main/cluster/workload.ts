@@ -27,8 +27,6 @@ export interface WorkloadOptions {
   onStatus: (status: WorkloadStatus) => void;
   /** Each acknowledged write. */
   onAcknowledged: (ack: Acknowledgement) => void;
-  /** Called for each write with an unknown outcome. */
-  onUnknown: () => void;
 }
 
 export class Workload {
@@ -139,7 +137,6 @@ class Run {
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
         if (error.code === 'CLOSED') return;
-        if (error.outcome === 'unknown') this.#options.onUnknown();
         this.#count(error.outcome === 'unknown' ? 'unknown' : 'failed');
         await sleep(PAUSE_AFTER_FAILURE_MS);
       }

@@ -54,6 +54,12 @@ export function ConsolePrompt({ onRun }: { onRun: () => void }) {
           }
           onSelect={(event) => prompt.move(event.currentTarget.selectionStart ?? 0)}
           onKeyDown={(event) => onKey(event, prompt)}
+          onDrop={(event) => {
+            const { length } = event.dataTransfer.getData('text');
+            if (length <= PROMPT_CHARS_MAX) return;
+            event.preventDefault();
+            notify('This is too long for the prompt', tooLongWords(length));
+          }}
           onPaste={(event) => {
             const pasted = event.clipboardData.getData('text');
             // The line end of a single one is that of the place where it was copied.

@@ -47,6 +47,8 @@ export function Inspector() {
     <aside className="flex h-full min-w-0 flex-col bg-surface" aria-label="Inspector" data-testid="inspector">
       <NodePicker selected={why === null ? (node?.process.nodeId ?? 0) : 0} />
       <ScrollRegion
+        // Another answer is read from its top.
+        key={`${why?.episode.id} ${why?.item?.id}`}
         label={why === null ? 'Details of the selected node' : 'Why it happened'}
         className="min-h-0 flex-1 overflow-y-auto"
       >

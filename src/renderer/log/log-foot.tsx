@@ -9,7 +9,8 @@ import type { CellGrid } from './log-window.ts';
 import { type Logs, loneWords, partsOf, termColour } from './node-logs.ts';
 import type { LogView } from './use-log-window.ts';
 
-const TERMS_MAX = 4;
+/** Of one colour: there are fewer colours than terms. */
+const TERMS_MAX = 3;
 
 export interface LogFootProps {
   logs: Logs;
@@ -23,19 +24,19 @@ export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
   const { from, entriesPerCell } = view.window;
   const to = from + grid.columns * entriesPerCell;
   const parts = logs.nodes.flatMap((log) => partsOf(logs, log, { from: Math.max(1, from), to }));
-  const terms = [...new Set(parts.map(({ term }) => term))].sort((a, b) => a - b).slice(-TERMS_MAX);
+  const terms = [...new Set(parts.map(({ term }) => term))].sort((a, b) => a - b);
+  const legend = [...new Set(terms.map((term) => termColour(colours, term)))].map((colour) => ({
+    colour,
+    alike: terms.filter((term) => termColour(colours, term) === colour),
+  }));
   const hasSnapshot = logs.nodes.some(({ firstIndex }) => firstIndex > Math.max(1, from));
   const alone = useView((state) => loneWords(state, logs).join(' · '));
   return (
     <div className="log-foot">
       {hasSnapshot ? <span className="log-snapshot">snapshot</span> : null}
-      {terms.map((term) => (
-        <span
-          key={term}
-          className="log-term"
-          style={{ ['--term' as string]: `var(${termColour(colours, term)})` }}
-        >
-          {term !== 0 ? `term ${term}` : terms.length > 1 ? 'older terms' : 'terms not told'}
+      {legend.map(({ colour, alike }) => (
+        <span key={colour} className="log-term" style={{ ['--term' as string]: `var(${colour})` }}>
+          {alike[0] !== 0 ? termsWords(alike) : terms.length > 1 ? 'older terms' : 'terms not told'}
         </span>
       ))}
       {entriesPerCell === 1 ? null : <span>{count(entriesPerCell)} entries a cell</span>}
@@ -49,6 +50,11 @@ export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
       <GoTo logs={logs} view={view} onGoTo={onGoTo} />
     </div>
   );
+}
+
+function termsWords(terms: readonly number[]): string {
+  if (terms.length === 1) return `term ${terms[0]}`;
+  return `terms ${terms.length > TERMS_MAX ? '… ' : ''}${terms.slice(-TERMS_MAX).join(', ')}`;
 }
 
 function GoTo({ logs, view, onGoTo }: Pick<LogFootProps, 'logs' | 'view' | 'onGoTo'>) {

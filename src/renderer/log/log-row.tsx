@@ -30,7 +30,15 @@ export function LogRow(props: LogRowProps) {
         </td>
       ))}
       {said.length > 0 ? (
-        <td className="selectable font-mono">{said.join(' · ')}</td>
+        <td className="selectable font-mono">
+          <div className="grid auto-cols-fr grid-flow-col gap-3">
+            {said.map((words) => (
+              <span key={words} className="truncate" title={words}>
+                {words}
+              </span>
+            ))}
+          </div>
+        </td>
       ) : (
         <td className="text-faint">{isRead ? silence : ''}</td>
       )}

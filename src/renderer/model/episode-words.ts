@@ -104,22 +104,25 @@ export function outageStates({ items, nodes }: Episode) {
   return new Map(states.sort(([left], [right]) => left - right));
 }
 
-/** From the first change of a process: what was near an outage may have been before it. */
-export function outageMs({ items, from }: Episode, to: number): number {
-  return to - (items.find(({ source }) => source === 'process')?.at ?? from);
+/** `for 3 s`, up to `to`. Several nodes may have come back at different times. */
+export function outageSpan({ items, from, nodes }: Episode, to: number): string {
+  // What was near an outage may have been before it.
+  const span = spanWords(to - (items.find(({ source }) => source === 'process')?.at ?? from));
+  return nodes.length === 1 ? `for ${span}` : `(the last was back after ${span})`;
 }
 
-/** `n2 and n3 are down: power cut. n1 is running again` */
+/** `n2 and n3 are down: power cut. n1 was away, and is running again by now` */
 function openOutageWords(episode: Episode): string {
   const states = [...outageStates(episode)];
   const sentences = [...new Set(Object.values(OUTAGE_STATES))].flatMap((state) => {
     const ids = states.flatMap(([id, its]) => (its === state ? id : []));
     if (ids.length === 0) return [];
+    const [is, was] = ids.length === 1 ? ['is', 'was'] : ['are', 'were'];
+    if (state === 'starting' || state === 'running')
+      return `${namesOf(ids)} ${was} away, and ${is} ${state} again by now`;
     const last = episode.items.findLast(({ source, nodeId }) => source === 'process' && nodeId === ids[0]);
     const exit = last?.source === 'process' && state !== 'paused' ? last.process.exit : null;
-    const why = exit === null ? '' : `: ${firstReason(exit.reason)}`;
-    const isBack = state === 'starting' || state === 'running';
-    return `${namesOf(ids)} ${ids.length === 1 ? 'is' : 'are'} ${state}${isBack ? ' again' : why}`;
+    return `${namesOf(ids)} ${is} ${state}${exit === null ? '' : `: ${firstReason(exit.reason)}`}`;
   });
   return sentences.join('. ');
 }
@@ -137,7 +140,7 @@ function outageHeadline(episode: Episode): Headline {
   const how = state === 'unreachable' ? 'out of reach' : begin === 'pause' ? 'paused' : 'down';
   // Before a pause, the exit is that of an earlier process.
   const why = exit == null || begin === 'pause' ? '' : `: ${firstReason(exit.reason)}`;
-  return { text: `${names} ${was} ${how} for ${spanWords(outageMs(episode, to))}${why}`, tone: 'plain' };
+  return { text: `${names} ${was} ${how} ${outageSpan(episode, to)}${why}`, tone: 'plain' };
 }
 
 function faultHeadline({ items, from, to }: Episode): Headline {

@@ -47,8 +47,8 @@ export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | nul
   }
   const unable = withAlarm(running, ['noSpace', 'diskHung']);
   if (canDoWithout([...forgetful, ...unable])) return null;
-  const stuck = `${namesOf(unable)} can store nothing`;
-  return { cause: 'disks', words: `No writes: ${stuck}`, reason: `${stuck}, and the others are no majority` };
+  const reason = `disks are full or do not answer on ${namesOf(unable)}, and the others are no majority`;
+  return { cause: 'disks', words: `Writes wait for disks: ${namesOf(unable)}`, reason };
 }
 
 function withAlarm(nodes: readonly NodeView[], alarms: readonly Alarm[]): readonly NodeView[] {

@@ -43,7 +43,7 @@ const item = (entry: Omit<Item, 'kind'>): MenuEntry => ({ kind: 'item', ...entry
 export function snapshotEntry(actions: Actions, { nodeId, running }: DiskInMenu): MenuEntry {
   return item({
     label: 'Snapshot now',
-    hint: 'and cut the log',
+    hint: 'a long log is cut',
     icon: <Database size={ICON} />,
     disabled: !running,
     onSelect: () => void actions.snapshot(nodeId),

@@ -3,6 +3,7 @@
 import { Play, Skull, Square } from 'lucide-react';
 import { useShallow } from 'zustand/react/shallow';
 import { type ExperimentWords, experimentWords } from '../model/experiment-words.ts';
+import { currentLeader } from '../model/health.ts';
 import { Button } from '../parts/button.tsx';
 import type { Actions } from '../store/actions.ts';
 import { useActions, useView } from '../store/panel-context.tsx';
@@ -12,7 +13,9 @@ export function KillTheLeader() {
   const actions = useActions();
   const words = useView(useShallow(experimentWords));
   const { headline, detail, tone, label, does } = words;
-  const successor = useView(({ experiment }) => (experiment?.stage === 'done' ? experiment.successor : null));
+  const successor = useView((view) =>
+    view.experiment?.stage === 'done' && currentLeader(view) !== null ? view.experiment.successor : null,
+  );
   const isKill = does === 'kill' || does === 'wait' || does === 'add';
   return (
     <div className="experiment" data-testid="experiment" data-tone={tone}>
@@ -26,7 +29,9 @@ export function KillTheLeader() {
       </Button>
       <div role="status" className="experiment-words">
         <p className="experiment-headline">{headline}</p>
-        <p className="text-dim">{detail}</p>
+        <p className="text-dim" title={detail}>
+          {detail}
+        </p>
       </div>
       {tone === 'plain' || successor === null ? null : <WhyLeader nodeId={successor} />}
     </div>

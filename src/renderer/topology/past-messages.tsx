@@ -1,9 +1,10 @@
 // The messages between the nodes as they were at the moment that is shown. Live ones are flight-layer.tsx's.
 import type { TapeMessage } from '../../../engine/tape/messages.ts';
 import { useMessages } from '../messages/use-messages.ts';
+import { linkStates } from '../model/links.ts';
 import { messagesUnderWay } from '../model/messages-under-way.ts';
 import type { TopologyLayout } from '../model/topology-layout.ts';
-import { useCluster, useTape } from '../store/panel-context.tsx';
+import { useCluster, useTape, useView } from '../store/panel-context.tsx';
 import { placeSigns } from './sign.ts';
 
 /** So long can a message be read while the past plays. */
@@ -29,18 +30,24 @@ function Messages({ at, speed, layout }: { at: number; speed: number; layout: To
   // Among many small cards they would cover what matters, and entries are seen to flow anyway.
   const isTight = layout.nodes.length > 3 && ['small', 'tiny'].includes(layout.card.density);
   const messages = isTight ? all.filter(({ type }) => !type.startsWith('AppendEntries')) : all;
+  const faulty = linkStates(useView(({ nodes }) => nodes)).filter(({ faults }) => faults.length > 0);
+  const labels = layout.links.flatMap(({ a, b, middle }) =>
+    faulty.some((link) => link.a === a && link.b === b) ? middle : [],
+  );
   return (
     <div className="topology-layer topology-signs" aria-hidden="true" data-testid="past-messages">
-      {placeSigns(messagesUnderWay(messages, at, legibleMs), layout).map(({ message, words, x, y }) => (
-        <div
-          key={`${message.from} ${message.to}`}
-          className="flight"
-          data-filled={isAnswer(message)}
-          style={{ transform: `translate(${x}px, ${y}px)`, ['--sign' as string]: colourOf(message) }}
-        >
-          {words}
-        </div>
-      ))}
+      {placeSigns(messagesUnderWay(messages, at, legibleMs), layout, labels).map(
+        ({ message, words, x, y }) => (
+          <div
+            key={`${message.from} ${message.to}`}
+            className="flight"
+            data-filled={isAnswer(message)}
+            style={{ transform: `translate(${x}px, ${y}px)`, ['--sign' as string]: colourOf(message) }}
+          >
+            {words}
+          </div>
+        ),
+      )}
     </div>
   );
 }

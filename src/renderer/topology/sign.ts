@@ -20,25 +20,37 @@ export function signSize(words: string): Size {
   return { width: textWidth(words, 11) * 1.07 + 17, height: 18 };
 }
 
-export interface PlacedSign extends Point, Size, Pick<MessageUnderWay, 'message'> {
+/** Of the label of a link that is cut. */
+const LABEL_WIDTH = 52;
+
+export interface PlacedSign extends Point, Pick<MessageUnderWay, 'message'> {
   /** Empty where it is a dot. */
   words: string;
 }
 
-/** Where words would cover each other, the message that has come further keeps them, and the other one passes as a dot. */
-export function placeSigns(messages: readonly MessageUnderWay[], layout: TopologyLayout): PlacedSign[] {
+/**
+ * Where words would cover each other, the message that has come further keeps them, and the other one passes as a dot. So
+ * does one that would cover any of `labels`, the middles of links that have something to say.
+ */
+export function placeSigns(
+  messages: readonly MessageUnderWay[],
+  layout: TopologyLayout,
+  labels: readonly Point[],
+): PlacedSign[] {
   const placed: PlacedSign[] = [];
+  const taken = labels.map((middle) => ({ ...middle, width: LABEL_WIDTH }));
   for (const { message, share } of [...messages].sort((left, right) => right.share - left.share)) {
     const words = `${message.lost ? '✕ ' : ''}${signWords(message, layout)}`;
     const size = signSize(words);
     const path = wordsPath(layout, message, size);
     if (path === null) continue;
     const { x, y } = pointAt(path, share);
-    const covers = (other: PlacedSign) =>
-      other.words !== '' &&
-      Math.abs(other.x - x) < (other.width + size.width) / 2 &&
-      Math.abs(other.y - y) < size.height;
-    placed.push({ message, x, y, ...size, words: placed.some(covers) ? '' : words });
+    const isCovering = taken.some(
+      (other) =>
+        Math.abs(other.x - x) < (other.width + size.width) / 2 && Math.abs(other.y - y) < size.height,
+    );
+    if (!isCovering) taken.push({ x, y, width: size.width });
+    placed.push({ message, x, y, words: isCovering ? '' : words });
   }
   return placed;
 }

@@ -144,7 +144,7 @@ function decisive(
   const logs =
     ahead === 0
       ? 'Both logs ended alike'
-      : `${nodeName(rival)}’s log reached further, but a majority voted without it`;
+      : `${nodeName(rival)}’s log was more up to date, but a majority voted without it`;
   if (isFirst(winner, rival, campaigns)) return `${logs}, and ${name} asked first.`;
   const refusal = refusalOf(rival, campaigns);
   if (refusal === undefined) return `${logs}, and ${name} was the first to have a majority.`;
@@ -198,7 +198,7 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
   if (ahead < 0) {
     return {
       title,
-      text: `${name} would have voted for it: ${rivals}’s log had all that its own had, and more.`,
+      text: `${name} would have voted for it: ${rivals}’s log ${own.term === other.term ? 'had all that its own had, and more' : 'ended in a later term than its own'}.`,
     };
   }
   const isOne = own.term === other.term && own.index - other.index === 1;

@@ -149,6 +149,10 @@ function voteWords(
   const [ends, has] =
     voters.length === 1 ? ['its own log ends', 'it has'] : ['their own logs end', 'they have'];
   if (compareLogs(logEnd, own) === 0) return `${voted}: ${ends} with the same entry.`;
+  if (own.index > 0 && own.term < logEnd.term) {
+    const theirs = `that of ${nodeName(candidate)} in term ${logEnd.term}`;
+    return `${voted}: ${ends} in term ${own.term}, ${theirs}. The later term counts, not the length.`;
+  }
   return `${voted}: ${ends} with entry ${count(own.index)}, so ${has} nothing that ${nodeName(candidate)} lacks.`;
 }
 

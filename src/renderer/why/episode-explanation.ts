@@ -3,7 +3,7 @@ import { electionFacts } from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { isDown, nodeName } from '../model/appearance.ts';
-import { headlineOf, outageBegin, outageMs, outageStates, spanWords } from '../model/episode-words.ts';
+import { headlineOf, outageBegin, outageSpan, outageStates } from '../model/episode-words.ts';
 import { isEcho, logWords, sentenceOf } from '../model/event-sentences.ts';
 import { listed } from '../model/figures.ts';
 import { type Context, type Explanation, episodesDuring, type Step } from './explanation.ts';
@@ -25,7 +25,7 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
       started?.source === 'node' && started.event.type === 'started' && nodes.length === 1
         ? ` It had ${logWords(started.event.lastIndex)} on its disk, and gets from its leader what it missed.`
         : '';
-    const span = `${names} ${nodes.length === 1 ? 'was' : 'were'} away for ${spanWords(outageMs(episode, to))}.`;
+    const span = `${names} ${nodes.length === 1 ? 'was' : 'were'} away ${outageSpan(episode, to)}.`;
     return { ...common, question: `How did ${names} come back?`, answer: `${span}${had}` };
   }
   if (away.length === 0) {
