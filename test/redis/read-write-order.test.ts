@@ -16,8 +16,9 @@ function unused(): never {
   throw new Error('not asked for here');
 }
 
-/** Leader of term 1 of three, its first entry committed. */
-function openLeader(clock = PROCESS_CLOCK) {
+/** Leader of term 1 of three, its first entry committed. Its time stands still, so that no turn is too long. */
+function openLeader(now = () => 0) {
+  const clock = { ...PROCESS_CLOCK, now };
   const hosted = hostedQueue({}, { clock });
   const { raft, keyspace, counters, time, queue, turn } = hosted;
   const member = { client: '127.0.0.1:1', peer: '127.0.0.1:2' };
@@ -247,7 +248,7 @@ test('[R7] a read whose round is over, behind a write that is lost with its lead
 
 test('WAIT counts nobody for a write whose time ran out before a follower had it', () => {
   let now = 0;
-  const { client, turn, queue } = openLeader({ ...PROCESS_CLOCK, now: () => now });
+  const { client, turn, queue } = openLeader(() => now);
   const { send, replies } = client();
   send(['SET', 'k', '1']);
   turn();
