@@ -38,12 +38,13 @@ export async function measureWriteGap(
 ): Promise<WriteGap> {
   const client = connect();
   try {
+    const askedAt = Date.now();
     const { written } = await client.set(key, 'written by Quorumlab to measure a gap', {
       ...{ onlyIf: 'absent', ttlMs: KEY_MS },
     });
     if (!written) throw new Error(`There is a key "${key}" already. Name one that nobody uses`);
     const beganAt = Date.now();
-    const writes = writeOn(connect, key);
+    const writes = writeOn(connect, key, beganAt - askedAt);
     const answerAfter = async (time: number, trouble: string) => {
       while ((writes.answered.at(-1) ?? 0) <= time) {
         if (Date.now() > time + GAP_MS_MAX) throw new Error(trouble);
@@ -67,8 +68,12 @@ export async function measureWriteGap(
   }
 }
 
-/** `answered`: when each write was, in order. */
-function writeOn(connect: () => Writer, key: string): { answered: readonly number[]; stop(): Promise<void> } {
+/** `answered`: when each write was, in order. `firstMs`: what the first one took, by which a slow cluster gets more time. */
+function writeOn(
+  connect: () => Writer,
+  key: string,
+  firstMs: number,
+): { answered: readonly number[]; stop(): Promise<void> } {
   const answered: number[] = [];
   const idle: Writer[] = [];
   const underWay = new Set<Promise<void>>();
@@ -78,7 +83,11 @@ function writeOn(connect: () => Writer, key: string): { answered: readonly numbe
     try {
       client = idle.pop() ?? connect();
       // Should it be carried out late, it does not bring back the key.
-      const how = { onlyIf: 'present', keepTtl: true, deadlineMs: WRITE_MS_MAX } as const;
+      const how = {
+        onlyIf: 'present',
+        keepTtl: true,
+        deadlineMs: Math.max(WRITE_MS_MAX, 4 * firstMs),
+      } as const;
       await client.set(key, String(answered.length), how);
       answered.push(Date.now());
       idle.push(client);

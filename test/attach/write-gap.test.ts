@@ -44,7 +44,7 @@ function clusterAt({ writeMs, connectMs }: { writeMs: number; connectMs: number 
     await pause(100);
     state.isMoving = false;
   };
-  return { connect, move, left: () => [keys.size, state.open] };
+  return { connect, move, state, left: () => [keys.size, state.open] };
 }
 
 test('a write that was dropped does not make the gap longer', async () => {
@@ -57,17 +57,21 @@ test('a write that was dropped does not make the gap longer', async () => {
   expect(left()).toEqual([0, 0]);
 });
 
-test('leadership moves though the first answers come from far away', async () => {
-  const { connect, move, left } = clusterAt({ writeMs: 300, connectMs: 1_000 });
+test.each([300, 2_500])('leadership moves though answers come from far away: %i ms', async (writeMs) => {
+  const { connect, move, left } = clusterAt({ writeMs, connectMs: 1_000 });
   const measuring = measureWriteGap(connect, 'probe', move);
-  await Promise.all([vi.advanceTimersByTimeAsync(15_000), measuring]);
+  await Promise.all([vi.advanceTimersByTimeAsync(30_000), measuring]);
   const { lastAcknowledgedAt, firstAcknowledgedAt } = await measuring;
   expect(firstAcknowledgedAt - lastAcknowledgedAt).toBeGreaterThanOrEqual(100);
   expect(left()).toEqual([0, 0]);
 });
 
 test('leadership stays where it is when no write is answered', async () => {
-  const { connect, left } = clusterAt({ writeMs: 2_500, connectMs: 0 });
+  const { connect, state, left } = clusterAt({ writeMs: 10, connectMs: 0 });
+  // Only the write that makes the key gets through.
+  setTimeout(() => {
+    state.isMoving = true;
+  }, 10);
   const move = vi.fn(async () => {});
   const measuring = measureWriteGap(connect, 'probe', move);
   const refused = expect(measuring).rejects.toThrow('No write is answered, so leadership stays where it is');
