@@ -22,7 +22,12 @@ export class PanelPage {
     const menu = this.page.getByRole('menu');
     await expect(async () => {
       if ((await menu.count()) === 0) await this.button(`More for n${nodeId}`).click({ timeout: 2_000 });
-      for (const name of path) await this.page.getByRole('menuitem', { name }).click({ timeout: 2_000 });
+      for (const [depth, name] of path.entries())
+        await this.page
+          .getByRole('menu')
+          .nth(depth)
+          .getByRole('menuitem', { name })
+          .click({ timeout: 2_000 });
     }).toPass({ timeout: 60_000 });
     await expect(menu).toHaveCount(0);
   }
@@ -30,7 +35,8 @@ export class PanelPage {
   /** Through the menu of recordings, by keys: a mouse that jumps into a menu beside another closes it. */
   async recordings(...path: string[]): Promise<void> {
     await this.button('Recordings').click();
-    for (const name of path) await this.page.getByRole('menuitem', { name }).press('Enter');
+    for (const [depth, name] of path.entries())
+      await this.page.getByRole('menu').nth(depth).getByRole('menuitem', { name }).press('Enter');
   }
 
   /** Waits until one node leads and the others follow it in its term; resolves to who and in which term. */
