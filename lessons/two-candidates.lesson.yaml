@@ -11,7 +11,7 @@ steps:
     because: >-
       There each draws its election timeout at random, so that sooner or later one has won before the other tries [E2]. Here
       chance was switched off, and $leader leads in term $term all the same: a node asks whether it could win before it
-      campaigns, and of two that ask at once the one with the longer log goes first, or else the one with the smaller
+      campaigns, and of two that ask at once the one with the more up-to-date log goes first, or else the one with the smaller
       number [E12].
   - do: kill leader
     expect: [new leader within 20s, writes within 20s]

@@ -130,7 +130,7 @@ function askAgain(core: Core, peer: NodeId): void {
 }
 
 /**
- * Two nodes that ask for pre-votes at the same time would split the vote. The one with the longer log goes on, or that
+ * Two nodes that ask for pre-votes at the same time would split the vote. The one with the more up-to-date log goes on, or that
  * with the smaller id if the logs are level; the other becomes a follower again. [E12]
  */
 function yieldTo(core: Core, message: PreVote): void {

@@ -112,7 +112,10 @@ function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | nu
   );
   const told = items.findLast((item) => item.source === 'node' && item.event.type === 'transferEnded');
   const hasKept = told?.source === 'node' && told.event.type === 'transferEnded' && !told.event.completed;
+  // What befell it after it had stepped down did not end its leadership.
+  const steppedDownAt = ends.find(({ how }) => how === 'lostQuorum')?.at ?? Number.POSITIVE_INFINITY;
   const end = ends
+    .filter(({ at }) => at <= steppedDownAt)
     .filter(({ how }) => how !== 'handedOver' || !hasKept)
     .sort((left, right) => PRIORITY.indexOf(left.how) - PRIORITY.indexOf(right.how))[0];
   const missed = campaigns[0]?.at ?? Number.POSITIVE_INFINITY;

@@ -25,11 +25,9 @@ export function withTold(
   };
   const { raft, disk } = said;
   const runs = leaderOf({ nodes })?.status?.raft.logTerms ?? [];
-  const longer = withEntries(
-    raft,
-    reached(({ received }) => received),
-    runs,
-  );
+  // What a node tells may begin between the arrival of entries and their sync.
+  const hasUpTo = reached(({ received = [], synced = [] }) => [...received, ...synced]);
+  const longer = withEntries(raft, hasUpTo, runs);
   const { lastIndex } = longer;
   const commitIndex = Math.max(
     raft.commitIndex,

@@ -112,6 +112,13 @@ test('a recording shows each entry as it came, between two statuses too', async 
   expect(log.textContent).toContain('n1 to 120');
 });
 
+test('a node has what it has synced, though its arrival was not told', async () => {
+  const panel = await openPanel(<Log />);
+  await openEntries(panel, { synced: [[121, 128, START + 10]], followers: [] });
+  await act(() => panel.tape.goTo(START + 12));
+  expect(screen.getByTestId('log').textContent).toContain('n1 to 128');
+});
+
 test('a recording knows the times of an entry around an election, and says where they are summed up', async () => {
   const panel = await openPanel(<Log />);
   await openEntries(panel, {

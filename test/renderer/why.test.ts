@@ -432,3 +432,40 @@ test('[E5] a voter with a longer log of an older term is not said to have nothin
   const { told } = cardOf('election', [died(5000, 1), asks(5100, 2, { term: 3, index: 40 }), voted]);
   expect(told).toContain('its own log ends in term 1, that of n2 in term 2. The later term counts');
 });
+
+test('a dead node that is removed has not come back', () => {
+  const configuration = { voters: [1, 2], votersOutgoing: [], learners: [] };
+  const change = { type: 'configurationChanged', term: 2, index: 9, committed: true } as const;
+  const card = cardOf('outage', [
+    died(5000, 3),
+    happened(9000, 1, { ...change, configuration, reason: '', rule: 'M1' }),
+  ]);
+  expect(card.headline).toBe('n3 was down: killed by SIGKILL. n3 left the cluster');
+  expect(card.question).toBe('What became of n3?');
+});
+
+test('a node that comes back and is elected gets nothing from a leader', () => {
+  const started = recordedFeed('first-start').find(
+    (item) => item.source === 'node' && item.event.type === 'started',
+  );
+  const back = [runs(9000, 1), { ...started, id: 9001, at: 19_001, nodeId: 1 } as FeedItem];
+  const feed = [died(5000, 1), ...back, happened(9500, 1, { ...elected, term: 3 })];
+  expect(cardOf('outage', feed).answer).toMatch(/and was elected with that\.$/);
+});
+
+test('stale reads are a danger only where another led while the old leader was cut off', () => {
+  const links = [2, 3].map(
+    (peer) => ({ id: `${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const,
+  );
+  const faults = (at: number, some: typeof links) =>
+    happened(at, 1, { type: 'faultsChanged', faults: { disk: [], links: some } });
+  const cutOff = [
+    faults(5000, links),
+    happened(6000, 1, { type: 'quorumLost', term: 2, active: [1], rule: 'E8' }),
+  ];
+  const wonAt = (at: number) =>
+    cardOf('fault', [...cutOff, faults(9000, []), happened(at, 2, { ...elected, term: 3, leaderId: 2 })]);
+  expect(wonAt(6500).otherwise?.title).toBe('Had n1 gone on answering');
+  expect(wonAt(9500).otherwise).toBeNull();
+  expect(cardOf('election', [...cutOff, died(7000, 1)]).headline).toContain('heard nobody');
+});

@@ -104,6 +104,11 @@ export function outageStates({ items, nodes }: Episode) {
   return new Map(states.sort(([left], [right]) => left - right));
 }
 
+/** Of an outage that is over: those that never ran again, because they were removed. */
+export function removedIn(episode: Episode): readonly NodeId[] {
+  return [...outageStates(episode)].flatMap(([id, state]) => (state === 'running' ? [] : id));
+}
+
 /** `for 3 s`, up to `to`. Several nodes may have come back at different times. */
 export function outageSpan({ items, from, nodes }: Episode, to: number): string {
   // What was near an outage may have been before it.
@@ -140,6 +145,9 @@ function outageHeadline(episode: Episode): Headline {
   const how = state === 'unreachable' ? 'out of reach' : begin === 'pause' ? 'paused' : 'down';
   // Before a pause, the exit is that of an earlier process.
   const why = exit == null || begin === 'pause' ? '' : `: ${firstReason(exit.reason)}`;
+  const removed = namesOf(removedIn(episode));
+  if (removed !== '')
+    return { text: `${names} ${was} ${how}${why}. ${removed} left the cluster`, tone: 'plain' };
   return { text: `${names} ${was} ${how} ${outageSpan(episode, to)}${why}`, tone: 'plain' };
 }
 

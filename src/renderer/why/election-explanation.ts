@@ -136,7 +136,7 @@ function decisive(
     return `${name} had ${moreWords(own, other)}, which ${nodeName(rival)} lacked.`;
   const inVain = campaigns.filter(({ candidate, answers }) => candidate === winner && answers.length === 0);
   if (inVain.length > 2)
-    return `${name} asked ${count(inVain.length)} times before a majority answered in time.`;
+    return `${name} asked ${count(inVain.length)} times in vain, and was then the first whom a majority answered.`;
   const split = splitVote(campaigns);
   if (split !== null) return `${split} ${name} was the first to ask again.`;
   if (rival === null || own === undefined || other === undefined)
@@ -190,7 +190,9 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
   const [name, rivals] = [nodeName(winner), nodeName(rival)];
   const ahead = compareLogs(own, other);
   if (ahead <= 0 && !isFirst(winner, rival, campaigns)) return null;
-  const title = `Had ${rivals} asked first`;
+  const hasAsked =
+    campaigns.find(({ candidate }) => candidate === winner || candidate === rival)?.candidate === rival;
+  const title = `Had ${rivals} ${hasAsked ? 'been heard' : 'asked'} first`;
   if (ahead === 0) {
     const both = own.index === 0 ? 'both logs were empty' : `both logs ended with entry ${count(own.index)}`;
     return { title, text: `${name} would have voted for it: ${both}. Either of them could lead.` };

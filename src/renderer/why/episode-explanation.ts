@@ -3,13 +3,13 @@ import { electionFacts } from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { isDown, nodeName } from '../model/appearance.ts';
-import { headlineOf, outageBegin, outageSpan, outageStates } from '../model/episode-words.ts';
+import { headlineOf, outageBegin, outageSpan, outageStates, removedIn } from '../model/episode-words.ts';
 import { isEcho, logWords, sentenceOf } from '../model/event-sentences.ts';
 import { listed } from '../model/figures.ts';
 import { type Context, type Explanation, episodesDuring, type Step } from './explanation.ts';
 
 export function explainOutage(episode: Episode, context: Context): Explanation {
-  const { nodes, items, to } = episode;
+  const { nodes, to } = episode;
   const { standstill } = context;
   const away = [...outageStates(episode)].flatMap(([id, state]) => (state === 'running' ? [] : id));
   const names = listed((to === null && away.length > 0 ? away : nodes).map(nodeName));
@@ -19,15 +19,7 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
       'Each reads its log, connects to the others and waits for a leader; if none speaks, it asks for votes.';
     return { ...common, question: `What did ${names} do first?`, answer };
   }
-  if (to !== null) {
-    const started = items.findLast((item) => item.source === 'node' && item.event.type === 'started');
-    const had =
-      started?.source === 'node' && started.event.type === 'started' && nodes.length === 1
-        ? ` It had ${logWords(started.event.lastIndex)} on its disk, and gets from its leader what it missed.`
-        : '';
-    const span = `${names} ${nodes.length === 1 ? 'was' : 'were'} away ${outageSpan(episode, to)}.`;
-    return { ...common, question: `How did ${names} come back?`, answer: `${span}${had}` };
-  }
+  if (to !== null) return { ...common, ...howItEnded(episode, to, context) };
   if (away.length === 0) {
     const answer = `A leader to follow${standstill === null ? '' : `, and there is none: ${standstill.reason}`}.`;
     return { ...common, question: `What ${nodes.length === 1 ? 'does' : 'do'} ${names} wait for?`, answer };
@@ -68,6 +60,31 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
   };
 }
 
+function howItEnded(
+  episode: Episode,
+  to: number,
+  { episodes }: Context,
+): Pick<Explanation, 'question' | 'answer'> {
+  const { nodes, items } = episode;
+  const names = listed(nodes.map(nodeName));
+  const removed = listed(removedIn(episode).map(nodeName));
+  if (removed !== '') {
+    const answer = `The others removed ${removed} from the members: nobody waits for a node that has left.`;
+    return { question: `What became of ${names}?`, answer };
+  }
+  const question = `How did ${names} come back?`;
+  const span = `${names} ${nodes.length === 1 ? 'was' : 'were'} away ${outageSpan(episode, to)}.`;
+  const started = items.findLast((item) => item.source === 'node' && item.event.type === 'started');
+  if (started?.source !== 'node' || started.event.type !== 'started' || nodes.length > 1)
+    return { question, answer: span };
+  const hasWon = episodes.some((other) => other.after?.leaderId === started.nodeId && other.to === to);
+  const then = hasWon ? 'was elected with that' : 'gets from its leader whatever it lacks';
+  return {
+    question,
+    answer: `${span} It had ${logWords(started.event.lastIndex)} on its disk, and ${then}.`,
+  };
+}
+
 export function explainFault(episode: Episode, context: Context): Explanation {
   const faulty = (where: 'disk' | 'links') => {
     const ids = episode.items.flatMap((item) =>
@@ -81,13 +98,12 @@ export function explainFault(episode: Episode, context: Context): Explanation {
   const where = disks.length > 0 ? `with ${listed(disks)} disk` : `on ${listed(faulty('links'))} links`;
   const rule = disks.length > 1 ? ' But a write waits until a majority has it on disk.' : '';
   const { standstill } = context;
-  const now =
-    episode.to === null && standstill !== null ? ` Nothing can be written now: ${standstill.reason}.` : '';
+  const now = episode.to === null && standstill !== null ? ` Writes wait now: ${standstill.reason}.` : '';
   return {
     question: `What came of the trouble ${where}?`,
     answer: `${faultOutcome(episode, context)}${now || rule}`,
     steps: stepsOf(episode, context),
-    otherwise: deposed(effectsOf(episode, context)),
+    otherwise: deposed(episode, effectsOf(episode, context)),
     clients: null,
   };
 }
@@ -103,16 +119,17 @@ function faultOutcome(episode: Episode, context: Context): string {
   return 'No other leader was needed: a majority heard the one that there was.';
 }
 
-/** Where a leader heard no majority any more, and another one was elected. */
-function deposed(effects: readonly Episode[]): Explanation['otherwise'] {
+/** Where a leader heard no majority any more, and another one was elected while the fault lasted. */
+function deposed({ to: healedAt }: Episode, effects: readonly Episode[]): Explanation['otherwise'] {
   const election = effects.find(
     (effect) => effect.after !== null && electionFacts(effect).end?.how === 'lostQuorum',
   );
   if (election === undefined || election.before === null || election.after === null) return null;
   const [old, next] = [nodeName(election.before.leaderId), nodeName(election.after.leaderId)];
+  if (old === next || (healedAt !== null && healedAt <= (election.to ?? 0))) return null;
   return {
     title: `Had ${old} gone on answering`,
-    text: `Its clients would have read what others had long changed through ${next}.`,
+    text: `Its clients could have read what others had long changed through ${next}.`,
   };
 }
 

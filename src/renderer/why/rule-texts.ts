@@ -67,7 +67,7 @@ const ELECTIONS = {
     source: of('recovery', '', 'Protocol-aware recovery'),
   },
   E12: {
-    says: 'Two nodes that ask at the same moment would take votes from each other, and perhaps neither would win. The one with the longer log goes first, or with equal logs the one with the smaller number; the other gives up and votes for it.',
+    says: 'Two nodes that ask at the same moment would take votes from each other, and perhaps neither would win. The one with the more up-to-date log goes first, or with equal logs the one with the smaller number; the other gives up and votes for it.',
     source: null,
   },
   E14: {
