@@ -44,7 +44,8 @@ export async function measureWriteGap(
     });
     if (!written) throw new Error(`There is a key "${key}" already. Name one that nobody uses`);
     const beganAt = Date.now();
-    const writes = writeOn(connect, key, beganAt - askedAt);
+    const firstMs = beganAt - askedAt;
+    const writes = writeOn(connect, key, firstMs);
     const answerAfter = async (time: number, trouble: string) => {
       while ((writes.answered.at(-1) ?? 0) <= time) {
         if (Date.now() > time + GAP_MS_MAX) throw new Error(trouble);
@@ -56,7 +57,8 @@ export async function measureWriteGap(
       await answerAfter(beganAt, 'No write is answered, so leadership stays where it is');
       const movedAt = Date.now();
       await move();
-      await pause(AFTER_MS);
+      // Answers from before the move are still on their way.
+      await pause(AFTER_MS + firstMs);
       await answerAfter(Date.now(), 'Leadership was asked to move, and no write is answered');
       return longestGap(writes.answered, movedAt);
     } finally {
