@@ -112,6 +112,8 @@ export class FeedReader {
       return null;
     }
     const open = this.#outages.findLast(({ missing }) => missing.has(nodeId));
+    // One that has left while it was paused is woken only to be stopped.
+    if (state === 'running' && open === undefined && this.#configured?.has(nodeId) === false) return null;
     const outage = open ?? this.#outage(begin, at);
     outage.nodes.add(nodeId);
     outage.missing.set(nodeId, state === 'running' ? 'runs' : 'down');

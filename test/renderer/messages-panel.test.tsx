@@ -32,7 +32,7 @@ function turned(nodeId: number, to: 'candidate' | 'leader', at: number): Cluster
 test('shows the last election as it happens, message by message', async () => {
   const { happen } = await openPanel(<Messages />);
   const diagram = screen.getByRole('slider', { name: 'Message' });
-  expect(screen.getByText(/they are only counted/)).toBeTruthy();
+  expect(screen.getByText(/No messages are kept/)).toBeTruthy();
   happen(
     turned(2, 'candidate', 1),
     told(2, 'sent', 3, 2),

@@ -442,6 +442,10 @@ test('a dead node that is removed has not come back', () => {
   ]);
   expect(card.headline).toBe('n3 was down: killed by SIGKILL. n3 left the cluster');
   expect(card.question).toBe('What became of n3?');
+  // A paused one is woken to be stopped, which is no start.
+  const paused = { ...runs(5000, 3), process: processOf(3, { state: 'paused' }) };
+  const left = happened(9000, 1, { ...change, configuration, reason: '', rule: 'M1' });
+  expect(cardOf('outage', [paused, left, runs(9100, 3)]).headline).toBe('n3 was paused. n3 left the cluster');
 });
 
 test('a node that comes back and is elected gets nothing from a leader', () => {

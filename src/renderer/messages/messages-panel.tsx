@@ -189,7 +189,9 @@ function Nothing({ above }: { above: number | undefined }) {
       className="messages-nothing"
       style={above === undefined ? undefined : { bottom: 'auto', height: above }}
     >
-      No messages are kept from here: between elections and faults they are only counted.
+      <span className="rounded-sm bg-surface px-2">
+        No messages are kept from here: only nodes that live through an election or a fault tell of theirs.
+      </span>
     </p>
   );
 }

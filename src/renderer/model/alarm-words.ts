@@ -21,7 +21,7 @@ export const ALARMS_OVER: Record<Alarm, string> = {
   dataDiffers: 'members no longer differ',
   diskHung: 'its disk no longer hangs',
   refetching: 'it has refetched its log',
-  noQuorum: 'hears a leader again',
+  noQuorum: 'knows who leads again',
 };
 
 /** `n2's disk hangs` */

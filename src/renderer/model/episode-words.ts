@@ -95,12 +95,14 @@ const OUTAGE_STATES = {
 } as const;
 
 /** How each node of an outage is at its last item. One that runs is back only when it follows a leader. */
-export function outageStates({ items, nodes }: Episode) {
-  const states = items.flatMap((item) =>
-    item.source === 'process' && nodes.includes(item.nodeId)
-      ? [[item.nodeId, OUTAGE_STATES[item.process.state]] as const]
-      : [],
-  );
+export function outageStates({ items, nodes, to }: Episode) {
+  const states = items
+    .filter(({ at }) => at <= (to ?? at))
+    .flatMap((item) =>
+      item.source === 'process' && nodes.includes(item.nodeId)
+        ? [[item.nodeId, OUTAGE_STATES[item.process.state]] as const]
+        : [],
+    );
   return new Map(states.sort(([left], [right]) => left - right));
 }
 

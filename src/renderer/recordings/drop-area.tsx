@@ -62,10 +62,12 @@ function useDrop(): boolean {
       const file = event.dataTransfer?.files[0];
       if (file !== undefined) void actions.openFile(file);
     };
+    window.addEventListener('dragenter', onOver);
     window.addEventListener('dragover', onOver);
     window.addEventListener('dragleave', onLeave);
     window.addEventListener('drop', onDrop);
     return () => {
+      window.removeEventListener('dragenter', onOver);
       window.removeEventListener('dragover', onOver);
       window.removeEventListener('dragleave', onLeave);
       window.removeEventListener('drop', onDrop);

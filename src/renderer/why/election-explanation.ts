@@ -11,7 +11,7 @@ import type { FailoverFindings, FailoverGap } from '../../../engine/tape/picture
 import { nodeName } from '../model/appearance.ts';
 import { headlineOf, outageBegin, spanWords } from '../model/episode-words.ts';
 import { count, listed } from '../model/figures.ts';
-import { compareLogs, electionSteps, moreWords } from './election-steps.ts';
+import { compareLogs, electionSteps, moreWords, refusalWords } from './election-steps.ts';
 import { type Context, type Explanation, episodesDuring, type Step } from './explanation.ts';
 
 export function explainElection(episode: Episode, context: Context): Explanation {
@@ -179,7 +179,8 @@ function refusalOf(rival: NodeId, campaigns: readonly Campaign[]): Answer | unde
     const granted = answers.filter((answer) => answer.granted).length;
     return candidate === rival && granted < answers.length - granted;
   });
-  return failed?.answers.find(({ granted }) => !granted);
+  const refusal = failed?.answers.find(({ granted }) => !granted);
+  return failed && refusal && { ...refusal, reason: refusalWords(refusal, failed) };
 }
 
 /** Only what E5 makes certain: how the winner would have answered. */

@@ -111,20 +111,28 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   const hasAgreed = ({ voter }: Answer) => granted.some((answer) => answer.voter === voter);
   const isLast = (answer: Answer) => answers.findLast(({ voter }) => voter === answer.voter) === answer;
   const refused = answers.filter((answer) => !answer.granted && (isLast(answer) || hasAgreed(answer)));
+  // A vote leaves a node only when it is on its disk.
+  const isLate = ({ voter }: Answer) => !preVote && counted.length > 0 && !counted.includes(voter);
+  granted.sort((one, other) => Number(isLate(one)) - Number(isLate(other)));
   const yes = together(granted, (answer, voters) => {
     if (preVote) return `${listed(voters)} said yes.`;
-    // A vote leaves a node only when it is on its disk.
-    const isLate = counted.length > 0 && !counted.includes(answer.voter);
-    return isLate
+    return isLate(answer)
       ? `${listed(voters)} agreed as well, when a majority had voted.`
       : voteWords(voters, answer, campaign);
   });
   const no = together(refused, (answer, voters) =>
     hasAgreed(answer)
-      ? `Before that ${listed(voters)} had refused: ${answer.reason}.`
-      : `${listed(voters)} refused: ${answer.reason}.`,
+      ? `Before that ${listed(voters)} had refused: ${refusalWords(answer, campaign)}.`
+      : `${listed(voters)} refused: ${refusalWords(answer, campaign)}.`,
   );
   return [...yes, ...no].join(' ');
+}
+
+/** A node says "its log" of the candidate's, which after the voter's name reads as the voter's. */
+export function refusalWords({ rule, reason, logEnd: own }: Answer, { candidate, logEnd }: Campaign): string {
+  if (rule !== 'E5' || compareLogs(own, logEnd) <= 0) return reason;
+  const end = ({ index, term }: LogEnd) => `entry ${count(index)} of term ${term}`;
+  return `${nodeName(candidate)}’s log ${logEnd.index === 0 ? 'is empty' : `ends with ${end(logEnd)}`}, behind the voter’s ${end(own)}`;
 }
 
 /** One sentence for all voters of whom the same is to be said. */

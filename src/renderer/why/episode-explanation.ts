@@ -66,7 +66,7 @@ function howItEnded(
   { episodes }: Context,
 ): Pick<Explanation, 'question' | 'answer'> {
   const { nodes, items } = episode;
-  const names = listed(nodes.map(nodeName));
+  const names = listed([...outageStates(episode).keys()].map(nodeName));
   const removed = listed(removedIn(episode).map(nodeName));
   if (removed !== '') {
     const answer = `The others removed ${removed} from the members: nobody waits for a node that has left.`;
