@@ -73,7 +73,8 @@ async function measure(
   const results = new Map<StoreName, LoadResult[]>();
   for (let round = 1; round <= rounds; round++) {
     onStep(`${shape}, round ${round} of ${rounds} …`);
-    for (const store of stores) {
+    // Forwards and backwards in turn: a store may still be at a snapshot when the next one is measured.
+    for (const store of round % 2 === 1 ? stores : [...stores].reverse()) {
       const result = await store.drive(load, durationMs);
       if (result !== null) results.set(store.name, [...(results.get(store.name) ?? []), result]);
     }

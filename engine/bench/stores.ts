@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import getPort from 'get-port';
 import { createChildProcessLauncher } from '../local-cluster/child-process-launcher.ts';
@@ -74,8 +74,10 @@ export async function withStores<Figures extends object>(
 async function startStore(name: StoreName, { entry, before = '' }: Builds): Promise<Store | null> {
   switch (name) {
     case 'before':
-      return startBefore(before);
+      return startByCommand(name, join(before, 'out', 'main'));
     case 'ours':
+      // Builds that are compared are started alike: else the statuses of only one would take time from the load generator.
+      return before === '' ? startOurs(name, entry) : startByCommand(name, dirname(entry));
     case 'ours-json':
       return startOurs(name, entry);
     case 'etcd':
@@ -103,12 +105,12 @@ async function startOurs(name: 'ours' | 'ours-json', entry: string): Promise<Sto
   };
 }
 
-/** By its own command line, since how nodes are told their settings may have changed. */
-async function startBefore(folder: string): Promise<Store> {
+/** By the command line in `folder`, since how nodes are told their settings may have changed. */
+async function startByCommand(name: StoreName, folder: string): Promise<Store> {
   // It finds free ports by itself.
   const flags = ['cluster', '--ephemeral', '--json'];
   const cluster = endWithThisProcess(
-    spawn(process.execPath, [join(folder, 'out', 'main', 'cli.js'), ...flags], {
+    spawn(process.execPath, [join(folder, 'cli.js'), ...flags], {
       stdio: ['ignore', 'pipe', 'inherit'],
     }),
   );
@@ -121,7 +123,7 @@ async function startBefore(folder: string): Promise<Store> {
   const { leader, nodes } = JSON.parse(line) as { leader: number; nodes: { id: number; client: string }[] };
   const address = nodes.find(({ id }) => id === leader)?.client ?? '';
   return {
-    name: 'before',
+    name,
     description: `the build in ${folder}, 3 nodes, RESP`,
     drive: socketDriver(address, RESP),
     term: async () => null,
