@@ -1,7 +1,7 @@
 // The list of events: by what they belong to, and following the newest until someone scrolls back. The card that says
 // why.
 import { act, fireEvent, screen, within } from '@testing-library/react';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { episodesOf } from '../../engine/tape/episodes.ts';
 import type { ClusterView } from '../../engine/tape/picture.ts';
 import { App } from '../../src/renderer/app.tsx';
@@ -14,8 +14,8 @@ import { START, viewAfter } from './sample-view.ts';
 
 /** jsdom has no layout: without a height the list shows nothing. */
 function giveHeight(): void {
-  Object.defineProperty(HTMLElement.prototype, 'clientHeight', { configurable: true, value: 600 });
-  Object.defineProperty(HTMLElement.prototype, 'clientWidth', { configurable: true, value: 900 });
+  vi.spyOn(Element.prototype, 'clientHeight', 'get').mockReturnValue(600);
+  vi.spyOn(Element.prototype, 'clientWidth', 'get').mockReturnValue(900);
 }
 
 async function openEvents(recorded: string) {
