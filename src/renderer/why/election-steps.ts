@@ -128,8 +128,9 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   return [...yes, ...no].join(' ');
 }
 
-/** A node says "its log" of the candidate's, which after the voter's name reads as the voter's. */
+/** The voter's own words would mislead here: they tell its belief as a fact, and "its log" is the candidate's. */
 export function refusalWords({ rule, reason, logEnd: own }: Answer, { candidate, logEnd }: Campaign): string {
+  if (rule === 'E7') return `as far as was known there, ${reason}`;
   if (rule !== 'E5' || compareLogs(own, logEnd) <= 0) return reason;
   const end = ({ index, term }: LogEnd) => `entry ${count(index)} of term ${term}`;
   return `${nodeName(candidate)}’s log ${logEnd.index === 0 ? 'is empty' : `ends with ${end(logEnd)}`}, behind the voter’s ${end(own)}`;
