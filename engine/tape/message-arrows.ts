@@ -1,7 +1,7 @@
 // Places an arrow in the space-time diagram for each message.
 import type { MessageType } from '../raft/types.ts';
 import { cross, type Shape } from './drawing.ts';
-import { beginOf, type TapeMessage } from './messages.ts';
+import { beginOf, endOf, type TapeMessage } from './messages.ts';
 import {
   GUTTER_PX,
   RIGHT_PX,
@@ -40,7 +40,7 @@ export function placeArrows(input: SpaceTimeInput, scale: Scale): { arrows: Arro
   const { messages, from, to, nodes } = input;
   const inside = messages.filter((message) => {
     const isShown = nodes.includes(message.from) && nodes.includes(message.to);
-    return isShown && beginOf(message) <= to && (message.receivedAt ?? beginOf(message)) >= from;
+    return isShown && beginOf(message) <= to && endOf(message) >= from;
   });
   const shown = inside.length <= ARROWS_MAX ? inside : mostTelling(inside);
   const takesMs = typicalMs(inside);
@@ -58,10 +58,10 @@ function mostTelling(messages: readonly TapeMessage[]): TapeMessage[] {
   return ranked.slice(0, ARROWS_MAX).sort((left, right) => beginOf(left) - beginOf(right));
 }
 
-/** How long a message usually takes, for those of which only one end is known. */
+/** How long a message usually takes on a sound link, for those of which only one end is known. */
 function typicalMs(messages: readonly TapeMessage[]): number {
-  const known = messages.flatMap(({ sentAt, receivedAt }) =>
-    sentAt === null || receivedAt === null ? [] : receivedAt - sentAt,
+  const known = messages.flatMap(({ sentAt, receivedAt, delayMs }) =>
+    sentAt === null || receivedAt === null || delayMs > 0 ? [] : receivedAt - sentAt,
   );
   return known.sort((left, right) => left - right)[known.length >> 1] ?? 0;
 }
@@ -76,7 +76,7 @@ function arrowOf(
 ): Arrow {
   const { from, to, lost } = message;
   const sentAt = message.sentAt ?? beginOf(message) - takesMs;
-  const receivedAt = message.receivedAt ?? sentAt + takesMs;
+  const receivedAt = message.receivedAt ?? endOf(message) + takesMs;
   const first = { x: scale.xOf(sentAt), y: scale.yOf(from) };
   const target = { x: scale.xOf(receivedAt), y: scale.yOf(to) };
   const end = between(first, target, lost ? LOST_SHARE : 1);

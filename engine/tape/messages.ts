@@ -3,6 +3,7 @@
 import type { ProcessView } from '../control/process-view.ts';
 import { messageKey, type RecordedMessage } from '../control/recorded-message.ts';
 import type { NodeId } from '../raft/types.ts';
+import { delayMsAt, type LinkDelay } from './link-delays.ts';
 import type { TimedItem } from './tape-line.ts';
 
 export interface TapeMessage extends Pick<RecordedMessage, 'type' | 'term' | 'body'> {
@@ -16,13 +17,17 @@ export interface TapeMessage extends Pick<RecordedMessage, 'type' | 'term' | 'bo
   lost: boolean;
   /** How many others the nodes have left out for each that they told of, because there were too many. */
   untold: number;
+  /** For so long at least a fault of its link held it back. */
+  delayMs: number;
 }
 
 /** The end of a process is known at most so much later. */
 const DEATH_KNOWN_MS = 5;
+/** By so much the clocks of two processes may differ. */
+const CLOCKS_APART_MS = 5;
 
 /** The messages that `items` tell of, in order of time. */
-export function messagesIn(items: readonly TimedItem[]): TapeMessage[] {
+export function messagesIn(items: readonly TimedItem[], delays: readonly LinkDelay[] = []): TapeMessage[] {
   const messages: TapeMessage[] = [];
   /** Messages that only one node has reported so far, the oldest first. */
   const open = { sent: new Map<string, TapeMessage[]>(), received: new Map<string, TapeMessage[]>() };
@@ -35,14 +40,18 @@ export function messagesIn(items: readonly TimedItem[]): TapeMessage[] {
     for (const end of event.messages) {
       const key = messageKey(nodeId, end);
       const isSent = end.direction === 'sent';
-      const other = isSent && end.lost ? undefined : open[isSent ? 'received' : 'sent'].get(key)?.shift();
+      const message = { ...messageOf(nodeId, end, delays), untold };
+      const others = isSent && end.lost ? [] : (open[isSent ? 'received' : 'sent'].get(key) ?? []);
+      const position = others.findIndex((other) =>
+        isSent ? canBeOne(message, other) : canBeOne(other, message),
+      );
+      const [other] = position < 0 ? [] : others.splice(position, 1);
       if (other !== undefined) {
         join(other, end);
         // Both ends choose in the same way, so what one of them has told is all that is known to be missing.
         other.untold = Math.min(other.untold, untold);
         continue;
       }
-      const message = { ...messageOf(nodeId, end), untold };
       messages.push(message);
       if (isSent && end.lost) continue;
       const waiting = open[end.direction].get(key);
@@ -58,19 +67,32 @@ export function messagesIn(items: readonly TimedItem[]): TapeMessage[] {
   return messages.sort((left, right) => beginOf(left) - beginOf(right));
 }
 
-/** When it was sent, or else received. */
-export function beginOf({ sentAt, receivedAt }: TapeMessage): number {
-  return sentAt ?? receivedAt ?? 0;
+/** When it was sent; where that is not told, the latest that it can have been. */
+export function beginOf({ sentAt, receivedAt, delayMs }: TapeMessage): number {
+  return sentAt ?? (receivedAt ?? 0) - delayMs;
+}
+
+/** When it arrived; where that is not told, the earliest that it can have. */
+export function endOf({ sentAt, receivedAt, delayMs }: TapeMessage): number {
+  return receivedAt ?? (sentAt ?? 0) + delayMs;
+}
+
+/** On a slow link many equal messages are under way at a time, and the one that arrives is none that has just left. */
+function canBeOne(sent: TapeMessage, received: TapeMessage): boolean {
+  const delayMs = Math.min(sent.delayMs, received.delayMs);
+  return delayMs === 0 || endOf(received) - beginOf(sent) >= delayMs - CLOCKS_APART_MS;
 }
 
 function messageOf(
   nodeId: NodeId,
   { direction, peer, at, type, term, body, lost }: RecordedMessage,
+  delays: readonly LinkDelay[],
 ): Omit<TapeMessage, 'untold'> {
   const isSent = direction === 'sent';
+  const link = isSent ? { from: nodeId, to: peer } : { from: peer, to: nodeId };
   return {
-    ...{ type, term, body, lost },
-    ...(isSent ? { from: nodeId, to: peer } : { from: peer, to: nodeId }),
+    ...{ type, term, body, lost, ...link },
+    delayMs: lost ? 0 : delayMsAt(delays, { ...link, at }),
     ...{ sentAt: isSent ? at : null, receivedAt: isSent ? null : at },
   };
 }

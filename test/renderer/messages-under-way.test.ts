@@ -6,7 +6,7 @@ import { messagesUnderWay } from '../../src/renderer/model/messages-under-way.ts
 
 const asked: TapeMessage = {
   ...({ type: 'RequestVote', term: 5, body: {}, from: 1, to: 2 } as const),
-  ...{ sentAt: 100, receivedAt: 120, lost: false, untold: 0 },
+  ...{ sentAt: 100, receivedAt: 120, lost: false, untold: 0, delayMs: 0 },
 };
 const shares = (messages: readonly TapeMessage[], at: number, legibleMs = 4) =>
   messagesUnderWay(messages, at, legibleMs).map(({ share }) => share);

@@ -2,9 +2,11 @@
 import { expect, test } from 'vitest';
 import type { RecordedMessage } from '../../engine/control/recorded-message.ts';
 import { svgOf } from '../../engine/tape/drawing.ts';
+import { delayMsMax, linkDelaysIn } from '../../engine/tape/link-delays.ts';
 import { type Arrow, nearestOf } from '../../engine/tape/message-arrows.ts';
 import { messageWords } from '../../engine/tape/message-words.ts';
 import { messagesIn } from '../../engine/tape/messages.ts';
+import type { OutlineMark } from '../../engine/tape/outline.ts';
 import { drawSpaceTime } from '../../engine/tape/space-time.ts';
 import type { TimedItem } from '../../engine/tape/tape-line.ts';
 
@@ -25,8 +27,8 @@ function end(direction: 'sent' | 'received', peer: number, at: number, more: Par
   return { ...vote, direction, peer, at: START + at, lost: false, ...more } satisfies RecordedMessage;
 }
 
-function ways(items: readonly TimedItem[]): string[] {
-  return messagesIn(items).map(({ from, to, sentAt, receivedAt, lost }) => {
+function ways(items: readonly TimedItem[], marks: readonly OutlineMark[] = []): string[] {
+  return messagesIn(items, linkDelaysIn(marks)).map(({ from, to, sentAt, receivedAt, lost }) => {
     const time = (at: number | null) => (at === null ? '?' : at - START);
     return `${from}>${to} ${time(sentAt)}–${time(receivedAt)}${lost ? ' lost' : ''}`;
   });
@@ -192,4 +194,35 @@ test('an arrow is found where it is drawn, and no drawing leaves its frame', () 
   const svg = svgOf(drawing.shapes, { ...size, title: 'n1 & n2', colour: (name) => `#${name.length}` });
   expect(svg).toContain('<title>n1 &amp; n2</title>');
   expect(svg.match(/<polygon/g)).toHaveLength(3);
+});
+
+/** n1 holds back what it sends to n2 from then on; 0: no more. */
+function slowed(at: number, delayMs: number): OutlineMark {
+  const effect = { kind: 'delay', delayMs, jitterMs: 0 } as const;
+  const links = delayMs === 0 ? [] : [{ id: 'slow', peer: 2, direction: 'outbound', effect } as const];
+  const event = { type: 'faultsChanged', faults: { disk: [], links } } as const;
+  return { at: START + at, kind: 'fault', source: 'node', nodeId: 1, event };
+}
+
+test('on a slow link, what arrives is not what has just left', () => {
+  const items = [
+    told(1, 5050, end('sent', 2, 5000)),
+    told(2, 5051, end('received', 1, 5010)),
+    told(2, 8050, end('received', 1, 8001)),
+  ];
+  expect(ways(items, [slowed(0, 3000)])).toEqual(['1>2 ?–5010', '1>2 5000–8001']);
+  // Healing lets everything through at once.
+  expect(ways(items.slice(0, 2), [slowed(0, 3000), slowed(5005, 0)])).toEqual(['1>2 5000–5010']);
+});
+
+test('a message of which one end tells is drawn as slow as its link was, and only in that direction', () => {
+  const delays = linkDelaysIn([slowed(0, 40), slowed(100, 0)]);
+  const items = [told(1, 50, end('sent', 2, 10)), told(2, 50, end('sent', 1, 10))];
+  const messages = messagesIn(items, delays);
+  const { arrows } = drawSpaceTime({ ...input, messages, nodes: [1, 2], width: 856, height: 200 });
+  // Ten pixels a millisecond.
+  expect(arrows.map(({ x1, x2 }) => Math.round(x2 - x1))).toEqual([400, 0]);
+  expect([delayMsMax(delays, START + 90, START + 200), delayMsMax(delays, START + 101, START + 200)]).toEqual(
+    [40, 0],
+  );
 });

@@ -45,10 +45,11 @@ function ofMessage(message: TapeMessage): MarkWords {
   return { title, fate: wayWords(message), fields: fieldsOf(message) };
 }
 
-function wayWords({ from, to, sentAt, receivedAt, lost }: TapeMessage): string {
+function wayWords({ from, to, sentAt, receivedAt, lost, delayMs }: TapeMessage): string {
   if (lost) return receivedAt === null ? 'It never arrived.' : `${nodeName(to)} threw it away: a fault.`;
-  if (sentAt === null) return `${nodeName(from)} has not told when it sent this.`;
-  if (receivedAt === null) return `${nodeName(to)} has not told whether it arrived.`;
+  const slow = delayMs === 0 ? '' : ` The link was slowed by ${milliseconds(delayMs)}.`;
+  if (sentAt === null) return `${nodeName(from)} has not told when it sent this.${slow}`;
+  if (receivedAt === null) return `${nodeName(to)} has not told whether it arrived.${slow}`;
   return `It took ${milliseconds(receivedAt - sentAt)}.`;
 }
 

@@ -1,5 +1,5 @@
 // Which messages are between two nodes at one moment of the past, and how far they have come.
-import { beginOf, type TapeMessage } from '../../../engine/tape/messages.ts';
+import { beginOf, endOf, type TapeMessage } from '../../../engine/tape/messages.ts';
 
 export interface MessageUnderWay {
   message: TapeMessage;
@@ -27,7 +27,7 @@ export function messagesUnderWay(
   for (const message of messages) {
     const begin = beginOf(message);
     if (begin > at || HIDDEN.has(message.type)) continue;
-    const end = Math.max(message.receivedAt ?? begin, begin + legibleMs);
+    const end = Math.max(endOf(message), begin + legibleMs);
     if (end < at) continue;
     const share = end === begin ? 1 : (at - begin) / (end - begin);
     const key = `${message.from} ${message.to}`;
