@@ -180,6 +180,13 @@ export function makesRoom(data: Uint8Array): boolean {
   return REMOVING.has(code) || code === commandCodec.codeOf({ type: 'openSession' });
 }
 
+/** The session and sequence of an encoded proposal, without reading its command; null when it has none. */
+export function sessionWriteOf(data: Uint8Array): SessionWrite | null {
+  if (data[0] !== Version.session && data[0] !== Version.timeAndSession) return null;
+  const at = HEADER_BYTES + (data[0] === Version.session ? 0 : TIME_BYTES);
+  return data.length < at + SESSION_BYTES ? null : readSession(data, at);
+}
+
 /** Replaces the time that an encoded proposal carries. False when it has none: nothing was changed. */
 export function restamp(data: Uint8Array, time: number): boolean {
   if (data[0] !== Version.time && data[0] !== Version.timeAndSession) return false;

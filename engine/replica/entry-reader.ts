@@ -3,7 +3,7 @@ import { type ByteString, textFromByteString } from '../bytes/byte-string.ts';
 import { DecodeError } from '../bytes/decode-error.ts';
 import { ENTRIES_READ_MAX, type EntriesRead, type EntryView } from '../control/entry-view.ts';
 import type { Command } from '../operations/command.ts';
-import { decodeProposal } from '../operations/command-codec.ts';
+import { decodeProposal, sessionWriteOf } from '../operations/command-codec.ts';
 import { describeCommand } from '../operations/command-text.ts';
 import { configurationCodec } from '../operations/configuration-codec.ts';
 import { entryBytes } from '../raft/log.ts';
@@ -16,6 +16,8 @@ import { ActionRefused } from './node-actions.ts';
 const DECODED_BYTES_MAX = 4 * 1024 * 1024;
 const SHOWN_BYTES_MAX = 200;
 const SHOWN_ITEMS_MAX = 20;
+/** The first attempt of a write is looked for among so many entries before those that are read. */
+const LOOKED_BACK_MAX = 1000;
 
 type Described = Pick<EntryView, 'kind' | 'words' | 'fields'>;
 
@@ -31,6 +33,7 @@ export function readEntries(
   }
   const { firstIndex, lastIndex } = raft.log;
   const entries: EntryView[] = [];
+  const repeats = repeatsIn(raft, Math.max(firstIndex, from - LOOKED_BACK_MAX), from + count);
   let bytesLeft = DECODED_BYTES_MAX;
   for (let index = Math.max(from, firstIndex); index < from + count && index <= lastIndex; index++) {
     const entry = raft.log.entryAt(index);
@@ -38,9 +41,28 @@ export function readEntries(
     const sizeBytes = entryBytes(entry);
     const described = sizeBytes <= bytesLeft ? describeEntry(entry) : tooLong(sizeBytes);
     if (sizeBytes <= bytesLeft) bytesLeft -= sizeBytes;
-    entries.push({ index, term: entry.term, sizeBytes, ...described, life: times.lifeOf(index) });
+    const first = repeats.get(index);
+    const again = first === undefined ? '' : `entry ${first} sent again, applied once: `;
+    const words = `${again}${described.words}`;
+    entries.push({ index, term: entry.term, sizeBytes, ...described, words, life: times.lifeOf(index) });
   }
   return { entries, firstIndex, lastIndex };
+}
+
+/** For each entry in [from, to) that a client sent again because it got no answer, the index of its first attempt. [X1] */
+function repeatsIn({ log }: Raft, from: number, to: number): ReadonlyMap<number, number> {
+  const firsts = new Map<string, number>();
+  const repeats = new Map<number, number>();
+  for (let index = from; index < to && index <= log.lastIndex; index++) {
+    const entry = log.entryAt(index);
+    const write = entry?.kind === EntryKind.command ? sessionWriteOf(entry.data) : null;
+    if (write === null) continue;
+    const key = `${write.session.index} ${write.sequence}`;
+    const first = firsts.get(key);
+    if (first === undefined) firsts.set(key, index);
+    else repeats.set(index, first);
+  }
+  return repeats;
 }
 
 function tooLong(sizeBytes: number): Described {

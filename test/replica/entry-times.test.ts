@@ -210,6 +210,27 @@ describe('reading entries', () => {
     expect(listed.slice(20)).toEqual(['… 10 more']);
   });
 
+  test('[X1] a write that was sent again names its first attempt, also one before those that are read', () => {
+    const node = new SingleNode();
+    node.becomeLeader();
+    const write = (index: number, sequence: number) =>
+      encodeProposal(
+        { command: set, session: { session: { index, openedAt: 5 }, sequence, pendingFrom: 1 } },
+        1,
+      );
+    node.raft.propose([write(7, 1), write(7, 2), write(8, 1), proposed(set), proposed(set), write(7, 1)]);
+    node.settle();
+    const { entries } = readEntries(node.raft, new EntryTimes(new FakeClock(), node.raft), {
+      from: 3,
+      count: 9,
+    });
+    const plain = 'set "colour" = "black"';
+    expect(entries.map(({ words }) => words)).toEqual([
+      ...[plain, plain, plain, plain],
+      `entry 2 sent again, applied once: ${plain}`,
+    ]);
+  });
+
   test('a range that makes no sense is refused in words', () => {
     const { raft } = new SingleNode();
     const times = new EntryTimes(new FakeClock(), raft);
