@@ -38,6 +38,9 @@ function isTime(value: unknown): value is number {
 
 /** `number`: of its line; tapes may be put together. */
 export function parseHeader(text: string, number = 1): TapeHeader {
+  if (/^<!doctype html/i.test(text)) {
+    throw new TapeError(number, 'this is a web page: open it in a browser, or drop it on the panel');
+  }
   const header = parseObject(text.replace(/^\uFEFF/, ''), number);
   if (header.tape === undefined) {
     throw new TapeError(

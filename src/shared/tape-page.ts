@@ -31,6 +31,14 @@ export async function tapePage(
   return page;
 }
 
+/** The compressed tape in such a page, in base64; null for any other text. */
+export function tapeInPage(page: string): string | null {
+  const link = /<link id="tape" title="[^"]*" href="data:[^",]*;base64,/.exec(page);
+  if (link === null) return null;
+  const start = link.index + link[0].length;
+  return page.slice(start, page.indexOf('"', start));
+}
+
 /** The text of a script element must not have anything that looks like its end. */
 function scriptOf(text: string): string {
   const safe = text.replaceAll('</script', '<\\/script').replaceAll('<!--', '<\\!--');

@@ -11,6 +11,7 @@ import { createInterfaceStore } from '../../src/renderer/store/interface-store.t
 import { openRecording, unpacked } from '../../src/renderer/store/recording.ts';
 import { recordingActions } from '../../src/renderer/store/recording-actions.ts';
 import { hostTape, TapeCursor } from '../../src/renderer/store/tape-cursor.ts';
+import { tapePage } from '../../src/shared/tape-page.ts';
 import { HandTurnedHost, settled } from './hand-turned-host.ts';
 import { MemoryBridge } from './memory-bridge.ts';
 import { failoverOf, START, statusItem, viewAfter } from './sample-view.ts';
@@ -52,6 +53,16 @@ test('what is packed shows in the file, not in its name', async () => {
   const plain = new File([HEADER], 'cable.tape.jsonl.gz');
   expect(await (await unpacked(plain)).text()).toBe(HEADER);
   expect(await (await unpacked(new Blob([gzipSync(HEADER)]))).text()).toBe(HEADER);
+});
+
+test('a page that was sent gives its recording back, and another page says that it has none', async () => {
+  const empty = `<!doctype html><head><link rel="icon" href="./i"><link rel="stylesheet" href="./s"></head>`;
+  const read = async (name: string) =>
+    name === 'index.html' ? `${empty}<script type="module" src="./m"></script>` : '';
+  const href = `data:application/gzip;base64,${gzipSync(HEADER).toString('base64')}`;
+  const page = await tapePage(read, { title: 'a "cable"', href });
+  expect(await (await unpacked(new Blob([page]))).text()).toBe(HEADER);
+  await expect(unpacked(new Blob([empty]))).rejects.toThrow('a web page without a recording');
 });
 
 test('a recording takes the place of the live cluster until live is wanted', async () => {

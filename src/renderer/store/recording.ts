@@ -6,6 +6,7 @@ import { TapeIndex, type TapePlace } from '../../../engine/tape/tape-index.ts';
 import type { TapeHeader, TapeVerdict } from '../../../engine/tape/tape-line.ts';
 import { ownNames, readTape } from '../../../engine/tape/tape-reader.ts';
 import type { TapeChunk } from '../../../engine/tape/trim-tape.ts';
+import { tapeInPage } from '../../shared/tape-page.ts';
 import { namesIn } from '../model/appearance.ts';
 import type { TapeSource } from './chunk-cache.ts';
 
@@ -33,9 +34,18 @@ export interface Recording extends TapeSource {
   verdict: TapeVerdict | null;
 }
 
-/** What a file holds, also where it is compressed. */
+const PAGE_BEGIN = '<'.charCodeAt(0);
+
+/** The tape that a file holds, also where it is compressed, or a page that plays it. */
 export async function unpacked(file: Blob): Promise<Blob> {
   const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
+  if (first === PAGE_BEGIN) {
+    const packed = tapeInPage(await file.text());
+    if (packed === null) throw new Error('It is a web page without a recording in it.');
+    const text = atob(packed);
+    const bytes = new Uint8Array(text.length).map((_, at) => text.charCodeAt(at));
+    return await unpacked(new Blob([bytes]));
+  }
   if (first !== 0x1f || second !== 0x8b) return file;
   return await new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).blob();
 }
