@@ -80,6 +80,15 @@ it("rates are differences of the nodes' own counters over their own time", () =>
   expect(sample).toMatchObject({ writeP50Ms: 1.5, writeP99Ms: 4.5 });
 });
 
+it('the reads that time a failover are not charted as those of clients', () => {
+  recorder.add(status(1, { role: 'leader', readsTotal: 0 }));
+  vi.advanceTimersByTime(501);
+  for (let probe = 0; probe < 30; probe++) recorder.probed(1);
+  recorder.add(status(1, { role: 'leader', readsTotal: 35 }));
+  vi.advanceTimersByTime(500);
+  expect(recorder.view().samples.at(-1)?.readsPerSecond).toBeCloseTo(5 / 0.501, 0);
+});
+
 it('a process that starts anew counts from zero and makes no negative rate', () => {
   recorder.add(status(1, { role: 'leader', writesTotal: 90_000 }));
   vi.advanceTimersByTime(501);

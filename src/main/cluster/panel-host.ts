@@ -133,7 +133,7 @@ async function closeAll(parts: Parts, folder: ClusterFolder): Promise<void> {
 function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts }: OpenCluster): Parts {
   const stopwatch = new FailoverStopwatch({
     now: wallClockMs,
-    probe: (deadlineMs) => probe(clients.probe(), deadlineMs),
+    probe: (deadlineMs) => probe(clients.probe(), recorder, deadlineMs),
     onFailover: (failover) => recorder.add({ type: 'failover', failover }),
   });
   const onAcknowledged = (ack: Acknowledgement) => stopwatch.acknowledged(ack);
@@ -366,9 +366,10 @@ function appInfo({ version, host, runtime }: PanelHostOptions, folder: ClusterFo
 }
 
 /** Reads any key, to find out whether the cluster answers. */
-async function probe(client: Client, deadlineMs: number): Promise<ProbeAnswer> {
+async function probe(client: Client, recorder: Recorder, deadlineMs: number): Promise<ProbeAnswer> {
   const startedAt = wallClockMs();
   const { receipt } = await client.get('', { deadlineMs });
+  if (receipt.nodeId !== null) recorder.probed(receipt.nodeId);
   return { startedAt, at: wallClockMs(), nodeId: receipt.nodeId };
 }
 

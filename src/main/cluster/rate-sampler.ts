@@ -22,7 +22,13 @@ export class RateSampler {
   readonly #newest = new Map<NodeId, Counters>();
   readonly #sampled = new Map<NodeId, Counters>();
   readonly #rates = new Map<NodeId, { at: number; writes: number; reads: number }>();
+  readonly #probes = new Map<NodeId, number>();
   #lastAt: number | null = null;
+
+  /** This node has answered a read by which the panel times a failover. That is no client's work, and is not counted. */
+  probed(nodeId: NodeId): void {
+    this.#probes.set(nodeId, (this.#probes.get(nodeId) ?? 0) + 1);
+  }
 
   status(status: NodeStatus): void {
     const { pid, uptimeMs } = status.process;
@@ -32,7 +38,7 @@ export class RateSampler {
       pid,
       uptimeMs,
       writes: status.clients.writesTotal,
-      reads: status.clients.readsTotal,
+      reads: status.clients.readsTotal - (this.#probes.get(status.nodeId) ?? 0),
       isEtcd: status.etcd !== undefined,
     };
     this.#newest.set(status.nodeId, counters);
@@ -53,7 +59,7 @@ export class RateSampler {
       this.#sampled.set(nodeId, newest);
       const seconds = before === undefined ? 0 : (newest.uptimeMs - before.uptimeMs) / 1000;
       if (before !== undefined && seconds > 0) {
-        const [writes, reads] = [newest.writes - before.writes, newest.reads - before.reads];
+        const [writes, reads] = [newest.writes - before.writes, Math.max(0, newest.reads - before.reads)];
         this.#rates.set(nodeId, { at, writes: writes / seconds, reads: reads / seconds });
       }
       const rate = this.#rates.get(nodeId);

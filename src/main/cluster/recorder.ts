@@ -2,6 +2,7 @@
 // uses, and hands out batches: one a frame, bounded, counting what was thrown away.
 import type { NodeStatus } from '../../../engine/control/node-status.ts';
 import type { ProcessView } from '../../../engine/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/tape/picture.ts';
 import { initialView, reduceBatch } from '../../../engine/tape/reduce.ts';
 import { inTime } from '../../../engine/tape/tape-line.ts';
@@ -67,6 +68,11 @@ export class Recorder {
     if (item.type === 'status') this.#replaceStatus(item.status);
     else this.#items.push(item);
     this.#flushWithin(item.type === 'status' ? STATUSES_MS : FRAME_MS);
+  }
+
+  /** See `RateSampler.probed`. */
+  probed(nodeId: NodeId): void {
+    this.#sampler.probed(nodeId);
   }
 
   #flushWithin(delayMs: number): void {
