@@ -3,7 +3,7 @@ import type { LogEnd, NodeId } from '../../../engine/raft/types.ts';
 import type { Answer, Campaign, ElectionFacts, LeaderEnd } from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import { nodeName } from '../model/appearance.ts';
-import { endWords } from '../model/episode-words.ts';
+import { endWords, spanWords } from '../model/episode-words.ts';
 import { count, listed } from '../model/figures.ts';
 import type { Step } from './explanation.ts';
 
@@ -94,8 +94,18 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
     : ['E5', ...refusals.map((answer) => answer.rule)];
   return {
     ...{ at, nodeId: null, rules: [...new Set(rules)] },
-    text: `${why} ${what}. ${answersWords(campaign, votes)}`,
+    text: `${why} ${what}. ${answersWords(campaign, votes)}${slowWords(campaign)}`,
   };
+}
+
+/** A step has the time of its question. Answers that come later than this say so. */
+const SOON_MS = 50;
+
+function slowWords({ at, answers }: Campaign): string {
+  const firsts = answers.filter((answer) => answers.find(({ voter }) => voter === answer.voter) === answer);
+  const slow = firsts.filter((answer) => answer.at - at > SOON_MS);
+  const words = slow.map((answer) => `${nodeName(answer.voter)} answered ${spanWords(answer.at - at)} later`);
+  return slow.length === 0 ? '' : ` ${listed(words)}.`;
 }
 
 /** Up to the verb: `n1 heard from no leader for an election timeout and`. */
