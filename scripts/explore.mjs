@@ -5,6 +5,7 @@ import { randomInt } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
+import { Worker } from 'node:worker_threads';
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { run } from './lib/processes.mjs';
@@ -16,8 +17,11 @@ import { dim, elapsed, green, PlainError, red, runMain, say } from './lib/termin
  * @property {string} what
  * @property {(seed: number) => { args: string[], env?: NodeJS.ProcessEnv }[]} commands for Node.js, one after the other
  * @property {string[]} [needs] programs without which it is skipped
+ * @property {number} [busyLoops] so many threads keep a processor busy meanwhile
  * @property {(seed: number) => string} replay
  */
+
+const VITEST = inProject('node_modules', 'vitest', 'vitest.mjs');
 
 /**
  * A part that is made of test files.
@@ -27,9 +31,8 @@ import { dim, elapsed, green, PlainError, red, runMain, say } from './lib/termin
  * @returns {Part}
  */
 function tests(name, { what, files, volume, only }) {
-  const vitest = inProject('node_modules', 'vitest', 'vitest.mjs');
   const args = [
-    vitest,
+    VITEST,
     'run',
     ...files,
     '--testTimeout=3600000',
@@ -60,6 +63,14 @@ const etcdTests = tests('etcd', {
   files: ['test/real-etcd/'],
   volume: 1,
 });
+
+/** The files of the unit suite that start other processes. */
+const WITH_PROCESSES = [
+  ...['supervisor', 'lesson-runner', 'panel-server', 'panel-host'].map((name) => `main/${name}`),
+  ...['membership', 'moved-ports', 'disk-lab'].map((name) => `main/${name}`),
+  ...['node/process-end', 'peers/peer-transport', 'disk/folder-lock', 'disk/ephemeral-folder'],
+  ...['storage/full-disk', 'cli/completion'],
+].map((name) => `test/${name}.test.ts`);
 
 /** @type {Part[]} */
 const PARTS = [
@@ -130,6 +141,16 @@ const PARTS = [
     needs: ['etcd', 'etcdctl'],
   },
   {
+    name: 'busy',
+    what: 'every file with real processes, as `npm test` runs it, beside two busy loops',
+    commands: () => [
+      { args: [VITEST, 'run', ...WITH_PROCESSES] },
+      { args: [inProject('scripts', 'test.mjs'), 'cluster', 'e2e', '--strict'] },
+    ],
+    busyLoops: 2,
+    replay: () => 'npm run explore -- busy --rounds 20',
+  },
+  {
     name: 'chaos',
     what: 'a real cluster under load and every fault, three minutes',
     commands: (seed) => [
@@ -192,6 +213,7 @@ async function explore(part, seed) {
   const startedAtMs = Date.now();
   let code = 0;
   let output = '';
+  const loops = Array.from({ length: part.busyLoops ?? 0 }, () => new Worker('for (;;);', { eval: true }));
   for (const { args, env } of part.commands(seed)) {
     const done = await run(process.execPath, args, {
       cwd: projectRoot,
@@ -202,6 +224,7 @@ async function explore(part, seed) {
     output += done.output;
     if (code !== 0) break;
   }
+  await Promise.all(loops.map((loop) => loop.terminate()));
   const took = dim(`(seed ${seed}, ${elapsed(startedAtMs)})`);
   const folder = inProject('test-results', 'explore');
   mkdirSync(folder, { recursive: true });
