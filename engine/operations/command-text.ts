@@ -99,19 +99,27 @@ function assignment(item: KeyValue): string {
 
 function shown({ value, kind }: StoredValue): string {
   // The text of a JSON value needs no quotes: a number shows as one.
-  return kind === ValueKind.json ? cut(textFromByteString(value) ?? value) : quoted(value);
+  return kind === ValueKind.json ? abridged(value, (text) => text) : quoted(value);
 }
 
 function quoted(value: ByteString): string {
-  const text = textFromByteString(value);
-  if (text !== null)
-    return text.length > SHOWN_CHARACTERS_MAX ? cut(JSON.stringify(text)) : JSON.stringify(text);
-  return cut(`base64:${btoa(value)}`);
+  return abridged(value, JSON.stringify);
+}
+
+/** Of a long value its beginning, without a character of UTF-8 that was cut in two, and its size. */
+function abridged(value: ByteString, write: (text: string) => string): string {
+  const isLong = value.length > SHOWN_CHARACTERS_MAX;
+  const start = isLong
+    ? value.slice(0, SHOWN_CHARACTERS_MAX).replace(/[\xc0-\xff][\x80-\xbf]{0,3}$/, '')
+    : value;
+  const text = textFromByteString(start);
+  const more = isLong ? '…' : '';
+  const words = text === null ? `base64:${btoa(start)}${more}` : write(`${text}${more}`);
+  return isLong ? `${words} (${value.length} bytes)` : words;
 }
 
 function cut(text: string): string {
-  if (text.length <= SHOWN_CHARACTERS_MAX) return text;
-  return `${text.slice(0, SHOWN_CHARACTERS_MAX)}… (${text.length} characters)`;
+  return text.length <= SHOWN_CHARACTERS_MAX ? text : `${text.slice(0, SHOWN_CHARACTERS_MAX)}…`;
 }
 
 function keyMembers(key: ByteString): Record<string, unknown> {

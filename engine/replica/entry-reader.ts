@@ -2,7 +2,6 @@
 import { type ByteString, textFromByteString } from '../bytes/byte-string.ts';
 import { DecodeError } from '../bytes/decode-error.ts';
 import { ENTRIES_READ_MAX, type EntriesRead, type EntryView } from '../control/entry-view.ts';
-import type { Command } from '../operations/command.ts';
 import { decodeProposal, sessionWriteOf } from '../operations/command-codec.ts';
 import { describeCommand } from '../operations/command-text.ts';
 import { configurationCodec } from '../operations/configuration-codec.ts';
@@ -80,7 +79,7 @@ function describeEntry({ kind, data }: Entry): Described {
   }
   try {
     const { command } = decodeProposal(data);
-    const words = describeCommand(shortened(command) as Command);
+    const words = describeCommand(command);
     return { kind: 'command', words, fields: shown(command) as Record<string, unknown> };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
@@ -94,13 +93,6 @@ function describeMembers({ voters, votersOutgoing, learners }: Configuration): s
   if (votersOutgoing.length > 0) parts.push(`until the change is done also ${named(votersOutgoing)}`);
   if (learners.length > 0) parts.push(`without a vote ${named(learners)}`);
   return parts.join('; ');
-}
-
-/** The same command with long keys and values cut. */
-function shortened(value: unknown): unknown {
-  if (typeof value === 'string') return value.length > SHOWN_BYTES_MAX ? `${start(value)}${ELLIPSIS}` : value;
-  if (Array.isArray(value)) return value.map(shortened);
-  return mapFields(value, shortened);
 }
 
 /** As plain data: texts cut, lists cut, other bytes described. */
@@ -117,16 +109,8 @@ function shown(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   // A number that means nothing to people.
   const { kind: _, ...fields } = value as Record<string, unknown>;
-  return mapFields(fields, shown);
+  return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, shown(field)]));
 }
-
-function mapFields(value: unknown, change: (value: unknown) => unknown): unknown {
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, change(field)]));
-}
-
-/** `…` in UTF-8, as a byte string. */
-const ELLIPSIS = '\xe2\x80\xa6';
 
 /** Without a character of UTF-8 that was cut in two. */
 function start(bytes: ByteString): ByteString {

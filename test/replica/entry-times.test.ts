@@ -204,7 +204,7 @@ describe('reading entries', () => {
     node.settle();
     const [long, bulk] = readEntries(node.raft, times, { from: 2, count: 2 }).entries;
     expect(long?.fields.value).toBe(`x${'ä'.repeat(99)}… (1001 bytes)`);
-    expect(long?.words).toMatch(/^set "colour" = "xää.*…/);
+    expect(long?.words).toBe(`set "colour" = "x${'ä'.repeat(39)}…" (1001 bytes)`);
     const listed = bulk?.fields.items as unknown[];
     expect(listed[0]).toEqual({ key: 'k0', value: '2 bytes that are not text' });
     expect(listed.slice(20)).toEqual(['… 10 more']);
