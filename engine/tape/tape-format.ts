@@ -36,17 +36,17 @@ function isTime(value: unknown): value is number {
   return typeof value === 'number' && Math.abs(value) <= TIME_MS_MAX;
 }
 
+const HEADER_WANTED = `a tape begins with a header such as {"tape":${TAPE_VERSION},"nodes":["1","2","3"]}`;
+
 /** `number`: of its line; tapes may be put together. */
 export function parseHeader(text: string, number = 1): TapeHeader {
+  if (text.trim() === '') throw new TapeError(number, `it is empty, and ${HEADER_WANTED}`);
   if (/^<!doctype html/i.test(text)) {
     throw new TapeError(number, 'this is a web page: open it in a browser, or drop it on the panel');
   }
   const header = parseObject(text.replace(/^\uFEFF/, ''), number);
   if (header.tape === undefined) {
-    throw new TapeError(
-      number,
-      `a tape begins with a header such as {"tape":${TAPE_VERSION},"nodes":["1","2","3"]}`,
-    );
+    throw new TapeError(number, HEADER_WANTED);
   }
   if (header.tape !== TAPE_VERSION) {
     throw new TapeError(

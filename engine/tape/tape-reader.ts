@@ -189,14 +189,20 @@ export class TapeReader {
   }
 
   #told(line: TapeLine, nodeId: NodeId | null, at: number): ClusterItem[] {
-    if (line.action !== undefined) return [{ type: 'userAction', at, text: line.action, nodeId }];
-    if (line.fault !== undefined) {
-      const text = line.over === true ? `${line.fault} is over` : line.fault;
-      return [{ type: 'userAction', at, text, nodeId }];
-    }
+    const text =
+      line.action ?? (line.over === true && line.fault !== undefined ? `${line.fault} is over` : line.fault);
     const message = this.#messages.item(line, at, (name) => this.nodeId(name));
-    if (message !== null) return [message];
-    if (nodeId === null) return [];
+    const items: ClusterItem[] = [
+      ...(text === undefined ? [] : [{ type: 'userAction', at, text, nodeId } as const]),
+      ...(message === null ? [] : [message]),
+    ];
+    // One line may tell of a message or a fault, and of what it has changed.
+    const isChanged = line.life !== undefined || RAFT_FIELDS.some((field) => line[field] !== undefined);
+    if (nodeId === null || (items.length > 0 && !isChanged)) return items;
+    return [...items, ...this.#node(nodeId, line, at)];
+  }
+
+  #node(nodeId: NodeId, line: TapeLine, at: number): ClusterItem[] {
     if (line.nodeProcess !== undefined) return [this.#keepProcess(line.nodeProcess)];
     if (line.event !== undefined) {
       const event: NodeEvent = { nodeId, sequence: line.sequence ?? 0, at, event: line.event };

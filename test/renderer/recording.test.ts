@@ -65,6 +65,22 @@ test('a page that was sent gives its recording back, and another page says that 
   await expect(unpacked(new Blob([empty]))).rejects.toThrow('a web page without a recording');
 });
 
+test('a line may tell of a message or a fault, and of what that has changed', async () => {
+  const { tape, roles, recording } = await shown(
+    fileOf(
+      HEADER,
+      ...ROWS.slice(0, 2),
+      '{"t":10,"n":"b","send":1,"to":"a","type":"RequestVote","role":"candidate","term":4}',
+      '{"t":11,"n":"a","recv":1,"role":"follower","term":4}',
+      '{"t":20,"n":"b","fault":"unplugged","life":"dead"}',
+    ),
+  );
+  await tape.goTo(5015);
+  expect(roles()).toEqual(['follower', 'candidate']);
+  await tape.goTo(recording.all.to);
+  expect(roles()).toEqual(['follower', 'crashed']);
+});
+
 test('a recording takes the place of the live cluster until live is wanted', async () => {
   const { tape, feed, roles, recording } = await shown(fileOf(HEADER, ...ROWS));
   expect(recording.title).toBe('A leader dies');

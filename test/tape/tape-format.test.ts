@@ -227,7 +227,9 @@ it('the last line may be cut off, where the writer was killed, and no other', ()
 describe('what is no tape is refused with its line and the way out', () => {
   const header = JSON.stringify({ tape: 1, nodes: ['1'] });
   it.each([
-    ['', 'line 1: no JSON'],
+    ['', 'line 1: it is empty'],
+    ['<!doctype html>', 'line 1: this is a web page'],
+    ['tape', 'line 1: no JSON'],
     ['{"process":0,"type":"invoke"}', 'line 1: a tape begins with a header such as {"tape":1'],
     ['{"tape":2}', 'line 1: this is a tape of version 2; version 1 can be read here'],
     ['{"tape":1,"startedAt":1e20}', 'line 1: "startedAt" must be milliseconds since 1970'],
