@@ -1,60 +1,70 @@
-// By how much faults slowed the links between nodes, and when. A slow message leaves and arrives so far apart that often only
-// one of its nodes tells of it.
-import type { LinkFault } from '../control/faults.ts';
+// When faults cut or slowed the links between nodes. Of a message on such a link often only one of its nodes tells.
+import type { LinkEffect, LinkFault } from '../control/faults.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { OutlineMark } from './outline.ts';
 
-/** Messages from one node to another were held back, from `since` until before `until`. Milliseconds. */
-export interface LinkDelay {
+/** What was done to messages from one node to another, from `since` until before `until`. Milliseconds since 1970. */
+export interface LinkTrouble {
   from: NodeId;
   to: NodeId;
   since: number;
   until: number;
-  delayMs: number;
-  /** At most so much more, by chance. */
-  jitterMs: number;
+  effect: LinkEffect;
 }
 
-export function linkDelaysIn(marks: readonly OutlineMark[]): readonly LinkDelay[] {
-  const delays: LinkDelay[] = [];
-  const inForce = new Map<NodeId, readonly LinkDelay[]>();
+/** One direction of a link, at one moment. */
+interface Way {
+  from: NodeId;
+  to: NodeId;
+  at: number;
+}
+
+export function linkTroublesIn(marks: readonly OutlineMark[]): readonly LinkTrouble[] {
+  const troubles: LinkTrouble[] = [];
+  const inForce = new Map<NodeId, readonly LinkTrouble[]>();
   for (const mark of marks) {
     const faults = linkFaultsAfter(mark);
     if (faults === null || mark.nodeId === null) continue;
     const { nodeId, at } = mark;
-    for (const delay of inForce.get(nodeId) ?? []) delay.until = at;
-    const now = faults.flatMap((fault) => delaysOf(nodeId, fault, at));
+    for (const trouble of inForce.get(nodeId) ?? []) trouble.until = at;
+    const now = faults.flatMap((fault) => troublesOf(nodeId, fault, at));
     inForce.set(nodeId, now);
-    delays.push(...now);
+    troubles.push(...now);
   }
-  return delays;
+  return troubles;
 }
 
-/** The least time that a message took from one node to the other then, in milliseconds. */
-export function delayMsAt(
-  delays: readonly LinkDelay[],
-  { from, to, at }: { from: NodeId; to: NodeId; at: number },
-): number {
-  let sumMs = 0;
-  for (const delay of delays) {
-    if (delay.from === from && delay.to === to && delay.since <= at && at < delay.until)
-      sumMs += delay.delayMs;
-  }
-  return sumMs;
+export function wasCut(troubles: readonly LinkTrouble[], way: Way): boolean {
+  return effectsOn(troubles, way).some(({ kind }) => kind === 'cut');
 }
 
-/** For how long a message can have been held back that was under way between two moments, in milliseconds. */
-export function delayMsMax(delays: readonly LinkDelay[], from: number, to: number): number {
-  const within = delays.filter(({ since, until }) => since <= to && from <= until);
-  const sumMs = (one: LinkDelay) =>
-    within.reduce((sum, other) => sum + (isTogether(one, other) ? other.delayMs + other.jitterMs : 0), 0);
+/** For how long at least a message was held back, in milliseconds. */
+export function delayMsOn(troubles: readonly LinkTrouble[], way: Way): number {
+  return effectsOn(troubles, way).reduce(
+    (sum, effect) => sum + (effect.kind === 'delay' ? effect.delayMs : 0),
+    0,
+  );
+}
+
+/** For how long at most a message was held back between two moments, in milliseconds. */
+export function delayMsMax(troubles: readonly LinkTrouble[], from: number, to: number): number {
+  const within = troubles.filter(
+    ({ since, until, effect }) => effect.kind === 'delay' && since <= to && from <= until,
+  );
+  const sumMs = (trouble: LinkTrouble) =>
+    effectsOn(within, { ...trouble, at: trouble.since }).reduce(
+      (sum, effect) => sum + (effect.kind === 'delay' ? effect.delayMs + effect.jitterMs : 0),
+      0,
+    );
   return Math.max(0, ...within.map(sumMs));
 }
 
-function isTogether(one: LinkDelay, other: LinkDelay): boolean {
-  return (
-    one.from === other.from && one.to === other.to && other.since <= one.since && one.since < other.until
-  );
+function effectsOn(troubles: readonly LinkTrouble[], { from, to, at }: Way): readonly LinkEffect[] {
+  return troubles
+    .filter(
+      (trouble) => trouble.from === from && trouble.to === to && trouble.since <= at && at < trouble.until,
+    )
+    .map(({ effect }) => effect);
 }
 
 /** Null when the mark changes nothing about them. Faults are made by a node's process, and end with it. */
@@ -63,10 +73,8 @@ function linkFaultsAfter(mark: OutlineMark): readonly LinkFault[] | null {
   return mark.source === 'node' && mark.event.type === 'faultsChanged' ? mark.event.faults.links : null;
 }
 
-function delaysOf(nodeId: NodeId, { peer, direction, effect }: LinkFault, since: number): LinkDelay[] {
-  if (effect.kind !== 'delay') return [];
-  const { delayMs, jitterMs } = effect;
-  const common = { since, until: Number.POSITIVE_INFINITY, delayMs, jitterMs };
+function troublesOf(nodeId: NodeId, { peer, direction, effect }: LinkFault, since: number): LinkTrouble[] {
+  const common = { since, until: Number.POSITIVE_INFINITY, effect };
   return [
     ...(direction === 'inbound' ? [] : [{ ...common, from: nodeId, to: peer }]),
     ...(direction === 'outbound' ? [] : [{ ...common, from: peer, to: nodeId }]),

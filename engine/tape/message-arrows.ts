@@ -32,8 +32,8 @@ const RANKS: Record<MessageType, number> = {
 
 /** More cannot be told apart, and drawing them would hold up the window. */
 const ARROWS_MAX = 1500;
-/** The arrow of a lost message ends after this share of its way. */
-const LOST_SHARE = 0.8;
+/** The arrow of a lost message ends so far before its receiver, as a share of the distance between two lines. */
+const LOST_SHORT = 0.25;
 
 /** `omitted`: how many messages are left out, here and by the nodes. */
 export function placeArrows(input: SpaceTimeInput, scale: Scale): { arrows: Arrow[]; omitted: number } {
@@ -79,7 +79,11 @@ function arrowOf(
   const receivedAt = message.receivedAt ?? endOf(message) + takesMs;
   const first = { x: scale.xOf(sentAt), y: scale.yOf(from) };
   const target = { x: scale.xOf(receivedAt), y: scale.yOf(to) };
-  const end = between(first, target, lost ? LOST_SHARE : 1);
+  const end = between(
+    first,
+    target,
+    lost ? 1 - (LOST_SHORT * scale.pitch) / Math.abs(target.y - first.y || 1) : 1,
+  );
   // Nothing is drawn over the names.
   const edges = { left: GUTTER_PX, right: input.width - RIGHT_PX };
   const [start, last] = [clipped(first, end, edges), clipped(end, first, edges)];

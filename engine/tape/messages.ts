@@ -3,7 +3,7 @@
 import type { ProcessView } from '../control/process-view.ts';
 import { messageKey, type RecordedMessage } from '../control/recorded-message.ts';
 import type { NodeId } from '../raft/types.ts';
-import { delayMsAt, type LinkDelay } from './link-delays.ts';
+import { delayMsOn, type LinkTrouble, wasCut } from './link-troubles.ts';
 import type { TimedItem } from './tape-line.ts';
 
 export interface TapeMessage extends Pick<RecordedMessage, 'type' | 'term' | 'body'> {
@@ -27,7 +27,10 @@ const DEATH_KNOWN_MS = 5;
 const CLOCKS_APART_MS = 5;
 
 /** The messages that `items` tell of, in order of time. */
-export function messagesIn(items: readonly TimedItem[], delays: readonly LinkDelay[] = []): TapeMessage[] {
+export function messagesIn(
+  items: readonly TimedItem[],
+  troubles: readonly LinkTrouble[] = [],
+): TapeMessage[] {
   const messages: TapeMessage[] = [];
   /** Messages that only one node has reported so far, the oldest first. */
   const open = { sent: new Map<string, TapeMessage[]>(), received: new Map<string, TapeMessage[]>() };
@@ -40,7 +43,7 @@ export function messagesIn(items: readonly TimedItem[], delays: readonly LinkDel
     for (const end of event.messages) {
       const key = messageKey(nodeId, end);
       const isSent = end.direction === 'sent';
-      const message = { ...messageOf(nodeId, end, delays), untold };
+      const message = { ...messageOf(nodeId, end, troubles), untold };
       const others = isSent && end.lost ? [] : (open[isSent ? 'received' : 'sent'].get(key) ?? []);
       const position = others.findIndex((other) =>
         isSent ? canBeOne(message, other) : canBeOne(other, message),
@@ -61,8 +64,12 @@ export function messagesIn(items: readonly TimedItem[], delays: readonly LinkDel
   }
   // That its receiver does not tell of a message proves nothing: under load nodes leave some out.
   for (const message of messages) {
-    const { sentAt, receivedAt, to } = message;
-    if (sentAt !== null && receivedAt === null) message.lost ||= lives.wasOver(to, sentAt);
+    const { sentAt, receivedAt, from, to } = message;
+    if (sentAt === null || receivedAt !== null) continue;
+    const isCut = [sentAt, endOf(message) + CLOCKS_APART_MS].every((at) =>
+      wasCut(troubles, { from, to, at }),
+    );
+    message.lost ||= isCut || lives.wasOver(to, sentAt);
   }
   return messages.sort((left, right) => beginOf(left) - beginOf(right));
 }
@@ -86,13 +93,13 @@ function canBeOne(sent: TapeMessage, received: TapeMessage): boolean {
 function messageOf(
   nodeId: NodeId,
   { direction, peer, at, type, term, body, lost }: RecordedMessage,
-  delays: readonly LinkDelay[],
+  troubles: readonly LinkTrouble[],
 ): Omit<TapeMessage, 'untold'> {
   const isSent = direction === 'sent';
   const link = isSent ? { from: nodeId, to: peer } : { from: peer, to: nodeId };
   return {
     ...{ type, term, body, lost, ...link },
-    delayMs: lost ? 0 : delayMsAt(delays, { ...link, at }),
+    delayMs: lost ? 0 : delayMsOn(troubles, { ...link, at }),
     ...{ sentAt: isSent ? at : null, receivedAt: isSent ? null : at },
   };
 }

@@ -15,6 +15,7 @@ import {
   type SpaceTimeInput,
   scaleOf,
   shortName,
+  TOP_PX,
 } from './space-time-scale.ts';
 
 export interface SpaceTime {
@@ -28,12 +29,14 @@ export function drawSpaceTime(input: SpaceTimeInput): SpaceTime {
   const clients = placeBars(input);
   const scale = scaleOf(input, clients.height);
   const { arrows, omitted } = placeArrows(input, scale);
+  const leftOut = omittedWords(input, { message: omitted, operation: clients.omitted });
   const ground = [
     ...gapShapes(input, scale),
-    ...axisShapes(input, scale),
+    ...axisShapes(input, scale, leftOut[0]?.x ?? input.width),
     ...input.nodes.flatMap((nodeId) => nodeShapes(input, scale, nodeId)),
     ...(input.nodes.length === 0 ? faultShapes(input, scale) : []),
-    ...omittedWords(input, { message: omitted, operation: clients.omitted }),
+    ...untoldWords(input, scale, arrows),
+    ...leftOut,
   ];
   const labels = placeLabels(arrows, ground, input, scale);
   const { bars, words } = clients;
@@ -41,8 +44,35 @@ export function drawSpaceTime(input: SpaceTimeInput): SpaceTime {
   return { shapes, arrows, bars };
 }
 
-/** Above the first line, where no arrow goes. */
-function omittedWords({ width, measure }: SpaceTimeInput, omitted: Record<string, number>): Shape[] {
+type Text = Extract<Shape, { kind: 'text' }>;
+
+/** Longer than between two heartbeats, also in a cluster that was slowed down. */
+const UNTOLD_MS_MIN = 3000;
+
+/** Nodes tell of their messages only around elections and faults. What is empty in between was not silent. */
+function untoldWords(
+  { measure, outline, from, to, end }: SpaceTimeInput,
+  scale: Scale,
+  arrows: readonly Arrow[],
+): Text[] {
+  if (arrows.length === 0) return [];
+  const text = 'not recorded';
+  const room = measure(text, LABEL_SIZE);
+  const emptyPxMin = Math.max(room + 16, scale.xOf(UNTOLD_MS_MIN) - scale.xOf(0));
+  const words: Text[] = [];
+  const right = scale.xOf(Math.min(to, end));
+  let left = scale.xOf(Math.max(from, outline.spans[0]?.at ?? from));
+  for (const { x1, x2 } of [...arrows, { x1: right, x2: right }]) {
+    const x = (left + x1 - room) / 2;
+    if (x1 - left >= emptyPxMin)
+      words.push({ kind: 'text', x, y: TOP_PX + scale.pitch, text, colour: 'faint', size: LABEL_SIZE });
+    left = Math.max(left, x2);
+  }
+  return words;
+}
+
+/** At the end of the axis, where no arrow goes. */
+function omittedWords({ width, height, measure }: SpaceTimeInput, omitted: Record<string, number>): Text[] {
   const counts = Object.entries(omitted).filter(([, count]) => count > 0);
   if (counts.length === 0) return [];
   const words = counts.map(
@@ -50,7 +80,7 @@ function omittedWords({ width, measure }: SpaceTimeInput, omitted: Record<string
   );
   const text = `${words.join(' and ')} left out`;
   const x = width - RIGHT_PX - measure(text, LABEL_SIZE);
-  return [{ kind: 'text', x, y: 8, text, colour: 'dim', size: LABEL_SIZE }];
+  return [{ kind: 'text', x, y: height - 8, text, colour: 'dim', size: LABEL_SIZE }];
 }
 
 /** Lines differ by more than their colour. */
@@ -92,7 +122,8 @@ function nodeShapes(input: SpaceTimeInput, scale: Scale, nodeId: NodeId): Shape[
       colour: ROLE_COLOURS[span.role],
       ...ROLE_LINES[span.role],
     });
-    if (span.role !== 'dead' || span.at < from) continue;
+    // A node is stopped before its first start, and has not died.
+    if (span.role !== 'dead' || span.at < from || span === spans[0]) continue;
     shapes.push(...cross(left, y, 'dead'));
     if (measure('dead', LABEL_SIZE) + 16 > right - left) continue;
     shapes.push({ kind: 'text', x: left + 10, y, text: 'dead', colour: 'dead', size: LABEL_SIZE });
@@ -144,7 +175,8 @@ function faultShapes({ outline, from, to, height, width, measure }: SpaceTimeInp
 
 const TICK_PX = 90;
 
-function axisShapes(input: SpaceTimeInput, scale: Scale): Shape[] {
+/** `wordsEnd`: no time stands further right. */
+function axisShapes(input: SpaceTimeInput, scale: Scale, wordsEnd: number): Shape[] {
   const { from, to, origin, width, height, measure } = input;
   if (input.isTimed === false) return [];
   const stepMs = roundStep(((to - from) * TICK_PX) / width);
@@ -154,7 +186,7 @@ function axisShapes(input: SpaceTimeInput, scale: Scale): Shape[] {
     shapes.push({ kind: 'line', points: [x, 0, x, height - AXIS_PX + 2], colour: 'line', width: 1 });
     const text = tickWords(tick * stepMs);
     const room = measure(text, 10);
-    if (x - room / 2 < GUTTER_PX - 16 || x + room / 2 > width) continue;
+    if (x - room / 2 < GUTTER_PX - 16 || x + room / 2 + 8 > wordsEnd) continue;
     shapes.push({ kind: 'text', x: x - room / 2, y: height - 8, text, colour: 'faint', size: 10 });
   }
   return shapes;

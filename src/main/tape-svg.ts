@@ -6,7 +6,7 @@ import { writeOut } from '../../engine/cli/terminal.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 import { operationsIn } from '../../engine/tape/client-operations.ts';
 import { svgOf } from '../../engine/tape/drawing.ts';
-import { linkDelaysIn } from '../../engine/tape/link-delays.ts';
+import { linkTroublesIn } from '../../engine/tape/link-troubles.ts';
 import { messagesIn } from '../../engine/tape/messages.ts';
 import type { Outline } from '../../engine/tape/outline.ts';
 import type { ClusterItem } from '../../engine/tape/picture.ts';
@@ -45,7 +45,7 @@ export async function writeSvg({ from, to, output, ...name }: TapeSvgOptions): P
   const names = ownNames(reader.header());
   const { shapes } = drawSpaceTime({
     ...{ ...SIZE, ...edges, origin: edges.from, outline, end: outline.to },
-    messages: messagesIn(items, linkDelaysIn(outline.marks)),
+    messages: messagesIn(items, linkTroublesIn(outline.marks)),
     operations: [...(outline.operations ?? []), ...operationsIn(items)],
     nodes,
     nameOf: (nodeId) => names.get(nodeId) ?? `n${nodeId}`,

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { RecordedMessage } from '../../engine/control/recorded-message.ts';
 import { svgOf } from '../../engine/tape/drawing.ts';
-import { delayMsMax, linkDelaysIn } from '../../engine/tape/link-delays.ts';
+import { delayMsMax, linkTroublesIn } from '../../engine/tape/link-troubles.ts';
 import { type Arrow, nearestOf } from '../../engine/tape/message-arrows.ts';
 import { messageWords } from '../../engine/tape/message-words.ts';
 import { messagesIn } from '../../engine/tape/messages.ts';
@@ -28,7 +28,7 @@ function end(direction: 'sent' | 'received', peer: number, at: number, more: Par
 }
 
 function ways(items: readonly TimedItem[], marks: readonly OutlineMark[] = []): string[] {
-  return messagesIn(items, linkDelaysIn(marks)).map(({ from, to, sentAt, receivedAt, lost }) => {
+  return messagesIn(items, linkTroublesIn(marks)).map(({ from, to, sentAt, receivedAt, lost }) => {
     const time = (at: number | null) => (at === null ? '?' : at - START);
     return `${from}>${to} ${time(sentAt)}–${time(receivedAt)}${lost ? ' lost' : ''}`;
   });
@@ -216,13 +216,38 @@ test('on a slow link, what arrives is not what has just left', () => {
 });
 
 test('a message of which one end tells is drawn as slow as its link was, and only in that direction', () => {
-  const delays = linkDelaysIn([slowed(0, 40), slowed(100, 0)]);
+  const troubles = linkTroublesIn([slowed(0, 40), slowed(100, 0)]);
   const items = [told(1, 50, end('sent', 2, 10)), told(2, 50, end('sent', 1, 10))];
-  const messages = messagesIn(items, delays);
+  const messages = messagesIn(items, troubles);
   const { arrows } = drawSpaceTime({ ...input, messages, nodes: [1, 2], width: 856, height: 200 });
   // Ten pixels a millisecond.
   expect(arrows.map(({ x1, x2 }) => Math.round(x2 - x1))).toEqual([400, 0]);
-  expect([delayMsMax(delays, START + 90, START + 200), delayMsMax(delays, START + 101, START + 200)]).toEqual(
-    [40, 0],
-  );
+  expect([
+    delayMsMax(troubles, START + 90, START + 200),
+    delayMsMax(troubles, START + 101, START + 200),
+  ]).toEqual([40, 0]);
+});
+
+test('what was sent over a link that was cut is lost, though its receiver does not tell', () => {
+  const links = [{ id: 'cut', peer: 1, direction: 'inbound', effect: { kind: 'cut' } }] as const;
+  const event = { type: 'faultsChanged', faults: { disk: [], links } } as const;
+  const cut: OutlineMark = { at: START + 15, kind: 'fault', source: 'node', nodeId: 2, event };
+  const items = [told(1, 50, end('sent', 2, 10), end('sent', 2, 20)), told(2, 50, end('sent', 1, 30))];
+  expect(ways(items, [cut])).toEqual(['1>2 10–?', '1>2 20–? lost', '2>1 30–?']);
+});
+
+test('a long stretch of which no node has told does not pass for silence', () => {
+  const messages = messagesIn([told(1, 50, end('sent', 2, 10))]);
+  const words = (spanMs: number) =>
+    drawSpaceTime({
+      ...input,
+      messages,
+      to: START + spanMs,
+      end: START + spanMs,
+      nodes: [1, 2],
+      width: 800,
+      height: 200,
+    }).shapes.flatMap((shape) => (shape.kind === 'text' ? shape.text : []));
+  expect(words(20_000)).toContain('not recorded');
+  expect(words(1000)).not.toContain('not recorded');
 });

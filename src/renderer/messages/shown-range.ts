@@ -40,12 +40,17 @@ function electionOf({ spans }: Outline, won: OutlineSpan): ShownRange {
 }
 
 /**
- * What is shown until the user chooses another range: what a checker points at, an election, or else a quarter of a second.
+ * What is shown until the user chooses another range: what a checker points at, all of a very short recording, an
+ * election, or else a quarter of a second.
  */
 export function automaticRange(outline: Outline | null, at: number | null, checked?: Edges): ShownRange {
   if (checked !== undefined && at !== null && checked.from <= at && at <= checked.to) {
     const room = Math.max(1, (checked.to - checked.from) * 0.05);
     return { from: checked.from - room, to: checked.to + room, origin: checked.from };
+  }
+  if (outline !== null && at !== null && outline.to - outline.from < PAGE_MS / 2) {
+    const room = Math.max(SPAN_MS_MIN, (outline.to - outline.from) * 0.05);
+    return { from: outline.from - room, to: outline.to + room, origin: outline.from };
   }
   const election = outline === null ? null : electionAround(outline, at);
   const page = Math.floor((at ?? outline?.to ?? 0) / PAGE_MS) * PAGE_MS;

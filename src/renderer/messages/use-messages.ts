@@ -1,7 +1,7 @@
 // The messages and the operations of clients between two moments: read from the tape where they are past, and taken as they come while it is live.
 import { useEffect, useMemo, useReducer, useRef, useState } from 'react';
 import { operationsIn } from '../../../engine/tape/client-operations.ts';
-import { delayMsMax, linkDelaysIn } from '../../../engine/tape/link-delays.ts';
+import { delayMsMax, linkTroublesIn } from '../../../engine/tape/link-troubles.ts';
 import { messagesIn, type TapeMessage } from '../../../engine/tape/messages.ts';
 import type { ClientOperation, ClusterItem } from '../../../engine/tape/picture.ts';
 import { momentOf, type TimedItem } from '../../../engine/tape/tape-line.ts';
@@ -19,17 +19,17 @@ export interface Told {
 
 export function useMessages(edges: Edges): Told {
   const marks = useTape(({ outline }) => outline?.marks);
-  const delays = useMemo(() => linkDelaysIn(marks ?? []), [marks]);
+  const troubles = useMemo(() => linkTroublesIn(marks ?? []), [marks]);
   // The other end of a slow message lies outside.
-  const delayMs = delayMsMax(delays, edges.from, edges.to);
+  const delayMs = delayMsMax(troubles, edges.from, edges.to);
   const from = (Math.floor((edges.from - delayMs) / STEP_MS) - 1) * STEP_MS;
   const to = (Math.ceil((edges.to + delayMs) / STEP_MS) + 1) * STEP_MS;
   const read = useReadItems(from, to);
   const recent = useRecentItems(from, to);
   return useMemo(() => {
     const items = joined(read, recent);
-    return { messages: messagesIn(items, delays), operations: operationsIn(items) };
-  }, [read, recent, delays]);
+    return { messages: messagesIn(items, troubles), operations: operationsIn(items) };
+  }, [read, recent, troubles]);
 }
 
 /** Of messages, operations and entries, whose terms begin with elections and which are gone when a log is cut back. */
