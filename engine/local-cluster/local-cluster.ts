@@ -203,15 +203,15 @@ export class LocalCluster {
   }
 
   /** Kills all nodes without waiting for their end. Can be called when this process is about to exit. */
-  killAll(): void {
+  killAll(purpose?: string): void {
     this.#isStopping = true;
     this.#wakeWaiting();
-    for (const node of this.#nodes) if (node.alive) node.kill();
+    for (const node of this.#nodes) if (node.alive) node.kill(purpose);
   }
 
-  /** Kills all nodes. Resolves when their processes have ended. */
-  async kill(): Promise<void> {
-    this.killAll();
+  /** Kills all nodes. Resolves when their processes have ended. `purpose`: see `ManagedNode.kill`. */
+  async kill(purpose?: string): Promise<void> {
+    this.killAll(purpose);
     await Promise.all(this.#nodes.map((node) => node.gone()));
   }
 

@@ -71,7 +71,7 @@ export class ManagedNode {
   /** Set while a graceful stop is under way: then an end with code 0 was asked for. */
   #stopping = false;
   /** When SIGKILL was wanted, in milliseconds since 1970. */
-  #killedAt: number | null = null;
+  #killed: { at: number; purpose: string | undefined } | null = null;
   #ending = false;
   #startedBefore = false;
   #nextRequestId = 1;
@@ -125,7 +125,7 @@ export class ManagedNode {
     const restarts = this.#view.restarts + (this.#startedBefore ? 1 : 0);
     this.#startedBefore = true;
     this.#stopping = false;
-    this.#killedAt = null;
+    this.#killed = null;
     this.#ending = false;
     this.#faults = NO_FAULTS;
     // Late messages of an earlier process are ignored.
@@ -149,10 +149,10 @@ export class ManagedNode {
     if (!this.alive) throw new Error(`${this.name} ended at once: ${this.#view.exit?.reason}.`);
   }
 
-  /** Sends SIGKILL. */
-  kill(): void {
+  /** Sends SIGKILL. `purpose`: where that is no fault, such as `to change the pace`; it is told in place of the signal. */
+  kill(purpose?: string): void {
     this.#mustBeAlive();
-    this.#killedAt = wallClockMs();
+    this.#killed = { at: wallClockMs(), purpose };
     this.#ending = true;
     signal(this.#view.pid, 'SIGKILL');
   }
@@ -280,7 +280,7 @@ export class ManagedNode {
 
   #spawned(pid: number): void {
     this.#change(this.#view.state, { pid });
-    if (this.#killedAt !== null) signal(pid, 'SIGKILL');
+    if (this.#killed !== null) signal(pid, 'SIGKILL');
   }
 
   #received(message: NodeMessage): void {
@@ -314,10 +314,11 @@ export class ManagedNode {
     this.#faults = NO_FAULTS;
     const asked = this.#stopping && end.code === 0;
     // On Windows, Electron tells only an exit code, even after SIGKILL.
-    const signal = end.signal ?? (this.#killedAt !== null && end.code !== 0 ? 'SIGKILL' : null);
-    const reason = exitReason({ ...end, signal });
+    const signal = end.signal ?? (this.#killed !== null && end.code !== 0 ? 'SIGKILL' : null);
+    const purpose = this.#killed?.purpose;
+    const reason = purpose === undefined ? exitReason({ ...end, signal }) : `killed ${purpose}`;
     // Its peers notice before the system tells its parent.
-    const at = this.#killedAt ?? wallClockMs();
+    const at = this.#killed?.at ?? wallClockMs();
     const exit = { code: end.code, signal, reason, at };
     this.#change(asked ? 'stopped' : 'crashed', { pid: 0, exit, at });
     for (const request of [...this.#requests.values()]) {

@@ -279,7 +279,7 @@ export class Supervisor {
 
   /** Kills all nodes, empties their folders and starts a new cluster on the same ports. */
   reset(): Promise<void> {
-    return this.#startAnew('Reset: all keys are being removed', () => {
+    return this.#startAnew('Reset: all keys are being removed', 'to delete all data', () => {
       this.#timing = USUAL_TIMING;
       this.#backToFounders();
       this.#options.listener.onCluster(this.#options.folder.clusterId);
@@ -288,18 +288,18 @@ export class Supervisor {
 
   /** Restarts all nodes: they read their timing only at the start, and one that is faster would depose every leader. */
   setTiming(timing: Timing): Promise<void> {
-    return this.#startAnew(timingWords(timing), () => {
+    return this.#startAnew(timingWords(timing), 'to start with another timing', () => {
       this.#timing = timing;
     });
   }
 
-  async #startAnew(why: string, prepare: () => void): Promise<void> {
+  async #startAnew(why: string, purpose: string, prepare: () => void): Promise<void> {
     this.mustNotReset();
     this.#resetting = true;
     try {
       this.#tell(why, null);
       this.#changes.end();
-      await this.#cluster.kill();
+      await this.#cluster.kill(purpose);
       prepare();
       await this.startAll();
     } finally {
