@@ -65,7 +65,7 @@ export const DISK_EFFECTS: {
     of: () => ({ kind: 'error', code: 'EIO' }),
   },
   delay: {
-    words: ({ delayMs }) => `takes ${delayMs} ms longer`,
+    words: ({ delayMs }) => `takes ${delayMs < 1000 ? `${delayMs} ms` : `${delayMs / 1000} s`} longer`,
     costs: () => 'time',
     fits: DISK_OPERATIONS,
     figure: { label: 'Longer by', unit: 'ms', usual: 200, min: 1, max: 60_000 },

@@ -166,7 +166,7 @@ function paintPart(
   // The first entry of a term that is in sight tells its number.
   const words = String(part.term);
   brush.font = `600 ${box.height > 14 ? 10.5 : 9}px ${CANVAS_FONT}`;
-  if (brush.measureText(words).width + 4 > box.width) return;
+  if (brush.measureText(words).width + 4 > box.width || box.height < 10) return;
   brush.textAlign = 'center';
   brush.fillStyle = part.committed && !isDead ? colour('--surface') : colour('--text');
   brush.fillText(words, box.left + box.width / 2, box.top + box.height / 2 + 0.5);

@@ -61,7 +61,7 @@ function Alarm({ broken }: { broken: Broken }) {
   return (
     <Hint text={`${message}. Shows the moment.`}>
       <Button kind="danger" aria-label="Broken promise" onClick={() => void show()} data-testid="promises">
-        <ShieldAlert size={14} /> Broken<span className="max-[1240px]:hidden">promise</span>
+        <ShieldAlert size={14} /> Broken<span className="narrow:hidden">promise</span>
       </Button>
     </Hint>
   );

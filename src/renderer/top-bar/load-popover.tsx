@@ -22,7 +22,12 @@ export function LoadPopover() {
       <Popover.Trigger asChild>
         <Button aria-label={workload.running ? 'Load, running' : 'Load'} data-testid="load">
           <Activity size={14} className={workload.running ? 'text-good' : ''} />
-          {workload.running ? `Load ${rateWords(workload.ratePerSecond)}` : 'Load'}
+          <span>
+            Load
+            {workload.running ? (
+              <span className="narrow:hidden"> {rateWords(workload.ratePerSecond)}</span>
+            ) : null}
+          </span>
         </Button>
       </Popover.Trigger>
       <Popover.Portal>

@@ -43,10 +43,10 @@ export function TopBar() {
   const title = useTape(({ recording }) => recording?.title);
   const hasNodes = useView(({ nodes }) => nodes.length > 0);
   return (
-    <header className="flex h-12 shrink-0 items-center gap-4 max-[1180px]:gap-3 border-b border-line bg-surface px-3">
+    <header className="flex h-12 shrink-0 items-center gap-4 narrow:gap-3 border-b border-line bg-surface px-3">
       <Mark />
       {hasNodes ? <HealthWords /> : <p className="truncate font-semibold">{title}</p>}
-      <div className="flex flex-[1_0_auto] items-center gap-5 max-[1180px]:gap-4">
+      <div className="flex flex-[1_0_auto] items-center gap-5 narrow:gap-4">
         {hasNodes ? (
           <>
             <LeaderFigure />
@@ -106,11 +106,11 @@ function ClusterActions() {
     <>
       <LoadPopover />
       <Button onClick={() => ui.setState({ overlay: 'lessons' })}>
-        <GraduationCap size={14} /> Lessons
+        <GraduationCap size={14} className="narrow:hidden" /> Lessons
       </Button>
       <Hint text="Remove every fault, resume paused nodes and start dead ones">
         <Button onClick={() => void actions.healAll()}>
-          <Wand2 size={14} /> Heal all
+          <Wand2 size={14} className="narrow:hidden" /> Heal all
         </Button>
       </Hint>
     </>
@@ -143,11 +143,11 @@ function Mark() {
         <circle cx="4.2" cy="14.6" r="2.7" fill="var(--follower)" />
         <circle cx="15.8" cy="14.6" r="2.7" fill="var(--follower)" />
       </svg>
-      <h1 className="text-title font-semibold max-[1180px]:sr-only">Quorumlab</h1>
+      <h1 className="text-title font-semibold narrow:sr-only">Quorumlab</h1>
       {version === undefined ? null : <span className="whitespace-nowrap text-dim">etcd {version}</span>}
       {isTemporary && isOwn ? (
         <Hint text="Its data is deleted when it ends">
-          <span className="text-dim max-[1180px]:sr-only">temporary</span>
+          <span className="text-dim narrow:sr-only">temporary</span>
         </Hint>
       ) : null}
     </div>
@@ -195,17 +195,31 @@ function HealthWords() {
       <span className="line-clamp-2 leading-3.5">
         {past === null ? null : <span className="sr-only">In the past: </span>}
         {/* The colour says it, too, and a narrow window has room for little. */}
-        <span className="max-[1180px]:hidden">{words.startsWith(DEGRADED) ? DEGRADED : ''}</span>
+        <span className="narrow:hidden">{words.startsWith(DEGRADED) ? DEGRADED : ''}</span>
         {words.replace(DEGRADED, '')}
       </span>
     </output>
   );
 }
 
-function Figure(props: { label: string; testId?: string; title?: string; children: ReactNode }) {
+interface FigureProps {
+  label: string;
+  /** In place of the label in a narrow window. */
+  short?: string;
+  testId?: string;
+  title?: string;
+  children: ReactNode;
+}
+
+function Figure(props: FigureProps) {
   return (
     <div className="min-w-0" title={props.title}>
-      <div className="text-small leading-3.5 whitespace-nowrap text-faint">{props.label}</div>
+      <div className="text-small leading-3.5 whitespace-nowrap text-faint">
+        <span className="narrow:sr-only">{props.label}</span>
+        <span className="hidden narrow:inline" aria-hidden="true">
+          {props.short ?? props.label}
+        </span>
+      </div>
       <div className="text-title leading-4.5 font-semibold whitespace-nowrap" data-testid={props.testId}>
         {props.children}
       </div>
@@ -238,7 +252,7 @@ function RateFigure() {
     return shortCount(Math.round(sample.writesPerSecond + sample.readsPerSecond));
   });
   return (
-    <Figure label="Operations/s" testId="operations">
+    <Figure label="Operations/s" short="Ops/s" testId="operations">
       {words}
     </Figure>
   );
@@ -252,6 +266,7 @@ function GapFigure() {
     return (
       <Figure
         label="Last failover gap"
+        short="Last gap"
         testId="failover-gap"
         title="From the last write acknowledged before to the first after"
       >
@@ -261,7 +276,12 @@ function GapFigure() {
   }
   const gapMs = last.gapMs ?? Math.max(0, now - last.lastAcknowledgedAt);
   return (
-    <Figure label={open ? 'No writes for' : 'Last failover gap'} testId="failover-gap" title={gapTitle(last)}>
+    <Figure
+      label={open ? 'No writes for' : 'Last failover gap'}
+      short={open ? 'No writes' : 'Last gap'}
+      testId="failover-gap"
+      title={gapTitle(last)}
+    >
       <span className={open ? 'text-bad' : ''}>{milliseconds(gapMs)}</span>
     </Figure>
   );
