@@ -27,6 +27,8 @@ export interface Campaign {
   /** Of the candidate's log at that time. */
   logEnd: LogEnd;
   answers: readonly Answer[];
+  /** It became a follower again before it had a majority. `yieldedTo`: who asked at the same time and went first. [E12] */
+  gaveUp: { reason: string; rule: string; yieldedTo: NodeId | null } | null;
 }
 
 /** How a leader ended, and when that was first noticed. */
@@ -78,7 +80,17 @@ export function electionFacts(episode: Episode): ElectionFacts {
     if (event.type === 'electionStarted') {
       candidates.add(nodeId);
       const { term, preVote, reason, rule, logEnd } = event;
-      campaigns.push({ at, candidate: nodeId, term, preVote, reason, rule, logEnd, answers: [] });
+      campaigns.push({
+        at,
+        candidate: nodeId,
+        term,
+        preVote,
+        reason,
+        rule,
+        logEnd,
+        answers: [],
+        gaveUp: null,
+      });
       logEnds.set(nodeId, logEnd);
     } else if (event.type === 'voteCast') {
       const { granted, reason, rule, logEnd } = event;
@@ -91,6 +103,10 @@ export function electionFacts(episode: Episode): ElectionFacts {
       if (winner !== null && isLate) continue;
       asked?.answers.push({ at, voter: nodeId, granted, reason, rule, logEnd });
       if (winner === null) logEnds.set(nodeId, logEnd);
+    } else if (event.type === 'roleChanged' && event.to === 'follower' && event.from !== 'leader') {
+      const own = campaigns.findLast(({ candidate }) => candidate === nodeId);
+      const yieldedTo = event.rule === 'E12' ? lastGrantedBy(nodeId, episode.items, at) : null;
+      if (own !== undefined) own.gaveUp ??= { reason: event.reason, rule: event.rule, yieldedTo };
     } else if (event.type === 'leaderElected') {
       winner = nodeId;
       facts = { ...facts, votes: [...event.votes].sort((left, right) => left - right), wonAt: at };
@@ -100,6 +116,19 @@ export function electionFacts(episode: Episode): ElectionFacts {
     ...{ ...facts, end: endOf(episode, campaigns), campaigns, logEnds },
     candidates: [...candidates].sort((left, right) => left - right),
   };
+}
+
+function lastGrantedBy(voter: NodeId, items: readonly FeedItem[], until: number): NodeId | null {
+  const granted = items.flatMap((item) =>
+    item.source === 'node' &&
+    item.nodeId === voter &&
+    item.at <= until &&
+    item.event.type === 'voteCast' &&
+    item.event.granted
+      ? item.event.candidate
+      : [],
+  );
+  return granted.at(-1) ?? null;
 }
 
 function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | null {

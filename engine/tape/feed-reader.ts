@@ -160,7 +160,7 @@ export class FeedReader {
     if ('leaderId' in event) this.#leads(event, at);
     const outage = this.#returned(nodeId, at);
     const asked = this.#elections.findLast(({ candidates }) => candidates.has(nodeId));
-    if (asked?.winner === null && !asked.isLost) asked.to = at;
+    if (asked?.winner === null && !asked.isLost && isNear(asked, at)) asked.to = at;
     const last = outage ?? this.#elections.at(-1);
     return isNear(last, at) ? last : null;
   }

@@ -16,9 +16,10 @@ import { killed, processOf, START, statusItem, viewAfter } from './sample-view.t
 const RECORDED = [
   ...['first-start', 'leader-killed', 'leader-paused', 'leader-cut-off', 'follower-cut-off', 'handed-over'],
   ...['asked-in-vain', 'disk-hangs', 'disk-fails', 'no-majority', 'member-added'],
+  ...['asked-at-once', 'disks-lie'],
 ];
 
-const CALM = { experiment: null, standstill: null };
+const CALM = { experiment: null, standstill: null, broken: null };
 const TWO_DOWN = standstillOf(
   viewAfter(...[1, 3].map((id) => ({ type: 'process', process: killed(id) }) as const)),
 );
@@ -472,4 +473,65 @@ test('stale reads are a danger only where another led while the old leader was c
   expect(wonAt(6500).otherwise?.title).toBe('Had n1 gone on answering');
   expect(wonAt(9500).otherwise).toBeNull();
   expect(cardOf('election', [...cutOff, died(7000, 1)]).headline).toContain('heard nobody');
+});
+
+test('[E12] who was told yes by a majority and did not stand says why', () => {
+  const { answer, steps, otherwise } = election('asked-at-once');
+  expect(answer).toBe('Both asked at once, and n3 let n1 go first: n1 had entry 9,503, which n3 lacked.');
+  const [n3, n7] = ['n3', 'n7'].map((name) => steps.find(({ text }) => text.includes(`${name} asked`)));
+  expect(n3?.text).toMatch(
+    /n3 gave up before a majority’s yes had reached it: n1 was asking too, and went first.$/,
+  );
+  expect(n3?.rules).toContain('E12');
+  expect(n7?.text).toMatch(/refused: term 11 had begun there already.*it heard of term 11 from n1.$/);
+  expect(otherwise?.title).toBe('Had n3 gone on and won');
+});
+
+test('a refusal that has nothing to do with the logs does not speak of them', () => {
+  const episodes = episodesOf(recordedFeed('asked-at-once'));
+  const episode = episodes.find(({ kind }) => kind === 'election') as Episode;
+  const item = episode.items.find(
+    (each) =>
+      each.source === 'node' && each.event.type === 'voteCast' && each.event.reason.includes('not new'),
+  );
+  expect(explain({ episode, item: item ?? null }, { ...CALM, episodes })?.answer).toBe(
+    'Term 11 had begun there already.',
+  );
+});
+
+test('where disks lied, no card says that what is gone was never acknowledged', () => {
+  const episodes = episodesOf(recordedFeed('disks-lie'));
+  const won = episodes.find(({ kind }) => kind === 'election') as Episode;
+  const broken = { rule: 'committedEntryLost', message: 'entry 4 is gone', from: 0, to: (won.to ?? 0) + 300 };
+  const [fault, , elected] = episodes.map((episode) =>
+    explain({ episode, item: null }, { ...CALM, episodes, broken }),
+  );
+  const lies = 'the disks of n1, n2 and n3 had called writes synced that were not';
+  expect(elected?.steps.slice(-2).map(({ text }) => text)).toEqual([
+    `n2 came back and removed entry 4, which n3 did not have. A client may have been told that it was done: ${lies}.`,
+    `A promise was broken: entry 4 is gone. Raft cannot keep it when disks lie, and ${lies}.`,
+  ]);
+  expect(fault?.answer).toMatch(/until the power is cut.*A promise was broken afterwards: entry 4 is gone.$/);
+});
+
+test('a node was down until it ran again, however long it then waited for a leader', () => {
+  const isBack = (item: FeedItem) => item.source === 'node' && item.nodeId === 3 && 'leaderId' in item.event;
+  const feed = recordedFeed('leader-killed');
+  const headline = (items: readonly FeedItem[]) => headlineOf(episodesOf(items)[0] as Episode).text;
+  expect(headline(feed)).toMatch(/^n3 was down for /);
+  expect(headline(feed.map((item) => (isBack(item) ? { ...item, at: item.at + 20_000 } : item)))).toBe(
+    headline(feed),
+  );
+});
+
+test('a campaign that was refused is over, whatever happens to its candidate later', () => {
+  const feed = recordedFeed('asked-in-vain');
+  const [before] = episodesOf(feed).filter(({ kind }) => kind === 'election');
+  const follows = feed.findLast(
+    (item) => item.source === 'node' && item.event.type === 'leaderChanged',
+  ) as FeedItem;
+  const [after] = episodesOf([...feed, { ...follows, id: 9999, at: follows.at + 30_000 }]).filter(
+    ({ kind }) => kind === 'election',
+  );
+  expect(after?.to).toBe(before?.to);
 });

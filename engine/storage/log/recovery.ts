@@ -174,7 +174,7 @@ class Recovery {
     const lostBytes = zeroToBytes - endBytes;
     this.#say('tornTail', segment.name, { offsetBytes: endBytes, lostBytes }, [
       `cut a torn write of ${lostBytes} bytes at offset ${endBytes} of ${segment.name}`,
-      `(${hole.reason} at ${hole.offsetBytes}); it had not been acknowledged`,
+      `(${hole.reason} at ${hole.offsetBytes}); no honest disk had called it synced`,
     ]);
   }
 
@@ -281,7 +281,7 @@ class Recovery {
         const lostBytes = lastNonZero(bytes) + 1;
         this.#say('tornTail', suspect.name, { offsetBytes: 0, lostBytes }, [
           `cut a torn write of ${lostBytes} bytes at the beginning of ${suspect.name};`,
-          'it had not been acknowledged',
+          'no honest disk had called it synced',
         ]);
         continue;
       }

@@ -56,6 +56,6 @@ export function alarmAdvice(alarm: Alarm): string {
     case 'refetching':
       return 'It has no vote until a leader has brought back everything that it may have acknowledged. When a majority has lost entries, nobody can lead. If another node is whole and the log of this one is damaged, stop it, let it vote without what it lost (quorumlab wal repair on its folder), and start it again. Else put back copies of the folders, or delete all data and begin anew.';
     case 'noQuorum':
-      return 'Either it reaches no majority: start or reconnect another node. Or those that it reaches refuse it their votes, since they have a leader or know more than it does.';
+      return 'Either it reaches no majority: start or reconnect another node. Or those that it reaches refuse it their votes, since they have a leader or know more than it does. Or links or disks are so slow that their votes come too late.';
   }
 }

@@ -111,10 +111,13 @@ export function removedIn(episode: Episode): readonly NodeId[] {
   return [...outageStates(episode)].flatMap(([id, state]) => (state === 'running' ? [] : id));
 }
 
-/** `for 3 s`, up to `to`. Several nodes may have come back at different times. */
+/** `for 3 s`, until its process ran again: it may have found a leader, at `to`, much later. Several come back at different times. */
 export function outageSpan({ items, from, nodes }: Episode, to: number): string {
   // What was near an outage may have been before it.
-  const span = spanWords(to - (items.find(({ source }) => source === 'process')?.at ?? from));
+  const changes = items.filter(({ source, at }) => source === 'process' && at <= to);
+  const last = changes.at(-1);
+  const ranAt = last?.source === 'process' && last.process.state === 'running' ? last.at : to;
+  const span = spanWords(ranAt - (changes[0]?.at ?? from));
   return nodes.length === 1 ? `for ${span}` : `(the last was back after ${span})`;
 }
 

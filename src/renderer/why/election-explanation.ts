@@ -6,24 +6,26 @@ import {
   type ElectionFacts,
   electionFacts,
 } from '../../../engine/tape/election-facts.ts';
+import { NEAR_MS } from '../../../engine/tape/episode-draft.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { FailoverFindings, FailoverGap } from '../../../engine/tape/picture.ts';
 import { nodeName } from '../model/appearance.ts';
 import { headlineOf, outageBegin, spanWords } from '../model/episode-words.ts';
 import { count, listed } from '../model/figures.ts';
-import { compareLogs, electionSteps, moreWords, refusalWords } from './election-steps.ts';
+import { capital, compareLogs, electionSteps, moreWords, refusalWords } from './election-steps.ts';
 import { type Context, type Explanation, episodesDuring, type Step } from './explanation.ts';
+import { liesBefore } from './lying-disks.ts';
 
 export function explainElection(episode: Episode, context: Context): Explanation {
   const facts = electionFacts(episode);
   const winner = episode.after?.leaderId ?? null;
   const rival = winner === null ? null : rivalOf(winner, episode, facts);
   const steps = electionSteps(episode, facts);
-  const troubles = troubleSteps(episode, steps[0]?.at ?? episode.from, context);
+  const troubles = troubleSteps(episode, { firstAt: steps[0]?.at ?? episode.from, end: facts.end }, context);
   return {
     question: questionOf(episode, facts, rival, context),
     answer: winner === null ? withoutWinner(episode, facts, context) : decisive(winner, rival, facts),
-    steps: [...steps, ...troubles, ...removalSteps(episode, context)].sort(
+    steps: [...steps, ...troubles, ...removalSteps(episode, context), ...brokenSteps(episode, context)].sort(
       (left, right) => left.at - right.at,
     ),
     otherwise: winner === null || rival === null ? null : otherwise(winner, rival, facts),
@@ -32,18 +34,33 @@ export function explainElection(episode: Episode, context: Context): Explanation
 }
 
 /** What else was broken, beside its cause. What is older than the first step, at `firstAt`, stands right behind that. */
-function troubleSteps(episode: Episode, firstAt: number, context: Context): readonly Step[] {
+function troubleSteps(
+  episode: Episode,
+  { firstAt, end }: { firstAt: number } & Pick<ElectionFacts, 'end'>,
+  context: Context,
+): readonly Step[] {
+  // A leader may have stepped down before it died.
+  const isEndTold = end?.how === 'died' || end?.how === 'stopped' || end?.how === 'paused';
   return episodesDuring(episode, context).flatMap((other) => {
     const isTrouble = other.kind === 'fault' || (other.kind === 'outage' && outageBegin(other) !== 'start');
-    const isTold = other.id === episode.cause?.id && (other.kind === 'fault' || other.nodes.length === 1);
+    const isTold =
+      other.id === episode.cause?.id && (other.kind === 'fault' || (other.nodes.length === 1 && isEndTold));
     if (!isTrouble || isTold) return [];
     const text = `Meanwhile, ${headlineOf(other).text}.`;
-    return { at: Math.max(firstAt, other.from), nodeId: null, text, rules: [], about: other };
+    return {
+      at: Math.max(firstAt, other.from),
+      nodeId: null,
+      text,
+      rules: [],
+      about: other,
+      isOlder: other.from < firstAt,
+    };
   });
 }
 
 /** What the old leader alone still had when it came back. */
-function removalSteps({ before, after }: Episode, { episodes }: Context): readonly Step[] {
+function removalSteps({ before, after, from }: Episode, context: Context): readonly Step[] {
+  const { episodes, broken } = context;
   if (before === null || after === null) return [];
   const items = episodes.flatMap((episode) => (episode.nodes.includes(before.leaderId) ? episode.items : []));
   return items.flatMap((item): readonly Step[] => {
@@ -55,9 +72,25 @@ function removalSteps({ before, after }: Episode, { episodes }: Context): readon
       fromIndex === toIndex
         ? [`entry ${count(fromIndex)}`, 'it was']
         : [`entries ${count(fromIndex)} to ${count(toIndex)}`, 'they were'];
-    const text = `${nodeName(item.nodeId)} came back and removed ${entries}, which ${nodeName(after.leaderId)} did not have. No client had been told that ${they} done.`;
+    const lies = liesBefore(from, context);
+    const told =
+      lies !== null
+        ? `A client may have been told that ${they} done: ${lies}.`
+        : broken === null || broken.to < from
+          ? `No client had been told that ${they} done.`
+          : '';
+    const text =
+      `${nodeName(item.nodeId)} came back and removed ${entries}, which ${nodeName(after.leaderId)} did not have. ${told}`.trim();
     return [{ at: item.at, nodeId: null, text, rules: ['L4'] }];
   });
+}
+
+function brokenSteps({ from, to }: Episode, context: Context): readonly Step[] {
+  const { broken } = context;
+  if (broken === null || broken.to < from || broken.to > (to ?? broken.to) + NEAR_MS) return [];
+  const lies = liesBefore(from, context);
+  const why = lies === null ? '' : ` Raft cannot keep it when disks lie, and ${lies}.`;
+  return [{ at: broken.to, nodeId: null, text: `A promise was broken: ${broken.message}.${why}`, rules: [] }];
 }
 
 /** The node that could have won instead: another candidate, or else a voter. Whoever was cut off could not. */
@@ -132,15 +165,24 @@ function decisive(
   const name = nodeName(winner);
   const [own, other] = [logEnds.get(winner), logEnds.get(rival ?? 0)];
   const ahead = own === undefined || other === undefined ? 0 : compareLogs(own, other);
-  if (rival !== null && own !== undefined && other !== undefined && ahead > 0)
-    return `${name} had ${moreWords(own, other)}, which ${nodeName(rival)} lacked.`;
+  const yielded =
+    rival !== null && hasYielded(rival, winner, campaigns)
+      ? `Both asked at once, and ${nodeName(rival)} let ${name} go first`
+      : null;
+  if (rival !== null && own !== undefined && other !== undefined && ahead > 0) {
+    const more = `${name} had ${moreWords(own, other)}, which ${nodeName(rival)} lacked.`;
+    return yielded === null ? more : `${yielded}: ${more}`;
+  }
+  if (yielded !== null) return `${yielded}: their logs ended alike, and ${name} has the smaller number.`;
   const inVain = campaigns.filter(({ candidate, answers }) => candidate === winner && answers.length === 0);
   if (inVain.length > 2)
     return `${name} asked ${count(inVain.length)} times in vain, and was then the first whom a majority answered.`;
   const split = splitVote(campaigns);
   if (split !== null) return `${split} ${name} was the first to ask again.`;
   if (rival === null || own === undefined || other === undefined)
-    return campaigns.length === 0 ? null : `${name} was the first to have the votes of a majority.`;
+    return campaigns.length === 0
+      ? 'These nodes do not tell why they voted as they did.'
+      : `${name} was the first to have the votes of a majority.`;
   const logs =
     ahead === 0
       ? 'Both logs ended alike'
@@ -149,6 +191,11 @@ function decisive(
   const refusal = refusalOf(rival, campaigns);
   if (refusal === undefined) return `${logs}, and ${name} was the first to have a majority.`;
   return `${logs}. ${nodeName(rival)} asked first, but ${nodeName(refusal.voter)} refused: ${refusal.reason}.`;
+}
+
+/** In the last campaign that the rival began. */
+function hasYielded(rival: NodeId, winner: NodeId, campaigns: readonly Campaign[]): boolean {
+  return campaigns.findLast(({ candidate }) => candidate === rival)?.gaveUp?.yieldedTo === winner;
 }
 
 /** Two took votes from each other, and neither had a majority. */
@@ -218,18 +265,23 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
   }
   // It did ask first, and was refused.
   return {
-    title: `Had ${name} voted for ${rivals}`,
+    title: hasYielded(rival, winner, campaigns)
+      ? `Had ${rivals} gone on and won`
+      : `Had ${name} voted for ${rivals}`,
     text: `${rivals} lacked ${moreWords(own, other)}. ${loss}`,
   };
 }
 
-function clientsWords({ failover }: ElectionFacts, { experiment, standstill }: Context): string | null {
+function clientsWords({ failover }: ElectionFacts, context: Context): string | null {
+  const { experiment, standstill } = context;
   if (failover === null) return null;
   const { id, gapMs, measuredFrom, writes } = failover;
   if (gapMs === null) {
+    const lies = liesBefore(failover.lastAcknowledgedAt, context);
+    const loss = standstill?.cause === 'memory' ? 'disks have lost entries' : lies;
     const before =
-      standstill?.cause === 'memory'
-        ? 'Disks have lost entries, so a leader elected now might lack writes that were acknowledged.'
+      loss !== null
+        ? `${capital(loss)}, so a leader elected now might lack writes that were acknowledged.`
         : 'Every write before was on a majority of the disks when it was acknowledged.';
     return `No write is acknowledged at the moment. ${before}`;
   }

@@ -68,7 +68,7 @@ function folded(campaigns: readonly Campaign[]): readonly Folded[] {
   for (const campaign of campaigns) {
     const { candidate, term, preVote, answers } = campaign;
     const told = answers.map(({ voter, granted, rule }) => `${voter} ${granted} ${rule}`).sort();
-    const key = [candidate, term, preVote, ...new Set(told)].join(', ');
+    const key = [candidate, term, preVote, gaveUpWords(campaign), ...new Set(told)].join(', ');
     const same = known.get(key);
     if (same === undefined) known.set(key, { campaign, times: 1 });
     else same.times += 1;
@@ -92,20 +92,33 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
   const rules = preVote
     ? [rule, 'E6', ...refusals.map((answer) => answer.rule)]
     : ['E5', ...refusals.map((answer) => answer.rule)];
+  const gaveUp = gaveUpWords(campaign);
+  if (gaveUp !== '' && campaign.gaveUp !== null) rules.push(campaign.gaveUp.rule);
   return {
     ...{ at, nodeId: null, rules: [...new Set(rules)] },
-    text: `${why} ${what}. ${answersWords(campaign, votes)}${slowWords(campaign)}`,
+    text: `${why} ${what}. ${answersWords(campaign, votes)}${slowWords(campaign)}${gaveUp}`,
   };
 }
 
+/** Why nothing came of a yes. Those that are told here may have arrived too late, or never. */
+function gaveUpWords({ candidate, answers, gaveUp }: Campaign): string {
+  if (gaveUp === null || !answers.some(({ granted }) => granted)) return '';
+  const { reason, yieldedTo } = gaveUp;
+  const why =
+    yieldedTo === null
+      ? reason.replace(/^heard/, 'it heard')
+      : `${nodeName(yieldedTo)} was asking too, and went first`;
+  return ` ${nodeName(candidate)} gave up before a majority’s yes had reached it: ${why}.`;
+}
+
 /** A step has the time of its question. Answers that come later than this say so. */
-const SOON_MS = 50;
+const SOON_MS = 100;
 
 function slowWords({ at, answers }: Campaign): string {
   const firsts = answers.filter((answer) => answers.find(({ voter }) => voter === answer.voter) === answer);
-  const slow = firsts.filter((answer) => answer.at - at > SOON_MS);
-  const words = slow.map((answer) => `${nodeName(answer.voter)} answered ${spanWords(answer.at - at)} later`);
-  return slow.length === 0 ? '' : ` ${listed(words)}.`;
+  const last = firsts.at(-1);
+  if (last === undefined || last.at - at <= SOON_MS) return '';
+  return ` ${firsts.length === 1 ? nodeName(last.voter) : 'The last of them'} answered ${spanWords(last.at - at)} later.`;
 }
 
 /** Up to the verb: `n1 heard from no leader for an election timeout and`. */
@@ -139,7 +152,11 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
 }
 
 /** The voter's own words would mislead here: they tell its belief as a fact, and "its log" is the candidate's. */
-export function refusalWords({ rule, reason, logEnd: own }: Answer, { candidate, logEnd }: Campaign): string {
+export function refusalWords(
+  { rule, reason, logEnd: own }: Pick<Answer, 'rule' | 'reason' | 'logEnd'>,
+  { candidate, logEnd, term }: Pick<Campaign, 'candidate' | 'logEnd' | 'term'>,
+): string {
+  if (rule === 'E6') return `term ${term} had begun there already`;
   if (rule === 'E7') return `as far as was known there, ${reason}`;
   if (rule !== 'E5' || compareLogs(own, logEnd) <= 0) return reason;
   const end = ({ index, term }: LogEnd) => `entry ${count(index)} of term ${term}`;
@@ -175,6 +192,6 @@ function voteWords(
   return `${voted}: ${ends} with entry ${count(own.index)}, so ${has} nothing that ${nodeName(candidate)} lacks.`;
 }
 
-function capital(text: string): string {
+export function capital(text: string): string {
   return `${text[0]?.toUpperCase() ?? ''}${text.slice(1)}`;
 }

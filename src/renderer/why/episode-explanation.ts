@@ -7,6 +7,7 @@ import { headlineOf, outageBegin, outageSpan, outageStates, removedIn } from '..
 import { isEcho, logWords, sentenceOf } from '../model/event-sentences.ts';
 import { listed } from '../model/figures.ts';
 import { type Context, type Explanation, episodesDuring, type Step } from './explanation.ts';
+import { liarsIn } from './lying-disks.ts';
 
 export function explainOutage(episode: Episode, context: Context): Explanation {
   const { nodes, to } = episode;
@@ -86,26 +87,46 @@ function howItEnded(
 }
 
 export function explainFault(episode: Episode, context: Context): Explanation {
-  const faulty = (where: 'disk' | 'links') => {
-    const ids = episode.items.flatMap((item) =>
-      item.source === 'node' && item.event.type === 'faultsChanged' && item.event.faults[where].length > 0
-        ? item.nodeId
-        : [],
-    );
-    return [...new Set(ids)].map((id) => `${nodeName(id)}’s`);
-  };
-  const disks = faulty('disk');
-  const where = disks.length > 0 ? `with ${listed(disks)} disk` : `on ${listed(faulty('links'))} links`;
-  const rule = disks.length > 1 ? ' But a write waits until a majority has it on disk.' : '';
+  const disks = faultyIn([episode], 'disk');
+  const where =
+    disks.length > 0 ? `with ${listed(disks)} disk` : `on ${listed(faultyIn([episode], 'links'))} links`;
+  const isAlone =
+    disks.length === 0 || faultyIn([episode, ...episodesDuring(episode, context)], 'disk').length === 1;
+  const rule = isAlone
+    ? ''
+    : ' But a write waits until a majority has it on disk, and several disks were in trouble.';
   const { standstill } = context;
   const now = episode.to === null && standstill !== null ? ` Writes wait now: ${standstill.reason}.` : '';
   return {
     question: `What came of the trouble ${where}?`,
-    answer: `${faultOutcome(episode, context)}${now || rule}`,
+    answer:
+      liarsIn([episode]).length > 0
+        ? lieOutcome(episode, context)
+        : `${faultOutcome(episode, context)}${now || rule}`,
     steps: stepsOf(episode, context),
     otherwise: deposed(episode, effectsOf(episode, context)),
     clients: null,
   };
+}
+
+/** Whose disks or links: `n1’s`. */
+function faultyIn(episodes: readonly Episode[], where: 'disk' | 'links'): readonly string[] {
+  const ids = episodes
+    .flatMap(({ items }) => items)
+    .flatMap((item) =>
+      item.source === 'node' && item.event.type === 'faultsChanged' && item.event.faults[where].length > 0
+        ? item.nodeId
+        : [],
+    );
+  return [...new Set(ids)].map((id) => `${nodeName(id)}’s`);
+}
+
+function lieOutcome({ from }: Episode, { broken }: Context): string {
+  const rule =
+    'Nobody notices a sync that lies until the power is cut. Then writes can be gone that were acknowledged because of it.';
+  return broken === null || broken.to < from
+    ? rule
+    : `${rule} A promise was broken afterwards: ${broken.message}.`;
 }
 
 function faultOutcome(episode: Episode, context: Context): string {

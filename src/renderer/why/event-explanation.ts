@@ -5,6 +5,7 @@ import { alarmAdvice, alarmSentence } from '../model/alarm-words.ts';
 import { nodeName } from '../model/appearance.ts';
 import { sentenceOf } from '../model/event-sentences.ts';
 import { count } from '../model/figures.ts';
+import { capital, refusalWords } from './election-steps.ts';
 import type { Explanation } from './explanation.ts';
 
 export function explainEvent(item: FeedItem): Explanation | null {
@@ -65,6 +66,8 @@ function questionOf(name: string, event: FeedEvent): string | null {
 function answerOf(name: string, event: FeedEvent): string | null {
   if (event.type === 'alarmRaised') return alarmAdvice(event.alarm);
   if (event.type !== 'voteCast') return null;
+  if (!event.granted && event.rule !== 'E5')
+    return `${capital(refusalWords(event, { ...event, logEnd: event.candidateLogEnd }))}.`;
   const candidate = nodeName(event.candidate);
   return `${candidate}’s log ended with ${entryWords(event.candidateLogEnd)}, ${name}’s with ${entryWords(event.logEnd)}.`;
 }

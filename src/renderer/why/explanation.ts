@@ -1,7 +1,7 @@
 // What a card says: a question of this case, the answer, what happened with its figures, and the rules at work.
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
-import type { ClusterView, FeedItem } from '../../../engine/tape/picture.ts';
+import type { ClusterView, FeedItem, Judgement } from '../../../engine/tape/picture.ts';
 import type { Standstill } from '../model/standstill.ts';
 
 /** The user asks why: about a whole episode, or one event of it. */
@@ -20,6 +20,8 @@ export interface Step {
   rules: readonly string[];
   /** What it tells of, where that has a card of its own. */
   about?: Episode;
+  /** It began before the first step, and stands behind that. */
+  isOlder?: boolean;
 }
 
 export interface Explanation {
@@ -33,11 +35,15 @@ export interface Explanation {
   clients: string | null;
 }
 
-/** What an explanation may look up beside the episode: the others, the last experiment, and what keeps the cluster from writing now. */
+/**
+ * What an explanation may look up beside the episode: the others, the last experiment, what keeps the cluster from writing now,
+ * and the promise that the judges have found broken.
+ */
 export interface Context {
   episodes: readonly Episode[];
   standstill: Standstill | null;
   experiment: ClusterView['experiment'];
+  broken: Judgement['broken'];
 }
 
 /** The others that went on at some time during this one. */

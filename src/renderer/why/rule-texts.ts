@@ -86,7 +86,7 @@ const LOGS = {
     source: of('paper', '§5.3', 'Log replication'),
   },
   L4: {
-    says: 'Where a follower has another entry than its leader at the same place, that entry and all behind it are removed, and the leader’s take their place. It never happens to a committed entry: no client had been told that what is removed was done.',
+    says: 'Where a follower has another entry than its leader at the same place, that entry and all behind it are removed, and the leader’s take their place. As long as disks keep what they have synced, it never happens to a committed entry: no client had been told that what is removed was done.',
     source: of('paper', '§5.3', 'Log replication'),
   },
   S1: {
@@ -110,7 +110,7 @@ const LOGS = {
     source: of('paper', 'figure 2', 'State'),
   },
   W7: {
-    says: 'The last write before a crash may be on disk in part. It was acknowledged to nobody, so it is cut off as a whole, and the log ends where it was whole.',
+    says: 'The last write before a crash may be on disk in part. Unless the disk lied about its sync, it was acknowledged to nobody, so it is cut off as a whole, and the log ends where it was whole.',
     source: null,
   },
   W8: {

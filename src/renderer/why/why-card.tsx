@@ -8,7 +8,7 @@ import { headlineOf } from '../model/episode-words.ts';
 import { episodesIn } from '../model/feed-episodes.ts';
 import { standstillOf } from '../model/standstill.ts';
 import { Button, IconButton } from '../parts/button.tsx';
-import { useCluster, usePanel, useView } from '../store/panel-context.tsx';
+import { useCluster, usePanel, useTape, useView } from '../store/panel-context.tsx';
 import { explain } from './explain.ts';
 import type { Explanation, Question } from './explanation.ts';
 import { WhySteps } from './why-steps.tsx';
@@ -66,12 +66,14 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   const feed = useView((view) => view.feed);
   const experiment = useView((view) => view.experiment);
   const standstill = useView(useShallow(standstillOf));
+  const judged = useView((view) => view.judgement?.broken ?? null);
+  const broken = useTape(({ recording }) => recording?.broken) ?? judged;
   const last = useRef<{ asked: Question; episode: Episode; explanation: Explanation | null }>(null);
   const episodes = episodesIn(feed);
   const episode = episodes.find((other) => isSame(other, asked.episode)) ?? asked.episode;
   const kept = last.current?.asked === asked ? last.current : null;
   if (kept !== null && isPast && episode.items.length <= kept.episode.items.length) return kept;
-  const explanation = explain({ ...asked, episode }, { episodes, experiment, standstill });
+  const explanation = explain({ ...asked, episode }, { episodes, experiment, standstill, broken });
   last.current = { asked, episode, explanation };
   return last.current;
 }

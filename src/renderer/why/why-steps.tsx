@@ -20,7 +20,13 @@ export function WhySteps({ steps }: { steps: readonly Step[] }) {
           step={step}
           rules={step.rules.filter((rule) => RULE_TEXTS[rule] !== undefined && isFirst(rule, position))}
           isOnly={steps.length === 1}
-          time={position === 0 ? clockTime(step.at) : `+${spanWords(Math.max(0, step.at - begin))}`}
+          time={
+            position === 0
+              ? clockTime(step.at)
+              : step.isOlder
+                ? 'since before'
+                : `+${spanWords(Math.max(0, step.at - begin))}`
+          }
         />
       ))}
     </ol>
@@ -51,7 +57,7 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
       ) : (
         <button
           type="button"
-          className="text-left text-accent hover:underline"
+          className="text-left align-top text-accent hover:underline"
           onClick={() => ui.setState({ why: { episode: about, item: null } })}
         >
           {text}

@@ -1,0 +1,28 @@
+// Raft's promises rest on disks that keep what they call synced. Where one did not, a card must not promise anything.
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Episode } from '../../../engine/tape/episodes.ts';
+import { nodeName } from '../model/appearance.ts';
+import { listed } from '../model/figures.ts';
+import type { Context } from './explanation.ts';
+
+/** The nodes whose disks lied in these episodes. */
+export function liarsIn(episodes: readonly Episode[]): readonly NodeId[] {
+  const ids = episodes.flatMap(({ items }) =>
+    items.flatMap((item) =>
+      item.source === 'node' &&
+      item.event.type === 'faultsChanged' &&
+      item.event.faults.disk.some(({ effect }) => effect.kind === 'lyingSync')
+        ? item.nodeId
+        : [],
+    ),
+  );
+  return [...new Set(ids)].sort((left, right) => left - right);
+}
+
+/** Why acknowledged writes may be gone, if disks had lied by then: `n1’s disk had called writes synced that were not`. */
+export function liesBefore(at: number, { episodes }: Context): string | null {
+  const liars = liarsIn(episodes.filter(({ kind, from }) => kind === 'fault' && from <= at));
+  if (liars.length === 0) return null;
+  const disks = liars.length === 1 ? 'the disk' : 'the disks';
+  return `${disks} of ${listed(liars.map(nodeName))} had called writes synced that were not`;
+}
