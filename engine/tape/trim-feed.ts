@@ -1,4 +1,5 @@
-// Shortens a feed that has grown too long. Removes whole episodes, and keeps the cause of an episode as long as the episode.
+// Shortens a feed that has grown too long. Removes whole episodes, and a cause together with its effects: by itself it would seem to
+// have had none.
 import { type Episode, episodesOf } from './episodes.ts';
 import type { FeedItem } from './picture.ts';
 
@@ -16,14 +17,19 @@ export function trimFeed(feed: readonly FeedItem[], countMax: number): readonly 
   const newestFirst = [...episodesOf(feed)].sort((left, right) => lastAt(right) - lastAt(left));
   // However old it is, the last election tells who leads.
   const lastWon = newestFirst.filter(({ after }) => after !== null).slice(0, 1);
-  for (const { items, cause, after } of [...lastWon, ...newestFirst]) {
-    const own = [cause?.items ?? [], items].flatMap((of) => shortened(of, EPISODE_ITEMS_MAX, after));
+  for (const episode of [...lastWon, ...newestFirst]) {
+    const related = newestFirst.filter((other) => rootOf(other) === rootOf(episode)).reverse();
+    const own = related.flatMap(({ items, after }) => shortened(items, EPISODE_ITEMS_MAX, after));
     const wanted = own.filter((item) => !kept.has(item));
     const isTooLong = kept.size + wanted.length > room;
     if (isTooLong && kept.size > 1) break;
-    for (const item of isTooLong ? shortened(wanted, room / 2, after) : wanted) kept.add(item);
+    for (const item of isTooLong ? shortened(wanted, room / 2, episode.after) : wanted) kept.add(item);
   }
   return feed.filter((item) => kept.has(item));
+}
+
+function rootOf(episode: Episode): Episode {
+  return episode.cause === null ? episode : rootOf(episode.cause);
 }
 
 /** At most twice `countMax`: whatever decided something stays too. */

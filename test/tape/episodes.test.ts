@@ -179,6 +179,21 @@ it('a feed that has grown too long loses whole episodes, and no cause before wha
   }
 });
 
+it('wherever the feed is cut, a cause does not stay without its effect', () => {
+  const [old, last] = [recordedFeed('leader-killed'), recordedFeed('handed-over')];
+  const [died] = old;
+  const shift = (died?.at ?? 0) + 600_000 - (last[0]?.at ?? 0);
+  const feed = [...old, ...last.map((item) => later({ ...item, at: item.at + shift }, 1))];
+  const seen = new Set<string>();
+  for (let countMax = 2 * last.length; countMax < 2 * feed.length; countMax++)
+    seen.add(
+      episodesOf(trimFeed(feed, countMax))
+        .flatMap(({ kind }) => (kind === 'other' ? [] : kind))
+        .join(' '),
+    );
+  expect([...seen]).toEqual(['election', 'outage election election']);
+});
+
 describe('an election has its own cause, though the one before it was cut from the feed', () => {
   const start = episodesOf(recordedFeed('first-start')).find(({ kind }) => kind === 'outage')?.items ?? [];
   const [died] = recordedFeed('leader-killed').filter((item) => item.source === 'process');
