@@ -535,3 +535,28 @@ test('a campaign that was refused is over, whatever happens to its candidate lat
   );
   expect(after?.to).toBe(before?.to);
 });
+
+test('who was refused lost by that, not by giving way; who has no vote was no rival', () => {
+  const logEnd = { index: 9, term: 1 };
+  const why = { reason: '', logEnd, candidateLogEnd: logEnd, term: 2, preVote: true };
+  const asked = (at: number, nodeId: number) =>
+    happened(at, nodeId, { ...why, type: 'electionStarted', rule: 'E2' });
+  const answered = (at: number, [voter, candidate]: [number, number], rule: string) =>
+    happened(at, voter, { ...why, type: 'voteCast', candidate, granted: rule === 'E6', rule });
+  const role = { type: 'roleChanged', term: 1, leaderId: 0, reason: '' } as const;
+  const won = happened(5300, 2, {
+    ...role,
+    from: 'candidate',
+    to: 'leader',
+    term: 2,
+    leaderId: 2,
+    rule: 'E4',
+  });
+  const gaveWay = happened(5211, 3, { ...role, from: 'preCandidate', to: 'follower', rule: 'E12' });
+  const refused = [asked(5100, 3), answered(5110, [2, 3], 'E7')];
+  const winning = [asked(5200, 2), answered(5205, [4, 2], 'E14'), answered(5210, [3, 2], 'E6')];
+  expect(cardOf('election', [died(5000, 1), ...refused, ...winning, gaveWay, won]).answer).toMatch(
+    /n3 asked first, but n2 refused/,
+  );
+  expect(cardOf('election', [died(5000, 1), ...winning, won]).question).toBe('Why does n2 lead, and not n3?');
+});

@@ -294,7 +294,11 @@ function processSentence(process: ProcessView): Sentence {
     case 'crashed':
       return { ...at, text: `Process died${why}`, tone: 'bad' };
     case 'stopped':
-      return { ...at, text: `Process stopped${why}`, tone: 'plain' };
+      return {
+        ...at,
+        text: `Process stopped${process.exit?.reason === 'stopped' ? '' : why}`,
+        tone: 'plain',
+      };
     case 'unreachable':
       return { ...at, text: `Does not answer here${why}`, tone: 'bad' };
   }

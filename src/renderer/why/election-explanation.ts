@@ -93,7 +93,10 @@ function brokenSteps({ from, to }: Episode, context: Context): readonly Step[] {
   return [{ at: broken.to, nodeId: null, text: `A promise was broken: ${broken.message}.${why}`, rules: [] }];
 }
 
-/** The node that could have won instead: another candidate, or else a voter. Whoever was cut off could not. */
+/** The rules by which a node refuses everybody: it has lost entries or its memory, or is no member yet. */
+const WITHOUT_VOTE = ['E11', 'E14', 'M9'];
+
+/** The node that could have won instead: another candidate, or else a voter. Whoever was cut off, or has no vote, could not. */
 function rivalOf(
   winner: NodeId,
   { before }: Episode,
@@ -106,9 +109,13 @@ function rivalOf(
         ({ voter }) => (candidate === id && votes.includes(voter)) || (candidate === winner && voter === id),
       ),
     );
+  const hasNoVote = (id: NodeId) =>
+    campaigns.some(({ answers }) =>
+      answers.some(({ voter, rule }) => voter === id && WITHOUT_VOTE.includes(rule)),
+    );
   const wasUp = end === null || end.how === 'handedOver' || end.how === 'deposed';
   const fits = (id: NodeId) =>
-    id !== winner && logEnds.has(id) && isHeard(id) && (wasUp || id !== before?.leaderId);
+    id !== winner && logEnds.has(id) && isHeard(id) && !hasNoVote(id) && (wasUp || id !== before?.leaderId);
   return campaigns.map(({ candidate }) => candidate).find(fits) ?? [...logEnds.keys()].find(fits) ?? null;
 }
 
@@ -193,9 +200,11 @@ function decisive(
   return `${logs}. ${nodeName(rival)} asked first, but ${nodeName(refusal.voter)} refused: ${refusal.reason}.`;
 }
 
-/** In the last campaign that the rival began. */
+/** In the last campaign that the rival began, if it had not lost that anyway. */
 function hasYielded(rival: NodeId, winner: NodeId, campaigns: readonly Campaign[]): boolean {
-  return campaigns.findLast(({ candidate }) => candidate === rival)?.gaveUp?.yieldedTo === winner;
+  const last = campaigns.findLast(({ candidate }) => candidate === rival);
+  if (last?.gaveUp?.yieldedTo !== winner) return false;
+  return last.answers.length > 0 && refusalOf(rival, [last]) === undefined;
 }
 
 /** Two took votes from each other, and neither had a majority. */

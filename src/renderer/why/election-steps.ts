@@ -187,7 +187,7 @@ function voteWords(
   if (compareLogs(logEnd, own) === 0) return `${voted}: ${ends} with the same entry.`;
   if (own.index > 0 && own.term < logEnd.term) {
     const theirs = `that of ${nodeName(candidate)} in term ${logEnd.term}`;
-    return `${voted}: ${ends} in term ${own.term}, ${theirs}. The later term counts, not the length.`;
+    return `${voted}: ${ends} in term ${own.term}, ${theirs}.${own.index > logEnd.index ? ' The later term counts, not the length.' : ''}`;
   }
   return `${voted}: ${ends} with entry ${count(own.index)}, so ${has} nothing that ${nodeName(candidate)} lacks.`;
 }

@@ -17,7 +17,7 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
   const common = { steps: stepsOf(episode, context), otherwise: null, clients: null };
   if (outageBegin(episode) === 'start') {
     const answer =
-      'Each reads its log, connects to the others and waits for a leader; if none speaks, it asks for votes.';
+      'Each reads its log, connects to the others and waits for a leader. If none speaks, whoever has a vote asks for those of the others.';
     return { ...common, question: `What did ${names} do first?`, answer };
   }
   if (to !== null) return { ...common, ...howItEnded(episode, to, context) };
