@@ -124,3 +124,30 @@ it('[W8] the snapshot deleted that the log stands on: nothing passes for the who
   expect(recovered).toMatchObject({ hasLostMemory: false, hardState: VOTE, entries: [] });
   expect(recovered.lastDurableIndexKnown).toBeGreaterThanOrEqual(60);
 });
+
+it.each([0, 0xa5])(
+  '[W8] the end of a closed log, overwritten with %i from any offset on, is missed',
+  async (byte) => {
+    const { store } = await open(fs);
+    for (let index = 1; index <= 3; index++)
+      await appended(store, batchOf(entries({ from: index, to: index })));
+    await appended(store, batchOf([], VOTE));
+    await store.close();
+    const path = `${FOLDER}/segment-000000000001.log`;
+    const whole = fs.contentOf(path) ?? new Uint8Array();
+    const endBytes = whole.findLastIndex((each) => each !== 0) + 1;
+    for (let offset = 0; offset < endBytes; offset += 7) {
+      const disk = fs.afterKill();
+      disk.plant(path, whole.slice().fill(byte, offset, endBytes + 40));
+      for (const start of ['first', 'second']) {
+        const { recovered } = await open(start === 'first' ? disk : disk.afterKill());
+        if (recovered.hasLostMemory) continue;
+        expect(recovered.hardState, `${start} start, ${offset}`).toEqual(VOTE);
+        expect(
+          Math.max(recovered.entries.length, recovered.lastDurableIndexKnown),
+          `${offset}`,
+        ).toBeGreaterThanOrEqual(3);
+      }
+    }
+  },
+);

@@ -159,3 +159,24 @@ export class WriteLayout {
     return { head, buffers };
   }
 }
+
+/**
+ * The group is an empty batch. One with a vote does not count: if it were the last, damage to it would look like a torn
+ * write, and the vote would be forgotten.
+ */
+export function saysNothing({ chunks, hardState, lastIndex }: Group): boolean {
+  return chunks.length === 0 && hardState === null && lastIndex === null;
+}
+
+export function emptyGroup(): Group {
+  return {
+    chunks: [],
+    bytes: 0,
+    entries: 0,
+    hardState: null,
+    lastIndex: null,
+    lastTerm: 0,
+    maxIndex: 0,
+    callbacks: [],
+  };
+}

@@ -1,6 +1,7 @@
 // Finds the segment files of a folder, and which of them make up the log: each one names the segment that it continues.
 import { type FileSystem, joinPath } from '../files/file-system.ts';
 import { LogStoreError } from '../types.ts';
+import { CLOSING_MARK_NAME, type ClosingMark, readClosingMark } from './closing-mark.ts';
 import {
   BATCH_HEAD_BYTES,
   isZero,
@@ -41,6 +42,8 @@ export interface LogFolder {
   /** The orphans without a valid header. */
   headless: SegmentFile[];
   highestSequence: number;
+  /** Null when the log was never closed. */
+  closingMark: ClosingMark | null;
 }
 
 type Found = SegmentFile & { reading: ReturnType<typeof readSegmentHeader> };
@@ -51,7 +54,8 @@ export async function readLogFolder(
   snapshotIndex: number,
 ): Promise<LogFolder> {
   const found: Found[] = [];
-  for (const name of await fs.readdir(folder)) {
+  const names = await fs.readdir(folder);
+  for (const name of names) {
     const sequence = sequenceOfSegmentName(name);
     if (sequence !== null) found.push(await readOne(fs, folder, sequence));
   }
@@ -80,6 +84,7 @@ export async function readLogFolder(
     orphans: orphans.map((file) => file.name),
     headless: orphans.filter((file) => file.reading.status === 'bad'),
     highestSequence: found.at(-1)?.sequence ?? 0,
+    closingMark: names.includes(CLOSING_MARK_NAME) ? await readClosingMark(fs, folder) : null,
   };
 }
 

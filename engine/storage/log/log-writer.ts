@@ -16,11 +16,13 @@ import {
   LogStoreError,
   type LogStoreStatus,
 } from '../types.ts';
-import { BatchQueue, type Group, WriteLayout } from './batch-queue.ts';
+import { BatchQueue, emptyGroup, type Group, saysNothing, WriteLayout } from './batch-queue.ts';
+import { saveClosingMark } from './closing-mark.ts';
 import { piecesOf } from './pieces.ts';
 import type { KeptSegment } from './recovery.ts';
 import {
   BATCH_HEAD_BYTES,
+  type BatchHead,
   SEGMENT_HEADER_BYTES,
   writeBatchHead,
   writeSegmentHeader,
@@ -187,9 +189,16 @@ export class LogWriter implements LogStore {
         await this.#untilIdle();
       }
     }
+    const isMarked = this.#state === 'open' && this.#marked;
     this.#state = 'closed';
     await this.#options.pool.close();
-    await this.#log.active.handle.close();
+    const { active, nextBatch } = this.#log;
+    const mark = {
+      head: this.#headOf(nextBatch - 1, 0),
+      offsetBytes: active.positionBytes - BATCH_HEAD_BYTES,
+    };
+    if (isMarked) await saveClosingMark(this.#options.fs, this.#options.folder, mark);
+    await active.handle.close();
     await this.#options.lock.release();
   }
 
@@ -317,15 +326,7 @@ export class LogWriter implements LogStore {
     const log = this.#log;
     const { head, buffers } = this.#layout.lay(group.chunks, headerBytes + BATCH_HEAD_BYTES);
     if (header !== undefined) writeSegmentHeader(head, header);
-    writeBatchHead(head, headerBytes, {
-      logId: log.logId,
-      segmentSequence: log.active.sequence,
-      batchSequence: log.nextBatch,
-      batchBytes: BATCH_HEAD_BYTES + group.bytes,
-      lastIndexBefore: log.lastIndex,
-      hardState: log.hardState,
-      refetchIndex: log.refetchIndex,
-    });
+    writeBatchHead(head, headerBytes, this.#headOf(log.nextBatch, group.bytes));
     log.nextBatch++;
     if (group.lastIndex !== null) {
       log.lastIndex = group.lastIndex;
@@ -338,6 +339,20 @@ export class LogWriter implements LogStore {
     this.#pieces = piecesOf(buffers);
     this.#piecePosition = log.active.positionBytes;
     this.#writePiece();
+  }
+
+  #headOf(batchSequence: number, groupBytes: number): BatchHead {
+    const { logId, active, lastIndex: lastIndexBefore, hardState, refetchIndex } = this.#log;
+    const batchBytes = BATCH_HEAD_BYTES + groupBytes;
+    return {
+      logId,
+      segmentSequence: active.sequence,
+      batchSequence,
+      batchBytes,
+      lastIndexBefore,
+      hardState,
+      refetchIndex,
+    };
   }
 
   #writePiece(): void {
@@ -427,25 +442,4 @@ export class LogWriter implements LogStore {
       this.die(error);
     }
   }
-}
-
-/**
- * The group is an empty batch. One with a vote does not count: if it were the last, damage to it would look like a torn
- * write, and the vote would be forgotten.
- */
-function saysNothing({ chunks, hardState, lastIndex }: Group): boolean {
-  return chunks.length === 0 && hardState === null && lastIndex === null;
-}
-
-function emptyGroup(): Group {
-  return {
-    chunks: [],
-    bytes: 0,
-    entries: 0,
-    hardState: null,
-    lastIndex: null,
-    lastTerm: 0,
-    maxIndex: 0,
-    callbacks: [],
-  };
 }

@@ -3,6 +3,7 @@
 import type { HardState } from '../../raft/types.ts';
 import { type FileSystem, joinPath } from '../files/file-system.ts';
 import type { RecoveryVerdict } from '../types.ts';
+import { restoreClosingMark } from './closing-mark.ts';
 import { type ChainedSegment, type LogFolder, readLogFolder, type SegmentFile } from './log-folder.ts';
 import { LogReplay, type SnapshotPoint } from './log-replay.ts';
 import {
@@ -157,7 +158,14 @@ class Recovery {
   async #replayNewest(segment: ChainedSegment, bytes: Uint8Array): Promise<void> {
     this.#keep(segment);
     const end = this.#scan(segment, bytes, bytes.length);
-    const { hole, endBytes } = end;
+    const { endBytes, lastBatch } = end;
+    const missing = {
+      offsetBytes: endBytes,
+      batchSequence: lastBatch + 1,
+      reason: 'records are missing here',
+    };
+    const wasLonger = this.#restoreClosingMark(segment, bytes, end);
+    const hole = end.hole ?? (wasLonger ? missing : null);
     this.#found.previous = { sequence: segment.sequence, endBytes };
     const goesOn =
       hole !== null && (this.#laterBatch(segment, bytes, hole) !== null || (await this.#suspectsGoOn(hole)));
@@ -207,6 +215,14 @@ class Recovery {
       offset = later.offsetBytes;
       batch = later.head.batchSequence;
     }
+  }
+
+  #restoreClosingMark(
+    { sequence }: SegmentFile,
+    bytes: Uint8Array,
+    end: Pick<ScanEnd, 'lastBatch' | 'endBytes'>,
+  ): boolean {
+    return restoreClosingMark(this.#files.closingMark, bytes, { ...end, sequence, logId: this.#files.logId });
   }
 
   #laterBatch(segment: ChainedSegment, bytes: Uint8Array, hole: Hole): ReturnType<typeof findLaterBatch> {
@@ -275,6 +291,7 @@ class Recovery {
     for (const suspect of this.#files.suspects) {
       const bytes = await this.#read(suspect);
       const firstBatch = this.#found.nextBatch;
+      this.#restoreClosingMark(suspect, bytes, { lastBatch: firstBatch - 1, endBytes: 0 });
       const wanted = { logId: this.#files.logId, segmentSequence: suspect.sequence, afterBatch: firstBatch };
       if (this.#beyond === null && findLaterBatch(bytes, 0, wanted) === null) {
         this.#found.discard.push(suspect.name);
