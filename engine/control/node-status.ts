@@ -8,7 +8,14 @@ import type { RecordedMessage } from './recorded-message.ts';
 export const NODE_STATUS_VERSION = 2;
 
 /** Only of etcd: `storeFull`, since its store has a limit of its own, and `dataDiffers`, when it has compared its members. */
-export type Alarm = 'noSpace' | 'storeFull' | 'dataDiffers' | 'diskHung' | 'refetching' | 'noQuorum';
+export type Alarm =
+  | 'noSpace'
+  | 'storeFull'
+  | 'dataDiffers'
+  | 'diskHung'
+  | 'refetching'
+  | 'diverged'
+  | 'noQuorum';
 
 /** A leader's view of one follower: Raft paper figure 2, with etcd's flow states. */
 export interface FollowerProgress {

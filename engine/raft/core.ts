@@ -98,6 +98,8 @@ export class Core {
   votes = new Map<NodeId, boolean>();
   /** The campaign was asked for by the leader itself. [E10] */
   campaignIsTransfer = false;
+  /** Its leader has other entries than those that are committed here, so disks have lost what they had synced. [L4] */
+  hasDiverged = false;
   /** What the leader knows about each other member. Empty unless leading. */
   progress = new Map<NodeId, Progress>();
 

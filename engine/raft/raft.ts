@@ -291,6 +291,11 @@ export class Raft {
     return this.#core.isRefetching;
   }
 
+  /** Its leader has other entries than those that are committed here. It cannot follow. [L4] */
+  get hasDiverged(): boolean {
+    return this.#core.hasDiverged;
+  }
+
   /** A number that changes whenever entries have reached the disk of any member, as far as this node knows. */
   get entriesOnDisks(): number {
     const { log, progress } = this.#core;

@@ -90,6 +90,7 @@ export function handleAppendEntries(core: Core, message: AppendEntries): void {
   const { prevLogIndex, prevLogTerm, entries } = message;
   if (!isWellFormed(core, message)) return;
   if (message.placed) core.noteProposalPlace(message.placed);
+  if (prevLogIndex <= log.commitIndex && contradictsCommitted(core, message)) core.hasDiverged = true;
   if (prevLogIndex < log.commitIndex) {
     // An old message. Committed entries are the same everywhere, so this much surely matches. [C1]
     acknowledge(core, message, log.commitIndex);
@@ -99,6 +100,7 @@ export function handleAppendEntries(core: Core, message: AppendEntries): void {
     refuse(core, message);
     return;
   }
+  core.hasDiverged = false;
   const fresh = skipMatching(core, entries);
   for (const entry of fresh) {
     log.append(entry);
@@ -108,6 +110,13 @@ export function handleAppendEntries(core: Core, message: AppendEntries): void {
   // Only up to the end of this message: behind it, this log may hold entries of a dead leader. [C5]
   log.commitTo(Math.min(message.leaderCommit, lastNewIndex));
   acknowledge(core, message, lastNewIndex);
+}
+
+/** Compares the last entry that the message tells of and that is committed here. */
+function contradictsCommitted({ log }: Core, { prevLogIndex, prevLogTerm, entries }: AppendEntries): boolean {
+  const index = Math.min(log.commitIndex, prevLogIndex + entries.length);
+  const term = entries[index - prevLogIndex - 1]?.term ?? prevLogTerm;
+  return (log.termAt(index) ?? term) !== term;
 }
 
 /** No correct leader sends anything else. A faulty peer's message is ignored, so that it cannot bring this node down. */

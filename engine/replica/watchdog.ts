@@ -20,6 +20,9 @@ const DISK_PATIENCE = 1.25;
 /** If more time passes between two calls, it was this process that paused, and the rest does not count. */
 const PASSED_MS_MAX = 100;
 
+const DIVERGED =
+  'its leader lacks entries that are committed here, so acknowledged writes were lost: keep a copy of this folder, then empty it';
+
 export class Watchdog {
   readonly #options: WatchdogOptions;
   #leaderlessMs = 0;
@@ -36,6 +39,7 @@ export class Watchdog {
     this.#leaderlessMs = this.#options.raft.leaderId === 0 ? this.#leaderlessMs + passedMs : 0;
     this.#watchQuorum();
     this.#watchDisk(passedMs);
+    this.#options.alarms.set('diverged', this.#options.raft.hasDiverged, () => DIVERGED);
   }
 
   #watchQuorum(): void {

@@ -7,6 +7,7 @@ const SHORT: Record<Alarm, string> = {
   dataDiffers: 'members differ',
   diskHung: 'disk hangs',
   refetching: 'refetching its log',
+  diverged: 'log has diverged',
   noQuorum: 'hears no leader',
 };
 
@@ -21,6 +22,7 @@ export const ALARMS_OVER: Record<Alarm, string> = {
   dataDiffers: 'members no longer differ',
   diskHung: 'its disk no longer hangs',
   refetching: 'it has refetched its log',
+  diverged: 'its log agrees with the leader’s again',
   noQuorum: 'knows who leads again',
 };
 
@@ -37,6 +39,8 @@ export function alarmSentence(alarm: Alarm, name: string): string {
       return `${name}'s disk hangs`;
     case 'refetching':
       return `${name} is refetching its log`;
+    case 'diverged':
+      return `${name}'s log has diverged`;
     case 'noQuorum':
       return `${name} hears no leader`;
   }
@@ -55,6 +59,8 @@ export function alarmAdvice(alarm: Alarm): string {
       return 'A sync does not return. Leadership goes elsewhere until one does.';
     case 'refetching':
       return 'It has no vote until a leader has brought back everything that it may have acknowledged. When a majority has lost entries, nobody can lead. If another node is whole and the log of this one is damaged, stop it, let it vote without what it lost (quorumlab wal repair on its folder), and start it again. Else put back copies of the folders, or delete all data and begin anew.';
+    case 'diverged':
+      return 'Its leader lacks entries that are committed here. Raft rules that out, unless disks lose what they have synced. This node may have the last copy of acknowledged writes, and follows no further. Wipe it, and it fetches the leader’s log.';
     case 'noQuorum':
       return 'Either it reaches no majority: start or reconnect another node. Or those that it reaches refuse it their votes, since they have a leader or know more than it does. Or links or disks are so slow that their votes come too late.';
   }
