@@ -26,6 +26,8 @@ export class ClusterClock {
   #isKnown = false;
   /** This machine's wall clock, as far as it is believed. */
   #wall: number;
+  /** What `#wall` was before the clock was last set back. */
+  #wallBefore = Number.NEGATIVE_INFINITY;
   /** When the wall clock was first found ahead of `#wall`; null when it is not. */
   #aheadSince: number | null = null;
   readonly #others = new Map<NodeId, { wall: number; heardAt: number }>();
@@ -72,7 +74,7 @@ export class ClusterClock {
     return this.#isKnown ? datesAheadOf({ time: this.#time, wall: this.#agreedWall() }) : 0;
   }
 
-  /** A wall clock that is set back counts at once: keys then end late rather than early. */
+  /** A wall clock that is set back counts at once: keys then end late rather than early. So does its return. */
   #ownWall(): number {
     const elapsed = this.#options.elapsedClock();
     const wall = this.#options.wallClock() - elapsed;
@@ -80,7 +82,10 @@ export class ClusterClock {
     if (ahead < TOLERANCE_MS) this.#aheadSince = null;
     else this.#aheadSince ??= elapsed;
     const isSettled = this.#aheadSince !== null && elapsed - this.#aheadSince >= SETTLED_MS;
-    if (ahead <= -TOLERANCE_MS || isSettled) {
+    const hasReturned = Math.abs(wall - this.#wallBefore) < TOLERANCE_MS;
+    if (ahead <= -TOLERANCE_MS || isSettled || hasReturned) {
+      this.#wallBefore =
+        ahead < 0 && !hasReturned ? Math.max(this.#wall, this.#wallBefore) : Number.NEGATIVE_INFINITY;
       this.#wall = wall;
       this.#aheadSince = null;
     }

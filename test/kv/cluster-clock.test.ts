@@ -91,6 +91,18 @@ describe('[K7] the time of the cluster', () => {
     expect(of(2).datesAhead).toBe(-YEAR);
   });
 
+  it('dates are right again at once when clocks were set back for a moment', () => {
+    const { pass, set, talk, of } = world(3);
+    of(1).lead();
+    const datesAheadWith = (error: number) => {
+      for (const id of [1, 2, 3]) set(id, error);
+      pass(500);
+      for (const id of [2, 3]) talk(id, [1]);
+      return of(1).datesAhead;
+    };
+    expect([-HOUR, -2 * HOUR, 0, HOUR, 0].map(datesAheadWith)).toEqual([-HOUR, -2 * HOUR, 0, 0, 0]);
+  });
+
   it('dates follow clocks that are set right, all of them, after a minute', () => {
     const { pass, set, talk, of } = world(3);
     of(1).lead();
