@@ -21,9 +21,8 @@ export function logProcess(
   streams: { out: NodeJS.ReadableStream | null; error: NodeJS.ReadableStream | null },
   onLine: (line: string) => void,
 ): ProcessLog {
-  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  let bytes = prepare(path);
   let file = open(path);
-  let bytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   const write = (chunk: Buffer) => {
     if (bytes > LOG_BYTES_MAX) {
       file.end();
@@ -53,6 +52,16 @@ export function logProcess(
     tail: () => tail.trim(),
     close: () => file.end(),
   };
+}
+
+/** Makes the folder, and returns the size of the file. The process runs by now, and does so without a log if it must. */
+function prepare(path: string): number {
+  try {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    return statSync(path).size;
+  } catch {
+    return 0;
+  }
 }
 
 function open(path: string): WriteStream {
