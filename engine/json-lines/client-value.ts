@@ -16,6 +16,15 @@ function asBytes(given: unknown): Uint8Array | null {
   return given instanceof ArrayBuffer ? new Uint8Array(given) : null;
 }
 
+/** Shorter texts fit into a line whatever is in them. */
+const LONG_TEXT_MIN = 1024 * 1024;
+
+/** JSON writes a control character as six, so that a line could be too long though the value is not. */
+function bytesIfUnwieldy(text: string): Uint8Array | null {
+  const isUnwieldy = text.length >= LONG_TEXT_MIN && /[^\P{Cc}\t\n\r]/u.test(text) && !/\p{Cs}/u.test(text);
+  return isUnwieldy ? new TextEncoder().encode(text) : null;
+}
+
 export function keyFields(key: ClientKey): { key: string; key_encoding?: 'base64' } {
   if (typeof key === 'string') return { key };
   const bytes = asBytes(key);
@@ -25,7 +34,7 @@ export function keyFields(key: ClientKey): { key: string; key_encoding?: 'base64
 }
 
 export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 'base64' | 'json' } {
-  const bytes = asBytes(value);
+  const bytes = typeof value === 'string' ? bytesIfUnwieldy(value) : asBytes(value);
   if (bytes !== null) return { value: base64(bytes), encoding: 'base64' };
   if (typeof value === 'bigint' || value instanceof JsonText) {
     return { value: String(value), encoding: 'json' };

@@ -239,3 +239,10 @@ describe('the password', () => {
     expect((await client.get('k')).value).toBe('w');
   });
 });
+
+test('a long text of control characters is stored, though as JSON it would not fit into a line', async () => {
+  const client = clientOf(await cluster(1));
+  const text = `ä${'\0'.repeat(3_000_000)}`;
+  await client.set('zeros', text);
+  expect((await client.get('zeros')).value === text).toBe(true);
+});
