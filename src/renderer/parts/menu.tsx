@@ -1,7 +1,7 @@
 // Menus as data, drawn as a drop-down behind a button or as a context menu, so that both always offer the same.
 import { ChevronRight } from 'lucide-react';
 import { ContextMenu, DropdownMenu } from 'radix-ui';
-import type { ReactNode } from 'react';
+import type { KeyboardEvent, ReactNode } from 'react';
 
 export type MenuEntry =
   | {
@@ -22,6 +22,15 @@ type Primitives = typeof DropdownMenu | typeof ContextMenu;
 function keyOf(entry: MenuEntry): string {
   return entry.kind === 'separator' ? `separator ${entry.id}` : `${entry.kind} ${entry.label}`;
 }
+
+const CONTENT = {
+  className: 'floating menu',
+  /** Letters choose nothing: a line that was meant for the console would stop a node with its first space. */
+  onKeyDown: (event: KeyboardEvent) => {
+    if (event.key.length === 1 && event.key !== ' ' && !event.ctrlKey && !event.metaKey)
+      event.preventDefault();
+  },
+};
 
 function Entries({ entries, of }: { entries: readonly MenuEntry[]; of: Primitives }) {
   return entries.map((entry) => <Entry key={keyOf(entry)} entry={entry} of={of} />);
@@ -44,7 +53,7 @@ function Entry({ entry, of }: { entry: MenuEntry; of: Primitives }) {
             </span>
           </of.SubTrigger>
           <of.Portal>
-            <of.SubContent className="floating menu" sideOffset={4} alignOffset={-5} collisionPadding={8}>
+            <of.SubContent {...CONTENT} sideOffset={4} alignOffset={-5} collisionPadding={8}>
               <Entries entries={entry.entries} of={of} />
             </of.SubContent>
           </of.Portal>
@@ -86,7 +95,7 @@ export function MenuButton({ label, entries, children, align = 'start', ...contr
       <DropdownMenu.Trigger asChild>{children}</DropdownMenu.Trigger>
       <DropdownMenu.Portal>
         <DropdownMenu.Content
-          className="floating menu"
+          {...CONTENT}
           aria-label={label}
           align={align}
           sideOffset={4}
@@ -106,7 +115,7 @@ export function MenuArea({ label, entries, children }: MenuProps) {
     <ContextMenu.Root modal={false}>
       <ContextMenu.Trigger asChild>{children}</ContextMenu.Trigger>
       <ContextMenu.Portal>
-        <ContextMenu.Content className="floating menu" aria-label={label} collisionPadding={8}>
+        <ContextMenu.Content {...CONTENT} aria-label={label} collisionPadding={8}>
           <Entries entries={entries} of={ContextMenu} />
         </ContextMenu.Content>
       </ContextMenu.Portal>
