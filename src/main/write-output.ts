@@ -6,7 +6,7 @@ import { UsageError } from '../../engine/cli/exit-code.ts';
 export async function writeOutput(tape: string, output: string, text: string): Promise<void> {
   const [source, target] = await Promise.all([tape, output].map((path) => stat(path).catch(() => null)));
   if (target && source && target.ino === source.ino && target.dev === source.dev) {
-    throw new UsageError(`${output} is the tape itself: choose another --output`);
+    throw new UsageError(`${output} is the file that is read: write to another one`);
   }
   await writeFile(output, text).catch((error: Error) => {
     throw new UsageError(`cannot write ${output}: ${error.message}`);

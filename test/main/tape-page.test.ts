@@ -33,7 +33,7 @@ test('a page is never written over its tape, by whatever name', async () => {
   const link = join(rendererDir, 'link.html');
   await symlink(file, link);
   for (const output of [file, link]) {
-    await expect(writePage({ file, rendererDir, output })).rejects.toThrow('is the tape itself');
+    await expect(writePage({ file, rendererDir, output })).rejects.toThrow('is the file that is read');
   }
   expect(await readFile(file, 'utf8')).toBe(TAPE);
 });
