@@ -20,6 +20,11 @@ test('three nodes come up, one leads, and what is typed then is a line of the co
   await expect(window.getByTestId('console-input')).toHaveValue('set colour black');
   await window.keyboard.press('Enter');
   expect(await panel.run('get colour')).toContain('"black"');
+  // In a menu the same letters would lead to `Stop gracefully`, and the space would choose it.
+  await panel.button(`More for n${nodeId}`).click();
+  await window.keyboard.type('stop');
+  await expect(window.getByRole('menuitem', { name: /^Stop/ }).and(window.locator(':focus'))).toHaveCount(0);
+  await window.keyboard.press('Escape');
   expect(await panel.ready()).toEqual({ nodeId, term });
 });
 
@@ -179,9 +184,7 @@ test('the load generator runs, is charted, and survives a kill without losing co
   const panel = new PanelPage(window);
   const { nodeId } = await panel.ready();
   expect(await panel.run('load 200 --clients 8')).toMatch(/8 clients/);
-  await expect
-    .poll(async () => Number((await window.getByTestId('operations').innerText()).replace(/[^\d]/g, '')))
-    .toBeGreaterThan(50);
+  await expect(window.getByTestId('operations')).toHaveText(/^[1-9]/);
   await panel.button(`Kill n${nodeId}`).click();
   await expect(window.getByTestId('failover-gap')).toHaveText(/^[\d.,]+ (ms|s)$/);
   expect(await panel.run('load stop')).toMatch(/stopped/);

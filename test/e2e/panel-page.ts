@@ -20,15 +20,14 @@ export class PanelPage {
   /** Through the menu of a node. A menu closes when its window is left, as it is when windows stand side by side. */
   async choose(nodeId: number, ...path: (string | RegExp)[]): Promise<void> {
     const menu = this.page.getByRole('menu');
+    // Each try is twice as patient as the last: on a busy machine one click takes seconds.
+    let timeout = 1_000;
     await expect(async () => {
-      if ((await menu.count()) === 0) await this.button(`More for n${nodeId}`).click({ timeout: 2_000 });
+      timeout *= 2;
+      if ((await menu.count()) === 0) await this.button(`More for n${nodeId}`).click({ timeout });
       for (const [depth, name] of path.entries())
-        await this.page
-          .getByRole('menu')
-          .nth(depth)
-          .getByRole('menuitem', { name })
-          .click({ timeout: 2_000 });
-    }).toPass({ timeout: 60_000 });
+        await menu.nth(depth).getByRole('menuitem', { name }).click({ timeout });
+    }).toPass({ timeout: 120_000 });
     await expect(menu).toHaveCount(0);
   }
 
