@@ -149,7 +149,7 @@ function Filter({ marks }: { marks: Marks }) {
         role="status"
         className={
           mistake === null
-            ? 'truncate text-small text-faint'
+            ? 'shrink-0 text-small text-faint'
             : 'tooltip absolute right-0 bottom-full mb-1 hidden w-max text-bad group-focus-within:block'
         }
       >

@@ -18,6 +18,13 @@ test('three nodes come up, a key survives the death of the leader', async ({ pag
   await page.getByRole('option', { name: 'survivor' }).click();
   await expect(page.getByTestId(`key-on-n${after.nodeId}`)).toHaveText('yes');
   await expect(page.getByTestId('failover-gap')).toHaveText(/^[\d.,]+ (ms|s)$/);
+  // Trouble, a gap and the load are the most that the top bar has to say.
+  await page.setViewportSize({ width: 1100, height: 700 });
+  await page.getByRole('tab', { name: 'Console' }).click();
+  await panel.run('load 100');
+  await expect(panel.button('Load, running')).toBeVisible();
+  await expect(panel.button('Delete all data…')).toBeInViewport({ ratio: 1 });
+  await panel.run('load stop');
   await panel.button(`Restart n${before.nodeId}`).click();
   await panel.ready();
 });

@@ -28,6 +28,22 @@ test('the page shows who led, and who took over', async ({ page }) => {
   }
 });
 
+test('seven nodes have their whole names in the smallest window', async ({ page }, testInfo) => {
+  const [tape, output] = [testInfo.outputPath('seven.jsonl'), testInfo.outputPath('page.html')];
+  const nodes = ['1', '2', '3', '4', '5', '6', '7'];
+  const lines = nodes.map((n) => ({ t: 0, n, term: 15, role: n === '1' ? 'leader' : 'follower' }));
+  await writeFile(tape, [{ tape: 1, nodes }, ...lines].map((line) => JSON.stringify(line)).join('\n'));
+  await promisify(execFile)(process.execPath, [CLI, 'tape', 'html', tape, '-o', output]);
+  await page.setViewportSize({ width: 1100, height: 700 });
+  await page.goto(pathToFileURL(output).href);
+  const names = page.locator('.node-name');
+  await expect(names).toHaveCount(7);
+  const cut = await names.evaluateAll(
+    (all) => all.filter((name) => name.scrollWidth > name.clientWidth).length,
+  );
+  expect(cut).toBe(0);
+});
+
 test('the page of a checked history opens at what no order explains', async ({ page }) => {
   const folder = await mkdtemp(join(tmpdir(), 'quorumlab-page-'));
   try {
