@@ -15,6 +15,7 @@ import type {
   WorkloadStatus,
 } from './picture.ts';
 import { FAILOVERS_MAX, FEED_MAX, RECOVERY_NOTES_MAX, SAMPLES_MAX } from './picture.ts';
+import { isReplayedChange } from './replayed-change.ts';
 import { trimFeed } from './trim-feed.ts';
 
 export const IDLE_WORKLOAD: WorkloadStatus = {
@@ -126,8 +127,9 @@ class BoundedList<T> {
     this.#copy.push(item);
   }
 
-  last(): T | undefined {
-    return (this.#copy ?? this.#items).at(-1);
+  /** So far, perhaps more than `done` leaves. */
+  get items(): readonly T[] {
+    return this.#copy ?? this.#items;
   }
 
   clear(kept: readonly T[] = []): void {
@@ -199,7 +201,8 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       }
       if ('term' in event) enterTerm(draft, nodeId, event.term);
       changeNode(draft, nodeId, (node) => withEvent(node, item.event));
-      if (event.type !== 'messageSent' && event.type !== 'messageReceived')
+      if (event.type === 'messageSent' || event.type === 'messageReceived') break;
+      if (!isReplayedChange(item.event, { nodes: draft.nodes.done(), feed: draft.feed.items }))
         feed(draft, { at, source: 'node', nodeId, event });
       break;
     }
@@ -264,7 +267,7 @@ function enterTerm(draft: Draft, nodeId: NodeId, term: number): void {
 type Unnumbered<T> = T extends { id: number } ? Omit<T, 'id'> : never;
 
 function feed(draft: Draft, item: Unnumbered<FeedItem>): void {
-  const id = (draft.feed.last()?.id ?? 0) + 1;
+  const id = (draft.feed.items.at(-1)?.id ?? 0) + 1;
   draft.feed.push({ ...item, id });
 }
 

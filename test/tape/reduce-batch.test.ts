@@ -290,3 +290,26 @@ it('a new cluster begins with nothing of the old one but the word that ended it'
   expect(view).toMatchObject({ clusterId: 'd', samples: [], failovers: [] });
   expect(view.feed).toMatchObject([{ text: 'Reset' }]);
 });
+
+it('a change of members that a node passes through while it catches up is no news', () => {
+  const leader = sampleStatus(1, { role: 'leader', term: 3, leaderId: 1 });
+  const configuration = { voters: [1, 2, 3], votersOutgoing: [], learners: [4] };
+  const change = {
+    type: 'configurationChanged',
+    term: 3,
+    configuration,
+    committed: true,
+    reason: '',
+    rule: 'M1',
+  } as const;
+  const told = (nodeId: number, index: number): ClusterItem => ({
+    type: 'event',
+    event: { nodeId, sequence: 99, at: 5, event: { ...change, index } },
+  });
+  const committed = (commitIndex: number): ClusterItem => ({
+    type: 'status',
+    status: { ...leader, raft: { ...leader.raft, commitIndex } },
+  });
+  const view = viewOf(committed(50), told(2, 20), told(1, 51), committed(51), told(2, 51));
+  expect(view.feed.map(({ nodeId }) => nodeId)).toEqual([1, 2]);
+});
