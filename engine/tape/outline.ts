@@ -125,7 +125,13 @@ export class OutlineBuilder {
       const kind = markKind(event);
       if (kind !== null && !this.#isTold(event)) this.#mark({ at, kind, source: 'node', nodeId, event });
     } else if (item.type === 'userAction') {
-      this.#mark({ at, kind: 'you', source: 'userAction', nodeId: item.nodeId, text: item.text });
+      this.#mark({
+        at,
+        kind: item.isFault ? 'fault' : 'you',
+        source: 'userAction',
+        nodeId: item.nodeId,
+        text: item.text,
+      });
     } else if (item.type === 'nodeGone') this.#gone(item.nodeId, at);
     else if (item.type === 'failover') this.#gap(item.failover);
   }

@@ -128,8 +128,8 @@ export type ClusterItem =
   | { type: 'nodeGone'; nodeId: NodeId }
   /** The folders were emptied and the nodes start as a new cluster: charts and failovers begin anew. */
   | { type: 'cluster'; clusterId: string; at: number }
-  /** Something a person did through the panel: shown in the feed beside what the nodes say. */
-  | { type: 'userAction'; at: number; text: string; nodeId: NodeId | null };
+  /** Something a person did through the panel: shown in the feed beside what the nodes say. `isFault`: a tape's `fault`. */
+  | { type: 'userAction'; at: number; text: string; nodeId: NodeId | null; isFault?: true };
 
 export interface ClusterBatch {
   /** Rises by one; a hole means that the receiver must ask for a new picture. */

@@ -193,7 +193,17 @@ export class TapeReader {
       line.action ?? (line.over === true && line.fault !== undefined ? `${line.fault} is over` : line.fault);
     const message = this.#messages.item(line, at, (name) => this.nodeId(name));
     const items: ClusterItem[] = [
-      ...(text === undefined ? [] : [{ type: 'userAction', at, text, nodeId } as const]),
+      ...(text === undefined
+        ? []
+        : [
+            {
+              type: 'userAction',
+              at,
+              text,
+              nodeId,
+              ...(line.action === undefined && { isFault: true as const }),
+            } as const,
+          ]),
       ...(message === null ? [] : [message]),
     ];
     // One line may tell of a message or a fault, and of what it has changed.

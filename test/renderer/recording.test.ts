@@ -79,6 +79,7 @@ test('a line may tell of a message or a fault, and of what that has changed', as
   expect(roles()).toEqual(['follower', 'candidate']);
   await tape.goTo(recording.all.to);
   expect(roles()).toEqual(['follower', 'crashed']);
+  expect(recording.all.marks).toContainEqual(expect.objectContaining({ kind: 'fault', text: 'unplugged' }));
 });
 
 test('a recording takes the place of the live cluster until live is wanted', async () => {

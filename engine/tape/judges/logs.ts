@@ -159,10 +159,10 @@ export class CommittedEntryLost implements Judge {
     let end = begin;
     for (let other = all[end]; other !== undefined && other.from <= own.end; other = all[++end]) {
       if (other.term === own.term) continue;
-      const [theirs, mine] = [other, own].map(({ node, term }) => `${nameOf(node)} as one of term ${term}`);
+      const [theirs, mine] = [other, own].map(({ node, term }) => `${nameOf(node)} has it from term ${term}`);
       return {
         witnesses: [other.line, own.line],
-        message: `entry ${Math.max(own.from, other.from)} was committed by ${theirs} and by ${mine}`,
+        message: `entry ${Math.max(own.from, other.from)} was committed twice: ${theirs}, ${mine}`,
       };
     }
     // What lies between two entries of one term is of that term.

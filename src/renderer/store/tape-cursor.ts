@@ -159,7 +159,8 @@ export class TapeCursor {
     this.#shownAt = null;
     nameNodes(recording.names);
     this.#chunks = new ChunkCache(recording, () => this.#feed.hostTime());
-    const whole = { spanMs: Math.max(100, to - from), to };
+    const spanMs = Math.max(100, to - from);
+    const whole = { spanMs, to: from + spanMs };
     // Before it there is little to see.
     const lines = recording.lesson?.lines ?? [];
     const failed = lines.find((line) => line.kind === 'expected' && !line.held);
