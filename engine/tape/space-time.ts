@@ -25,6 +25,9 @@ export interface SpaceTime {
   bars: readonly Bar[];
 }
 
+/** Of a diagram that is saved, in pixels. */
+export const FILE_SIZE = { width: 1200, height: 480 };
+
 export function drawSpaceTime(input: SpaceTimeInput): SpaceTime {
   const clients = placeBars(input);
   const scale = scaleOf(input, clients.height);

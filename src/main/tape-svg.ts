@@ -10,14 +10,13 @@ import { linkTroublesIn } from '../../engine/tape/link-troubles.ts';
 import { messagesIn } from '../../engine/tape/messages.ts';
 import type { Outline } from '../../engine/tape/outline.ts';
 import type { ClusterItem } from '../../engine/tape/picture.ts';
-import { drawSpaceTime } from '../../engine/tape/space-time.ts';
+import { drawSpaceTime, FILE_SIZE } from '../../engine/tape/space-time.ts';
 import { TapeIndex } from '../../engine/tape/tape-index.ts';
 import type { TapeHeader, TimedItem } from '../../engine/tape/tape-line.ts';
 import { ownNames } from '../../engine/tape/tape-reader.ts';
 import { readTapeFile, type TapeName } from './find-tape.ts';
 import { writeOutput } from './write-output.ts';
 
-const SIZE = { width: 1200, height: 480 };
 /** The average width of a character, as a share of its height. */
 const CHARACTER_WIDTH = 0.55;
 /** A message or an operation that is drawn was told at most so long before or after. */
@@ -44,7 +43,7 @@ export async function writeSvg({ from, to, output, ...name }: TapeSvgOptions): P
     throw new UsageError('there are too many messages for one drawing: choose a part with --from and --to');
   const names = ownNames(reader.header());
   const { shapes } = drawSpaceTime({
-    ...{ ...SIZE, ...edges, origin: edges.from, outline, end: outline.to },
+    ...{ ...FILE_SIZE, ...edges, origin: edges.from, outline, end: outline.to },
     messages: messagesIn(items, linkTroublesIn(outline.marks)),
     operations: [...(outline.operations ?? []), ...operationsIn(items)],
     nodes,
@@ -52,7 +51,7 @@ export async function writeSvg({ from, to, output, ...name }: TapeSvgOptions): P
     measure: (text, size) => text.length * size * CHARACTER_WIDTH,
   });
   const colour = await lightColours(rendererDir);
-  const svg = svgOf(shapes, { ...SIZE, title: `Messages of ${file}`, colour });
+  const svg = svgOf(shapes, { ...FILE_SIZE, title: `Messages of ${file}`, colour });
   if (output === undefined) await writeOut(svg);
   else await writeOutput(path, output, svg);
 }

@@ -1,9 +1,9 @@
 // The messages between the nodes and what clients asked for, as a space-time diagram: the last election while the window is live,
 // else what happened around the cursor, or what a checker points at.
 import { Download, Maximize2, ZoomIn, ZoomOut } from 'lucide-react';
-import { useMemo, useState } from 'react';
+import { useCallback, useMemo, useState } from 'react';
 import { type Shape, svgOf } from '../../../engine/tape/drawing.ts';
-import { drawSpaceTime, type SpaceTime } from '../../../engine/tape/space-time.ts';
+import { drawSpaceTime, FILE_SIZE, type SpaceTime } from '../../../engine/tape/space-time.ts';
 import { xAt } from '../../../engine/tape/space-time-scale.ts';
 import type { TapeVerdict } from '../../../engine/tape/tape-line.ts';
 import { nodeName } from '../model/appearance.ts';
@@ -28,7 +28,8 @@ export function MessagesPanel() {
   const range = useRange();
   const verdict = useTape(({ recording }) => recording?.verdict ?? null);
   const isTimed = verdict?.isTimed !== false;
-  const drawing = useDrawing(range.shown, size, isTimed);
+  const draw = useDraw(range.shown, isTimed);
+  const drawing = useMemo(() => draw(size), [draw, size]);
   const hasNodes = useView(({ nodes }) => nodes.length > 0);
   const marks = useMemo(() => [...drawing.arrows, ...drawing.bars], [drawing]);
   const [open, setOpen] = useState<Mark | null>(null);
@@ -101,7 +102,7 @@ export function MessagesPanel() {
             size="small"
             kind="quiet"
             icon={<Download size={14} />}
-            onClick={() => saveDrawing(drawing.shapes, size)}
+            onClick={() => saveDrawing(draw, size)}
           />
         </div>
       </div>
@@ -109,7 +110,7 @@ export function MessagesPanel() {
   );
 }
 
-function useDrawing({ from, to, origin }: ShownRange, { width, height }: Size, isTimed: boolean): SpaceTime {
+function useDraw({ from, to, origin }: ShownRange, isTimed: boolean): (size: Size) => SpaceTime {
   const { tape } = usePanel();
   const outline = useTape((state) => state.outline);
   const ids = useView(({ nodes }) => nodes.map(({ process }) => process.nodeId).join(' '));
@@ -120,8 +121,8 @@ function useDrawing({ from, to, origin }: ShownRange, { width, height }: Size, i
     const seen = nodesWithin(spansByNode(outline ?? { spans: [] }), { from, to }, present);
     return [...new Set([...present, ...seen.keys()])].sort((left, right) => left - right);
   }, [outline, ids, from, to]);
-  return useMemo(
-    () =>
+  return useCallback(
+    ({ width, height }) =>
       drawSpaceTime({
         ...{ messages, from, to, origin, width, height, isTimed },
         outline: outline ?? { spans: [], gaps: [], marks: [] },
@@ -131,12 +132,17 @@ function useDrawing({ from, to, origin }: ShownRange, { width, height }: Size, i
         end: tape.edges().to,
         measure: textWidth,
       }),
-    [tape, messages, operations, outline, nodes, from, to, origin, width, height, isTimed],
+    [tape, messages, operations, outline, nodes, from, to, origin, isTimed],
   );
 }
 
-/** In the colours of the window. */
-function saveDrawing(shapes: readonly Shape[], size: Size): void {
+/** In the colours of the window, and with room for labels however small the tab is. */
+function saveDrawing(draw: (size: Size) => SpaceTime, shown: Size): void {
+  const size = {
+    width: Math.max(shown.width, FILE_SIZE.width),
+    height: Math.max(shown.height, FILE_SIZE.height),
+  };
+  const { shapes } = draw(size);
   const colour = (name: string) => resolvedColour(`--${name}`);
   saveFile('quorumlab-messages.svg', svgOf(shapes, { ...size, title: 'Messages between the nodes', colour }));
 }
