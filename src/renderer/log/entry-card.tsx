@@ -29,7 +29,11 @@ export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; cho
   return (
     <>
       <Title index={index} term={term} />
-      <Facts {...{ index, term, holders }} isCommitted={isCommitted(logs, log, index)} />
+      <Facts
+        {...{ index, term, holders }}
+        nodeIds={logs.nodes.map((each) => each.nodeId)}
+        isCommitted={isCommitted(logs, log, index)}
+      />
     </>
   );
 }
@@ -47,14 +51,16 @@ interface FactsProps {
   index: number;
   term: number;
   holders: readonly number[];
+  /** All are asked: in the past, those that held it then may have it only in their snapshots by now. */
+  nodeIds: readonly number[];
   isCommitted: boolean;
 }
 
-function Facts({ index, term, holders, isCommitted }: FactsProps) {
-  const entry = useEntry(holders.join(' '), index, term);
+function Facts({ index, term, holders, nodeIds, isCommitted }: FactsProps) {
+  const at = useCluster(({ pastAt }) => pastAt);
+  const entry = useEntry((at === null ? holders : nodeIds).join(' '), index, term);
   const past = usePastHistory(holders, index);
   const silence = useSilence();
-  const at = useCluster(({ pastAt }) => pastAt);
   // The nodes say what they know now.
   const said = entry && at !== null ? historyAt(entry, at) : entry;
   const history = past === null || past.firstAt === null ? (said ?? past) : past;
