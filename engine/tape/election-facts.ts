@@ -27,6 +27,8 @@ export interface Campaign {
   /** Of the candidate's log at that time. */
   logEnd: LogEnd;
   answers: readonly Answer[];
+  /** Of pre-votes: its candidate asked for them again, and not for votes. */
+  isRepeated: boolean;
   /** It became a follower again before it had a majority. `yieldedTo`: who asked at the same time and went first. [E12] */
   gaveUp: { reason: string; rule: string; yieldedTo: NodeId | null } | null;
 }
@@ -80,6 +82,8 @@ export function electionFacts(episode: Episode): ElectionFacts {
     if (event.type === 'electionStarted') {
       candidates.add(nodeId);
       const { term, preVote, reason, rule, logEnd } = event;
+      const former = campaigns.findLast(({ candidate }) => candidate === nodeId);
+      if (former?.preVote && preVote) former.isRepeated = true;
       campaigns.push({
         at,
         candidate: nodeId,
@@ -89,6 +93,7 @@ export function electionFacts(episode: Episode): ElectionFacts {
         rule,
         logEnd,
         answers: [],
+        isRepeated: false,
         gaveUp: null,
       });
       logEnds.set(nodeId, logEnd);
@@ -132,17 +137,25 @@ function lastGrantedBy(voter: NodeId, items: readonly FeedItem[], until: number)
 }
 
 function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | null {
-  const { before, cause, items } = episode;
+  const { before, after, cause, items } = episode;
   if (before === null) return null;
   // When all have died together, the election begins only after they are back.
   const since = Math.min(episode.from - WITHIN_MS, cause?.kind === 'outage' ? cause.from : episode.from);
   const ends = [...(cause?.items ?? []), ...items].flatMap((item) =>
     item.nodeId === before.leaderId && item.at >= since ? (endIn(item) ?? []) : [],
   );
-  const told = items.findLast((item) => item.source === 'node' && item.event.type === 'transferEnded');
-  const hasKept = told?.source === 'node' && told.event.type === 'transferEnded' && !told.event.completed;
+  const hasKept = failedSuccessorIn(episode) !== null;
   // What befell it after it had stepped down did not end its leadership.
   const steppedDownAt = ends.find(({ how }) => how === 'lostQuorum')?.at ?? Number.POSITIVE_INFINITY;
+  // Whatever became of the leader afterwards, and though it may have given up waiting.
+  const chosen = campaigns.find(
+    ({ candidate, term, preVote, rule }) =>
+      !preVote && rule === 'E10' && candidate === after?.leaderId && term === after.term,
+  );
+  if (chosen !== undefined) {
+    const at = ends.findLast(({ how }) => how === 'handedOver')?.at ?? chosen.at;
+    return { how: 'handedOver', at, target: chosen.candidate, alarm: alarmOf(episode, before.leaderId, at) };
+  }
   const end = ends
     .filter(({ at }) => at <= steppedDownAt)
     .filter(({ how }) => how !== 'handedOver' || !hasKept)
@@ -157,6 +170,15 @@ function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | nu
     return { ...end, at, alarm: alarmOf(episode, before.leaderId, end.at) };
   }
   return campaigns.length === 0 ? null : { how: 'silent', at: missed };
+}
+
+/** To whom the leader could not hand over in time; null when it did, or never tried. */
+export function failedSuccessorIn({ items }: Episode): NodeId | null {
+  const ends = items.flatMap((item) =>
+    item.source === 'node' && item.event.type === 'transferEnded' ? item.event : [],
+  );
+  const last = ends.at(-1);
+  return last === undefined || last.completed ? null : last.target;
 }
 
 function alarmOf({ cause, items }: Episode, leaderId: NodeId, until: number): Alarm | null {

@@ -16,7 +16,7 @@ import { killed, processOf, START, statusItem, viewAfter } from './sample-view.t
 const RECORDED = [
   ...['first-start', 'leader-killed', 'leader-paused', 'leader-cut-off', 'follower-cut-off', 'handed-over'],
   ...['asked-in-vain', 'disk-hangs', 'disk-fails', 'no-majority', 'member-added'],
-  ...['asked-at-once', 'disks-lie'],
+  ...['asked-at-once', 'disks-lie', 'handed-over-late'],
 ];
 
 const CALM = { experiment: null, standstill: null, broken: null };
@@ -480,7 +480,7 @@ test('[E12] who was told yes by a majority and did not stand says why', () => {
   expect(answer).toBe('Both asked at once, and n3 let n1 go first: n1 had entry 9,503, which n3 lacked.');
   const [n3, n7] = ['n3', 'n7'].map((name) => steps.find(({ text }) => text.includes(`${name} asked`)));
   expect(n3?.text).toMatch(
-    /n3 gave up before a majority’s yes had reached it: n1 was asking too, and went first.$/,
+    /n3 gave up before it had heard yes from a majority: n1 was asking too, and went first.$/,
   );
   expect(n3?.rules).toContain('E12');
   expect(n7?.text).toMatch(/refused: term 11 had begun there already.*it heard of term 11 from n1.$/);
@@ -559,4 +559,19 @@ test('who was refused lost by that, not by giving way; who has no vote was no ri
     /n3 asked first, but n2 refused/,
   );
   expect(cardOf('election', [died(5000, 1), ...winning, won]).question).toBe('Why does n2 lead, and not n3?');
+});
+
+test('[E10] a hand-over that fails is no campaign, and one that comes late is no race', () => {
+  const before = happened(0, 1, { ...elected, term: 13 });
+  const episodes = episodesOf([before, ...recordedFeed('handed-over-late')]);
+  const [failed, late] = episodes.filter(({ kind }) => kind === 'election').slice(1) as [Episode, Episode];
+  expect(headlineOf(failed).text).toBe('n1 could not hand over to n2, and leads on');
+  const [kept, taken] = [failed, late].map((episode) =>
+    explain({ episode, item: null }, { ...CALM, episodes }),
+  );
+  expect(kept).toMatchObject({
+    question: 'Why does n1 lead on?',
+    answer: expect.stringMatching(/^n2 did not take over/),
+  });
+  expect(taken).toMatchObject({ answer: expect.stringMatching(/^The leader chose it/), otherwise: null });
 });

@@ -1,7 +1,7 @@
 // Describes an episode in one line: its result, or what is happening while it has not ended.
 import { diskFaultWords } from '../../../engine/control/faults.ts';
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
-import { electionFacts, type LeaderEnd } from '../../../engine/tape/election-facts.ts';
+import { electionFacts, failedSuccessorIn, type LeaderEnd } from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import { alarmWords } from './alarm-words.ts';
 import { nodeName } from './appearance.ts';
@@ -72,6 +72,11 @@ function electionHeadline(episode: Episode): Headline {
     const gapMs = failover?.measuredFrom === 'acknowledgement' ? failover.gapMs : null;
     const gap = gapMs === null ? '' : `. No writes for ${spanWords(gapMs)}`;
     return { text: `${nodeName(after.leaderId)} leads term ${after.term}${why}${gap}`, tone: 'good' };
+  }
+  const successor = failedSuccessorIn(episode);
+  if (to !== null && before !== null && candidates.length === 0) {
+    const what = successor === null ? 'was not replaced' : `could not hand over to ${nodeName(successor)}`;
+    return { text: `${nodeName(before.leaderId)} ${what}, and leads on`, tone: 'plain' };
   }
   const asked = `${listed(candidates.map(nodeName))} asked for votes`;
   // Nothing has happened to the leader that there was.

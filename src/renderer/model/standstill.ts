@@ -13,6 +13,8 @@ export interface Standstill {
   reason: string;
 }
 
+const HANGS_MS = 1000;
+
 /** Null while a majority can work together, also when it has no leader yet. */
 export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | null {
   const sides = votingSides(view);
@@ -45,10 +47,16 @@ export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | nul
     const reason = `${lost}, and may not vote until a leader has sent them again`;
     return { cause: 'memory', words: `Nobody can lead: ${lost}`, reason };
   }
-  const unable = withAlarm(running, ['noSpace', 'diskHung']);
+  const alarmed = withAlarm(running, ['noSpace', 'diskHung']);
+  const unable = running.filter((node) => alarmed.includes(node) || isMadeToHang(node));
   if (canDoWithout([...forgetful, ...unable])) return null;
   const reason = `disks are full or do not answer on ${namesOf(unable)}, and the others are no majority`;
   return { cause: 'disks', words: `Writes wait for disks: ${namesOf(unable)}`, reason };
+}
+
+/** In a cluster that was slowed down, the alarm takes many seconds. */
+function isMadeToHang({ disk, status }: NodeView): boolean {
+  return disk.some(({ effect }) => effect.kind === 'hang') && (status?.disk.syncInFlightMs ?? 0) > HANGS_MS;
 }
 
 function withAlarm(nodes: readonly NodeView[], alarms: readonly Alarm[]): readonly NodeView[] {

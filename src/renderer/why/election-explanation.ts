@@ -5,6 +5,7 @@ import {
   type Campaign,
   type ElectionFacts,
   electionFacts,
+  failedSuccessorIn,
 } from '../../../engine/tape/election-facts.ts';
 import { NEAR_MS } from '../../../engine/tape/episode-draft.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
@@ -128,7 +129,10 @@ function questionOf(
   const { after, before, to } = episode;
   if (after === null) {
     const asked = listed(facts.candidates.map(nodeName));
-    return before !== null && to !== null ? `Why did nobody let ${asked} lead?` : 'Why does nobody lead?';
+    if (before === null || to === null) return 'Why does nobody lead?';
+    return asked === ''
+      ? `Why does ${nodeName(before.leaderId)} lead on?`
+      : `Why did nobody let ${asked} lead?`;
   }
   const name = nodeName(after.leaderId);
   const leads = !episodes.some(({ kind, from }) => kind === 'election' && from > episode.from);
@@ -141,13 +145,20 @@ function questionOf(
   return leads ? `Why does ${name} lead${others}?` : `Why was ${name} elected${others}?`;
 }
 
-function withoutWinner({ before, to }: Episode, facts: ElectionFacts, { standstill }: Context): string {
+function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: Context): string {
+  const { before, to } = episode;
   const isAnswered = facts.campaigns.some(({ answers }) => answers.length > 0);
   const leadsOn = to !== null && before !== null;
   if (leadsOn && isAnswered && facts.end?.how === 'silent') {
     return `${nodeName(before.leaderId)} led and was well, so the others refused.`;
   }
   const asked = listed(facts.candidates.map(nodeName));
+  if (leadsOn && asked === '') {
+    const successor = failedSuccessorIn(episode);
+    return successor === null
+      ? 'It was back before anybody had missed it for an election timeout.'
+      : `${nodeName(successor)} did not take over within an election timeout. A leader takes no writes while it waits for that, so it waits no longer.`;
+  }
   const why = to === null && standstill !== null ? `: ${standstill.reason}` : '';
   if (asked === '') return why === '' ? 'Nobody has asked for votes yet.' : `Nobody can be elected${why}.`;
   const isUntold = facts.campaigns.length === 0;
@@ -155,7 +166,7 @@ function withoutWinner({ before, to }: Episode, facts: ElectionFacts, { standsti
     ({ preVote, answers }) => !preVote && answers.some(({ granted }) => granted),
   );
   if (isLate)
-    return `${asked} asked for votes, and too few came back in time${why}. A vote leaves a node only when it is on its disk.`;
+    return `${asked} asked for votes, and too few came back in time${why}. A vote must reach the voter’s disk first, and then the candidate.`;
   if (isAnswered || isUntold) return `${asked} asked for votes, and too few said yes${why}.`;
   return `${asked} asked for votes, and nobody ${to === null && why === '' ? 'has answered yet' : 'answered'}${why}.`;
 }
@@ -204,7 +215,7 @@ function decisive(
 function hasYielded(rival: NodeId, winner: NodeId, campaigns: readonly Campaign[]): boolean {
   const last = campaigns.findLast(({ candidate }) => candidate === rival);
   if (last?.gaveUp?.yieldedTo !== winner) return false;
-  return last.answers.length > 0 && refusalOf(rival, [last]) === undefined;
+  return last.answers.length > 0 && refusalOf(rival, campaigns) === undefined;
 }
 
 /** Two took votes from each other, and neither had a majority. */

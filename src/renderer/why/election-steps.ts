@@ -1,9 +1,16 @@
 // Describes an election step by step: how the old leader was lost, who asked for votes, what the others answered, and who won.
 import type { LogEnd, NodeId } from '../../../engine/raft/types.ts';
-import type { Answer, Campaign, ElectionFacts, LeaderEnd } from '../../../engine/tape/election-facts.ts';
+import {
+  type Answer,
+  type Campaign,
+  type ElectionFacts,
+  failedSuccessorIn,
+  type LeaderEnd,
+} from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import { nodeName } from '../model/appearance.ts';
 import { endWords, spanWords } from '../model/episode-words.ts';
+import { sentenceOf } from '../model/event-sentences.ts';
 import { count, listed } from '../model/figures.ts';
 import type { Step } from './explanation.ts';
 
@@ -13,9 +20,10 @@ const RULES_OF_ENDS: Partial<Record<LeaderEnd['how'], string>> = {
   deposed: 'E1',
 };
 
-export function electionSteps({ before, after, cause }: Episode, facts: ElectionFacts): readonly Step[] {
+export function electionSteps(episode: Episode, facts: ElectionFacts): readonly Step[] {
+  const { before, after, cause } = episode;
   const { end, campaigns, wonAt, votes } = facts;
-  const steps: Step[] = [];
+  const steps: Step[] = failedSuccessorIn(episode) === null ? [] : transferSteps(episode);
   if (before !== null && end?.how === 'lostQuorum' && cause?.kind === 'fault') {
     const name = nodeName(before.leaderId);
     steps.push(
@@ -43,6 +51,14 @@ export function electionSteps({ before, after, cause }: Episode, facts: Election
     steps.push({ at: wonAt, nodeId: null, text, rules: ['E4'] });
   }
   return steps.sort((one, other) => one.at - other.at);
+}
+
+function transferSteps({ items }: Episode): Step[] {
+  return items.flatMap((item) =>
+    item.source === 'node' && (item.event.type === 'transferStarted' || item.event.type === 'transferEnded')
+      ? { at: item.at, nodeId: item.nodeId, text: `${sentenceOf(item).text}.`, rules: ['E10'] }
+      : [],
+  );
 }
 
 /** Positive: `left` is ahead. [E5] */
@@ -101,14 +117,16 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
 }
 
 /** Why nothing came of a yes. Those that are told here may have arrived too late, or never. */
-function gaveUpWords({ candidate, answers, gaveUp }: Campaign): string {
-  if (gaveUp === null || !answers.some(({ granted }) => granted)) return '';
+function gaveUpWords({ candidate, answers, gaveUp, isRepeated }: Campaign): string {
+  if (!answers.some(({ granted }) => granted)) return '';
+  if (gaveUp === null)
+    return isRepeated ? ` ${nodeName(candidate)} did not hear yes from a majority in time.` : '';
   const { reason, yieldedTo } = gaveUp;
   const why =
     yieldedTo === null
       ? reason.replace(/^heard/, 'it heard')
       : `${nodeName(yieldedTo)} was asking too, and went first`;
-  return ` ${nodeName(candidate)} gave up before a majority’s yes had reached it: ${why}.`;
+  return ` ${nodeName(candidate)} gave up before it had heard yes from a majority: ${why}.`;
 }
 
 /** A step has the time of its question. Answers that come later than this say so. */
@@ -124,6 +142,7 @@ function slowWords({ at, answers }: Campaign): string {
 /** Up to the verb: `n1 heard from no leader for an election timeout and`. */
 function whyAsked(name: string, reason: string): string {
   if (reason === 'asked to campaign') return `${name} was ${reason} and`;
+  if (reason.startsWith('no majority')) return `${name} tried again and`;
   return reason.startsWith('heard') ? `${name} ${reason} and` : `${capital(reason)}: ${name}`;
 }
 
@@ -140,7 +159,7 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   const yes = together(granted, (answer, voters) => {
     if (preVote) return `${listed(voters)} said yes.`;
     return isLate(answer)
-      ? `${listed(voters)} agreed as well, when a majority had voted.`
+      ? `${listed(voters)} agreed as well, but others had made a majority before that arrived.`
       : voteWords(voters, answer, campaign);
   });
   const no = together(refused, (answer, voters) =>

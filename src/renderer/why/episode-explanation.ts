@@ -90,11 +90,14 @@ export function explainFault(episode: Episode, context: Context): Explanation {
   const disks = faultyIn([episode], 'disk');
   const where =
     disks.length > 0 ? `with ${listed(disks)} disk` : `on ${listed(faultyIn([episode], 'links'))} links`;
+  const during = episodesDuring(episode, context);
   const isAlone =
-    disks.length === 0 || faultyIn([episode, ...episodesDuring(episode, context)], 'disk').length === 1;
-  const rule = isAlone
-    ? ''
-    : ' But a write waits until a majority has it on disk, and several disks were in trouble.';
+    faultyIn([episode, ...during], 'disk').length === 1 &&
+    !during.some((other) => other.kind === 'outage' && other.cause?.id !== episode.id);
+  const rule =
+    disks.length === 0 || isAlone
+      ? ''
+      : ' But a write waits until a majority has it on disk, and other nodes were in trouble too.';
   const { standstill } = context;
   const now = episode.to === null && standstill !== null ? ` Writes wait now: ${standstill.reason}.` : '';
   return {

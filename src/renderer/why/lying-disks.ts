@@ -21,7 +21,11 @@ export function liarsIn(episodes: readonly Episode[]): readonly NodeId[] {
 
 /** Why acknowledged writes may be gone, if disks had lied by then: `n1’s disk had called writes synced that were not`. */
 export function liesBefore(at: number, { episodes }: Context): string | null {
-  const liars = liarsIn(episodes.filter(({ kind, from }) => kind === 'fault' && from <= at));
+  // What older lies did has shown in the election that followed on them.
+  const since = episodes.findLast(({ after, to }) => after !== null && (to ?? at) < at)?.to ?? 0;
+  const liars = liarsIn(
+    episodes.filter(({ kind, from, to }) => kind === 'fault' && from <= at && (to ?? at) >= since),
+  );
   if (liars.length === 0) return null;
   const disks = liars.length === 1 ? 'the disk' : 'the disks';
   return `${disks} of ${listed(liars.map(nodeName))} had called writes synced that were not`;
