@@ -156,11 +156,13 @@ function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | nu
     const at = ends.findLast(({ how }) => how === 'handedOver')?.at ?? chosen.at;
     return { how: 'handedOver', at, target: chosen.candidate, alarm: alarmOf(episode, before.leaderId, at) };
   }
+  // Nor did what befell it when it was paused and had been missed.
+  const missed = campaigns[0]?.at ?? Number.POSITIVE_INFINITY;
+  const wasPaused = ends.some(({ how, at }) => how === 'paused' && at <= missed);
   const end = ends
-    .filter(({ at }) => at <= steppedDownAt)
+    .filter(({ at }) => at <= steppedDownAt && (!wasPaused || at <= missed))
     .filter(({ how }) => how !== 'handedOver' || !hasKept)
     .sort((left, right) => PRIORITY.indexOf(left.how) - PRIORITY.indexOf(right.how))[0];
-  const missed = campaigns[0]?.at ?? Number.POSITIVE_INFINITY;
   if (end !== undefined) {
     // The others may notice before the end is known. Nobody grants a vote while it hears a leader. [E7]
     const noticed = campaigns.find(({ answers }) => answers.some(({ granted }) => granted))?.at ?? end.at;

@@ -119,11 +119,19 @@ export class FeedReader {
     outage.missing.set(nodeId, state === 'running' ? 'runs' : 'down');
     outage.to = null;
     // A node that was only paused is back at once. One that was started is back when it follows a leader.
-    if (state === 'running' && outage.begin === 'pause') returned(outage, nodeId, at);
+    if (state === 'running' && outage.begin === 'pause') this.#resumed(outage, nodeId, at);
     if (isBack) return outage;
     if (begin === 'end') this.#endFaults(nodeId, at);
     if (this.#leadership?.leaderId === nodeId) this.#end(at).cause = outage;
     return outage;
+  }
+
+  /** A leader that nobody has missed goes on, and no node says anything about it. */
+  #resumed(outage: OutageDraft, nodeId: NodeId, at: number): void {
+    returned(outage, nodeId, at);
+    const election = this.#elections.at(-1);
+    if (election?.cause === outage && election.candidates.size === 0 && election.before?.leaderId === nodeId)
+      this.#leads(election.before, at);
   }
 
   #outage(begin: OutageDraft['begin'], at: number): OutageDraft {
@@ -136,8 +144,11 @@ export class FeedReader {
     return outage;
   }
 
-  #failover({ failover }: FeedItem & { source: 'failover' }): Draft | null {
+  #failover({ failover, at }: FeedItem & { source: 'failover' }): Draft | null {
     const { fromLeader, fromTerm, toTerm } = failover;
+    // The leader went on, and may have been away more than once in its term.
+    if (toTerm === fromTerm)
+      return this.#elections.findLast((each) => each.winner === null && isNear(each, at)) ?? null;
     const isIts = ({ before, winner }: ElectionDraft) =>
       (winner !== null && winner.term === toTerm) ||
       (before?.leaderId === fromLeader && before.term === fromTerm);

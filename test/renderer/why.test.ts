@@ -16,7 +16,7 @@ import { killed, processOf, START, statusItem, viewAfter } from './sample-view.t
 const RECORDED = [
   ...['first-start', 'leader-killed', 'leader-paused', 'leader-cut-off', 'follower-cut-off', 'handed-over'],
   ...['asked-in-vain', 'disk-hangs', 'disk-fails', 'no-majority', 'member-added'],
-  ...['asked-at-once', 'disks-lie', 'handed-over-late'],
+  ...['asked-at-once', 'disks-lie', 'handed-over-late', 'paused-briefly'],
 ];
 
 const CALM = { experiment: null, standstill: null, broken: null };
@@ -574,4 +574,20 @@ test('[E10] a hand-over that fails is no campaign, and one that comes late is no
     answer: expect.stringMatching(/^n2 did not take over/),
   });
   expect(taken).toMatchObject({ answer: expect.stringMatching(/^The leader chose it/), otherwise: null });
+});
+
+test('a leader that was back before anybody missed it has no part in the next election', () => {
+  const elections = answers('paused-briefly').filter(({ episode }) => episode.kind === 'election');
+  expect(elections.slice(1).map(({ episode }) => [headlineOf(episode).text, episode.cause?.kind])).toEqual([
+    ['n1 was not replaced, and leads on', 'outage'],
+    ['n1 was not replaced, and leads on', 'outage'],
+    ['n2 leads term 2. n1 handed over to n2: disk hangs. No writes for 192 ms', 'fault'],
+  ]);
+});
+
+test('a leader that was paused is not said to have been lost by its later death', () => {
+  const process = { ...processOf(1), state: 'paused', at: 15_000 } as const;
+  const paused: FeedItem = { id: 5000, at: process.at, source: 'process', nodeId: 1, process };
+  const feed = [paused, asks(6200, 2, { term: 3, index: 9 }), died(8000, 1)];
+  expect(cardOf('election', feed).headline).toBe('Nobody leads. n1 was paused');
 });

@@ -49,7 +49,7 @@ export function endWords(end: LeaderEnd, cause: Episode | null): string {
     case 'lostQuorum': {
       const others = end.active.slice(1).map(nodeName);
       const heard = others.length === 0 ? 'nobody' : `only ${listed(others)}`;
-      return `${cause?.kind === 'fault' ? 'was cut off: it' : ''} heard ${heard} for an election timeout`.trim();
+      return `${cause?.kind === 'fault' ? `${troubleWords(cause)}: it ` : ''}heard ${heard} for an election timeout`;
     }
     case 'deposed':
       // Other programs do not tell why.
@@ -57,6 +57,15 @@ export function endWords(end: LeaderEnd, cause: Episode | null): string {
     case 'silent':
       return 'was not heard any more';
   }
+}
+
+/** What a fault did to a leader that then heard no majority. Goes on after its name. */
+export function troubleWords({ items }: Episode): string {
+  const faults = items.flatMap((item) =>
+    item.source === 'node' && item.event.type === 'faultsChanged' ? item.event.faults.links : [],
+  );
+  if (faults.length === 0) return 'had trouble with its disk';
+  return faults.some(({ effect }) => effect.kind === 'cut') ? 'was cut off' : 'had bad links';
 }
 
 /** Reasons go from the general to what the system said, with a colon between. */
@@ -152,7 +161,9 @@ function outageHeadline(episode: Episode): Headline {
     return { text: to === null ? `${names} ${is} starting` : `${names} started`, tone: 'good' };
   if (to === null) return { text: openOutageWords(episode), tone: 'bad' };
   const { exit, state } = first?.process ?? {};
-  const how = state === 'unreachable' ? 'out of reach' : begin === 'pause' ? 'paused' : 'down';
+  const hasDied = items.some((item) => item.source === 'process' && item.process.state === 'crashed');
+  const paused = hasDied ? 'paused and then down' : 'paused';
+  const how = state === 'unreachable' ? 'out of reach' : begin === 'pause' ? paused : 'down';
   // Before a pause, the exit is that of an earlier process.
   const why = exit == null || begin === 'pause' ? '' : `: ${firstReason(exit.reason)}`;
   const removed = namesOf(removedIn(episode));

@@ -9,7 +9,7 @@ import {
 } from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import { nodeName } from '../model/appearance.ts';
-import { endWords, spanWords } from '../model/episode-words.ts';
+import { endWords, spanWords, troubleWords } from '../model/episode-words.ts';
 import { sentenceOf } from '../model/event-sentences.ts';
 import { count, listed } from '../model/figures.ts';
 import type { Step } from './explanation.ts';
@@ -27,7 +27,12 @@ export function electionSteps(episode: Episode, facts: ElectionFacts): readonly 
   if (before !== null && end?.how === 'lostQuorum' && cause?.kind === 'fault') {
     const name = nodeName(before.leaderId);
     steps.push(
-      { at: cause.from, nodeId: null, text: `${name} led term ${before.term}, and was cut off.`, rules: [] },
+      {
+        at: cause.from,
+        nodeId: null,
+        text: `${name} led term ${before.term}, and ${troubleWords(cause)}.`,
+        rules: [],
+      },
       {
         at: end.toldAt,
         nodeId: null,
