@@ -45,6 +45,25 @@ afterEach(() => {
 });
 
 describe('while clients write', () => {
+  it.each([true, false])(
+    'a leader that is elected again does not shorten the gap by old replies (known: %s)',
+    (isKnown) => {
+      const { gaps, stopwatch, acknowledge, elect } = setUp();
+      elect(1, 3);
+      acknowledge(1, 3);
+      stopwatch.withoutMajority([1]);
+      vi.advanceTimersByTime(1000);
+      stopwatch.event(roleEvent(1, { from: 'leader', to: 'follower', term: 3 }));
+      vi.advanceTimersByTime(isKnown ? 100 : 2000);
+      if (isKnown) elect(1, 4);
+      acknowledge(1, 3);
+      elect(1, 4);
+      vi.advanceTimersByTime(30);
+      acknowledge(1, 4);
+      expect(gaps.at(-1)?.gapMs).toBe(isKnown ? 1130 : 3030);
+    },
+  );
+
   it('a gap runs from the last acknowledgement before to the first one after', () => {
     const { gaps, stopwatch, acknowledge, elect } = setUp();
     elect(1, 3);

@@ -48,6 +48,8 @@ export interface FailoverStopwatchOptions {
 
 interface Outage {
   since: number;
+  /** When the loss was noticed. */
+  openedAt: number;
   cause: string;
   /** The cause is the old leader's own end, not what others did about it. */
   isExplained: boolean;
@@ -111,11 +113,16 @@ export class FailoverStopwatch {
     } else if (outage.pause === 'resumed') {
       // Resumed before the others elected a new leader.
       this.#resolve(outage, ack);
-    } else if (ack.at > outage.lastAcknowledgedAt) {
-      // It was under way when the leader was lost.
+    } else if (ack.at > outage.lastAcknowledgedAt && this.#wasUnderWay(outage, ack)) {
       outage.lastAcknowledgedAt = ack.at;
       outage.measuredFrom = 'acknowledgement';
     }
+  }
+
+  /** The reply was on its way when the leader was lost. One that is elected again also answers writes of its former term. */
+  #wasUnderWay({ certain, from, openedAt }: Outage, ack: Acknowledgement): boolean {
+    const leadsAgain = this.#leader?.nodeId === from.nodeId && this.#leader.term > from.term;
+    return !leadsAgain && (!certain || ack.at - openedAt <= RECENT_MS_MAX);
   }
 
   /** The panel is about to kill, stop or pause this node. */
@@ -249,6 +256,7 @@ export class FailoverStopwatch {
       ...how,
       from,
       since,
+      openedAt: now,
       lastAcknowledgedAt: isWriting ? this.#lastAcknowledgedAt : since,
       measuredFrom: isWriting ? 'acknowledgement' : 'loss',
       lastWriteAt: this.#lastAcknowledgedAt,
