@@ -41,6 +41,8 @@ export interface OutageDraft extends Draft {
 export interface FaultDraft extends Draft {
   /** Faults that have not ended, as `nodeId faultId`. */
   inForce: Set<string>;
+  /** Those that began in this episode, alike. Its items also name older ones. */
+  own: Set<string>;
   /** Nodes with disk faults. */
   disks: Set<NodeId>;
   /** For each node, the peers to which its link is faulty. */
@@ -62,6 +64,35 @@ export function hasEnded({ items, cause }: ElectionDraft, leaderId: NodeId): boo
   return own.some(
     (item) => item.source === 'node' && item.event.type === 'roleChanged' && item.event.from === 'leader',
   );
+}
+
+/** The death of its old leader, where the others had replaced it before that was known. */
+export function lateOutage(election: ElectionDraft, outages: readonly OutageDraft[]): Draft | null {
+  const { before, to } = election;
+  if (before === null || to === null || hasEnded(election, before.leaderId)) return null;
+  const isIts = ({ begin, nodes, from }: OutageDraft) =>
+    begin === 'end' && nodes.has(before.leaderId) && from >= to && from - to < NEAR_MS;
+  return outages.find(isIts) ?? null;
+}
+
+/** The leader handed over because it was asked to, and not because of an alarm among `others`. */
+export function isHandedOverFreely({ items, winner }: ElectionDraft, others: readonly FeedItem[]): boolean {
+  const transfer = items.find(
+    (item) =>
+      item.source === 'node' &&
+      item.event.type === 'transferStarted' &&
+      item.event.target === winner?.leaderId,
+  );
+  if (transfer === undefined) return false;
+  const alarm = others.findLast(
+    (item) =>
+      item.source === 'node' &&
+      item.nodeId === transfer.nodeId &&
+      item.at <= transfer.at &&
+      'alarm' in item.event &&
+      (item.event.alarm === 'noSpace' || item.event.alarm === 'diskHung'),
+  );
+  return alarm?.source !== 'node' || alarm.event.type !== 'alarmRaised';
 }
 
 /** The episode of an item that neither begins nor ends one. Null: it gets an episode of its own. */

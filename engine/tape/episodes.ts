@@ -1,8 +1,9 @@
 // Groups the items of the feed into episodes: an election with the loss of the old leader, a node's outage until it is
 // back, a fault until it is healed, a change of members. Pure: the same feed gives the same episodes, and one that has
 // not ended grows with the feed.
+import type { NodeFaults } from '../control/faults.ts';
 import type { NodeId } from '../raft/types.ts';
-import type { Draft, ElectionDraft, EpisodeKind, Leadership } from './episode-draft.ts';
+import type { Draft, ElectionDraft, EpisodeKind, FaultDraft, Leadership } from './episode-draft.ts';
 import { FeedReader } from './feed-reader.ts';
 import type { FeedItem } from './picture.ts';
 
@@ -23,6 +24,8 @@ export interface Episode {
   /** Only for an election: who led before, if that is known, and who has led since. */
   before: Leadership | null;
   after: Leadership | null;
+  /** Only for a fault: those that began with it, each time that a node told of them. */
+  faults: readonly (NodeFaults & { nodeId: NodeId })[];
 }
 
 /** In the order in which they began. */
@@ -55,16 +58,26 @@ function isLastReport(item: FeedItem, position: number, feed: readonly FeedItem[
   );
 }
 
-function episodeOf(of: Draft | ElectionDraft, cause: Episode | null): Episode {
+function episodeOf(of: Draft | ElectionDraft | FaultDraft, cause: Episode | null): Episode {
   const { kind, nodes, to, items } = of;
   const inOrder = items.sort((left, right) => left.at - right.at);
   return {
     ...{ id: Math.min(...items.map(({ id }) => id)), kind, nodes: [...nodes], cause },
     // The time of a failover is that of the last acknowledged write, which was before the episode began.
     ...{ from: (inOrder.find(({ source }) => source !== 'failover') ?? inOrder[0])?.at ?? 0 },
-    ...{ to, items: inOrder },
+    ...{ to, items: inOrder, faults: 'own' in of ? ownFaults(of) : [] },
     ...('winner' in of ? { before: of.before, after: of.winner } : { before: null, after: null }),
   };
+}
+
+function ownFaults({ items, own }: FaultDraft): Episode['faults'] {
+  return items.flatMap((item) => {
+    if (item.source !== 'node' || item.event.type !== 'faultsChanged') return [];
+    const { nodeId } = item;
+    const isOwn = ({ id }: { id: string }) => own.has(`${nodeId} ${id}`);
+    const { disk, links } = item.event.faults;
+    return { nodeId, disk: disk.filter(isOwn), links: links.filter(isOwn) };
+  });
 }
 
 /** Who led before the first item, if one of the items tells it. */

@@ -6,8 +6,10 @@ import {
   type ElectionDraft,
   type FaultDraft,
   hasEnded,
+  isHandedOverFreely,
   isNear,
   type Leadership,
+  lateOutage,
   NEAR_MS,
   nearestDraft,
   type OutageDraft,
@@ -64,7 +66,7 @@ export class FeedReader {
   /** To be called after all items were taken. Finds the causes of the episodes, and puts the other items into them. */
   settle(loose: readonly FeedItem[]): readonly Draft[] {
     for (const outage of this.#outages) outage.cause = this.#brokenDisk(outage);
-    for (const election of this.#elections) this.#explain(election);
+    for (const election of this.#elections) this.#explain(election, loose);
     for (const item of loose) {
       const election = item.source === 'failover' ? this.#failover(item) : null;
       (election ?? nearestDraft(item, this.#all) ?? this.#ownEpisode(item)).items.push(item);
@@ -265,7 +267,7 @@ export class FeedReader {
     const last = this.#faults.at(-1);
     const fault = last !== undefined && at - last.from < NEAR_MS ? last : this.#fault(at);
     fault.to = null;
-    for (const id of added) fault.inForce.add(id);
+    for (const id of added) for (const ids of [fault.inForce, fault.own]) ids.add(id);
     fault.nodes.add(nodeId);
     if (disk.length > 0) fault.disks.add(nodeId);
     for (const { peer } of links) {
@@ -284,6 +286,7 @@ export class FeedReader {
     const fault = {
       ...draft('fault', at),
       inForce: new Set<string>(),
+      own: new Set<string>(),
       disks: new Set<NodeId>(),
       links: new Map(),
     };
@@ -339,12 +342,16 @@ export class FeedReader {
     return this.#faults.findLast((fault) => isNear(fault, from) && fault.disks.has(nodeId)) ?? null;
   }
 
-  #explain(election: ElectionDraft): void {
-    const { before, from, candidates, winner, isLost } = election;
+  #explain(election: ElectionDraft, loose: readonly FeedItem[]): void {
+    const { before, from, to, candidates, winner, isLost } = election;
+    if (election.cause !== null || isHandedOverFreely(election, loose)) return;
     if (winner !== null || isLost) {
       const isCause = (fault: FaultDraft) =>
-        isNear(fault, from) && before !== null && this.#disables(fault, before.leaderId);
-      election.cause ??= this.#faults.findLast(isCause) ?? null;
+        isNear(fault, from) &&
+        fault.from <= (to ?? fault.from) &&
+        before !== null &&
+        this.#disables(fault, before.leaderId);
+      election.cause = this.#faults.findLast(isCause) ?? lateOutage(election, this.#outages);
       return;
     }
     // A node that is cut off asks for votes in vain until its links are back. That belongs to the fault.

@@ -2,7 +2,7 @@
 // Health in words: what the top bar says, and that it never says more than the nodes did.
 import { expect, test } from 'vitest';
 import { currentLeader, healthOf } from '../../src/renderer/model/health.ts';
-import { killed, processOf, progressOf, START, statusItem, statusOf, viewAfter } from './sample-view.ts';
+import { killed, processOf, progressOf, START, statusItem, viewAfter } from './sample-view.ts';
 
 const dead = (nodeId: number) => ({ type: 'process', process: killed(nodeId) }) as const;
 
@@ -102,20 +102,13 @@ test('where waiting does not help, nobody is said to be electing, or merely degr
   expect(healthOf(viewAfter(...full)).words).toBe('Writes wait for disks: n2 and n3');
 });
 
-test('a disk that was made to hang stops writes before its alarm, which is late in a slow cluster', () => {
-  const faults = {
-    disk: [{ id: 'hang', operations: ['sync'], effect: { kind: 'hang' } }],
-    links: [],
-  } as const;
-  const hanging = (syncInFlightMs: number) => {
-    const status = statusOf(2, { faults, at: START + 1 });
-    return viewAfter(
-      { type: 'status', status: { ...status, disk: { ...status.disk, syncInFlightMs } } },
-      dead(3),
-    );
+test('a disk that was made to hang stops writes before its alarm, which comes only with the next one', () => {
+  const hanging = (probability: number) => {
+    const disk = [{ id: 'hang', operations: ['sync'], effect: { kind: 'hang' }, probability }] as const;
+    return viewAfter(statusItem(2, { faults: { disk, links: [] }, at: START + 1 }), dead(3));
   };
-  expect(healthOf(hanging(2000)).words).toBe('Writes wait for disks: n2');
-  expect(healthOf(hanging(0)).level).toBe('warn');
+  expect(healthOf(hanging(1)).words).toBe('Writes wait for disks: n2');
+  expect(healthOf(hanging(0.01)).level).toBe('warn');
 });
 
 test('two leaders of one term are not healthy', () => {

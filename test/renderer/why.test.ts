@@ -591,3 +591,24 @@ test('a leader that was paused is not said to have been lost by its later death'
   const feed = [paused, asks(6200, 2, { term: 3, index: 9 }), died(8000, 1)];
   expect(cardOf('election', feed).headline).toBe('Nobody leads. n1 was paused');
 });
+
+test('a leader that hands over and then stops is not told as a follower that is gone', () => {
+  const feed = recordedFeed('handed-over');
+  const process = killed(2, (feed.at(-1)?.at ?? 0) + 10);
+  const episodes = episodesOf([...feed, { id: 9999, at: process.at, source: 'process', nodeId: 2, process }]);
+  const episode = episodes.find(({ kind }) => kind === 'outage') as Episode;
+  expect(explain({ episode, item: null }, { ...CALM, episodes })?.question).toBe('Who took over from n2?');
+});
+
+test('a fault that comes on top of another tells only of itself', () => {
+  const disk = [{ id: 'slow', operations: ['sync'], effect: { kind: 'delay', delayMs: 700 } }] as const;
+  const links = [{ id: 'cut', peer: 3, direction: 'both', effect: { kind: 'cut' } }] as const;
+  const feed = [
+    happened(5000, 2, { type: 'faultsChanged', faults: { disk, links: [] } }),
+    happened(9000, 2, { type: 'faultsChanged', faults: { disk, links } }),
+  ];
+  expect(cardOf('fault', feed)).toMatchObject({
+    headline: 'n2: link with n3 cut',
+    question: 'What came of the trouble on n2’s links?',
+  });
+});

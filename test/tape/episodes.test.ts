@@ -257,3 +257,23 @@ it('however long some that are cut off ask for votes, what was before stays, and
   expect(after.map(outline)).toEqual(expect.arrayContaining(before.map(outline)));
   expect(after.at(-1)?.before).toEqual({ leaderId, term });
 });
+
+it('a death that is known only after the election is its cause all the same', () => {
+  const feed = recordedFeed('leader-killed');
+  const wonAt = episodesOf(feed).find(({ after }) => after !== null)?.to ?? 0;
+  const late = feed.map((item) =>
+    item.source === 'process' && item.process.state === 'crashed' ? { ...item, at: wonAt + 50 } : item,
+  );
+  const election = episodesOf(late).find(({ after }) => after !== null) as Episode;
+  expect(electionFacts(election).end?.how).toBe('died');
+});
+
+it('a fault of a disk that raised no alarm is not why its leader handed over', () => {
+  const causeIn = (feed: readonly FeedItem[]) =>
+    episodesOf(feed).find(({ after }) => after !== null)?.cause?.kind;
+  const feed = recordedFeed('disk-hangs');
+  expect(causeIn(feed)).toBe('fault');
+  expect(
+    causeIn(feed.filter((item) => item.source !== 'node' || item.event.type !== 'alarmRaised')),
+  ).toBeUndefined();
+});

@@ -60,12 +60,10 @@ export function endWords(end: LeaderEnd, cause: Episode | null): string {
 }
 
 /** What a fault did to a leader that then heard no majority. Goes on after its name. */
-export function troubleWords({ items }: Episode): string {
-  const faults = items.flatMap((item) =>
-    item.source === 'node' && item.event.type === 'faultsChanged' ? item.event.faults.links : [],
-  );
-  if (faults.length === 0) return 'had trouble with its disk';
-  return faults.some(({ effect }) => effect.kind === 'cut') ? 'was cut off' : 'had bad links';
+export function troubleWords({ faults }: Episode): string {
+  const kinds = faults.flatMap(({ links }) => links.map(({ effect }) => effect.kind));
+  if (kinds.length === 0) return 'had trouble with its disk';
+  return kinds.every((kind) => kind === 'cut') ? 'was cut off' : 'had bad links';
 }
 
 /** Reasons go from the general to what the system said, with a colon between. */
@@ -172,18 +170,13 @@ function outageHeadline(episode: Episode): Headline {
   return { text: `${names} ${was} ${how} ${outageSpan(episode, to)}${why}`, tone: 'plain' };
 }
 
-function faultHeadline({ items, from, to }: Episode): Headline {
-  const faults = new Map<NodeId, Set<string>>();
-  for (const item of items) {
-    if (item.source !== 'node' || item.event.type !== 'faultsChanged') continue;
-    const { disk, links } = item.event.faults;
-    const words = faults.get(item.nodeId) ?? new Set();
-    faults.set(item.nodeId, words);
-    for (const word of [...disk.map(diskFaultWords), ...links.map(linkFaultWords)]) words.add(word);
+function faultHeadline({ faults, from, to }: Episode): Headline {
+  const told = new Map<NodeId, Set<string>>();
+  for (const { nodeId, disk, links } of faults) {
+    for (const words of [...disk.map(diskFaultWords), ...links.map(linkFaultWords)])
+      told.set(nodeId, (told.get(nodeId) ?? new Set<string>()).add(words));
   }
-  const what = [...faults]
-    .map(([nodeId, words]) => `${nodeName(nodeId)}: ${[...words].join(', ')}`)
-    .join('; ');
+  const what = [...told].map(([nodeId, words]) => `${nodeName(nodeId)}: ${[...words].join(', ')}`).join('; ');
   if (to === null) return { text: what, tone: 'bad' };
   return { text: `${what}. Over after ${spanWords(to - from)}`, tone: 'plain' };
 }

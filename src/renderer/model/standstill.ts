@@ -1,4 +1,5 @@
 // Why nothing can be written, however long one waits. The top bar, the stage and every "Why?" say it from here.
+import { type DiskFault, diskFaultCost } from '../../../engine/control/faults.ts';
 import type { Alarm } from '../../../engine/control/node-status.ts';
 import { isCut, votingSides } from '../../../engine/tape/membership.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
@@ -12,8 +13,6 @@ export interface Standstill {
   /** Goes on after a colon. */
   reason: string;
 }
-
-const HANGS_MS = 1000;
 
 /** Null while a majority can work together, also when it has no leader yet. */
 export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | null {
@@ -48,15 +47,21 @@ export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | nul
     return { cause: 'memory', words: `Nobody can lead: ${lost}`, reason };
   }
   const alarmed = withAlarm(running, ['noSpace', 'diskHung']);
-  const unable = running.filter((node) => alarmed.includes(node) || isMadeToHang(node));
+  const unable = running.filter((node) => alarmed.includes(node) || node.disk.some(stopsEveryWrite));
   if (canDoWithout([...forgetful, ...unable])) return null;
   const reason = `disks are full or do not answer on ${namesOf(unable)}, and the others are no majority`;
   return { cause: 'disks', words: `Writes wait for disks: ${namesOf(unable)}`, reason };
 }
 
-/** In a cluster that was slowed down, the alarm takes many seconds. */
-function isMadeToHang({ disk, status }: NodeView): boolean {
-  return disk.some(({ effect }) => effect.kind === 'hang') && (status?.disk.syncInFlightMs ?? 0) > HANGS_MS;
+/** The alarm comes only with the next write, and in a cluster that was slowed down many seconds after it. */
+function stopsEveryWrite(fault: DiskFault): boolean {
+  const { operations, pathContains, countMax, probability = 1 } = fault;
+  const isAlways = pathContains === undefined && countMax === undefined && probability === 1;
+  return (
+    isAlways &&
+    diskFaultCost(fault) === 'service' &&
+    operations.some((call) => call === 'write' || call === 'sync')
+  );
 }
 
 function withAlarm(nodes: readonly NodeView[], alarms: readonly Alarm[]): readonly NodeView[] {

@@ -165,8 +165,8 @@ function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: C
   const isLate = facts.campaigns.some(
     ({ preVote, answers }) => !preVote && answers.some(({ granted }) => granted),
   );
-  if (isLate)
-    return `${asked} asked for votes, and too few came back in time${why}. A vote must reach the voter’s disk first, and then the candidate.`;
+  if (isLate && why === '')
+    return `${asked} asked for votes, and too few came back in time. A vote must reach the voter’s disk first, and then the candidate.`;
   if (isAnswered || isUntold) return `${asked} asked for votes, and too few said yes${why}.`;
   return `${asked} asked for votes, and nobody ${to === null && why === '' ? 'has answered yet' : 'answered'}${why}.`;
 }

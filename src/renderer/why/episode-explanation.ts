@@ -1,5 +1,6 @@
 // Explains an outage, a fault or a change of members: what followed from it, and why the others could go on.
 import { electionFacts } from '../../../engine/tape/election-facts.ts';
+import { NEAR_MS } from '../../../engine/tape/episode-draft.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { isDown, nodeName } from '../model/appearance.ts';
@@ -34,8 +35,12 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
     return { ...common, question: `Why can nobody write without ${names}?`, answer, otherwise };
   }
   const isOpen = ({ kind, after, to: end }: Episode) => kind === 'election' && after === null && end === null;
+  // A leader that is stopped hands over first.
+  const isJustBefore = ({ before, after, to: end }: Episode) =>
+    after !== null && nodes.includes(before?.leaderId ?? 0) && Math.abs(episode.from - (end ?? 0)) < NEAR_MS;
   const election =
-    effectsOf(episode, context).find(({ kind }) => kind === 'election') ?? context.episodes.findLast(isOpen);
+    effectsOf(episode, context).find(({ kind }) => kind === 'election') ??
+    context.episodes.findLast((other) => isOpen(other) || isJustBefore(other));
   const leaderId = context.episodes.findLast(({ after }) => after !== null)?.after?.leaderId ?? 0;
   if (election === undefined && !nodes.includes(leaderId)) {
     const answer = 'A write is done when a majority has it on disk. Nobody waits for the others.';
@@ -114,13 +119,9 @@ export function explainFault(episode: Episode, context: Context): Explanation {
 
 /** Whose disks or links: `n1’s`. */
 function faultyIn(episodes: readonly Episode[], where: 'disk' | 'links'): readonly string[] {
-  const ids = episodes
-    .flatMap(({ items }) => items)
-    .flatMap((item) =>
-      item.source === 'node' && item.event.type === 'faultsChanged' && item.event.faults[where].length > 0
-        ? item.nodeId
-        : [],
-    );
+  const ids = episodes.flatMap(({ faults }) =>
+    faults.flatMap((told) => (told[where].length > 0 ? told.nodeId : [])),
+  );
   return [...new Set(ids)].map((id) => `${nodeName(id)}’s`);
 }
 
@@ -140,7 +141,8 @@ function faultOutcome(episode: Episode, context: Context): string {
   const elections = episodesDuring(episode, context).filter(({ kind }) => kind === 'election');
   if (elections.length > 0) return `It came together with something else. ${told(elections.slice(-1))}`;
   if (episode.to === null && context.standstill !== null) return 'No other leader has been elected.';
-  return 'No other leader was needed: a majority heard the one that there was.';
+  const so = episode.to === null ? 'So far no other leader is needed' : 'No other leader was needed';
+  return `${so}: for that, a majority must miss its leader for a whole election timeout.`;
 }
 
 /** Where a leader heard no majority any more, and another one was elected while the fault lasted. */

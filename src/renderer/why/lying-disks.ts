@@ -7,15 +7,9 @@ import type { Context } from './explanation.ts';
 
 /** The nodes whose disks lied in these episodes. */
 export function liarsIn(episodes: readonly Episode[]): readonly NodeId[] {
-  const ids = episodes.flatMap(({ items }) =>
-    items.flatMap((item) =>
-      item.source === 'node' &&
-      item.event.type === 'faultsChanged' &&
-      item.event.faults.disk.some(({ effect }) => effect.kind === 'lyingSync')
-        ? item.nodeId
-        : [],
-    ),
-  );
+  const ids = episodes
+    .flatMap(({ faults }) => faults)
+    .flatMap(({ nodeId, disk }) => (disk.some(({ effect }) => effect.kind === 'lyingSync') ? nodeId : []));
   return [...new Set(ids)].sort((left, right) => left - right);
 }
 
