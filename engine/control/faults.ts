@@ -78,7 +78,7 @@ export const DISK_EFFECTS: {
     of: () => ({ kind: 'hang' }),
   },
   shortWrite: {
-    words: () => 'writes half, then fails',
+    words: () => 'fails half-way',
     costs: () => 'process',
     fits: ['write'],
     of: () => ({ kind: 'shortWrite' }),

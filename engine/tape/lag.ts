@@ -13,5 +13,11 @@ export function entriesBehind(view: Pick<ClusterView, 'nodes'>, follower: Follow
   const said = node?.status ?? node?.lastWords ?? null;
   const leader = leaderOf(view)?.status ?? null;
   if (said === null || leader === null) return null;
-  return Math.max(0, leader.raft.lastIndex - said.raft.lastIndex);
+  // What it has beyond the leader's entries of its last term will be replaced.
+  const nextTermAt = leader.raft.logTerms.find(([, term]) => term > said.raft.lastLogTerm)?.[0];
+  const shared =
+    said.raft.lastLogTerm === 0
+      ? said.raft.lastIndex
+      : Math.min(said.raft.lastIndex, (nextTermAt ?? Number.POSITIVE_INFINITY) - 1);
+  return Math.max(0, leader.raft.lastIndex - shared);
 }

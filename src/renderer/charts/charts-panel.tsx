@@ -51,7 +51,9 @@ export function ChartsPanel() {
   const marks = useMarks(span[0]);
   const lag = useNodeSeries(rows, 'lag');
   const sync = useNodeSeries(rows, 'sync');
-  const none = rows.length < 2 ? 'The first figures arrive within seconds.' : null;
+  const waiting =
+    pastAt === null ? 'The first figures arrive within seconds.' : 'No figures were recorded up to here.';
+  const none = rows.length < 2 ? waiting : null;
   const canLoad = useCan('processes');
   const noLag = useView(noLagWords);
   const charts: readonly ChartProps[] = [
@@ -63,7 +65,7 @@ export function ChartsPanel() {
       empty: none,
     },
     {
-      title: 'Write latency',
+      title: 'Write latency in the leader',
       series: LATENCY,
       format: milliseconds,
       axisFormat: axisMs,

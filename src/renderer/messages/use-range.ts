@@ -9,15 +9,19 @@ export function useRange() {
   const { tape } = usePanel();
   const outline = useTape((state) => state.outline);
   const at = useCluster(({ pastAt }) => pastAt);
-  const [choice, setChoice] = useState<{ range: ShownRange; at: number | null } | null>(null);
+  const [choice, setChoice] = useState<{ range: ShownRange; at: number | null; replays: number } | null>(
+    null,
+  );
+  const replays = useTape((state) => state.replays);
   const shows = useTape(({ recording }) => recording?.verdict?.shows);
   const isTimed = useTape(({ recording }) => recording?.verdict?.isTimed !== false);
   const automatic = useMemo(() => automaticRange(outline, at, shows), [outline, at, shows]);
-  // When the cursor moves out of the chosen range, the diagram follows the cursor again.
+  // When the cursor moves out of the chosen range, or a slow replay begins, the diagram follows the cursor again.
   const holds = (range: ShownRange) => at === null || (range.from <= at && at <= range.to);
-  const chosen = choice !== null && (choice.at === at || holds(choice.range)) ? choice.range : null;
+  const chosen =
+    choice?.replays === replays && (choice.at === at || holds(choice.range)) ? choice.range : null;
   const shown = chosen ?? automatic;
-  const choose = (range: ShownRange) => setChoice({ range, at });
+  const choose = (range: ShownRange) => setChoice({ range, at, replays });
   return {
     ...{ shown, isChosen: chosen !== null },
     reset: () => setChoice(null),
