@@ -3,6 +3,7 @@
 import type { Alarm } from '../control/node-status.ts';
 import type { LogEnd, NodeId } from '../raft/types.ts';
 import type { Episode } from './episodes.ts';
+import { delayMsOn } from './link-troubles.ts';
 import type { FailoverGap, FeedItem } from './picture.ts';
 
 export interface Answer {
@@ -14,6 +15,8 @@ export interface Answer {
   rule: string;
   /** Of the voter's log at that time. */
   logEnd: LogEnd;
+  /** By so much faults slowed the question and this answer, together. */
+  delayMs: number;
 }
 
 /** One node asks all others for votes, or for pre-votes before it raises its term. */
@@ -27,7 +30,7 @@ export interface Campaign {
   /** Of the candidate's log at that time. */
   logEnd: LogEnd;
   answers: readonly Answer[];
-  /** Of pre-votes: its candidate asked for them again, and not for votes. */
+  /** Its time ran out, and its candidate began anew. */
   isRepeated: boolean;
   /** It became a follower again before it had a majority. `yieldedTo`: who asked at the same time and went first. [E12] */
   gaveUp: { reason: string; rule: string; yieldedTo: NodeId | null } | null;
@@ -37,8 +40,8 @@ export interface Campaign {
 export type LeaderEnd =
   | { how: 'died' | 'stopped'; at: number; reason: string }
   | { how: 'paused'; at: number }
-  /** `alarm`: of its disk, which made it do so. */
-  | { how: 'handedOver'; at: number; target: NodeId; alarm: Alarm | null }
+  /** `alarm`: of its disk, which made it do so. `isInVain`: another than `target` was elected. */
+  | { how: 'handedOver'; at: number; target: NodeId; alarm: Alarm | null; isInVain?: boolean }
   /**
    * It stepped down, because it heard from no majority. `active`: the nodes that it heard, with itself. `toldAt`: when it did so,
    * which may be after others had noticed.
@@ -83,7 +86,7 @@ export function electionFacts(episode: Episode): ElectionFacts {
       candidates.add(nodeId);
       const { term, preVote, reason, rule, logEnd } = event;
       const former = campaigns.findLast(({ candidate }) => candidate === nodeId);
-      if (former?.preVote && preVote) former.isRepeated = true;
+      if (former !== undefined && preVote && winner !== nodeId) former.isRepeated = true;
       campaigns.push({
         at,
         candidate: nodeId,
@@ -99,14 +102,15 @@ export function electionFacts(episode: Episode): ElectionFacts {
       logEnds.set(nodeId, logEnd);
     } else if (event.type === 'voteCast') {
       const { granted, reason, rule, logEnd } = event;
-      const asked = campaigns.findLast(
-        ({ candidate, term, preVote }) =>
-          candidate === event.candidate && term === event.term && preVote === event.preVote,
-      );
+      const [thereMs, backMs] = [
+        delayMsOn(episode.linkTroubles, { from: event.candidate, to: nodeId, at }),
+        delayMsOn(episode.linkTroubles, { from: nodeId, to: event.candidate, at }),
+      ];
+      const asked = campaignAnswered(campaigns, event, at - thereMs);
       // A node that was paused votes late, and changes nothing. Others may still be asked in vain.
       const isLate = event.candidate === winner || at - (asked?.at ?? at) > LATE_MS;
       if (winner !== null && isLate) continue;
-      asked?.answers.push({ at, voter: nodeId, granted, reason, rule, logEnd });
+      asked?.answers.push({ at, voter: nodeId, granted, reason, rule, logEnd, delayMs: thereMs + backMs });
       if (winner === null) logEnds.set(nodeId, logEnd);
     } else if (event.type === 'roleChanged' && event.to === 'follower' && event.from !== 'leader') {
       const own = campaigns.findLast(({ candidate }) => candidate === nodeId);
@@ -121,6 +125,19 @@ export function electionFacts(episode: Episode): ElectionFacts {
     ...{ ...facts, end: endOf(episode, campaigns), campaigns, logEnds },
     candidates: [...candidates].sort((left, right) => left - right),
   };
+}
+
+/** On a slow link the question that is answered is not the last one, but the last that had been asked by `sentAt`. */
+function campaignAnswered<Asked extends Campaign>(
+  campaigns: readonly Asked[],
+  vote: Pick<Campaign, 'candidate' | 'term' | 'preVote'>,
+  sentAt: number,
+): Asked | undefined {
+  const alike = campaigns.filter(
+    ({ candidate, term, preVote }) =>
+      candidate === vote.candidate && term === vote.term && preVote === vote.preVote,
+  );
+  return alike.findLast(({ at }) => at <= sentAt) ?? alike[0];
 }
 
 function lastGrantedBy(voter: NodeId, items: readonly FeedItem[], until: number): NodeId | null {
@@ -169,7 +186,8 @@ function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | nu
     const at = Math.min(end.at, noticed);
     if (end.how === 'lostQuorum') return { ...end, at, toldAt: end.at };
     if (end.how !== 'handedOver') return { ...end, at };
-    return { ...end, at, alarm: alarmOf(episode, before.leaderId, end.at) };
+    const isInVain = after !== null && after.leaderId !== end.target;
+    return { ...end, at, alarm: alarmOf(episode, before.leaderId, end.at), ...(isInVain && { isInVain }) };
   }
   return campaigns.length === 0 ? null : { how: 'silent', at: missed };
 }

@@ -5,6 +5,7 @@ import type { NodeFaults } from '../control/faults.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { Draft, ElectionDraft, EpisodeKind, FaultDraft, Leadership } from './episode-draft.ts';
 import { FeedReader } from './feed-reader.ts';
+import { type LinkTrouble, linkTroublesIn } from './link-troubles.ts';
 import type { FeedItem } from './picture.ts';
 
 export interface Episode {
@@ -24,6 +25,8 @@ export interface Episode {
   /** Only for an election: who led before, if that is known, and who has led since. */
   before: Leadership | null;
   after: Leadership | null;
+  /** What was done to links while it lasted. */
+  linkTroubles: readonly LinkTrouble[];
   /** Only for a fault: those that began with it, each time that a node told of them. */
   faults: readonly (NodeFaults & { nodeId: NodeId })[];
 }
@@ -33,9 +36,10 @@ export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
   const items = feed.filter(isLastReport).sort((left, right) => left.at - right.at);
   const reader = new FeedReader(firstLeadership(items));
   const loose = items.filter((item) => !reader.take(item));
+  const troubles = linkTroublesIn(items);
   const finished = new Map<Draft, Episode>();
   const finish = (of: Draft): Episode => {
-    const known = finished.get(of) ?? episodeOf(of, of.cause === null ? null : finish(of.cause));
+    const known = finished.get(of) ?? episodeOf(of, of.cause === null ? null : finish(of.cause), troubles);
     finished.set(of, known);
     return known;
   };
@@ -58,7 +62,11 @@ function isLastReport(item: FeedItem, position: number, feed: readonly FeedItem[
   );
 }
 
-function episodeOf(of: Draft | ElectionDraft | FaultDraft, cause: Episode | null): Episode {
+function episodeOf(
+  of: Draft | ElectionDraft | FaultDraft,
+  cause: Episode | null,
+  troubles: readonly LinkTrouble[],
+): Episode {
   const { kind, nodes, to, items } = of;
   const inOrder = items.sort((left, right) => left.at - right.at);
   return {
@@ -66,6 +74,7 @@ function episodeOf(of: Draft | ElectionDraft | FaultDraft, cause: Episode | null
     // The time of a failover is that of the last acknowledged write, which was before the episode began.
     ...{ from: (inOrder.find(({ source }) => source !== 'failover') ?? inOrder[0])?.at ?? 0 },
     ...{ to, items: inOrder, faults: 'own' in of ? ownFaults(of) : [] },
+    linkTroubles: troubles.filter(({ since, until }) => since <= (to ?? since) && until >= of.from),
     ...('winner' in of ? { before: of.before, after: of.winner } : { before: null, after: null }),
   };
 }

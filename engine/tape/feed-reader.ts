@@ -198,7 +198,8 @@ export class FeedReader {
 
   #ask({ at, nodeId }: NodeItem, term: number): Draft {
     const isIts = ({ winner, isLost, candidates, from, to }: ElectionDraft) => {
-      if (winner !== null) return term <= winner.term && at - from < ASKS_APART_MS;
+      if (winner !== null)
+        return term <= winner.term && (at - from < ASKS_APART_MS || at - (to ?? at) < NEAR_MS);
       if (isLost) return true;
       return to === null ? at - (candidates.get(nodeId) ?? from) < ASKS_APART_MS : at - to < NEAR_MS;
     };
@@ -211,8 +212,10 @@ export class FeedReader {
 
   #won({ at, nodeId }: NodeItem, term: number): Draft {
     this.#returned(nodeId, at);
-    const known = this.#elections.at(-1);
-    if (known?.winner?.leaderId === nodeId && known.winner.term === term) return known;
+    const known = this.#elections.findLast(
+      ({ winner }) => winner?.leaderId === nodeId && winner.term === term,
+    );
+    if (known !== undefined) return known;
     const open = this.#elections.findLast(
       ({ winner, isLost, candidates }) => winner === null && (isLost || candidates.has(nodeId)),
     );

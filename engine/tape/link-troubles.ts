@@ -2,6 +2,7 @@
 import type { LinkEffect, LinkFault } from '../control/faults.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { OutlineMark } from './outline.ts';
+import type { FeedItem } from './picture.ts';
 
 /** What was done to messages from one node to another, from `since` until before `until`. Milliseconds since 1970. */
 export interface LinkTrouble {
@@ -19,7 +20,8 @@ interface Way {
   at: number;
 }
 
-export function linkTroublesIn(marks: readonly OutlineMark[]): readonly LinkTrouble[] {
+/** `marks`: in order of time. */
+export function linkTroublesIn(marks: readonly (OutlineMark | FeedItem)[]): readonly LinkTrouble[] {
   const troubles: LinkTrouble[] = [];
   const inForce = new Map<NodeId, readonly LinkTrouble[]>();
   for (const mark of marks) {
@@ -68,8 +70,8 @@ function effectsOn(troubles: readonly LinkTrouble[], { from, to, at }: Way): rea
 }
 
 /** Null when the mark changes nothing about them. Faults are made by a node's process, and end with it. */
-function linkFaultsAfter(mark: OutlineMark): readonly LinkFault[] | null {
-  if (mark.source === 'process') return mark.process.state === 'paused' ? null : [];
+function linkFaultsAfter(mark: OutlineMark | FeedItem): readonly LinkFault[] | null {
+  if (mark.source === 'process') return ['paused', 'running'].includes(mark.process.state) ? null : [];
   return mark.source === 'node' && mark.event.type === 'faultsChanged' ? mark.event.faults.links : null;
 }
 

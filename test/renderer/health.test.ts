@@ -111,6 +111,13 @@ test('a disk that was made to hang stops writes before its alarm, which comes on
   expect(healthOf(hanging(0.01)).level).toBe('warn');
 });
 
+test('a node without its memory is no way between two that are cut off from each other', () => {
+  const follower = { role: 'follower', leaderId: 0 } as const;
+  const cutOff = statusItem(1, { raft: follower, faults: cutFrom(2), at: START + 1 });
+  const wiped = statusItem(3, { alarms: ['refetching'], at: START + 1 });
+  expect(healthOf(viewAfter(cutOff, wiped)).words).toBe('Nobody can lead: n3 lost entries');
+});
+
 test('two leaders of one term are not healthy', () => {
   const view = viewAfter(statusItem(2, { raft: { role: 'leader', leaderId: 2 }, at: START + 1 }));
   expect(healthOf(view)).toEqual({ level: 'bad', words: 'n1 and n2 both lead term 4' });

@@ -16,7 +16,7 @@ import { killed, processOf, START, statusItem, viewAfter } from './sample-view.t
 const RECORDED = [
   ...['first-start', 'leader-killed', 'leader-paused', 'leader-cut-off', 'follower-cut-off', 'handed-over'],
   ...['asked-in-vain', 'disk-hangs', 'disk-fails', 'no-majority', 'member-added'],
-  ...['asked-at-once', 'disks-lie', 'handed-over-late', 'paused-briefly'],
+  ...['asked-at-once', 'disks-lie', 'handed-over-late', 'paused-briefly', 'slow-election'],
 ];
 
 const CALM = { experiment: null, standstill: null, broken: null };
@@ -611,4 +611,19 @@ test('a fault that comes on top of another tells only of itself', () => {
     headline: 'n2: link with n3 cut',
     question: 'What came of the trouble on n2’s links?',
   });
+});
+
+test('on a slow link an answer belongs to the question that had arrived, and the card says what took the time', () => {
+  const { answer, steps } =
+    answers('slow-election').findLast(({ episode }) => episode.kind === 'election') ?? {};
+  expect(answer).toBe(
+    'In term 2 too few votes reached n1 in time. n1 was the first whose votes made a majority.',
+  );
+  const told = steps?.map(({ text }) => text).join('\n') ?? '';
+  const waits = [...told.matchAll(/answered (\d+) ms later/g)].map(([, ms]) => Number(ms));
+  expect(Math.min(...waits)).toBeGreaterThanOrEqual(400);
+  expect(told).not.toContain('Nobody answered');
+  expect(told).toContain(
+    'n1 got no further before its time ran out: a slowed link held question and answer back for 800 ms.',
+  );
 });

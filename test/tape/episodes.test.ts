@@ -82,7 +82,13 @@ it('who asks in vain after an election is told who answered', () => {
     said(2, 3, { type: 'leaderElected', term: 4, leaderId: 3, votes: [3, 4, 5] }),
     said(3, 2, { ...votes, reason: '', rule: 'E2' }),
   ];
-  const facts = electionFacts({ items, before: null, cause: null, from: 1 } as unknown as Episode);
+  const facts = electionFacts({
+    items,
+    before: null,
+    cause: null,
+    from: 1,
+    linkTroubles: [],
+  } as unknown as Episode);
   expect(facts.campaigns[0]?.answers).toMatchObject([{ voter: 2, granted: true }]);
   // One that was paused answers what was asked long ago.
   const woken = said(2500, 4, { ...votes, granted: false, reason: '', rule: 'E2' });
@@ -90,6 +96,7 @@ it('who asks in vain after an election is told who answered', () => {
     items: [...items, woken],
     before: null,
     cause: null,
+    linkTroubles: [],
     from: 1,
   } as unknown as Episode);
   expect(again.campaigns[0]?.answers).toHaveLength(1);
@@ -276,4 +283,22 @@ it('a fault of a disk that raised no alarm is not why its leader handed over', (
   expect(
     causeIn(feed.filter((item) => item.source !== 'node' || item.event.type !== 'alarmRaised')),
   ).toBeUndefined();
+});
+
+it('a long election stays one when somebody asks in the moment in which it is won', () => {
+  const feed = recordedFeed('leader-killed');
+  const isOf = (type: string) => (item: FeedItem) => item.source === 'node' && item.event.type === type;
+  const [asked, elected] = [feed.findLast(isOf('electionStarted')), feed.find(isOf('leaderElected'))] as [
+    FeedItem,
+    FeedItem,
+  ];
+  const slow = feed.map((item) =>
+    item.at > asked.at ? { ...item, at: item.at + (item === elected ? 6010 : 6000) } : item,
+  );
+  const late = { ...asked, id: 9999, nodeId: 2, at: elected.at + 6005 } as FeedItem;
+  expect(
+    episodesOf([...slow, late])
+      .filter(({ kind }) => kind === 'election')
+      .map(outline),
+  ).toEqual(['election 3>1']);
 });

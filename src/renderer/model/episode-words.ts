@@ -1,5 +1,6 @@
 // Describes an episode in one line: its result, or what is happening while it has not ended.
 import { diskFaultWords } from '../../../engine/control/faults.ts';
+import { WIPED } from '../../../engine/control/process-view.ts';
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
 import { electionFacts, failedSuccessorIn, type LeaderEnd } from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
@@ -44,7 +45,7 @@ export function endWords(end: LeaderEnd, cause: Episode | null): string {
       return 'was paused';
     case 'handedOver': {
       const why = end.alarm === null ? '' : `: ${alarmWords(end.alarm)}`;
-      return `handed over to ${nodeName(end.target)}${why}`;
+      return `${end.isInVain ? 'tried to hand' : 'handed'} over to ${nodeName(end.target)}${why}`;
     }
     case 'lostQuorum': {
       const others = end.active.slice(1).map(nodeName);
@@ -164,10 +165,14 @@ function outageHeadline(episode: Episode): Headline {
   const how = state === 'unreachable' ? 'out of reach' : begin === 'pause' ? paused : 'down';
   // Before a pause, the exit is that of an earlier process.
   const why = exit == null || begin === 'pause' ? '' : `: ${firstReason(exit.reason)}`;
+  const wiped = items.flatMap((item) =>
+    item.source === 'process' && item.process.exit?.reason === WIPED ? item.nodeId : [],
+  );
+  const emptied = wiped.length === 0 ? '' : `. The folder of ${namesOf(wiped)} was emptied`;
   const removed = namesOf(removedIn(episode));
   if (removed !== '')
     return { text: `${names} ${was} ${how}${why}. ${removed} left the cluster`, tone: 'plain' };
-  return { text: `${names} ${was} ${how} ${outageSpan(episode, to)}${why}`, tone: 'plain' };
+  return { text: `${names} ${was} ${how} ${outageSpan(episode, to)}${why}${emptied}`, tone: 'plain' };
 }
 
 function faultHeadline({ faults, from, to }: Episode): Headline {

@@ -41,7 +41,7 @@ export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | nul
   // A leader sends them what they have lost, and then they vote again. [E11] [E14]
   const isLed = running.some(({ status }) => status?.raft.role === 'leader');
   const forgetful = isLed ? [] : withAlarm(running, ['refetching']);
-  if (!canDoWithout(forgetful)) {
+  if (!running.some((leader) => !forgetful.includes(leader) && hasMajority(leader, forgetful))) {
     const lost = `${namesOf(forgetful)} lost entries`;
     const reason = `${lost}, and may not vote until a leader has sent them again`;
     return { cause: 'memory', words: `Nobody can lead: ${lost}`, reason };
@@ -49,7 +49,8 @@ export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | nul
   const alarmed = withAlarm(running, ['noSpace', 'diskHung']);
   const unable = running.filter((node) => alarmed.includes(node) || node.disk.some(stopsEveryWrite));
   if (canDoWithout([...forgetful, ...unable])) return null;
-  const reason = `disks are full or do not answer on ${namesOf(unable)}, and the others are no majority`;
+  const others = unable.length < running.length ? ', and the others are no majority' : '';
+  const reason = `disks are full or do not answer on ${namesOf(unable)}${others}`;
   return { cause: 'disks', words: `Writes wait for disks: ${namesOf(unable)}`, reason };
 }
 

@@ -137,7 +137,7 @@ function questionOf(
   const name = nodeName(after.leaderId);
   const leads = !episodes.some(({ kind, from }) => kind === 'election' && from > episode.from);
   const others =
-    facts.end?.how === 'handedOver' && before !== null
+    facts.end?.how === 'handedOver' && facts.end.target === after.leaderId && before !== null
       ? ` in place of ${nodeName(before.leaderId)}`
       : rival === null
         ? ''
@@ -175,7 +175,7 @@ function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: C
 function decisive(
   winner: NodeId,
   rival: NodeId | null,
-  { end, logEnds, campaigns }: ElectionFacts,
+  { end, logEnds, campaigns, votes }: ElectionFacts,
 ): string | null {
   if (end?.how === 'handedOver' && end.target === winner) {
     return 'The leader chose it: it brought its successor level, then asked it to take over at once.';
@@ -191,14 +191,14 @@ function decisive(
     const more = `${name} had ${moreWords(own, other)}, which ${nodeName(rival)} lacked.`;
     return yielded === null ? more : `${yielded}: ${more}`;
   }
+  const failed = failedTerm(campaigns);
+  if (failed !== null) return `${failed} ${name} was the first whose votes made a majority.`;
   if (yielded !== null) return `${yielded}: their logs ended alike, and ${name} has the smaller number.`;
   const inVain = campaigns.filter(({ candidate, answers }) => candidate === winner && answers.length === 0);
   if (inVain.length > 2)
-    return `${name} asked ${count(inVain.length)} times in vain, and was then the first whom a majority answered.`;
-  const split = splitVote(campaigns);
-  if (split !== null) return `${split} ${name} was the first to ask again.`;
+    return `${name} asked ${count(inVain.length)} times in vain, and was then the first whose votes made a majority.`;
   if (rival === null || own === undefined || other === undefined)
-    return campaigns.length === 0
+    return votes.length === 0
       ? 'These nodes do not tell why they voted as they did.'
       : `${name} was the first to have the votes of a majority.`;
   const logs =
@@ -207,7 +207,9 @@ function decisive(
       : `${nodeName(rival)}’s log was more up to date, but a majority voted without it`;
   if (isFirst(winner, rival, campaigns)) return `${logs}, and ${name} asked first.`;
   const refusal = refusalOf(rival, campaigns);
-  if (refusal === undefined) return `${logs}, and ${name} was the first to have a majority.`;
+  const first = campaigns.find(({ candidate }) => candidate === winner || candidate === rival);
+  if (refusal === undefined || first?.candidate !== rival)
+    return `${logs}, and ${name} was the first to have a majority.`;
   return `${logs}. ${nodeName(rival)} asked first, but ${nodeName(refusal.voter)} refused: ${refusal.reason}.`;
 }
 
@@ -218,18 +220,19 @@ function hasYielded(rival: NodeId, winner: NodeId, campaigns: readonly Campaign[
   return last.answers.length > 0 && refusalOf(rival, campaigns) === undefined;
 }
 
-/** Two took votes from each other, and neither had a majority. */
-function splitVote(campaigns: readonly Campaign[]): string | null {
+/** The first term that was begun and brought no leader: candidates took votes from each other, or too few came back. */
+function failedTerm(campaigns: readonly Campaign[]): string | null {
   const elections = campaigns.filter(({ preVote }) => !preVote);
-  const isLast = (term: number) => elections.every((other) => other.term <= term);
-  for (const { term } of elections) {
-    const rivals = elections
-      .filter((other) => other.term === term)
-      .map(({ candidate }) => nodeName(candidate));
-    if (rivals.length > 1 && !isLast(term))
-      return `In term ${term} the votes were split between ${listed(rivals)}.`;
-  }
-  return null;
+  const terms = [...new Set(elections.map(({ term }) => term))].sort((left, right) => left - right);
+  const [term] = terms;
+  if (terms.length < 2) return null;
+  const names = elections.filter((other) => other.term === term).map(({ candidate }) => nodeName(candidate));
+  const first =
+    names.length > 1
+      ? `In term ${term} the votes were split between ${listed(names)}`
+      : `In term ${term} too few votes reached ${names[0]} in time`;
+  const more = terms.length - 2;
+  return `${first}${more === 0 ? '' : `, and ${many(more, 'further term')} brought no leader either`}.`;
 }
 
 /** Of those that somebody answered: who was cut off asked in vain. */

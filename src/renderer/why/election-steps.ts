@@ -124,8 +124,12 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
 /** Why nothing came of a yes. Those that are told here may have arrived too late, or never. */
 function gaveUpWords({ candidate, answers, gaveUp, isRepeated }: Campaign): string {
   if (!answers.some(({ granted }) => granted)) return '';
-  if (gaveUp === null)
-    return isRepeated ? ` ${nodeName(candidate)} did not hear yes from a majority in time.` : '';
+  if (gaveUp === null) {
+    const delayMs = Math.max(...answers.map((answer) => (answer.granted ? answer.delayMs : 0)));
+    const slow =
+      delayMs === 0 ? '' : `: a slowed link held question and answer back for ${spanWords(delayMs)}`;
+    return isRepeated ? ` ${nodeName(candidate)} got no further before its time ran out${slow}.` : '';
+  }
   const { reason, yieldedTo } = gaveUp;
   const why =
     yieldedTo === null
@@ -167,11 +171,11 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
       ? `${listed(voters)} agreed as well, but others had made a majority before that arrived.`
       : voteWords(voters, answer, campaign);
   });
-  const no = together(refused, (answer, voters) =>
-    hasAgreed(answer)
-      ? `Before that ${listed(voters)} had refused: ${refusalWords(answer, campaign)}.`
-      : `${listed(voters)} refused: ${refusalWords(answer, campaign)}.`,
-  );
+  const no = together(refused, (answer, voters) => {
+    const [names, why] = [listed(voters), refusalWords(answer, campaign)];
+    if (!hasAgreed(answer)) return `${names} refused: ${why}.`;
+    return isLast(answer) ? `Later ${names} refused: ${why}.` : `Before that ${names} had refused: ${why}.`;
+  });
   return [...yes, ...no].join(' ');
 }
 

@@ -100,7 +100,7 @@ export function explainFault(episode: Episode, context: Context): Explanation {
     faultyIn([episode, ...during], 'disk').length === 1 &&
     !during.some((other) => other.kind === 'outage' && other.cause?.id !== episode.id);
   const rule =
-    disks.length === 0 || isAlone
+    disks.length === 0 || isAlone || during.some(({ cause }) => cause?.id === episode.id)
       ? ''
       : ' But a write waits until a majority has it on disk, and other nodes were in trouble too.';
   const { standstill } = context;
