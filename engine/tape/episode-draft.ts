@@ -70,9 +70,13 @@ export function hasEnded({ items, cause }: ElectionDraft, leaderId: NodeId): boo
 export function lateOutage(election: ElectionDraft, outages: readonly OutageDraft[]): Draft | null {
   const { before, to } = election;
   if (before === null || to === null || hasEnded(election, before.leaderId)) return null;
-  const isIts = ({ begin, nodes, from }: OutageDraft) =>
-    begin === 'end' && nodes.has(before.leaderId) && from >= to && from - to < NEAR_MS;
-  return outages.find(isIts) ?? null;
+  const isDeath = (item: FeedItem) =>
+    item.source === 'process' && item.nodeId === before.leaderId && item.process.state === 'crashed';
+  return (
+    outages.find(({ items }) =>
+      items.some((item) => isDeath(item) && item.at >= to && item.at - to < NEAR_MS),
+    ) ?? null
+  );
 }
 
 /** The leader handed over because it was asked to, and not because of an alarm among `others`. */

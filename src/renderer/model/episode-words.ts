@@ -4,6 +4,7 @@ import { WIPED } from '../../../engine/control/process-view.ts';
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
 import { electionFacts, failedSuccessorIn, type LeaderEnd } from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
+import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { alarmWords } from './alarm-words.ts';
 import { nodeName } from './appearance.ts';
 import { type Sentence, sentenceOf } from './event-sentences.ts';
@@ -143,11 +144,19 @@ function openOutageWords(episode: Episode): string {
     const [is, was] = ids.length === 1 ? ['is', 'was'] : ['are', 'were'];
     if (state === 'starting' || state === 'running')
       return `${namesOf(ids)} ${was} away, and ${is} ${state} again by now`;
-    const last = episode.items.findLast(({ source, nodeId }) => source === 'process' && nodeId === ids[0]);
-    const exit = last?.source === 'process' && state !== 'paused' ? last.process.exit : null;
-    return `${namesOf(ids)} ${is} ${state}${exit === null ? '' : `: ${firstReason(exit.reason)}`}`;
+    const lasts = ids.map((id) =>
+      episode.items.findLast(({ source, nodeId }) => source === 'process' && nodeId === id),
+    );
+    return `${namesOf(ids)} ${is} ${state}${state === 'paused' ? '' : reasonsIn(lasts)}`;
   });
   return sentences.join('. ');
+}
+
+/** Why these processes ended, behind a colon; empty where that is not told. */
+function reasonsIn(items: readonly (FeedItem | undefined)[]): string {
+  const exits = items.flatMap((item) => (item?.source === 'process' ? (item.process.exit ?? []) : []));
+  const reasons = [...new Set(exits.map(({ reason }) => firstReason(reason)))];
+  return reasons.length === 0 ? '' : `: ${reasons.join(', ')}`;
 }
 
 function outageHeadline(episode: Episode): Headline {
@@ -159,12 +168,15 @@ function outageHeadline(episode: Episode): Headline {
   if (begin === 'start')
     return { text: to === null ? `${names} ${is} starting` : `${names} started`, tone: 'good' };
   if (to === null) return { text: openOutageWords(episode), tone: 'bad' };
-  const { exit, state } = first?.process ?? {};
+  const state = first?.process.state;
   const hasDied = items.some((item) => item.source === 'process' && item.process.state === 'crashed');
   const paused = hasDied ? 'paused and then down' : 'paused';
   const how = state === 'unreachable' ? 'out of reach' : begin === 'pause' ? paused : 'down';
   // Before a pause, the exit is that of an earlier process.
-  const why = exit == null || begin === 'pause' ? '' : `: ${firstReason(exit.reason)}`;
+  const firsts = [...outageStates(episode).keys()].map((id) =>
+    items.find(({ source, nodeId }) => source === 'process' && nodeId === id),
+  );
+  const why = begin === 'pause' ? '' : reasonsIn(firsts);
   const wiped = items.flatMap((item) =>
     item.source === 'process' && item.process.exit?.reason === WIPED ? item.nodeId : [],
   );

@@ -135,7 +135,10 @@ function questionOf(
       : `Why did nobody let ${asked} lead?`;
   }
   const name = nodeName(after.leaderId);
-  const leads = !episodes.some(({ kind, from }) => kind === 'election' && from > episode.from);
+  const leads = !episodes.some(
+    (other) =>
+      other.kind === 'election' && other.from > episode.from && (other.after !== null || other.to === null),
+  );
   const others =
     facts.end?.how === 'handedOver' && facts.end.target === after.leaderId && before !== null
       ? ` in place of ${nodeName(before.leaderId)}`
@@ -163,10 +166,12 @@ function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: C
   if (asked === '') return why === '' ? 'Nobody has asked for votes yet.' : `Nobody can be elected${why}.`;
   const isUntold = facts.campaigns.length === 0;
   const isLate = facts.campaigns.some(
-    ({ preVote, answers }) => !preVote && answers.some(({ granted }) => granted),
+    ({ preVote, isRepeated, answers }) => !preVote && isRepeated && answers.some(({ granted }) => granted),
   );
   if (isLate && why === '')
     return `${asked} asked for votes, and too few came back in time. A vote must reach the voter’s disk first, and then the candidate.`;
+  if (isAnswered && to === null && why === '')
+    return `${asked} asked for votes, and nobody has a majority yet.`;
   if (isAnswered || isUntold) return `${asked} asked for votes, and too few said yes${why}.`;
   return `${asked} asked for votes, and nobody ${to === null && why === '' ? 'has answered yet' : 'answered'}${why}.`;
 }
