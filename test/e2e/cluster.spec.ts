@@ -74,7 +74,7 @@ test('kill the leader, watch the failover, and play it from a file', async ({ de
   expect(await panel.run('get survivor')).toContain('"yes"');
   const findings = window.getByTestId('experiment');
   await expect(findings).toContainText(`n${after.nodeId} took over. Nothing acknowledged was lost.`);
-  await expect(findings).toContainText(/Writes stopped for \d+ ms\. All \d+ were read back\./);
+  await expect(findings).toContainText(/Writes stopped for [\d.]+ m?s\. All [\d,]+ were read back\./);
   await window.getByRole('tab', { name: 'Events' }).click();
   const election = window
     .getByTestId('events')
@@ -86,7 +86,7 @@ test('kill the leader, watch the failover, and play it from a file', async ({ de
     new RegExp(`^Why does n${after.nodeId} lead`),
   );
   await expect(why).toContainText(
-    /For [\d.]+ m?s no write was acknowledged\. .*Of \d+ acknowledged writes none was lost\./,
+    /For [\d.]+ m?s no write was acknowledged\. .*Of [\d,]+ acknowledged writes none was lost\./,
   );
   await expect(window.getByTestId('log')).toContainText(/committed up to [\d,]+/);
   await window.getByRole('tab', { name: 'Messages' }).click();
