@@ -108,6 +108,8 @@ export function reconciled(nodes: readonly NodeView[]): readonly NodeView[] {
       const end = (logTerms[position + 1]?.[0] ?? lastIndex + 1) - 1;
       ends.set(term, Math.max(end, ends.get(term) ?? 0));
     }
+    // One without an entry of this term has its commit from an earlier leader.
+    if (logTerms.at(-1)?.[1] !== currentTerm) continue;
     commits.set(currentTerm, Math.max(commitIndex, commits.get(currentTerm) ?? 0));
   }
   const leader = leaderOf({ nodes })?.status ?? null;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FollowerProgress } from '../../engine/control/node-status.ts';
+import type { FollowerProgress, NodeStatus } from '../../engine/control/node-status.ts';
 import { leaderOf } from '../../engine/tape/leader.ts';
 import type { ClusterItem, ClusterView, FailoverGap, RateSample } from '../../engine/tape/picture.ts';
 import { FAILOVERS_MAX, FEED_MAX, SAMPLES_MAX } from '../../engine/tape/picture.ts';
@@ -312,4 +312,24 @@ it('a change of members that a node passes through while it catches up is no new
   });
   const view = viewOf(committed(50), told(2, 20), told(1, 51), committed(51), told(2, 51));
   expect(view.feed.map(({ nodeId }) => nodeId)).toEqual([1, 2]);
+});
+
+it('a leader is not given entries because a node has committed more under an earlier one', () => {
+  const said = (nodeId: number, raft: Partial<NodeStatus['raft']>): ClusterItem => {
+    const status = sampleStatus(nodeId, { role: nodeId === 2 ? 'leader' : 'follower', term: 2, leaderId: 2 });
+    return { type: 'status', status: { ...status, raft: { ...status.raft, ...raft } } };
+  };
+  const view = viewOf(
+    said(2, {
+      lastIndex: 12,
+      commitIndex: 12,
+      lastLogTerm: 2,
+      logTerms: [
+        [1, 1],
+        [12, 2],
+      ],
+    }),
+    said(1, { lastIndex: 81, commitIndex: 81, lastLogTerm: 1, logTerms: [[1, 1]] }),
+  );
+  expect(leaderOf(view)?.status?.raft).toMatchObject({ lastIndex: 12, commitIndex: 12 });
 });
