@@ -2,7 +2,7 @@
 // What the nodes say of one entry, put together.
 import { expect, test } from 'vitest';
 import type { EntriesRead, EntryLife } from '../../engine/control/entry-view.ts';
-import { knownEntry } from '../../src/renderer/log/entry-life.ts';
+import { commitMs, historyOf, knownEntry } from '../../src/renderer/log/entry-life.ts';
 
 function answer(nodeId: number, life: Partial<EntryLife>, term = 5) {
   const entry = { index: 9, term, kind: 'command', sizeBytes: 52, words: 'set "colour" = "black"' } as const;
@@ -97,4 +97,15 @@ test('of two leaders, the one that sent an entry first tells when', () => {
   const former = answer(2, { received: 1000, followers: followers(3, 1000.5) });
   const known = knownEntry([next, former, answer(3, { received: 1002 })], { index: 9, term: 5 });
   expect(known?.rows[2]).toMatchObject({ sent: 1000.5, received: 1002, acknowledged: 1400 });
+});
+
+test('how long the commit took is said only when the leader that proposed it has told', () => {
+  const leader = { nodeId: 1, life: { received: 1000, committed: 1003, followers: [] } };
+  const late = { nodeId: 2, life: { received: 2500, committed: 2900, followers: [] } };
+  const forgetful = { nodeId: 1, life: { ...leader.life, committed: null } };
+  expect([[leader, late], [late], [forgetful, late]].map((said) => commitMs(historyOf(said), 1))).toEqual([
+    3,
+    null,
+    null,
+  ]);
 });

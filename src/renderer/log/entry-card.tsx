@@ -5,7 +5,7 @@ import { bytes, count, listed, milliseconds } from '../model/figures.ts';
 import { NodeTag } from '../parts/node-tag.tsx';
 import { useAttached, useCluster, useTape } from '../store/panel-context.tsx';
 import { showsOwnCluster } from '../store/tape-cursor.ts';
-import { type EntryHistory, historyAt, type LifeRow } from './entry-life.ts';
+import { commitMs, type EntryHistory, historyAt, isFromBeginning, type LifeRow } from './entry-life.ts';
 import { isCommitted, type Logs, termAt } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
 import { useEntry, usePastHistory } from './use-entry.ts';
@@ -64,11 +64,15 @@ function Facts({ index, term, holders, nodeIds, isCommitted }: FactsProps) {
   // The nodes say what they know now.
   const said = entry && at !== null ? historyAt(entry, at) : entry;
   const history = past === null || past.firstAt === null ? (said ?? past) : past;
-  const { committed: committedAt, firstAt = null } = history ?? {};
+  const firstAt = history?.firstAt ?? null;
+  const author = useTape(
+    ({ outline }) => outline?.spans.findLast((span) => span.role === 'leader' && span.term === term)?.nodeId,
+  );
+  const tookMs = history ? commitMs(history, author) : null;
   // Newer than what the nodes say of their logs ten times a second.
   const { committed, rows = [] } = past ?? said ?? {};
   const isDone = isCommitted || committed !== undefined;
-  const after = isDone && committedAt && firstAt ? ` after ${milliseconds(committedAt - firstAt)}` : '';
+  const after = isDone && tookMs !== null ? ` after ${milliseconds(tookMs)}` : '';
   const having = rows.flatMap(({ nodeId, received }) => (received === undefined ? [] : nodeId));
   const where = listed([...new Set([...holders, ...having])].sort((a, b) => a - b).map(nodeName));
   const facts = `${isDone ? 'committed' : 'not committed'}${after}, on ${where}.`;
@@ -84,7 +88,7 @@ function Facts({ index, term, holders, nodeIds, isCommitted }: FactsProps) {
       {silence === NOT_TOLD || entry === undefined || history === null ? null : firstAt === null ? (
         <p className="mt-2 text-dim">{SUMMED_UP}</p>
       ) : (
-        <Life history={history} firstAt={firstAt} />
+        <Life history={history} firstAt={firstAt} isWhole={isFromBeginning(history, author)} />
       )}
     </>
   );
@@ -106,10 +110,12 @@ const SUMMED_UP =
 
 const STEPS = ['sent', 'received', 'synced', 'acknowledged', 'applied'] as const satisfies (keyof LifeRow)[];
 
-function Life({ history, firstAt }: { history: EntryHistory; firstAt: number }) {
+function Life({ history, firstAt, isWhole }: { history: EntryHistory; firstAt: number; isWhole: boolean }) {
   return (
     <table className="mt-2 w-full text-right">
-      <caption className="mb-1 text-left text-small text-faint">Milliseconds since the first of it</caption>
+      <caption className="mb-1 text-left text-small text-faint">
+        Milliseconds since {isWhole ? 'it was proposed' : 'the first step that is still known'}
+      </caption>
       <thead>
         <tr className="text-small text-faint">
           <th scope="col" className="text-left font-normal">

@@ -18,6 +18,8 @@ export interface EntryHistory {
   /** By node. */
   rows: readonly LifeRow[];
   committed?: EntryMoment | undefined;
+  /** Who has it as committed and does not know since when. */
+  forgetful: readonly NodeId[];
   /** When it was first sent or received, from which the others are counted. Null when that is not known any more. */
   firstAt: number | null;
   /** It is not committed yet, or not applied by every node. */
@@ -82,8 +84,27 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
   const firstAt = isForgotten ? null : firstOf(rows.flatMap((row) => [row.sent, row.received]));
   return {
     ...{ rows, committed, firstAt: firstAt ?? null },
+    forgetful: said.flatMap(({ nodeId, life }) => (life.committed === null ? nodeId : [])),
     isUnderWay: committed === undefined || said.some(({ life }) => life.applied === undefined),
   };
+}
+
+/**
+ * Whether `firstAt` is when the entry was proposed. `author`: who led its term; undefined where that is not known. Others have
+ * got it later, and hear later of its commit.
+ */
+export function isFromBeginning({ rows }: EntryHistory, author: NodeId | undefined): boolean {
+  return (
+    author === undefined ||
+    rows.some(({ nodeId, received }) => nodeId === author && typeof received === 'number')
+  );
+}
+
+/** Milliseconds from its proposal to its commit; null unless its author has told. */
+export function commitMs(history: EntryHistory, author: NodeId | undefined): number | null {
+  const { committed, firstAt, forgetful } = history;
+  const isTold = isFromBeginning(history, author) && !forgetful.includes(author ?? 0);
+  return isTold && typeof committed === 'number' && firstAt !== null ? committed - firstAt : null;
 }
 
 /** What had become of it at a moment, in milliseconds since 1970. */

@@ -61,7 +61,9 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   await page.getByTestId('timeline').press('Escape');
   await page.getByLabel('Go to entry').fill('5');
   await page.getByLabel('Go to entry').press('Enter');
-  await expect(page.getByTestId('entry')).toContainText('Milliseconds since the first of it');
+  await expect(page.getByTestId('entry')).toContainText(
+    'Milliseconds since the first step that is still known',
+  );
 
   await page.getByRole('tab', { name: 'Log' }).click();
   await page.getByRole('slider', { name: 'Place in the whole log' }).press('Home');
