@@ -3,7 +3,7 @@
 import type { Alarm } from '../control/node-status.ts';
 import type { LogEnd, NodeId } from '../raft/types.ts';
 import type { Episode } from './episodes.ts';
-import { delayMsOn } from './link-troubles.ts';
+import { delayMsOn, wasCut } from './link-troubles.ts';
 import type { FailoverGap, FeedItem } from './picture.ts';
 
 export interface Answer {
@@ -17,6 +17,8 @@ export interface Answer {
   logEnd: LogEnd;
   /** By so much faults slowed the question and this answer, together. */
   delayMs: number;
+  /** The link back to the candidate was cut. */
+  isLost: boolean;
 }
 
 /** One node asks all others for votes, or for pre-votes before it raises its term. */
@@ -72,6 +74,7 @@ const LATE_MS = 500;
 
 export function electionFacts(episode: Episode): ElectionFacts {
   const campaigns: (Campaign & { answers: Answer[] })[] = [];
+  const { linkTroubles: troubles } = episode;
   const candidates = new Set<NodeId>();
   const logEnds = new Map<NodeId, LogEnd>();
   let winner: NodeId | null = null;
@@ -102,15 +105,14 @@ export function electionFacts(episode: Episode): ElectionFacts {
       logEnds.set(nodeId, logEnd);
     } else if (event.type === 'voteCast') {
       const { granted, reason, rule, logEnd } = event;
-      const [thereMs, backMs] = [
-        delayMsOn(episode.linkTroubles, { from: event.candidate, to: nodeId, at }),
-        delayMsOn(episode.linkTroubles, { from: nodeId, to: event.candidate, at }),
-      ];
+      const back = { from: nodeId, to: event.candidate, at };
+      const thereMs = delayMsOn(troubles, { from: event.candidate, to: nodeId, at });
+      const way = { delayMs: thereMs + delayMsOn(troubles, back), isLost: wasCut(troubles, back) };
       const asked = campaignAnswered(campaigns, event, at - thereMs);
       // A node that was paused votes late, and changes nothing. Others may still be asked in vain.
       const isLate = event.candidate === winner || at - (asked?.at ?? at) > LATE_MS;
       if (winner !== null && isLate) continue;
-      asked?.answers.push({ at, voter: nodeId, granted, reason, rule, logEnd, delayMs: thereMs + backMs });
+      asked?.answers.push({ at, voter: nodeId, granted, reason, rule, logEnd, ...way });
       if (winner === null) logEnds.set(nodeId, logEnd);
     } else if (event.type === 'roleChanged' && event.to === 'follower' && event.from !== 'leader') {
       const own = campaigns.findLast(({ candidate }) => candidate === nodeId);

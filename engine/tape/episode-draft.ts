@@ -66,6 +66,11 @@ export function hasEnded({ items, cause }: ElectionDraft, leaderId: NodeId): boo
   );
 }
 
+/** A majority has given up its leader, and said so in pre-votes. */
+export function beginsTerm(item: FeedItem): boolean {
+  return item.source === 'node' && item.event.type === 'roleChanged' && item.event.to === 'candidate';
+}
+
 /** The death of its old leader, where the others had replaced it before that was known. */
 export function lateOutage(election: ElectionDraft, outages: readonly OutageDraft[]): Draft | null {
   const { before, to } = election;
@@ -108,6 +113,8 @@ export function nearestDraft(item: FeedItem, drafts: readonly Draft[]): Draft | 
   let nearestMs = Number.POSITIVE_INFINITY;
   for (const draft of drafts) {
     if (draft.kind === 'other' || !isNear(draft, item.at)) continue;
+    // Nothing comes of a fault before it is made.
+    if (draft.kind === 'fault' && item.at < draft.from) continue;
     if (nodes.length > 0 && !nodes.some((id) => draft.nodes.has(id))) continue;
     const apartMs = draft.items.reduce((least, { at }) => Math.min(least, Math.abs(at - item.at)), nearestMs);
     if (nodes.length === 0 && apartMs >= NEAR_MS) continue;

@@ -1,6 +1,7 @@
 // Reads the feed in order of time and sorts it into episodes, by what begins and what ends one.
 import type { NodeId, RaftEvent } from '../raft/types.ts';
 import {
+  beginsTerm,
   type Draft,
   draft,
   type ElectionDraft,
@@ -138,8 +139,9 @@ export class FeedReader {
 
   #outage(begin: OutageDraft['begin'], at: number): OutageDraft {
     const last = this.#outages.at(-1);
-    const apartMs = begin === 'start' ? STARTS_APART_MS : NEAR_MS / 3;
-    if (last?.begin === begin && at - (last.items.at(-1)?.at ?? 0) < apartMs) return last;
+    const isTogether = ({ from, items }: Draft) =>
+      begin === 'start' ? at - from < STARTS_APART_MS : at - (items.at(-1)?.at ?? 0) < NEAR_MS / 3;
+    if (last?.begin === begin && isTogether(last)) return last;
     const outage = { ...draft('outage', at), begin, missing: new Map() };
     this.#all.push(outage);
     this.#outages.push(outage);
@@ -230,8 +232,8 @@ export class FeedReader {
   /** The present leader is lost, or about to be. */
   #end(at: number): Draft {
     // Others may have noticed a little earlier. Who has long been cut off asks for votes for another reason.
-    const isThis = ({ winner, to, isLost, from }: ElectionDraft) =>
-      winner === null && to === null && (isLost || at - from < NEAR_MS);
+    const isThis = ({ winner, to, isLost, from, items }: ElectionDraft) =>
+      winner === null && to === null && (isLost || at - from < NEAR_MS || items.some(beginsTerm));
     const election = this.#elections.findLast(isThis) ?? this.#election(at);
     election.isLost = true;
     return election;
@@ -350,7 +352,7 @@ export class FeedReader {
     if (election.cause !== null || isHandedOverFreely(election, loose)) return;
     if (winner !== null || isLost) {
       const isCause = (fault: FaultDraft) =>
-        isNear(fault, from) &&
+        (isNear(fault, from) || isNear(fault, to ?? from)) &&
         fault.from <= (to ?? fault.from) &&
         before !== null &&
         this.#disables(fault, before.leaderId);
@@ -359,7 +361,8 @@ export class FeedReader {
     }
     // A node that is cut off asks for votes in vain until its links are back. That belongs to the fault.
     const fault = this.#faults.findLast(
-      (other) => isNear(other, from) && [...candidates.keys()].some((id) => other.nodes.has(id)),
+      (other) =>
+        other.from <= from && isNear(other, from) && [...candidates.keys()].some((id) => other.nodes.has(id)),
     );
     if (fault !== undefined) fault.items.push(...election.items.splice(0));
   }

@@ -16,7 +16,14 @@ import { killed, processOf, START, statusItem, viewAfter } from './sample-view.t
 const RECORDED = [
   ...['first-start', 'leader-killed', 'leader-paused', 'leader-cut-off', 'follower-cut-off', 'handed-over'],
   ...['asked-in-vain', 'disk-hangs', 'disk-fails', 'no-majority', 'member-added'],
-  ...['asked-at-once', 'disks-lie', 'handed-over-late', 'paused-briefly', 'slow-election'],
+  ...[
+    'asked-at-once',
+    'disks-lie',
+    'handed-over-late',
+    'paused-briefly',
+    'slow-election',
+    'cut-off-by-steps',
+  ],
 ];
 
 const CALM = { experiment: null, standstill: null, broken: null };
@@ -85,7 +92,7 @@ test('what an old leader has to give up is told with the election that decided i
   expect(episodes.length).toBe(2);
   const won = episodes.find(({ kind }) => kind === 'election') as Episode;
   expect(explain({ episode: won, item: null }, { ...CALM, episodes })?.steps.at(-1)).toMatchObject({
-    text: 'n3 came back and removed entries 776 to 780, which n2 did not have. No client had been told that they were done.',
+    text: 'n3 heard of the new leader and removed entries 776 to 780, which n2 did not have. No client had been told that they were done.',
     rules: ['L4'],
   });
   const own = explain({ episode: won, item: removed }, { ...CALM, episodes });
@@ -508,7 +515,7 @@ test('where disks lied, no card says that what is gone was never acknowledged', 
   );
   const lies = 'the disks of n1, n2 and n3 had called writes synced that were not';
   expect(elected?.steps.slice(-2).map(({ text }) => text)).toEqual([
-    `n2 came back and removed entry 4, which n3 did not have. A client may have been told that it was done: ${lies}.`,
+    `n2 heard of the new leader and removed entry 4, which n3 did not have. A client may have been told that it was done: ${lies}.`,
     `A promise was broken: entry 4 is gone. Raft cannot keep it when disks lie, and ${lies}.`,
   ]);
   expect(fault?.answer).toMatch(/until the power is cut.*A promise was broken afterwards: entry 4 is gone.$/);
@@ -626,4 +633,16 @@ test('on a slow link an answer belongs to the question that had arrived, and the
   expect(told).toContain(
     'n1 got no further before its time ran out: a slowed link held question and answer back for 800 ms.',
   );
+});
+
+test('a leader that is cut off link by link: each cut has its own time, and the election has its votes', () => {
+  const [first, ...others] = answers('cut-off-by-steps');
+  const [second, won] = ['fault', 'election'].map((kind) =>
+    others.find(({ episode }) => episode.kind === kind),
+  );
+  expect(first?.episode.kind).toBe('fault');
+  expect(second?.steps[0]?.text).toMatch(/^Suffers/);
+  expect(second && headlineOf(second.episode).text).toBe('n1: link with n3 cut. Over after 4.62 s');
+  expect(won?.episode.cause).toBe(second?.episode);
+  expect(won?.steps.map(({ text }) => text).join()).toMatch(/n2 asked for votes in term 3.*n3 voted for it/);
 });

@@ -81,7 +81,7 @@ function removalSteps({ before, after, from }: Episode, context: Context): reado
           ? `No client had been told that ${they} done.`
           : '';
     const text =
-      `${nodeName(item.nodeId)} came back and removed ${entries}, which ${nodeName(after.leaderId)} did not have. ${told}`.trim();
+      `${nodeName(item.nodeId)} heard of the new leader and removed ${entries}, which ${nodeName(after.leaderId)} did not have. ${told}`.trim();
     return [{ at: item.at, nodeId: null, text, rules: ['L4'] }];
   });
 }

@@ -124,18 +124,22 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
 /** Why nothing came of a yes. Those that are told here may have arrived too late, or never. */
 function gaveUpWords({ candidate, answers, gaveUp, isRepeated }: Campaign): string {
   if (!answers.some(({ granted }) => granted)) return '';
-  if (gaveUp === null) {
-    const delayMs = Math.max(...answers.map((answer) => (answer.granted ? answer.delayMs : 0)));
-    const slow =
-      delayMs === 0 ? '' : `: a slowed link held question and answer back for ${spanWords(delayMs)}`;
-    return isRepeated ? ` ${nodeName(candidate)} got no further before its time ran out${slow}.` : '';
-  }
+  if (gaveUp === null) return isRepeated ? ` ${inVainWords(nodeName(candidate), answers)}.` : '';
   const { reason, yieldedTo } = gaveUp;
   const why =
     yieldedTo === null
       ? reason.replace(/^heard/, 'it heard')
       : `${nodeName(yieldedTo)} was asking too, and went first`;
   return ` ${nodeName(candidate)} gave up before it had heard yes from a majority: ${why}.`;
+}
+
+function inVainWords(name: string, answers: readonly Answer[]): string {
+  const granted = answers.filter((answer) => answer.granted);
+  const lost = [...new Set(granted.flatMap(({ voter, isLost }) => (isLost ? nodeName(voter) : [])))];
+  if (lost.length > 0) return `What ${listed(lost)} said was lost on a cut link`;
+  const delayMs = Math.max(...granted.map((answer) => answer.delayMs));
+  if (delayMs === 0) return `That was no majority, or did not reach ${name} in time`;
+  return `${name} got no further before its time ran out: a slowed link held question and answer back for ${spanWords(delayMs)}`;
 }
 
 /** A step has the time of its question. Answers that come later than this say so. */
