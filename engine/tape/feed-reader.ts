@@ -129,11 +129,15 @@ export class FeedReader {
     return outage;
   }
 
-  /** A leader that nobody has missed goes on, and no node says anything about it. */
+  /** A leader that no majority has given up goes on, and no node says anything about it. */
   #resumed(outage: OutageDraft, nodeId: NodeId, at: number): void {
     returned(outage, nodeId, at);
     const election = this.#elections.at(-1);
-    if (election?.cause === outage && election.candidates.size === 0 && election.before?.leaderId === nodeId)
+    if (
+      election?.cause === outage &&
+      !election.items.some(beginsTerm) &&
+      election.before?.leaderId === nodeId
+    )
       this.#leads(election.before, at);
   }
 
@@ -150,13 +154,15 @@ export class FeedReader {
 
   #failover({ failover, at }: FeedItem & { source: 'failover' }): Draft | null {
     const { fromLeader, fromTerm, toTerm } = failover;
+    // Not those whose requests were given to a fault.
+    const elections = this.#elections.filter(({ items, cause }) => items.length > 0 || cause !== null);
     // The leader went on, and may have been away more than once in its term.
     if (toTerm === fromTerm)
-      return this.#elections.findLast((each) => each.winner === null && isNear(each, at)) ?? null;
+      return elections.findLast((each) => each.winner === null && isNear(each, at)) ?? null;
     const isIts = ({ before, winner }: ElectionDraft) =>
       (winner !== null && winner.term === toTerm) ||
       (before?.leaderId === fromLeader && before.term === fromTerm);
-    return this.#elections.findLast(isIts) ?? null;
+    return elections.findLast(isIts) ?? null;
   }
 
   #role(item: NodeItem, event: Event<'roleChanged'>): Draft | null {
@@ -198,11 +204,14 @@ export class FeedReader {
     return outage;
   }
 
-  #ask({ at, nodeId }: NodeItem, term: number): Draft {
-    const isIts = ({ winner, isLost, candidates, from, to }: ElectionDraft) => {
+  #ask(item: NodeItem, term: number): Draft {
+    const { at, nodeId } = item;
+    const isIts = ({ winner, isLost, candidates, from, to, cause }: ElectionDraft) => {
       if (winner !== null)
         return term <= winner.term && (at - from < ASKS_APART_MS || at - (to ?? at) < NEAR_MS);
       if (isLost) return true;
+      // Who goes on asking when a paused leader is back has a reason of its own.
+      if (to !== null && cause !== null && !beginsTerm(item)) return false;
       return to === null ? at - (candidates.get(nodeId) ?? from) < ASKS_APART_MS : at - to < NEAR_MS;
     };
     const election = this.#elections.findLast(isIts) ?? this.#election(at);

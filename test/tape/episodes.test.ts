@@ -4,6 +4,7 @@ import { electionFacts } from '../../engine/tape/election-facts.ts';
 import { type Episode, episodesOf } from '../../engine/tape/episodes.ts';
 import { FEED_MAX, type FeedItem } from '../../engine/tape/picture.ts';
 import { trimFeed } from '../../engine/tape/trim-feed.ts';
+import { sampleProcess } from '../main/sample-values.ts';
 import { recordedFeed } from './recorded-feed.ts';
 import { splitVote } from './split-vote.ts';
 
@@ -301,4 +302,34 @@ it('a long election stays one when somebody asks in the moment in which it is wo
       .filter(({ kind }) => kind === 'election')
       .map(outline),
   ).toEqual(['election 3>1']);
+});
+
+it('a leader that is resumed leads again, though one that is cut off from it asks on', () => {
+  const feed = recordedFeed('follower-cut-off');
+  const asks = feed.filter((item) => item.source === 'node' && item.event.type === 'electionStarted');
+  const [first] = asks as [FeedItem & { source: 'node' }];
+  const leaderId = first.nodeId === 1 ? 2 : 1;
+  const process = (state: 'paused' | 'running', at: number): FeedItem => ({
+    ...{ id: 9000 + at - first.at, at, source: 'process', nodeId: leaderId },
+    process: sampleProcess(leaderId, state),
+  });
+  const event = {
+    type: 'roleChanged',
+    term: 1,
+    from: 'candidate',
+    to: 'leader',
+    leaderId,
+    reason: '',
+    rule: '',
+  } as const;
+  const led: FeedItem = { id: 8000, at: first.at - 60_000, source: 'node', nodeId: leaderId, event };
+  const again = { ...first, id: 9999, at: first.at + 200 };
+  const episodes = episodesOf([
+    led,
+    ...feed.filter(({ at }) => at <= first.at),
+    process('paused', first.at + 10),
+    process('running', first.at + 100),
+    again,
+  ]);
+  expect(episodes.filter(({ kind, to }) => kind === 'election' && to === null)).toEqual([]);
 });

@@ -178,7 +178,9 @@ function outageHeadline(episode: Episode): Headline {
   );
   const why = begin === 'pause' ? '' : reasonsIn(firsts);
   const wiped = items.flatMap((item) =>
-    item.source === 'process' && item.process.exit?.reason === WIPED ? item.nodeId : [],
+    item.source === 'process' && item.process.state === 'stopped' && item.process.exit?.reason === WIPED
+      ? item.nodeId
+      : [],
   );
   const emptied = wiped.length === 0 ? '' : `. The folder of ${namesOf(wiped)} was emptied`;
   const removed = namesOf(removedIn(episode));
