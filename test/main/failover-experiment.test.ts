@@ -101,6 +101,18 @@ test('it says who leads, for how long writes stopped, and that nothing was lost;
   expect([...keys]).toEqual([['mine', 'stays']]);
 });
 
+test('a gap that turns out to be longer is told as the top bar tells it', async () => {
+  const { runner, client, happen, ended, view } = sampleCluster();
+  const { get } = client;
+  client.get = (key) => {
+    for (const gap of view().failovers) happen({ type: 'failover', failover: { ...gap, gapMs: 290 } });
+    return get(key);
+  };
+  runner.start();
+  await ended();
+  expect(view().experiment).toMatchObject({ writesStoppedMs: 290 });
+});
+
 test('an acknowledged write that is gone, and one that is changed, are counted as lost', async () => {
   const { runner, keys, onKill, ended, view } = sampleCluster();
   const takeOver = onKill.do;

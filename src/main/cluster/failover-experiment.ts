@@ -149,7 +149,8 @@ class Run {
     const counts = await this.#writeChecker.readBack();
     await this.#writeChecker.removeKeys();
     const successor = gap.toLeader ?? leaderOf(this.#options.view())?.process.nodeId ?? 0;
-    const { id: failoverId, gapMs } = gap;
+    // Writes that had waited may have shown by now that it began earlier.
+    const { id: failoverId, gapMs } = this.#options.view().failovers.find(({ id }) => id === gap.id) ?? gap;
     return { failoverId, victim: this.#victim, successor, writesStoppedMs: gapMs ?? 0, ...counts };
   }
 
