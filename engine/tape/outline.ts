@@ -134,6 +134,9 @@ export class OutlineBuilder {
       });
     } else if (item.type === 'nodeGone') this.#gone(item.nodeId, at);
     else if (item.type === 'failover') this.#gap(item.failover);
+    // Nobody is going to tell that a gap of the former cluster has ended.
+    else if (item.type === 'cluster')
+      this.#gaps = this.#gaps.map((gap) => ({ ...gap, to: gap.to ?? at - 1 }));
   }
 
   /** Another node has told of the same members, or of later ones. */

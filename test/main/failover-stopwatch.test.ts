@@ -45,6 +45,22 @@ afterEach(() => {
 });
 
 describe('while clients write', () => {
+  it('a restart of all is no failover, and does not leave one open that had begun', () => {
+    const { gaps, stopwatch, acknowledge, elect } = setUp();
+    elect(1, 3);
+    stopwatch.allRestart();
+    stopwatch.process(sampleProcess(1, 'crashed'));
+    elect(2, 4);
+    acknowledge(2, 4);
+    expect(gaps).toEqual([]);
+    stopwatch.process(sampleProcess(2, 'crashed'));
+    stopwatch.allRestart();
+    vi.advanceTimersByTime(900);
+    elect(3, 5);
+    acknowledge(3, 5);
+    expect(gaps.at(-1)).toMatchObject({ id: 1, gapMs: 900 });
+  });
+
   it.each([true, false])(
     'a leader that is elected again does not shorten the gap by old replies (known: %s)',
     (isKnown) => {

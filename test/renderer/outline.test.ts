@@ -1,7 +1,7 @@
 // @vitest-environment node
 import { expect, test } from 'vitest';
 import { OutlineBuilder } from '../../engine/tape/outline.ts';
-import { killed, processOf, START, statusItem, viewAfter } from './sample-view.ts';
+import { failoverOf, killed, processOf, START, statusItem, viewAfter } from './sample-view.ts';
 
 test('the lane of a removed node ends when its process does, and begins anew with another of that number', () => {
   const builder = OutlineBuilder.from(viewAfter(), START);
@@ -21,4 +21,15 @@ test('the lane of a removed node ends when its process does, and begins anew wit
   builder.add({ type: 'nodeGone', nodeId: 3 }, START + 600);
   builder.forgetBefore(START + 600);
   expect(builder.outline().spans.filter(({ nodeId }) => nodeId === 3)).toEqual([]);
+});
+
+test('a gap that was open when all data was deleted is not one of the new cluster', () => {
+  const builder = OutlineBuilder.from(viewAfter(), START);
+  builder.add(
+    { type: 'failover', failover: failoverOf({ firstAcknowledgedAt: null, gapMs: null }) },
+    START + 10,
+  );
+  builder.add({ type: 'cluster', clusterId: 'new', at: START + 5000 }, START + 5000);
+  builder.forgetBefore(START + 5000);
+  expect(builder.outline().gaps).toEqual([]);
 });

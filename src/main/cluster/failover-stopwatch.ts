@@ -176,6 +176,11 @@ export class FailoverStopwatch {
       this.#lost(cause, { certain: true, explained: true, pause: isDead ? 'no' : 'paused' });
   }
 
+  /** All nodes are about to start anew, which is no failover. But a gap that was told to have begun lasts until it ends. */
+  allRestart(): void {
+    if (this.#outage?.certain !== true) this.forget();
+  }
+
   /** To be called when a new cluster begins. An outage that has not ended is forgotten. */
   forget(): void {
     this.#leader = null;

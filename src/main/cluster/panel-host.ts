@@ -203,7 +203,7 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
     typed.forget();
   };
   const setTiming = async (timing: Timing) => {
-    stopwatch.forget();
+    stopwatch.allRestart();
     await supervisor.setTiming(timing);
   };
   const common = {
