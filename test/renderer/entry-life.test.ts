@@ -109,3 +109,11 @@ test('how long the commit took is said only when the leader that proposed it has
     null,
   ]);
 });
+
+test('the times of a copy that was fetched again are not mixed with those of the first', () => {
+  const followers = [{ id: 2, sent: 1000, acknowledged: 1020 }];
+  const leader = { nodeId: 1, life: { received: 1000, committed: 1020, followers } };
+  const wiped = { nodeId: 2, life: { received: 9000, synced: 9010, applied: 9020, followers: [] } };
+  const row = { nodeId: 2, sent: 1000, received: null, synced: null, acknowledged: 1020, applied: null };
+  expect(historyOf([leader, wiped]).rows[1]).toEqual(row);
+});

@@ -56,10 +56,11 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
   const told = ids
     .sort((left, right) => left - right)
     .map((nodeId): LifeRow => {
-      const life = said.find((other) => other.nodeId === nodeId)?.life;
+      const own = said.find((other) => other.nodeId === nodeId)?.life;
       // After a failover, two leaders tell of it.
       const heard = followers.filter(({ id }) => id === nodeId);
       const acknowledged = firstOf(heard.map((follower) => follower.acknowledged));
+      const life = isSecondCopy(own?.received, acknowledged) ? UNTIMED : own;
       const synced = noLater(life?.synced, acknowledged);
       const received = noLater(life?.received, synced);
       const sent = noLater(firstOf(heard.map((follower) => follower.sent)), received);
@@ -118,6 +119,17 @@ export function historyAt(history: EntryHistory, at: number): EntryHistory {
     }),
   );
   return { ...history, rows, committed: by(history.committed) };
+}
+
+/** Longer than a turn of a node. */
+const TURN_MS_MAX = 250;
+const UNTIMED = { received: null, synced: null, applied: null };
+
+/** It had acknowledged the entry long before it got it: it has lost the first copy, and the times of that. */
+function isSecondCopy(received: EntryMoment | undefined, acknowledged: EntryMoment | undefined): boolean {
+  return (
+    typeof received === 'number' && typeof acknowledged === 'number' && received - acknowledged > TURN_MS_MAX
+  );
 }
 
 /** What a node does in a turn of its event loop is noted at the end. The next step may have begun on another node by then. */
