@@ -31,6 +31,9 @@ export interface Episode {
   faults: readonly (NodeFaults & { nodeId: NodeId })[];
 }
 
+/** What was done to a node longer before its end did not bring that about. */
+const KILL_MS_MAX = 400;
+
 /** In the order in which they began. */
 export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
   const items = feed.filter(isLastReport).sort((left, right) => left.at - right.at);
@@ -69,10 +72,12 @@ function episodeOf(
 ): Episode {
   const { kind, nodes, to, items } = of;
   const inOrder = items.sort((left, right) => left.at - right.at);
+  // The time of a failover is that of the last acknowledged write, which was before the episode began.
+  const earliest = kind === 'outage' ? of.from - KILL_MS_MAX : Number.NEGATIVE_INFINITY;
+  const first = inOrder.find(({ source, at }) => source !== 'failover' && at >= earliest);
   return {
     ...{ id: Math.min(...items.map(({ id }) => id)), kind, nodes: [...nodes], cause },
-    // The time of a failover is that of the last acknowledged write, which was before the episode began.
-    ...{ from: (inOrder.find(({ source }) => source !== 'failover') ?? inOrder[0])?.at ?? 0 },
+    from: (first ?? inOrder[0])?.at ?? 0,
     ...{ to, items: inOrder, faults: 'own' in of ? ownFaults(of) : [] },
     linkTroubles: troubles.filter(({ since, until }) => since <= (to ?? since) && until >= of.from),
     ...('winner' in of ? { before: of.before, after: of.winner } : { before: null, after: null }),
