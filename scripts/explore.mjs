@@ -86,7 +86,7 @@ const PARTS = [
     what: 'the consensus core alone, with lossy links and disks',
     files: ['test/raft/planted-bugs.test.ts'],
     only: 'the core as it is',
-    volume: 25,
+    volume: 50,
   }),
   tests('planted-bugs', {
     what: 'how many seeds of the simulator find each of the known mistakes, as a table',

@@ -1,18 +1,14 @@
 // Does the randomised safety run find bugs? Classic ones are planted into copies of the core, one at a time;
 // each must be found within a few seeds, and the real core must pass every seed.
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { Raft } from '../../engine/raft/raft.ts';
+import { importPatchedModules } from '../patched-modules.ts';
 import { SEED, seedsFrom, VOLUME } from '../randomised.ts';
 import { type SafetyRunFigures, type SafetyRunOptions, safetyRun } from './safety-run.ts';
 
-const CORE = fileURLToPath(new URL('../../engine/raft/', import.meta.url));
-const SEEDS = 60 * VOLUME;
+const SEEDS = 30 * VOLUME;
 /** Promises make little difference but in rare moments: lease-reads.test.ts has those one by one. */
-const LEASE_SEEDS = 15 * VOLUME;
+const LEASE_SEEDS = 10 * VOLUME;
 /** Of a hunt; it ends with the first find. */
 const HUNT_SEEDS = 900;
 /** Some seconds, on a busy machine more. */
@@ -180,25 +176,10 @@ const BUGS: readonly PlantedBug[] = [
   },
 ];
 
-let folder = '';
-
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'quorumlab-planted-'));
-});
-
-afterAll(async () => {
-  await rm(folder, { recursive: true, force: true });
-});
-
-async function planted({ file, from, to }: PlantedBug, at: number): Promise<typeof Raft> {
-  const copy = join(folder, String(at));
-  await cp(CORE, copy, { recursive: true });
-  const text = await readFile(join(copy, file), 'utf8');
-  // Should the core change its words, the bug must be planted anew, not silently be gone.
-  if (text.split(from).length !== 2) throw new Error(`${file} does not hold exactly once: ${from}`);
-  await writeFile(join(copy, file), text.replace(from, to));
-  const module = (await import(pathToFileURL(join(copy, 'raft.ts')).href)) as { Raft: typeof Raft };
-  return module.Raft;
+async function planted({ name, file, from, to }: PlantedBug): Promise<typeof Raft> {
+  const edits = [{ file: `raft/${file}`, from, to }];
+  const [module] = await importPatchedModules(['raft/raft.ts'], { name, edits });
+  return (module as { Raft: typeof Raft }).Raft;
 }
 
 /** What the first seed finds that finds something; null when all pass. */
@@ -252,10 +233,10 @@ describe('the core as it is', { timeout: TIMEOUT_MS }, () => {
 });
 
 describe('planted bugs', () => {
-  test.each(BUGS.map((bug, at) => ({ ...bug, at })))(
+  test.each(BUGS)(
     '$name: found',
-    async ({ at, ...bug }) => {
-      const found = hunt(await planted(bug, at), bug);
+    async (bug) => {
+      const found = hunt(await planted(bug), bug);
       expect(found).toMatch(/SafetyViolation|RaftAssertionError/);
     },
     TIMEOUT_MS,
