@@ -12,7 +12,11 @@ const TIMEOUT_MS = 180_000;
  * Files share a worker and the modules loaded there: to load them anew for each took more time than most tests do.
  * So a test puts back what it changes outside of itself.
  */
-const SHARED = { isolate: false, restoreMocks: true, expect: { poll: { timeout: 60_000 } } };
+const SHARED = {
+  ...{ isolate: false, restoreMocks: true, expect: { poll: { timeout: 60_000 } } },
+  // Fewer garbage collections: a tenth less work.
+  execArgv: ['--max-semi-space-size=64', '--initial-old-space-size=512', '--no-parallel-scavenge'],
+};
 
 /** The simulator's files are short and run for minutes: begun last, they would leave the other workers idle. */
 class LongestFirst extends BaseSequencer {

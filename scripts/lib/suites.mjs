@@ -93,9 +93,7 @@ async function prepareCluster(_timeLimitMs, isStrict) {
     if (isStrict || !(error instanceof PlainError)) throw error;
     say(yellow(error.message));
   }
-  const { command, args } = vitestCommand('cluster', ['cluster']);
-  // Its nodes keep every processor busy by themselves.
-  return { command, args: [...args, '--maxWorkers=100%'] };
+  return vitestCommand('cluster', ['cluster']);
 }
 
 /** @param {string} file relative to test/ @param {string[]} folders */

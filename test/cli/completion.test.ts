@@ -12,7 +12,8 @@ const program = createProgram();
 async function bash(...words: string[]): Promise<string[]> {
   const script = `${completionScript(program, 'bash')}
 COMP_WORDS=("$@"); COMP_CWORD=$(( $# - 1 )); _quorumlab; printf '%s\\n' "\${COMPREPLY[@]}"`;
-  const { stdout } = await run('bash', ['-c', script, 'bash', 'quorumlab', ...words]);
+  // With a socket for its input, bash would read the start-up file of whoever runs the tests.
+  const { stdout } = await run('bash', ['--norc', '-c', script, 'bash', 'quorumlab', ...words]);
   return stdout.split('\n').filter((line) => line !== '');
 }
 
