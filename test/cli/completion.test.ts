@@ -39,7 +39,7 @@ describe('in bash', () => {
       const found = await bash(...path, '--');
       for (const { long } of command.options) expect(found, path.join(' ')).toContain(long);
     }
-  }, 60_000);
+  });
 });
 
 test.each(['zsh', 'fish'] as const)('the script for %s knows every command and option', (shell) => {

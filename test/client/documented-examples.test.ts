@@ -125,5 +125,5 @@ describe('docs/client.md', () => {
       );
     });
     expect(faults).toEqual([]);
-  }, 60_000);
+  });
 });

@@ -34,7 +34,7 @@ beforeAll(async () => {
   });
   await host.started;
   await whole();
-}, 60_000);
+});
 
 afterAll(async () => {
   await host.close();
@@ -95,7 +95,7 @@ it('power cut of all three at once: every acknowledged key is there', async () =
   await whole();
   expect(await run('get key:0')).toBe('"v0"');
   expect(await run('get key:29')).toBe('"v29"');
-}, 60_000);
+});
 
 it('a corrupt record of a running follower shows at its next start, is fetched again, and is told until then', async () => {
   const nodeId = aFollower();
@@ -113,7 +113,7 @@ it('a corrupt record of a running follower shows at its next start, is fetched a
   expect(said(nodeId, /alarmRaised.*refetching/)).toBe(true);
   expect(node(nodeId).recovery[0]?.message).toMatch(/corrupt at offset \d+/);
   await expect(run(`corrupt n${nodeId} 4000000000`)).rejects.toThrow(/the log has no entry 4000000000/);
-}, 60_000);
+});
 
 it('of two nodes that are wiped at once one keeps its data; the other has no vote until it has caught up', async () => {
   const followers = [1, 2, 3].filter((id) => id !== leaderId());
@@ -132,7 +132,7 @@ it('of two nodes that are wiped at once one keeps its data; the other has no vot
   await whole();
   expect(readdirSync(node(nodeId).process.dataDir)).not.toContain('memory-lost');
   expect(await run('get key:29')).toBe('"v29"');
-}, 60_000);
+});
 
 it('a full disk gives leadership away and clears by itself once healed', async () => {
   const before = leaderId();
@@ -145,4 +145,4 @@ it('a full disk gives leadership away and clears by itself once healed', async (
   await run('heal');
   await whole();
   expect(said(before, /alarmCleared/)).toBe(true);
-}, 60_000);
+});

@@ -39,7 +39,7 @@ beforeAll(async () => {
   });
   await host.started;
   await allUp();
-}, 60_000);
+});
 
 afterAll(async () => {
   await host.close();
@@ -183,7 +183,7 @@ it('killing the leader under load: one gap between acknowledgements, and never a
   expect(leaders.size).toBeGreaterThanOrEqual(2);
   await run('heal');
   await allUp();
-}, 90_000);
+});
 
 it('the node that was away catches up after its restart', async () => {
   const follower = view.nodes.find(({ status }) => status?.raft.role === 'follower')?.process.nodeId ?? 0;
@@ -194,7 +194,7 @@ it('the node that was away catches up after its restart', async () => {
     view.nodes.find(({ process }) => process.nodeId === id)?.status?.raft.lastApplied ?? 0;
   const leaderIndex = indexOf(leader().nodeId);
   await waitUntil('it has applied what the leader has', () => indexOf(follower) >= leaderIndex, DEADLINE_MS);
-}, 60_000);
+});
 
 it('an idle cluster gets its gap measured by probes that leave no entry behind', async () => {
   await allUp();
@@ -219,7 +219,7 @@ it('an idle cluster gets its gap measured by probes that leave no entry behind',
   expect(lastIndex() - indexBefore).toBeLessThanOrEqual(leader().term - before.term);
   await run('heal');
   await allUp();
-}, 90_000);
+});
 
 it('kill the leader: says who leads and for how long writes stopped, and reads every acknowledged one back', async () => {
   await allUp();
@@ -239,7 +239,7 @@ it('kill the leader: says who leads and for how long writes stopped, and reads e
   await expect(host.call('experiment:start', undefined)).rejects.toThrow('no majority would be left');
   await run('heal');
   await allUp();
-}, 90_000);
+});
 
 it('says what became of a campaign, cuts off whoever leads, and knows which entries there are', async () => {
   await allUp();
@@ -259,7 +259,7 @@ it('says what became of a campaign, cuts off whoever leads, and knows which entr
     /the log has no entry 999999: it has 1 to \d+$/,
   );
   await allUp();
-}, 60_000);
+});
 
 it('a reset under load empties the cluster, draws a new id and forgets the failovers', async () => {
   const { clusterId } = view;
@@ -270,7 +270,7 @@ it('a reset under load empties the cluster, draws a new id and forgets the failo
   expect(view.clusterId).not.toBe(clusterId);
   expect(view.failovers).toEqual([]);
   expect(await run('scan')).toBe('0 keys');
-}, 60_000);
+});
 
 it('what the host shows is what a window has put together from batches', async () => {
   expect(batches.map(({ sequence }) => sequence)).toEqual(

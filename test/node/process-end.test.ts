@@ -70,14 +70,14 @@ test('what happens shows in a status at once, however seldom one is due', async 
   );
   child.kill('SIGKILL');
   await once(child, 'exit');
-}, 60_000);
+});
 
 test('told to stop, it says so and ends with code 0', async () => {
   const { child, messages } = await startNode();
   child.send({ type: 'stop', requestId: 1 });
   expect(await once(child, 'exit')).toEqual([0, null]);
   expect(messages).toContainEqual({ type: 'done', requestId: 1 });
-}, 60_000);
+});
 
 test('[W11] told to stop while a sync hangs, it ends all the same', async () => {
   const { child, messages, address } = await startNode();
@@ -94,7 +94,7 @@ test('[W11] told to stop while a sync hangs, it ends all the same', async () => 
   child.send({ type: 'stop', requestId: 2 });
   await once(child, 'exit');
   client.close();
-}, 60_000);
+});
 
 /** A parent that starts a node, says its pid, and waits to be killed. */
 const PARENT = `
@@ -108,23 +108,19 @@ const PARENT = `
 test.each([
   ['as soon as it is ready', 'ready'],
   ['before it has started', '\n'],
-])(
-  'its parent is killed %s: nothing is left behind',
-  async (_when, sign) => {
-    const main = await program('engine-node.js');
-    const parent = spawn(process.execPath, ['-e', PARENT, main, await configuration()], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    let said = '';
-    parent.stdout.on('data', (bytes) => {
-      said += String(bytes);
-    });
-    await waitUntil('the parent has started it', () => said.includes(sign), START_MS);
-    const pid = Number(said.split('\n')[0]);
-    pids.push(pid);
-    expect(isAlive(pid)).toBe(true);
-    parent.kill('SIGKILL');
-    await waitUntil('the node is gone', () => !isAlive(pid), START_MS);
-  },
-  90_000,
-);
+])('its parent is killed %s: nothing is left behind', async (_when, sign) => {
+  const main = await program('engine-node.js');
+  const parent = spawn(process.execPath, ['-e', PARENT, main, await configuration()], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  let said = '';
+  parent.stdout.on('data', (bytes) => {
+    said += String(bytes);
+  });
+  await waitUntil('the parent has started it', () => said.includes(sign), START_MS);
+  const pid = Number(said.split('\n')[0]);
+  pids.push(pid);
+  expect(isAlive(pid)).toBe(true);
+  parent.kill('SIGKILL');
+  await waitUntil('the node is gone', () => !isAlive(pid), START_MS);
+});

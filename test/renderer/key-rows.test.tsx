@@ -26,7 +26,7 @@ test('whoever is at the end of a list that comes slowly sees it grow to its end'
   ) as HTMLElement;
   Object.defineProperty(place, 'scrollTop', { value: 1e6, configurable: true });
   fireEvent.scroll(place);
-  await waitFor(() => expect(list.rows).toHaveLength(KEYS), { timeout: 10_000 });
+  await waitFor(() => expect(list.rows).toHaveLength(KEYS));
 });
 
 test('the end of a list that is not whole says so, and why', async () => {

@@ -145,7 +145,7 @@ test('it stays in sight in the recording of what the tape does not reach back to
   bridge.answers['tape:chunk'] = () => ({ from: START, to: null, text });
   fireEvent.click(alarm());
   const isThere = () => expect(timeline.getAttribute('aria-valuetext')).toMatch(/:00\.900, /);
-  await waitFor(isThere, { timeout: 10_000 });
+  await waitFor(isThere);
   expect(tape.store.getState().recording).not.toBeNull();
   expect(alarm()).toBeTruthy();
 });

@@ -66,7 +66,7 @@ it.runIf(mounted)(
     expect(fatal).toEqual([]);
 
     rmSync(ballast);
-    await expect.poll(() => acknowledged, { timeout: 30_000 }).toBe(400);
+    await expect.poll(() => acknowledged).toBe(400);
     await expect.poll(() => store.status().noSpace).toBe(false);
     await store.close();
     const again = await open();

@@ -361,9 +361,7 @@ describe('on real files', () => {
     await store.close();
   });
 
-  it('[W14] a power cut in the middle of writing keeps what was acknowledged, 20 seeds in a row', {
-    timeout: 60_000,
-  }, async () => {
+  it('[W14] a power cut in the middle of writing keeps what was acknowledged, 20 seeds in a row', async () => {
     let acknowledged = 0;
     let torn = 0;
     for (let seed = 1; seed <= 20; seed++) {
