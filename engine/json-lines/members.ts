@@ -131,6 +131,7 @@ const CODES: Record<ChangeRefusal, ErrorCode> = {
   learnerBehind: 'REFUSED',
   wouldLoseMajority: 'REFUSED',
   formerMember: 'REFUSED',
+  addressTaken: 'REFUSED',
   unknownMember: 'INVALID_ARGUMENT',
   alreadyMember: 'INVALID_ARGUMENT',
   notLearner: 'INVALID_ARGUMENT',

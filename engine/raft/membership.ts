@@ -30,6 +30,7 @@ export type ChangeRefusal =
   | 'alreadyMember'
   /** The id was removed once, and is never taken in again. [M9] */
   | 'formerMember'
+  | 'addressTaken'
   | 'notLearner'
   | 'learnerBehind'
   | 'noVoters'
@@ -75,7 +76,7 @@ function refusalOf(core: Core, change: ConfigurationChange): Refusal | null {
   const id = 'member' in change ? change.member.id : change.id;
   if (change.type === 'addLearner') {
     if (known.includes(id)) return refuse('alreadyMember', `n${id} is a member already`, 'M8');
-    if (!configuration.former?.includes(id)) return null;
+    if (!configuration.former?.includes(id)) return refusalOfAddresses(configuration, change.member);
     // With an empty folder it would catch up through configurations in which it had a vote, and could elect itself; and
     // late answers of the old node would pass for those of the new one.
     const reason = `n${id} was a member once and left: give the new node an id that was never used`;
@@ -91,6 +92,16 @@ function refusalOf(core: Core, change: ConfigurationChange): Refusal | null {
     return refuse('unknownMember', `n${id} is no voter`, 'M8');
   }
   return refusalOfVoters(core, changed(configuration, change).voters);
+}
+
+/** Nobody would ever answer there as the new member, and clients would be sent to another one. [M8] */
+function refusalOfAddresses({ addresses = [] }: Configuration, added: MemberAddress): Refusal | null {
+  for (const { id, client, peer } of addresses) {
+    const taken = [client, peer].find((address) => address === added.client || address === added.peer);
+    if (taken)
+      return refuse('addressTaken', `${taken} belongs to n${id}: give the new node its own ports`, 'M8');
+  }
+  return null;
 }
 
 /** A voter that lacks much of the log would raise the majority without helping to reach it. [M5] */

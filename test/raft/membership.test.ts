@@ -355,6 +355,13 @@ describe('refusals', () => {
     expect(result).toMatchObject({ why: 'transferring', rule: 'E10' });
   });
 
+  test('[M8] a new member at the address of another one', () => {
+    const { cluster } = four();
+    cluster.addLearner(4);
+    const result = cluster.change({ type: 'addLearner', member: { ...member(5), peer: member(4).client } });
+    expect(result).toMatchObject({ why: 'addressTaken', reason: expect.stringContaining('belongs to n4') });
+  });
+
   test('[M9] an id that left, learner or voter, never comes back: not under another leader, not after restarts', () => {
     const { cluster, leader, followers } = four();
     cluster.addLearner(4);
