@@ -73,7 +73,7 @@ export class ManagedNode {
   /** When SIGKILL was wanted, in milliseconds since 1970. */
   #killed: { at: number; purpose: string | undefined } | null = null;
   #ending = false;
-  #startedBefore = false;
+  #starts = 0;
   #nextRequestId = 1;
   readonly #requests = new Map<number, Waiting<NodeMessage>>();
   readonly #watchers = new Set<Watcher>();
@@ -118,12 +118,16 @@ export class ManagedNode {
     return this.#ending;
   }
 
+  /** Its next start is the first of a new node. */
+  forgetStarts(): void {
+    this.#starts = 0;
+  }
+
   /** Starts the process. Resolves when it accepts requests. Rejects with the reason when it ends before. */
   async start(settings: NodeSettings): Promise<void> {
     if (this.alive) throw new Error(`${this.name} is ${this.#view.state} already.`);
     const { launcher, logPath, engine } = this.#options;
-    const restarts = this.#view.restarts + (this.#startedBefore ? 1 : 0);
-    this.#startedBefore = true;
+    const restarts = this.#starts++;
     this.#stopping = false;
     this.#killed = null;
     this.#ending = false;

@@ -356,7 +356,8 @@ export class Supervisor {
     folder.reset();
     const founders = folder.nodes;
     for (const node of this.#nodes) {
-      if (!founders.some(({ nodeId }) => nodeId === node.nodeId)) this.#forget(node);
+      if (founders.some(({ nodeId }) => nodeId === node.nodeId)) node.forgetStarts();
+      else this.#forget(node);
     }
     for (const founder of founders) {
       if (this.nodeIds.includes(founder.nodeId)) continue;
