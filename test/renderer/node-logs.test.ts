@@ -81,6 +81,13 @@ test('what a dead leader had alone is said, and stays as long as nobody knows be
   expect(parts(1, 9782, 9782)).toEqual(['9782–9782 term 4']);
 });
 
+test('committed entries are on one node alone only where others have lost theirs', () => {
+  const [ahead, behind] = [said(1, [[1, 4]], 99, { commitIndex: 95 }), said(2, [[1, 4]], 80)];
+  expect(look(ahead, behind, said(3, [[1, 4]], 90)).alone).toEqual(['96–99 are on n1 alone']);
+  const wiped = said(3, [], 0, { refetching: { from: 1, to: 0 } });
+  expect(look(ahead, behind, wiped).alone).toEqual(['81–99 are on n1 alone']);
+});
+
 test('entries that are on their way are no news; those that nobody takes are', () => {
   const others = [said(2, [[1, 5]], 90), said(3, [[1, 5]], 90)];
   expect(look(said(1, [[1, 5]], 99, leading), ...others).alone).toEqual([]);

@@ -72,10 +72,7 @@ function NodePicker({ selected }: { selected: NodeId }) {
   );
   const many = signs.split(' ').length > 5;
   return (
-    <fieldset
-      aria-label="Node to inspect"
-      className="h-9 shrink-0 overflow-x-auto border-b border-line px-2 [scrollbar-width:none]"
-    >
+    <fieldset aria-label="Node to inspect" className="h-9 min-w-0 shrink-0 border-b border-line px-2">
       <div className="flex h-9 items-stretch">
         {signs.split(' ').map((sign) => {
           const [id = '', appearance] = sign.split(':');
@@ -88,15 +85,16 @@ function NodePicker({ selected }: { selected: NodeId }) {
               type="button"
               aria-pressed={current}
               aria-label={`Inspect ${nodeName(nodeId)}, ${APPEARANCE_STYLES[appearance].word.toLowerCase()}`}
-              className={`flex items-center border-b-2 font-medium whitespace-nowrap ${many ? 'gap-1 px-1.5' : 'gap-1.5 px-2.5'} ${current ? 'border-accent text-text' : 'border-transparent text-dim hover:text-text'}`}
+              title={nodeName(nodeId)}
+              className={`flex min-w-0 items-center border-b-2 font-medium whitespace-nowrap ${many ? 'gap-0.5 px-1' : 'gap-1.5 px-2.5'} ${current ? 'border-accent text-text' : 'border-transparent text-dim hover:text-text'}`}
               onClick={() => ui.setState({ selectedNode: nodeId, why: null })}
             >
               <RoleGlyph appearance={appearance} size={14} />
-              {nodeName(nodeId)}
+              <span className="truncate">{nodeName(nodeId)}</span>
             </button>
           );
         })}
-      </div>{' '}
+      </div>
     </fieldset>
   );
 }

@@ -103,6 +103,13 @@ const STATE_WORDS: Record<ProcessView['state'], string> = {
 
 export function ProcessSection({ process, status }: { process: ProcessView; status: NodeStatus | null }) {
   const alive = status !== null;
+  // The tape of another program tells only whether it lives.
+  if (process.pid === 0 && process.clientAddress === '')
+    return (
+      <Section title="Process" aside={STATE_WORDS[process.state]}>
+        {process.exit?.reason}
+      </Section>
+    );
   return (
     <Section title="Process" aside={STATE_WORDS[process.state]}>
       <Facts

@@ -110,11 +110,16 @@ const SUMMED_UP =
 
 const STEPS = ['sent', 'received', 'synced', 'acknowledged', 'applied'] as const satisfies (keyof LifeRow)[];
 
+/** Sooner than this no node has lost its folder and is back. */
+const LATE_MS = 500;
+
 function Life({ history, firstAt, isWhole }: { history: EntryHistory; firstAt: number; isWhole: boolean }) {
+  const isLate = history.rows.some(({ received }) => (received ?? firstAt) - firstAt > LATE_MS);
   return (
     <table className="mt-2 w-full text-right">
       <caption className="mb-1 text-left text-small text-faint">
         Milliseconds since {isWhole ? 'it was proposed' : 'the first step that is still known'}
+        {isLate ? '. A node that lost it and got it again tells of its new copy' : ''}
       </caption>
       <thead>
         <tr className="text-small text-faint">

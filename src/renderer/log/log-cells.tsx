@@ -46,7 +46,10 @@ function LogsOfNodes() {
             .filter((_, row) => row % namedEvery === 0)
             .map(({ nodeId, lastIndex }) => (
               <li key={nodeId} style={{ height: rowHeight * namedEvery - 2, marginBottom: 2 }}>
-                <b>{nodeName(nodeId)}</b> <span className="text-dim">to {count(lastIndex)}</span>
+                <b className="truncate leading-normal" title={nodeName(nodeId)}>
+                  {nodeName(nodeId)}
+                </b>{' '}
+                <span className="text-dim">to {count(lastIndex)}</span>
               </li>
             ))}
         </ul>

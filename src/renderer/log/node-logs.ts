@@ -143,15 +143,19 @@ export function loneWords(view: Pick<ClusterView, 'nodes'>, logs: Logs): string[
   const leader = leaderOf(view);
   const isSending = leader?.status?.raft.progress.some(({ lagMs }) => lagMs < LATE_MS) ?? false;
   const agreedUpTo = agreement(logs.nodes);
+  const hasLoss = view.nodes.some(({ status, process }) =>
+    status === null ? process.exit?.reason === WIPED : status.raft.refetching !== null,
+  );
   return logs.nodes.flatMap((log) => {
     if (logs.nodes.length < 2 || (isSending && log.nodeId === leader?.process.nodeId)) return [];
     const next = agreedUpTo(log) + 1;
-    // The others have not said yet that they have what is committed.
-    const first = isCommitted(logs, log, next) ? logs.commitIndex + 1 : next;
+    // Unless they have lost it, the others only have not said yet that they have what is committed.
+    const isKept = isCommitted(logs, log, next);
+    const first = isKept && !hasLoss ? logs.commitIndex + 1 : next;
     if (first > log.lastIndex) return [];
     const isOne = first === log.lastIndex;
     const entries = isOne ? count(first) : `${count(first)}–${count(log.lastIndex)}`;
-    const fate = first <= logs.commitIndex ? ', and will be replaced' : '';
+    const fate = first <= logs.commitIndex && !isKept ? ', and will be replaced' : '';
     return [`${entries} ${isOne ? 'is' : 'are'} on ${nodeName(log.nodeId)} alone${fate}`];
   });
 }

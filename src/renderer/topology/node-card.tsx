@@ -22,6 +22,8 @@ import { useNodeMenu } from './node-menu.tsx';
 import { NodeQuestion } from './node-question.tsx';
 
 const SYNC_HANGS_MS = 100;
+/** Longer names give way to the role. */
+const NAME_CHARS_MAX = 4;
 /** Short enough for the smallest card. */
 const NO_LEADER = 'no leader';
 
@@ -84,6 +86,7 @@ export const NodeCard = memo(function NodeCard(props: NodeCardProps) {
                 <button
                   type="button"
                   className="node-name"
+                  data-long={name.length > NAME_CHARS_MAX}
                   aria-pressed={selected}
                   aria-label={`Inspect ${name}`}
                   onClick={select}
@@ -217,7 +220,6 @@ function Figures({ node }: { node: NodeView }) {
   const hangs = disk !== undefined && disk.syncInFlightMs > SYNC_HANGS_MS;
   // etcd does not tell where its log ends.
   const isEtcd = node.status?.etcd !== undefined;
-  const lag = raft === undefined || isEtcd ? 0 : raft.lastIndex - raft.commitIndex;
   return (
     <dl className="node-figures">
       <div>
@@ -225,10 +227,7 @@ function Figures({ node }: { node: NodeView }) {
         <dd>{raft === undefined ? UNKNOWN : count(raft.commitIndex)}</dd>
       </div>
       <div>
-        <dt>
-          {isEtcd ? 'Applied' : 'Last'}
-          {lag > 0 ? <span className="text-faint"> +{count(lag)}</span> : null}
-        </dt>
+        <dt>{isEtcd ? 'Applied' : 'Last entry'}</dt>
         <dd>{raft === undefined ? UNKNOWN : count(isEtcd ? raft.lastApplied : raft.lastIndex)}</dd>
       </div>
       <div>
