@@ -74,9 +74,12 @@ function arrowOf(
   message: TapeMessage,
   { input, scale, takesMs }: { input: SpaceTimeInput; scale: Scale; takesMs: number },
 ): Arrow {
-  const { from, to, lost } = message;
+  const { from, to } = message;
   const sentAt = message.sentAt ?? beginOf(message) - takesMs;
   const receivedAt = message.receivedAt ?? endOf(message) + takesMs;
+  // Its receiver may have died while it was on a slow link.
+  const lost =
+    message.lost || (message.receivedAt === null && roleAt(input.outline.spans, to, receivedAt) === 'dead');
   const first = { x: scale.xOf(sentAt), y: scale.yOf(from) };
   const target = { x: scale.xOf(receivedAt), y: scale.yOf(to) };
   const end = between(

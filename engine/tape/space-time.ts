@@ -11,11 +11,12 @@ import {
   GUTTER_PX,
   RIGHT_PX,
   ROLE_COLOURS,
+  roleAt,
   type Scale,
   type SpaceTimeInput,
   scaleOf,
+  shareAt,
   shortName,
-  TOP_PX,
 } from './space-time-scale.ts';
 
 export interface SpaceTime {
@@ -51,27 +52,36 @@ type Text = Extract<Shape, { kind: 'text' }>;
 
 /** Longer than between two heartbeats, also in a cluster that was slowed down. */
 const UNTOLD_MS_MIN = 3000;
+const SILENT: readonly OutlineSpan['role'][] = ['paused', 'dead', 'gone'];
 
-/** Nodes tell of their messages only around elections and faults. What is empty in between was not silent. */
-function untoldWords(
-  { measure, outline, from, to, end }: SpaceTimeInput,
-  scale: Scale,
-  arrows: readonly Arrow[],
-): Text[] {
+/**
+ * Each node tells of its messages only around what happens to it. Where a line is empty in between it was not silent: beside a node
+ * that is cut off and asks for votes, the others go on.
+ */
+function untoldWords(input: SpaceTimeInput, scale: Scale, arrows: readonly Arrow[]): Text[] {
   if (arrows.length === 0) return [];
+  const { measure, nodes, outline, from, to, end } = input;
   const text = 'not recorded';
   const room = measure(text, LABEL_SIZE);
   const emptyPxMin = Math.max(room + 16, scale.xOf(UNTOLD_MS_MIN) - scale.xOf(0));
-  const words: Text[] = [];
+  const begin = Math.max(from, outline.spans[0]?.at ?? from);
   const right = scale.xOf(Math.min(to, end));
-  let left = scale.xOf(Math.max(from, outline.spans[0]?.at ?? from));
-  for (const { x1, x2 } of [...arrows, { x1: right, x2: right }]) {
-    const x = (left + x1 - room) / 2;
-    if (x1 - left >= emptyPxMin)
-      words.push({ kind: 'text', x, y: TOP_PX + scale.pitch, text, colour: 'faint', size: LABEL_SIZE });
-    left = Math.max(left, x2);
-  }
-  return words;
+  const timeAt = (x: number) => from + shareAt(x, input.width) * (to - from);
+  return nodes.flatMap((nodeId) => {
+    const told = arrows.flatMap(({ message, x1, x2 }) => [
+      ...(message.from === nodeId && message.sentAt !== null ? [x1] : []),
+      ...(message.to === nodeId && message.receivedAt !== null ? [x2] : []),
+    ]);
+    const edges = [scale.xOf(begin), ...told.sort((one, other) => one - other), right];
+    return edges.slice(1).flatMap((next, position): Text[] => {
+      const left = edges[position] ?? next;
+      const middle = (left + next) / 2;
+      if (next - left < emptyPxMin || SILENT.includes(roleAt(outline.spans, nodeId, timeAt(middle))))
+        return [];
+      const y = scale.yOf(nodeId) - Math.min(9, scale.pitch / 2);
+      return [{ kind: 'text', x: middle - room / 2, y, text, colour: 'faint', size: LABEL_SIZE }];
+    });
+  });
 }
 
 /** At the end of the axis, where no arrow goes. */

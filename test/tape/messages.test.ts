@@ -251,3 +251,15 @@ test('a long stretch of which no node has told does not pass for silence', () =>
   expect(words(20_000)).toContain('not recorded');
   expect(words(1000)).not.toContain('not recorded');
 });
+
+test('nor does a node that tells nothing while another one does', () => {
+  const asked = Array.from({ length: 20 }, (_, at) => end('sent', 2, at * 500));
+  const span = { to: START + 10_000, end: START + 10_000, width: 800, height: 200 };
+  const { shapes } = drawSpaceTime({
+    ...input,
+    ...span,
+    messages: messagesIn([told(1, 50, ...asked)]),
+    nodes: [1, 2],
+  });
+  expect(shapes.filter((shape) => shape.kind === 'text' && shape.text === 'not recorded')).toHaveLength(1);
+});
