@@ -93,6 +93,11 @@ const PARTS = [
     files: ['test/simulator/planted-bugs.test.ts'],
     volume: 100,
   }),
+  tests('why', {
+    what: 'what the cards of Why? claim about simulated runs, against their events',
+    files: ['test/renderer/why-claims.test.ts'],
+    volume: 150,
+  }),
   tests('crash-points', {
     what: 'log and snapshots, crashed after every call and recovered',
     files: ['test/storage/crash-points.test.ts', 'test/storage/snapshot-crash-points.test.ts'],

@@ -280,7 +280,8 @@ export type RaftEvent =
       type: 'electionStarted';
       term: number;
       preVote: boolean;
-      logEnd: LogEnd;
+      /** Not known of every other program's nodes. */
+      logEnd: LogEnd | undefined;
       reason: string;
       rule: string;
     }
@@ -290,9 +291,9 @@ export type RaftEvent =
       candidate: NodeId;
       preVote: boolean;
       granted: boolean;
-      /** Of the voter: what E5 compares. */
-      logEnd: LogEnd;
-      candidateLogEnd: LogEnd;
+      /** Of the voter: what E5 compares. Neither is known of every other program's nodes. */
+      logEnd: LogEnd | undefined;
+      candidateLogEnd: LogEnd | undefined;
       reason: string;
       rule: string;
     }

@@ -113,7 +113,7 @@ export class SimulationTape {
 
   #processOf({ id, life }: SimulatedNode, state: ProcessState): ProcessView {
     const at = this.#now;
-    const reason = state === 'stopped' ? WIPED : 'it died';
+    const reason = state === 'stopped' ? WIPED : 'killed by the simulator';
     const exit = state === 'stopped' || state === 'crashed' ? { code: null, signal: null, reason, at } : null;
     const nowhere = { clientAddress: '', peerAddress: '', dataDir: '' };
     return { nodeId: id, state, pid: 1, ...nowhere, restarts: life, exit, at };

@@ -2,6 +2,7 @@
 // where each node's log ended.
 import type { Alarm } from '../control/node-status.ts';
 import type { LogEnd, NodeId } from '../raft/types.ts';
+import { endsLeadership } from './episode-draft.ts';
 import type { Episode } from './episodes.ts';
 import { delayMsOn, wasCut } from './link-troubles.ts';
 import type { FailoverGap, FeedItem } from './picture.ts';
@@ -13,8 +14,8 @@ export interface Answer {
   reason: string;
   /** A rule of engine/SPEC.md. */
   rule: string;
-  /** Of the voter's log at that time. */
-  logEnd: LogEnd;
+  /** Of the voter's log at that time, if it is known. */
+  logEnd: LogEnd | undefined;
   /** By so much faults slowed the question and this answer, together. */
   delayMs: number;
   /** The link back to the candidate was cut. */
@@ -29,8 +30,8 @@ export interface Campaign {
   preVote: boolean;
   reason: string;
   rule: string;
-  /** Of the candidate's log at that time. */
-  logEnd: LogEnd;
+  /** Of the candidate's log at that time, if it is known. */
+  logEnd: LogEnd | undefined;
   answers: readonly Answer[];
   /** Its time ran out, and its candidate began anew. */
   isRepeated: boolean;
@@ -58,13 +59,13 @@ export interface ElectionFacts {
   end: LeaderEnd | null;
   /** In order of time. */
   campaigns: readonly Campaign[];
-  /** By id. Nodes of other programs tell that they are candidates, and nothing of their campaigns. */
+  /** By id. Nodes of other programs may tell that they are candidates, and nothing of their campaigns. */
   candidates: readonly NodeId[];
   /** The nodes that voted for the winner, with itself. Empty while nobody has won. */
   votes: readonly NodeId[];
   wonAt: number | null;
   /** The last entry of each node's log, for the nodes that asked or voted. */
-  logEnds: ReadonlyMap<NodeId, LogEnd>;
+  logEnds: ReadonlyMap<NodeId, LogEnd | undefined>;
   /** How long clients could not write, as reported last. */
   failover: FailoverGap | null;
 }
@@ -76,7 +77,7 @@ export function electionFacts(episode: Episode): ElectionFacts {
   const campaigns: (Campaign & { answers: Answer[] })[] = [];
   const { linkTroubles: troubles } = episode;
   const candidates = new Set<NodeId>();
-  const logEnds = new Map<NodeId, LogEnd>();
+  const logEnds = new Map<NodeId, LogEnd | undefined>();
   let winner: NodeId | null = null;
   let facts: Pick<ElectionFacts, 'votes' | 'wonAt' | 'failover'> = { votes: [], wonAt: null, failover: null };
   for (const item of episode.items) {
@@ -192,6 +193,11 @@ function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | nu
     return { ...end, at, alarm: alarmOf(episode, before.leaderId, end.at), ...(isInVain && { isInVain }) };
   }
   return campaigns.length === 0 ? null : { how: 'silent', at: missed };
+}
+
+/** The leader has chosen a successor, and has not stepped down. */
+export function isHandingOver({ items }: Episode, { end }: Pick<ElectionFacts, 'end'>): boolean {
+  return end?.how === 'handedOver' && !items.some(endsLeadership);
 }
 
 /** To whom the leader could not hand over in time; null when it did, or never tried. */

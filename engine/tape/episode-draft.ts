@@ -43,6 +43,8 @@ export interface FaultDraft extends Draft {
   inForce: Set<string>;
   /** Those that began in this episode, alike. Its items also name older ones. */
   own: Set<string>;
+  /** When the last of them began. */
+  grownAt: number;
   /** Nodes with disk faults. */
   disks: Set<NodeId>;
   /** For each node, the peers to which its link is faulty. */
@@ -60,10 +62,16 @@ export function isNear(other: Draft | null | undefined, at: number): other is Dr
 /** The leader before this election cannot go on, as one that was paused or out of reach could. */
 export function hasEnded({ items, cause }: ElectionDraft, leaderId: NodeId): boolean {
   const own = [...items, ...(cause?.items ?? [])].filter(({ nodeId }) => nodeId === leaderId);
-  if (own.findLast((item) => item.source === 'process')?.process.state === 'crashed') return true;
-  return own.some(
-    (item) => item.source === 'node' && item.event.type === 'roleChanged' && item.event.from === 'leader',
-  );
+  const state = own.findLast((item) => item.source === 'process');
+  return own.some((item) => (item.source === 'node' || item === state) && endsLeadership(item));
+}
+
+/** If its node led, it does so no more. */
+export function endsLeadership(item: FeedItem): boolean {
+  if (item.source === 'process') return item.process.state === 'crashed' || item.process.state === 'stopped';
+  if (item.source !== 'node') return false;
+  const { event } = item;
+  return event.type === 'quorumLost' || (event.type === 'roleChanged' && event.from === 'leader');
 }
 
 /** A majority has given up its leader, and said so in pre-votes. */
@@ -71,16 +79,21 @@ export function beginsTerm(item: FeedItem): boolean {
   return item.source === 'node' && item.event.type === 'roleChanged' && item.event.to === 'candidate';
 }
 
-/** The death of its old leader, where the others had replaced it before that was known. */
-export function lateOutage(election: ElectionDraft, outages: readonly OutageDraft[]): Draft | null {
-  const { before, to } = election;
+/** The death of its old leader, where the others had replaced it before that was known. `said`: the events of all nodes. */
+export function lateOutage(
+  election: ElectionDraft,
+  outages: readonly OutageDraft[],
+  said: readonly FeedItem[],
+): Draft | null {
+  const { before, from, to } = election;
   if (before === null || to === null || hasEnded(election, before.leaderId)) return null;
+  const spokeAt = said.find(({ nodeId, at }) => nodeId === before.leaderId && at > from)?.at;
+  const until = Math.min(to + NEAR_MS, spokeAt ?? Number.POSITIVE_INFINITY);
   const isDeath = (item: FeedItem) =>
     item.source === 'process' && item.nodeId === before.leaderId && item.process.state === 'crashed';
   return (
-    outages.find(({ items }) =>
-      items.some((item) => isDeath(item) && item.at >= to && item.at - to < NEAR_MS),
-    ) ?? null
+    outages.find(({ items }) => items.some((item) => isDeath(item) && to <= item.at && item.at < until)) ??
+    null
   );
 }
 

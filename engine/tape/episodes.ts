@@ -3,7 +3,14 @@
 // not ended grows with the feed.
 import type { NodeFaults } from '../control/faults.ts';
 import type { NodeId } from '../raft/types.ts';
-import type { Draft, ElectionDraft, EpisodeKind, FaultDraft, Leadership } from './episode-draft.ts';
+import {
+  beginsTerm,
+  type Draft,
+  type ElectionDraft,
+  type EpisodeKind,
+  type FaultDraft,
+  type Leadership,
+} from './episode-draft.ts';
 import { FeedReader } from './feed-reader.ts';
 import { type LinkTrouble, linkTroublesIn } from './link-troubles.ts';
 import type { FeedItem } from './picture.ts';
@@ -25,6 +32,8 @@ export interface Episode {
   /** Only for an election: who led before, if that is known, and who has led since. */
   before: Leadership | null;
   after: Leadership | null;
+  /** Only for an election: false while that leader leads, as far as is known, and some nodes only ask whether they could win. */
+  isLost: boolean;
   /** What was done to links while it lasted. */
   linkTroubles: readonly LinkTrouble[];
   /** Only for a fault: those that began with it, each time that a node told of them. */
@@ -80,6 +89,7 @@ function episodeOf(
     from: (first ?? inOrder[0])?.at ?? 0,
     ...{ to, items: inOrder, faults: 'own' in of ? ownFaults(of) : [] },
     linkTroubles: troubles.filter(({ since, until }) => since <= (to ?? since) && until >= of.from),
+    isLost: 'winner' in of && (of.isLost || (to === null && items.some(beginsTerm))),
     ...('winner' in of ? { before: of.before, after: of.winner } : { before: null, after: null }),
   };
 }

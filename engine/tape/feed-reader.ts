@@ -1,12 +1,11 @@
 // Reads the feed in order of time and sorts it into episodes, by what begins and what ends one.
 import type { NodeId, RaftEvent } from '../raft/types.ts';
+import { ElectionReader } from './election-reader.ts';
 import {
-  beginsTerm,
   type Draft,
   draft,
   type ElectionDraft,
   type FaultDraft,
-  hasEnded,
   isHandedOverFreely,
   isNear,
   type Leadership,
@@ -19,20 +18,20 @@ import type { FeedItem } from './picture.ts';
 
 /** Starts of nodes that are closer together belong to one episode. */
 const STARTS_APART_MS = 5000;
-/** Requests for votes that are further apart belong to different elections. */
-const ASKS_APART_MS = 5000;
 
 type NodeItem = FeedItem & { source: 'node' };
 type Event<Type extends RaftEvent['type']> = RaftEvent & { type: Type };
 
 export class FeedReader {
   readonly #all: Draft[] = [];
-  readonly #elections: ElectionDraft[] = [];
+  readonly #elections: ElectionReader;
   readonly #outages: OutageDraft[] = [];
   readonly #faults: FaultDraft[] = [];
   /** The faults that each node has now. */
   readonly #inForce = new Map<NodeId, readonly string[]>();
   readonly #seen = new Set<NodeId>();
+  /** What nodes have told themselves. */
+  readonly #said: FeedItem[] = [];
   #members: Draft | null = null;
   /** Of the newest configuration that a node has told to be committed, and who is in it. */
   #configurationIndex = 0;
@@ -40,16 +39,16 @@ export class FeedReader {
   /** Who had a vote before each change, in order of time. */
   readonly #votersBefore: { at: number; voters: readonly NodeId[] }[] = [];
   #voters: readonly NodeId[] | null = null;
-  #leadership: Leadership | null;
 
   /** `leadership`: who led before the first item. */
   constructor(leadership: Leadership | null) {
-    this.#leadership = leadership;
+    this.#elections = new ElectionReader(leadership, (election) => this.#all.push(election));
   }
 
   /** False when the item neither begins nor ends an episode: then give it to `settle`. */
   take(item: FeedItem): boolean {
     if (item.nodeId !== null) this.#seen.add(item.nodeId);
+    if (item.source === 'node') this.#said.push(item);
     if (this.#isOldNews(item)) return true;
     const home = this.#read(item);
     home?.items.push(item);
@@ -67,9 +66,9 @@ export class FeedReader {
   /** To be called after all items were taken. Finds the causes of the episodes, and puts the other items into them. */
   settle(loose: readonly FeedItem[]): readonly Draft[] {
     for (const outage of this.#outages) outage.cause = this.#brokenDisk(outage);
-    for (const election of this.#elections) this.#explain(election, loose);
+    for (const election of this.#elections.all) this.#explain(election, loose);
     for (const item of loose) {
-      const election = item.source === 'failover' ? this.#failover(item) : null;
+      const election = item.source === 'failover' ? this.#elections.ofGap(item.failover, item.at) : null;
       (election ?? nearestDraft(item, this.#all) ?? this.#ownEpisode(item)).items.push(item);
     }
     return this.#all.filter(({ items }) => items.length > 0);
@@ -83,18 +82,18 @@ export class FeedReader {
       case 'roleChanged':
         return this.#role(item, event);
       case 'electionStarted':
-        return this.#ask(item, event.term);
+        return this.#elections.ask(item, event.term);
       case 'voteCast':
-        return this.#elections.findLast(({ candidates }) => candidates.has(event.candidate)) ?? null;
+        return this.#elections.vote(event);
       case 'leaderElected':
         return this.#won(item, event.term);
       case 'leaderChanged':
         return event.leaderId === 0 ? null : this.#follows(item);
       case 'quorumLost':
       case 'transferStarted':
-        return this.#leadership?.leaderId === nodeId ? this.#end(item.at) : null;
+        return this.#elections.isLeader(nodeId) ? this.#elections.end(item.at) : null;
       case 'transferEnded':
-        return this.#transferEnded(item, event.completed);
+        return this.#elections.transferEnded(nodeId, event.completed, item.at);
       case 'faultsChanged':
         return this.#faultsChanged(item);
       case 'configurationChanged':
@@ -122,23 +121,15 @@ export class FeedReader {
     outage.missing.set(nodeId, state === 'running' ? 'runs' : 'down');
     outage.to = null;
     // A node that was only paused is back at once. One that was started is back when it follows a leader.
-    if (state === 'running' && outage.begin === 'pause') this.#resumed(outage, nodeId, at);
+    if (state === 'running' && outage.begin === 'pause') {
+      returned(outage, nodeId, at);
+      this.#elections.resumed(outage, nodeId, at);
+    }
     if (isBack) return outage;
     if (begin === 'end') this.#endFaults(nodeId, at);
-    if (this.#leadership?.leaderId === nodeId) this.#end(at).cause = outage;
+    if (this.#elections.isLeader(nodeId))
+      this.#elections.struck(outage, state === 'paused' ? 'pause' : 'end', at);
     return outage;
-  }
-
-  /** A leader that no majority has given up goes on, and no node says anything about it. */
-  #resumed(outage: OutageDraft, nodeId: NodeId, at: number): void {
-    returned(outage, nodeId, at);
-    const election = this.#elections.at(-1);
-    if (
-      election?.cause === outage &&
-      !election.items.some(beginsTerm) &&
-      election.before?.leaderId === nodeId
-    )
-      this.#leads(election.before, at);
   }
 
   #outage(begin: OutageDraft['begin'], at: number): OutageDraft {
@@ -152,50 +143,28 @@ export class FeedReader {
     return outage;
   }
 
-  #failover({ failover, at }: FeedItem & { source: 'failover' }): Draft | null {
-    const { fromLeader, fromTerm, toTerm } = failover;
-    // Not those whose requests were given to a fault.
-    const elections = this.#elections.filter(({ items, cause }) => items.length > 0 || cause !== null);
-    // The leader went on, and may have been away more than once in its term.
-    if (toTerm === fromTerm)
-      return elections.findLast((each) => each.winner === null && isNear(each, at)) ?? null;
-    const isIts = ({ before, winner }: ElectionDraft) =>
-      (winner !== null && winner.term === toTerm) ||
-      (before?.leaderId === fromLeader && before.term === fromTerm);
-    return elections.findLast(isIts) ?? null;
-  }
-
   #role(item: NodeItem, event: Event<'roleChanged'>): Draft | null {
     if (event.to === 'leader') return this.#won(item, event.term);
     if (event.to !== 'follower') {
-      return this.#ask(item, event.to === 'preCandidate' ? event.term + 1 : event.term);
+      return this.#elections.ask(item, event.to === 'preCandidate' ? event.term + 1 : event.term);
     }
-    if (event.from === 'leader' && this.#leadership?.leaderId === item.nodeId) return this.#end(item.at);
+    if (event.from === 'leader' && this.#elections.isLeader(item.nodeId)) return this.#elections.end(item.at);
     if (event.leaderId !== 0) return this.#follows(item);
-    const election = this.#elections.findLast(({ candidates }) => candidates.has(item.nodeId));
+    const election = this.#elections.of(item.nodeId);
     return isNear(election, item.at) ? election : null;
   }
 
   /** The node follows a leader now: its outage is over, and it no longer asks for votes. */
   #follows({ at, nodeId, event }: NodeItem): Draft | null {
-    if ('leaderId' in event) this.#leads(event, at);
+    if ('leaderId' in event) {
+      // Whoever is followed is back.
+      this.#returned(event.leaderId, at);
+      this.#elections.followed(event, at);
+    }
     const outage = this.#returned(nodeId, at);
-    const asked = this.#elections.findLast(({ candidates }) => candidates.has(nodeId));
-    if (asked?.winner === null && !asked.isLost && isNear(asked, at)) asked.to = at;
-    const last = outage ?? this.#elections.at(-1);
+    this.#elections.follows(nodeId, at);
+    const last = outage ?? this.#elections.all.at(-1);
     return isNear(last, at) ? last : null;
-  }
-
-  /** Whoever is followed is back. If it leads the term that it led before, it was never replaced. */
-  #leads({ leaderId, term }: Leadership, at: number): void {
-    this.#returned(leaderId, at);
-    const election = this.#elections.findLast(
-      ({ before, winner }) => winner === null && before?.leaderId === leaderId && before.term === term,
-    );
-    // Over a slow link, a leader is still heard when it has long stepped down or died.
-    if (election?.isLost !== true || hasEnded(election, leaderId)) return;
-    election.isLost = false;
-    election.to = at;
   }
 
   #returned(nodeId: NodeId, at: number): OutageDraft | undefined {
@@ -204,67 +173,9 @@ export class FeedReader {
     return outage;
   }
 
-  #ask(item: NodeItem, term: number): Draft {
-    const { at, nodeId } = item;
-    const isIts = ({ winner, isLost, candidates, from, to, cause }: ElectionDraft) => {
-      if (winner !== null)
-        return term <= winner.term && (at - from < ASKS_APART_MS || at - (to ?? at) < NEAR_MS);
-      if (isLost) return true;
-      // Who goes on asking when a paused leader is back has a reason of its own.
-      if (to !== null && cause !== null && !beginsTerm(item)) return false;
-      return to === null ? at - (candidates.get(nodeId) ?? from) < ASKS_APART_MS : at - to < NEAR_MS;
-    };
-    const election = this.#elections.findLast(isIts) ?? this.#election(at);
-    if (election.winner === null) election.to = null;
-    election.candidates.set(nodeId, at);
-    election.nodes.add(nodeId);
-    return election;
-  }
-
   #won({ at, nodeId }: NodeItem, term: number): Draft {
     this.#returned(nodeId, at);
-    const known = this.#elections.findLast(
-      ({ winner }) => winner?.leaderId === nodeId && winner.term === term,
-    );
-    if (known !== undefined) return known;
-    const open = this.#elections.findLast(
-      ({ winner, isLost, candidates }) => winner === null && (isLost || candidates.has(nodeId)),
-    );
-    const election = open ?? this.#election(at);
-    this.#leadership = { leaderId: nodeId, term };
-    election.winner = this.#leadership;
-    election.to = at;
-    election.nodes.add(nodeId);
-    return election;
-  }
-
-  /** The present leader is lost, or about to be. */
-  #end(at: number): Draft {
-    // Others may have noticed a little earlier. Who has long been cut off asks for votes for another reason.
-    const isThis = ({ winner, to, isLost, from, items }: ElectionDraft) =>
-      winner === null && to === null && (isLost || at - from < NEAR_MS || items.some(beginsTerm));
-    const election = this.#elections.findLast(isThis) ?? this.#election(at);
-    election.isLost = true;
-    return election;
-  }
-
-  #transferEnded({ at, nodeId }: NodeItem, completed: boolean): Draft | null {
-    const election = this.#elections.findLast(({ before }) => before?.leaderId === nodeId);
-    if (election?.winner === null && !completed) {
-      election.isLost = false;
-      election.to = at;
-    }
-    return election ?? null;
-  }
-
-  #election(at: number): ElectionDraft {
-    const before = this.#leadership;
-    const nodes = new Set(before === null ? [] : [before.leaderId]);
-    const more = { before, isLost: before === null, candidates: new Map(), winner: null };
-    const election = { ...draft('election', at), nodes, ...more };
-    this.#all.push(election);
-    this.#elections.push(election);
-    return election;
+    return this.#elections.won({ leaderId: nodeId, term }, at);
   }
 
   #faultsChanged(item: NodeItem): Draft | null {
@@ -279,7 +190,10 @@ export class FeedReader {
     for (const id of before) if (!now.includes(id)) this.#heal(id, at);
     if (added.length === 0) return old ?? null;
     const last = this.#faults.at(-1);
-    const fault = last !== undefined && at - last.from < NEAR_MS ? last : this.#fault(at);
+    // The links of a partition are cut one after the other.
+    const isPart = last !== undefined && (at - last.from < NEAR_MS || at - last.grownAt < NEAR_MS / 5);
+    const fault = isPart ? last : this.#fault(at);
+    fault.grownAt = at;
     fault.to = null;
     for (const id of added) for (const ids of [fault.inForce, fault.own]) ids.add(id);
     fault.nodes.add(nodeId);
@@ -298,7 +212,7 @@ export class FeedReader {
 
   #fault(at: number): FaultDraft {
     const fault = {
-      ...draft('fault', at),
+      ...{ ...draft('fault', at), grownAt: at },
       inForce: new Set<string>(),
       own: new Set<string>(),
       disks: new Set<NodeId>(),
@@ -365,7 +279,7 @@ export class FeedReader {
         fault.from <= (to ?? fault.from) &&
         before !== null &&
         this.#disables(fault, before.leaderId);
-      election.cause = this.#faults.findLast(isCause) ?? lateOutage(election, this.#outages);
+      election.cause = this.#faults.findLast(isCause) ?? lateOutage(election, this.#outages, this.#said);
       return;
     }
     // A node that is cut off asks for votes in vain until its links are back. That belongs to the fault.

@@ -147,7 +147,7 @@ export type FeedItem =
   | { id: number; at: number; source: 'node'; nodeId: NodeId; event: FeedEvent }
   | { id: number; at: number; source: 'process'; nodeId: NodeId; process: ProcessView }
   | { id: number; at: number; source: 'failover'; nodeId: null; failover: FailoverGap }
-  | { id: number; at: number; source: 'userAction'; nodeId: NodeId | null; text: string };
+  | { id: number; at: number; source: 'userAction'; nodeId: NodeId | null; text: string; isFault?: true };
 
 export interface NodeView {
   process: ProcessView;

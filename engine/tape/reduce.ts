@@ -191,21 +191,9 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       enterTerm(draft, item.status.nodeId, item.status.raft.currentTerm);
       changeNode(draft, item.status.nodeId, (node) => withStatus(node, item.status));
       break;
-    case 'event': {
-      const { at, nodeId, event } = item.event;
-      if (event.type === 'messages') {
-        const told = event.entries === undefined ? [] : [event.entries];
-        const when = { nodes: draft.nodes.done(), at: Number.POSITIVE_INFINITY };
-        changeNode(draft, nodeId, (node) => withTold(node, told, when));
-        break;
-      }
-      if ('term' in event) enterTerm(draft, nodeId, event.term);
-      changeNode(draft, nodeId, (node) => withEvent(node, item.event));
-      if (event.type === 'messageSent' || event.type === 'messageReceived') break;
-      if (!isReplayedChange(item.event, { nodes: draft.nodes.done(), feed: draft.feed.items }))
-        feed(draft, { at, source: 'node', nodeId, event });
+    case 'event':
+      applyEvent(draft, item.event);
       break;
-    }
     case 'sample':
       draft.samples.push(item.sample);
       break;
@@ -253,10 +241,27 @@ function applyItem(draft: Draft, item: ClusterItem): void {
           .slice(-1),
       );
       break;
-    case 'userAction':
-      feed(draft, { at: item.at, source: 'userAction', nodeId: item.nodeId, text: item.text });
+    case 'userAction': {
+      const { type: source, ...told } = item;
+      feed(draft, { source, ...told });
       break;
+    }
   }
+}
+
+function applyEvent(draft: Draft, said: NodeEvent): void {
+  const { at, nodeId, event } = said;
+  if (event.type === 'messages') {
+    const told = event.entries === undefined ? [] : [event.entries];
+    const when = { nodes: draft.nodes.done(), at: Number.POSITIVE_INFINITY };
+    changeNode(draft, nodeId, (node) => withTold(node, told, when));
+    return;
+  }
+  if ('term' in event) enterTerm(draft, nodeId, event.term);
+  changeNode(draft, nodeId, (node) => withEvent(node, said));
+  if (event.type === 'messageSent' || event.type === 'messageReceived') return;
+  if (!isReplayedChange(said, { nodes: draft.nodes.done(), feed: draft.feed.items }))
+    feed(draft, { at, source: 'node', nodeId, event });
 }
 
 function enterTerm(draft: Draft, nodeId: NodeId, term: number): void {

@@ -4,19 +4,19 @@ import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 import type { ProcessState, ProcessView } from '../control/process-view.ts';
 import type { NodeId, Role } from '../raft/types.ts';
 import { foreignProcess, foreignStatus } from './foreign-nodes.ts';
-import { changedLog, TERM_RUNS_MAX, termsBetween } from './log-runs.ts';
+import { ForeignVotes, type ToldEvent } from './foreign-votes.ts';
 import { MessageLines } from './message-lines.ts';
 import type { ClusterItem, ClusterView } from './picture.ts';
 import { initialView } from './reduce.ts';
+import { statusAfter } from './state-lines.ts';
 import { isHeader, parseHeader, parseLine, TapeError } from './tape-format.ts';
 import {
+  endOfFault,
   type Life,
   plainItemOf,
-  type StatusChanges,
   type TapeHeader,
   type TapeLine,
   type UnderWay,
-  withChanges,
 } from './tape-line.ts';
 
 /** A line of the file, counted from 1. */
@@ -143,6 +143,7 @@ export class TapeReader {
   readonly #leaders = new Map<number, NodeId>();
   readonly #voters: readonly NodeId[];
   readonly #messages = new MessageLines();
+  readonly #votes = new ForeignVotes((nodeId) => this.#statuses.get(nodeId)?.raft);
   /** By their names; empty where those are numbers. */
   readonly #ids: ReadonlyMap<string, NodeId>;
 
@@ -177,6 +178,7 @@ export class TapeReader {
     if (line.frame !== undefined) {
       this.#continueFrom(line.frame);
       this.#messages.continueFrom(line.underWay ?? []);
+      this.#votes.continueFrom(line.frame.feed);
       return [];
     }
     // What clients did is no part of the picture.
@@ -190,7 +192,7 @@ export class TapeReader {
 
   #told(line: TapeLine, nodeId: NodeId | null, at: number): ClusterItem[] {
     const text =
-      line.action ?? (line.over === true && line.fault !== undefined ? `${line.fault} is over` : line.fault);
+      line.action ?? (line.over === true && line.fault !== undefined ? endOfFault(line.fault) : line.fault);
     const message = this.#messages.item(line, at, (name) => this.nodeId(name));
     const items: ClusterItem[] = [
       ...(text === undefined
@@ -208,8 +210,20 @@ export class TapeReader {
     ];
     // One line may tell of a message or a fault, and of what it has changed.
     const isChanged = line.life !== undefined || RAFT_FIELDS.some((field) => line[field] !== undefined);
-    if (nodeId === null || (items.length > 0 && !isChanged)) return items;
-    return [...items, ...this.#node(nodeId, line, at)];
+    if (nodeId === null || (items.length > 0 && !isChanged)) return [...items, ...this.#votesIn(message, at)];
+    // An answer may have made it leader, and it asks as what it has become.
+    const isAnswer = line.send === undefined;
+    const before = isAnswer ? this.#votesIn(message, at) : [];
+    const changes = this.#node(nodeId, line, at);
+    return [...items, ...before, ...changes, ...(isAnswer ? [] : this.#votesIn(message, at))];
+  }
+
+  /** Quorumlab's own nodes, which have a process, tell of their votes themselves. */
+  #votesIn(item: ClusterItem | null, at: number): ClusterItem[] {
+    if (item?.type !== 'event' || item.event.event.type !== 'messages') return [];
+    const { nodeId, event } = item.event;
+    if ((this.#processes.get(nodeId)?.pid ?? 0) !== 0) return [];
+    return event.messages.flatMap((end) => this.#votes.message(nodeId, end)).map((told) => itemOf(told, at));
   }
 
   #node(nodeId: NodeId, line: TapeLine, at: number): ClusterItem[] {
@@ -253,7 +267,7 @@ export class TapeReader {
   #status(nodeId: NodeId, line: TapeLine, at: number): { type: 'status'; status: NodeStatus } {
     const before =
       this.#statuses.get(nodeId) ?? foreignStatus(nodeId, this.#process(nodeId, at), this.#voters);
-    const status = merged(before, line.status ?? {}, line, at, (name) => this.nodeId(name));
+    const status = statusAfter(before, line, at, (name) => this.nodeId(name));
     this.#statuses.set(nodeId, status);
     return { type: 'status', status };
   }
@@ -285,6 +299,8 @@ export class TapeReader {
       if (isRestart && this.#statuses.has(nodeId)) items.push(this.#status(nodeId, line, at));
       return items;
     }
+    // The vote in its first line is from before the tape.
+    const isKnown = this.#statuses.has(nodeId);
     const before = this.#statuses.get(nodeId)?.raft ?? { currentTerm: 0, role: 'follower', leaderId: 0 };
     const { status } = this.#status(nodeId, line, at);
     const raft = { ...status.raft, lastLogTerm: status.raft.logTerms.at(-1)?.[1] ?? 0 };
@@ -299,10 +315,22 @@ export class TapeReader {
       raft.role === 'leader' && (before.role !== 'leader' || raft.currentTerm !== before.currentTerm);
     // Whoever leads another term was a candidate in between.
     const from = hasWon && before.role === 'leader' ? 'candidate' : before.role;
-    if (raft.role !== from) items.push(...roleEvents({ ...status, raft }, from, at));
+    if (raft.role !== from)
+      items.push(...this.#roleEvents(nodeId, raft, from).map((told) => itemOf(told, at)));
+    if (line.vote !== undefined && raft.leaderId === 0 && isKnown)
+      items.push(...this.#votes.voted(nodeId, raft).map((told) => itemOf(told, at)));
     items.push(...this.#follow({ ...status, raft }, before.leaderId, at));
     if (hasWon) items.push(...this.#followers(raft, at));
     return items;
+  }
+
+  #roleEvents(nodeId: NodeId, raft: NodeStatus['raft'], from: Role): ToldEvent[] {
+    const { role: to, currentTerm: term, leaderId } = raft;
+    const changed = { type: 'roleChanged', term, from, to, leaderId, reason: '', rule: '' } as const;
+    if (to !== 'leader') return [{ nodeId, event: changed }];
+    const votes = this.#votes.votesFor(nodeId, term, this.#voters.length);
+    const elected = { type: 'leaderElected', term, leaderId, votes, rule: '' } as const;
+    return [changed, elected].map((event) => ({ nodeId, event }));
   }
 
   /** Keeps the status; tells whom the node follows now, when that is another leader than `before`. */
@@ -353,39 +381,7 @@ function unlisted(name: string): Error {
 const STATES: Record<Life, ProcessState> = {
   ...{ starting: 'starting', up: 'running', paused: 'paused', dead: 'crashed', wiped: 'crashed' },
 };
-const ROLES: readonly string[] = ['follower', 'preCandidate', 'candidate', 'leader'] satisfies Role[];
 
-function roleEvents({ nodeId, sequence, raft }: NodeStatus, from: Role, at: number): ClusterItem[] {
-  const { role: to, currentTerm: term, leaderId } = raft;
-  const changed = { type: 'roleChanged', term, from, to, leaderId, reason: '', rule: '' } as const;
-  const elected = { type: 'leaderElected', term, leaderId, votes: [], rule: '' } as const;
-  const events = to === 'leader' ? [changed, elected] : [changed];
-  return events.map((event) => ({ type: 'event', event: { nodeId, sequence, at, event } }));
-}
-
-function merged(
-  before: NodeStatus,
-  changes: StatusChanges,
-  line: TapeLine,
-  at: number,
-  idOf: (name: string) => NodeId,
-): NodeStatus {
-  const next = withChanges({ ...before, at }, changes);
-  const raft = { ...next.raft };
-  if (line.role !== undefined && ROLES.includes(line.role)) raft.role = line.role as Role;
-  raft.currentTerm = line.term ?? raft.currentTerm;
-  if (line.vote !== undefined) raft.votedFor = line.vote === null ? 0 : idOf(line.vote);
-  raft.commitIndex = line.commit ?? raft.commitIndex;
-  raft.lastApplied = line.applied ?? raft.lastApplied;
-  raft.firstIndex = line.first ?? raft.firstIndex;
-  // Whoever tells nothing of its log has at least what it knows to be committed.
-  const isUntold = raft.logTerms.length === 0 && raft.lastIndex <= next.raft.commitIndex;
-  const untold = isUntold ? Math.max(raft.lastIndex, raft.commitIndex) : raft.lastIndex;
-  raft.lastIndex = line.last ?? line.log?.at(-1)?.[0] ?? untold;
-  if (line.log !== undefined || line.first !== undefined || raft.lastIndex < next.raft.lastIndex) {
-    const log = changedLog(raft.logTerms, line.log ?? []);
-    raft.logTerms = termsBetween(log, raft.firstIndex, raft.lastIndex).slice(-TERM_RUNS_MAX);
-  }
-  if (raft.role === 'leader') raft.leaderId = before.nodeId;
-  return { ...next, raft };
+function itemOf({ nodeId, event }: ToldEvent, at: number): ClusterItem {
+  return { type: 'event', event: { nodeId, sequence: 0, at, event } };
 }

@@ -2,7 +2,12 @@
 import { diskFaultWords } from '../../../engine/control/faults.ts';
 import { WIPED } from '../../../engine/control/process-view.ts';
 import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
-import { electionFacts, failedSuccessorIn, type LeaderEnd } from '../../../engine/tape/election-facts.ts';
+import {
+  electionFacts,
+  failedSuccessorIn,
+  isHandingOver,
+  type LeaderEnd,
+} from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { alarmWords } from './alarm-words.ts';
@@ -88,8 +93,9 @@ function electionHeadline(episode: Episode): Headline {
     return { text: `${nodeName(before.leaderId)} ${what}, and leads on`, tone: 'plain' };
   }
   const asked = `${listed(candidates.map(nodeName))} asked for votes`;
-  // Nothing has happened to the leader that there was.
-  if (to === null && before !== null && end === null) return { text: asked, tone: 'warn' };
+  if (to === null && !episode.isLost) return { text: asked, tone: 'warn' };
+  if (to === null && before !== null && end?.how === 'handedOver' && isHandingOver(episode, { end }))
+    return { text: `${nodeName(before.leaderId)} is handing over to ${nodeName(end.target)}`, tone: 'warn' };
   if (to === null) return { text: `Nobody leads${why}`, tone: 'bad' };
   const leads = before === null ? '' : `. ${nodeName(before.leaderId)} leads on`;
   return { text: `${asked} in vain${leads}`, tone: 'plain' };

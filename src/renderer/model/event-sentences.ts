@@ -39,7 +39,9 @@ export function sentenceOf(item: FeedItem): Sentence {
     case 'failover':
       return failoverSentence(item.failover);
     case 'userAction':
-      return { text: item.text, kind: 'you', tone: 'plain', rule: null };
+      return item.isFault
+        ? { text: item.text, kind: 'fault', tone: 'warn', rule: null }
+        : { text: item.text, kind: 'you', tone: 'plain', rule: null };
   }
 }
 

@@ -6,6 +6,7 @@ import {
   type ElectionFacts,
   electionFacts,
   failedSuccessorIn,
+  isHandingOver,
 } from '../../../engine/tape/election-facts.ts';
 import { NEAR_MS } from '../../../engine/tape/episode-draft.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
@@ -14,15 +15,19 @@ import { nodeName } from '../model/appearance.ts';
 import { headlineOf, outageBegin, spanWords } from '../model/episode-words.ts';
 import { count, listed } from '../model/figures.ts';
 import { capital, compareLogs, electionSteps, moreWords, refusalWords } from './election-steps.ts';
-import { type Context, type Explanation, episodesDuring, type Step } from './explanation.ts';
+import { type Context, type Explanation, episodesDuring, leadsStill, type Step } from './explanation.ts';
 import { liesBefore } from './lying-disks.ts';
+import { remarkSteps } from './remarks.ts';
 
 export function explainElection(episode: Episode, context: Context): Explanation {
   const facts = electionFacts(episode);
   const winner = episode.after?.leaderId ?? null;
   const rival = winner === null ? null : rivalOf(winner, episode, facts);
   const steps = electionSteps(episode, facts);
-  const troubles = troubleSteps(episode, { firstAt: steps[0]?.at ?? episode.from, end: facts.end }, context);
+  const troubles = [
+    ...troubleSteps(episode, { firstAt: steps[0]?.at ?? episode.from, end: facts.end }, context),
+    ...remarkSteps(episode, context),
+  ];
   return {
     question: questionOf(episode, facts, rival, context),
     answer: winner === null ? withoutWinner(episode, facts, context) : decisive(winner, rival, facts),
@@ -120,32 +125,28 @@ function rivalOf(
   return campaigns.map(({ candidate }) => candidate).find(fits) ?? [...logEnds.keys()].find(fits) ?? null;
 }
 
-function questionOf(
-  episode: Episode,
-  facts: ElectionFacts,
-  rival: NodeId | null,
-  { episodes }: Context,
-): string {
+function questionOf(episode: Episode, facts: ElectionFacts, rival: NodeId | null, context: Context): string {
   const { after, before, to } = episode;
   if (after === null) {
     const asked = listed(facts.candidates.map(nodeName));
+    if (to === null && !episode.isLost)
+      return `Why ${facts.candidates.length === 1 ? 'does' : 'do'} ${asked} ask for votes?`;
+    if (to === null && isHandingOver(episode, facts)) return 'Why do writes wait?';
     if (before === null || to === null) return 'Why does nobody lead?';
     return asked === ''
       ? `Why does ${nodeName(before.leaderId)} lead on?`
       : `Why did nobody let ${asked} lead?`;
   }
   const name = nodeName(after.leaderId);
-  const leads = !episodes.some(
-    (other) =>
-      other.kind === 'election' && other.from > episode.from && (other.after !== null || other.to === null),
-  );
   const others =
     facts.end?.how === 'handedOver' && facts.end.target === after.leaderId && before !== null
       ? ` in place of ${nodeName(before.leaderId)}`
       : rival === null
         ? ''
         : `, and not ${nodeName(rival)}`;
-  return leads ? `Why does ${name} lead${others}?` : `Why was ${name} elected${others}?`;
+  return leadsStill(episode, context)
+    ? `Why does ${name} lead${others}?`
+    : `Why was ${name} elected${others}?`;
 }
 
 function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: Context): string {
@@ -156,6 +157,10 @@ function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: C
     return `${nodeName(before.leaderId)} led and was well, so the others refused.`;
   }
   const asked = listed(facts.candidates.map(nodeName));
+  if (to === null && before !== null && !episode.isLost && standstill === null)
+    return `${asked} missed ${nodeName(before.leaderId)}, which has not stepped down. No new term begins before a majority misses it.`;
+  if (to === null && isHandingOver(episode, facts))
+    return 'A leader takes no writes while it hands over, so that its successor can catch up.';
   if (leadsOn && asked === '') {
     const successor = failedSuccessorIn(episode);
     return successor === null
@@ -164,7 +169,7 @@ function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: C
   }
   const why = to === null && standstill !== null ? `: ${standstill.reason}` : '';
   if (asked === '') return why === '' ? 'Nobody has asked for votes yet.' : `Nobody can be elected${why}.`;
-  const isUntold = facts.campaigns.length === 0;
+  const isUntold = facts.campaigns.every(({ reason }) => reason === '');
   const isLate = facts.campaigns.some(
     ({ preVote, isRepeated, answers }) => !preVote && isRepeated && answers.some(({ granted }) => granted),
   );
@@ -193,19 +198,25 @@ function decisive(
       ? `Both asked at once, and ${nodeName(rival)} let ${name} go first`
       : null;
   if (rival !== null && own !== undefined && other !== undefined && ahead > 0) {
-    const more = `${name} had ${moreWords(own, other)}, which ${nodeName(rival)} lacked.`;
-    return yielded === null ? more : `${yielded}: ${more}`;
+    const more = `had ${moreWords(own, other)}, which ${nodeName(rival)} lacked.`;
+    if (yielded !== null) return `${yielded}: ${name} ${more}`;
+    const hasAsked = campaigns.some(({ candidate }) => candidate === rival);
+    return hasAsked ? `${name} ${more}` : `${name} asked first, and ${more}`;
   }
   const failed = failedTerm(campaigns);
   if (failed !== null) return `${failed} ${name} was the first whose votes made a majority.`;
   if (yielded !== null) return `${yielded}: their logs ended alike, and ${name} has the smaller number.`;
-  const inVain = campaigns.filter(({ candidate, answers }) => candidate === winner && answers.length === 0);
+  const inVain = campaigns.filter(
+    ({ candidate, answers, reason }) => candidate === winner && answers.length === 0 && reason !== '',
+  );
   if (inVain.length > 2)
     return `${name} asked ${count(inVain.length)} times in vain, and was then the first whose votes made a majority.`;
   if (rival === null || own === undefined || other === undefined)
     return votes.length === 0
       ? 'These nodes do not tell why they voted as they did.'
       : `${name} was the first to have the votes of a majority.`;
+  if (ahead < 0 && votes.includes(rival))
+    return `${nodeName(rival)} voted for it, although its own log was more up to date. Raft forbids that.`;
   const logs =
     ahead === 0
       ? 'Both logs ended alike'
@@ -265,7 +276,7 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
   if (own === undefined || other === undefined || end?.how === 'handedOver') return null;
   const [name, rivals] = [nodeName(winner), nodeName(rival)];
   const ahead = compareLogs(own, other);
-  if (ahead <= 0 && !isFirst(winner, rival, campaigns)) return null;
+  if ((ahead <= 0 && !isFirst(winner, rival, campaigns)) || (ahead < 0 && votes.includes(rival))) return null;
   const hasAsked =
     campaigns.find(({ candidate }) => candidate === winner || candidate === rival)?.candidate === rival;
   const title = `Had ${rivals} ${hasAsked ? 'been heard' : 'asked'} first`;
@@ -282,7 +293,7 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
   const isOne = own.term === other.term && own.index - other.index === 1;
   const [them, they] = isOne ? ['it', 'it is'] : ['them', 'they are'];
   // With as many as a majority without it, it was committed nowhere.
-  const lacking = [...logEnds.values()].filter((log) => compareLogs(own, log) > 0).length;
+  const lacking = [...logEnds.values()].filter((log) => log && compareLogs(own, log) > 0).length;
   const told = lacking < votes.length ? `, though a client may have been told that ${they} done` : '';
   const loss = `As leader ${rivals} would have removed ${them} from ${name}${told}.`;
   if (isFirst(winner, rival, campaigns)) {

@@ -104,15 +104,13 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
   // Who is cut off goes on asking, also when this is long over.
   const often =
     times === 1 ? '' : times > 5 && answers.length === 0 ? ' again and again' : ` ${count(times)} times`;
-  const upTo = logEnd.index === 0 ? '' : `, with a log up to entry ${count(logEnd.index)}`;
+  const upTo = !logEnd?.index ? '' : `, with a log up to entry ${count(logEnd.index)}`;
   const what = preVote
     ? `asked${often} whether it could win term ${term}`
     : `asked${often} for votes in term ${term}${upTo}`;
   const why = preVote ? whyAsked(name, reason) : name;
   const refusals = answers.filter(({ granted }) => !granted);
-  const rules = preVote
-    ? [rule, 'E6', ...refusals.map((answer) => answer.rule)]
-    : ['E5', ...refusals.map((answer) => answer.rule)];
+  const rules = [...(preVote ? [rule, 'E6'] : ['E5']), ...refusals.map((answer) => answer.rule)];
   const gaveUp = gaveUpWords(campaign);
   if (gaveUp !== '' && campaign.gaveUp !== null) rules.push(campaign.gaveUp.rule);
   return {
@@ -130,7 +128,7 @@ function gaveUpWords({ candidate, answers, gaveUp, isRepeated }: Campaign): stri
     yieldedTo === null
       ? reason.replace(/^heard/, 'it heard')
       : `${nodeName(yieldedTo)} was asking too, and went first`;
-  return ` ${nodeName(candidate)} gave up before it had heard yes from a majority: ${why}.`;
+  return ` ${nodeName(candidate)} gave up before it had heard yes from a majority${why && `: ${why}`}.`;
 }
 
 function inVainWords(name: string, answers: readonly Answer[]): string {
@@ -154,6 +152,7 @@ function slowWords({ at, answers }: Campaign): string {
 
 /** Up to the verb: `n1 heard from no leader for an election timeout and`. */
 function whyAsked(name: string, reason: string): string {
+  if (reason === '') return name;
   if (reason === 'asked to campaign') return `${name} was ${reason} and`;
   if (reason.startsWith('no majority')) return `${name} tried again and`;
   return reason.startsWith('heard') ? `${name} ${reason} and` : `${capital(reason)}: ${name}`;
@@ -161,7 +160,8 @@ function whyAsked(name: string, reason: string): string {
 
 function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   const { answers, preVote } = campaign;
-  if (answers.length === 0) return 'Nobody answered.';
+  // Other programs need not record every message.
+  if (answers.length === 0) return campaign.reason === '' ? 'No answer is recorded.' : 'Nobody answered.';
   const granted = answers.filter((answer) => answer.granted);
   const hasAgreed = ({ voter }: Answer) => granted.some((answer) => answer.voter === voter);
   const isLast = (answer: Answer) => answers.findLast(({ voter }) => voter === answer.voter) === answer;
@@ -190,7 +190,11 @@ export function refusalWords(
 ): string {
   if (rule === 'E6') return `term ${term} had begun there already`;
   if (rule === 'E7') return `as far as was known there, ${reason}`;
-  if (rule !== 'E5' || compareLogs(own, logEnd) <= 0) return reason;
+  if (rule !== 'E5' || !own || !logEnd || compareLogs(own, logEnd) <= 0) return reason;
+  return behindWords(candidate, logEnd, own);
+}
+
+function behindWords(candidate: NodeId, logEnd: LogEnd, own: LogEnd): string {
   const end = ({ index, term }: LogEnd) => `entry ${count(index)} of term ${term}`;
   return `${nodeName(candidate)}’s log ${logEnd.index === 0 ? 'is empty' : `ends with ${end(logEnd)}`}, behind the voter’s ${end(own)}`;
 }
@@ -213,6 +217,9 @@ function voteWords(
   { candidate, logEnd }: Campaign,
 ): string {
   const voted = `${listed(voters)} voted for it`;
+  if (!own || !logEnd) return `${voted}.`;
+  if (compareLogs(logEnd, own) < 0)
+    return `${voted}, which Raft forbids: ${behindWords(candidate, logEnd, own)}.`;
   if (logEnd.index === 0) return `${voted}.`;
   const [ends, has] =
     voters.length === 1 ? ['its own log ends', 'it has'] : ['their own logs end', 'they have'];

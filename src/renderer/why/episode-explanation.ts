@@ -7,7 +7,7 @@ import { isDown, nodeName } from '../model/appearance.ts';
 import { headlineOf, outageBegin, outageSpan, outageStates, removedIn } from '../model/episode-words.ts';
 import { isEcho, logWords, sentenceOf } from '../model/event-sentences.ts';
 import { listed } from '../model/figures.ts';
-import { type Context, type Explanation, episodesDuring, type Step } from './explanation.ts';
+import { type Context, type Explanation, episodesDuring, leadsStill, type Step } from './explanation.ts';
 import { liarsIn } from './lying-disks.ts';
 
 export function explainOutage(episode: Episode, context: Context): Explanation {
@@ -34,36 +34,45 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
     };
     return { ...common, question: `Why can nobody write without ${names}?`, answer, otherwise };
   }
-  const isOpen = ({ kind, after, to: end }: Episode) => kind === 'election' && after === null && end === null;
+  return { ...common, ...whoLeadsWithout(episode, names, context) };
+}
+
+/** Of an outage that goes on while a majority is up. */
+function whoLeadsWithout(
+  episode: Episode,
+  names: string,
+  context: Context,
+): Pick<Explanation, 'question' | 'answer' | 'otherwise'> {
+  const { episodes } = context;
   // A leader that is stopped hands over first.
-  const isJustBefore = ({ before, after, to: end }: Episode) =>
-    after !== null && nodes.includes(before?.leaderId ?? 0) && Math.abs(episode.from - (end ?? 0)) < NEAR_MS;
-  const election =
-    effectsOf(episode, context).find(({ kind }) => kind === 'election') ??
-    context.episodes.findLast((other) => isOpen(other) || isJustBefore(other));
-  const leaderId = context.episodes.findLast(({ after }) => after !== null)?.after?.leaderId ?? 0;
-  if (election === undefined && !nodes.includes(leaderId)) {
+  const isIts = ({ before, cause, to }: Episode) =>
+    episode.nodes.includes(before?.leaderId ?? 0) &&
+    (cause?.id === episode.id || Math.abs(episode.from - (to ?? 0)) < NEAR_MS);
+  const { before, after } = episodes.findLast((other) => other.after !== null && isIts(other)) ?? {};
+  if (before && after) {
+    const answer = `${nodeName(after.leaderId)}${after.leaderId === before.leaderId ? ' itself' : ''}, in term ${after.term}.`;
+    return { question: `Who took over from ${nodeName(before.leaderId)}?`, answer, otherwise: null };
+  }
+  const open = episodes.findLast((other) => other.isLost && other.to === null);
+  const last = episodes.findLast((other) => other.after !== null);
+  const leaderId = open?.before?.leaderId ?? last?.after?.leaderId ?? 0;
+  const isAway = episodes.some(
+    (other) => other.to === null && outageStates(other).get(leaderId) === 'paused',
+  );
+  if (open === undefined && !isAway && (last === undefined || leadsStill(last, context))) {
     const answer = 'A write is done when a majority has it on disk. Nobody waits for the others.';
     const otherwise = {
       title: 'Had the leader gone instead',
       text: 'As many would be left, a majority, and would elect one of themselves. Writes would stop until then.',
     };
-    return { ...common, question: `Why do writes go on without ${names}?`, answer, otherwise };
+    return { question: `Why do writes go on without ${names}?`, answer, otherwise };
   }
-  const old = election?.before?.leaderId ?? (election === undefined ? leaderId : (nodes[0] ?? 0));
-  if (election === undefined || election.after === null) {
-    const hasAsked = election !== undefined && electionFacts(election).candidates.length > 0;
-    const answer = hasAsked
+  const answer =
+    open !== undefined && electionFacts(open).candidates.length > 0
       ? 'The others are electing one of themselves. Writes wait until then.'
-      : 'Nobody has asked for votes yet: the others wait for it for an election timeout.';
-    return { ...common, question: `Who takes over from ${nodeName(old)}?`, answer };
-  }
-  const { leaderId: next, term } = election.after;
-  return {
-    ...common,
-    question: `Who took over from ${nodeName(old)}?`,
-    answer: `${nodeName(next)}${next === old ? ' itself' : ''}, in term ${term}.`,
-  };
+      : 'Nobody has asked for votes yet: the others wait for an election timeout.';
+  const question = leaderId === 0 ? 'Who is going to lead?' : `Who takes over from ${nodeName(leaderId)}?`;
+  return { question, answer, otherwise: null };
 }
 
 function howItEnded(

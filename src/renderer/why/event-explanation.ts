@@ -68,8 +68,10 @@ function answerOf(name: string, event: FeedEvent): string | null {
   if (event.type !== 'voteCast') return null;
   if (!event.granted && event.rule !== 'E5')
     return `${capital(refusalWords(event, { ...event, logEnd: event.candidateLogEnd }))}.`;
-  const candidate = nodeName(event.candidate);
-  return `${candidate}’s log ended with ${entryWords(event.candidateLogEnd)}, ${name}’s with ${entryWords(event.logEnd)}.`;
+  const { candidate, candidateLogEnd, logEnd } = event;
+  if (candidateLogEnd === undefined || logEnd === undefined)
+    return 'The recording does not tell where both logs ended.';
+  return `${nodeName(candidate)}’s log ended with ${entryWords(candidateLogEnd)}, ${name}’s with ${entryWords(logEnd)}.`;
 }
 
 function entryWords({ index, term }: LogEnd): string {

@@ -1,5 +1,6 @@
 // What a card says: a question of this case, the answer, what happened with its figures, and the rules at work.
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { endsLeadership } from '../../../engine/tape/episode-draft.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { ClusterView, FeedItem, Judgement } from '../../../engine/tape/picture.ts';
 import type { Standstill } from '../model/standstill.ts';
@@ -52,4 +53,12 @@ export function episodesDuring(episode: Episode, { episodes }: Context): readonl
   return episodes.filter(
     (other) => other.id !== episode.id && other.from < endOf(episode) && episode.from < endOf(other),
   );
+}
+
+/** Whether the winner of this election has no successor, and has neither stepped down nor died since. */
+export function leadsStill({ after, to }: Episode, { episodes }: Context): boolean {
+  if (after === null) return false;
+  const isEnd = (item: FeedItem) =>
+    item.nodeId === after.leaderId && item.at >= (to ?? 0) && endsLeadership(item);
+  return !episodes.some((other) => (other.after?.term ?? 0) > after.term || other.items.some(isEnd));
 }

@@ -1,0 +1,148 @@
+// Finds the elections on tapes of other programs: from their messages and states, the events that Quorumlab's own nodes report.
+import type { NodeStatus } from '../control/node-status.ts';
+import type { RecordedMessage } from '../control/recorded-message.ts';
+import type { LogEnd, NodeId, RaftEvent } from '../raft/types.ts';
+import type { FeedItem } from './picture.ts';
+
+type Raft = NodeStatus['raft'];
+
+export interface ToldEvent {
+  nodeId: NodeId;
+  event: RaftEvent;
+}
+
+/** The last time that a node asked for votes. */
+interface Round {
+  term: number;
+  preVote: boolean;
+  /** Of the candidate. */
+  logEnd: LogEnd | undefined;
+  asked: Set<NodeId>;
+  /** Who has answered, and whether with yes. */
+  answers: Map<NodeId, boolean>;
+  /** Whose yes has reached the candidate. */
+  heard: Set<NodeId>;
+}
+
+export class ForeignVotes {
+  readonly #rounds = new Map<NodeId, Round>();
+  readonly #raftOf: (nodeId: NodeId) => Raft | undefined;
+
+  /** `raftOf`: what the tape has told of a node so far. */
+  constructor(raftOf: (nodeId: NodeId) => Raft | undefined) {
+    this.#raftOf = raftOf;
+  }
+
+  /** Goes on with the elections that another reader has found. */
+  continueFrom(feed: readonly FeedItem[]): void {
+    for (const item of feed) {
+      if (item.source !== 'node') continue;
+      const { nodeId, event } = item;
+      if (event.type === 'electionStarted') this.#round(nodeId, event);
+      if (event.type === 'voteCast') this.#rounds.get(event.candidate)?.answers.set(nodeId, event.granted);
+    }
+  }
+
+  /** What a message tells that `nodeId` has sent or received. */
+  message(nodeId: NodeId, message: RecordedMessage): ToldEvent[] {
+    const { type, direction } = message;
+    if (type === 'RequestVoteResponse' || type === 'PreVoteResponse') return this.#answer(nodeId, message);
+    if ((type !== 'RequestVote' && type !== 'PreVote') || direction !== 'sent') return [];
+    const { peer, term, body } = message;
+    const { lastLogIndex: index, lastLogTerm } = body;
+    const preVote = isPreVote(message);
+    // Only a pre-vote can be asked for twice in a term.
+    if (preVote && this.#rounds.get(nodeId)?.asked.has(peer)) this.#rounds.delete(nodeId);
+    const logEnd =
+      typeof index === 'number' && typeof lastLogTerm === 'number' ? { index, term: lastLogTerm } : undefined;
+    const [round, told] = this.#round(nodeId, { term: term || this.#termOf(nodeId), preVote, logEnd });
+    round.asked.add(peer);
+    return told;
+  }
+
+  /** A node says whom it has voted for in a term that has no leader yet. */
+  voted(voter: NodeId, { votedFor: candidate, currentTerm: term }: Raft): ToldEvent[] {
+    if (candidate === 0 || candidate === voter || term < (this.#rounds.get(candidate)?.term ?? 0)) return [];
+    const [round, told] = this.#round(candidate, { term, preVote: false, logEnd: undefined });
+    return [...told, ...this.#cast(round, { voter, candidate, granted: true, voterTerm: term })];
+  }
+
+  /** The nodes that made it leader, with itself. Empty unless the tape shows a majority of `voters`. */
+  votesFor(leaderId: NodeId, term: number, voters: number): readonly NodeId[] {
+    const round = this.#rounds.get(leaderId);
+    if (round?.term !== term || round.preVote) return [];
+    const granted = [...round.answers].flatMap(([voter, isYes]) => (isYes ? voter : []));
+    const others = [[...round.heard], granted].find(({ length }) => (length + 1) * 2 > voters);
+    return others === undefined ? [] : [leaderId, ...others];
+  }
+
+  #round(candidate: NodeId, asked: Pick<Round, 'term' | 'preVote' | 'logEnd'>): [Round, ToldEvent[]] {
+    const { term, preVote } = asked;
+    const known = this.#rounds.get(candidate);
+    if (known?.term === term && known.preVote === preVote) return [known, []];
+    const logEnd = asked.logEnd ?? logEndOf(this.#raftOf(candidate));
+    const round: Round = { term, preVote, logEnd, asked: new Set(), answers: new Map(), heard: new Set() };
+    this.#rounds.set(candidate, round);
+    const event = { type: 'electionStarted', term, preVote, logEnd, reason: '', rule: '' } as const;
+    return [round, [{ nodeId: candidate, event }]];
+  }
+
+  #answer(nodeId: NodeId, message: RecordedMessage): ToldEvent[] {
+    const { direction, peer, term, body, lost } = message;
+    const [voter, candidate] = direction === 'sent' ? [nodeId, peer] : [peer, nodeId];
+    const round = this.#rounds.get(candidate);
+    const granted = body.voteGranted;
+    if (round === undefined || typeof granted !== 'boolean') return [];
+    // It answers an earlier question.
+    if (!round.preVote && (isPreVote(message) || (term !== 0 && term < round.term))) return [];
+    if (granted && direction === 'received' && !lost) round.heard.add(voter);
+    return this.#cast(round, { voter, candidate, granted, voterTerm: term });
+  }
+
+  #cast(round: Round, vote: Vote): ToldEvent[] {
+    const { voter, candidate, granted } = vote;
+    if (round.answers.get(voter) === granted) return [];
+    round.answers.set(voter, granted);
+    const { term, preVote, logEnd: candidateLogEnd } = round;
+    const raft = this.#raftOf(voter);
+    const why = granted ? { reason: '', rule: '' } : whyRefused(round, vote, raft);
+    const about = { term, candidate, preVote, granted, logEnd: logEndOf(raft), candidateLogEnd };
+    return [{ nodeId: voter, event: { type: 'voteCast', ...about, ...why } }];
+  }
+
+  #termOf(nodeId: NodeId): number {
+    return this.#raftOf(nodeId)?.currentTerm ?? 0;
+  }
+}
+
+interface Vote {
+  voter: NodeId;
+  candidate: NodeId;
+  granted: boolean;
+  /** As its answer says; 0 where it does not. */
+  voterTerm: number;
+}
+
+/** Some ask for pre-votes with a flag in the same message. */
+function isPreVote({ type, body }: RecordedMessage): boolean {
+  const { preVote, pre_vote } = body as Record<string, unknown>;
+  return type.startsWith('PreVote') || preVote === true || pre_vote === true;
+}
+
+/** Undefined where the tape does not tell the terms of the log. */
+function logEndOf(raft: Raft | undefined): LogEnd | undefined {
+  const term = raft?.logTerms.at(-1)?.[1];
+  return raft === undefined || term === undefined ? undefined : { index: raft.lastIndex, term };
+}
+
+/** The rule by which the voter had to refuse, as far as the tape shows one. */
+function whyRefused({ term, logEnd }: Round, { candidate, voterTerm }: Vote, voter: Raft | undefined) {
+  if (voterTerm > term) return { reason: `term ${voterTerm} had begun there already`, rule: 'E1' };
+  if (voter?.currentTerm === term && voter.votedFor !== 0 && voter.votedFor !== candidate)
+    return { reason: 'it had given its vote of this term to another', rule: 'E3' };
+  const own = logEndOf(voter);
+  const isAhead = own && logEnd && (own.term - logEnd.term || own.index - logEnd.index) > 0;
+  return isAhead
+    ? { reason: 'its own log is more up to date', rule: 'E5' }
+    : { reason: 'the recording does not tell why', rule: '' };
+}
