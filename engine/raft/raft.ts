@@ -230,6 +230,11 @@ export class Raft {
     return ready;
   }
 
+  /** The host is in the middle of a Ready's committed entries. If it stops there, the next Ready has the rest. [C6] */
+  appliedUpTo(index: number): void {
+    this.#core.log.lastApplied = index;
+  }
+
   /** Everything of this Ready and of all before it is durable. */
   advance(ready: Ready): void {
     const core = this.#core;

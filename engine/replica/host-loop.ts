@@ -48,9 +48,8 @@ export interface TurnLimits {
 
 /** After so long, the rest is left for the next turn, so that heartbeats and other clients are heard in between. */
 const TURN_MS_MAX = 25;
-/** Entries applied between two looks at the clock. Fewer if that takes longer: each may change a value of some MiB. */
+/** Committed entries in one Ready. */
 const APPLIED_AT_ONCE_MAX = 64;
-const APPLY_MS_WANTED = 10;
 
 export class HostLoop {
   readonly #parts: HostLoopParts;
@@ -61,14 +60,12 @@ export class HostLoop {
   #outstanding: { ready: Ready; persists: boolean }[] = [];
   #turnScheduled = false;
   #stopped = false;
-  #appliedAtOnce: number;
   readonly #turn = (): void => this.#runTurn();
 
   constructor(parts: HostLoopParts, limits: TurnLimits = {}) {
     this.#parts = parts;
     this.#turnMsMax = limits.turnMsMax ?? TURN_MS_MAX;
     this.#appliedAtOnceMax = limits.appliedAtOnceMax ?? APPLIED_AT_ONCE_MAX;
-    this.#appliedAtOnce = this.#appliedAtOnceMax;
   }
 
   /** The core or a client has something to do: runs one turn for all of it, when everything readable has been read. */
@@ -123,7 +120,7 @@ export class HostLoop {
     json.goOn();
     queue.submit();
     while (raft.hasReady() && !this.#stopped) {
-      this.#carryOut(raft.ready(this.#appliedAtOnce));
+      this.#carryOut(raft.ready(this.#appliedAtOnceMax));
       if (clock.now() - startedAt < this.#turnMsMax) continue;
       this.wake();
       break;
@@ -160,12 +157,8 @@ export class HostLoop {
 
   #apply(entries: readonly Entry[]): void {
     const { clock, queue, json } = this.#parts;
-    const startedAt = clock.now();
-    queue.apply(entries);
+    queue.apply(entries, clock.now() + this.#turnMsMax);
     json.watches.applied();
-    const entryMs = (clock.now() - startedAt) / entries.length;
-    const affordable = Math.max(1, Math.floor(APPLY_MS_WANTED / entryMs));
-    this.#appliedAtOnce = Math.min(affordable, this.#appliedAtOnce * 2, this.#appliedAtOnceMax);
   }
 
   #softStateChanged({ role, leaderId }: SoftState): void {

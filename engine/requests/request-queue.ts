@@ -257,19 +257,25 @@ export class RequestQueue {
     }
   }
 
-  /** Applies committed entries, and answers the clients of this node that wait for them. */
-  apply(entries: readonly Entry[]): void {
-    const { keyspace, counters } = this.#options;
+  /** Applies committed entries and answers their clients. At `until`, by `now`, it leaves the rest for later. */
+  apply(entries: readonly Entry[], until = Number.POSITIVE_INFINITY): void {
+    const { raft, keyspace, counters, now } = this.#options;
     for (const entry of entries) {
-      if (entry.kind !== EntryKind.command) continue;
       const { index, term } = entry;
-      this.#beforeApply(index, term);
-      const result =
-        entry instanceof FramedEntry
-          ? keyspace.apply(index, term, entry.bytes, entry.dataStart, entry.end)
-          : keyspace.apply(index, term, entry.data);
-      this.#applied(entry, result);
-      counters.entriesAppliedTotal++;
+      if (entry.kind === EntryKind.command) {
+        // Reads that are served in between say which index they have seen.
+        raft.appliedUpTo(index - 1);
+        this.#beforeApply(index, term);
+        const result =
+          entry instanceof FramedEntry
+            ? keyspace.apply(index, term, entry.bytes, entry.dataStart, entry.end)
+            : keyspace.apply(index, term, entry.data);
+        raft.appliedUpTo(index);
+        this.#applied(entry, result);
+        counters.entriesAppliedTotal++;
+        // A few bytes of an entry can mean work on many MiB, so only the clock tells.
+        if (now() >= until) break;
+      } else raft.appliedUpTo(index);
     }
     if (this.#reads.length > 0) this.#serveConfirmed();
     // Less is uncommitted now, so waiting writes may be proposed. [L7]

@@ -52,14 +52,15 @@ export function observe(store: LogStore, options: ObserverOptions): LogStore {
 
   const ready = raft.ready.bind(raft);
   raft.ready = (countMax?: number): Ready => {
-    skipTo(Number.POSITIVE_INFINITY);
+    // What the host had no time for comes again.
+    skipTo(raft.lastApplied + 1);
     const owed = ready(countMax);
     runCheck(() => {
       for (const entry of owed.entries) handOver(options, entry);
       for (const event of owed.events) options.happened(event);
       checkers.readyTaken(node, configurationsIn(owed.events));
     });
-    toApply.push(...owed.committed);
+    toApply.splice(0, toApply.length, ...owed.committed);
     for (const { token, index } of owed.reads) {
       if (index === 0) count('read failed');
       else count(raft.role === 'leader' ? 'read round' : 'follower read');

@@ -400,7 +400,7 @@ describe('one connection', () => {
     const values = (answers: Answer[]) => answers.filter(({ id }) => id % 2 === 1).map(({ value }) => value);
     const before = opened.said();
     expect(values(before)).toEqual([null, 'a', 'b']);
-    expect(before).toHaveLength(5);
+    expect(before.map(({ index }) => index)).toEqual([1, 2, 2, 3, 3]);
     opened.hear({ type: 'HeartbeatResponse', from: 3, term: 1, readRound: beats[0]?.readRound ?? 0 });
     expect(opened.said()).toMatchObject([{ id: 6, value: 'b' }]);
   });

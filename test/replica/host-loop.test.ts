@@ -33,9 +33,13 @@ function hosted(
     ...{ clock: PROCESS_CLOCK, raft, store },
     queue: {
       submit: () => before(notes, single),
-      apply: (entries) => {
-        notes.push(`apply ${entries.map(textOf).join(' ')}`);
-        for (const each of entries) applied(each);
+      apply: (entries, until = Number.POSITIVE_INFINITY) => {
+        const last = entries.findIndex((each) => {
+          applied(each);
+          raft.appliedUpTo(each.index);
+          return performance.now() >= until;
+        });
+        notes.push(`apply ${(last < 0 ? entries : entries.slice(0, last + 1)).map(textOf).join(' ')}`);
       },
       proposed: ({ firstIndex }) => notes.push(`proposed ${firstIndex}`),
       confirmReads: (reads) =>
@@ -199,10 +203,8 @@ describe('turns', () => {
       counts.push(applied.map((note) => note.split(' ').length - 1));
     }
     clock.mockRestore();
-    // The first time nothing is known; from then on 10 ms at once, and 25 ms in a turn.
-    expect(counts[0]).toEqual([64]);
-    expect(Math.max(...counts.slice(1).flat())).toBe(2);
-    expect(Math.max(...counts.slice(1).map(({ length }) => length))).toBe(4);
+    // 25 ms in a turn, from the first one on.
+    expect(counts).toEqual([...Array(28).fill([7]), [4]]);
   });
 
   test('after a stop nothing leaves, whatever the disk still completes', async () => {
