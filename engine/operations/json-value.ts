@@ -30,14 +30,16 @@ export function holdsRiskyNumber(json: string): boolean {
 
 /**
  * The stored form of a JSON value that is no string: its text without white space. `source` finds the text that the
- * value was parsed from; it is used when `needsSource`, and when JSON.stringify cannot do it.
+ * value was parsed from; it is used when it holds a risky number, which only can be when `needsSource`, and when JSON.stringify cannot do it.
  */
 export function storedFromJson(
   value: unknown,
   needsSource: boolean,
   source: () => string | null,
 ): StoredValue {
-  const text = (needsSource ? source() : null) ?? stringify(value) ?? source();
+  const own = needsSource ? source() : null;
+  // By the value alone: whatever else is in the request, equal values are stored alike.
+  const text = own !== null && holdsRiskyNumber(own) ? own : (stringify(value) ?? source());
   if (text === null) throw new TypeError('a JSON value without a text');
   return { value: byteStringFromText(text), kind: ValueKind.json };
 }

@@ -146,6 +146,11 @@ describe('requests', () => {
 });
 
 describe('JSON values keep what JSON.parse would lose', () => {
+  it('and are stored alike, whatever else the request holds', () => {
+    const set = (id: string) => commandOf(`{"id":"${id}","command":"set","key":"k","value":{"price":1.0}}`);
+    expect(set('3e')).toEqual(set('3f'));
+  });
+
   it.each([
     ['12345678901234567890'],
     ['-0.1234567890123456789'],
