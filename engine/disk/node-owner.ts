@@ -1,6 +1,7 @@
 // A note in a node's folder: which node of which cluster has its log there, and with which nodes that cluster began.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 
 export interface NodeOwner {
   clusterId: string;
@@ -9,26 +10,36 @@ export interface NodeOwner {
   founders: readonly number[];
   /** How long the promises of its last run held that lease reads rest on; 0 without lease reads. [R6] */
   promiseMs: number;
+  /** By how much the machine's clock was ahead of the cluster's time; absent where it never was. [K7] */
+  clockAheadMs?: number;
 }
 
 const FILE = 'node.json';
 
-/** Null when there is no note yet, or none that can be read. */
+/** Null when there is no note yet, or it is damaged: then it must not pass for that of another node. */
 export function readNodeOwner(folder: string): NodeOwner | null {
   try {
-    const {
-      clusterId,
-      nodeId,
-      founders,
-      promiseMs = 0,
-    } = JSON.parse(readFileSync(join(folder, FILE), 'utf8'));
+    const { checksum, ...note } = JSON.parse(readFileSync(join(folder, FILE), 'utf8'));
+    // Older notes have none.
+    if (checksum !== undefined && checksum !== checksumOf(note)) return null;
+    const { clusterId, nodeId, founders, promiseMs = 0, clockAheadMs } = note;
     const isNote = typeof clusterId === 'string' && Number.isInteger(nodeId) && Array.isArray(founders);
-    return isNote ? { clusterId, nodeId, founders, promiseMs } : null;
+    return isNote
+      ? { clusterId, nodeId, founders, promiseMs, ...(clockAheadMs > 0 && { clockAheadMs }) }
+      : null;
   } catch {
     return null;
   }
 }
 
+/** After a crash there is either the old note or the new one. */
 export function writeNodeOwner(folder: string, owner: NodeOwner): void {
-  writeFileSync(join(folder, FILE), `${JSON.stringify(owner)}\n`, { mode: 0o600, flush: true });
+  const path = join(folder, FILE);
+  const text = `${JSON.stringify({ ...owner, checksum: checksumOf(owner) })}\n`;
+  writeFileSync(`${path}.new`, text, { mode: 0o600, flush: true });
+  renameSync(`${path}.new`, path);
+}
+
+function checksumOf(note: object): number {
+  return crc32(Buffer.from(JSON.stringify(note)));
 }

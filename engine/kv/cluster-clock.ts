@@ -11,6 +11,8 @@ export interface ClusterClockOptions {
   wallClock: () => number;
   /** Milliseconds; never jumps, and also counts while the machine sleeps. */
   elapsedClock: () => number;
+  /** `ownAheadMs` when this node last ran. */
+  wasAheadMs?: number;
 }
 
 /** Clocks that differ by less count as equal, because messages between nodes take time too. */
@@ -45,8 +47,20 @@ export class ClusterClock {
   /** This node leads. If it does not know the cluster's time, it begins with the wall clocks. */
   lead(): void {
     if (this.#isKnown) return;
-    this.#time = Math.max(this.#time, this.#agreedWall());
+    // What its clock has jumped ahead of the cluster's time before is no time that has passed.
+    const { wasAheadMs = 0 } = this.#options;
+    const latest = wasAheadMs > 0 ? this.#ownWall() - wasAheadMs : Number.POSITIVE_INFINITY;
+    this.#time = Math.max(this.#time, Math.min(this.#agreedWall(), latest));
     this.#isKnown = true;
+  }
+
+  /** By how many milliseconds this machine's clock is ahead of the cluster's time, believed or not. For the next start. */
+  get ownAheadMs(): number {
+    const { wallClock, elapsedClock, wasAheadMs = 0 } = this.#options;
+    if (!this.#isKnown) return wasAheadMs;
+    const ahead = wallClock() - elapsedClock() - this.#time;
+    if (Math.abs(ahead - wasAheadMs) < TOLERANCE_MS) return wasAheadMs;
+    return ahead < TOLERANCE_MS ? 0 : Math.ceil(ahead);
   }
 
   heard(from: NodeId, { time, wall }: Clocks): void {
@@ -65,7 +79,8 @@ export class ClusterClock {
 
   /** Whole milliseconds since 1970. */
   now(): number {
-    const time = this.#isKnown ? this.#time : Math.max(this.#time, this.#ownWall());
+    const { wasAheadMs = 0 } = this.#options;
+    const time = this.#isKnown ? this.#time : Math.max(this.#time, this.#ownWall() - wasAheadMs);
     return wholeMs(time + this.#options.elapsedClock());
   }
 

@@ -6,6 +6,7 @@ import { readNodeOwner, writeNodeOwner } from '../disk/node-owner.ts';
 import type { Logger } from '../host/log.ts';
 import { members } from '../raft/quorum.ts';
 import type { Configuration, NodeId } from '../raft/types.ts';
+import type { ClockNote } from '../requests/cluster-time.ts';
 
 /**
  * Notes the node in its folder at its first start. Later throws an error that says what to do when somebody else is started
@@ -63,6 +64,29 @@ export async function outlastPromises(
     await wait(owner.promiseMs);
   }
   writeNodeOwner(dataDir, { ...owner, promiseMs });
+}
+
+/** Less is no jump of a clock, and not worth a write. */
+const JUMP_MS_MIN = 1000;
+
+/** To be called after `claimFolder`. */
+export function clockNoteOf({ dataDir }: NodeConfig, log: Logger): ClockNote {
+  const ms = readNodeOwner(dataDir)?.clockAheadMs ?? 0;
+  let keptMs = ms;
+  const keep = (clockAheadMs: number): void => {
+    if (Math.abs(clockAheadMs - keptMs) < JUMP_MS_MIN) return;
+    keptMs = clockAheadMs;
+    try {
+      const owner = readNodeOwner(dataDir);
+      if (owner !== null) writeNodeOwner(dataDir, { ...owner, clockAheadMs });
+    } catch (error) {
+      log.warn(
+        { error: String(error) },
+        'a jump of the clock is not noted: after a start of all nodes, keys may end early',
+      );
+    }
+  };
+  return { ms, keep };
 }
 
 function names(ids: readonly NodeId[]): string {

@@ -16,7 +16,7 @@ import { createCore } from '../replica/core.ts';
 import { Replica } from '../replica/replica.ts';
 import type { LogStoreError } from '../storage/types.ts';
 import { type ClientServer, openClientServer, servePages } from './client-server.ts';
-import { claimFolder, outlastPromises } from './folder-owner.ts';
+import { claimFolder, clockNoteOf, outlastPromises } from './folder-owner.ts';
 import { createPages } from './health.ts';
 import { inTime } from './in-time.ts';
 import { type NodeDisk, openNodeDisk } from './node-disk.ts';
@@ -86,6 +86,7 @@ export class RunningNode {
     this.#replica = new Replica({
       ...{ config, startedAt, keyspace, recovered, store, snapshots },
       clock: PROCESS_CLOCK,
+      clockNote: clockNoteOf(config, host.log),
       process: PROCESS_FACTS,
       log: host.log,
       raft,

@@ -20,7 +20,7 @@ import { RespServer } from '../redis/server.ts';
 import { ClientCounters } from '../requests/client-counters.ts';
 import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from '../requests/client-limits.ts';
 import { ClientPort } from '../requests/client-port.ts';
-import { ClusterTime } from '../requests/cluster-time.ts';
+import { type ClockNote, ClusterTime } from '../requests/cluster-time.ts';
 import { RequestQueue } from '../requests/request-queue.ts';
 import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
 import type { LogStore, Recovered } from '../storage/types.ts';
@@ -54,6 +54,7 @@ export interface ReplicaParts {
   startedAt: number;
   snapshotSizes?: SnapshotSizes;
   turnLimits?: TurnLimits;
+  clockNote?: ClockNote;
   /** This member lost its folder and has caught up: the next start is an ordinary one. [E14] */
   forgetLoss(): void;
   dial: Dial;
@@ -118,7 +119,7 @@ export class Replica {
       onMemoryRestored: recovered.hasLostMemory ? parts.forgetLoss : null,
     });
     this.members = new NodeMembers({ clock, dial, config, raft, wake });
-    this.#time = new ClusterTime({ clock, raft, keyspace });
+    this.#time = new ClusterTime({ clock, raft, keyspace, ahead: parts.clockNote });
     this.#queue = new RequestQueue({
       ...{ raft, keyspace, wake, time: this.#time, counters: this.#counters, now: clock.now },
       requestTimeoutMs: config.requestTimeoutMs,

@@ -14,12 +14,20 @@ export interface ClusterTimeOptions {
   raft: Raft;
   keyspace: Keyspace;
   clock: Clock;
+  ahead?: ClockNote | undefined;
+}
+
+/** By how many milliseconds the machine's clock is ahead of the cluster's time. It outlasts the process. [K7] */
+export interface ClockNote {
+  ms: number;
+  keep(ms: number): void;
 }
 
 export class ClusterTime {
   readonly #raft: Raft;
   readonly #keyspace: Keyspace;
   readonly #clock: ClusterClock;
+  readonly #ahead: ClockNote | undefined;
   /** Index and term of the entry that was proposed because a key's end has come; 0 when none is under way. */
   #index = 0;
   #term = 0;
@@ -34,10 +42,15 @@ export class ClusterTime {
   /** `datesAhead` on the leader, as of its last heartbeat. */
   #leaderDatesAhead = 0;
 
-  constructor({ raft, keyspace, clock }: ClusterTimeOptions) {
+  constructor({ raft, keyspace, clock, ahead }: ClusterTimeOptions) {
     this.#raft = raft;
     this.#keyspace = keyspace;
-    this.#clock = new ClusterClock({ wallClock: clock.wallTime, elapsedClock: clock.elapsed });
+    this.#ahead = ahead;
+    this.#clock = new ClusterClock({
+      wallClock: clock.wallTime,
+      elapsedClock: clock.elapsed,
+      wasAheadMs: ahead?.ms ?? 0,
+    });
   }
 
   /** Whole milliseconds since 1970, and never before the time in the log. */
@@ -123,6 +136,7 @@ export class ClusterTime {
     // On followers too: the clock learns the log's time, and counts on from there if this node has to lead.
     this.now();
     if (this.#wasLeading) this.#datesAhead = this.#clock.datesAhead;
+    this.#ahead?.keep(this.#clock.ownAheadMs);
   }
 
   /** Reads of this turn wait until this entry is applied, so that they see no key whose end has come. 0: none. */

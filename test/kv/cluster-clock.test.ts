@@ -10,8 +10,9 @@ const YEAR = 365 * 24 * HOUR;
 function world(count: number) {
   let elapsed = 0;
   const nodes = Array.from({ length: count }, (_, at) => ({ id: at + 1, error: 0, clock: null as unknown }));
-  const start = (id: number): ClusterClock =>
+  const start = (id: number, wasAheadMs = 0): ClusterClock =>
     new ClusterClock({
+      wasAheadMs,
       wallClock: () => T + elapsed + (nodes[id - 1]?.error ?? 0),
       elapsedClock: () => elapsed + id * 777.25,
     });
@@ -26,7 +27,7 @@ function world(count: number) {
       (nodes[id - 1] as { error: number }).error = error;
     },
     restart: (id: number) => {
-      clocks[id - 1] = start(id);
+      clocks[id - 1] = start(id, clocks[id - 1]?.ownAheadMs);
     },
     /** A heartbeat to all others, or votes from them. */
     talk: (from: number, to: readonly number[]) => {
@@ -37,6 +38,26 @@ function world(count: number) {
 }
 
 describe('[K7] the time of the cluster', () => {
+  it.each([10, HOUR])(
+    'a clock that was put right %i ms before the end moves nothing at the next start',
+    (ms) => {
+      const { pass, set, of, restart } = world(1);
+      set(1, -2 * HOUR);
+      restart(1);
+      of(1).lead();
+      set(1, 0);
+      pass(ms);
+      for (const _ of [1, 2]) {
+        const before = of(1).now();
+        restart(1);
+        pass(5000);
+        of(1).atLeast(before);
+        of(1).lead();
+        expect(of(1).now()).toBe(before + 5000);
+      }
+    },
+  );
+
   it('a clock that jumps, for a moment or for good, moves nothing', () => {
     const { pass, set, of } = world(1);
     of(1).lead();

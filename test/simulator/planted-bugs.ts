@@ -451,7 +451,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: 'kv/cluster-clock.ts',
-        from: 'const time = this.#isKnown ? this.#time : Math.max(this.#time, this.#ownWall());',
+        from: 'const time = this.#isKnown ? this.#time : Math.max(this.#time, this.#ownWall() - wasAheadMs);',
         to: 'const time = Math.max(this.#time, this.#options.wallClock() - this.#options.elapsedClock());',
       },
     ],
