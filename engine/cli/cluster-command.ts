@@ -225,6 +225,7 @@ async function superviseUntilStopped(
     // Ctrl-C ends the wait for the start.
     await Promise.race([startUp(cluster), stop.wanted]);
     output.isUp = true;
+    for (const { alive, view } of cluster.nodes) if (!alive && !stop.isWanted()) ended(view);
     if (!stop.isWanted() && flags.as === 'sentinel') sentinel = await startSentinel(cluster, flags);
     if (!stop.isWanted()) {
       const where = sentinel === null ? {} : { sentinel: `${HOST}:${sentinel.port}` };
@@ -267,7 +268,11 @@ async function startSentinel(
 
 async function startUp(cluster: LocalCluster): Promise<void> {
   try {
-    await cluster.startAll();
+    await cluster.startAll().catch((error: Error) => {
+      // One damaged folder is what the others are there for.
+      const running = cluster.nodes.filter(({ alive }) => alive);
+      if (running.length * 2 <= cluster.nodes.length || /EADDRINUSE/.test(error.message)) throw error;
+    });
     await cluster.untilLeader(LEADER_DEADLINE_MS);
   } catch (error) {
     throw error instanceof UsageError ? error : new UnavailableError((error as Error).message);
@@ -379,6 +384,7 @@ function introduce(
   const { leader } = cluster;
   const nodes = cluster.nodes.map(rowOf);
   const rows = nodes.map(({ id, pid, client, peer }) => {
+    if (!cluster.node(id).alive) return [`n${id}`, '–', client, peer, pc.red('down')];
     const leads = id === leader?.nodeId;
     const role = leads ? pc.green(`leader, term ${leader.raft.currentTerm}`) : pc.cyan('follower');
     return [`n${id}`, pid, client, peer, role];

@@ -140,10 +140,18 @@ function asTable(rows: readonly NodeRow[], leader: StatusFields | null): string 
   return `${plainTable(head, cells)}\n\n${summary(rows, leader)}`;
 }
 
+const NO_MEMORY = `Nodes that are refetching have no vote, and the others are no majority.
+Put back copies of their folders, or stop one and ask: quorumlab wal repair FOLDER`;
+
 function summary(rows: readonly NodeRow[], leader: StatusFields | null): string {
   const up = rows.filter((row) => row.status !== null).length;
   if (up === 0) return pc.red('No node answers. Start some with: quorumlab cluster --ephemeral');
   const share = `${up} of ${rows.length} up`;
+  const forgetful = rows.filter(
+    ({ status }) => Array.isArray(status?.alarms) && status.alarms.includes('refetching'),
+  );
+  if (leader === null && forgetful.length * 2 >= rows.length)
+    return pc.red(`Nobody leads (${share}). ${NO_MEMORY}`);
   if (leader === null)
     return pc.yellow(`Nobody leads (${share}): no reads but --stale, and no writes, until a majority is up`);
   const unasked = memberIds(leader).filter((id) => !rows.some(({ status }) => status?.node_id === id));

@@ -119,6 +119,7 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
       `${folder}: ${pc.red('refused')}, nothing was touched`,
       ...said,
       'Start the node as it is: it votes again when it has heard every other node and caught up.',
+      'That takes a majority that has its memory: without one, put back copies of the folders.',
       'If it is the only one, it says at its start how to go on with what is left.',
     ];
   }

@@ -174,6 +174,12 @@ export async function openClusterFolder({
       // An older file has no `members`: nodes with data in their folder have run.
       const served = nodes.flatMap(({ nodeId }) => (isEmpty(nodeId) ? [] : [nodeId]));
       facts = { ...found, engine, members: found.members ?? served, nodes };
+      // Every node would refuse its folder: the file is damaged, or that of another cluster.
+      const told = new Set(nodes.flatMap(({ nodeId }) => readNodeOwner(nodeDir(nodeId))?.clusterId ?? []));
+      if (told.size === 1 && !told.has(found.clusterId))
+        throw new Error(
+          `${join(root, CLUSTER_FILE)} names another cluster than the nodes' folders do. ${WITHOUT_CLUSTER_FILE}`,
+        );
     }
     // All folders are empty, so no node could tell the others anything: they begin as a new cluster.
     if (facts.nodes.every(({ nodeId }) => isEmpty(nodeId))) {
@@ -278,6 +284,9 @@ function setAside(root: string, folder: string): string | null {
   return place;
 }
 
+const WITHOUT_CLUSTER_FILE =
+  'Move it away, and start with as many nodes as the cluster began with: their folders have the data. Nodes that were added later are not started then.';
+
 function readClusterFile(root: string): z.infer<typeof clusterFile> | null {
   const path = join(root, CLUSTER_FILE);
   let text: string;
@@ -291,9 +300,7 @@ function readClusterFile(root: string): z.infer<typeof clusterFile> | null {
   try {
     return z.union([clusterFile, firstClusterFile]).parse(JSON.parse(text));
   } catch {
-    throw new Error(
-      `${path} cannot be understood. Move it and the folders of the nodes (n1, n2, n3 …) away to start anew.`,
-    );
+    throw new Error(`${path} cannot be understood. ${WITHOUT_CLUSTER_FILE}`);
   }
 }
 

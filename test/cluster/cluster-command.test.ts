@@ -1,6 +1,6 @@
 // `quorumlab cluster` and `quorumlab serve`: what they print, what they leave behind, and how they end.
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -61,6 +61,15 @@ async function gone(line: ClusterLine): Promise<void> {
 }
 
 describe('cluster', () => {
+  test('goes on with a majority when one node cannot start, and says why', async () => {
+    const dataDir = await temporaryFolder();
+    await mkdir(join(dataDir, 'n1', 'segment-000000000001.log'), { recursive: true });
+    const { command, line } = await startCluster(['--data-dir', dataDir]);
+    expect(line.nodes.map(({ pid }) => pid > 0)).toEqual([false, true, true]);
+    await clientOf(line).set('k', 'v');
+    expect(command.stderr).toMatch(/n1 ended: .*segment-000000000001/);
+  });
+
   test('--json prints exactly one line once there is a leader; SIGTERM stops all and removes the folder', async () => {
     const base = await freeBlock(OFFSETS);
     const { command, line, temp } = await startCluster(['--ephemeral', '--base-port', String(base)]);

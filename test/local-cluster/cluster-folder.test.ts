@@ -36,6 +36,14 @@ test('the nodes still know which cluster they are', async () => {
   expect(await newClusterId()).toBe('ours');
 });
 
+test('a cluster.json that names another cluster than all nodes do is not believed, and the way out is told', async () => {
+  await (await openClusterFolder({ path, wayOut: 'elsewhere' })).close();
+  for (const id of [1, 2, 3]) note(id, 'ours', [1, 2, 3]);
+  await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow(
+    /another cluster.*Move it away/,
+  );
+});
+
 test('nodes of different clusters, or of a smaller one, are not taken for one', async () => {
   note(1, 'alone', [1]);
   expect(await newClusterId()).not.toBe('alone');
