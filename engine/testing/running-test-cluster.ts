@@ -20,6 +20,7 @@ import type { Target, TestCluster, TestClusterOptions } from './test-cluster.ts'
 const NODES_DEFAULT = 3;
 const NODES_MAX = 9;
 const DEADLINE_MS = 30_000;
+const REMIND_MS = 200;
 const SETTINGS = { statusIntervalMs: 20 };
 
 export class RunningTestCluster implements TestCluster {
@@ -80,7 +81,15 @@ export class RunningTestCluster implements TestCluster {
       throw new Error(`Nobody can lead without ${names.join(' and ')}: heal the cluster first.`);
     }
     const find = () => able.find(({ nodeId }) => nodeId === this.#cluster.leader?.nodeId);
-    await this.#cluster.until('a leader', () => find() !== undefined, DEADLINE_MS);
+    // A leader notices its full disk only at its next write, and nobody may be writing.
+    const remind = setInterval(() => {
+      const leader = nodes.find(({ nodeId }) => nodeId === this.#cluster.leader?.nodeId);
+      if (leader !== undefined && leader.faults.disk.length > 0 && !able.includes(leader))
+        leader.act({ kind: 'stepDown' }).catch(() => {});
+    }, REMIND_MS);
+    await this.#cluster
+      .until('a leader', () => find() !== undefined, DEADLINE_MS)
+      .finally(() => clearInterval(remind));
     return find() as ManagedNode;
   }
 
