@@ -27,9 +27,11 @@ function comparable(argv: readonly string[], reply: string): string {
   return reply;
 }
 
-function isClose(argv: readonly string[], ours: string, theirs: string): boolean {
+/** `apartMs`: at most so much later than the other has one of them carried out a command. */
+function isClose(argv: readonly string[], [ours, theirs]: [string, string], apartMs: number): boolean {
   if (!/^(ttl|expiretime)$/i.test(argv[0] as string)) return false;
-  return Math.abs(Number.parseInt(ours.slice(1), 10) - Number.parseInt(theirs.slice(1), 10)) <= 1;
+  const seconds = Math.abs(Number.parseInt(ours.slice(1), 10) - Number.parseInt(theirs.slice(1), 10));
+  return seconds <= 1 + Math.floor((2 * apartMs) / 1000);
 }
 
 describe.skipIf(!hasRedis7())('the same commands to redis-server 7.0 and to this store', () => {
@@ -56,15 +58,18 @@ describe.skipIf(!hasRedis7())('the same commands to redis-server 7.0 and to this
     const generator = new CommandGenerator(choice);
     for (const client of [ours, theirs]) await client.pipeline([['HELLO', String(version)], ['FLUSHALL']]);
     const history: string[][] = [];
+    let apartMs = 0;
     for (let done = 0; done < COMMANDS / 4; ) {
       const commands = Array.from({ length: 1 + choice.integer(PIPELINE_MAX) }, () =>
         generator.next(),
       ).flat();
+      const sentAt = performance.now();
       const [mine, real] = await Promise.all([ours.pipeline(commands), theirs.pipeline(commands)]);
+      apartMs = Math.max(apartMs, performance.now() - sentAt);
       for (const [at, argv] of commands.entries()) {
         history.push(argv);
         const [a, b] = [mine[at] as string, real[at] as string];
-        if (isClose(argv, a, b)) continue;
+        if (isClose(argv, [a, b], apartMs)) continue;
         const context = history
           .slice(-12)
           .map((words) => JSON.stringify(words))
