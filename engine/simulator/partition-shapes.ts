@@ -88,7 +88,10 @@ export function drawOneWay(nodeIds: readonly NodeId[], leader: NodeId, random: R
       return { name: `nobody hears ${nameOf(id)}`, cuts: others.map((to) => ({ from: id, to })) };
     default: {
       const to = random.pick(others);
-      return { name: `${nameOf(id)} to ${nameOf(to)}`, cuts: [{ from: id, to }] };
+      return {
+        name: `${nameOf(id)} to ${others.length === 0 ? 'nobody' : nameOf(to)}`,
+        cuts: [{ from: id, to }],
+      };
     }
   }
 }

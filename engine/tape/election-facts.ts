@@ -161,8 +161,10 @@ function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | nu
   if (before === null) return null;
   // When all have died together, the election begins only after they are back.
   const since = Math.min(episode.from - WITHIN_MS, cause?.kind === 'outage' ? cause.from : episode.from);
+  const isOlder = (item: FeedItem) =>
+    item.source === 'node' && 'term' in item.event && item.event.term < before.term;
   const ends = [...(cause?.items ?? []), ...items].flatMap((item) =>
-    item.nodeId === before.leaderId && item.at >= since ? (endIn(item) ?? []) : [],
+    item.nodeId === before.leaderId && item.at >= since && !isOlder(item) ? (endIn(item) ?? []) : [],
   );
   const hasKept = failedSuccessorIn(episode) !== null;
   // What befell it after it had stepped down did not end its leadership.

@@ -97,20 +97,24 @@ export class ElectionReader {
   }
 
   /** The present leader's process has ended, or is paused. */
-  struck(outage: Draft, how: 'end' | 'pause', at: number): void {
+  struck(outage: Draft, how: 'death' | 'stop' | 'pause', at: number): void {
     const [election, leadership] = [this.end(at), this.#leadership];
-    // What befalls it after it has stepped down or died is not why it did.
-    if (this.#ended === leadership || hasEnded({ ...election, cause: null }, leadership?.leaderId ?? 0))
-      return;
+    // What befalls it after it has stepped down or died is not why it did. But one that is told to stop hands over first.
+    const last = election.items.findLast(({ nodeId }) => nodeId === leadership?.leaderId);
+    const isStopping = how === 'stop' && at - (last?.at ?? at) < NEAR_MS;
+    const hasSteppedDown = hasEnded({ ...election, cause: null }, leadership?.leaderId ?? 0);
+    if (this.#ended === leadership || (hasSteppedDown && !isStopping)) return;
     election.cause = outage;
     // Of one that led before the first item, it is not known since when.
-    if (how === 'end' && this.all.some(({ winner }) => winner === leadership)) this.#ended = leadership;
+    if (how !== 'pause' && this.all.some(({ winner }) => winner === leadership)) this.#ended = leadership;
   }
 
   transferEnded(nodeId: NodeId, completed: boolean, at: number): Draft | null {
     const election = this.all.findLast(({ before }) => before?.leaderId === nodeId);
-    if (election?.winner === null && !completed && !hasEnded(election, nodeId)) leadsOn(election, at);
-    return election ?? null;
+    if (election?.winner !== null || completed) return election ?? null;
+    // It may give up waiting when its successor has begun a term already.
+    if (!hasEnded(election, nodeId) && !election.items.some(beginsTerm)) leadsOn(election, at);
+    return election;
   }
 
   /** A leader that no majority has given up goes on, and no node says anything about it. */

@@ -85,9 +85,9 @@ export function lateOutage(
   outages: readonly OutageDraft[],
   said: readonly FeedItem[],
 ): Draft | null {
-  const { before, from, to } = election;
+  const { before, to } = election;
   if (before === null || to === null || hasEnded(election, before.leaderId)) return null;
-  const spokeAt = said.find(({ nodeId, at }) => nodeId === before.leaderId && at > from)?.at;
+  const spokeAt = said.find(({ nodeId, at }) => nodeId === before.leaderId && at > to)?.at;
   const until = Math.min(to + NEAR_MS, spokeAt ?? Number.POSITIVE_INFINITY);
   const isDeath = (item: FeedItem) =>
     item.source === 'process' && item.nodeId === before.leaderId && item.process.state === 'crashed';

@@ -108,12 +108,13 @@ export class FeedReader {
     const isNew = state === 'stopped' && exit === null;
     const isBack = state === 'starting' || state === 'running' || isNew;
     const begin = isBack ? 'start' : state === 'paused' ? 'pause' : 'end';
+    const open = this.#outages.findLast(({ missing }) => missing.has(nodeId));
     // Nobody waits for a node that has left.
     if (begin === 'end' && this.#configured?.has(nodeId) === false) {
       this.#endFaults(nodeId, at);
+      if (open !== undefined) returned(open, nodeId, at);
       return null;
     }
-    const open = this.#outages.findLast(({ missing }) => missing.has(nodeId));
     // One that has left while it was paused is woken only to be stopped.
     if (state === 'running' && open === undefined && this.#configured?.has(nodeId) === false) return null;
     const outage = open ?? this.#outage(begin, at);
@@ -127,8 +128,8 @@ export class FeedReader {
     }
     if (isBack) return outage;
     if (begin === 'end') this.#endFaults(nodeId, at);
-    if (this.#elections.isLeader(nodeId))
-      this.#elections.struck(outage, state === 'paused' ? 'pause' : 'end', at);
+    const how = state === 'paused' ? 'pause' : state === 'stopped' ? 'stop' : 'death';
+    if (this.#elections.isLeader(nodeId)) this.#elections.struck(outage, how, at);
     return outage;
   }
 

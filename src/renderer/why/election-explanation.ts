@@ -187,7 +187,7 @@ function decisive(
   rival: NodeId | null,
   { end, logEnds, campaigns, votes }: ElectionFacts,
 ): string | null {
-  if (end?.how === 'handedOver' && end.target === winner) {
+  if (end?.how === 'handedOver' && end.target === winner && failedTerm(campaigns) === null) {
     return 'The leader chose it: it brought its successor level, then asked it to take over at once.';
   }
   const name = nodeName(winner);
