@@ -50,23 +50,48 @@ function skipValue(json: string, start: number): number {
 }
 
 /**
- * JSON.parse takes a third of a second for this many arrays and objects. A line has room for several millions, which
- * would keep a leader busy until its followers give it up.
+ * JSON.parse takes a third of a second for this many values, or this many members of objects. A line has room for several
+ * millions, which would keep a leader busy until its followers give it up.
  */
-const CONTAINERS_MAX = 1_000_000;
+const VALUES_MAX = 1_000_000;
+const MEMBERS_MAX = 250_000;
 
-/** Why `json` must not be given to JSON.parse, in words; null when it may. It need not be valid JSON. */
-export function refusalToParse(json: string): string | null {
-  if (json.length <= CONTAINERS_MAX) return null;
-  let count = 0;
-  for (let at = 0; at < json.length; at++) {
-    const unit = json.charCodeAt(at);
-    if (unit === 0x22) at = skipString(json, at) - 1;
-    else if ((unit === 0x5b || unit === 0x7b) && ++count > CONTAINERS_MAX) {
-      return `over the limit of ${CONTAINERS_MAX} arrays and objects in one request: send less at a time, or the value as a string`;
+/** Counts what JSON.parse would have to make of some texts. */
+export class ParseBudget {
+  #values = 0;
+  #members = 0;
+
+  /** Why `json` must not be parsed after the texts before, in words; null when it may. It need not be valid JSON. */
+  refusal(json: string): string | null {
+    for (let at = 0; at < json.length; at++) {
+      const unit = json.charCodeAt(at);
+      if (unit === 0x22) at = skipString(json, at) - 1;
+      else if (unit === 0x3a && ++this.#members > MEMBERS_MAX)
+        return over(`${MEMBERS_MAX} members of objects`);
+      else if ((unit === 0x2c || unit === 0x5b || unit === 0x7b) && ++this.#values > VALUES_MAX)
+        return over(`${VALUES_MAX} JSON values`);
     }
+    return null;
   }
-  return null;
+}
+
+function over(limit: string): string {
+  return `over the limit of ${limit} in one request: send less at a time, or the value as a string`;
+}
+
+/** Why `json` must not be given to JSON.parse, in words; null when it may. */
+export function refusalToParse(json: string): string | null {
+  return json.length <= MEMBERS_MAX ? null : new ParseBudget().refusal(json);
+}
+
+/** Of valid JSON: whether one of its numbers matches. Strings do not count. */
+export function hasNumberLike(json: string, pattern: RegExp): boolean {
+  for (let at = 0; at < json.length; ) {
+    const quote = json.indexOf('"', at);
+    if (pattern.test(json.slice(at, quote === -1 ? json.length : quote))) return true;
+    at = quote === -1 ? json.length : skipString(json, quote);
+  }
+  return false;
 }
 
 /** Valid JSON without the white space between its tokens. */
@@ -112,7 +137,8 @@ export function memberSource(json: string, name: string): string | null {
   let at = skipSpace(json, skipSpace(json, 0) + 1);
   while (at < json.length && json[at] !== '}') {
     const nameEnd = skipString(json, at);
-    const thisName: unknown = JSON.parse(json.slice(at, nameEnd));
+    const written = json.slice(at + 1, nameEnd - 1);
+    const thisName: unknown = written.includes('\\') ? JSON.parse(`"${written}"`) : written;
     const start = skipSpace(json, skipSpace(json, nameEnd) + 1); // past the colon
     const end = skipValue(json, start);
     if (thisName === name) found = json.slice(start, end);

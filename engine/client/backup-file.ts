@@ -52,8 +52,8 @@ export function itemLine({ key, value, expiresAt }: Omit<ReplyItem, 'revision'>)
 
 /** A line of a file, whose values are kept character by character. */
 class ExactLine extends ParseContext {
-  override get needsSource(): boolean {
-    return true;
+  override exactText(source: () => string | null): string | null {
+    return source();
   }
 }
 /** What is too large is for the cluster to say, which may be set otherwise. */

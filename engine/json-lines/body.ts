@@ -2,11 +2,17 @@
 // which request.ts makes the error reply.
 
 import type { ByteString } from '../bytes/byte-string.ts';
-import { compact, elementSources, memberSource, refusalToParse } from '../bytes/json-source.ts';
+import { compact, elementSources, memberSource, ParseBudget } from '../bytes/json-source.ts';
 import { U48_MAX } from '../bytes/little-endian.ts';
 import type { Expiry, StoredValue } from '../operations/command.ts';
 import { ValueKind } from '../operations/command.ts';
-import { bytesOfBase64, bytesOfText, holdsRiskyNumber, storedFromJson } from '../operations/json-value.ts';
+import {
+  bytesOfBase64,
+  bytesOfText,
+  hasRiskyNumber,
+  mayHaveRiskyNumber,
+  storedFromJson,
+} from '../operations/json-value.ts';
 import type { ErrorCode, JsonLimits } from './line.ts';
 
 export type Body = Record<string, unknown>;
@@ -37,7 +43,8 @@ export class ParseContext {
   readonly limits: JsonLimits;
   readonly #text: () => string;
   readonly #line: ParseContext | null;
-  #exact: boolean | null = null;
+  #isSafe: boolean | null = null;
+  #budget: ParseBudget | null = null;
   readonly #elements = new Map<string, readonly string[]>();
 
   constructor(text: string | (() => string), limits: JsonLimits, line: ParseContext | null = null) {
@@ -46,11 +53,21 @@ export class ParseContext {
     this.#line = line;
   }
 
-  /** JSON.parse may have rounded a number of this line, so values must be taken from its text. */
-  get needsSource(): boolean {
-    if (this.#line !== null) return this.#line.needsSource;
-    this.#exact ??= !holdsRiskyNumber(this.#text());
-    return !this.#exact;
+  /**
+   * The text of a value that must be stored as it is written, because JSON.parse may have rounded it; else null. Whatever else is in
+   * the line, equal values are stored alike.
+   */
+  exactText(source: () => string | null): string | null {
+    if (this.#line !== null) return this.#line.exactText(source);
+    this.#isSafe ??= !mayHaveRiskyNumber(this.#text());
+    const text = this.#isSafe ? null : source();
+    return text !== null && hasRiskyNumber(text) ? text : null;
+  }
+
+  /** For the values of this line that come as JSON text in a string. */
+  get budget(): ParseBudget {
+    this.#budget ??= this.#line?.budget ?? new ParseBudget();
+    return this.#budget;
   }
 
   /** The text of a member's value, or null when there is no such member. */
@@ -112,13 +129,14 @@ export function storedOf(value: unknown, { name, encoding, context, source }: Va
   if (value === undefined) invalid(`"${name}" is missing`);
   let stored: StoredValue;
   if (encoding === 'json') {
-    stored = storedFromText(value, name);
+    stored = storedFromText(value, name, context.budget);
   } else if (typeof value === 'string') {
     stored = { value: stringBytes(value, encoding, name), kind: ValueKind.bytes };
   } else if (encoding !== undefined) {
     invalid(`"${name}" must be a string when an encoding is given`);
   } else {
-    stored = storedFromJson(value, context.needsSource, source ?? (() => context.member(name)));
+    const text = source ?? (() => context.member(name));
+    stored = storedFromJson(value, context.exactText(text), text);
   }
   if (stored.value.length > context.limits.valueBytesMax) {
     tooLarge('a value', `${stored.value.length} bytes`, context.limits.valueBytesMax, 'valueBytesMax');
@@ -127,9 +145,9 @@ export function storedOf(value: unknown, { name, encoding, context, source }: Va
 }
 
 /** With `"encoding":"json"` a value comes as JSON text in a string, so that no client's parser can round its numbers. */
-function storedFromText(text: unknown, name: string): StoredValue {
+function storedFromText(text: unknown, name: string, budget: ParseBudget): StoredValue {
   if (typeof text !== 'string') invalid(`"${name}" must be a string when an encoding is given`);
-  const refusal = refusalToParse(text);
+  const refusal = budget.refusal(text);
   if (refusal !== null) throw new Refusal('TOO_LARGE', refusal);
   let value: unknown;
   try {

@@ -1,6 +1,7 @@
 // How keys and values travel in JSON: text as it is, other JSON values as themselves, bytes that are no UTF-8 as base64.
 
 import { type ByteString, byteStringFromText, textFromByteString } from '../bytes/byte-string.ts';
+import { hasNumberLike } from '../bytes/json-source.ts';
 import { type StoredValue, ValueKind } from './command.ts';
 
 /** Numbers with so many digits, or with an exponent, may not survive JSON.parse and JSON.stringify. */
@@ -24,22 +25,25 @@ export function bytesOfBase64(text: string): ByteString | null {
 }
 
 /** Cheap and on the safe side: false means that every number in the text survives JSON.parse and JSON.stringify. */
-export function holdsRiskyNumber(json: string): boolean {
+export function mayHaveRiskyNumber(json: string): boolean {
   return RISKY_NUMBER.test(json);
 }
 
+/** Whether a number of this valid JSON may not survive JSON.parse and JSON.stringify. */
+export function hasRiskyNumber(json: string): boolean {
+  return hasNumberLike(json, RISKY_NUMBER);
+}
+
 /**
- * The stored form of a JSON value that is no string: its text without white space. `source` finds the text that the
- * value was parsed from; it is used when it holds a risky number, which only can be when `needsSource`, and when JSON.stringify cannot do it.
+ * The stored form of a JSON value that is no string: its text without white space. `exact`: the text to keep, if any. `source`
+ * finds the text that the value was parsed from, for when JSON.stringify cannot do it.
  */
 export function storedFromJson(
   value: unknown,
-  needsSource: boolean,
+  exact: string | null,
   source: () => string | null,
 ): StoredValue {
-  const own = needsSource ? source() : null;
-  // By the value alone: whatever else is in the request, equal values are stored alike.
-  const text = own !== null && holdsRiskyNumber(own) ? own : (stringify(value) ?? source());
+  const text = exact ?? stringify(value) ?? source();
   if (text === null) throw new TypeError('a JSON value without a text');
   return { value: byteStringFromText(text), kind: ValueKind.json };
 }

@@ -293,6 +293,15 @@ describe('a file that is not whole is refused by its line, before anything is wr
   });
 });
 
+test.each(['1.0', '0.0000001', '-0', '{"price":19.90,"10":"x","2":"y"}', '{"a":1,"a":2}', '["\\u0041\\/"]'])(
+  'JSON is read from the file as it is written there: %s',
+  (text) => {
+    const line = itemLine({ key: 'k', value: new JsonText(text), expiresAt: null });
+    expect(readItem(line)).toEqual(['k', new JsonText(text), {}]);
+    expect(String(readItem(line)[1])).toBe(text);
+  },
+);
+
 test('text that JSON makes six times as long goes as base64', () => {
   const value = '\u0001'.repeat(2 * 1024 * 1024);
   const line = itemLine({ key: 'k', value, expiresAt: null });

@@ -149,6 +149,8 @@ describe('JSON values keep what JSON.parse would lose', () => {
   it('and are stored alike, whatever else the request holds', () => {
     const set = (id: string) => commandOf(`{"id":"${id}","command":"set","key":"k","value":{"price":1.0}}`);
     expect(set('3e')).toEqual(set('3f'));
+    const named = (name: string) => commandOf(`{"command":"set","key":"k","value":["${name}"]}`);
+    expect(named('caf\\u00e9')).toEqual(named('café'));
   });
 
   it.each([
@@ -178,6 +180,17 @@ describe('JSON values keep what JSON.parse would lose', () => {
     const line =
       '{"command":"set","key":"k","value":11111111111111111111,"v\\u0061lue":22222222222222222222}';
     expect(commandOf(line)).toMatchObject({ value: '22222222222222222222' });
+  });
+
+  it('too many members are refused, also spread over values that come as text', () => {
+    const wide = `{${'"a":0,'.repeat(150_000)}"a":0}`;
+    const limit = { code: 'TOO_LARGE', reply: expect.stringContaining('250000 members') };
+    expect(parseRequest(`{"command":"cas","key":"k","expected":${wide},"value":${wide}}`)).toMatchObject(
+      limit,
+    );
+    const item = { key: 'k', value: wide, encoding: 'json' };
+    expect(parseRequest(JSON.stringify({ command: 'bulk_set', items: [item] })).type).toBe('write');
+    expect(parseRequest(JSON.stringify({ command: 'bulk_set', items: [item, item] }))).toMatchObject(limit);
   });
 
   it('more arrays and objects than can be parsed in time are refused, brackets in strings are not', () => {
