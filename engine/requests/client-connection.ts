@@ -5,6 +5,7 @@ import type { Clock } from '../host/clock.ts';
 import type { ClientLimits } from './client-limits.ts';
 import { type ClientProtocol, type ProtocolHandler, recognizeProtocol } from './client-protocol.ts';
 import type { GatedConnection, InputGate } from './input-gate.ts';
+import type { ReadingTime } from './reading-time.ts';
 import { type Reply, ReplyRing } from './reply-ring.ts';
 
 /** Why this side closed a connection that the client had not ended. */
@@ -15,6 +16,7 @@ export interface ConnectionHost {
   readonly limits: ClientLimits;
   readonly clock: Clock;
   readonly gate: InputGate;
+  readonly readingTime: ReadingTime;
   /** The protocol is known. Returns null when the stream is to be handed to `released`. */
   recognized(connection: ClientConnection, protocol: ClientProtocol): ProtocolHandler | null;
   /** Takes over the stream: it is paused, has no listeners, and the bytes that were read are put back. */
@@ -32,6 +34,8 @@ export interface ConnectionHost {
  * connection, and the client might never see the reply.
  */
 const LINGER_MS = 1000;
+/** Parsed between two looks at the clock. So many bytes can be thousands of wrong requests, which take some 25 ms. */
+const PIECE_BYTES = 8 * 1024;
 
 export class ClientConnection implements GatedConnection {
   /** Unique in the process. */
@@ -59,6 +63,8 @@ export class ClientConnection implements GatedConnection {
   #discarding = false;
   /** The protocol has asked to read nothing for now. */
   #held = false;
+  /** Bytes were put back, because others have used up the time for reading. */
+  #isPutOff = false;
   readonly #onData = (bytes: Uint8Array): void => this.#receive(bytes);
   readonly #onEnd = (): void => this.#receiveEnd();
   readonly #onDrain = (): void => {
@@ -203,21 +209,41 @@ export class ClientConnection implements GatedConnection {
 
   #receive(bytes: Uint8Array): void {
     if (this.#discarding) return;
-    if (this.#handler !== null) {
-      this.#handler.onBytes(bytes);
-    } else {
-      const first = this.#firstBytes === null ? bytes : joined(this.#firstBytes, bytes);
-      const protocol = recognizeProtocol(first);
-      this.#firstBytes = protocol === null ? first : null;
-      if (protocol === null) return;
-      this.#handler = this.#host.recognized(this, protocol);
-      if (this.#handler === null) {
-        this.#handOver(first);
-        return;
+    const whole = this.#handler === null ? this.#recognize(bytes) : bytes;
+    if (whole === null) return;
+    const { clock, readingTime } = this.#host;
+    for (let at = 0; at < whole.length && !this.#discarding && !this.#closed; at += PIECE_BYTES) {
+      if (readingTime.isUp) {
+        this.#putOff(whole.subarray(at), at > 0);
+        break;
       }
-      this.#handler.onBytes(first);
+      const startedAt = clock.now();
+      this.#handler?.onBytes(whole.length <= PIECE_BYTES ? whole : whole.subarray(at, at + PIECE_BYTES));
+      readingTime.spend(clock.now() - startedAt);
     }
     this.#updateFlow();
+  }
+
+  /** All bytes so far, once they tell a protocol that has a handler here; else null. */
+  #recognize(bytes: Uint8Array): Uint8Array | null {
+    const first = this.#firstBytes === null ? bytes : joined(this.#firstBytes, bytes);
+    const protocol = recognizeProtocol(first);
+    this.#firstBytes = protocol === null ? first : null;
+    if (protocol === null) return null;
+    this.#handler = this.#host.recognized(this, protocol);
+    if (this.#handler !== null) return first;
+    this.#handOver(first);
+    return null;
+  }
+
+  #putOff(bytes: Uint8Array, wasServed: boolean): void {
+    this.#isPutOff = true;
+    this.#stream.pause();
+    this.#stream.unshift(bytes);
+    this.#host.readingTime.wait(() => {
+      this.#isPutOff = false;
+      this.#updateFlow();
+    }, wasServed);
   }
 
   #receiveEnd(): void {
@@ -272,6 +298,7 @@ export class ClientConnection implements GatedConnection {
       if (
         isAdmitted &&
         !this.#held &&
+        !this.#isPutOff &&
         outstanding <= limits.requestsOutstandingMax / 2 &&
         requestBytes <= limits.requestBytesMax / 2 &&
         replyBytes <= limits.replyBytesPauseMax / 2

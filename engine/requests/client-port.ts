@@ -7,6 +7,7 @@ import { ClientConnection, type ConnectionHost, type CutReason } from './client-
 import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './client-limits.ts';
 import type { ClientProtocol, ProtocolHandler } from './client-protocol.ts';
 import { InputGate } from './input-gate.ts';
+import { ReadingTime } from './reading-time.ts';
 
 export interface ClientPortOptions {
   clock: Clock;
@@ -42,6 +43,7 @@ export class ClientPort implements ConnectionHost {
   readonly limits: ClientLimits;
   readonly clock: Clock;
   readonly gate: InputGate;
+  readonly readingTime: ReadingTime;
   readonly #options: ClientPortOptions;
   readonly #connections = new Set<ClientConnection>();
   readonly #httpStreams = new Set<ByteStream>();
@@ -60,6 +62,7 @@ export class ClientPort implements ConnectionHost {
     this.limits = { ...CLIENT_LIMITS_DEFAULT, ...options.limits };
     this.clock = clock;
     this.gate = new InputGate({ bytesMax: this.limits.requestBytesTotalMax, later: clock.nextTurn });
+    this.readingTime = new ReadingTime(clock.nextTurn);
     this.#options = options;
     this.#stopGateWatch = clock.every(GATE_INTERVAL_MS, () => this.gate.watch());
   }

@@ -434,6 +434,29 @@ describe('protocols on one port', () => {
     expect(server.waiting).toEqual([]);
   });
 
+  test('when reading takes long, the loop has its turn in between, and nothing is lost or out of order', async () => {
+    const received = new Map<number, string>();
+    let [inTurn, inTurnMax] = [0, 0];
+    const server = await open({
+      resp: ({ id }) => ({
+        ...{ bufferedBytes: 0, keptBytes: 0, onEnd: () => received.set(id, `${received.get(id)}.`) },
+        onBytes: (bytes) => {
+          received.set(id, (received.get(id) ?? '') + Buffer.from(bytes).toString());
+          inTurn += bytes.length;
+          inTurnMax = Math.max(inTurnMax, inTurn);
+          setImmediate(() => (inTurn = 0));
+          for (const end = performance.now() + 30; performance.now() < end; );
+        },
+      }),
+    });
+    const long = ids(0, 4000).join(' ');
+    const many = await Promise.all(ids(0, 4).map(() => client(server)));
+    for (const { socket } of many) socket.write('PING\r\n', () => socket.end(long));
+    const whole = () => [...received.values()].filter((text) => text === `PING\r\n${long}.`).length;
+    await waitUntil('all has been read', () => whole() === many.length);
+    expect(inTurnMax).toBe(8192);
+  });
+
   test('another protocol is served by its handler, with the bytes that told it', async () => {
     const received: string[] = [];
     const server = await open({

@@ -1,6 +1,7 @@
 // Who may go on sending while the node has much to do.
 import { expect, test } from 'vitest';
 import { type GatedConnection, InputGate } from '../../engine/requests/input-gate.ts';
+import { ReadingTime } from '../../engine/requests/reading-time.ts';
 
 const KIB = 1024;
 
@@ -86,4 +87,15 @@ test('[L7] a crowd that began long requests and sends nothing is passed over in 
   const resumed = Array.from({ length: 50 }, turn).flat();
   expect(resumed).toHaveLength(41);
   expect(resumed.at(-1)).toBe('late');
+});
+
+test('when the time for reading is up, those that had none of it go on first', () => {
+  const [turns, read]: [(() => void)[], string[]] = [[], []];
+  const time = new ReadingTime((run) => turns.push(run));
+  time.spend(30);
+  time.wait(() => read.push('served'), true);
+  time.wait(() => read.push('waiting'), false);
+  expect([time.isUp, read]).toEqual([true, []]);
+  for (const run of turns) run();
+  expect([time.isUp, read]).toEqual([false, ['waiting', 'served']]);
 });
