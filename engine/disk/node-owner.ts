@@ -1,7 +1,7 @@
 // A note in a node's folder: which node of which cluster has its log there, and with which nodes that cluster began.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { crc32 } from 'node:zlib';
+import { checkedText, parseChecked } from './checked-json.ts';
 
 export interface NodeOwner {
   clusterId: string;
@@ -19,10 +19,8 @@ const FILE = 'node.json';
 /** Null when there is no note yet, or it is damaged: then it must not pass for that of another node. */
 export function readNodeOwner(folder: string): NodeOwner | null {
   try {
-    const { checksum, ...note } = JSON.parse(readFileSync(join(folder, FILE), 'utf8'));
-    // Older notes have none.
-    if (checksum !== undefined && checksum !== checksumOf(note)) return null;
-    const { clusterId, nodeId, founders, promiseMs = 0, clockAheadMs } = note;
+    const note = parseChecked(readFileSync(join(folder, FILE), 'utf8')) as Partial<NodeOwner>;
+    const { clusterId, nodeId = Number.NaN, founders, promiseMs = 0, clockAheadMs = 0 } = note;
     const isNote = typeof clusterId === 'string' && Number.isInteger(nodeId) && Array.isArray(founders);
     return isNote
       ? { clusterId, nodeId, founders, promiseMs, ...(clockAheadMs > 0 && { clockAheadMs }) }
@@ -35,11 +33,6 @@ export function readNodeOwner(folder: string): NodeOwner | null {
 /** After a crash there is either the old note or the new one. */
 export function writeNodeOwner(folder: string, owner: NodeOwner): void {
   const path = join(folder, FILE);
-  const text = `${JSON.stringify({ ...owner, checksum: checksumOf(owner) })}\n`;
-  writeFileSync(`${path}.new`, text, { mode: 0o600, flush: true });
+  writeFileSync(`${path}.new`, checkedText(owner), { mode: 0o600, flush: true });
   renameSync(`${path}.new`, path);
-}
-
-function checksumOf(note: object): number {
-  return crc32(Buffer.from(JSON.stringify(note)));
 }

@@ -14,6 +14,7 @@ import {
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import type { FolderFate } from '../control/process-view.ts';
+import { checkedText, parseChecked } from '../disk/checked-json.ts';
 import { makeEphemeralFolder, removeAbandonedFolders } from '../disk/ephemeral-folder.ts';
 import { lockFolder } from '../disk/folder-lock.ts';
 import { makeFolder } from '../disk/make-folder.ts';
@@ -168,7 +169,7 @@ export async function openClusterFolder({
       throw new Error(`${root} belongs to a cluster of ${engine}, not of ${wanted}: ${wayOut}.`);
     }
     let facts: ClusterFacts;
-    if (found === null) facts = newCluster(root, engine, founders(count));
+    if (found === null) facts = newCluster(root, engine, founders(foundersIn(root) ?? count));
     else {
       const nodes = found.nodes ?? founders(count);
       // An older file has no `members`: nodes with data in their folder have run.
@@ -285,7 +286,7 @@ function setAside(root: string, folder: string): string | null {
 }
 
 const WITHOUT_CLUSTER_FILE =
-  'Move it away, and start with as many nodes as the cluster began with: their folders have the data. Nodes that were added later are not started then.';
+  'Move it away and start again: the folders of the nodes have the data. Nodes that were added later are not started then.';
 
 function readClusterFile(root: string): z.infer<typeof clusterFile> | null {
   const path = join(root, CLUSTER_FILE);
@@ -298,10 +299,16 @@ function readClusterFile(root: string): z.infer<typeof clusterFile> | null {
     throw error;
   }
   try {
-    return z.union([clusterFile, firstClusterFile]).parse(JSON.parse(text));
+    return z.union([clusterFile, firstClusterFile]).parse(parseChecked(text));
   } catch {
     throw new Error(`${path} cannot be understood. ${WITHOUT_CLUSTER_FILE}`);
   }
+}
+
+/** With how many nodes the cluster began, if one of their folders says so. */
+function foundersIn(root: string): number | null {
+  const folders = readdirSync(root).filter((name) => /^n\d+$/.test(name));
+  return folders.map((name) => readNodeOwner(join(root, name))?.founders.length ?? 0).find(Boolean) ?? null;
 }
 
 /** What the nodes' own folders say, when cluster.json is lost. Null when they do not know, or began with other nodes. */
@@ -325,7 +332,7 @@ function writeClusterFile(root: string, facts: ClusterFacts): void {
   const path = join(root, CLUSTER_FILE);
   const { engine, clusterId, createdAt, members, nodes } = facts;
   const content = { version: 1, engine, clusterId, createdAt, members, nodes };
-  writeFileSync(`${path}.new`, `${JSON.stringify(content, null, 2)}\n`, { mode: 0o600, flush: true });
+  writeFileSync(`${path}.new`, checkedText(content, 2), { mode: 0o600, flush: true });
   renameSync(`${path}.new`, path);
   chmodSync(path, 0o600);
 }

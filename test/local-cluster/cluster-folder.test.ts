@@ -1,5 +1,5 @@
 // Which cluster a folder has, also without its cluster.json.
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -44,9 +44,24 @@ test('a cluster.json that names another cluster than all nodes do is not believe
   );
 });
 
-test('nodes of different clusters, or of a smaller one, are not taken for one', async () => {
+test('a flipped bit in cluster.json does not make other nodes the voters', async () => {
+  await (await openClusterFolder({ path, wayOut: 'elsewhere' })).close();
+  const file = join(path, 'cluster.json');
+  const sound = readFileSync(file, 'utf8');
+  for (const damaged of [sound.replace('"nodeId": 3', '"nodeId": 7'), sound.replace('"nodes"', '"oodes"')]) {
+    writeFileSync(file, damaged);
+    await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow('cannot be understood');
+  }
+});
+
+test('without the file, the nodes know with how many the cluster began', async () => {
   note(1, 'alone', [1]);
-  expect(await newClusterId()).not.toBe('alone');
+  const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  await folder.close();
+  expect([folder.clusterId, folder.nodes.length]).toEqual(['alone', 1]);
+});
+
+test('nodes of different clusters are not taken for one', async () => {
   note(1, 'ours', [1, 2, 3]);
   note(2, 'other', [1, 2, 3]);
   expect(['ours', 'other']).not.toContain(await newClusterId());
