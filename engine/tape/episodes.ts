@@ -89,9 +89,14 @@ function episodeOf(
     from: (first ?? inOrder[0])?.at ?? 0,
     ...{ to, items: inOrder, faults: 'own' in of ? ownFaults(of) : [] },
     linkTroubles: troubles.filter(({ since, until }) => since <= (to ?? since) && until >= of.from),
-    isLost: 'winner' in of && (of.isLost || (to === null && items.some(beginsTerm))),
+    isLost: 'winner' in of && (of.isLost || (to === null && items.some(isGivenUp))),
     ...('winner' in of ? { before: of.before, after: of.winner } : { before: null, after: null }),
   };
+}
+
+/** Nodes of other programs, which tell no reason, may begin a term without asking a majority first. */
+function isGivenUp(item: FeedItem): boolean {
+  return beginsTerm(item) && item.source === 'node' && 'reason' in item.event && item.event.reason !== '';
 }
 
 function ownFaults({ items, own }: FaultDraft): Episode['faults'] {

@@ -3,12 +3,12 @@ import { addToGroup } from '../checker/groups.ts';
 import { rectangle, type Shape } from './drawing.ts';
 import { LABEL_SIZE } from './message-labels.ts';
 import type { ClientOperation } from './picture.ts';
+import { shortName } from './short-names.ts';
 import {
   AXIS_PX,
   GUTTER_PX,
   RIGHT_PX,
   type SpaceTimeInput,
-  shortName,
   spread,
   TOP_PX,
   xAt,

@@ -143,11 +143,17 @@ export interface ClusterBatch {
 /** Messages one by one are for their own diagram. */
 export type FeedEvent = Exclude<NodeEvent['event'], { type: 'messages' | 'messageSent' | 'messageReceived' }>;
 
-export type FeedItem =
-  | { id: number; at: number; source: 'node'; nodeId: NodeId; event: FeedEvent }
-  | { id: number; at: number; source: 'process'; nodeId: NodeId; process: ProcessView }
-  | { id: number; at: number; source: 'failover'; nodeId: null; failover: FailoverGap }
-  | { id: number; at: number; source: 'userAction'; nodeId: NodeId | null; text: string; isFault?: true };
+export type FeedItem = {
+  id: number;
+  at: number;
+  /** Items of its episode before it were left out, because there were too many. */
+  isAfterGap?: true;
+} & (
+  | { source: 'node'; nodeId: NodeId; event: FeedEvent }
+  | { source: 'process'; nodeId: NodeId; process: ProcessView }
+  | { source: 'failover'; nodeId: null; failover: FailoverGap }
+  | { source: 'userAction'; nodeId: NodeId | null; text: string; isFault?: true }
+);
 
 export interface NodeView {
   process: ProcessView;

@@ -31,12 +31,6 @@ export interface SpaceTimeInput {
 
 /** Left of the lines stand the nodes' names, below them the times. */
 export const GUTTER_PX = 46;
-
-/** At most five characters: `alice`, `r2` for raft-2. */
-export function shortName(name: string): string {
-  return name.length <= 5 ? name : name.replace(/^(\w)\D*(\d{1,3})$/, '$1$2').slice(0, 5);
-}
-
 export const RIGHT_PX = 10;
 export const TOP_PX = 6;
 export const AXIS_PX = 17;

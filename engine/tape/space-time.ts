@@ -6,6 +6,7 @@ import { type Arrow, placeArrows } from './message-arrows.ts';
 import { LABEL_SIZE, placeLabels } from './message-labels.ts';
 import { type Bar, placeBars } from './operation-bars.ts';
 import type { OutlineSpan } from './outline.ts';
+import { shortNames } from './short-names.ts';
 import {
   AXIS_PX,
   GUTTER_PX,
@@ -16,7 +17,6 @@ import {
   type SpaceTimeInput,
   scaleOf,
   shareAt,
-  shortName,
 } from './space-time-scale.ts';
 
 export interface SpaceTime {
@@ -34,10 +34,11 @@ export function drawSpaceTime(input: SpaceTimeInput): SpaceTime {
   const scale = scaleOf(input, clients.height);
   const { arrows, omitted } = placeArrows(input, scale);
   const leftOut = omittedWords(input, { message: omitted, operation: clients.omitted });
+  const names = shortNames(input.nodes.map(input.nameOf));
   const ground = [
     ...gapShapes(input, scale),
     ...axisShapes(input, scale, leftOut[0]?.x ?? input.width),
-    ...input.nodes.flatMap((nodeId) => nodeShapes(input, scale, nodeId)),
+    ...input.nodes.flatMap((nodeId, place) => nodeShapes(input, scale, nodeId, names[place] ?? '')),
     ...(input.nodes.length === 0 ? faultShapes(input, scale) : []),
     ...untoldWords(input, scale, arrows),
     ...leftOut,
@@ -110,15 +111,14 @@ const ROLE_LINES: Record<OutlineSpan['role'], { width: number; dash?: readonly n
 
 const NAME_PX = 9;
 
-function nodeShapes(input: SpaceTimeInput, scale: Scale, nodeId: NodeId): Shape[] {
-  const { from, to, end, outline, measure, nameOf } = input;
+function nodeShapes(input: SpaceTimeInput, scale: Scale, nodeId: NodeId, name: string): Shape[] {
+  const { from, to, end, outline, measure } = input;
   const y = scale.yOf(nodeId);
   const spans = outline.spans.filter((span) => span.nodeId === nodeId && span.at <= to);
   const first = Math.max(
     0,
     spans.findLastIndex(({ at }) => at <= from),
   );
-  const name = shortName(nameOf(nodeId));
   // Among many nodes not every one has room for its name.
   const isNamed = input.nodes.indexOf(nodeId) % Math.ceil(NAME_PX / scale.pitch) === 0;
   const shapes: Shape[] = isNamed

@@ -25,7 +25,16 @@ export function trimFeed(feed: readonly FeedItem[], countMax: number): readonly 
     if (isTooLong && kept.size > 1) break;
     for (const item of isTooLong ? shortened(wanted, room / 2, episode.after) : wanted) kept.add(item);
   }
-  return feed.filter((item) => kept.has(item));
+  const resumed = new Set(newestFirst.flatMap(({ items }) => behindLastGap(items, kept)));
+  return feed
+    .filter((item) => kept.has(item))
+    .map((item) => (resumed.has(item) ? { ...item, isAfterGap: true } : item));
+}
+
+/** The item with which an episode goes on behind the last that were left out of it, if any were. */
+function behindLastGap(items: readonly FeedItem[], kept: ReadonlySet<FeedItem>): FeedItem[] {
+  const gap = items.findLastIndex((item) => !kept.has(item));
+  return gap < 0 ? [] : items.slice(gap + 1, gap + 2);
 }
 
 function rootOf(episode: Episode): Episode {

@@ -1,7 +1,9 @@
 // @vitest-environment node
+
 // Rows and marks of the charts: ordered by time, gaps where there is nothing, marks for what happened.
 import { expect, test } from 'vitest';
 import type { FeedItem, RateSample } from '../../engine/tape/picture.ts';
+import { restingSamples, type ShownSamples } from '../../src/renderer/charts/use-resting-samples.ts';
 import {
   type ChartRow,
   chartMarks,
@@ -88,4 +90,18 @@ test('thinning keeps means of rates, the worst of what hurts, and the places of 
   expect(thin[0]).toMatchObject({ writes: 200, p50: 0.9, p99: 40, lag2: 90 });
   expect(thin[1]).toMatchObject({ writes: 0, p50: null, p99: null });
   expect(thinned(rows.slice(1), 1000)[1]).toEqual(thin[1]);
+});
+
+test('charts stand still for longer the longer nothing happens, and move at once when something does', () => {
+  const sample = (second: number): RateSample => ({
+    ...{ at: second * 1000, intervalMs: 1000, writesPerSecond: second === 200 ? 1 : 0, readsPerSecond: 0 },
+    ...{ writeP50Ms: 0, writeP99Ms: 0, lag: [], sync: [] },
+  });
+  let shown: ShownSamples = { samples: [], isResting: false };
+  const drawnAt = Array.from({ length: 202 }, (_, second) => second).filter((now) => {
+    const samples = Array.from({ length: now + 1 }, (_, second) => sample(second));
+    shown = restingSamples(shown, { samples, feed: [] });
+    return shown.samples === samples;
+  });
+  expect(drawnAt).toEqual([0, 1, 2, 3, 4, 5, 10, 20, 40, 80, 140, 200, 201]);
 });

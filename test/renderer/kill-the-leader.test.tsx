@@ -96,7 +96,7 @@ test('with links cut it offers to heal them where the death of the leader would 
   happen(statusItem(2, { faults: cut(1) }));
   expect(button().textContent).toBe('Kill the leader');
   happen(statusItem(2, { faults: cut(1, 3) }));
-  expect(says()).toContain('Without n1 no majority could go on.');
+  expect(says()).toContain('If n1 died now, no majority could go on.');
   fireEvent.click(button());
   await act(settled);
   expect(bridge.asked('cluster:heal')).toHaveLength(1);
@@ -107,7 +107,7 @@ test('with links cut it offers to heal them where the death of the leader would 
 test('a full disk counts as one that is down: the others could acknowledge nothing', async () => {
   const { happen } = await openPanel(<Part />);
   happen(statusItem(2, { alarms: ['noSpace'] }));
-  expect(says()).toContain('Without n1 no majority could go on.');
+  expect(says()).toContain('If n1 died now, no majority could go on.');
   expect(button().textContent).toBe('Heal everything');
   happen(statusItem(2, { alarms: [] }));
   expect(button().textContent).toBe('Kill the leader');
@@ -116,7 +116,7 @@ test('a full disk counts as one that is down: the others could acknowledge nothi
 test('one that fetches what it lost has no vote, and cannot replace the leader [E11]', async () => {
   const { happen } = await openPanel(<Part />);
   happen(statusItem(2, { alarms: ['refetching'] }));
-  expect(says()).toContain('Without n1 too few could vote.');
+  expect(says()).toContain('If n1 died now, too few could vote.');
   expect(button().disabled).toBe(true);
   happen(statusItem(2, { alarms: [] }));
   expect(button().disabled).toBe(false);

@@ -2,7 +2,7 @@
 // The timeline leaves room for the rest of the window, however many nodes there are and have been.
 import { expect, test } from 'vitest';
 import type { OutlineSpan } from '../../engine/tape/outline.ts';
-import { shortName } from '../../engine/tape/space-time-scale.ts';
+import { shortName, shortNames } from '../../engine/tape/short-names.ts';
 import { nodesWithin, placesFor, spansByNode } from '../../src/renderer/timeline/strip-places.ts';
 
 test('fifty nodes take hardly more room than seven', () => {
@@ -11,6 +11,13 @@ test('fifty nodes take hardly more room than seven', () => {
 
 test('names of five letters are whole', () => {
   expect(['alice', 'n12', 'raft-12', 'charlie'].map(shortName)).toEqual(['alice', 'n12', 'r12', 'charl']);
+  const among = (names: string) => shortNames(names.split(' ')).join(' ');
+  expect(among('alice bob charlie')).toBe('alice bob charl');
+  expect(among('server-1 server-2 server-10')).toBe('s1 s2 s10');
+  expect(among('127.0.0.1:7001 127.0.0.1:7002')).toBe('7001 7002');
+  expect(among('10.0.0.11:2379 10.0.0.12:2379')).toBe('.11 .12');
+  expect(among('raft-east.example.org raft-west.example.org')).toBe('east west');
+  expect(among('replicaonereplica replicatworeplica')).toBe('#1 #2');
 });
 
 test('a node that was removed is there while its time is shown', () => {

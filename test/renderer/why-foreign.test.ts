@@ -85,6 +85,16 @@ test('a vote for a log that is behind is told as what it is', () => {
   expect(card.otherwise).toBeNull();
 });
 
+test('so is a leader that was refused', () => {
+  const card = cardOf([
+    ...BEGIN,
+    { ...asks(8000, '3', '2', 4, 12), term: 4, role: 'candidate' },
+    { t: 8001, n: '3', reply: 8000, body: { term: 4, voteGranted: false }, role: 'leader' },
+  ]);
+  expect(card.answer).toMatch(/^The recording shows no majority for n3: it had no vote but its own\./);
+  expect(card.otherwise).toBeNull();
+});
+
 test('nothing is said of logs, answers and majorities that the tape does not show', () => {
   const begin = [
     { tape: 1, nodes: ['1', '2', '3', '4', '5'] },
@@ -92,7 +102,9 @@ test('nothing is said of logs, answers and majorities that the tape does not sho
   ];
   const elected = { t: 8010, n: '2', term: 4, role: 'leader' };
   const voted = cardOf([...begin, { t: 8000, n: '3', term: 4, vote: '2' }, elected]);
-  expect(voted.answer).toBe('These nodes do not tell why they voted as they did.');
+  expect(voted.answer).toMatch(
+    /^The recording shows no majority for n2: it had only the votes of itself and n3\./,
+  );
   expect(voted.steps).toEqual(['n2 asked for votes in term 4. n3 voted for it.', 'n2 led term 4.']);
   const question = { t: 8000, n: '2', send: 1, to: '3', type: 'RequestVote', body: { term: 4 } };
   expect(cardOf([...begin, question, elected]).steps?.[0]).toBe(

@@ -232,6 +232,7 @@ it('of one endless episode the beginning stays', () => {
     (_, i): FeedItem => ({ ...last, id: last.id + i + 1, at: last.at + i * 400 }),
   );
   const trimmed = trimFeed([...feed, ...more], FEED_MAX);
+  expect(trimmed.filter(({ isAfterGap }) => isAfterGap)).toHaveLength(1);
   expect(trimmed.length).toBeLessThanOrEqual(FEED_MAX);
   expect(trimmed.some((item) => item.source === 'process' && item.process.state === 'crashed')).toBe(true);
 });

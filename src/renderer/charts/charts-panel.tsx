@@ -19,6 +19,7 @@ import { ScrollRegion } from '../parts/scroll-region.tsx';
 import { CHART_MINUTES } from '../store/interface-store.ts';
 import { useActions, useCan, useCluster, useInterface, usePanel, useView } from '../store/panel-context.tsx';
 import { LiveChart, type LiveChartProps, type Series } from './live-chart.tsx';
+import { useRestingSamples } from './use-resting-samples.ts';
 
 const THROUGHPUT: readonly Series[] = [
   { key: 'writes', name: 'writes', colour: 'var(--series-write)', dash: '0' },
@@ -39,7 +40,7 @@ const axisMs = (value: number) =>
   value >= 1000 ? `${value / 1000} s` : `${Math.round(value * 100) / 100} ms`;
 
 export function ChartsPanel() {
-  const samples = useView((view) => view.samples);
+  const { samples, isResting } = useRestingSamples();
   const minutes = useInterface((state) => state.chartMinutes);
   const pastAt = useCluster((state) => state.pastAt);
   const to = pastAt ?? samples.at(-1)?.at ?? 0;
@@ -89,7 +90,7 @@ export function ChartsPanel() {
             <LiveChart
               key={`${chart.title} ${minutes}`}
               {...chart}
-              {...{ rows, marks, span }}
+              {...{ rows, marks, span, isResting }}
               isPast={pastAt !== null}
               offsetShare={at / charts.length}
             />

@@ -34,6 +34,8 @@ export interface LiveChartProps {
   axisFormat: (value: number) => string;
   /** True when a past moment is shown, which is then the right edge. */
   isPast: boolean;
+  /** Nothing has happened since the right edge, which is not now. */
+  isResting: boolean;
   /** When in an interval it is drawn, from 0 to below 1. Each chart has its own, so that no two are drawn in one frame. */
   offsetShare: number;
   /** Shown instead of lines while there is nothing to draw. */
@@ -97,7 +99,7 @@ const Chart = memo(function Chart(props: LiveChartProps) {
   );
 });
 
-function Plot({ series, rows, marks, span, format, axisFormat, isPast }: LiveChartProps) {
+function Plot({ series, rows, marks, span, format, axisFormat, isPast, isResting }: LiveChartProps) {
   const { tape } = usePanel();
   const goTo = (at: number) => {
     const mark = marks.find((each) => Math.abs(each.at - at) < (span[1] - span[0]) * MARK_SHARE);
@@ -123,7 +125,7 @@ function Plot({ series, rows, marks, span, format, axisFormat, isPast }: LiveCha
           allowDataOverflow
           ticks={ticksOf(span)}
           tickFormatter={(at: number) =>
-            isPast && at === span[1] ? clockTime(at).slice(0, 8) : agoWords(span[1] - at)
+            (isPast || isResting) && at === span[1] ? clockTime(at).slice(0, 8) : agoWords(span[1] - at)
           }
           height={18}
         />

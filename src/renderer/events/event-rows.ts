@@ -12,6 +12,8 @@ export interface EventRow {
   sentence: Sentence;
   /** How many events of the episode this row stands for. */
   times: number;
+  /** There may have been more: not all events of its episode are kept. */
+  isAtLeast: boolean;
   episode: Episode;
 }
 
@@ -77,13 +79,14 @@ function textOf({ item, sentence }: EventRow): string {
 /** Joins events of one node with the same text into one row. */
 function folded(episode: Episode): readonly EventRow[] {
   const rows = new Map<string, EventRow>();
+  const isAtLeast = episode.items.some(({ isAfterGap }) => isAfterGap);
   const told = episode.items.filter((item) => !isEcho(item));
   // Candidates of other programs tell nothing else.
   for (const item of told.length > 0 ? told : episode.items) {
     const sentence = wordsOf(item);
     const key = `${item.nodeId} ${sentence.text}`;
     const same = rows.get(key);
-    if (same === undefined) rows.set(key, { type: 'event', item, sentence, times: 1, episode });
+    if (same === undefined) rows.set(key, { type: 'event', item, sentence, times: 1, isAtLeast, episode });
     else same.times += 1;
   }
   return [...rows.values()];

@@ -66,7 +66,7 @@ export function EventsPanel() {
         />
       )}
       {held === null ? null : (
-        <div className="absolute right-5 bottom-4">
+        <div className="absolute right-20 bottom-4">
           <Button kind="primary" onClick={() => setHeld(null)}>
             <ArrowDownToLine size={13} /> {missed > 0 ? `${count(missed)} new, follow` : 'Follow'}
           </Button>
@@ -211,6 +211,9 @@ function GroupRow({ row, top, onFold }: { row: EpisodeRow; top: number; onFold: 
         />
         <span className="w-14 shrink-0 text-dim">{EPISODE_WORDS[episode.kind]}</span>
         <span className={`truncate font-medium ${TONES[headline.tone]}`}>{headline.text}</span>
+        {isOpen && episode.items.some(({ isAfterGap }) => isAfterGap) ? (
+          <span className="shrink-0 text-faint">· repeats left out</span>
+        ) : null}
       </button>
       <Why asked={{ episode, item: null }} />
     </li>
@@ -218,7 +221,7 @@ function GroupRow({ row, top, onFold }: { row: EpisodeRow; top: number; onFold: 
 }
 
 function FeedRow({ row, top }: { row: EventRow; top: number }) {
-  const { item, sentence, times, episode } = row;
+  const { item, sentence, times, isAtLeast, episode } = row;
   return (
     <li className="feed-row" style={{ transform: `translateY(${top}px)` }} title={sentence.text}>
       <Moment at={item.at} />
@@ -231,7 +234,9 @@ function FeedRow({ row, top }: { row: EventRow; top: number }) {
       </span>
       <span className={`truncate ${TONES[sentence.tone]}`}>
         {sentence.text}
-        {times === 1 ? null : <span className="text-faint"> · {count(times)} times</span>}
+        {times === 1 ? null : (
+          <span className="text-faint"> · {isAtLeast ? 'again and again' : `${count(times)} times`}</span>
+        )}
       </span>
       <Why asked={{ episode, item }} rule={sentence.rule} />
     </li>

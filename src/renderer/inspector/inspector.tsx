@@ -4,7 +4,14 @@ import { useEffect, useRef } from 'react';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import type { NodeView } from '../../../engine/tape/picture.ts';
-import { APPEARANCE_STYLES, appearanceOf, isAppearance, isDown, nodeName } from '../model/appearance.ts';
+import {
+  APPEARANCE_STYLES,
+  appearanceOf,
+  briefName,
+  isAppearance,
+  isDown,
+  nodeName,
+} from '../model/appearance.ts';
 import { currentLeader } from '../model/health.ts';
 import { EmptyState } from '../parts/empty-state.tsx';
 import { RoleGlyph } from '../parts/role-glyph.tsx';
@@ -90,7 +97,7 @@ function NodePicker({ selected }: { selected: NodeId }) {
               onClick={() => ui.setState({ selectedNode: nodeId, why: null })}
             >
               <RoleGlyph appearance={appearance} size={14} />
-              <span className="truncate">{nodeName(nodeId)}</span>
+              <span className="truncate">{briefName(nodeId)}</span>
             </button>
           );
         })}
@@ -122,7 +129,7 @@ function NodeDetails({ node }: { node: NodeView }) {
         <>
           <HardStateSection raft={status.raft} />
           <SoftStateSection raft={status.raft} />
-          {past ? null : <ProgressSection raft={status.raft} />}
+          {past || isForeign(status) ? null : <ProgressSection raft={status.raft} />}
           {isForeign(status) ? null : (
             <>
               <LogSection disk={status.disk} keyspace={status.keyspace} />

@@ -2,7 +2,7 @@
 import type { FollowerProgress, RaftStatus } from '../../../engine/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { entriesBehind } from '../../../engine/tape/lag.ts';
-import { nodeName } from '../model/appearance.ts';
+import { briefName, nodeName } from '../model/appearance.ts';
 import { bytes, count, listed, milliseconds, UNKNOWN } from '../model/figures.ts';
 import { NodeTag } from '../parts/node-tag.tsx';
 import { useView } from '../store/panel-context.tsx';
@@ -19,7 +19,7 @@ export function HardStateSection({ raft }: { raft: RaftStatus }) {
       <Facts
         facts={[
           ['Term', count(raft.currentTerm)],
-          ['Voted for', raft.votedFor === 0 ? 'nobody' : nodeName(raft.votedFor)],
+          ['Voted for', raft.votedFor === 0 ? 'nobody' : briefName(raft.votedFor)],
           ['First index', count(raft.firstIndex)],
           ['Last index', count(raft.lastIndex)],
           ['Last term', raft.lastLogTerm === 0 && raft.lastIndex > 0 ? UNKNOWN : count(raft.lastLogTerm)],
@@ -40,7 +40,10 @@ export function SoftStateSection({ raft }: { raft: RaftStatus }) {
           ['Leader', raft.leaderId === 0 ? 'unknown' : <LeaderOf key="leader" nodeId={raft.leaderId} />],
           ['Commit', count(raft.commitIndex)],
           ['Timeout', raft.electionTimeoutMs === 0 ? UNKNOWN : milliseconds(raft.electionTimeoutMs)],
-          ['Applied', count(raft.lastApplied)],
+          [
+            'Applied',
+            raft.lastApplied === 0 && raft.electionTimeoutMs === 0 ? UNKNOWN : count(raft.lastApplied),
+          ],
           ...(campaigns ? [['Votes', granted.length === 0 ? 'none yet' : listed(granted)] as const] : []),
           ...(raft.leadTransferee === 0 ? [] : [['Hands to', nodeName(raft.leadTransferee)] as const]),
         ]}

@@ -18,7 +18,7 @@ export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; cho
       <>
         <Title index={index} />
         <p className="text-dim">
-          {log !== undefined && index < log.firstIndex
+          {log !== undefined && index > 0 && index < log.firstIndex
             ? `It is in the snapshot of ${nodeName(nodeId)}, and no longer in its log.`
             : `${nodeName(nodeId)} has no such entry.`}
         </p>

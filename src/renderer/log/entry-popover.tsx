@@ -39,7 +39,7 @@ export function EntryPopoverContent({
   return (
     <Popover.Portal>
       <Popover.Content
-        className="floating w-96 p-4"
+        className="floating max-h-(--radix-popover-content-available-height) w-96 overflow-y-auto p-4"
         side="top"
         sideOffset={6}
         collisionPadding={8}

@@ -1,7 +1,7 @@
 // The logs of all nodes as rows of cells, aligned by index. They show which entries are replicated, committed, in conflict or
 // compacted.
 import { type KeyboardEvent, type MouseEvent, useMemo, useState } from 'react';
-import { nodeName } from '../model/appearance.ts';
+import { briefName, nodeName } from '../model/appearance.ts';
 import { count } from '../model/figures.ts';
 import { isInside } from '../parts/is-inside.ts';
 import { useCanvas } from '../parts/use-canvas.ts';
@@ -46,10 +46,8 @@ function LogsOfNodes() {
             .filter((_, row) => row % namedEvery === 0)
             .map(({ nodeId, lastIndex }) => (
               <li key={nodeId} style={{ height: rowHeight * namedEvery - 2, marginBottom: 2 }}>
-                <b className="truncate leading-normal" title={nodeName(nodeId)}>
-                  {nodeName(nodeId)}
-                </b>{' '}
-                <span className="text-dim">to {count(lastIndex)}</span>
+                <b title={nodeName(nodeId)}>{briefName(nodeId)}</b>{' '}
+                <span className="truncate leading-normal text-dim">to {count(lastIndex)}</span>
               </li>
             ))}
         </ul>

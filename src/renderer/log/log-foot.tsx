@@ -30,10 +30,14 @@ export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
     alike: terms.filter((term) => termColour(colours, term) === colour),
   }));
   const hasSnapshot = logs.nodes.some(({ firstIndex }) => firstIndex > Math.max(1, from));
+  const hasEdge = logs.nodes.some(
+    ({ firstIndex, snapshotIndex }) => Math.max(firstIndex, from) <= snapshotIndex && snapshotIndex <= to,
+  );
   const alone = useView((state) => loneWords(state, logs).join(' · '));
   return (
     <div className="log-foot">
       {hasSnapshot ? <span className="log-snapshot">snapshot</span> : null}
+      {hasEdge ? <span className="log-snapshot-edge">snapshot up to here</span> : null}
       {legend.map(({ colour, alike }) => (
         <span key={colour} className="log-term" style={{ ['--term' as string]: `var(${colour})` }}>
           {alike[0] !== 0 ? termsWords(alike) : terms.length > 1 ? 'older terms' : 'terms not told'}

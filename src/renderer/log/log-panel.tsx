@@ -3,7 +3,7 @@
 import { ChevronsRight } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import { ENTRIES_READ_MAX } from '../../../engine/control/entry-view.ts';
-import { nodeName } from '../model/appearance.ts';
+import { briefName, nodeName } from '../model/appearance.ts';
 import { count } from '../model/figures.ts';
 import { Button } from '../parts/button.tsx';
 import { useSize } from '../parts/use-size.ts';
@@ -53,7 +53,7 @@ function LogTable() {
             </td>
             {logs.nodes.map(({ nodeId }) => (
               <th key={nodeId} scope="col" title={nodeName(nodeId)}>
-                {nodeName(nodeId)}
+                {briefName(nodeId)}
               </th>
             ))}
             <td>

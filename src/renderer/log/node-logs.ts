@@ -21,6 +21,8 @@ export interface NodeLog {
   isDead: boolean;
   /** What comes before is in the snapshot. */
   firstIndex: number;
+  /** Where its newest snapshot ends; 0 without one. The log keeps entries before that, for followers that lag. */
+  snapshotIndex: number;
   /** Below `firstIndex` while the log is empty. */
   lastIndex: number;
   /** Oldest first, without gaps. */
@@ -51,19 +53,23 @@ interface KnownLog {
 function logOf(node: NodeView): KnownLog | null {
   const { nodeId, exit } = node.process;
   if (node.status === null && exit?.reason === WIPED) {
-    return { log: { nodeId, isDead: isDown(node), firstIndex: 1, lastIndex: 0, runs: [] }, commitIndex: 0 };
+    return {
+      log: { nodeId, isDead: isDown(node), firstIndex: 1, snapshotIndex: 0, lastIndex: 0, runs: [] },
+      commitIndex: 0,
+    };
   }
-  const { raft, etcd } = node.status ?? node.lastWords ?? {};
+  const { raft, etcd, disk } = node.status ?? node.lastWords ?? {};
   // etcd tells nothing about its log.
   if (raft === undefined || etcd !== undefined) return null;
   const { firstIndex, lastIndex, logTerms } = raft;
   const runs = logTerms.map(([first, term], position) => {
     return { first, term, last: (logTerms[position + 1]?.[0] ?? lastIndex + 1) - 1 };
   });
+  const snapshotIndex = Math.max(0, ...(disk?.snapshots ?? []).map(({ index }) => index));
   const oldest = runs[0]?.first ?? lastIndex + 1;
   if (oldest > firstIndex) runs.unshift({ first: firstIndex, last: oldest - 1, term: 0 });
   return {
-    log: { nodeId, isDead: isDown(node), firstIndex, lastIndex, runs },
+    log: { nodeId, isDead: isDown(node), firstIndex, snapshotIndex, lastIndex, runs },
     commitIndex: raft.commitIndex,
   };
 }

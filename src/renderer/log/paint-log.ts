@@ -46,6 +46,7 @@ export function paintLog(brush: Brush, colour: Colour, scene: LogScene): void {
     const top = RULER_PX + row * rowHeight;
     const parts = partsOf(logs, log, shown);
     for (const cell of cells) paintCell(brush, colour, scene, { log, top, parts, ...cell });
+    paintSnapshotEdge(brush, colour, scene, { log, top });
   });
   paintCommitLine(brush, colour, scene);
   brush.restore();
@@ -177,6 +178,24 @@ function roundedPath(brush: Brush, { left, top, width, height }: Box): void {
   brush.beginPath();
   // Edges on half pixels are sharp.
   brush.roundRect(left + 0.5, top + 0.5, Math.max(0.5, width - 1), height - 1, Math.min(3, width / 3));
+}
+
+/** A wedge that points back at what the snapshot has, while the log still has that too. */
+function paintSnapshotEdge(
+  brush: Brush,
+  colour: Colour,
+  { window, grid, rowHeight }: LogScene,
+  { log, top }: Pick<PlacedCell, 'log' | 'top'>,
+): void {
+  if (log.snapshotIndex < log.firstIndex) return;
+  const x = xOfEntry(log.snapshotIndex + 1, window, grid) - GAP_PX;
+  const height = rowHeight - (rowHeight < 8 ? 1 : 3);
+  brush.beginPath();
+  brush.moveTo(x, top);
+  brush.lineTo(x - Math.min(7, height), top + height / 2);
+  brush.lineTo(x, top + height);
+  brush.fillStyle = colour('--text');
+  brush.fill();
 }
 
 function paintCommitLine(brush: Brush, colour: Colour, { logs, window, grid, rowHeight }: LogScene): void {

@@ -61,7 +61,7 @@ function Member({ view, node }: { view: ClusterView; node: NodeView }) {
       <tr>
         {head}
         <td colSpan={HEAD.length - 2} className="text-bad">
-          {process.exit?.reason ?? 'has not spoken yet'}
+          {process.exit === null ? 'has not spoken yet' : process.exit.reason || 'died'}
         </td>
       </tr>
     );

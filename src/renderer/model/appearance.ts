@@ -3,6 +3,7 @@
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
 import { membershipOf } from '../../../engine/tape/membership.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
+import { shortNames } from '../../../engine/tape/short-names.ts';
 
 /** `learner`: follows, and has no vote. `outside`: runs, and is no member. */
 export type Appearance =
@@ -65,9 +66,12 @@ export function isDown({ process: { state } }: Pick<NodeView, 'process'>): boole
 
 /** Of a cluster or a recording whose nodes have names. The window shows one cluster at a time, and everything names its nodes. */
 let ownNames: ReadonlyMap<NodeId, string> = new Map();
+let briefNames: ReadonlyMap<NodeId, string> = new Map();
 
 export function nameNodes(names: ReadonlyMap<NodeId, string>): void {
   ownNames = names;
+  const brief = shortNames([...names.values()]);
+  briefNames = new Map([...names.keys()].map((nodeId, place) => [nodeId, brief[place] ?? '']));
 }
 
 /** What the nodes of a picture are called, if their cluster has names for them. */
@@ -79,6 +83,11 @@ export function namesIn({ nodes }: Pick<ClusterView, 'nodes'>): ReadonlyMap<Node
 
 export function nodeName(nodeId: NodeId): string {
   return ownNames.get(nodeId) ?? `n${nodeId}`;
+}
+
+/** At most five characters, by which it differs from the others. */
+export function briefName(nodeId: NodeId): string {
+  return briefNames.get(nodeId) ?? `n${nodeId}`;
 }
 
 /** The colour that means this node in charts and in the feed. */

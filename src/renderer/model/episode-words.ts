@@ -44,6 +44,7 @@ export function spanWords(ms: number): string {
 export function endWords(end: LeaderEnd, cause: Episode | null): string {
   switch (end.how) {
     case 'died':
+      if (end.reason === '') return 'died';
       return /^killed/.test(end.reason) ? `was ${end.reason}` : `died: ${firstReason(end.reason)}`;
     case 'stopped':
       return 'was stopped';
@@ -161,7 +162,7 @@ function openOutageWords(episode: Episode): string {
 /** Why these processes ended, behind a colon; empty where that is not told. */
 function reasonsIn(items: readonly (FeedItem | undefined)[]): string {
   const exits = items.flatMap((item) => (item?.source === 'process' ? (item.process.exit ?? []) : []));
-  const reasons = [...new Set(exits.map(({ reason }) => firstReason(reason)))];
+  const reasons = [...new Set(exits.flatMap(({ reason }) => firstReason(reason) || []))];
   return reasons.length === 0 ? '' : `: ${reasons.join(', ')}`;
 }
 

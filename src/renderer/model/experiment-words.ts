@@ -113,7 +113,7 @@ function stepWords(
         headline:
           leader === null
             ? 'Nobody leads yet.'
-            : `Without ${nodeName(leader.process.nodeId)} too few could vote.`,
+            : `If ${nodeName(leader.process.nodeId)} died now, too few could vote.`,
         detail: leader === null ? 'That takes a moment.' : 'One starts, or fetches what it lost: a moment.',
       };
     }
@@ -123,7 +123,7 @@ function stepWords(
         headline:
           step.leader === null
             ? 'No majority can work together.'
-            : `Without ${nodeName(step.leader)} no majority could go on.`,
+            : `If ${nodeName(step.leader)} died now, no majority could go on.`,
         detail: 'Links or disks have faults. Heal them first.',
       };
     case 'add':

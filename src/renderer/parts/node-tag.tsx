@@ -1,12 +1,16 @@
 // A node's name in its own colour, as it is used in the feed, the charts' legends and the inspector.
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { nodeColour, nodeName } from '../model/appearance.ts';
+import { briefName, nodeColour, nodeName } from '../model/appearance.ts';
+
+/** Tags stand in narrow columns. */
+const NAME_CHARS_MAX = 8;
 
 export function NodeTag({ nodeId }: { nodeId: NodeId }) {
+  const name = nodeName(nodeId);
   return (
-    <span className="inline-flex items-center gap-1.5 font-medium whitespace-nowrap">
+    <span className="inline-flex items-center gap-1.5 font-medium whitespace-nowrap" title={name}>
       <span aria-hidden="true" className="size-2 rounded-sm" style={{ background: nodeColour(nodeId) }} />
-      {nodeName(nodeId)}
+      {name.length <= NAME_CHARS_MAX ? name : briefName(nodeId)}
     </span>
   );
 }

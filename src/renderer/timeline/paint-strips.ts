@@ -2,8 +2,8 @@
 // leader fills it, a follower is a narrow band, a candidate is striped, a dead node is a broken line.
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { OutlineGap, OutlineSpan } from '../../../engine/tape/outline.ts';
-import { ROLE_COLOURS, shortName } from '../../../engine/tape/space-time-scale.ts';
-import { nodeName } from '../model/appearance.ts';
+import { ROLE_COLOURS } from '../../../engine/tape/space-time-scale.ts';
+import { briefName } from '../model/appearance.ts';
 import { clockTime, milliseconds } from '../model/figures.ts';
 import { type MarkStyle, markStyle, markWords } from '../model/mark-words.ts';
 import { type Edges, ticksOf } from '../model/time-range.ts';
@@ -36,7 +36,7 @@ export function paintStrips(brush: Brush, scene: Scene): void {
     brush.textBaseline = 'middle';
     // Of many nodes, some have their names.
     if (top >= namesEnd) {
-      brush.fillText(shortName(nodeName(nodeId)), 12, top + places.pitch / 2);
+      brush.fillText(briefName(nodeId), 12, top + places.pitch / 2);
       namesEnd = top + Math.max(10, places.pitch) - 0.1;
     }
     brush.save();

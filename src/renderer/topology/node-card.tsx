@@ -7,7 +7,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { MemberChangeView, NodeView } from '../../../engine/tape/picture.ts';
 import { sameJson } from '../../../engine/tape/reduce.ts';
 import { alarmWords } from '../model/alarm-words.ts';
-import { APPEARANCE_STYLES, appearanceOf, isDown, nodeName } from '../model/appearance.ts';
+import { APPEARANCE_STYLES, appearanceOf, briefName, isDown, nodeName } from '../model/appearance.ts';
 import { linkFaultWords } from '../model/fault-words.ts';
 import { count, duration, latency, UNKNOWN } from '../model/figures.ts';
 import { stageWords } from '../model/member-words.ts';
@@ -22,8 +22,8 @@ import { useNodeMenu } from './node-menu.tsx';
 import { NodeQuestion } from './node-question.tsx';
 
 const SYNC_HANGS_MS = 100;
-/** Longer names give way to the role. */
-const NAME_CHARS_MAX = 4;
+/** Of a name beside the role, on the largest cards. */
+const NAME_CHARS_MAX = 8;
 /** Short enough for the smallest card. */
 const NO_LEADER = 'no leader';
 
@@ -86,12 +86,14 @@ export const NodeCard = memo(function NodeCard(props: NodeCardProps) {
                 <button
                   type="button"
                   className="node-name"
-                  data-long={name.length > NAME_CHARS_MAX}
+                  title={name}
                   aria-pressed={selected}
                   aria-label={`Inspect ${name}`}
                   onClick={select}
                 >
-                  {name}
+                  {card.density === 'full' && name.length <= NAME_CHARS_MAX
+                    ? name
+                    : briefName(process.nodeId)}
                 </button>
                 <span className="node-role">{word}</span>
               </div>
@@ -160,6 +162,7 @@ type NoteProps = Pick<NodeCardProps, 'node' | 'badge' | 'change' | 'otherLeader'
 
 function Note({ node, badge, change, otherLeader }: NoteProps) {
   const { process, status, disk, links } = node;
+  const name = nodeName(process.nodeId);
   const alarms = status?.alarms ?? [];
   // `noQuorum` comes last, because the line above the topology says it as well.
   const alarm = alarms.find((each) => each !== 'noQuorum') ?? alarms[0];
@@ -183,7 +186,7 @@ function Note({ node, badge, change, otherLeader }: NoteProps) {
   if (otherLeader === null) {
     return (
       <div className="node-address">
-        <span dir="ltr">{process.clientAddress}</span>
+        <span dir="ltr">{process.clientAddress || (name === briefName(process.nodeId) ? '' : name)}</span>
       </div>
     );
   }
@@ -200,7 +203,7 @@ function Note({ node, badge, change, otherLeader }: NoteProps) {
 
 function believesWords(otherLeader: NodeId, nodeId: NodeId): string {
   if (otherLeader === nodeId) return 'thinks it leads';
-  return otherLeader === 0 ? NO_LEADER : `follows ${nodeName(otherLeader)}`;
+  return otherLeader === 0 ? NO_LEADER : `follows ${briefName(otherLeader)}`;
 }
 
 function Trouble({ tone, words, hint }: { tone: 'bad' | 'warn'; words: string; hint: string }) {
@@ -247,7 +250,7 @@ function Death({ node }: { node: NodeView }) {
   const { exit, at } = node.process;
   return (
     <p className="node-death">
-      <span className="line-clamp-1 first-letter:uppercase">{exit?.reason ?? 'stopped'}</span>
+      <span className="line-clamp-1 first-letter:uppercase">{exit === null ? 'stopped' : exit.reason}</span>
       <span className="text-faint">
         {duration(now - at)} ago
         {node.lastWords === null ? '' : `, at index ${count(node.lastWords.raft.lastIndex)}`}

@@ -191,6 +191,8 @@ function decisive(
     return 'The leader chose it: it brought its successor level, then asked it to take over at once.';
   }
   const name = nodeName(winner);
+  const short = votes.length === 0 ? withoutMajority(winner, campaigns) : null;
+  if (short !== null) return short;
   const [own, other] = [logEnds.get(winner), logEnds.get(rival ?? 0)];
   const ahead = own === undefined || other === undefined ? 0 : compareLogs(own, other);
   const yielded =
@@ -210,7 +212,7 @@ function decisive(
     ({ candidate, answers, reason }) => candidate === winner && answers.length === 0 && reason !== '',
   );
   if (inVain.length > 2)
-    return `${name} asked ${count(inVain.length)} times in vain, and was then the first whose votes made a majority.`;
+    return `${name} asked again and again in vain, and was then the first whose votes made a majority.`;
   if (rival === null || own === undefined || other === undefined)
     return votes.length === 0
       ? 'These nodes do not tell why they voted as they did.'
@@ -227,6 +229,16 @@ function decisive(
   if (refusal === undefined || first?.candidate !== rival)
     return `${logs}, and ${name} was the first to have a majority.`;
   return `${logs}. ${nodeName(rival)} asked first, but ${nodeName(refusal.voter)} refused: ${refusal.reason}.`;
+}
+
+/** Of another program's node that made itself leader, where answers are recorded and are no majority. */
+function withoutMajority(winner: NodeId, campaigns: readonly Campaign[]): string | null {
+  const last = campaigns.findLast(({ candidate, preVote }) => candidate === winner && !preVote);
+  if (last?.reason !== '' || last.answers.length === 0) return null;
+  const others = last.answers.flatMap(({ voter, granted }) => (granted ? nodeName(voter) : []));
+  const had =
+    others.length === 0 ? 'no vote but its own' : `only the votes of ${listed(['itself', ...others])}`;
+  return `The recording shows no majority for ${nodeName(winner)}: it had ${had}. Unless votes are missing here, Raft forbids it to lead.`;
 }
 
 /** In the last campaign that the rival began, if it had not lost that anyway. */
@@ -274,6 +286,7 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
   const { end, logEnds, campaigns, votes } = facts;
   const [own, other] = [logEnds.get(winner), logEnds.get(rival)];
   if (own === undefined || other === undefined || end?.how === 'handedOver') return null;
+  if (votes.length === 0 && withoutMajority(winner, campaigns) !== null) return null;
   const [name, rivals] = [nodeName(winner), nodeName(rival)];
   const ahead = compareLogs(own, other);
   if ((ahead <= 0 && !isFirst(winner, rival, campaigns)) || (ahead < 0 && votes.includes(rival))) return null;

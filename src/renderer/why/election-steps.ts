@@ -44,9 +44,16 @@ export function electionSteps(episode: Episode, facts: ElectionFacts): readonly 
     const text = `${nodeName(before.leaderId)} led term ${before.term}, and ${endWords(end, cause)}.`;
     steps.push({ at: end.at, nodeId: null, text, rules: [RULES_OF_ENDS[end.how] ?? []].flat() });
   }
+  const isShortened = episode.items.some(({ isAfterGap }) => isAfterGap);
   for (const { campaign, times } of folded(campaigns)) {
     const hasWon = campaign.candidate === after?.leaderId && campaign.term === after.term;
-    steps.push(campaignStep(campaign, times, hasWon ? votes : []));
+    steps.push(
+      campaignStep(
+        campaign,
+        isShortened && times > 1 ? Number.POSITIVE_INFINITY : times,
+        hasWon ? votes : [],
+      ),
+    );
   }
   if (after !== null && wonAt !== null) {
     const name = nodeName(after.leaderId);
@@ -103,7 +110,11 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
   const name = nodeName(candidate);
   // Who is cut off goes on asking, also when this is long over.
   const often =
-    times === 1 ? '' : times > 5 && answers.length === 0 ? ' again and again' : ` ${count(times)} times`;
+    times === 1
+      ? ''
+      : times === Number.POSITIVE_INFINITY || (times > 5 && answers.length === 0)
+        ? ' again and again'
+        : ` ${count(times)} times`;
   const upTo = !logEnd?.index ? '' : `, with a log up to entry ${count(logEnd.index)}`;
   const what = preVote
     ? `asked${often} whether it could win term ${term}`

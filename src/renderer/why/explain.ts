@@ -8,6 +8,15 @@ import type { Context, Explanation, Question } from './explanation.ts';
 export function explain({ episode, item }: Question, context: Context): Explanation | null {
   const own = item === null ? null : explainEvent(item);
   if (own !== null) return own;
+  const whole = explainEpisode(episode, context);
+  const resumed = episode.items.findLast(({ isAfterGap }) => isAfterGap);
+  if (whole === null || resumed === undefined) return whole;
+  const text = 'Up to here it went on like that: many repeats are left out. The timeline has them all.';
+  const steps = [{ at: resumed.at, nodeId: null, text, rules: [] }, ...whole.steps];
+  return { ...whole, steps: steps.sort((left, right) => left.at - right.at) };
+}
+
+function explainEpisode(episode: Question['episode'], context: Context): Explanation | null {
   switch (episode.kind) {
     case 'election':
       return explainElection(episode, context);

@@ -81,6 +81,8 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
 /** Compares by content, because the same items may have other ids on the tape. */
 function isSame(left: Episode, right: Episode): boolean {
   const [first] = right.items;
+  // On a tape without times everything happens at once.
+  if (left.after !== null && right.after !== null && left.after.term !== right.after.term) return false;
   if (left.kind !== right.kind || first === undefined) return false;
   return left.items.some(({ at, nodeId }) => nodeId === first.nodeId && Math.abs(at - first.at) < 0.01);
 }
