@@ -171,3 +171,14 @@ it('an event of a node whose clock was set back stands where it came', () => {
   recorder.add(says(Date.now() - 60_000));
   expect(recorder.view().feed.map(({ at }) => at)).toEqual([1_000_000, 1_000_100]);
 });
+
+it('statuses without news wait longer than those with', () => {
+  const sentAfterMs = (item: ClusterItem) => {
+    recorder.flush();
+    const [count, since] = [batches.length, Date.now()];
+    recorder.add(item);
+    while (batches.length === count) vi.advanceTimersByTime(10);
+    return Date.now() - since;
+  };
+  expect([1, 2].map(() => sentAfterMs(status(1, { role: 'leader' })))).toEqual([150, 300]);
+});

@@ -11,6 +11,8 @@ import { RateSampler } from './rate-sampler.ts';
 const FRAME_MS = 16;
 /** Statuses alone wait for those of the other nodes, which come at the same moments. Two rounds of them are one picture. */
 const STATUSES_MS = 150;
+/** Of what has no news. Each batch costs the window some milliseconds, which is most of what it does while it is idle. */
+const NO_NEWS_MS = 300;
 const SAMPLE_INTERVAL_MS = 500;
 /** Events and samples of one batch; a window cannot tell more apart in a frame, and the feed keeps no more. */
 export const BATCH_EVENTS_MAX = 500;
@@ -67,7 +69,16 @@ export class Recorder {
     }
     if (item.type === 'status') this.#replaceStatus(item.status);
     else this.#items.push(item);
-    this.#flushWithin(item.type === 'status' ? STATUSES_MS : FRAME_MS);
+    this.#flushWithin(this.#delayMsOf(item));
+  }
+
+  #delayMsOf(item: ClusterItem): number {
+    if (item.type !== 'status') return item.type === 'sample' ? NO_NEWS_MS : FRAME_MS;
+    const { nodeId, raft } = item.status;
+    const known = this.#view.nodes.find(({ process }) => process.nodeId === nodeId)?.status?.raft;
+    const isCalm = raft.role === 'leader' || raft.electionElapsedMs * 4 < raft.electionTimeoutMs;
+    const isSame = raft.lastIndex === known?.lastIndex && raft.lastApplied === known.lastApplied;
+    return isCalm && isSame ? NO_NEWS_MS : STATUSES_MS;
   }
 
   /** See `RateSampler.probed`. */

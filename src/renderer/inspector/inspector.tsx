@@ -77,10 +77,10 @@ function NodePicker({ selected }: { selected: NodeId }) {
   const signs = useView((view) =>
     view.nodes.map((node) => `${node.process.nodeId}:${appearanceOf(node)}`).join(' '),
   );
-  const many = signs.split(' ').length > 5;
+  const many = signs.split(' ').length > 4;
   return (
-    <fieldset aria-label="Node to inspect" className="h-9 min-w-0 shrink-0 border-b border-line px-2">
-      <div className="flex h-9 items-stretch">
+    <fieldset aria-label="Node to inspect" className="min-w-0 shrink-0 border-b border-line px-2">
+      <div className="flex flex-wrap">
         {signs.split(' ').map((sign) => {
           const [id = '', appearance] = sign.split(':');
           if (!isAppearance(appearance)) return null;
@@ -93,11 +93,11 @@ function NodePicker({ selected }: { selected: NodeId }) {
               aria-pressed={current}
               aria-label={`Inspect ${nodeName(nodeId)}, ${APPEARANCE_STYLES[appearance].word.toLowerCase()}`}
               title={nodeName(nodeId)}
-              className={`flex min-w-0 items-center border-b-2 font-medium whitespace-nowrap ${many ? 'gap-0.5 px-1' : 'gap-1.5 px-2.5'} ${current ? 'border-accent text-text' : 'border-transparent text-dim hover:text-text'}`}
+              className={`flex h-[35px] items-center border-b-2 font-medium whitespace-nowrap ${many ? 'gap-1 px-1' : 'gap-1.5 px-2.5'} ${current ? 'border-accent text-text' : 'border-transparent text-dim hover:text-text'}`}
               onClick={() => ui.setState({ selectedNode: nodeId, why: null })}
             >
               <RoleGlyph appearance={appearance} size={14} />
-              <span className="truncate">{briefName(nodeId)}</span>
+              {briefName(nodeId)}
             </button>
           );
         })}

@@ -55,7 +55,7 @@ export function SoftStateSection({ raft }: { raft: RaftStatus }) {
 function LeaderOf({ nodeId }: { nodeId: NodeId }) {
   return (
     <>
-      {nodeName(nodeId)} <WhyLeader nodeId={nodeId} />
+      {briefName(nodeId)} <WhyLeader nodeId={nodeId} />
     </>
   );
 }

@@ -47,7 +47,7 @@ function LogsOfNodes() {
             .map(({ nodeId, lastIndex }) => (
               <li key={nodeId} style={{ height: rowHeight * namedEvery - 2, marginBottom: 2 }}>
                 <b title={nodeName(nodeId)}>{briefName(nodeId)}</b>{' '}
-                <span className="truncate leading-normal text-dim">to {count(lastIndex)}</span>
+                <span className="text-dim">to {count(lastIndex)}</span>
               </li>
             ))}
         </ul>
