@@ -23,6 +23,8 @@ import type { NodeId } from '../raft/types.ts';
 import { FileSystemError, type FolderLock } from '../storage/files/file-system.ts';
 
 const CLUSTER_FILE = 'cluster.json';
+/** The same again: nothing else says who has run here, who has left, and where the others look for a node. */
+const CLUSTER_COPY = 'cluster.copy.json';
 
 /** What the nodes of a cluster are: our own, or members of etcd. */
 export const CLUSTER_ENGINES = ['quorumlab', 'etcd'] as const;
@@ -169,7 +171,7 @@ export async function openClusterFolder({
       throw new Error(`${root} belongs to a cluster of ${engine}, not of ${wanted}: ${wayOut}.`);
     }
     let facts: ClusterFacts;
-    if (found === null) facts = newCluster(root, engine, founders(foundersIn(root) ?? count));
+    if (found === null) facts = rebuiltCluster(root, engine, count);
     else {
       const nodes = found.nodes ?? founders(count);
       // An older file has no `members`: nodes with data in their folder have run.
@@ -286,10 +288,26 @@ function setAside(root: string, folder: string): string | null {
 }
 
 const WITHOUT_CLUSTER_FILE =
-  'Move it away and start again: the folders of the nodes have the data. Nodes that were added later are not started then.';
+  'Put back a copy of it. Or move it away and start again: the folders of the nodes have the data.';
 
-function readClusterFile(root: string): z.infer<typeof clusterFile> | null {
-  const path = join(root, CLUSTER_FILE);
+type ClusterFile = z.infer<typeof clusterFile>;
+
+/** The copy stands in for a file that is damaged or gone, if it is about the nodes that are here. */
+function readClusterFile(root: string): ClusterFile | null {
+  const file = readOne(join(root, CLUSTER_FILE));
+  if (file !== null && file !== 'damaged') return file;
+  const copy = readOne(join(root, CLUSTER_COPY));
+  if (
+    copy !== null &&
+    copy !== 'damaged' &&
+    ownersIn(root).some(({ clusterId }) => clusterId === copy.clusterId)
+  )
+    return copy;
+  if (file === null) return null;
+  throw new Error(`${join(root, CLUSTER_FILE)} cannot be understood. ${WITHOUT_CLUSTER_FILE}`);
+}
+
+function readOne(path: string): ClusterFile | 'damaged' | null {
   let text: string;
   try {
     text = readFileSync(path, 'utf8');
@@ -301,14 +319,26 @@ function readClusterFile(root: string): z.infer<typeof clusterFile> | null {
   try {
     return z.union([clusterFile, firstClusterFile]).parse(parseChecked(text));
   } catch {
-    throw new Error(`${path} cannot be understood. ${WITHOUT_CLUSTER_FILE}`);
+    return 'damaged';
   }
 }
 
-/** With how many nodes the cluster began, if one of their folders says so. */
-function foundersIn(root: string): number | null {
-  const folders = readdirSync(root).filter((name) => /^n\d+$/.test(name));
-  return folders.map((name) => readNodeOwner(join(root, name))?.founders.length ?? 0).find(Boolean) ?? null;
+/** What the folders of nodes say of themselves. */
+function ownersIn(root: string): NodeOwner[] {
+  return readdirSync(root).flatMap((name) => (/^n\d+$/.test(name) && readNodeOwner(join(root, name))) || []);
+}
+
+/** Without the file and its copy. Throws where the members cannot be told from the folders. */
+function rebuiltCluster(root: string, engine: ClusterEngine, count: number): ClusterFacts {
+  const owners = ownersIn(root);
+  const nodes = founders(owners.find((owner) => owner.founders.length > 0)?.founders.length ?? count);
+  if (owners.some(({ nodeId }) => nodeId > nodes.length)) {
+    throw new Error(
+      `${join(root, CLUSTER_FILE)} is gone, and nodes were added to this cluster: put back a copy of it, or start each of its nodes with quorumlab serve --data-dir.`,
+    );
+  }
+  // If one has run, so may have all: an empty folder has lost its votes, and is not that of a new node.
+  return newCluster(root, engine, nodes, owners.length === 0 ? [] : nodes.map(({ nodeId }) => nodeId));
 }
 
 /** What the nodes' own folders say, when cluster.json is lost. Null when they do not know, or began with other nodes. */
@@ -320,19 +350,25 @@ function clusterIdOf(root: string, nodes: readonly NodeRecord[]): string | null 
   return owners.every(isOurs) ? (owners[0]?.clusterId ?? null) : null;
 }
 
-function newCluster(root: string, engine: ClusterEngine, nodes: readonly NodeRecord[]): ClusterFacts {
+function newCluster(
+  root: string,
+  engine: ClusterEngine,
+  nodes: readonly NodeRecord[],
+  members: readonly NodeId[] = [],
+): ClusterFacts {
   const clusterId = clusterIdOf(root, nodes) ?? randomUUID();
-  const facts = { engine, clusterId, createdAt: new Date().toISOString(), members: [], nodes };
+  const facts = { engine, clusterId, createdAt: new Date().toISOString(), members, nodes };
   writeClusterFile(root, facts);
   return facts;
 }
 
 /** Writes a new file and renames it, so that after a crash there is either the old file or the new one. */
 function writeClusterFile(root: string, facts: ClusterFacts): void {
-  const path = join(root, CLUSTER_FILE);
   const { engine, clusterId, createdAt, members, nodes } = facts;
-  const content = { version: 1, engine, clusterId, createdAt, members, nodes };
-  writeFileSync(`${path}.new`, checkedText(content, 2), { mode: 0o600, flush: true });
-  renameSync(`${path}.new`, path);
-  chmodSync(path, 0o600);
+  const text = checkedText({ version: 1, engine, clusterId, createdAt, members, nodes }, 2);
+  for (const path of [join(root, CLUSTER_FILE), join(root, CLUSTER_COPY)]) {
+    writeFileSync(`${path}.new`, text, { mode: 0o600, flush: true });
+    renameSync(`${path}.new`, path);
+    chmodSync(path, 0o600);
+  }
 }

@@ -22,7 +22,7 @@ afterEach(() => rm(path, { recursive: true, force: true }));
 async function newClusterId(): Promise<string> {
   const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
   await folder.close();
-  rmSync(join(path, 'cluster.json'));
+  for (const name of ['cluster.json', 'cluster.copy.json']) rmSync(join(path, name));
   return folder.clusterId;
 }
 
@@ -40,7 +40,7 @@ test('a cluster.json that names another cluster than all nodes do is not believe
   await (await openClusterFolder({ path, wayOut: 'elsewhere' })).close();
   for (const id of [1, 2, 3]) note(id, 'ours', [1, 2, 3]);
   await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow(
-    /another cluster.*Move it away/,
+    /another cluster.*move it away/,
   );
 });
 
@@ -52,6 +52,29 @@ test('a flipped bit in cluster.json does not make other nodes the voters', async
     writeFileSync(file, damaged);
     await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow('cannot be understood');
   }
+});
+
+test.each(['damaged', 'gone'])('its copy stands in for a file that is %s', async (how) => {
+  const first = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  note(3, first.clusterId, [1, 2, 3]);
+  first.noteMember(3);
+  first.retire(1, 'delete');
+  await first.close();
+  if (how === 'gone') rmSync(join(path, 'cluster.json'));
+  else writeFileSync(join(path, 'cluster.json'), '{');
+  const again = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  await again.close();
+  expect([again.clusterId, again.nodes, again.isMember(3)]).toEqual([first.clusterId, first.nodes, true]);
+});
+
+test('without both, an empty folder is not taken for a new node, and added nodes are not left out', async () => {
+  note(1, 'ours', [1, 2, 3]);
+  note(4, 'ours', []);
+  await expect(newClusterId()).rejects.toThrow('nodes were added');
+  rmSync(join(path, 'n4'), { recursive: true });
+  const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  await folder.close();
+  expect(folder.isMember(3)).toBe(true);
 });
 
 test('without the file, the nodes know with how many the cluster began', async () => {

@@ -371,7 +371,7 @@ describe('the folder', () => {
     await supervisor.reset();
     await refused;
     for (const id of nodeIds) {
-      expect(view(id)).toMatchObject({ state: 'running', restarts: 1 });
+      expect(view(id)).toMatchObject({ state: 'running', restarts: 0 });
       expect(readFileSync(join(folder.nodeDir(id), 'cluster'), 'utf8')).toBe(folder.clusterId);
     }
   });
