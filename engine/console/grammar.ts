@@ -29,6 +29,10 @@ import { LOAD_OPTIONS } from './options.ts';
 const SEED_MAX = 2 ** 32 - 1;
 /** Of a word that is no command. */
 const SHOWN_CHARS_MAX = 100;
+/** Room for the largest bulk-set. */
+const WORDS_MAX = 25_000;
+/** They are all sent at once. */
+const OPERATIONS_MAX = 1000;
 
 /** `command` is null for an empty line or a comment (`# …`). */
 export type ParsedLine = { ok: true; command: ConsoleCommand | null } | { ok: false; message: string };
@@ -38,6 +42,8 @@ export function parseConsoleLine(line: string): ParsedLine {
   const [first, ...rest] = words;
   if (first === undefined || first.text.startsWith('#')) return { ok: true, command: null };
   try {
+    if (words.length > WORDS_MAX)
+      refuse(`A line has at most ${WORDS_MAX} words: type less at a time, or put a long value in quotes.`);
     if (words.some((word) => word.open)) refuse('A quote is still open: close it, or escape it as \\".');
     const glued = words.find(
       (word, position) =>
@@ -55,7 +61,10 @@ export function parseConsoleLine(line: string): ParsedLine {
 
 function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   if (OPERATION_COMMANDS.includes(help)) {
-    return { type: 'operations', operations: parseOperations(help, words) };
+    const operations = parseOperations(help, words);
+    if (operations.length > OPERATIONS_MAX)
+      refuse(`${help.name} takes at most ${OPERATIONS_MAX} keys in a line.`);
+    return { type: 'operations', operations };
   }
   const linkEffect = Object.values(LINK_EFFECTS).find(({ command }) => command === help.name);
   if (linkEffect !== undefined) return parseLinkEffect(help, linkEffect, words);

@@ -350,3 +350,10 @@ describe('completion', () => {
     expect(hintConsoleLine('nonsense ', 9)).toBeNull();
   });
 });
+
+it('too many words, and too many keys at once, are refused with the limit', () => {
+  const refusal = (words: number) => parseConsoleLine(`del${' a'.repeat(words)}`);
+  expect(refusal(1000).ok).toBe(true);
+  expect(refusal(1001)).toEqual({ ok: false, message: expect.stringContaining('1000 keys') });
+  expect(refusal(500_000)).toEqual({ ok: false, message: expect.stringContaining('25000 words') });
+});
