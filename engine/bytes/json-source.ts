@@ -1,5 +1,6 @@
 // Works on JSON text without parsing it. It finds the source text of values that would not survive JSON.parse and
 // JSON.stringify (numbers with more digits than a double holds, very deep nesting), and text that is too costly to parse.
+import { HASHED_CHARS_MAX } from './key-names.ts';
 
 function isSpace(unit: number): boolean {
   return unit === 0x20 || unit === 0x0a || unit === 0x0d || unit === 0x09;
@@ -55,18 +56,26 @@ function skipValue(json: string, start: number): number {
  */
 const VALUES_MAX = 1_000_000;
 const MEMBERS_MAX = 250_000;
+/** Each is compared with all others of its length. */
+const LONG_NAMES_MAX = 100;
 
 /** Counts what JSON.parse would have to make of some texts. */
 export class ParseBudget {
   #values = 0;
   #members = 0;
+  #longNames = 0;
 
   /** Why `json` must not be parsed after the texts before, in words; null when it may. It need not be valid JSON. */
   refusal(json: string): string | null {
     for (let at = 0; at < json.length; at++) {
       const unit = json.charCodeAt(at);
-      if (unit === 0x22) at = skipString(json, at) - 1;
-      else if (unit === 0x3a && ++this.#members > MEMBERS_MAX)
+      if (unit === 0x22) {
+        const end = skipString(json, at);
+        const isLongName = end - at > HASHED_CHARS_MAX && json[skipSpace(json, end)] === ':';
+        if (isLongName && ++this.#longNames > LONG_NAMES_MAX)
+          return over(`${LONG_NAMES_MAX} names of more than ${HASHED_CHARS_MAX} characters`);
+        at = end - 1;
+      } else if (unit === 0x3a && ++this.#members > MEMBERS_MAX)
         return over(`${MEMBERS_MAX} members of objects`);
       else if ((unit === 0x2c || unit === 0x5b || unit === 0x7b) && ++this.#values > VALUES_MAX)
         return over(`${VALUES_MAX} JSON values`);

@@ -9,6 +9,9 @@ import { keysPage } from './scan.ts';
 /** Bytes of one page of keys. Never change it: sessions remember results, which must be the same on all nodes. */
 const KEYS_BYTES_MAX = 8 * 1024 * 1024;
 
+/** Passing a key that has ended is as much work as reading so many bytes. [K9] */
+const PASSED_BYTES = 256;
+
 export function executeRead(store: KeyStore, operation: ReadOperation): OperationResult {
   switch (operation.type) {
     case 'get': {
@@ -51,7 +54,8 @@ export function executeRead(store: KeyStore, operation: ReadOperation): Operatio
       return { type: 'count', count, revision: 0 };
     }
     case 'keys': {
-      const bounds = { bytesMax: KEYS_BYTES_MAX, time: store.time };
+      const passed = (key: string) => store.addWork(PASSED_BYTES + key.length);
+      const bounds = { bytesMax: KEYS_BYTES_MAX, time: store.time, passed };
       return { type: 'keys', ...keysPage(store.records, operation.range, bounds), revision: 0 };
     }
     case 'randomKey': {

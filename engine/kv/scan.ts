@@ -26,7 +26,7 @@ function earlier(left: ByteString | null, right: ByteString | null): ByteString 
 function* keysOf(
   records: Records,
   range: KeyRange,
-  time: number,
+  { time, passed }: PageBounds,
 ): Generator<[ByteString, Address], void, undefined> {
   let first = later(range.prefix, range.start);
   // The next possible key after another is that key with a zero byte at its end.
@@ -39,6 +39,7 @@ function* keysOf(
     const key = records.keyAt(address);
     if (end !== null && key >= end) return;
     if (!records.hasEnded(address, time)) yield [key, address];
+    else passed?.(key);
     position = records.next(position);
   }
 }
@@ -48,6 +49,8 @@ export interface PageBounds {
   bytesMax: number;
   /** The replicated time: keys that have ended by then are left out. */
   time: number;
+  /** Told of each of those on the way. */
+  passed?: (key: ByteString) => void;
 }
 
 /** A page for which keys are chosen looks at no more keys than this. When few are chosen, it has fewer items than asked for. */
@@ -60,7 +63,7 @@ const WALKED_KEYS_MAX = 4096;
 export function scanPage(
   records: Records,
   range: KeyRange,
-  { bytesMax, time }: PageBounds,
+  bounds: PageBounds,
   accepts: ((key: ByteString) => boolean) | null = null,
 ): ScanPage {
   const walkedMax = accepts === null ? Number.POSITIVE_INFINITY : WALKED_KEYS_MAX;
@@ -68,13 +71,13 @@ export function scanPage(
   let last: ByteString | null = null;
   let bytes = 0;
   let walked = 0;
-  for (const [key, address] of keysOf(records, range, time)) {
+  for (const [key, address] of keysOf(records, range, bounds)) {
     if (last !== null && (items.length >= range.limit || walked >= walkedMax)) return { items, next: last };
     walked++;
     if (accepts === null || accepts(key)) {
       const record = records.recordAt(address);
       bytes += key.length + record.value.length;
-      if (items.length > 0 && bytes > bytesMax) return { items, next: last };
+      if (items.length > 0 && bytes > bounds.bytesMax) return { items, next: last };
       items.push({ key, ...record });
     }
     last = key;
@@ -86,14 +89,15 @@ export function scanPage(
 export function keysPage(
   records: Records,
   range: KeyRange,
-  { bytesMax, time }: PageBounds,
+  bounds: PageBounds,
 ): { keys: ByteString[]; next: ByteString | null } {
   const keys: ByteString[] = [];
   let bytes = 0;
-  for (const [key] of keysOf(records, range, time)) {
+  for (const [key] of keysOf(records, range, bounds)) {
     bytes += key.length;
     const last = keys[keys.length - 1];
-    if (last !== undefined && (keys.length >= range.limit || bytes > bytesMax)) return { keys, next: last };
+    if (last !== undefined && (keys.length >= range.limit || bytes > bounds.bytesMax))
+      return { keys, next: last };
     keys.push(key);
   }
   return { keys, next: null };

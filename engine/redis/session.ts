@@ -1,6 +1,7 @@
 // The state of one connection that speaks RESP, and the types of the commands that run on it. A command is either an
 // operation on keys with a function that makes its reply, or something that the node answers by itself.
 import type { ByteString } from '../bytes/byte-string.ts';
+import { KeyNames } from '../bytes/key-names.ts';
 import type { Command, Operation, OperationResult, ReadOperation } from '../operations/command.ts';
 import { entryBytes } from '../raft/log.ts';
 import type { Entry } from '../raft/types.ts';
@@ -100,19 +101,23 @@ export class RespTransaction {
 
 /** The keys that WATCH has named, and their revisions then. */
 export class WatchedKeys {
-  readonly revisions = new Map<ByteString, number>();
+  readonly revisions: [key: ByteString, revision: number][] = [];
+  readonly #watched = new Set<string>();
+  readonly #names = new KeyNames();
   /** Size of the keys. */
   bytes = 0;
 
   /** A key that is watched already keeps the older revision, so that changes since the first WATCH count. */
   add(key: ByteString, revision: number): void {
-    if (this.revisions.has(key)) return;
-    this.revisions.set(key, revision);
+    const name = this.#names.of(key);
+    if (this.#watched.has(name)) return;
+    this.#watched.add(name);
+    this.revisions.push([key, revision]);
     this.bytes += key.length + WATCHED_KEY_BYTES;
   }
 }
 
-/** What a Map and a string take besides the characters. */
+/** What a Set and a string take besides the characters. */
 const WATCHED_KEY_BYTES = 100;
 
 export class RespSession implements Requester {

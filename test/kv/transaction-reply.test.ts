@@ -77,6 +77,22 @@ it('[K9] nor empty the store or count off keys hundreds of thousands of times', 
   expect(machine.keyspace.status().keys).toBe(1000);
 });
 
+it('[K9] nor pass keys that have ended millions of times', () => {
+  const machine = new Machine();
+  const expiry = { type: 'after', ms: 10 } as const;
+  const items = Array.from({ length: 2000 }, (_, at) => ({
+    key: `k${at}`,
+    value: '',
+    kind: 0 as const,
+    expiry,
+  }));
+  machine.at(1000).apply({ type: 'bulkSetWith', items });
+  machine.time += 1000;
+  const range = { prefix: 'k', start: '', end: null, after: null, limit: 10 };
+  const walks = Array.from({ length: 1000 }, (): Operation => ({ type: 'keys', range }));
+  expect(machine.apply(txn([mark, ...walks]))).toMatchObject({ type: 'failed', code: 'TOO_LARGE' });
+});
+
 it('[K9] what changed a key several times, and emptied the store between, is undone', () => {
   const machine = new Machine();
   machine.set('a', '1');

@@ -3,6 +3,7 @@
 import { writeVarint } from '../../bytes/byte-reader.ts';
 import type { ByteString } from '../../bytes/byte-string.ts';
 import { readByteString, writeByteString } from '../../bytes/byte-string.ts';
+import { KeyNames } from '../../bytes/key-names.ts';
 import type { StoredValue } from '../../operations/command.ts';
 import { OPERATION_LIMITS, type OperationLimits } from '../operation-limits.ts';
 import { type Address, NO_ADDRESS } from './byte-arena.ts';
@@ -39,7 +40,8 @@ export class KeyStore {
   #revision = 0;
   #undo: (() => void)[] | null = null;
   /** Keys whose former records can be restored by `#undo`. */
-  readonly #remembered = new Set<ByteString>();
+  readonly #remembered = new Set<string>();
+  readonly #names = new KeyNames();
   #changesTotal = 0;
   #workBytes = 0;
   /** Of the transaction that is carried out. */
@@ -217,6 +219,7 @@ export class KeyStore {
     }
     this.#undo = null;
     this.#remembered.clear();
+    this.#names.clear();
     if (keeps) return true;
     for (let step = undo.pop(); step !== undefined; step = undo.pop()) step();
     this.#revision = revision;
@@ -238,7 +241,7 @@ export class KeyStore {
 
   /** Notes the record that the key had before the transaction, or that there was none, so that its changes can be undone. */
   #remember(bytes: Uint8Array, start: number, end: number): void {
-    const name = readByteString(bytes, start, end);
+    const name = this.#names.of(readByteString(bytes, start, end));
     if (this.#remembered.has(name)) return;
     this.#remembered.add(name);
     const address = this.#records.findBytes(bytes, start, end);

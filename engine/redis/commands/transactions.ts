@@ -53,7 +53,7 @@ function stepsOf(
 
 function guardsOf(watched: WatchedKeys | null): Guard[] {
   if (watched === null) return [];
-  return [...watched.revisions].map(([key, revision]) => ({
+  return watched.revisions.map(([key, revision]) => ({
     type: 'revision',
     key,
     relation: '=',
