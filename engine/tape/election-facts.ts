@@ -103,7 +103,7 @@ export function electionFacts(episode: Episode): ElectionFacts {
         isRepeated: false,
         gaveUp: null,
       });
-      logEnds.set(nodeId, logEnd);
+      if (winner === null) logEnds.set(nodeId, logEnd);
     } else if (event.type === 'voteCast') {
       const { granted, reason, rule, logEnd } = event;
       const back = { from: nodeId, to: event.candidate, at };

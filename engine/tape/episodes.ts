@@ -58,7 +58,9 @@ export function episodesOf(feed: readonly FeedItem[]): readonly Episode[] {
   return reader
     .settle(loose)
     .map(finish)
-    .sort((left, right) => left.from - right.from);
+    .sort(
+      (left, right) => left.from - right.from || Number(left.cause !== null) - Number(right.cause !== null),
+    );
 }
 
 /** A failover is reported when it begins, and again when it is over. The last report has everything. */
@@ -84,9 +86,13 @@ function episodeOf(
   // The time of a failover is that of the last acknowledged write, which was before the episode began.
   const earliest = kind === 'outage' ? of.from - KILL_MS_MAX : Number.NEGATIVE_INFINITY;
   const first = inOrder.find(({ source, at }) => source !== 'failover' && at >= earliest);
+  const from = (first ?? inOrder[0])?.at ?? 0;
+  // A node that was cut off may have asked in vain just before the leader died.
+  const isLate =
+    cause?.kind === 'outage' && cause.from - from > KILL_MS_MAX && cause.from <= (to ?? cause.from);
   return {
     ...{ id: Math.min(...items.map(({ id }) => id)), kind, nodes: [...nodes], cause },
-    from: (first ?? inOrder[0])?.at ?? 0,
+    from: isLate ? cause.from : from,
     ...{ to, items: inOrder, faults: 'own' in of ? ownFaults(of) : [] },
     linkTroubles: troubles.filter(({ since, until }) => since <= (to ?? since) && until >= of.from),
     isLost: 'winner' in of && (of.isLost || (to === null && items.some(isGivenUp))),

@@ -23,6 +23,8 @@ const RECORDED = [
     'paused-briefly',
     'slow-election',
     'cut-off-by-steps',
+    'healed-after-election',
+    'slow-candidate',
   ],
 ];
 
@@ -57,7 +59,7 @@ test('a leader that was cut off: the longer log decided, and what its entry is w
     }),
   );
   expect(steps.map(({ text }) => text)).toContain(
-    'n2 asked for votes in term 4, with a log up to entry 775. n1 voted for it: its own log ends with entry 774, so it has nothing that n2 lacks. n1 answered 119 ms later.',
+    'n2 asked for votes in term 4, with a log up to entry 775. n1 voted for it: its own log ends with entry 774, so it has nothing that n2 lacks. The question reached n1 119 ms later. A candidate sends it only when the new term is on its own disk.',
   );
   expect(otherwise).toEqual({
     title: 'Had n1 asked first',
@@ -645,4 +647,21 @@ test('a leader that is cut off link by link: each cut has its own time, and the 
   expect(second && headlineOf(second.episode).text).toBe('n1: link with n3 cut. Over after 4.62 s');
   expect(won?.episode.cause).toBe(second?.episode);
   expect(won?.steps.map(({ text }) => text).join()).toMatch(/n2 asked for votes in term 3.*n3 voted for it/);
+});
+
+test('who was cut off is no rival, though it is refused when the links are back', () => {
+  const cards = answers('healed-after-election');
+  expect(cards.map(({ episode }) => episode.kind).slice(0, 3)).toEqual(['fault', 'outage', 'election']);
+  expect(election('healed-after-election')).toMatchObject({
+    question: 'Why does n2 lead, and not n3?',
+    answer: 'Both logs ended alike, and n2 asked first. n1 was cut off from all who voted.',
+  });
+  expect(cards[0] && headlineOf(cards[0].episode).text).toMatch(/^n1 \| n2, n3, n4, n5: the links between/);
+});
+
+test('the time that a candidate waits for its disk is not laid to its voter', () => {
+  const told = election('slow-candidate')
+    .steps.map(({ text }) => text)
+    .join(' ');
+  expect(told).toContain('The question reached n3 460 ms later. A candidate sends it only when');
 });

@@ -26,10 +26,15 @@ export function ConsolePanel() {
     const element = output.current;
     if (element !== null && stick.current && entries.length > 0) element.scrollTop = element.scrollHeight;
   }, [entries]);
-  // The tab may have been hidden while answers came.
+  // The tab may have been hidden while answers came, and the window may shrink.
   useEffect(() => {
     const element = output.current;
-    if (element !== null) element.scrollTop = element.scrollHeight;
+    if (element === null) return;
+    const observer = new ResizeObserver(() => {
+      if (stick.current) element.scrollTop = element.scrollHeight;
+    });
+    observer.observe(element);
+    return () => observer.disconnect();
   }, []);
   return (
     <div className="flex h-full flex-col bg-sunken font-mono">

@@ -143,10 +143,11 @@ function Feed({ rows, follows, onHold, onFollow, onFold }: FeedProps) {
     overscan: 12,
     getItemKey: (position) => keyOf(rows[position]) ?? position,
   });
+  const height = virtual.scrollRect?.height ?? 0;
   useEffect(() => {
     const element = scroller.current;
-    if (follows && element !== null && rows.length > 0) element.scrollTop = rows.length * ROW_PX;
-  }, [follows, rows]);
+    if (follows && element !== null && rows.length > 0) element.scrollTop = rows.length * ROW_PX + height;
+  }, [follows, rows, height]);
   return (
     <ScrollRegion
       ref={scroller}

@@ -202,9 +202,33 @@ function faultHeadline({ faults, from, to }: Episode): Headline {
     for (const words of [...disk.map(diskFaultWords), ...links.map(linkFaultWords)])
       told.set(nodeId, (told.get(nodeId) ?? new Set<string>()).add(words));
   }
-  const what = [...told].map(([nodeId, words]) => `${nodeName(nodeId)}: ${[...words].join(', ')}`).join('; ');
+  const what =
+    partitionWords(faults) ??
+    [...told].map(([nodeId, words]) => `${nodeName(nodeId)}: ${[...words].join(', ')}`).join('; ');
   if (to === null) return { text: what, tone: 'bad' };
   return { text: `${what}. Over after ${spanWords(to - from)}`, tone: 'plain' };
+}
+
+/** The sides, as in `n1, n2 | n3, n4, n5`, where three or more links were cut, all between such sides, and nothing else was done. */
+function partitionWords(faults: Episode['faults']): string | null {
+  const links = faults.flatMap(({ nodeId, links: own }) => own.map((link) => ({ ...link, nodeId })));
+  const isCut = links.every(({ effect, direction }) => effect.kind === 'cut' && direction === 'both');
+  if (!isCut || faults.some(({ disk }) => disk.length > 0)) return null;
+  const cuts = new Set(links.flatMap(({ nodeId, peer }) => [`${nodeId} ${peer}`, `${peer} ${nodeId}`]));
+  const nodes = [...new Set(links.flatMap(({ nodeId, peer }) => [nodeId, peer]))].sort(
+    (left, right) => left - right,
+  );
+  const sides = new Set(
+    nodes.map((id) =>
+      nodes
+        .filter((other) => !cuts.has(`${id} ${other}`))
+        .map(nodeName)
+        .join(', '),
+    ),
+  );
+  // In a partition each node is on one side only.
+  const isPartition = cuts.size >= 6 && [...sides].join(', ').split(', ').length === nodes.length;
+  return isPartition ? `${[...sides].join(' | ')}: the links between are cut` : null;
 }
 
 function membersHeadline({ items, to }: Episode): Headline {

@@ -35,7 +35,10 @@ export function JudgementBadge() {
       <span aria-hidden="true" className="block text-small leading-3.5 text-faint">
         Linearizable
       </span>
-      <span aria-hidden="true" className="flex items-center gap-1 leading-4.5 text-good">
+      <span
+        aria-hidden="true"
+        className={`flex items-center gap-1 leading-4.5 ${operations === 0 ? 'text-faint' : 'text-good'}`}
+      >
         <ShieldCheck size={13} /> {shortCount(operations)} {operations === 1 ? 'op' : 'ops'}
       </span>
     </output>

@@ -10,11 +10,12 @@ import {
 } from '../../../engine/tape/election-facts.ts';
 import { NEAR_MS } from '../../../engine/tape/episode-draft.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
-import type { FailoverFindings, FailoverGap } from '../../../engine/tape/picture.ts';
+import { wasCut } from '../../../engine/tape/link-troubles.ts';
 import { nodeName } from '../model/appearance.ts';
-import { headlineOf, outageBegin, spanWords } from '../model/episode-words.ts';
+import { headlineOf, outageBegin } from '../model/episode-words.ts';
 import { count, listed } from '../model/figures.ts';
-import { capital, compareLogs, electionSteps, moreWords, refusalWords } from './election-steps.ts';
+import { clientsWords, many } from './clients-words.ts';
+import { compareLogs, electionSteps, moreWords, refusalWords } from './election-steps.ts';
 import { type Context, type Explanation, episodesDuring, leadsStill, type Step } from './explanation.ts';
 import { liesBefore } from './lying-disks.ts';
 import { remarkSteps } from './remarks.ts';
@@ -22,27 +23,56 @@ import { remarkSteps } from './remarks.ts';
 export function explainElection(episode: Episode, context: Context): Explanation {
   const facts = electionFacts(episode);
   const winner = episode.after?.leaderId ?? null;
-  const rival = winner === null ? null : rivalOf(winner, episode, facts);
+  const race = untilWon(facts);
+  const rival = winner === null ? null : rivalOf(winner, episode, race);
   const steps = electionSteps(episode, facts);
   const troubles = [
-    ...troubleSteps(episode, { firstAt: steps[0]?.at ?? episode.from, end: facts.end }, context),
+    ...troubleSteps(episode, { ...facts, firstAt: steps[0]?.at ?? episode.from }, context),
     ...remarkSteps(episode, context),
   ];
   return {
     question: questionOf(episode, facts, rival, context),
-    answer: winner === null ? withoutWinner(episode, facts, context) : decisive(winner, rival, facts),
+    answer:
+      winner === null
+        ? withoutWinner(episode, facts, context)
+        : [decisive(winner, rival, race), ...cutOffWords(episode, race)].join(' '),
     steps: [...steps, ...troubles, ...removalSteps(episode, context), ...brokenSteps(episode, context)].sort(
       (left, right) => left.at - right.at,
     ),
-    otherwise: winner === null || rival === null ? null : otherwise(winner, rival, facts),
+    otherwise: winner === null || rival === null ? null : otherwise(winner, rival, race),
     clients: clientsWords(facts, context),
   };
+}
+
+/** What came after the winner had its majority decided nothing: who was cut off is answered only when the links are back. */
+function untilWon(facts: ElectionFacts): ElectionFacts {
+  const isBefore = ({ at }: { at: number }) => at <= (facts.wonAt ?? at);
+  const campaigns = facts.campaigns
+    .filter(isBefore)
+    .map((campaign) => ({ ...campaign, answers: campaign.answers.filter(isBefore) }));
+  return { ...facts, campaigns };
+}
+
+/** Of those that asked, and could reach none of the winner's voters. */
+function cutOffWords(
+  { before, linkTroubles }: Episode,
+  { candidates, votes, wonAt }: ElectionFacts,
+): string[] {
+  if (wonAt === null || votes.length === 0) return [];
+  const isCut = (from: NodeId, to: NodeId) =>
+    wasCut(linkTroubles, { from, to, at: wonAt }) || wasCut(linkTroubles, { from: to, to: from, at: wonAt });
+  const apart = candidates.filter(
+    (id) => id !== before?.leaderId && votes.every((voter) => isCut(id, voter)),
+  );
+  return apart.length === 0
+    ? []
+    : [`${listed(apart.map(nodeName))} ${apart.length === 1 ? 'was' : 'were'} cut off from all who voted.`];
 }
 
 /** What else was broken, beside its cause. What is older than the first step, at `firstAt`, stands right behind that. */
 function troubleSteps(
   episode: Episode,
-  { firstAt, end }: { firstAt: number } & Pick<ElectionFacts, 'end'>,
+  { firstAt, end, candidates }: { firstAt: number } & ElectionFacts,
   context: Context,
 ): readonly Step[] {
   // A leader may have stepped down before it died.
@@ -52,7 +82,8 @@ function troubleSteps(
     const isTold =
       other.id === episode.cause?.id && (other.kind === 'fault' || (other.nodes.length === 1 && isEndTold));
     if (!isTrouble || isTold) return [];
-    const text = `Meanwhile, ${headlineOf(other).text}.`;
+    const isOnDisk = other.faults.some(({ nodeId, disk }) => disk.length > 0 && candidates.includes(nodeId));
+    const text = `Meanwhile, ${headlineOf(other).text}.${isOnDisk ? ' What a node asks or answers may wait for its disk before it leaves.' : ''}`;
     return {
       at: Math.max(firstAt, other.from),
       nodeId: null,
@@ -186,7 +217,7 @@ function decisive(
   winner: NodeId,
   rival: NodeId | null,
   { end, logEnds, campaigns, votes }: ElectionFacts,
-): string | null {
+): string {
   if (end?.how === 'handedOver' && end.target === winner && failedTerm(campaigns) === null) {
     return 'The leader chose it: it brought its successor level, then asked it to take over at once.';
   }
@@ -322,49 +353,4 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
       : `Had ${name} voted for ${rivals}`,
     text: `${rivals} lacked ${moreWords(own, other)}. ${loss}`,
   };
-}
-
-function clientsWords({ failover }: ElectionFacts, context: Context): string | null {
-  const { experiment, standstill } = context;
-  if (failover === null) return null;
-  const { id, gapMs, measuredFrom, writes } = failover;
-  if (gapMs === null) {
-    const lies = liesBefore(failover.lastAcknowledgedAt, context);
-    const loss = standstill?.cause === 'memory' ? 'disks have lost entries' : lies;
-    const before =
-      loss !== null
-        ? `${capital(loss)}, so a leader elected now might lack writes that were acknowledged.`
-        : 'Every write before was on a majority of the disks when it was acknowledged.';
-    return `No write is acknowledged at the moment. ${before}`;
-  }
-  const gap =
-    measuredFrom === 'acknowledgement'
-      ? `For ${spanWords(gapMs)} no write was acknowledged.`
-      : `For at least ${spanWords(gapMs)} no write could be acknowledged.`;
-  const isIts = experiment?.stage === 'done' && experiment.failoverId === id;
-  const waited = writes === undefined ? [] : waitedWords(writes);
-  return [gap, ...waited, ...(isIts ? lossWords(experiment) : [])].join(' ');
-}
-
-function waitedWords({ done, unknown }: NonNullable<FailoverGap['writes']>): readonly string[] {
-  return [
-    ...(done === 0
-      ? []
-      : [`${many(done, 'write')} waited and ${done === 1 ? 'was' : 'were'} done after it.`]),
-    ...(unknown === 0
-      ? []
-      : [`${many(unknown, 'write')} got no answer in time: nobody told whether it is done.`]),
-  ];
-}
-
-function lossWords({ acknowledged, lost, unknown }: FailoverFindings): readonly string[] {
-  const there = `${count(unknown.count)} got no answer, and ${count(unknown.written)} of them are there.`;
-  return [
-    `Of ${many(acknowledged, 'acknowledged write')} ${lost === 0 ? 'none was' : `${count(lost)} were`} lost.`,
-    ...(unknown.count === 0 ? [] : [there]),
-  ];
-}
-
-function many(number: number, what: string): string {
-  return `${count(number)} ${what}${number === 1 ? '' : 's'}`;
 }

@@ -154,11 +154,20 @@ function inVainWords(name: string, answers: readonly Answer[]): string {
 /** A step has the time of its question. Answers that come later than this say so. */
 const SOON_MS = 100;
 
-function slowWords({ at, answers }: Campaign): string {
+/** A voter decides as soon as it has the question, so the time was not spent there. */
+function slowWords({ at, answers, preVote, reason }: Campaign): string {
   const firsts = answers.filter((answer) => answers.find(({ voter }) => voter === answer.voter) === answer);
   const last = firsts.at(-1);
   if (last === undefined || last.at - at <= SOON_MS) return '';
-  return ` ${firsts.length === 1 ? nodeName(last.voter) : 'The last of them'} answered ${spanWords(last.at - at)} later.`;
+  const [whom, later] = [
+    firsts.length === 1 ? nodeName(last.voter) : 'the last of them',
+    spanWords(last.at - at),
+  ];
+  // Other programs may record an answer only when it is back.
+  if (reason === '') return ` The answer of ${whom} is recorded ${later} later.`;
+  const rule =
+    preVote || last.delayMs > 0 ? '' : ' A candidate sends it only when the new term is on its own disk.';
+  return ` The question reached ${whom} ${later} later.${rule}`;
 }
 
 /** Up to the verb: `n1 heard from no leader for an election timeout and`. */
@@ -182,6 +191,8 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   granted.sort((one, other) => Number(isLate(one)) - Number(isLate(other)));
   const yes = together(granted, (answer, voters) => {
     if (preVote) return `${listed(voters)} said yes.`;
+    if (isLate(answer) && answer.isLost)
+      return `${listed(voters)} agreed as well, but that was lost on a cut link.`;
     return isLate(answer)
       ? `${listed(voters)} agreed as well, but others had made a majority before that arrived.`
       : voteWords(voters, answer, campaign);
