@@ -86,7 +86,7 @@ it('[K9] nor pass keys that have ended millions of times', () => {
     kind: 0 as const,
     expiry,
   }));
-  machine.at(1000).apply({ type: 'bulkSetWith', items });
+  machine.at(1000).apply({ type: 'bulkSetWith', ifAllAbsent: false, items });
   machine.time += 1000;
   const range = { prefix: 'k', start: '', end: null, after: null, limit: 10 };
   const walks = Array.from({ length: 1000 }, (): Operation => ({ type: 'keys', range }));

@@ -20,7 +20,8 @@ export function drawChange(
     return random() < 0.7 ? { type: 'replace', id: pick(voters), by } : { type: 'promote', id: by };
   }
   if (draw < 0.55) return { type: 'remove', id: pick(random() < 0.8 ? voters : learners) };
-  return { type: 'addLearner', member: { id: pick(outside), client: 'c', peer: 'p' } };
+  const id = pick(outside);
+  return { type: 'addLearner', member: { id, client: `c${id}`, peer: `p${id}` } };
 }
 
 /** For good: it is in no configuration that the newest applied one could still give way to. */

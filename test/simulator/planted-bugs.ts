@@ -32,7 +32,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'the same, seen only by what comes of it',
-    seed: 363,
+    seed: 122,
     rule: 'C3',
     withoutCheckers: ['own-term commit'],
     theme: 'churn',
@@ -86,7 +86,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'compares logs by length alone',
-    seed: 97,
+    seed: 31,
     rule: 'E5',
     edits: [
       {
@@ -110,7 +110,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'lets a committed suffix be cut',
-    seed: 19,
+    seed: 2,
     rule: 'L4',
     edits: [
       {
@@ -124,7 +124,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'takes entries without looking at the one before',
-    seed: 31,
+    seed: 16,
     rule: 'L2',
     edits: [
       {
@@ -149,7 +149,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'serves reads before its first commit',
-    seed: 10,
+    seed: 14,
     rule: 'R1',
     edits: [
       {
@@ -221,7 +221,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'votes with a hole in its log',
-    seed: 29,
+    seed: 109,
     rule: 'E11',
     edits: [
       {
@@ -233,7 +233,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'forgets sessions with a new leader',
-    seed: 15,
+    seed: 6,
     rule: 'X1',
     edits: [
       {
@@ -305,7 +305,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'a snapshot has what was written while it was taken',
     rule: 'K6',
-    seed: 17,
+    seed: 19,
     edits: [
       {
         file: 'kv/records/records-view.ts',
@@ -340,7 +340,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a heartbeat commits in a log with a hole',
-    seed: 208,
+    seed: 237,
     rule: 'C5',
     theme: 'rot',
     edits: [
@@ -419,7 +419,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'without memory, waits for members that have left',
-    seed: 774,
+    seed: 541,
     rule: 'E14',
     theme: 'members',
     edits: [
@@ -446,7 +446,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a leader believes its own clock',
-    seed: 15,
+    seed: 9,
     rule: 'K7',
     edits: [
       {
@@ -551,14 +551,14 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a deposed leader still sends a snapshot',
-    seed: 269,
+    seed: 218,
     rule: 'E4',
     theme: 'lag',
     edits: [{ file: 'raft/roles.ts', from: 'core.snapshotsWanted = [];', to: '' }],
   },
   {
     name: 'a voter that is to go never campaigns',
-    seed: 443,
+    seed: 552,
     rule: 'M7',
     theme: 'members',
     edits: [
@@ -621,7 +621,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a request overtakes a write that is held back',
-    seed: 228,
+    seed: 253,
     rule: 'R7',
     edits: [
       {
