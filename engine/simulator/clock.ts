@@ -36,6 +36,14 @@ export class SimulatedClock implements Clock {
     return this.#nowMs;
   };
 
+  /** Each `now` rounds, and takes the present rate for all time since the last. So an onlooker would change the run. */
+  unnoticed<T>(look: () => T): T {
+    const [nowMs, lookedAt] = [this.#nowMs, this.#lookedAt];
+    const seen = look();
+    [this.#nowMs, this.#lookedAt] = [nowMs, lookedAt];
+    return seen;
+  }
+
   readonly elapsed = (): number => this.#world.now() / TIME_PER_MS;
 
   readonly wallTime = (): number => this.elapsed() + this.#machine.aheadMs + this.#machine.errorMs;

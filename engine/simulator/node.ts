@@ -110,6 +110,7 @@ export class SimulatedNode implements NodeView {
   #isForgetful = false;
   #process: SimulatedProcess;
   #replica: Replica | null = null;
+  #processClock: SimulatedClock | null = null;
   #snapshots: SnapshotStore | null = null;
   /** Null while no fault can be injected. */
   #faulty: FaultyFileSystem | null = null;
@@ -135,7 +136,7 @@ export class SimulatedNode implements NodeView {
 
   /** Null while it is down. */
   get status(): NodeStatus | null {
-    return this.#replica?.status() ?? null;
+    return this.#processClock?.unnoticed(() => this.#replica?.status()) ?? null;
   }
 
   get elapsedMs(): number {
@@ -226,6 +227,7 @@ export class SimulatedNode implements NodeView {
       powerCut: async () => this.die('crash'),
     });
     this.#replica = replica;
+    this.#processClock = clock;
     replica.start(this.#createPeers(process), { client: clientAddressOf(this.id), peer: '' });
   }
 

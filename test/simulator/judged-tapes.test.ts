@@ -15,9 +15,12 @@ async function judge(run: (options: SimulationOptions) => Promise<unknown>) {
   return judgeTape(readTape(lines.join('\n')));
 }
 
-it.each(seedsFrom(SEED, 4))('seed %i breaks no promise', async (seed) => {
+it.each(seedsFrom(SEED, 4))('seed %i breaks no promise, and runs as it does without a tape', async (seed) => {
   const { simulate } = await importUnpatched();
-  const verdict = await judge((options) => simulate(drawPlan(seed), options));
+  const plain = await simulate(drawPlan(seed));
+  const verdict = await judge(async (options) =>
+    expect(await simulate(drawPlan(seed), options)).toEqual(plain),
+  );
   expect(verdict).toMatchObject({ verdict: 'ok', findings: [] });
 });
 

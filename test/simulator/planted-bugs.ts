@@ -124,7 +124,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'takes entries without looking at the one before',
-    seed: 16,
+    seed: 24,
     rule: 'L2',
     edits: [
       {
