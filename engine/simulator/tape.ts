@@ -66,7 +66,12 @@ export class SimulationTape {
   }
 
   fault(fault: string, node: NodeId): void {
-    this.#write({ ...(node > 0 && { n: String(node) }), fault });
+    const begun = fault.replace(/: over$/, '');
+    this.#write({
+      ...(node > 0 && { n: String(node) }),
+      fault: begun,
+      ...(begun !== fault && { over: true }),
+    });
   }
 
   remark(action: string): void {

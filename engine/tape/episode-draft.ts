@@ -143,6 +143,8 @@ export function nearestDraft(item: FeedItem, drafts: readonly Draft[]): Draft | 
 /** The nodes that an item is about. Empty: the whole cluster. Null: the item belongs to no episode. */
 function nodesOf(item: FeedItem): readonly NodeId[] | null {
   if (item.source === 'failover') return [item.failover.fromLeader];
+  // What another program calls a fault has a row of its own.
+  if (item.source === 'userAction' && item.isFault) return null;
   if (item.nodeId === null) return [];
   if (item.source !== 'node') return [item.nodeId];
   // Snapshots are taken all the time, and are no effect of anything else.

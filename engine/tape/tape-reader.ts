@@ -290,7 +290,15 @@ export class TapeReader {
     const isOver = isNews && (state === 'crashed' || state === 'starting');
     if (isOver || isRestart || line.life === 'wiped') this.#endLife(nodeId, line.life === 'wiped');
     if (isNews) {
-      const exit = state === 'crashed' ? { code: null, signal: null, reason: line.reason ?? '', at } : null;
+      const exit =
+        state === 'crashed'
+          ? {
+              code: null,
+              signal: null,
+              reason: line.reason ?? (line.life === 'wiped' ? 'its disk was emptied' : ''),
+              at,
+            }
+          : null;
       items.push(this.#keepProcess({ ...process, state, exit, at }));
     }
     if (RAFT_FIELDS.every((field) => line[field] === undefined)) {

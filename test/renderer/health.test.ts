@@ -1,7 +1,10 @@
 // @vitest-environment node
 // Health in words: what the top bar says, and that it never says more than the nodes did.
+
 import { expect, test } from 'vitest';
+import type { OutlineMark } from '../../engine/tape/outline.ts';
 import { currentLeader, healthOf } from '../../src/renderer/model/health.ts';
+import { faultsInForce } from '../../src/renderer/model/lasting-faults.ts';
 import { killed, processOf, progressOf, START, statusItem, viewAfter } from './sample-view.ts';
 
 const dead = (nodeId: number) => ({ type: 'process', process: killed(nodeId) }) as const;
@@ -149,4 +152,15 @@ test('without a leader and a majority that remembers, waiting is not offered [E1
   expect(short.words).toBe('Nobody can lead: n1 lost entries');
   const electing = healthOf(viewAfter(lost(1), statusItem(2, { raft: { leaderId: 0 } }), whole));
   expect(electing.words).toBe('Electing…');
+});
+
+test('a fault of another program lasts until it is over, and one that never is was a moment', () => {
+  const marks = [
+    [10, 'cut'],
+    [15, 'hiccup'],
+    [20, 'cut'],
+    [30, 'cut is over'],
+  ].map(([at, text]) => ({ at, text, kind: 'fault', source: 'userAction', nodeId: 1 }) as OutlineMark);
+  const inForce = [5, 10, 29, 30].map((at) => faultsInForce(marks, at).map(({ text }) => text));
+  expect(inForce).toEqual([[], ['cut'], ['cut'], []]);
 });

@@ -159,7 +159,7 @@ export class CommittedEntryLost implements Judge {
     let end = begin;
     for (let other = all[end]; other !== undefined && other.from <= own.end; other = all[++end]) {
       if (other.term === own.term) continue;
-      const [theirs, mine] = [other, own].map(({ node, term }) => `${nameOf(node)} has it from term ${term}`);
+      const [theirs, mine] = [other, own].map(({ node, term }) => `${nameOf(node)} had it from term ${term}`);
       return {
         witnesses: [other.line, own.line],
         message: `entry ${Math.max(own.from, other.from)} was committed twice: ${theirs}, ${mine}`,

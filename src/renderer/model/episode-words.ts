@@ -86,7 +86,10 @@ function electionHeadline(episode: Episode): Headline {
   if (after !== null) {
     const gapMs = failover?.measuredFrom === 'acknowledgement' ? failover.gapMs : null;
     const gap = gapMs === null ? '' : `. No writes for ${spanWords(gapMs)}`;
-    return { text: `${nodeName(after.leaderId)} leads term ${after.term}${why}${gap}`, tone: 'good' };
+    return {
+      text: `${nodeName(after.leaderId)} leads term ${after.term}${after.leaderId === before?.leaderId ? why.replace('. ', '. Before that, ') : why}${gap}`,
+      tone: 'good',
+    };
   }
   const successor = failedSuccessorIn(episode);
   if (to !== null && before !== null && candidates.length === 0) {
@@ -239,10 +242,10 @@ function membersHeadline({ items, to }: Episode): Headline {
   const [joined, left] = [configurations.flatMap(joining), configurations.flatMap(leaving)];
   const changes = [
     ...(joined.length > 0
-      ? [`${namesOf(joined)} ${to === null ? (joined.length > 1 ? 'join' : 'joins') : 'joined'}`]
+      ? [`${namesOf(joined)} ${to === null ? (new Set(joined).size > 1 ? 'join' : 'joins') : 'joined'}`]
       : []),
     ...(left.length > 0
-      ? [`${namesOf(left)} ${to === null ? (left.length > 1 ? 'leave' : 'leaves') : 'left'}`]
+      ? [`${namesOf(left)} ${to === null ? (new Set(left).size > 1 ? 'leave' : 'leaves') : 'left'}`]
       : []),
   ];
   const what = changes.length === 0 ? 'The members changed' : changes.join(', ');

@@ -1,5 +1,6 @@
 // The cluster's health in words. Says only what follows from what running nodes and their processes said.
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { entriesBehind } from '../../../engine/tape/lag.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
 import { followedLeader, membersOf, votingSides } from '../../../engine/tape/membership.ts';
@@ -7,6 +8,7 @@ import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
 import { alarmSentence } from './alarm-words.ts';
 import { isDown, isUp, nodeName } from './appearance.ts';
 import { count, listed } from './figures.ts';
+import type { LastingFault } from './lasting-faults.ts';
 import { type LinkState, linkCondition, linkFaultsInWords, linkStates } from './links.ts';
 import { standstillOf } from './standstill.ts';
 
@@ -18,7 +20,8 @@ export interface Health {
 /** A running follower that has been behind for longer than this is catching up, not just in flight. */
 export const CATCHING_UP_MS = 1500;
 
-export function healthOf(view: ClusterView): Health {
+/** `told`: what another program's tape calls faults. */
+export function healthOf(view: ClusterView, told: readonly LastingFault[] = []): Health {
   const { nodes } = view;
   if (nodes.length === 0) return { level: 'waiting', words: 'Starting…' };
   const rivals = rivalLeaders(nodes);
@@ -36,7 +39,8 @@ export function healthOf(view: ClusterView): Health {
   if (currentLeader(view) === null && followedLeader(view) === null) {
     return { level: 'warn', words: 'Electing…' };
   }
-  const troubles = [...troublesOf(settled(view)), ...catchingUp(view)];
+  const faults = told.map(({ nodeId, text }) => (nodeId === null ? text : `${nodeName(nodeId)}: ${text}`));
+  const troubles = [...faults, ...troublesOf(settled(view)), ...catchingUp(view), ...formerLeaders(view)];
   if (troubles.length === 0) {
     const isJoint = membersOf(view).votersOutgoing.length > 0;
     return { level: 'good', words: isJoint ? 'Healthy: members are changing' : 'Healthy' };
@@ -56,6 +60,16 @@ function rivalLeaders(nodes: readonly NodeView[]): string | null {
     leaders.set(term, name);
   }
   return null;
+}
+
+/** Quorumlab's own step down by themselves, and their links say why they do not hear of their successor. */
+function formerLeaders(view: ClusterView): string[] {
+  const leader = currentLeader(view);
+  return view.nodes.flatMap((node) =>
+    node !== leader && isUp(node) && node.status?.raft.role === 'leader' && isForeign(node.status)
+      ? `${nodeName(node.process.nodeId)} thinks it leads`
+      : [],
+  );
 }
 
 /** The leader. Null also when a majority is in a later term already, and does not follow it any more. */

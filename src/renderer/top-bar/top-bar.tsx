@@ -24,6 +24,7 @@ import { Button, IconButton } from '../parts/button.tsx';
 import { Hint } from '../parts/hint.tsx';
 import { useNow } from '../parts/use-now.ts';
 import { usePast } from '../parts/use-past.ts';
+import { useToldFaults } from '../parts/use-told-faults.ts';
 import type { Theme } from '../store/interface-store.ts';
 import {
   useActions,
@@ -171,8 +172,9 @@ const HEALTH_COLOURS: Record<Health['level'], string> = {
 const DEGRADED = 'Degraded: ';
 
 function HealthWords() {
-  const words = useView((view) => healthOf(view).words);
-  const level = useView((view) => healthOf(view).level);
+  const told = useToldFaults();
+  const words = useView((view) => healthOf(view, told).words);
+  const level = useView((view) => healthOf(view, told).level);
   const past = usePast();
   return (
     <output

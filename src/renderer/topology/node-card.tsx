@@ -15,6 +15,7 @@ import type { CardSize, Point } from '../model/topology-layout.ts';
 import { Hint } from '../parts/hint.tsx';
 import { MenuArea } from '../parts/menu.tsx';
 import { useNow } from '../parts/use-now.ts';
+import { useToldFaults } from '../parts/use-told-faults.ts';
 import { usePanel } from '../store/panel-context.tsx';
 import { CountdownRing } from './countdown-ring.tsx';
 import { NodeButtons } from './node-buttons.tsx';
@@ -163,6 +164,7 @@ type NoteProps = Pick<NodeCardProps, 'node' | 'badge' | 'change' | 'otherLeader'
 function Note({ node, badge, change, otherLeader }: NoteProps) {
   const { process, status, disk, links } = node;
   const name = nodeName(process.nodeId);
+  const told = useToldFaults().flatMap(({ nodeId, text }) => (nodeId === process.nodeId ? text : []));
   const alarms = status?.alarms ?? [];
   // `noQuorum` comes last, because the line above the topology says it as well.
   const alarm = alarms.find((each) => each !== 'noQuorum') ?? alarms[0];
@@ -170,7 +172,7 @@ function Note({ node, badge, change, otherLeader }: NoteProps) {
     const words = alarm === 'noQuorum' ? NO_LEADER : alarmWords(alarm);
     return <Trouble tone="bad" words={words} hint={alarms.map(alarmWords).join('; ')} />;
   }
-  const words = [...disk.map(diskFaultWords), ...links.map(linkFaultWords)];
+  const words = [...told, ...disk.map(diskFaultWords), ...links.map(linkFaultWords)];
   if (words.length > 0) {
     const brief = words.length === 1 ? (words[0] ?? '') : `${words.length} faults`;
     return <Trouble tone="warn" words={brief} hint={words.join('; ')} />;

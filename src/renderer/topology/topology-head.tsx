@@ -1,6 +1,7 @@
 // The line above the topology: the experiment "Kill the leader", the majority that every write needs, and the button that adds a
 // node.
 import { Plus } from 'lucide-react';
+import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { NODES_MAX } from '../../../engine/tape/membership.ts';
 import { quorumSentence } from '../model/member-words.ts';
 import { Button } from '../parts/button.tsx';
@@ -29,7 +30,10 @@ function Quorum() {
   const majority = useView((view) => quorumSentence(view).majority);
   const up = useView((view) => quorumSentence(view).up);
   const why = useView((view) => quorumSentence(view).why);
-  const spare = useView((view) => quorumSentence(view).spare);
+  // Tapes of other programs do not tell who reaches whom.
+  const spare = useView((view) =>
+    view.nodes.some(({ status }) => status !== null && isForeign(status)) ? '' : quorumSentence(view).spare,
+  );
   const isJoint = useView((view) => quorumSentence(view).isJoint);
   const holds = useView((view) => quorumSentence(view).holds);
   return (

@@ -82,15 +82,19 @@ function troubleSteps(
     const isTold =
       other.id === episode.cause?.id && (other.kind === 'fault' || (other.nodes.length === 1 && isEndTold));
     if (!isTrouble || isTold) return [];
+    // The stop of a node is asked for before it hands over, and happens after.
+    const since =
+      (other.kind === 'outage' ? other.items.find(({ source }) => source === 'process')?.at : null) ??
+      other.from;
     const isOnDisk = other.faults.some(({ nodeId, disk }) => disk.length > 0 && candidates.includes(nodeId));
     const text = `Meanwhile, ${headlineOf(other).text}.${isOnDisk ? ' What a node asks or answers may wait for its disk before it leaves.' : ''}`;
     return {
-      at: Math.max(firstAt, other.from),
+      at: Math.max(firstAt, since),
       nodeId: null,
       text,
       rules: [],
       about: other,
-      isOlder: other.from < firstAt,
+      isOlder: since < firstAt,
     };
   });
 }
