@@ -80,7 +80,11 @@ export class ElectionReader {
     election.winner = winner;
     election.to = at;
     election.nodes.add(leaderId);
-    if (isOvertaken) return election;
+    if (isOvertaken) {
+      election.items.push(...asked.items.filter((item) => isCampaignOf(winner, item)));
+      asked.items = asked.items.filter((item) => !isCampaignOf(winner, item));
+      return election;
+    }
     this.#leadership = winner;
     for (const other of undecided) other.to ??= Math.max(other.from, election.from);
     return election;
@@ -170,4 +174,11 @@ export class ElectionReader {
 function leadsOn(election: ElectionDraft, at: number): void {
   election.isLost = false;
   election.to = at;
+}
+
+function isCampaignOf({ leaderId, term }: Leadership, item: FeedItem): boolean {
+  if (item.source !== 'node') return false;
+  const { nodeId, event } = item;
+  if (event.type === 'electionStarted') return nodeId === leaderId && event.term === term;
+  return event.type === 'voteCast' && event.candidate === leaderId && event.term === term;
 }

@@ -27,6 +27,11 @@ class Facts {
     );
   }
 
+  /** By term: one whose votes were slow may be elected after its successor. */
+  get leaders(): Told<'leaderElected'>[] {
+    return this.told('leaderElected').sort((left, right) => left.term - right.term);
+  }
+
   /** When the node's process came into one of these states. */
   became(nodeId: number, states: readonly string[]): number[] {
     return this.#feed.flatMap((item) =>
@@ -43,7 +48,7 @@ class Facts {
 
   /** The last leader runs and has not stepped down, and no later term has begun. */
   get isLed(): boolean {
-    const last = this.told('leaderElected').at(-1);
+    const last = this.leaders.at(-1);
     const isGivenUp = this.told('electionStarted').some(
       ({ term, preVote }) => !preVote && term > (last?.term ?? 0),
     );
@@ -156,11 +161,11 @@ const CLAIMS: readonly Claim[] = [
     words: /^Who took over from n(\d+)\? .* in term (\d+)/,
     holds: ([nodeId, term], { nodes }, facts) =>
       nodes.includes(nodeId) &&
-      (facts.told('leaderElected').findLast((won) => won.term < term)?.nodeId ?? nodeId) === nodeId,
+      (facts.leaders.findLast((won) => won.term < term)?.nodeId ?? nodeId) === nodeId,
   },
   {
     words: /^Who takes over from n(\d+)/,
-    holds: ([nodeId], _, facts) => facts.told('leaderElected').at(-1)?.nodeId === nodeId,
+    holds: ([nodeId], _, facts) => facts.leaders.at(-1)?.nodeId === nodeId,
   },
   { words: /^Why do writes go on without/, holds: (_, __, facts) => facts.isLed },
   {
