@@ -25,6 +25,7 @@ const RECORDED = [
     'cut-off-by-steps',
     'healed-after-election',
     'slow-candidate',
+    'refused-afterwards',
   ],
 ];
 
@@ -50,7 +51,7 @@ function election(name: string): Explanation {
 test('a leader that was cut off: the longer log decided, and what its entry is worth', () => {
   const { question, answer, steps, otherwise } = election('leader-cut-off');
   expect(question).toBe('Why does n2 lead, and not n1?');
-  expect(answer).toBe('n2 had entry 775, which n1 lacked.');
+  expect(answer).toBe('n2 asked first, and had entry 775, which n1 lacked.');
   expect(steps[0]).toMatchObject({ text: 'n3 led term 3, and was cut off.' });
   expect(steps).toContainEqual(
     expect.objectContaining({
@@ -664,4 +665,8 @@ test('the time that a candidate waits for its disk is not laid to its voter', ()
     .steps.map(({ text }) => text)
     .join(' ');
   expect(told).toContain('The question reached n3 460 ms later. A candidate sends it only when');
+});
+
+test('a refusal after the winner had begun its term is not why the rival lost', () => {
+  expect(election('refused-afterwards').answer).toMatch(/^Both asked at once, and n2 let n1 go first/);
 });

@@ -22,6 +22,7 @@ export function ConsolePanel() {
   const entries = useInterface((state) => state.consoleEntries);
   const output = useRef<HTMLDivElement>(null);
   const stick = useRef(true);
+  const lastTop = useRef(0);
   useLayoutEffect(() => {
     const element = output.current;
     if (element !== null && stick.current && entries.length > 0) element.scrollTop = element.scrollHeight;
@@ -48,7 +49,10 @@ export function ConsolePanel() {
         className="selectable min-h-0 flex-1 overflow-y-auto px-4 py-2.5"
         onScroll={(event) => {
           const { scrollTop, scrollHeight, clientHeight } = event.currentTarget;
-          stick.current = scrollHeight - scrollTop - clientHeight < 24;
+          // Lines that wrap anew move it too, but not up.
+          const hasMovedUp = scrollTop < lastTop.current;
+          lastTop.current = scrollTop;
+          stick.current = scrollHeight - scrollTop - clientHeight < 24 || (stick.current && !hasMovedUp);
         }}
       >
         {entries.length === 0 ? <Welcome /> : null}

@@ -36,7 +36,9 @@ function waitedWords({ done, unknown }: NonNullable<FailoverGap['writes']>): rea
       : [`${many(done, 'write')} waited and ${done === 1 ? 'was' : 'were'} done after it.`]),
     ...(unknown === 0
       ? []
-      : [`${many(unknown, 'write')} got no answer in time: nobody told whether it is done.`]),
+      : [
+          `${many(unknown, 'write')} got no answer in time: nobody told whether ${unknown === 1 ? 'it is' : 'they are'} done.`,
+        ]),
   ];
 }
 

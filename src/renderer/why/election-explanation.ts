@@ -23,7 +23,7 @@ import { remarkSteps } from './remarks.ts';
 export function explainElection(episode: Episode, context: Context): Explanation {
   const facts = electionFacts(episode);
   const winner = episode.after?.leaderId ?? null;
-  const race = untilWon(facts);
+  const race = untilWon(winner, facts);
   const rival = winner === null ? null : rivalOf(winner, episode, race);
   const steps = electionSteps(episode, facts);
   const troubles = [
@@ -45,10 +45,14 @@ export function explainElection(episode: Episode, context: Context): Explanation
 }
 
 /** What came after the winner had its majority decided nothing: who was cut off is answered only when the links are back. */
-function untilWon(facts: ElectionFacts): ElectionFacts {
+function untilWon(winner: NodeId | null, facts: ElectionFacts): ElectionFacts {
   const isBefore = ({ at }: { at: number }) => at <= (facts.wonAt ?? at);
+  // Nor did asking whether one could win a term that had begun.
+  const won = facts.campaigns.findLast(
+    (campaign) => !campaign.preVote && isBefore(campaign) && campaign.candidate === winner,
+  );
   const campaigns = facts.campaigns
-    .filter(isBefore)
+    .filter((campaign) => isBefore(campaign) && !(campaign.preVote && campaign.at > (won?.at ?? campaign.at)))
     .map((campaign) => ({ ...campaign, answers: campaign.answers.filter(isBefore) }));
   return { ...facts, campaigns };
 }
@@ -259,7 +263,8 @@ function decisive(
       ? 'Both logs ended alike'
       : `${nodeName(rival)}’s log was more up to date, but a majority voted without it`;
   if (isFirst(winner, rival, campaigns)) return `${logs}, and ${name} asked first.`;
-  const refusal = refusalOf(rival, campaigns);
+  const heard = campaigns.filter(({ candidate, answers }) => candidate === rival && answers.length > 0);
+  const refusal = refusalOf(rival, heard.slice(0, 1));
   const first = campaigns.find(({ candidate }) => candidate === winner || candidate === rival);
   if (refusal === undefined || first?.candidate !== rival)
     return `${logs}, and ${name} was the first to have a majority.`;
