@@ -18,11 +18,13 @@ const SHARED = {
   execArgv: ['--max-semi-space-size=64', '--initial-old-space-size=512', '--no-parallel-scavenge'],
 };
 
-/** The simulator's files are short and run for minutes: begun last, they would leave the other workers idle. */
+/** These files are short and run for long: begun last, they would leave the other workers idle. */
+const LONG = /\/simulator\/|\/(sentinel|redis-programs|chaos|power-cut|package|rehearse|membership)\.test/;
+
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const bySize = await super.sort(files);
-    const isLong = ({ moduleId }: TestSpecification) => moduleId.includes('/simulator/');
+    const isLong = ({ moduleId }: TestSpecification) => LONG.test(moduleId);
     return [...bySize.filter(isLong), ...bySize.filter((file) => !isLong(file))];
   }
 }
@@ -32,7 +34,7 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     passWithNoTests: true,
     // Many tests wait for processes, disks and clocks: with one worker a processor a third of the time goes unused.
-    maxWorkers: Math.ceil(availableParallelism() * 1.5),
+    maxWorkers: 2 * availableParallelism(),
     projects: [
       {
         test: {

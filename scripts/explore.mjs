@@ -124,12 +124,18 @@ const PARTS = [
   tests('power-cuts', {
     what: 'SIGKILLs and power cuts of real nodes under load',
     files: ['test/cluster/power-cut.test.ts'],
-    volume: 14,
+    volume: 21,
+  }),
+  tests('broken-build', {
+    what: 'a build that acknowledges what is not synced, which a chaos run must find',
+    files: ['test/cluster/chaos.test.ts'],
+    only: 'is found',
+    volume: 2,
   }),
   tests('kills', {
     what: 'leaders killed under load and in the middle of bulk writes',
     files: ['test/cluster/durability.test.ts'],
-    volume: 9,
+    volume: 13,
   }),
   tests('redis', {
     what: 'the same commands to redis-server, and histories of Redis clients',

@@ -106,6 +106,7 @@ describe('docs/client.md', () => {
       skipLibCheck: true,
       allowImportingTsExtensions: true,
       types: ['node'],
+      lib: ['lib.es2023.d.ts'],
       paths: { quorumlab: [`${root}engine/client/public.ts`] },
     };
     const host = ts.createCompilerHost(options);

@@ -1,4 +1,4 @@
-// A short chaos run on every test run, and proof that its verdict can fail: a build that counts what it has not
+// A short chaos run on every test run, and in `npm run explore` proof that its verdict can fail: a build that counts what it has not
 // synced must be found. `npm run chaos -- --minutes 30` is the real thing.
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,6 +12,7 @@ import { startLocalCluster } from '../../engine/local-cluster/start-local-cluste
 import { judgeTape } from '../../engine/tape/judges/judge-tape.ts';
 import { TapeIndex } from '../../engine/tape/tape-index.ts';
 import { readTape } from '../../engine/tape/tape-reader.ts';
+import { VOLUME } from '../randomised.ts';
 import { program } from './harness.ts';
 import { patchBuild } from './patched-build.ts';
 import { seededChoice } from './seed.ts';
@@ -37,7 +38,7 @@ test('a short chaos run keeps every promise, and the checker says so of its file
 }, async () => {
   const { seed } = seededChoice();
   const programs = dirname(await program('engine-node.js'));
-  const { report, looked } = await run({ seed, durationMs: 6_000, programs }, async (folder) => {
+  const { report, looked } = await run({ seed, durationMs: 5_000, programs }, async (folder) => {
     const launcher = createChildProcessLauncher({ entryPath: join(programs, 'engine-node.js') });
     const again = await startLocalCluster({ nodes: 3, path: folder, launcher });
     const lastIndex = again.leader?.raft.lastIndex;
@@ -62,9 +63,7 @@ test('a short chaos run keeps every promise, and the checker says so of its file
   });
 });
 
-test('[L8] a build that counts what is not synced loses writes in power cuts, and is found', {
-  timeout: TIMEOUT_MS,
-}, async () => {
+async function findsUnsyncedWrites(): Promise<void> {
   const { seed } = seededChoice();
   const build = await patchBuild([
     {
@@ -89,4 +88,10 @@ test('[L8] a build that counts what is not synced loses writes in power cuts, an
   } finally {
     build.remove();
   }
-});
+}
+
+// How many power cuts it takes is up to the machine. In `npm test` the simulator finds this mistake, by a fixed seed.
+if (VOLUME > 1) {
+  const title = '[L8] a build that counts what is not synced loses writes in power cuts, and is found';
+  test(title, { timeout: TIMEOUT_MS }, findsUnsyncedWrites);
+}

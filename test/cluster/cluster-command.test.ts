@@ -180,7 +180,7 @@ describe('cluster', () => {
       const { lines } = await panel.call('console:execute', { line });
       return lines.map(({ text }) => text).join('\n');
     };
-    const first = await startCluster(['--data-dir', folder]);
+    const first = await startCluster(['--data-dir', folder, ...ONE]);
     await clientOf(first.line).set('by', 'the command');
     first.command.signal('SIGINT');
     await first.command.exited();

@@ -14,7 +14,7 @@ import {
   writesGoOn,
 } from './disk-checks.ts';
 import { eventually, TestCluster, type TestNode } from './harness.ts';
-import { startLoad } from './load.ts';
+import { LIGHT, startLoad } from './load.ts';
 
 let cluster: TestCluster;
 
@@ -54,7 +54,7 @@ test('ENOSPC on the leader: alarm, leadership moves, it acknowledges nothing; he
 
 test('a hung sync on the leader: it gives leadership away, and writes go on', async () => {
   const leader = await cluster.leader();
-  const load = startLoad([cluster.client()], 8);
+  const load = startLoad([cluster.client()], 8, LIGHT);
   await writesGoOn(load);
   await inject(leader, { operations: ['sync'], effect: { kind: 'hang' } });
   const raisedAt = await alarmRaised(leader, 'diskHung');
@@ -76,7 +76,7 @@ describe.each([
     'on a %s ends it with exit code 74, and the cluster goes on',
     async (role) => {
       const node = role === 'leader' ? await cluster.leader() : await follower();
-      const load = startLoad([cluster.client()], 8);
+      const load = startLoad([cluster.client()], 8, LIGHT);
       await writesGoOn(load);
       await inject(node, fault);
       expect(await node.exited()).toEqual({ code: ExitCode.diskFailed, signal: null });
@@ -109,7 +109,7 @@ test.each(['EIO', 'ENOSPC'] as const)(
   'a snapshot that fails half-way by %s changes nothing',
   async (code) => {
     const node = await cluster.leader();
-    const load = startLoad([cluster.client()], 8);
+    const load = startLoad([cluster.client()], 8, LIGHT);
     await writesGoOn(load);
     const before = await snapshotsIn(node);
     await inject(node, { operations: ['write'], effect: { kind: 'error', code }, pathContains: '.snap' });
@@ -130,7 +130,7 @@ test.each(['EIO', 'ENOSPC'] as const)(
 
 test('SIGKILL half-way through a snapshot changes nothing', async () => {
   const node = await cluster.leader();
-  const load = startLoad([cluster.client()], 8);
+  const load = startLoad([cluster.client()], 8, LIGHT);
   await writesGoOn(load);
   const before = await snapshotsIn(node);
   await inject(node, { operations: ['sync'], effect: { kind: 'hang' }, pathContains: '.snap' });

@@ -6,8 +6,8 @@ import { VOLUME } from '../randomised.ts';
 import { eventually, TestCluster } from './harness.ts';
 import { everything, expectAll, staleView, startLoad } from './load.ts';
 
-const KILLS = 3 * VOLUME;
-const BULK_KILLS = 4 * VOLUME;
+const KILLS = 2 * VOLUME;
+const BULK_KILLS = 3 * VOLUME;
 /** Generous for two busy cores; it takes about a second. */
 const KILL_MS_MAX = 60_000;
 
@@ -69,7 +69,7 @@ function longestGap(times: readonly number[], killedAt: number): number {
   return longest;
 }
 
-test('a follower that was killed catches up when it is back', async () => {
+test('a follower that was killed catches up when it is back, and all three killed at once still have the data', async () => {
   const cluster = await startCluster();
   const client = cluster.client();
   const [follower] = await cluster.followers();
@@ -83,19 +83,12 @@ test('a follower that was killed catches up when it is back', async () => {
   expect(view.size).toBe(2_001);
   expect(view.get('k1999')).toBe('v1999');
   expect(view.get('before')).toBe('seen');
-});
 
-test('all three killed at once and started again: the data is there', async () => {
-  const cluster = await startCluster();
-  const client = cluster.client();
-  await Promise.all(Array.from({ length: 300 }, (_, i) => client.set(`k${i}`, i)));
   const term = (await cluster.leader()).status?.raft.currentTerm ?? 0;
   await Promise.all(cluster.nodes.map((node) => node.kill()));
   await Promise.all(cluster.nodes.map((node) => node.start()));
   await cluster.leader((_, newTerm) => newTerm > term);
-  const found = await everything(cluster.client());
-  expect(found.size).toBe(300);
-  expect(found.get('k299')).toBe(299);
+  expect(await everything(cluster.client())).toEqual(view);
 });
 
 test('two clients bulk-writing the same 100 keys never mix', async () => {

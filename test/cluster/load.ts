@@ -1,4 +1,5 @@
 // Load whose every acknowledgement is remembered, and ways to ask afterwards whether all of it is there.
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect } from 'vitest';
 import type { Client } from '../../engine/client/client.ts';
 import { ClientError } from '../../engine/client/client-error.ts';
@@ -14,8 +15,11 @@ export interface Load {
   stop(): Promise<void>;
 }
 
+/** For a test that needs writes to go on, but none under way at a given moment. At full speed they take a processor. */
+export const LIGHT = { pauseMs: 30 };
+
 /** Writers that each set one key after the other, and one that counts; until stopped. They share the clients evenly. */
-export function startLoad(clients: readonly Client[], writers: number): Load {
+export function startLoad(clients: readonly Client[], writers: number, { pauseMs = 0 } = {}): Load {
   const clientOf = (writer: number): Client => clients[writer % clients.length] as Client;
   let stopped = false;
   const load: Load = {
@@ -44,6 +48,7 @@ export function startLoad(clients: readonly Client[], writers: number): Load {
           load.acknowledged.set(key, value);
           load.times.push(performance.now());
         }, tolerate);
+      if (pauseMs > 0) await pause(pauseMs);
     }
   };
   const count = async (): Promise<void> => {
@@ -53,6 +58,7 @@ export function startLoad(clients: readonly Client[], writers: number): Load {
         .then(({ value }) => {
           load.counted = value;
         }, tolerate);
+      if (pauseMs > 0) await pause(pauseMs);
     }
   };
   const loops = [count(), ...Array.from({ length: writers }, (_, writer) => write(writer))];

@@ -1,7 +1,7 @@
 // Members that come and go while clients write: real processes, real folders, and the command line as the tool.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually, TestCluster, type TestNode } from './harness.ts';
-import { everything, expectAll, type Load, startLoad } from './load.ts';
+import { everything, expectAll, LIGHT, type Load, startLoad } from './load.ts';
 import { runHere } from './run-here.ts';
 
 /** Election timeouts that a busy machine does not miss. */
@@ -38,7 +38,7 @@ const votersOf = (node: TestNode): readonly number[] => node.status?.raft.config
 beforeAll(async () => {
   cluster = await TestCluster.start({ config: TIMEOUTS });
   ({ nodes } = cluster);
-  load = startLoad([cluster.client(), cluster.client()], 8);
+  load = startLoad([cluster.client(), cluster.client()], 8, LIGHT);
 });
 
 afterAll(async () => {

@@ -95,7 +95,11 @@ test('`import` of quorumlab/testing gives clusters to test against', async () =>
 });
 
 test('its types accept what works and refuse what does not', async () => {
-  const options = { module: 'nodenext', target: 'es2023', strict: true, noEmit: true, types: [] };
+  const options = {
+    ...{ module: 'nodenext', target: 'es2023', strict: true, noEmit: true, types: [] },
+    // Those of the package are checked, and TypeScript's own are not.
+    skipDefaultLibCheck: true,
+  };
   await writeFile(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions: options }));
   await writeFile(
     join(project, 'index.ts'),

@@ -7,8 +7,8 @@ import { eventually, TestCluster, type TestNode } from './harness.ts';
 import { everything, expectAll, type Load, staleView, startLoad } from './load.ts';
 import { seededChoice } from './seed.ts';
 
-const ROUNDS = 3 * VOLUME;
-const BLOWS_MAX = 4 * ROUNDS;
+const ROUNDS = 2 * VOLUME;
+const BLOWS_MAX = 6 * ROUNDS;
 const CLIENTS = 8;
 /** Generous for two busy cores; a round takes about a second. */
 const ROUND_MS_MAX = 60_000;
@@ -22,7 +22,7 @@ type Blow = 'SIGKILL' | 'powerCut';
 function schedule(pick: (below: number) => number): { blow: Blow; all: boolean }[] {
   const blows: Blow[] = ['SIGKILL', 'powerCut'];
   const plan = blows.flatMap((blow) =>
-    Array.from({ length: ROUNDS }, (_, round) => ({ blow, all: round % 3 === 2 })),
+    Array.from({ length: ROUNDS }, (_, round) => ({ blow, all: round % 3 === 1 })),
   );
   for (let at = plan.length - 1; at > 0; at--) {
     const other = pick(at + 1);

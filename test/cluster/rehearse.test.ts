@@ -21,8 +21,8 @@ const linesOf = (stdout: string) =>
     .split('\n')
     .map((line) => JSON.parse(line) as Line);
 
-/** The first is short. */
-const examples = VOLUME === 1 ? documentedLessons.slice(0, 1) : documentedLessons;
+/** `npm test` only reads them, and takes one lesson that comes along. */
+const examples = VOLUME === 1 ? [] : documentedLessons;
 
 let folder: string;
 beforeEach(async () => {

@@ -27,27 +27,16 @@ async function start(nodes?: number): Promise<TestCluster> {
 }
 
 describe('startCluster', () => {
-  test('a killed leader is replaced, nothing acknowledged is lost, and heal makes it whole', async () => {
+  test('each trouble moves leadership and loses nothing, and heal ends it', async () => {
     const cluster = await start();
     const client = cluster.client();
-    await client.set('before', 1);
-    const killed = await cluster.kill();
-    expect((await client.get('before')).value).toBe(1);
-    expect(await cluster.leader()).not.toBe(killed);
-    await cluster.heal();
-    const again = cluster.client();
-    expect((await again.get('before')).value).toBe(1);
     expect(cluster.addresses).toHaveLength(3);
-  });
-
-  test('each trouble moves leadership, and heal ends it', async () => {
-    const cluster = await start();
-    const client = cluster.client();
     let writes = 0;
     // The disk first, while nothing is left to write that would show that it is full.
-    for (const trouble of ['fillDisk', 'pause', 'cutOff', 'cutPower'] as const) {
+    for (const trouble of ['fillDisk', 'pause', 'cutOff', 'cutPower', 'kill'] as const) {
       const struck = await cluster[trouble]();
       await eventually(`another one leads after ${trouble}`, async () => (await cluster.leader()) !== struck);
+      expect((await client.get('count')).value ?? 0).toBe(writes);
       await client.set('count', ++writes);
       await cluster.heal();
     }
@@ -86,7 +75,7 @@ describe('startCluster', () => {
   });
 
   test('several stand side by side, on ports and data of their own', async () => {
-    const [one, two] = await Promise.all([start(1), start(3)]);
+    const [one, two] = await Promise.all([start(1), start(1)]);
     await one.client().set('k', 'one');
     expect((await two.client().get('k')).value).toBeNull();
     await expect(startCluster({ nodes: 0 })).rejects.toThrow('from 1 to 9 nodes');

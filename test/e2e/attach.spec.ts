@@ -1,5 +1,4 @@
 // The window over a cluster that it did not start, and back. Its own nodes serve as those of somebody else.
-import { AxeBuilder } from '@axe-core/playwright';
 import { expect } from '@playwright/test';
 import { test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
@@ -8,12 +7,7 @@ test('attach by an address, see that nothing can be broken there, and go back', 
   const panel = new PanelPage(window);
   await panel.ready();
   expect(await panel.run('set colour blue')).toMatch(/OK/);
-  const address = await window.evaluate(async () => {
-    const { quorumlab } = globalThis as unknown as {
-      quorumlab: { call(channel: string): Promise<{ nodes: { process: { clientAddress: string } }[] }> };
-    };
-    return (await quorumlab.call('cluster:view')).nodes[0]?.process.clientAddress ?? '';
-  });
+  const address = (await panel.processes())[0]?.clientAddress ?? '';
   await window.getByRole('button', { name: 'Attach to a cluster' }).click();
   await window.getByLabel('Address').fill(address);
   await window.getByRole('button', { name: 'Attach', exact: true }).click();
@@ -22,9 +16,7 @@ test('attach by an address, see that nothing can be broken there, and go back', 
   await expect(window.getByRole('button', { name: /^(Kill|Restart|Delete)/ })).toHaveCount(0);
   expect(await panel.run('get colour')).toContain('blue');
   await window.getByRole('tab', { name: 'Members' }).click();
-  const { violations } = await new AxeBuilder({ page: window }).setLegacyMode().analyze();
-  const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
-  expect(serious.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+  expect(await panel.barriers()).toEqual([]);
   await window.getByRole('button', { name: 'Detach' }).click();
   await expect(window.getByRole('button', { name: 'Kill the leader', exact: true })).toBeVisible();
 });

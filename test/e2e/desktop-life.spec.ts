@@ -11,7 +11,7 @@ async function sizeOf({ app }: Desktop): Promise<number[] | undefined> {
   return await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.getSize());
 }
 
-test('quit and start again: the key is still there, and the window as large as it was', async ({
+test('quit and start again: key and size are still there; and SIGKILL leaves no process, not even a paused node', async ({
   dataDir,
 }) => {
   const first = await launchDesktop(dataDir);
@@ -21,7 +21,7 @@ test('quit and start again: the key is still there, and the window as large as i
   const panel = new PanelPage(first.window);
   const before = await panel.ready();
   expect(await panel.run('set durable yes')).toMatch(/OK/);
-  const pids = await panel.nodePids();
+  const pids = (await panel.processes()).map(({ pid }) => pid);
   await closeDesktop(first.app);
   await expect.poll(() => livePids(pids)).toEqual([]);
 
@@ -31,7 +31,18 @@ test('quit and start again: the key is still there, and the window as large as i
   const after = await again.ready();
   expect(after.term).toBeGreaterThan(before.term);
   expect(await again.run('get durable')).toContain('"yes"');
-  await closeDesktop(second.app);
+
+  const [follower] = again.followersOf(after.nodeId);
+  const newPids = (await again.processes()).map(({ pid }) => pid);
+  expect(livePids(newPids)).toEqual(newPids);
+  await again.button(`Pause n${follower}`).click();
+  await expect(again.node(follower)).toHaveAttribute('data-state', 'paused');
+  const main = second.app.process();
+  const gone = new Promise((done) => main.once('exit', done));
+  main.kill('SIGKILL');
+  await gone;
+  await expect.poll(() => livePids(newPids)).toEqual([]);
+  await expect.poll(() => processesOn(dataDir)).toEqual([]);
 });
 
 test('it plays the recording that it is started with, though another program has its cluster, and takes the lesson of a second start', async ({
@@ -49,46 +60,39 @@ test('it plays the recording that it is started with, though another program has
   await closeDesktop(app);
 });
 
-test('a file that is opened while the app closes is opened by the next start', async ({ dataDir }) => {
-  const { app, window } = await launchDesktop(dataDir);
-  await new PanelPage(window).ready();
-  const closed = app.waitForEvent('close');
-  const next = await app.evaluate(({ app }) => {
-    let args: readonly string[] | undefined;
-    app.relaunch = (options) => {
-      args = options?.args;
+test('what it is not meant to do, it does not', async ({ dataDir }) => {
+  const desktop = await launchDesktop(dataDir);
+  await new PanelPage(desktop.window).ready();
+  await test.step('a call that the contract does not know, or that carries nonsense, is refused in words', () =>
+    refusesNonsense(desktop));
+  await test.step('the window has no Node.js, goes nowhere, opens nothing and reaches no other site', () =>
+    staysInItsBox(desktop));
+  await test.step('a file that is opened while the app closes is opened by the next start', () =>
+    passesOnLateFile(desktop));
+});
+
+async function refusesNonsense({ window }: Desktop): Promise<void> {
+  const refusals = await window.evaluate(async () => {
+    const { quorumlab } = globalThis as unknown as {
+      quorumlab: { call(channel: string, argument?: unknown): Promise<unknown> };
     };
-    app.emit('before-quit', { preventDefault: () => {} });
-    app.emit('second-instance', {}, ['quorumlab', '--engine=etcd', 'mine.lesson.yaml'], '/somewhere');
-    return args;
+    const messageOf = (promise: Promise<unknown>) =>
+      promise.then(
+        () => 'was carried out',
+        (error: Error) => error.message,
+      );
+    return [
+      await messageOf(quorumlab.call('process:exit')),
+      await messageOf(quorumlab.call('node:kill', { nodeId: 'all' })),
+      await messageOf(quorumlab.call('node:kill', { nodeId: 7 })),
+    ];
   });
-  expect(next).toEqual(['--engine=etcd', '/somewhere/mine.lesson.yaml']);
-  await closed;
-});
+  expect(refusals[0]).toContain('There is no call "process:exit".');
+  expect(refusals[1]).toContain('node:kill was refused: nodeId');
+  expect(refusals[2]).toContain('There is no n7');
+}
 
-test('no process is left after the app dies by SIGKILL, a paused node included', async ({ dataDir }) => {
-  // Not the fixture's app: that one expects to be closed, and this one dies.
-  const { app, window } = await launchDesktop(dataDir);
-  const panel = new PanelPage(window);
-  const { nodeId } = await panel.ready();
-  const [follower] = panel.followersOf(nodeId);
-  const pids = await panel.nodePids();
-  expect(livePids(pids)).toEqual(pids);
-  await panel.button(`Pause n${follower}`).click();
-  await expect(panel.node(follower)).toHaveAttribute('data-state', 'paused');
-  const main = app.process();
-  const gone = new Promise((done) => main.once('exit', done));
-  main.kill('SIGKILL');
-  await gone;
-  await expect.poll(() => livePids(pids)).toEqual([]);
-  await expect.poll(() => processesOn(dataDir)).toEqual([]);
-});
-
-test('the window has no Node.js, goes nowhere, opens nothing and reaches no other site', async ({
-  desktop,
-}) => {
-  const { app, window } = desktop;
-  await new PanelPage(window).ready();
+async function staysInItsBox({ app, window }: Desktop): Promise<void> {
   const inside = await window.evaluate(async () => {
     const page = globalThis as unknown as Record<string, unknown> & Window;
     const remote = await fetch('https://example.com/').then(
@@ -126,28 +130,19 @@ test('the window has no Node.js, goes nowhere, opens nothing and reaches no othe
     url: 'quorumlab://panel/index.html',
     health: expect.stringMatching(/./),
   });
-});
+}
 
-test('a call that the contract does not know, or that carries nonsense, is refused in words', async ({
-  window,
-}) => {
-  await new PanelPage(window).ready();
-  const refusals = await window.evaluate(async () => {
-    const { quorumlab } = globalThis as unknown as {
-      quorumlab: { call(channel: string, argument?: unknown): Promise<unknown> };
+async function passesOnLateFile({ app }: Desktop): Promise<void> {
+  const closed = app.waitForEvent('close');
+  const next = await app.evaluate(({ app }) => {
+    let args: readonly string[] | undefined;
+    app.relaunch = (options) => {
+      args = options?.args;
     };
-    const messageOf = (promise: Promise<unknown>) =>
-      promise.then(
-        () => 'was carried out',
-        (error: Error) => error.message,
-      );
-    return [
-      await messageOf(quorumlab.call('process:exit')),
-      await messageOf(quorumlab.call('node:kill', { nodeId: 'all' })),
-      await messageOf(quorumlab.call('node:kill', { nodeId: 7 })),
-    ];
+    app.emit('before-quit', { preventDefault: () => {} });
+    app.emit('second-instance', {}, ['quorumlab', '--engine=etcd', 'mine.lesson.yaml'], '/somewhere');
+    return args;
   });
-  expect(refusals[0]).toContain('There is no call "process:exit".');
-  expect(refusals[1]).toContain('node:kill was refused: nodeId');
-  expect(refusals[2]).toContain('There is no n7');
-});
+  expect(next).toEqual(['--engine=etcd', '/somewhere/mine.lesson.yaml']);
+  await closed;
+}

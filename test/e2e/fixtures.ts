@@ -1,4 +1,4 @@
-// The real programs for end-to-end tests: `desktop` is the Electron app and its window, `window` one whose app is shared by
+// The real programs for end-to-end tests: `window` is that of an Electron app which is shared by
 // the tests of a worker, with a new cluster for each, and `panelUrl` the browser host. Nothing of them outlives the run.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -129,7 +129,6 @@ async function beginAnew({ window }: Desktop): Promise<void> {
 
 interface TestFixtures {
   dataDir: string;
-  desktop: Desktop;
   window: Page;
   panelUrl: string;
 }
@@ -151,13 +150,6 @@ export const test = base.extend<TestFixtures, { sharedDesktop: { desktop: Deskto
     const dataDir = await mkdtemp(join(tmpdir(), 'quorumlab-e2e-'));
     await use(dataDir);
     await rm(dataDir, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 });
-  },
-  desktop: async ({ dataDir }, use, testInfo) => {
-    const desktop = await launchDesktop(dataDir);
-    await startTrace(desktop);
-    await use(desktop);
-    await keepEvidence(desktop, testInfo);
-    await closeDesktop(desktop.app);
   },
   window: async ({ sharedDesktop }, use, testInfo) => {
     const { desktop, isUsed } = sharedDesktop;

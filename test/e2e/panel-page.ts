@@ -1,5 +1,8 @@
 // The panel as a person finds it: nodes, leader, console. For both hosts.
+import { AxeBuilder } from '@axe-core/playwright';
 import { expect, type Locator, type Page } from '@playwright/test';
+import type { ProcessView } from '../../engine/control/process-view.ts';
+import type { ClusterView } from '../../engine/tape/picture.ts';
 
 export class PanelPage {
   readonly page: Page;
@@ -74,16 +77,22 @@ export class PanelPage {
     return (await answer.innerText()).trim();
   }
 
-  /** Pids of the node processes, as the panel knows them. */
-  async nodePids(): Promise<number[]> {
-    const pids: number[] = [];
-    for (const nodeId of [1, 2, 3]) {
-      await this.button(`Inspect n${nodeId}`).click();
-      const inspector = this.page.getByTestId('inspector');
-      const pid = inspector.locator('dt', { hasText: /^Pid$/ }).locator('xpath=following-sibling::dd[1]');
-      await expect(pid).toHaveText(/^\d+$/);
-      pids.push(Number(await pid.innerText()));
-    }
-    return pids;
+  /** Rules of axe that are broken seriously or worse. */
+  async barriers(): Promise<string[]> {
+    // The app has no second page that axe could open for frames.
+    const axe = new AxeBuilder({ page: this.page }).options({ resultTypes: ['violations'] }).setLegacyMode();
+    return (await axe.analyze()).violations
+      .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+      .map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join(' | ')}`);
+  }
+
+  /** The processes of the nodes, as the desktop app knows them. */
+  processes(): Promise<ProcessView[]> {
+    return this.page.evaluate(async () => {
+      const { quorumlab } = globalThis as unknown as {
+        quorumlab: { call(channel: string): Promise<ClusterView> };
+      };
+      return (await quorumlab.call('cluster:view')).nodes.map(({ process }) => process);
+    });
   }
 }

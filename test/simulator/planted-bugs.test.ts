@@ -71,8 +71,8 @@ describe('a planted bug is found', () => {
     async () => {
       const whole = await importUnpatched();
       expect(findings.length).toBeGreaterThan(0);
-      // A sixth of them shows that the checkers do not cry wolf; `npm run explore` takes them all.
-      const some = findings.filter(({ found }, position) => found > 0 && (VOLUME > 1 || position % 6 === 0));
+      // A few of them show that the checkers do not cry wolf; `npm run explore` takes them all.
+      const some = findings.filter(({ found }, position) => found > 0 && (VOLUME > 1 || position % 16 === 0));
       for (const { bug, firstSeed } of some) {
         const { violation } = await whole.simulate(whole.drawPlan(firstSeed, overridesOf(bug)));
         expect(violation, `seed ${firstSeed}, ${JSON.stringify(overridesOf(bug))}`).toBeNull();

@@ -3,9 +3,21 @@ import { expect } from '@playwright/test';
 import { test } from '../fixtures.ts';
 import { PanelPage } from '../panel-page.ts';
 
-test('three nodes come up, a key survives the death of the leader', async ({ page, panelUrl }) => {
+test('only the token opens the panel, and a key survives the death of the leader', async ({
+  page,
+  panelUrl,
+}) => {
+  await page.goto(new URL('/', panelUrl).href);
+  await expect(page.getByText(/Open the address that the terminal printed/)).toBeVisible();
+  await expect(page.getByTestId('node-1')).toHaveCount(0);
+
+  await page.goto('about:blank');
   await page.goto(panelUrl);
   const panel = new PanelPage(page);
+  await panel.ready();
+  // The token leaves the address, and a reload still has it.
+  expect(page.url()).not.toContain('token');
+  await page.reload();
   const before = await panel.ready();
   expect(await panel.run('set survivor yes')).toMatch(/OK/);
   await panel.button(`Kill n${before.nodeId}`).click();
@@ -27,22 +39,4 @@ test('three nodes come up, a key survives the death of the leader', async ({ pag
   await panel.run('load stop');
   await panel.button(`Restart n${before.nodeId}`).click();
   await panel.ready();
-});
-
-test('the token leaves the address, and a reload still has it', async ({ page, panelUrl }) => {
-  await page.goto(panelUrl);
-  const panel = new PanelPage(page);
-  await panel.ready();
-  expect(page.url()).not.toContain('token');
-  await page.reload();
-  await panel.ready();
-});
-
-test('without the token nothing of the cluster is shown, and the page says what to open', async ({
-  page,
-  panelUrl,
-}) => {
-  await page.goto(new URL('/', panelUrl).href);
-  await expect(page.getByText(/Open the address that the terminal printed/)).toBeVisible();
-  await expect(page.getByTestId('node-1')).toHaveCount(0);
 });
