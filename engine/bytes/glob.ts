@@ -7,7 +7,7 @@ const STEPS_MAX = 2 ** 25;
 
 /** A pattern that is parsed once and matched against many keys. */
 export class Glob {
-  readonly #parts: readonly (Any | Single)[];
+  readonly #parts: readonly Part[];
   /** Every key that matches begins with this. */
   readonly prefix: ByteString;
   #stepsLeft = STEPS_MAX;
@@ -17,8 +17,8 @@ export class Glob {
     this.#parts = parts;
     let prefix = '';
     for (const part of parts) {
-      if (part === ANY || part.literal === null) break;
-      prefix += part.literal;
+      if (part.byte === NO_BYTE) break;
+      prefix += String.fromCharCode(part.byte);
     }
     this.prefix = prefix;
   }
@@ -47,7 +47,7 @@ export class Glob {
       if (wanted === ANY) {
         starPart = part++;
         starAt = at;
-      } else if (wanted !== undefined && matchesOne(wanted, key, at)) {
+      } else if (wanted !== undefined && matchesOne(wanted, key.charCodeAt(at))) {
         part++;
         at++;
       } else if (starPart !== -1) {
@@ -65,25 +65,25 @@ export class Glob {
   }
 }
 
-const ANY = 'any';
-type Any = typeof ANY;
-
-interface Single {
-  /** The one byte that fits, or null when there are several. */
-  literal: ByteString | null;
-  /** For a class such as [a-z]: 1 for each byte that fits. Null with `literal` null: any byte, as for `?`. */
+/** All of one shape, which makes matching several times as fast. */
+interface Part {
+  /** The one byte that fits, or NO_BYTE when there are several. */
+  byte: number;
+  /** For a class such as [a-z]: 1 for each byte that fits. */
   fits: Uint8Array | null;
 }
 
-const QUESTION: Single = { literal: null, fits: null };
+const NO_BYTE = -1;
+/** `*` */
+const ANY: Part = { byte: NO_BYTE, fits: null };
+const QUESTION: Part = { byte: NO_BYTE, fits: null };
 
-function matchesOne(part: Single, key: ByteString, at: number): boolean {
-  if (part.literal !== null) return key[at] === part.literal;
-  return part.fits === null || part.fits[key.charCodeAt(at)] === 1;
+function matchesOne({ byte, fits }: Part, found: number): boolean {
+  return byte === NO_BYTE ? fits === null || fits[found] === 1 : byte === found;
 }
 
-function parse(pattern: ByteString): (Any | Single)[] {
-  const parts: (Any | Single)[] = [];
+function parse(pattern: ByteString): Part[] {
+  const parts: Part[] = [];
   let at = 0;
   while (at < pattern.length) {
     const character = pattern[at] as string;
@@ -97,7 +97,7 @@ function parse(pattern: ByteString): (Any | Single)[] {
       at = parseClass(pattern, at + 1, parts);
     } else {
       if (character === '\\' && at + 1 < pattern.length) at++;
-      parts.push({ literal: pattern[at] as string, fits: null });
+      parts.push({ byte: pattern.charCodeAt(at), fits: null });
       at++;
     }
   }
@@ -105,7 +105,7 @@ function parse(pattern: ByteString): (Any | Single)[] {
 }
 
 /** As in Redis, a class without `]` ends with the pattern. Returns the position after the class. */
-function parseClass(pattern: ByteString, begin: number, parts: (Any | Single)[]): number {
+function parseClass(pattern: ByteString, begin: number, parts: Part[]): number {
   let at = begin;
   const negated = pattern[at] === '^';
   if (negated) at++;
@@ -124,6 +124,6 @@ function parseClass(pattern: ByteString, begin: number, parts: (Any | Single)[])
     }
   }
   if (negated) for (let byte = 0; byte < 256; byte++) fits[byte] = 1 - (fits[byte] as number);
-  parts.push({ literal: null, fits });
+  parts.push({ byte: NO_BYTE, fits });
   return at + 1;
 }

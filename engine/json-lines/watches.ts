@@ -71,6 +71,8 @@ const LOOKS_MAX = 100_000;
 /** Sending an event takes as long as so many looks, and so many more for each KiB: a call sends some 5 MiB. */
 const LOOKS_PER_EVENT = 10;
 const LOOKS_PER_KIB = 20;
+/** Comparing so many bytes of a key takes as long as one more look. */
+const COMPARED_BYTES_PER_LOOK = 32;
 const PROGRESS_INTERVAL_MS = 5000;
 
 export class Watches {
@@ -235,9 +237,11 @@ export class Watches {
     let at = Math.max(watcher.position, history.begin);
     for (; at < history.end && room > 0; at++) {
       if (pass.looksLeft <= 0 && held?.revision !== history.revisionAt(at)) break;
-      pass.looksLeft--;
       const { key, request, nextRevision: revision } = watcher;
-      if (!history.concerns(at, { key, isPrefix: request.isPrefix, revision })) continue;
+      const { comparedBytes } = history;
+      const isWanted = history.concerns(at, { key, isPrefix: request.isPrefix, revision });
+      pass.looksLeft -= 1 + Math.floor((history.comparedBytes - comparedBytes) / COMPARED_BYTES_PER_LOOK);
+      if (!isWanted) continue;
       const change = lines.changeAt(at);
       if (held !== null) sendChange(held, held.revision === change.revision);
       held = room > 0 ? change : null;

@@ -62,6 +62,7 @@ export class ChangeHistory implements ChangeListener {
   #head = 0;
   /** Position of the next change: the number of all changes so far. */
   #end = 0;
+  #comparedBytes = 0;
   #bytes = 0;
   #lowestRevision = 1;
   readonly #fields = emptyFields();
@@ -180,10 +181,15 @@ export class ChangeHistory implements ChangeListener {
     if (page.bytes[offset] === Type.flush) return true;
     const length = fields.keyEnd - fields.keyStart;
     if (isPrefix ? length < key.length : length !== key.length) return false;
-    for (let at = 0; at < key.length; at++) {
-      if (page.bytes[fields.keyStart + at] !== key[at]) return false;
-    }
-    return true;
+    let same = 0;
+    while (same < key.length && page.bytes[fields.keyStart + same] === key[same]) same++;
+    this.#comparedBytes += same;
+    return same === key.length;
+  }
+
+  /** Bytes of keys that `concerns` has compared so far: long keys that begin alike take time. */
+  get comparedBytes(): number {
+    return this.#comparedBytes;
   }
 
   /** Forgets the oldest changes until the rest fits `bytesMax`. Called between entries. */

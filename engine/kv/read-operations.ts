@@ -9,8 +9,8 @@ import { keysPage } from './scan.ts';
 /** Bytes of one page of keys. Never change it: sessions remember results, which must be the same on all nodes. */
 const KEYS_BYTES_MAX = 8 * 1024 * 1024;
 
-/** Passing a key that has ended is as much work as reading so many bytes. [K9] */
-const PASSED_BYTES = 256;
+/** Passing a key, whether it has ended or not, is as much work as reading so many bytes. [K9] */
+const PASSED_BYTES = 512;
 
 export function executeRead(store: KeyStore, operation: ReadOperation): OperationResult {
   switch (operation.type) {

@@ -38,8 +38,8 @@ function* keysOf(
     if (address === NO_ADDRESS) return;
     const key = records.keyAt(address);
     if (end !== null && key >= end) return;
+    passed?.(key);
     if (!records.hasEnded(address, time)) yield [key, address];
-    else passed?.(key);
     position = records.next(position);
   }
 }
@@ -49,12 +49,19 @@ export interface PageBounds {
   bytesMax: number;
   /** The replicated time: keys that have ended by then are left out. */
   time: number;
-  /** Told of each of those on the way. */
+  /** Told of each key on the way, those too. */
   passed?: (key: ByteString) => void;
 }
 
 /** A page for which keys are chosen looks at no more keys than this. When few are chosen, it has fewer items than asked for. */
 const WALKED_KEYS_MAX = 4096;
+/** And at no more bytes of keys. */
+const WALKED_BYTES_MAX = 1024 * 1024;
+
+/** Which share of what a page may look at one key is. */
+function shareOf(key: ByteString): number {
+  return Math.max(1 / WALKED_KEYS_MAX, key.length / WALKED_BYTES_MAX);
+}
 
 /**
  * Keys and values of the range in byte order, up to `range.limit` items and `bytesMax`; with `accepts` only some of them.
@@ -66,14 +73,14 @@ export function scanPage(
   bounds: PageBounds,
   accepts: ((key: ByteString) => boolean) | null = null,
 ): ScanPage {
-  const walkedMax = accepts === null ? Number.POSITIVE_INFINITY : WALKED_KEYS_MAX;
+  const walkedMax = accepts === null ? Number.POSITIVE_INFINITY : 1;
   const items: ScanItem[] = [];
   let last: ByteString | null = null;
   let bytes = 0;
   let walked = 0;
   for (const [key, address] of keysOf(records, range, bounds)) {
     if (last !== null && (items.length >= range.limit || walked >= walkedMax)) return { items, next: last };
-    walked++;
+    walked += shareOf(key);
     if (accepts === null || accepts(key)) {
       const record = records.recordAt(address);
       bytes += key.length + record.value.length;
@@ -124,15 +131,14 @@ export function walkKeys(
   let bytes = 0;
   let walked = 0;
   const take = (address: Address): void => {
-    walked++;
-    if (records.hasEnded(address, time)) return;
     const key = records.keyAt(address);
-    if (!accepts(key)) return;
+    walked += shareOf(key);
+    if (records.hasEnded(address, time) || !accepts(key)) return;
     keys.push(key);
     bytes += key.length;
   };
   let next: number | null = place;
   do next = records.scan(next, take);
-  while (next !== null && keys.length < countMax && bytes < bytesMax && walked < WALKED_KEYS_MAX);
+  while (next !== null && keys.length < countMax && bytes < bytesMax && walked < 1);
   return { keys, next };
 }

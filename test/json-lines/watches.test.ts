@@ -270,6 +270,16 @@ describe('[K10] a watch', () => {
     expect(connections.map((connection) => connection.take().length)).toEqual([20, 20]);
   });
 
+  test('with a long prefix looks at fewer keys a turn when they begin like it', () => {
+    const { keyspace, watches, set, ask } = open({ looksMax: 1000 });
+    const prefix = 'p'.repeat(3200);
+    ask(new Connection(), { command: 'watch', prefix: `${prefix}w` });
+    for (let at = 0; at < 100; at++) set(`${prefix}k${at}`, '');
+    const looks = vi.spyOn(keyspace.history as ChangeHistory, 'concerns');
+    watches.sendChanges();
+    expect(looks).toHaveBeenCalledTimes(10);
+  });
+
   test('of one connection waits no longer than the others of it', () => {
     const { watches, set, ask } = open({ looksMax: 100, watchesPerConnectionMax: 5 });
     const connection = new Connection();

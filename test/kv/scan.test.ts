@@ -91,3 +91,14 @@ test('a scan that chooses keys finds all of them in order, in pages that end bef
   const none = keyspace.scan({ prefix: '', start: '', end: null, after: null, limit: 3 }, () => false);
   expect(none).toEqual({ items: [], next: '04095' });
 });
+
+test('a page for a pattern looks at few keys when they are long', () => {
+  const { keyspace, put } = open();
+  put(Array.from({ length: 100 }, (_, at) => `${'p'.repeat(60_000)}${at}`));
+  let looks = 0;
+  const accepts = () => ++looks < 0;
+  const range = { prefix: '', start: '', end: null, after: null, limit: 1000 };
+  expect(keyspace.scan(range, accepts).next).not.toBeNull();
+  expect(keyspace.walk({ place: 0, countMax: 1000, accepts }).next).not.toBeNull();
+  expect(looks).toBeLessThan(60);
+});

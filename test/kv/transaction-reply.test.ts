@@ -77,7 +77,10 @@ it('[K9] nor empty the store or count off keys hundreds of thousands of times', 
   expect(machine.keyspace.status().keys).toBe(1000);
 });
 
-it('[K9] nor pass keys that have ended millions of times', () => {
+it.each([
+  ['have ended', 1000],
+  ['are there', 0],
+])('[K9] nor pass keys that %s millions of times', (_which, laterMs) => {
   const machine = new Machine();
   const expiry = { type: 'after', ms: 10 } as const;
   const items = Array.from({ length: 2000 }, (_, at) => ({
@@ -87,8 +90,8 @@ it('[K9] nor pass keys that have ended millions of times', () => {
     expiry,
   }));
   machine.at(1000).apply({ type: 'bulkSetWith', ifAllAbsent: false, items });
-  machine.time += 1000;
-  const range = { prefix: 'k', start: '', end: null, after: null, limit: 10 };
+  machine.time += laterMs;
+  const range = { prefix: 'k', start: '', end: null, after: null, limit: 2000 };
   const walks = Array.from({ length: 1000 }, (): Operation => ({ type: 'keys', range }));
   expect(machine.apply(txn([mark, ...walks]))).toMatchObject({ type: 'failed', code: 'TOO_LARGE' });
 });
