@@ -25,6 +25,10 @@ import {
   WATCH_OPTIONS,
 } from './options.ts';
 
+/** Of a transaction, between semicolons. */
+const PARTS_MAX = 25_000;
+const INT64_CHARS_MAX = String(-(2n ** 63n)).length;
+
 export function parseOperations(help: CommandHelp, words: readonly Word[]): TransactionOperation[] {
   const { name } = help;
   if (isKeyOperation(name)) return parseKeyOperation(help, name, words);
@@ -37,6 +41,7 @@ export function parseOperations(help: CommandHelp, words: readonly Word[]): Tran
     case 'incr': {
       checkCount(help, words, 1, 2);
       const by = words[1]?.text ?? '1';
+      if (by.length > INT64_CHARS_MAX) wrongArguments(help, 'A step is a whole number of at most 64 bits.');
       if (!/^[+-]?\d+$/.test(by)) wrongArguments(help, `"${by}" is not a whole number.`);
       return [{ command: 'incr', key: textOf(help, words[0]), by: BigInt(by) }];
     }
@@ -154,6 +159,11 @@ export function parseWatch(help: CommandHelp, words: readonly Word[]): ConsoleCo
 
 /** Parses `[if CONDITION and CONDITION …] then OPERATION; OPERATION … [else OPERATION; …]`. */
 export function parseTransaction(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  const parts = words.reduce(
+    (sum, { text, quoted }) => sum + (quoted ? 0 : text.split(';', PARTS_MAX).length - 1),
+    1,
+  );
+  if (parts >= PARTS_MAX) wrongArguments(help, `A transaction has fewer than ${PARTS_MAX} parts here.`);
   const tokens = words.flatMap(splitSemicolons);
   const clauses = new Map<string, Word[]>();
   let clause: Word[] | null = null;

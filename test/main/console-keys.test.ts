@@ -23,3 +23,17 @@ test('keys that come in several pages are listed up to the limit', async () => {
     '2 keys, and there are more: scan k --limit 20',
   ]);
 });
+
+test('of many long values only so many are read as fit an answer', async () => {
+  let reads = 0;
+  const value = new Uint8Array(1024 * 1024).fill(0xab);
+  const run = async () => {
+    reads++;
+    return { error: null, success: null, length: null, revision: 1, value, receipt: null };
+  };
+  const operations = Array.from({ length: 200 }, () => ({ command: 'get', key: 'k' }) as const);
+  const { lines } = await answerKeyCommand({ run } as unknown as Client, { type: 'operations', operations });
+  expect(reads).toBe(4);
+  expect(lines[0]?.text.slice(0, 16)).toBe('get k: "\\xab\\xab');
+  expect(lines.at(-1)?.text).toBe('4 of 200 keys: these are all that fit here');
+});

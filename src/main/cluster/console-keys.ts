@@ -13,6 +13,13 @@ import type { TransactionResult } from '../../../engine/json-lines/client-result
 import { type Answer, shownKey, shownValue } from './console-values.ts';
 
 const KEY_TYPES = ['operations', 'txn', 'scan', 'ping'] as const;
+/** Nothing more is read for an answer that is so long. */
+const ANSWER_CHARS_MAX = 8 * 1024 * 1024;
+const ALL_THAT_FIT = 'these are all that fit here';
+/** Of the keys of one `get`. */
+const READS_AT_ONCE = 4;
+/** Of a scan: well below what a node gives at once. */
+const PAGE_KEYS = 1000;
 
 export type KeyCommand = Extract<ConsoleCommand, { type: (typeof KEY_TYPES)[number] }>;
 
@@ -23,7 +30,9 @@ export function isKeyCommand(command: ConsoleCommand): command is KeyCommand {
 export async function answerKeyCommand(client: Client, command: KeyCommand): Promise<Answer> {
   switch (command.type) {
     case 'operations':
-      return answerOperations(client, command.operations);
+      return command.operations.length > 1 && command.operations[0]?.command === 'get'
+        ? readValues(client, command.operations)
+        : answerOperations(client, command.operations);
     case 'txn':
       return answerTransaction(client, command.request);
     case 'scan':
@@ -48,6 +57,26 @@ async function answerOperations(
   return { ok, lines, receipt: results.at(-1)?.receipt ?? null };
 }
 
+/** A few at a time: how long the values are shows only when they come. */
+async function readValues(client: Client, reads: readonly TransactionOperation[]): Promise<Answer> {
+  const answer: Answer = { lines: [], receipt: null };
+  let chars = 0;
+  for (let from = 0; from < reads.length; from += READS_AT_ONCE) {
+    if (chars >= ANSWER_CHARS_MAX) {
+      answer.lines.push({ tone: 'note', text: `${from} of ${reads.length} keys: ${ALL_THAT_FIT}` });
+      break;
+    }
+    const some = reads.slice(from, from + READS_AT_ONCE);
+    for (const [at, result] of (await Promise.all(some.map((read) => client.run(read)))).entries()) {
+      const line = lineOf(some[at], result);
+      chars += line.text.length;
+      answer.lines.push(line);
+      answer.receipt = result.receipt;
+    }
+  }
+  return answer;
+}
+
 async function answerTransaction(client: Client, request: TransactionRequest): Promise<Answer> {
   const { succeeded, results, receipt } = await client.txn(request);
   const done = (succeeded ? request.success : request.failure) ?? [];
@@ -64,9 +93,6 @@ function lineOf(operation: TransactionOperation | undefined, result: Transaction
   return { tone: 'table', text: `${name}${of}: ${resultLine(result, shownValue, operation).text}` };
 }
 
-/** More is not sent to a window at once. */
-const SCANNED_CHARS_MAX = 8 * 1024 * 1024;
-
 async function scanKeys(
   client: Client,
   { type: _type, ...range }: Extract<KeyCommand, { type: 'scan' }>,
@@ -75,17 +101,21 @@ async function scanKeys(
   const lines: ConsoleLine[] = [];
   let chars = 0;
   for (let cursor: string | undefined; ; ) {
-    const page = await client.scanPage({ ...range, cursor, limit: limit - lines.length });
+    const page = await client.scanPage({
+      ...range,
+      cursor,
+      limit: Math.min(limit - lines.length, PAGE_KEYS),
+    });
     for (const { key, value } of page.items) {
       const text = `${shownKey(key)}  ${shownValue(value)}`;
       lines.push({ tone: 'table', text });
       chars += text.length;
     }
-    if (page.cursor !== null && lines.length < limit && chars < SCANNED_CHARS_MAX) {
+    if (page.cursor !== null && lines.length < limit && chars < ANSWER_CHARS_MAX) {
       cursor = page.cursor;
       continue;
     }
-    const way = lines.length < limit ? 'these are all that fit here' : `scan ${prefix} --limit ${limit * 10}`;
+    const way = lines.length < limit ? ALL_THAT_FIT : `scan ${prefix} --limit ${limit * 10}`;
     const more = page.cursor === null ? '' : `, and there are more: ${way}`;
     lines.push({ tone: 'note', text: `${counted(lines.length, 'key')}${more}` });
     return { lines, receipt: page.receipt };

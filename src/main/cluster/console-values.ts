@@ -16,9 +16,18 @@ export function shownValue(value: ReplyValue): string {
   return value instanceof JsonText ? value.text : JSON.stringify(value);
 }
 
+const HEX_DIGITS = '0123456789abcdef';
+
 /** As redis-cli shows bytes: `"\\xff\\x00"`. */
 function bytesText(bytes: Uint8Array): string {
-  return `"${Array.from(bytes, (byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('')}"`;
+  // Without a string for each byte: there may be millions.
+  const text = Buffer.alloc(4 * bytes.length, '\\x00');
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes[at] as number;
+    text[4 * at + 2] = HEX_DIGITS.charCodeAt(byte >> 4);
+    text[4 * at + 3] = HEX_DIGITS.charCodeAt(byte & 15);
+  }
+  return `"${text.toString('latin1')}"`;
 }
 
 /** Quoted when it could be taken for something else. */
