@@ -163,8 +163,7 @@ export async function openClusterFolder({
   const lock = await takeFolder(root, wayOut);
   try {
     const nodeDir = (nodeId: NodeId) => join(root, `n${nodeId}`);
-    const isEmpty = (nodeId: NodeId) =>
-      !existsSync(nodeDir(nodeId)) || readdirSync(nodeDir(nodeId)).length === 0;
+    const isEmpty = (nodeId: NodeId) => isEmptyFolder(nodeDir(nodeId));
     const found = readClusterFile(root);
     const engine = found === null ? (wanted ?? 'quorumlab') : (found.engine ?? 'quorumlab');
     if (wanted !== undefined && wanted !== engine) {
@@ -249,6 +248,15 @@ export async function openClusterFolder({
   }
 }
 
+/** What cannot be looked into is not empty: its node will say what is wrong with it, and the others start. */
+function isEmptyFolder(path: string): boolean {
+  try {
+    return readdirSync(path).length === 0;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT';
+  }
+}
+
 async function takeFolder(root: string, wayOut: string): Promise<FolderLock> {
   await makeFolder(root).catch((error: Error) => {
     throw new Error(`The folder ${root} cannot be made (${error.message}). Choose another: ${wayOut}.`);
@@ -304,7 +312,7 @@ function readClusterFile(root: string): ClusterFile | null {
   )
     return copy;
   if (file === null) return null;
-  throw new Error(`${join(root, CLUSTER_FILE)} cannot be understood. ${WITHOUT_CLUSTER_FILE}`);
+  throw new Error(`${join(root, CLUSTER_FILE)} cannot be read or understood. ${WITHOUT_CLUSTER_FILE}`);
 }
 
 function readOne(path: string): ClusterFile | 'damaged' | null {
@@ -313,8 +321,7 @@ function readOne(path: string): ClusterFile | 'damaged' | null {
     text = readFileSync(path, 'utf8');
   } catch (error) {
     // Without `instanceof Error`, which is false for the system's errors when jest runs this.
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw error;
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? null : 'damaged';
   }
   try {
     return z.union([clusterFile, firstClusterFile]).parse(parseChecked(text));

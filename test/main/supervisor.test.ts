@@ -409,7 +409,7 @@ describe('the folder', () => {
     await folder.close();
     writeFileSync(join(folder.path, 'cluster.json'), '{"version":');
     await expect(openClusterFolder({ path: folder.path, wayOut: ANOTHER_FOLDER })).rejects.toThrow(
-      /cluster\.json cannot be understood.*away/,
+      /cluster\.json cannot be read or understood.*away/,
     );
     rmSync(join(folder.path, 'cluster.json'));
     folder = await openClusterFolder({ path: folder.path, wayOut: ANOTHER_FOLDER });
