@@ -182,3 +182,14 @@ it('statuses without news wait longer than those with', () => {
   };
   expect([1, 2].map(() => sentAfterMs(status(1, { role: 'leader' })))).toEqual([150, 300]);
 });
+
+it('of statuses without news a window gets the last of each node, and the tape all', () => {
+  const shown: ClusterBatch[] = [];
+  recorder.subscribeWindow((batch) => shown.push(batch));
+  for (let round = 0; round < 2; round++) {
+    for (const nodeId of [1, 2, 1, 2]) recorder.add(status(nodeId, { role: 'leader' }));
+    recorder.flush();
+  }
+  expect(batches.map(({ items }) => items.length)).toEqual([4, 4]);
+  expect(shown.map(({ items }) => items.length)).toEqual([4, 2]);
+});

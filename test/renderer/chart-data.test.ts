@@ -103,5 +103,5 @@ test('charts stand still for longer the longer nothing happens, and move at once
     shown = restingSamples(shown, { samples, feed: [] });
     return shown.samples === samples;
   });
-  expect(drawnAt).toEqual([0, 1, 2, 3, 4, 5, 10, 20, 40, 80, 140, 200, 201]);
+  expect(drawnAt).toEqual([0, 1, 2, 3, 4, 5, 20, 80, 140, 200, 201]);
 });

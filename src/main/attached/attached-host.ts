@@ -67,7 +67,7 @@ export async function createAttachedHost({
   return {
     info,
     call: async (channel, argument) => answerCall(handlers, channel, argument, NOT_OURS),
-    onBatch: (listener) => recorder.subscribe(listener),
+    onBatch: (listener) => recorder.subscribeWindow(listener),
     close: () => {
       closing ??= close();
       return closing;

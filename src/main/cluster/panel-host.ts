@@ -85,7 +85,7 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
       return answerCall(handlers, channel, argument);
     },
     rehearse: (lesson, tell) => parts.lessons.rehearse(lesson, tell),
-    onBatch: (listener) => parts.recorder.subscribe(listener),
+    onBatch: (listener) => parts.recorder.subscribeWindow(listener),
     close: () => {
       closing ??= closeAll(parts, folder);
       return closing;

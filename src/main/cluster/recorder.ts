@@ -27,7 +27,7 @@ export interface RecorderOptions {
 export class Recorder {
   readonly #now: () => number;
   readonly #sampler = new RateSampler();
-  readonly #listeners = new Set<(batch: ClusterBatch) => void>();
+  readonly #listeners = new Set<(batch: ClusterBatch, hasNews: boolean) => void>();
   #view: ClusterView;
   #items: ClusterItem[] = [];
   #eventsCount = 0;
@@ -51,6 +51,15 @@ export class Recorder {
 
   /** Returns the unsubscribe. */
   subscribe(listener: (batch: ClusterBatch) => void): () => void {
+    return this.#listen((batch) => listener(batch));
+  }
+
+  /** The same for a window: of a batch without news it needs only the last status of each node. */
+  subscribeWindow(listener: (batch: ClusterBatch) => void): () => void {
+    return this.#listen((batch, hasNews) => listener(hasNews ? batch : withLastStatuses(batch)));
+  }
+
+  #listen(listener: (batch: ClusterBatch, hasNews: boolean) => void): () => void {
     this.#listeners.add(listener);
     return () => {
       this.#listeners.delete(listener);
@@ -108,7 +117,8 @@ export class Recorder {
     this.#eventsCount = 0;
     this.#dropped = 0;
     this.#view = reduceBatch(this.#view, batch);
-    for (const listener of [...this.#listeners]) listener(batch);
+    const hasNews = this.#frameDelayMs < NO_NEWS_MS;
+    for (const listener of [...this.#listeners]) listener(batch, hasNews);
   }
 
   close(): void {
@@ -129,4 +139,12 @@ export class Recorder {
     const sample = this.#sampler.sample(this.#view, this.#now());
     if (sample !== null) this.add({ type: 'sample', sample });
   }
+}
+
+function withLastStatuses(batch: ClusterBatch): ClusterBatch {
+  const last = new Map(
+    batch.items.flatMap((item) => (item.type === 'status' ? [[item.status.nodeId, item]] : [])),
+  );
+  const items = batch.items.filter((item) => item.type !== 'status' || last.get(item.status.nodeId) === item);
+  return { ...batch, items };
 }

@@ -6,6 +6,8 @@ import { useCluster } from '../store/panel-context.tsx';
 
 /** After so long without anything. */
 const QUIET_MS = 5000;
+/** Of the time since anything happened. */
+const STILL_SHARE = 0.75;
 const STILL_MS_MAX = 60_000;
 
 export interface ShownSamples {
@@ -23,7 +25,7 @@ export function restingSamples(
   const [now, shownAt] = [samples.at(-1)?.at ?? 0, shown.samples.at(-1)?.at ?? 0];
   const busyAt = Math.max(samples.findLast(isBusy)?.at ?? samples[0]?.at ?? now, feed.at(-1)?.at ?? 0);
   const isResting = now - busyAt >= QUIET_MS;
-  const canWait = shownAt <= now && now - shownAt < Math.min((now - busyAt) / 2, STILL_MS_MAX);
+  const canWait = shownAt <= now && now - shownAt < Math.min((now - busyAt) * STILL_SHARE, STILL_MS_MAX);
   return isResting && shown.isResting && canWait ? shown : { samples, isResting };
 }
 
