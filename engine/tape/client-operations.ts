@@ -30,6 +30,12 @@ export class ClientLines {
   }
 }
 
+/** Of all lines of clients on a tape, in order. `startedAt`: from the tape's header. */
+export function operationsOfLines(lines: readonly TapeLine[], startedAt: number): ClientOperation[] {
+  const clients = new ClientLines();
+  return [...lines.flatMap((line) => clients.add(line, startedAt + line.t) ?? []), ...clients.unanswered()];
+}
+
 function operationOf(call: Fields, from: number, end: { reply: Fields; at: number } | null): ClientOperation {
   const outcome = OUTCOMES[String(end?.reply.type)] ?? 'unknown';
   return {

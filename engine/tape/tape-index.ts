@@ -3,6 +3,7 @@
 
 import { ChosenOperations, ClientLines } from './client-operations.ts';
 import { NodeJudges } from './judges/judge-tape.ts';
+import { type ClientsVerdict, RecordedClients } from './judges/recorded-clients.ts';
 import { type Outline, OutlineBuilder } from './outline.ts';
 import type { ClusterItem, ClusterView, Judgement, LessonView } from './picture.ts';
 import { reduceBatch } from './reduce.ts';
@@ -38,6 +39,7 @@ export class TapeIndex {
   readonly #clients = new ClientLines();
   readonly #operations = new ChosenOperations();
   readonly #judges = new NodeJudges();
+  readonly #recordedClients = new RecordedClients();
   #rows = 0;
   #characters = 0;
   #latest = Number.NEGATIVE_INFINITY;
@@ -45,7 +47,7 @@ export class TapeIndex {
   isOrdered = true;
   /** The last lesson on the tape, as it was at its end. */
   lesson: LessonView | null = null;
-  /** The first rule that its nodes have broken. What clients saw is not judged here: that needs the whole history. */
+  /** The first rule that its nodes have broken. For what clients saw there is `judgeClients`. */
   broken: Judgement['broken'] = null;
 
   /** `startedAt`: of a tape that does not say when it began, in milliseconds since 1970. `told`: hears every item. */
@@ -77,6 +79,7 @@ export class TapeIndex {
       if (item.type === 'lesson' && item.lesson !== null) this.lesson = item.lesson;
       this.#waiting.push(item);
     }
+    this.#recordedClients.add(parsed);
     this.broken ??= this.#judges.checkAt(line, at);
     if (this.#waiting.length >= ITEMS_MAX) this.#picture();
     return place;
@@ -94,6 +97,11 @@ export class TapeIndex {
     const outline = this.#outline?.outline() ?? { from: 0, to: 0, spans: [], marks: [], gaps: [] };
     const operations = [...this.#operations.all(), ...this.#clients.unanswered()];
     return { ...outline, operations, to: Math.max(outline.from, this.#latest) };
+  }
+
+  /** After the last row. */
+  judgeClients(): ClientsVerdict {
+    return this.#recordedClients.verdict(this.header());
   }
 
   /** The picture at its end; null for an empty tape. */

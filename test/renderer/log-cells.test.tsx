@@ -86,6 +86,7 @@ async function openEntries({ tape }: Awaited<ReturnType<typeof openPanel>>, entr
       all,
       lesson: null,
       broken: null,
+      clients: null,
       verdict: null,
       names: new Map(),
       outline: async () => all,

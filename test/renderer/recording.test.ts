@@ -265,3 +265,38 @@ test('a recording that nobody has judged is judged as it is opened', async () =>
   const recording = await openRecording(new Blob(lines.map((line) => `${JSON.stringify(line)}\n`)), 'two');
   expect(recording?.broken).toMatchObject({ rule: 'oneLeaderATerm', from: 1000, to: 1050 });
 });
+
+const clientRows = (read: number | null) => [
+  '{"t":3,"process":"c1","type":"invoke","f":"write","key":"x","value":1}',
+  '{"t":4,"process":"c1","type":"ok"}',
+  '{"t":5,"process":"c2","type":"invoke","f":"read","key":"y"}',
+  '{"t":6,"process":"c2","type":"ok","value":null}',
+  '{"t":7,"process":"c2","type":"invoke","f":"read","key":"x"}',
+  `{"t":8,"process":"c2","type":"ok","value":${read}}`,
+];
+
+test('what its clients saw is judged, and it opens at what no order explains', async () => {
+  const sound = await openRecording(fileOf(HEADER, ...clientRows(1)), 'sound');
+  expect(sound).toMatchObject({ clients: { result: 'ok', operations: 3 }, broken: null, verdict: null });
+  const stale = await openRecording(fileOf(HEADER, ...clientRows(null)), 'stale');
+  expect(stale?.broken).toMatchObject({ rule: 'linearizable', from: 5003, to: 5008 });
+  expect(stale?.all.operations?.map(({ isWitness }) => isWitness)).toEqual([true, false, true]);
+});
+
+test('clients that cannot be judged here are said to be so, and the recording plays all the same', async () => {
+  const clientsOf = async (rows: string[]) =>
+    (await openRecording(fileOf(HEADER, rows.join('\n')), 'x'))?.clients;
+  expect(await clientsOf(ROWS)).toMatchObject({ result: 'notSeen' });
+  expect(await clientsOf(clientRows(1).slice(1))).toMatchObject({
+    result: 'undecided',
+    reason: expect.stringContaining('line 2'),
+  });
+  const many = Array.from(
+    { length: 60_001 },
+    (_, process) => `{"process":${process},"type":"invoke","f":"read"}`,
+  );
+  expect(await clientsOf(many)).toMatchObject({
+    result: 'undecided',
+    reason: expect.stringContaining('too many'),
+  });
+});

@@ -9,7 +9,9 @@ export async function playPageTape(pageTape: PageTape, { tape, ui, actions }: Pa
   const failed = (failure: string) => tape.store.setState({ failure });
   try {
     await actions.openRecording(await pageTape.file());
-    if (tape.store.getState().recording === null) failed('It may have been damaged on its way here.');
+    const { recording } = tape.store.getState();
+    if (recording === null) failed('It may have been damaged on its way here.');
+    else document.title = `${recording.title} – Quorumlab`;
   } catch (error) {
     failed(error instanceof Error ? error.message : String(error));
   }

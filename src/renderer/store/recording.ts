@@ -1,5 +1,7 @@
 // A tape in a file that somebody opened. The file stays where it is: what is looked at is read from it.
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { operationsOfLines } from '../../../engine/tape/client-operations.ts';
+import type { ClientsVerdict } from '../../../engine/tape/judges/recorded-clients.ts';
 import type { Outline } from '../../../engine/tape/outline.ts';
 import type { ClusterView, Judgement, LessonView } from '../../../engine/tape/picture.ts';
 import { TapeIndex, type TapePlace } from '../../../engine/tape/tape-index.ts';
@@ -30,7 +32,9 @@ export interface Recording extends TapeSource {
   /** The promise that was broken in it. */
   broken: Judgement['broken'];
   names: ReadonlyMap<NodeId, string>;
-  /** What `quorumlab check` says, if it has made this. `shows`: in milliseconds since 1970. */
+  /** What came of judging the lines of its clients. Null when `quorumlab check` has done that. */
+  clients: Omit<ClientsVerdict, 'shown'> | null;
+  /** What `quorumlab check` says, if it has made this, or the violation of `clients`. `shows`: in milliseconds since 1970. */
   verdict: TapeVerdict | null;
 }
 
@@ -73,15 +77,23 @@ export async function openRecording(
   if (!isRead) return null;
   const header = index.header();
   if (!index.isOrdered) return await openRecording(sorted(await file.text()), name, goOn);
-  const all = index.outline();
+  const clients = header.verdict === undefined ? index.judgeClients() : null;
+  const witnessed = clients?.shown && {
+    operations: operationsOfLines(clients.shown.lines, header.startedAt),
+  };
+  const all = { ...index.outline(), ...witnessed };
   const end = index.end();
   const tape = { file, header, places, outline: all };
-  const verdict = verdictOf(header);
+  const verdict = sinceEpoch(header.verdict ?? violationOf(clients), header);
+  const [ofNodes, ofClients] = [index.broken, brokenIn(verdict)];
+  const first =
+    clients !== null && ofNodes !== null && ofNodes.to <= (ofClients?.to ?? ofNodes.to) ? ofNodes : ofClients;
   return {
     title: header.title ?? name.replace(/(\.tape)?\.\w+(\.gz)?$/, ''),
     all,
     lesson: index.lesson,
-    broken: end?.judgement?.broken ?? brokenIn(verdict) ?? index.broken,
+    broken: end?.judgement?.broken ?? first ?? ofNodes,
+    clients: clients && { result: clients.result, operations: clients.operations, reason: clients.reason },
     names: namesOf(header, end),
     verdict,
     outline: async () => all,
@@ -89,8 +101,14 @@ export async function openRecording(
   };
 }
 
-function verdictOf({ verdict, startedAt }: TapeHeader): TapeVerdict | null {
-  if (verdict?.shows === undefined) return verdict ?? null;
+function violationOf(clients: ClientsVerdict | null): TapeVerdict | null {
+  if (clients?.shown == null) return null;
+  const { from, to } = clients.shown;
+  return { result: 'violation', reason: clients.reason, shows: { from, to }, isTimed: true };
+}
+
+function sinceEpoch(verdict: TapeVerdict | null, { startedAt }: TapeHeader): TapeVerdict | null {
+  if (verdict?.shows === undefined) return verdict;
   const { from, to } = verdict.shows;
   return { ...verdict, shows: { from: startedAt + from, to: startedAt + to } };
 }

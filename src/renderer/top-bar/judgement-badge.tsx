@@ -1,5 +1,5 @@
 // Shows whether the cluster has broken a promise of Raft so far. A click on a broken one shows the moment.
-import { ShieldAlert, ShieldCheck } from 'lucide-react';
+import { Shield, ShieldAlert, ShieldCheck } from 'lucide-react';
 import { useRef } from 'react';
 import type { Judgement } from '../../../engine/tape/picture.ts';
 import { count, shortCount } from '../model/figures.ts';
@@ -18,13 +18,41 @@ export function JudgementBadge() {
   if (isLive) live.current = judgement?.broken ?? null;
   const broken = judgement?.broken ?? (recording === null ? live.current : recording.broken);
   if (broken !== null) return <Alarm broken={broken} />;
-  if (judgement === null) return null;
-  const { operations } = judgement;
+  if (judgement !== null)
+    return <Linearizable operations={judgement.operations} whom="console, load and Kill the leader" />;
+  const clients = recording?.clients ?? null;
+  if (clients === null) return null;
+  if (clients.result === 'ok')
+    return <Linearizable operations={clients.operations} whom="the clients of this recording" />;
+  const way = clients.result === 'undecided' ? '; quorumlab tape judge says more' : '';
+  return (
+    <Lamp
+      label="Clients"
+      value="not judged"
+      what={`What clients saw is not judged: ${clients.reason}${way}`}
+      isGood={false}
+    />
+  );
+}
+
+function Linearizable({ operations, whom }: { operations: number; whom: string }) {
   const answers = `${count(operations)} ${operations === 1 ? 'answer' : 'answers'}`;
-  const what =
-    operations === 0
-      ? 'No answer was judged yet'
-      : `${answers} to console, load and Kill the leader: linearizable`;
+  const what = operations === 0 ? 'No answer was judged yet' : `${answers} to ${whom}: linearizable`;
+  const value = `${shortCount(operations)} ${operations === 1 ? 'op' : 'ops'}`;
+  return <Lamp label="Linearizable" value={value} what={what} isGood={operations > 0} />;
+}
+
+function Lamp({
+  label,
+  value,
+  what,
+  isGood,
+}: {
+  label: string;
+  value: string;
+  what: string;
+  isGood: boolean;
+}) {
   return (
     <output
       className="whitespace-nowrap"
@@ -33,13 +61,13 @@ export function JudgementBadge() {
     >
       <span className="sr-only">{what}</span>
       <span aria-hidden="true" className="block text-small leading-3.5 text-faint">
-        Linearizable
+        {label}
       </span>
       <span
         aria-hidden="true"
-        className={`flex items-center gap-1 leading-4.5 ${operations === 0 ? 'text-faint' : 'text-good'}`}
+        className={`flex items-center gap-1 leading-4.5 ${isGood ? 'text-good' : 'text-faint'}`}
       >
-        <ShieldCheck size={13} /> {shortCount(operations)} {operations === 1 ? 'op' : 'ops'}
+        {isGood ? <ShieldCheck size={13} /> : <Shield size={13} />} {value}
       </span>
     </output>
   );
