@@ -2,7 +2,9 @@
 // Health in words: what the top bar says, and that it never says more than the nodes did.
 
 import { expect, test } from 'vitest';
+import type { NodeStatus } from '../../engine/control/node-status.ts';
 import type { OutlineMark } from '../../engine/tape/outline.ts';
+import type { NodeView } from '../../engine/tape/picture.ts';
 import { currentLeader, healthOf } from '../../src/renderer/model/health.ts';
 import { faultsInForce } from '../../src/renderer/model/lasting-faults.ts';
 import { killed, processOf, progressOf, START, statusItem, viewAfter } from './sample-view.ts';
@@ -96,6 +98,19 @@ test('a follower that stays behind is catching up; one that is merely in flight 
 const cutFrom = (...peers: number[]) => ({
   disk: [],
   links: peers.map((peer) => ({ id: `l${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const),
+});
+
+test('a partition is named by its sides, not by its links', () => {
+  const apart = (nodeId: number) => statusItem(nodeId, { faults: cutFrom(1, 2, 3), alarms: ['noQuorum'] });
+  const three = viewAfter();
+  const nodes = [4, 5].map((nodeId) => {
+    const { status } = apart(nodeId) as { status: NodeStatus };
+    const [first] = three.nodes as [NodeView];
+    return { ...first, process: { ...first.process, nodeId }, status, links: status.faults.links };
+  });
+  expect(healthOf({ ...three, nodes: [...three.nodes, ...nodes] }).words).toBe(
+    'Degraded: split into n1, n2, n3 | n4, n5',
+  );
 });
 
 test('where waiting does not help, nobody is said to be electing, or merely degraded', () => {

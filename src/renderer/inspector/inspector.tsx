@@ -127,8 +127,8 @@ function NodeDetails({ node }: { node: NodeView }) {
       <RecoverySection node={node} />
       {status.etcd === undefined ? (
         <>
-          <HardStateSection raft={status.raft} />
-          <SoftStateSection raft={status.raft} />
+          <HardStateSection status={status} />
+          <SoftStateSection status={status} />
           {past || isForeign(status) ? null : <ProgressSection raft={status.raft} />}
           {isForeign(status) ? null : (
             <>

@@ -1,9 +1,10 @@
 // What the node's Raft says: hard state, soft state, and a leader's view of its followers.
-import type { FollowerProgress, RaftStatus } from '../../../engine/control/node-status.ts';
+import type { FollowerProgress, NodeStatus, RaftStatus } from '../../../engine/control/node-status.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { entriesBehind } from '../../../engine/tape/lag.ts';
 import { briefName, nodeName } from '../model/appearance.ts';
-import { bytes, count, listed, milliseconds, UNKNOWN } from '../model/figures.ts';
+import { bytes, count, listed, milliseconds, toldCount, UNKNOWN } from '../model/figures.ts';
 import { NodeTag } from '../parts/node-tag.tsx';
 import { useView } from '../store/panel-context.tsx';
 import { WhyLeader } from '../why/why-leader.tsx';
@@ -13,16 +14,21 @@ import { Facts, Section } from './section.tsx';
 /** Under load a follower is always some entries behind; only staying behind is worth a colour. */
 const LATE_MS = 250;
 
-export function HardStateSection({ raft }: { raft: RaftStatus }) {
+export function HardStateSection({ status }: { status: NodeStatus }) {
+  const { raft } = status;
+  const noVote = isForeign(status) ? UNKNOWN : 'nobody';
   return (
     <Section title="Hard state" aside={raft.hardStateSynced ? 'on disk' : 'waits for the disk'}>
       <Facts
         facts={[
           ['Term', count(raft.currentTerm)],
-          ['Voted for', raft.votedFor === 0 ? 'nobody' : briefName(raft.votedFor)],
+          ['Voted for', raft.votedFor === 0 ? noVote : briefName(raft.votedFor)],
           ['First index', count(raft.firstIndex)],
-          ['Last index', count(raft.lastIndex)],
-          ['Last term', raft.lastLogTerm === 0 && raft.lastIndex > 0 ? UNKNOWN : count(raft.lastLogTerm)],
+          ['Last index', toldCount(status, raft.lastIndex)],
+          [
+            'Last term',
+            raft.lastLogTerm === 0 && raft.lastIndex > 0 ? UNKNOWN : toldCount(status, raft.lastLogTerm),
+          ],
           ['Log cut at', raft.lastIncludedIndex === 0 ? 'not cut' : count(raft.lastIncludedIndex)],
         ]}
       />
@@ -30,7 +36,8 @@ export function HardStateSection({ raft }: { raft: RaftStatus }) {
   );
 }
 
-export function SoftStateSection({ raft }: { raft: RaftStatus }) {
+export function SoftStateSection({ status }: { status: NodeStatus }) {
+  const { raft } = status;
   const granted = raft.votes.filter((vote) => vote.granted).map((vote) => nodeName(vote.id));
   const campaigns = raft.role === 'candidate' || raft.role === 'preCandidate';
   return (
@@ -38,12 +45,9 @@ export function SoftStateSection({ raft }: { raft: RaftStatus }) {
       <Facts
         facts={[
           ['Leader', raft.leaderId === 0 ? 'unknown' : <LeaderOf key="leader" nodeId={raft.leaderId} />],
-          ['Commit', count(raft.commitIndex)],
+          ['Commit', toldCount(status, raft.commitIndex)],
           ['Timeout', raft.electionTimeoutMs === 0 ? UNKNOWN : milliseconds(raft.electionTimeoutMs)],
-          [
-            'Applied',
-            raft.lastApplied === 0 && raft.electionTimeoutMs === 0 ? UNKNOWN : count(raft.lastApplied),
-          ],
+          ['Applied', toldCount(status, raft.lastApplied)],
           ...(campaigns ? [['Votes', granted.length === 0 ? 'none yet' : listed(granted)] as const] : []),
           ...(raft.leadTransferee === 0 ? [] : [['Hands to', nodeName(raft.leadTransferee)] as const]),
         ]}

@@ -15,6 +15,7 @@ import { nodeName } from './appearance.ts';
 import { type Sentence, sentenceOf } from './event-sentences.ts';
 import { linkFaultWords } from './fault-words.ts';
 import { duration, listed, milliseconds } from './figures.ts';
+import { sidesWords } from './partition.ts';
 
 export type Headline = Pick<Sentence, 'text' | 'tone'>;
 
@@ -212,26 +213,13 @@ function faultHeadline({ faults, from, to }: Episode): Headline {
   return { text: `${what}. Over after ${spanWords(to - from)}`, tone: 'plain' };
 }
 
-/** The sides, as in `n1, n2 | n3, n4, n5`, where three or more links were cut, all between such sides, and nothing else was done. */
+/** Where links were cut between sides, and nothing else was done. */
 function partitionWords(faults: Episode['faults']): string | null {
   const links = faults.flatMap(({ nodeId, links: own }) => own.map((link) => ({ ...link, nodeId })));
   const isCut = links.every(({ effect, direction }) => effect.kind === 'cut' && direction === 'both');
   if (!isCut || faults.some(({ disk }) => disk.length > 0)) return null;
-  const cuts = new Set(links.flatMap(({ nodeId, peer }) => [`${nodeId} ${peer}`, `${peer} ${nodeId}`]));
-  const nodes = [...new Set(links.flatMap(({ nodeId, peer }) => [nodeId, peer]))].sort(
-    (left, right) => left - right,
-  );
-  const sides = new Set(
-    nodes.map((id) =>
-      nodes
-        .filter((other) => !cuts.has(`${id} ${other}`))
-        .map(nodeName)
-        .join(', '),
-    ),
-  );
-  // In a partition each node is on one side only.
-  const isPartition = cuts.size >= 6 && [...sides].join(', ').split(', ').length === nodes.length;
-  return isPartition ? `${[...sides].join(' | ')}: the links between are cut` : null;
+  const sides = sidesWords(links.map(({ nodeId, peer }) => [nodeId, peer]));
+  return sides && `${sides}: the links between are cut`;
 }
 
 function membersHeadline({ items, to }: Episode): Headline {

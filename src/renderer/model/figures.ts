@@ -1,4 +1,6 @@
 // Numbers as people read them. One precision rule for each unit, so that columns line up and never jump.
+import type { NodeStatus } from '../../../engine/control/node-status.ts';
+import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 
 const WHOLE = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
 
@@ -76,4 +78,9 @@ export function listed(words: readonly string[]): string {
 function threeFigures(value: number): string {
   if (value >= 100) return value.toFixed(0);
   return value >= 10 ? value.toFixed(1) : value.toFixed(2);
+}
+
+/** A figure of a node's status. What the tape of another program does not tell is 0 there. */
+export function toldCount(status: NodeStatus, value: number): string {
+  return value === 0 && isForeign(status) ? UNKNOWN : count(value);
 }

@@ -9,7 +9,8 @@ import { alarmSentence } from './alarm-words.ts';
 import { isDown, isUp, nodeName } from './appearance.ts';
 import { count, listed } from './figures.ts';
 import type { LastingFault } from './lasting-faults.ts';
-import { type LinkState, linkCondition, linkFaultsInWords, linkStates } from './links.ts';
+import { cutPairs, type LinkState, linkCondition, linkFaultsInWords, linkStates } from './links.ts';
+import { sidesWords } from './partition.ts';
 import { standstillOf } from './standstill.ts';
 
 export interface Health {
@@ -152,10 +153,13 @@ function troublesOf(nodes: readonly NodeView[]): string[] {
     nodes.filter(({ process }) => isCutOff(process.nodeId, links)).map(({ process }) => process.nodeId),
   );
   are([...isolated].map(nodeName), 'cut off');
+  const others = links.filter(({ a, b }) => !isolated.has(a) && !isolated.has(b));
+  const sides = sidesWords(cutPairs(others));
+  if (sides !== null) troubles.push(`split into ${sides}`);
   for (const { process, status } of nodes) {
     for (const alarm of status?.alarms ?? []) {
       // A node that is cut off hears no leader anyway.
-      if (alarm === 'noQuorum' && isolated.has(process.nodeId)) continue;
+      if (alarm === 'noQuorum' && (sides !== null || isolated.has(process.nodeId))) continue;
       troubles.push(alarmSentence(alarm, nodeName(process.nodeId)));
     }
   }
@@ -164,9 +168,9 @@ function troublesOf(nodes: readonly NodeView[]): string[] {
     const isNamed = status?.alarms.some((alarm) => alarm === 'noSpace' || alarm === 'diskHung');
     if (disk.length > 0 && !isNamed) troubles.push(`${nodeName(process.nodeId)}'s disk has a fault`);
   }
-  for (const link of links) {
+  for (const link of others) {
     const condition = linkCondition(link);
-    if (condition === 'whole' || isolated.has(link.a) || isolated.has(link.b)) continue;
+    if (condition === 'whole' || (condition === 'cut' && sides !== null)) continue;
     troubles.push(`link ${nodeName(link.a)}–${nodeName(link.b)} ${linkWords(link)}`);
   }
   return troubles;

@@ -134,6 +134,11 @@ export function linkCondition(link: LinkState): LinkCondition {
   return link.faults.length > 0 ? 'faulty' : 'whole';
 }
 
+/** The ends of the links that are cut both ways. */
+export function cutPairs(links: readonly LinkState[]): [NodeId, NodeId][] {
+  return links.filter((link) => linkCondition(link) === 'cut').map(({ a, b }) => [a, b]);
+}
+
 /** Such as "slowed by 20 ms, loses 5 %". */
 export function linkFaultsInWords({ forward, backward }: LinkState): string {
   return [...new Set([...forward.effects, ...backward.effects].map(linkEffectWords))].join(', ');

@@ -31,6 +31,8 @@ export interface LinkMenuProps {
   brief: boolean;
   /** There is room for a sign only. */
   crowded: boolean;
+  /** Its link is not drawn, and it shows only when the keyboard comes to it. */
+  unseen: boolean;
   open: boolean;
   onOpenChange: (key: string, open: boolean) => void;
 }
@@ -41,6 +43,7 @@ export const LinkMenu = memo(function LinkMenu({
   quiet,
   brief,
   crowded,
+  unseen,
   open,
   onOpenChange,
 }: LinkMenuProps) {
@@ -62,6 +65,7 @@ export const LinkMenu = memo(function LinkMenu({
     'data-condition': condition,
     'data-quiet': quiet && condition === 'whole' && (link.connected || !link.runs.a || !link.runs.b),
     'data-crowded': crowded && condition === 'cut',
+    'data-unseen': unseen,
     style: { left: middle.x, top: middle.y },
     children: (
       <>

@@ -9,7 +9,7 @@ import { sameJson } from '../../../engine/tape/reduce.ts';
 import { alarmWords } from '../model/alarm-words.ts';
 import { APPEARANCE_STYLES, appearanceOf, briefName, isDown, nodeName } from '../model/appearance.ts';
 import { linkFaultWords } from '../model/fault-words.ts';
-import { count, duration, latency, UNKNOWN } from '../model/figures.ts';
+import { count, duration, latency, toldCount, UNKNOWN } from '../model/figures.ts';
 import { stageWords } from '../model/member-words.ts';
 import type { CardSize, Point } from '../model/topology-layout.ts';
 import { Hint } from '../parts/hint.tsx';
@@ -225,15 +225,16 @@ function Figures({ node }: { node: NodeView }) {
   const hangs = disk !== undefined && disk.syncInFlightMs > SYNC_HANGS_MS;
   // etcd does not tell where its log ends.
   const isEtcd = node.status?.etcd !== undefined;
+  const index = (value = 0) => (node.status === null ? UNKNOWN : toldCount(node.status, value));
   return (
     <dl className="node-figures">
       <div>
         <dt>Commit</dt>
-        <dd>{raft === undefined ? UNKNOWN : count(raft.commitIndex)}</dd>
+        <dd>{index(raft?.commitIndex)}</dd>
       </div>
       <div>
         <dt>{isEtcd ? 'Applied' : 'Last entry'}</dt>
-        <dd>{raft === undefined ? UNKNOWN : count(isEtcd ? raft.lastApplied : raft.lastIndex)}</dd>
+        <dd>{index(isEtcd ? raft?.lastApplied : raft?.lastIndex)}</dd>
       </div>
       <div>
         <dt className="flex items-center gap-1">
@@ -255,7 +256,7 @@ function Death({ node }: { node: NodeView }) {
       <span className="line-clamp-1 first-letter:uppercase">{exit === null ? 'stopped' : exit.reason}</span>
       <span className="text-faint">
         {duration(now - at)} ago
-        {node.lastWords === null ? '' : `, at index ${count(node.lastWords.raft.lastIndex)}`}
+        {!node.lastWords?.raft.lastIndex ? '' : `, at index ${count(node.lastWords.raft.lastIndex)}`}
       </span>
     </p>
   );

@@ -4,8 +4,9 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { otherLeaderOf } from '../../../engine/tape/disagreement.ts';
 import { nodeName } from '../model/appearance.ts';
 import { currentLeader } from '../model/health.ts';
-import { type LinkState, linkStates, reuseLinks } from '../model/links.ts';
+import { cutPairs, type LinkState, linkCondition, linkStates, reuseLinks } from '../model/links.ts';
 import { badgeOf, catchUpOf } from '../model/member-words.ts';
+import { sidesWords } from '../model/partition.ts';
 import { layoutTopology, type TopologyLayout } from '../model/topology-layout.ts';
 import { useSize } from '../parts/use-size.ts';
 import { useInterface, useView } from '../store/panel-context.tsx';
@@ -61,12 +62,17 @@ function Links({ layout, width, height }: { layout: TopologyLayout; width: numbe
     return link === undefined ? [] : [{ key: `${place.a}-${place.b}`, place, link }];
   });
   const isCrowded = layout.links.some((link) => link.isCrowded);
+  // Drawn, the cuts of a partition would cross everything that still works; left out, its sides stand apart.
+  const isSplit = isCrowded && sidesWords(cutPairs(states)) !== null;
+  const isLeftOut = (link: LinkState) => isSplit && linkCondition(link) === 'cut';
   return (
     <>
       <svg className="topology-links" width={width} height={height} aria-hidden="true">
-        {placed.map(({ key, place, link }) => (
-          <LinkLines key={key} link={link} placed={place} onPick={setOpen} />
-        ))}
+        {placed
+          .filter(({ link }) => !isLeftOut(link))
+          .map(({ key, place, link }) => (
+            <LinkLines key={key} link={link} placed={place} onPick={setOpen} />
+          ))}
       </svg>
       <div className="topology-layer">
         {placed
@@ -83,6 +89,7 @@ function Links({ layout, width, height }: { layout: TopologyLayout; width: numbe
           middle={place.middle}
           brief={layout.card.density !== 'full'}
           crowded={isCrowded}
+          unseen={isLeftOut(link)}
           quiet={
             showsMessages ||
             isCrowded ||
