@@ -28,6 +28,8 @@ export interface Campaign {
   candidate: NodeId;
   term: number;
   preVote: boolean;
+  /** Of another program's node, which gives no `reason` and need not record every answer. */
+  isForeign: boolean;
   reason: string;
   rule: string;
   /** Of the candidate's log at that time, if it is known. */
@@ -96,6 +98,7 @@ export function electionFacts(episode: Episode): ElectionFacts {
         candidate: nodeId,
         term,
         preVote,
+        isForeign: reason === '',
         reason,
         rule,
         logEnd,

@@ -1,7 +1,9 @@
 // Finds the elections on tapes of other programs: from their messages and states, the events that Quorumlab's own nodes report.
+
 import type { NodeStatus } from '../control/node-status.ts';
 import type { RecordedMessage } from '../control/recorded-message.ts';
 import type { LogEnd, NodeId, RaftEvent } from '../raft/types.ts';
+import { hasPreVoteFlag } from './message-body.ts';
 import type { FeedItem } from './picture.ts';
 
 type Raft = NodeStatus['raft'];
@@ -123,10 +125,8 @@ interface Vote {
   voterTerm: number;
 }
 
-/** Some ask for pre-votes with a flag in the same message. */
 function isPreVote({ type, body }: RecordedMessage): boolean {
-  const { preVote, pre_vote } = body as Record<string, unknown>;
-  return type.startsWith('PreVote') || preVote === true || pre_vote === true;
+  return type.startsWith('PreVote') || hasPreVoteFlag(body);
 }
 
 /** Undefined where the tape does not tell the terms of the log. */

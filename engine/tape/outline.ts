@@ -19,7 +19,7 @@ export interface OutlineSpan {
 export type OutlineMark = { at: number; kind: MarkKind } & (
   | { source: 'node'; nodeId: NodeId; event: NodeEvent['event'] }
   | { source: 'process'; nodeId: NodeId; process: ProcessView }
-  | { source: 'userAction'; nodeId: NodeId | null; text: string }
+  | { source: 'userAction'; nodeId: NodeId | null; text: string; ends?: string }
 );
 export const MARK_KINDS = ['election', 'process', 'fault', 'log', 'members', 'you'] as const;
 export type MarkKind = (typeof MARK_KINDS)[number];
@@ -131,6 +131,7 @@ export class OutlineBuilder {
         source: 'userAction',
         nodeId: item.nodeId,
         text: item.text,
+        ...(item.ends !== undefined && { ends: item.ends }),
       });
     } else if (item.type === 'nodeGone') this.#gone(item.nodeId, at);
     else if (item.type === 'failover') this.#gap(item.failover);

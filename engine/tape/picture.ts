@@ -128,8 +128,8 @@ export type ClusterItem =
   | { type: 'nodeGone'; nodeId: NodeId }
   /** The folders were emptied and the nodes start as a new cluster: charts and failovers begin anew. */
   | { type: 'cluster'; clusterId: string; at: number }
-  /** Something a person did through the panel: shown in the feed beside what the nodes say. `isFault`: a tape's `fault`. */
-  | { type: 'userAction'; at: number; text: string; nodeId: NodeId | null; isFault?: true };
+  /** Something a person did through the panel: shown in the feed beside what the nodes say. `isFault`: a tape's `fault`; `ends`: the text of the one that is over here. */
+  | { type: 'userAction'; at: number; text: string; nodeId: NodeId | null; isFault?: true; ends?: string };
 
 export interface ClusterBatch {
   /** Rises by one; a hole means that the receiver must ask for a new picture. */
@@ -152,7 +152,7 @@ export type FeedItem = {
   | { source: 'node'; nodeId: NodeId; event: FeedEvent }
   | { source: 'process'; nodeId: NodeId; process: ProcessView }
   | { source: 'failover'; nodeId: null; failover: FailoverGap }
-  | { source: 'userAction'; nodeId: NodeId | null; text: string; isFault?: true }
+  | { source: 'userAction'; nodeId: NodeId | null; text: string; isFault?: true; ends?: string }
 );
 
 export interface NodeView {

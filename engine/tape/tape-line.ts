@@ -104,11 +104,6 @@ export interface TapeLine extends NodeState {
   dropped?: number;
 }
 
-/** The words of a line that says `over`. */
-export function endOfFault(fault: string): string {
-  return `${fault} is over`;
-}
-
 /** Two levels deep: whole members of NodeStatus, or members of those that are objects. */
 export type StatusChanges = { [Key in keyof NodeStatus]?: Partial<NodeStatus[Key]> };
 

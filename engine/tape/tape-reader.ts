@@ -10,14 +10,7 @@ import type { ClusterItem, ClusterView } from './picture.ts';
 import { initialView } from './reduce.ts';
 import { statusAfter } from './state-lines.ts';
 import { isHeader, parseHeader, parseLine, TapeError } from './tape-format.ts';
-import {
-  endOfFault,
-  type Life,
-  plainItemOf,
-  type TapeHeader,
-  type TapeLine,
-  type UnderWay,
-} from './tape-line.ts';
+import { type Life, plainItemOf, type TapeHeader, type TapeLine, type UnderWay } from './tape-line.ts';
 
 /** A line of the file, counted from 1. */
 export interface NumberedLine {
@@ -191,23 +184,8 @@ export class TapeReader {
   }
 
   #told(line: TapeLine, nodeId: NodeId | null, at: number): ClusterItem[] {
-    const text =
-      line.action ?? (line.over === true && line.fault !== undefined ? endOfFault(line.fault) : line.fault);
     const message = this.#messages.item(line, at, (name) => this.nodeId(name));
-    const items: ClusterItem[] = [
-      ...(text === undefined
-        ? []
-        : [
-            {
-              type: 'userAction',
-              at,
-              text,
-              nodeId,
-              ...(line.action === undefined && { isFault: true as const }),
-            } as const,
-          ]),
-      ...(message === null ? [] : [message]),
-    ];
+    const items = [causeIn(line, nodeId, at), message].filter((item) => item !== null);
     // One line may tell of a message or a fault, and of what it has changed.
     const isChanged = line.life !== undefined || RAFT_FIELDS.some((field) => line[field] !== undefined);
     if (nodeId === null || (items.length > 0 && !isChanged)) return [...items, ...this.#votesIn(message, at)];
@@ -374,6 +352,17 @@ export class TapeReader {
 }
 
 const RAFT_FIELDS = ['role', 'term', 'vote', 'commit', 'applied', 'first', 'last', 'log'] as const;
+
+function causeIn({ action, fault, over }: TapeLine, nodeId: NodeId | null, at: number): ClusterItem | null {
+  const told = { type: 'userAction', at, nodeId } as const;
+  if (action !== undefined) return { ...told, text: action };
+  if (fault === undefined) return null;
+  return {
+    ...told,
+    isFault: true,
+    ...(over === true ? { text: `${fault} is over`, ends: fault } : { text: fault }),
+  };
+}
 
 function missing(lines: number, nodeId: NodeId | null, at: number): ClusterItem {
   const text =

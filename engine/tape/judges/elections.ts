@@ -1,5 +1,7 @@
 // Terms, votes and leaders: Raft §5.2. [E]
+
 import type { RecordedMessage } from '../../control/recorded-message.ts';
+import { fieldOf, hasPreVoteFlag } from '../message-body.ts';
 import type { TapeLine } from '../tape-line.ts';
 import type { NumberedLine } from '../tape-reader.ts';
 import type { StateReport } from './node-states.ts';
@@ -55,7 +57,7 @@ export class OneVoteATerm implements Judge {
   checkMessage({ number, line }: NumberedLine): Omit<Finding, 'rule'> | null {
     if (line.event?.type === 'messages') return this.#checkOwnReports(line.event.messages, { number, line });
     const { send, to, type, reply, lost, body } = line as TapeLine & Record<string, unknown>;
-    if (isPreVote(body)) return null;
+    if (hasPreVoteFlag(body)) return null;
     if (send !== undefined && typeof to === 'string' && line.n !== undefined) {
       const [from, term] = [plain(line.n), fieldOf(body, 'term')];
       if (typeof term !== 'number') return null;
@@ -118,16 +120,4 @@ export class TermGoesBack implements Judge {
 
 function plain(name: string): string {
   return name.replace(/^n(?=\d+$)/, '');
-}
-
-/** Some ask for pre-votes with a flag in the same message. */
-function isPreVote(body: unknown): boolean {
-  return fieldOf(body, 'preVote') === true || fieldOf(body, 'pre_vote') === true;
-}
-
-/** `voteGranted` and Go's `VoteGranted` are one name. */
-function fieldOf(body: unknown, name: string): unknown {
-  if (typeof body !== 'object' || body === null) return undefined;
-  const fields = body as Record<string, unknown>;
-  return fields[name] ?? fields[name.charAt(0).toUpperCase() + name.slice(1)];
 }

@@ -90,6 +90,14 @@ export function briefName(nodeId: NodeId): string {
   return briefNames.get(nodeId) ?? `n${nodeId}`;
 }
 
+const NAME_CHARS_MAX = 8;
+
+/** For a narrow column, or beside a role: its whole name where that is short. */
+export function fittingName(nodeId: NodeId): string {
+  const name = nodeName(nodeId);
+  return name.length <= NAME_CHARS_MAX ? name : briefName(nodeId);
+}
+
 /** The colour that means this node in charts and in the feed. */
 export function nodeColour(nodeId: NodeId): string {
   return `var(--node-${((nodeId - 1) % 7) + 1})`;

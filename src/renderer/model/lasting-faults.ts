@@ -2,7 +2,6 @@
 // So only the whole tape tells what is in force.
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { OutlineMark } from '../../../engine/tape/outline.ts';
-import { endOfFault } from '../../../engine/tape/tape-line.ts';
 
 export interface LastingFault {
   nodeId: NodeId | null;
@@ -26,11 +25,11 @@ function lastingFaults(marks: readonly OutlineMark[]): LastingFault[] {
   const begun = new Map<string, Omit<LastingFault, 'to'>>();
   return marks.flatMap((mark) => {
     if (mark.source !== 'userAction' || mark.kind !== 'fault') return [];
-    const { at, nodeId, text } = mark;
-    const ended = begun.get(`${nodeId} ${text}`);
-    if (begun.delete(`${nodeId} ${text}`) && ended !== undefined) return { ...ended, to: at };
-    const end = `${nodeId} ${endOfFault(text)}`;
-    if (!begun.has(end)) begun.set(end, { nodeId, text, from: at });
+    const { at, nodeId, text, ends } = mark;
+    const name = `${nodeId} ${ends ?? text}`;
+    const fault = begun.get(name);
+    if (ends !== undefined) return begun.delete(name) && fault !== undefined ? { ...fault, to: at } : [];
+    if (fault === undefined) begun.set(name, { nodeId, text, from: at });
     return [];
   });
 }

@@ -7,7 +7,14 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { MemberChangeView, NodeView } from '../../../engine/tape/picture.ts';
 import { sameJson } from '../../../engine/tape/reduce.ts';
 import { alarmWords } from '../model/alarm-words.ts';
-import { APPEARANCE_STYLES, appearanceOf, briefName, isDown, nodeName } from '../model/appearance.ts';
+import {
+  APPEARANCE_STYLES,
+  appearanceOf,
+  briefName,
+  fittingName,
+  isDown,
+  nodeName,
+} from '../model/appearance.ts';
 import { linkFaultWords } from '../model/fault-words.ts';
 import { count, duration, latency, toldCount, UNKNOWN } from '../model/figures.ts';
 import { stageWords } from '../model/member-words.ts';
@@ -23,8 +30,6 @@ import { useNodeMenu } from './node-menu.tsx';
 import { NodeQuestion } from './node-question.tsx';
 
 const SYNC_HANGS_MS = 100;
-/** Of a name beside the role, on the largest cards. */
-const NAME_CHARS_MAX = 8;
 /** Short enough for the smallest card. */
 const NO_LEADER = 'no leader';
 
@@ -92,9 +97,7 @@ export const NodeCard = memo(function NodeCard(props: NodeCardProps) {
                   aria-label={`Inspect ${name}`}
                   onClick={select}
                 >
-                  {card.density === 'full' && name.length <= NAME_CHARS_MAX
-                    ? name
-                    : briefName(process.nodeId)}
+                  {card.density === 'full' ? fittingName(process.nodeId) : briefName(process.nodeId)}
                 </button>
                 <span className="node-role">{word}</span>
               </div>

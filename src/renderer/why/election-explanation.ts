@@ -208,7 +208,7 @@ function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: C
   }
   const why = to === null && standstill !== null ? `: ${standstill.reason}` : '';
   if (asked === '') return why === '' ? 'Nobody has asked for votes yet.' : `Nobody can be elected${why}.`;
-  const isUntold = facts.campaigns.every(({ reason }) => reason === '');
+  const isUntold = facts.campaigns.every(({ isForeign }) => isForeign);
   const isLate = facts.campaigns.some(
     ({ preVote, isRepeated, answers }) => !preVote && isRepeated && answers.some(({ granted }) => granted),
   );
@@ -248,7 +248,7 @@ function decisive(
   if (failed !== null) return `${failed} ${name} was the first whose votes made a majority.`;
   if (yielded !== null) return `${yielded}: their logs ended alike, and ${name} has the smaller number.`;
   const inVain = campaigns.filter(
-    ({ candidate, answers, reason }) => candidate === winner && answers.length === 0 && reason !== '',
+    ({ candidate, answers, isForeign }) => candidate === winner && answers.length === 0 && !isForeign,
   );
   if (inVain.length > 2)
     return `${name} asked again and again in vain, and was then the first whose votes made a majority.`;
@@ -274,7 +274,7 @@ function decisive(
 /** Of another program's node that made itself leader, where answers are recorded and are no majority. */
 function withoutMajority(winner: NodeId, campaigns: readonly Campaign[]): string | null {
   const last = campaigns.findLast(({ candidate, preVote }) => candidate === winner && !preVote);
-  if (last?.reason !== '' || last.answers.length === 0) return null;
+  if (!last?.isForeign || last.answers.length === 0) return null;
   const others = last.answers.flatMap(({ voter, granted }) => (granted ? nodeName(voter) : []));
   const had =
     others.length === 0 ? 'no vote but its own' : `only the votes of ${listed(['itself', ...others])}`;

@@ -155,7 +155,7 @@ function inVainWords(name: string, answers: readonly Answer[]): string {
 const SOON_MS = 100;
 
 /** A voter decides as soon as it has the question, so the time was not spent there. */
-function slowWords({ at, answers, preVote, reason }: Campaign): string {
+function slowWords({ at, answers, preVote, isForeign }: Campaign): string {
   const firsts = answers.filter((answer) => answers.find(({ voter }) => voter === answer.voter) === answer);
   const last = firsts.at(-1);
   if (last === undefined || last.at - at <= SOON_MS) return '';
@@ -164,7 +164,7 @@ function slowWords({ at, answers, preVote, reason }: Campaign): string {
     spanWords(last.at - at),
   ];
   // Other programs may record an answer only when it is back.
-  if (reason === '') return ` The answer of ${whom} is recorded ${later} later.`;
+  if (isForeign) return ` The answer of ${whom} is recorded ${later} later.`;
   const rule =
     preVote || last.delayMs > 0 ? '' : ' A candidate sends it only when the new term is on its own disk.';
   return ` The question reached ${whom} ${later} later.${rule}`;
@@ -181,7 +181,7 @@ function whyAsked(name: string, reason: string): string {
 function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   const { answers, preVote } = campaign;
   // Other programs need not record every message.
-  if (answers.length === 0) return campaign.reason === '' ? 'No answer is recorded.' : 'Nobody answered.';
+  if (answers.length === 0) return campaign.isForeign ? 'No answer is recorded.' : 'Nobody answered.';
   const granted = answers.filter((answer) => answer.granted);
   const hasAgreed = ({ voter }: Answer) => granted.some((answer) => answer.voter === voter);
   const isLast = (answer: Answer) => answers.findLast(({ voter }) => voter === answer.voter) === answer;

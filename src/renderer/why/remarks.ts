@@ -2,7 +2,6 @@
 // own words: a card quotes them, and does not call them the cause.
 import { NEAR_MS } from '../../../engine/tape/episode-draft.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
-import { endOfFault } from '../../../engine/tape/tape-line.ts';
 import type { Context, Step } from './explanation.ts';
 
 /** The last of them. */
@@ -23,15 +22,12 @@ export function remarkSteps({ id, from, to }: Episode, { episodes }: Context): r
   const isOver = (text: string, nodeId: number | null, since: number) =>
     remarks.some(
       (other) =>
-        other.text === endOfFault(text) &&
-        other.nodeId === nodeId &&
-        since <= other.at &&
-        other.at < from - NEAR_MS,
+        other.ends === text && other.nodeId === nodeId && since <= other.at && other.at < from - NEAR_MS,
     );
   return remarks
     .filter(
-      ({ at, text, nodeId, isFault }) =>
-        at >= from - NEAR_MS || (isFault && !text.endsWith(endOfFault('')) && !isOver(text, nodeId, at)),
+      ({ at, text, nodeId, isFault, ends }) =>
+        at >= from - NEAR_MS || (isFault && ends === undefined && !isOver(text, nodeId, at)),
     )
     .slice(-REMARKS_MAX)
     .map(({ at, nodeId, text }) => ({ at, nodeId, text: `“${text}”`, rules: [] }));
