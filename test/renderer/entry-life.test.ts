@@ -110,6 +110,16 @@ test('how long the commit took is said only when the leader that proposed it has
   ]);
 });
 
+test('nor when that leader has lost the entry, and tells of the copy that it got again', () => {
+  const again = { nodeId: 1, life: { received: 9000, committed: 9020, followers: [] } };
+  const followers = [{ id: 1, sent: 8990, acknowledged: 9010 }];
+  const next = (received: number | null) => ({ nodeId: 2, life: { received, committed: 1456, followers } });
+  expect([1200, null].map((received) => commitMs(historyOf([again, next(received)]), 1))).toEqual([
+    null,
+    null,
+  ]);
+});
+
 test('the times of a copy that was fetched again are not mixed with those of the first', () => {
   const followers = [{ id: 2, sent: 1000, acknowledged: 1020 }];
   const leader = { nodeId: 1, life: { received: 1000, committed: 1020, followers } };

@@ -92,13 +92,11 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
 
 /**
  * Whether `firstAt` is when the entry was proposed. `author`: who led its term; undefined where that is not known. Others have
- * got it later, and hear later of its commit.
+ * got it later, and hear later of its commit. So has an author that lost it and got it again.
  */
-export function isFromBeginning({ rows }: EntryHistory, author: NodeId | undefined): boolean {
-  return (
-    author === undefined ||
-    rows.some(({ nodeId, received }) => nodeId === author && typeof received === 'number')
-  );
+export function isFromBeginning({ rows, firstAt }: EntryHistory, author: NodeId | undefined): boolean {
+  const own = rows.find(({ nodeId }) => nodeId === author);
+  return author === undefined || (firstAt !== null && own?.received === firstAt && own.sent === undefined);
 }
 
 /** Milliseconds from its proposal to its commit; null unless its author has told. */
