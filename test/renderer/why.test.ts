@@ -60,7 +60,7 @@ test('a leader that was cut off: the longer log decided, and what its entry is w
     }),
   );
   expect(steps.map(({ text }) => text)).toContain(
-    'n2 asked for votes in term 4, with a log up to entry 775. n1 voted for it: its own log ends with entry 774, so it has nothing that n2 lacks. The question reached n1 119 ms later. A candidate sends it only when the new term is on its own disk.',
+    'n2 asked for votes in term 4, with a log up to entry 775. n1 voted for it: its own log ends with entry 774, so it has nothing that n2 lacks. The question was taken up by n1 119 ms later. A candidate sends it only when the new term is on its own disk.',
   );
   expect(otherwise).toEqual({
     title: 'Had n1 asked first',
@@ -302,7 +302,10 @@ test('a pause is not told as the end of an earlier process', () => {
   const episodes = episodesOf(items);
   const episode = episodes[0] as Episode;
   expect(headlineOf(episode).text).toBe('n3 was paused for 1.55 s');
-  expect(explain({ episode, item: null }, { ...CALM, episodes })?.steps).toHaveLength(1);
+  expect(explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text)).toEqual([
+    expect.stringContaining('is paused'),
+    expect.stringContaining('runs'),
+  ]);
   const mark = (state: 'crashed' | 'paused' | 'starting') =>
     markStyle({
       at: START,
@@ -664,7 +667,7 @@ test('the time that a candidate waits for its disk is not laid to its voter', ()
   const told = election('slow-candidate')
     .steps.map(({ text }) => text)
     .join(' ');
-  expect(told).toContain('The question reached n3 460 ms later. A candidate sends it only when');
+  expect(told).toContain('The question was taken up by n3 460 ms later. A candidate sends it only when');
 });
 
 test('a refusal after the winner had begun its term is not why the rival lost', () => {

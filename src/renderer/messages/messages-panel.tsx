@@ -3,6 +3,7 @@
 import { Download, Maximize2, ZoomIn, ZoomOut } from 'lucide-react';
 import { useCallback, useMemo, useState } from 'react';
 import { type Shape, svgOf } from '../../../engine/tape/drawing.ts';
+import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { drawSpaceTime, FILE_SIZE, type SpaceTime } from '../../../engine/tape/space-time.ts';
 import { xAt } from '../../../engine/tape/space-time-scale.ts';
 import type { TapeVerdict } from '../../../engine/tape/tape-line.ts';
@@ -190,13 +191,16 @@ function Tip({ mark, isTimed, width }: { mark: Mark; isTimed: boolean; width: nu
 
 /** `above`: where the clients begin. */
 function Nothing({ above }: { above: number | undefined }) {
+  const isOthers = useView(({ nodes }) => nodes.some(({ status }) => status !== null && isForeign(status)));
   return (
     <p
       className="messages-nothing"
       style={above === undefined ? undefined : { bottom: 'auto', height: above }}
     >
       <span className="rounded-sm bg-surface px-2">
-        No messages are kept from here: only nodes that live through an election or a fault tell of theirs.
+        {isOthers
+          ? 'The recording has no messages from here.'
+          : 'No messages are kept from here: only nodes that live through an election or a fault tell of theirs.'}
       </span>
     </p>
   );

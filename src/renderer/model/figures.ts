@@ -28,7 +28,7 @@ export function axisCount(value: number): string {
 
 /** `0.42 ms`, `12.3 ms`, `184 ms`, `1.25 s` */
 export function milliseconds(value: number): string {
-  if (value >= 1000) return `${threeFigures(value / 1000)} s`;
+  if (value >= 999.5) return `${threeFigures(value / 1000)} s`;
   if (value >= 100) return `${Math.round(value)} ms`;
   return `${value < 10 ? value.toFixed(2) : value.toFixed(1)} ms`;
 }

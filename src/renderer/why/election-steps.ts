@@ -154,7 +154,7 @@ function inVainWords(name: string, answers: readonly Answer[]): string {
 /** A step has the time of its question. Answers that come later than this say so. */
 const SOON_MS = 100;
 
-/** A voter decides as soon as it has the question, so the time was not spent there. */
+/** On a busy machine, a voter may have had the question for a while before it came to it. */
 function slowWords({ at, answers, preVote, isForeign }: Campaign): string {
   const firsts = answers.filter((answer) => answers.find(({ voter }) => voter === answer.voter) === answer);
   const last = firsts.at(-1);
@@ -167,7 +167,7 @@ function slowWords({ at, answers, preVote, isForeign }: Campaign): string {
   if (isForeign) return ` The answer of ${whom} is recorded ${later} later.`;
   const rule =
     preVote || last.delayMs > 0 ? '' : ' A candidate sends it only when the new term is on its own disk.';
-  return ` The question reached ${whom} ${later} later.${rule}`;
+  return ` The question was taken up by ${whom} ${later} later.${rule}`;
 }
 
 /** Up to the verb: `n1 heard from no leader for an election timeout and`. */

@@ -227,8 +227,14 @@ function ownSteps({ kind, items }: Episode): readonly Step[] {
 
 /** Another item says it too, or says more. */
 function isDetail(item: FeedItem, items: readonly FeedItem[], position: number): boolean {
-  if (item.source === 'process')
-    return item.process.state !== 'paused' && (item.process.exit === null || !isDown(item));
+  if (item.source === 'process') {
+    const former = items
+      .slice(0, position)
+      .findLast(({ source, nodeId }) => source === 'process' && nodeId === item.nodeId);
+    const isResumed =
+      item.process.state === 'running' && former?.source === 'process' && former.process.state === 'paused';
+    return item.process.state !== 'paused' && !isResumed && (item.process.exit === null || !isDown(item));
+  }
   if (item.source !== 'node') return false;
   if (item.event.type !== 'faultsChanged') return 'peer' in item.event;
   const next = items.slice(position + 1).find((other) => faultsIn(other) !== null);
