@@ -193,6 +193,8 @@ function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | nu
     const noticed = campaigns.find(({ answers }) => answers.some(({ granted }) => granted))?.at ?? end.at;
     const at = Math.min(end.at, noticed);
     if (end.how === 'lostQuorum') return { ...end, at, toldAt: end.at };
+    // It was deposed by what the others did, and not before.
+    if (end.how === 'deposed') return end;
     if (end.how !== 'handedOver') return { ...end, at };
     const isInVain = after !== null && after.leaderId !== end.target;
     return { ...end, at, alarm: alarmOf(episode, before.leaderId, end.at), ...(isInVain && { isInVain }) };

@@ -15,6 +15,8 @@ import type { FailoverGap, FeedItem } from './picture.ts';
 
 /** Requests for votes that are further apart belong to different elections. */
 const ASKS_APART_MS = 5000;
+/** Until a leader that is back has been heard, on a busy machine. */
+const HEARD_MS_MAX = 500;
 
 export class ElectionReader {
   /** In the order in which they began. */
@@ -53,8 +55,13 @@ export class ElectionReader {
     // It has not heard yet that its term has a leader.
     const isJustWon = ({ winner, from, to }: ElectionDraft) =>
       term <= (winner?.term ?? 0) && (at - from < ASKS_APART_MS || at - (to ?? at) < NEAR_MS);
-    const election = this.#undecided().findLast(isOpen) ?? this.all.findLast(isJustWon) ?? this.#begin(at);
-    if (election.winner === null) election.to = null;
+    // Or that the leader is back, which it had missed.
+    const isJustBack = ({ candidates, to, cause }: ElectionDraft) =>
+      cause !== null && to !== null && candidates.has(nodeId) && at - to < HEARD_MS_MAX;
+    const open = this.#undecided().findLast(isOpen);
+    if (open !== undefined) open.to = null;
+    const election =
+      open ?? this.#undecided().findLast(isJustBack) ?? this.all.findLast(isJustWon) ?? this.#begin(at);
     election.candidates.set(nodeId, at);
     election.nodes.add(nodeId);
     this.#asked.set(`${nodeId} ${term}`, election);

@@ -121,7 +121,7 @@ const CLAIMS: readonly Claim[] = [
     holds: ([nodeId], { before, from }, facts) => facts.endOf(nodeId, before?.term ?? 0) >= from,
   },
   {
-    words: /(?:^|\. )n(\d+) (?:leads on|was not replaced|could not hand over|led and was well)/,
+    words: /(?:^|\. )n(\d+) (?:leads on|was not replaced|could not hand over|still led)/,
     holds: ([nodeId], { before, to }, facts) =>
       facts.endOf(nodeId, before?.term ?? 0) + SLACK_MS >= (to ?? 0),
   },

@@ -135,7 +135,7 @@ test('a leader that chose its successor, and one that let nobody take over', () 
   });
   expect(election('asked-in-vain')).toMatchObject({
     question: 'Why did nobody let n2 and n3 lead?',
-    answer: 'n1 led and was well, so the others refused.',
+    answer: 'n1 still led, and that is why n1, n2 and n3 refused.',
   });
 });
 

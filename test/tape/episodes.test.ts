@@ -333,4 +333,11 @@ it('a leader that is resumed leads again, though one that is cut off from it ask
     again,
   ]);
   expect(episodes.filter(({ kind, to }) => kind === 'election' && to === null)).toEqual([]);
+
+  // Who had missed it, and asks once more before it has heard it, begins no other election.
+  const pause = [process('paused', first.at - 1000), process('running', first.at + 180)];
+  const elections = episodesOf([led, ...pause, first, again]).filter(
+    ({ from, kind }) => kind === 'election' && from > led.at,
+  );
+  expect(elections.map(({ to, items }) => [to, items.length])).toEqual([[first.at + 180, 2]]);
 });

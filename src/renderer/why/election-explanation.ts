@@ -188,13 +188,23 @@ function questionOf(episode: Episode, facts: ElectionFacts, rival: NodeId | null
     : `Why was ${name} elected${others}?`;
 }
 
+/** Who refused because it had a leader. [E7] */
+function loyalIn({ campaigns }: ElectionFacts): string {
+  const refusals = campaigns.flatMap(({ answers }) =>
+    answers.filter(({ granted, rule }) => !granted && rule === 'E7'),
+  );
+  return listed(
+    [...new Set(refusals.map(({ voter }) => voter))].sort((left, right) => left - right).map(nodeName),
+  );
+}
+
 function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: Context): string {
   const { before, to } = episode;
   const isAnswered = facts.campaigns.some(({ answers }) => answers.length > 0);
   const leadsOn = to !== null && before !== null;
-  if (leadsOn && isAnswered && facts.end?.how === 'silent') {
-    return `${nodeName(before.leaderId)} led and was well, so the others refused.`;
-  }
+  const loyal = loyalIn(facts);
+  if (leadsOn && loyal !== '' && facts.end?.how === 'silent')
+    return `${nodeName(before.leaderId)} still led, and that is why ${loyal} refused.`;
   const asked = listed(facts.candidates.map(nodeName));
   if (to === null && before !== null && !episode.isLost && standstill === null)
     return `${asked} missed ${nodeName(before.leaderId)}, which has not stepped down. No new term begins before a majority misses it.`;
