@@ -21,7 +21,7 @@ import { WhyCard } from '../why/why-card.tsx';
 import { AlarmsSection, LogSection, RecoverySection, SnapshotsSection } from './disk-sections.tsx';
 import { EtcdSections } from './etcd-sections.tsx';
 import { FaultsSection, LastWordsNote, LinksSection, ProcessSection } from './node-sections.tsx';
-import { HardStateSection, ProgressSection, SoftStateSection } from './raft-sections.tsx';
+import { EntriesSection, HardStateSection, ProgressSection, SoftStateSection } from './raft-sections.tsx';
 
 /** Figures that change all the time are updated once a second, so that an idle window is not drawn again and again. */
 const FIGURES_MS = 1000;
@@ -129,6 +129,7 @@ function NodeDetails({ node }: { node: NodeView }) {
         <>
           <HardStateSection status={status} />
           <SoftStateSection status={status} />
+          <EntriesSection status={status} />
           {past || isForeign(status) ? null : <ProgressSection raft={status.raft} />}
           {isForeign(status) ? null : (
             <>

@@ -23,13 +23,22 @@ export function HardStateSection({ status }: { status: NodeStatus }) {
         facts={[
           ['Term', count(raft.currentTerm)],
           ['Voted for', raft.votedFor === 0 ? noVote : briefName(raft.votedFor)],
-          ['First index', count(raft.firstIndex)],
-          ['Last index', toldCount(status, raft.lastIndex)],
-          [
-            'Last term',
-            raft.lastLogTerm === 0 && raft.lastIndex > 0 ? UNKNOWN : toldCount(status, raft.lastLogTerm),
-          ],
-          ['Log cut at', raft.lastIncludedIndex === 0 ? 'not cut' : count(raft.lastIncludedIndex)],
+        ]}
+      />
+    </Section>
+  );
+}
+
+/** It may be ahead of the disk, and keeps entries for followers that the disk has only in a snapshot. */
+export function EntriesSection({ status }: { status: NodeStatus }) {
+  const { firstIndex, lastIndex, lastLogTerm } = status.raft;
+  return (
+    <Section title="Log" aside={isForeign(status) ? undefined : 'in memory'}>
+      <Facts
+        facts={[
+          ['First index', count(firstIndex)],
+          ['Last index', toldCount(status, lastIndex)],
+          ['Last term', lastLogTerm === 0 && lastIndex > 0 ? UNKNOWN : toldCount(status, lastLogTerm)],
         ]}
       />
     </Section>
