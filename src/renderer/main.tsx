@@ -26,6 +26,10 @@ const tape = new TapeCursor(hostTape(bridge), cluster);
 /** The same trouble twice is one notice. */
 const notify: Notify = (title, description, way) =>
   toast.error(title, { description, id: description, action: way && { label: way.label, onClick: way.go } });
+// Notices are about what was shown when they came.
+tape.store.subscribe(({ recording }, before) => {
+  if (recording !== before.recording) toast.dismiss();
+});
 const panel = {
   ...{ cluster, ui, tape },
   activity: createActivityStore(cluster),

@@ -191,8 +191,12 @@ test('an arrow is found where it is drawn, and no drawing leaves its frame', () 
     expect(nearestOf([arrow], x + 3, y)).toBe(arrow);
   }
   expect(nearestOf(drawing.arrows, 600, 20)).toBeNull();
-  const svg = svgOf(drawing.shapes, { ...size, title: 'n1 & n2', colour: (name) => `#${name.length}` });
-  expect(svg).toContain('<title>n1 &amp; n2</title>');
+  const svg = svgOf(drawing.shapes, {
+    ...size,
+    title: 'n1 & n2\u0001]]>',
+    colour: (name) => `#${name.length}`,
+  });
+  expect(svg).toContain('<title>n1 &amp; n2\ufffd]]&gt;</title>');
   expect(svg.match(/<polygon/g)).toHaveLength(3);
 });
 

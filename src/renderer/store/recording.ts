@@ -77,6 +77,7 @@ export async function openRecording(
   if (!isRead) return null;
   const header = index.header();
   if (!index.isOrdered) return await openRecording(sorted(await file.text()), name, goOn);
+  if (places.length === 0) throw new Error('It has a header, and no line after it.');
   const clients = header.verdict === undefined ? index.judgeClients() : null;
   const witnessed = clients?.shown && {
     operations: operationsOfLines(clients.shown.lines, header.startedAt),
