@@ -9,6 +9,15 @@ import type { Configuration, NodeId } from '../raft/types.ts';
 import type { ClockNote } from '../requests/cluster-time.ts';
 
 /**
+ * A node that began by joining goes on so, also when it is not told again. Until its log names the members, it would take its
+ * peers for the founders of a cluster, and two such nodes would be a second one. [M9]
+ */
+export function asItBegan(config: NodeConfig): NodeConfig {
+  const hasJoined = !config.wasMember && readNodeOwner(config.dataDir)?.founders.length === 0;
+  return hasJoined ? { ...config, join: true } : config;
+}
+
+/**
  * Notes the node in its folder at its first start. Later throws an error that says what to do when somebody else is started
  * there, or a node that would begin with other members than before. `configuration`: as the log has it; null when it does
  * not say, and the peers are what the cluster begins with.

@@ -16,7 +16,7 @@ import { createCore } from '../replica/core.ts';
 import { Replica } from '../replica/replica.ts';
 import type { LogStoreError } from '../storage/types.ts';
 import { type ClientServer, openClientServer, servePages } from './client-server.ts';
-import { claimFolder, clockNoteOf, outlastPromises } from './folder-owner.ts';
+import { asItBegan, claimFolder, clockNoteOf, outlastPromises } from './folder-owner.ts';
 import { createPages } from './health.ts';
 import { inTime } from './in-time.ts';
 import { type NodeDisk, openNodeDisk } from './node-disk.ts';
@@ -49,7 +49,7 @@ export async function startNode(settings: NodeConfig, host: NodeHost): Promise<R
     onFaultsChanged: (faults) => node?.diskFaultsChanged(faults),
   });
   try {
-    node = new RunningNode(config, host, { disk, keyspace, startedAt });
+    node = new RunningNode(asItBegan(config), host, { disk, keyspace, startedAt });
     await outlastPromises(config, host.log);
     await node.open();
   } catch (error) {

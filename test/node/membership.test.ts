@@ -213,3 +213,12 @@ describe('the member commands', () => {
     client.close();
   });
 });
+
+test('[M9] a node that began by joining is no founder when it is started again without being told so', async () => {
+  const { start, stop } = await world();
+  const own = await addressOf(2);
+  await start(own, { join: true, peers: [await addressOf(1), own] });
+  await stop(2);
+  const again = await start(own, { peers: [await addressOf(1), own] });
+  expect(again.status().raft.configuration.voters).toEqual([]);
+});
