@@ -2,8 +2,8 @@
 // They match bytes, not characters.
 import type { ByteString } from './byte-string.ts';
 
-/** Steps that one pattern may take beyond four for each byte of a key. They take about a quarter of a second. */
-const STEPS_MAX = 2 ** 25;
+/** Steps that one pattern may take beyond four for each byte of a key. They take some 20 ms, as long as a turn may. */
+const STEPS_MAX = 2 ** 22;
 
 /** A pattern that is parsed once and matched against many keys. */
 export class Glob {
