@@ -225,12 +225,13 @@ async function superviseUntilStopped(
     // Ctrl-C ends the wait for the start.
     await Promise.race([startUp(cluster), stop.wanted]);
     output.isUp = true;
+    if (process.env.QUORUMLAB_PASSWORD)
+      remark('these nodes ask for no password: QUORUMLAB_PASSWORD is for quorumlab serve');
     for (const { alive, view } of cluster.nodes) if (!alive && !stop.isWanted()) ended(view);
     if (!stop.isWanted() && flags.as === 'sentinel') sentinel = await startSentinel(cluster, flags);
     if (!stop.isWanted()) {
       const where = sentinel === null ? {} : { sentinel: `${HOST}:${sentinel.port}` };
-      if (flags.json)
-        printJson({ nodes: cluster.nodes.map(rowOf), leader: cluster.leader?.nodeId ?? 0, ...where });
+      if (flags.json) printJson({ nodes: cluster.nodes.map(rowOf), leader: cluster.leaderId, ...where });
       else introduce(cluster, { folder, elapsedMs: performance.now() - started });
       if (!flags.json && sentinel !== null)
         printLine(`Redis Sentinel: ${where.sentinel}, master ${flags.masterName}`);
@@ -273,7 +274,7 @@ async function startUp(cluster: LocalCluster): Promise<void> {
       const running = cluster.nodes.filter(({ alive }) => alive);
       if (running.length * 2 <= cluster.nodes.length || /EADDRINUSE/.test(error.message)) throw error;
     });
-    await cluster.untilLeader(LEADER_DEADLINE_MS);
+    await cluster.until('a leader', () => cluster.leaderId !== 0, LEADER_DEADLINE_MS);
   } catch (error) {
     throw error instanceof UsageError ? error : new UnavailableError((error as Error).message);
   }

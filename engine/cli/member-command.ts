@@ -31,6 +31,7 @@ How to add a node: start it with --join, add it, wait until it has everything, g
   quorumlab serve --join --id 4 --peers 1=127.0.0.1:7101/127.0.0.1:7001,…,4=127.0.0.1:7104/127.0.0.1:7004
   quorumlab member add 4 --client 127.0.0.1:7004 --peer 127.0.0.1:7104 --wait
   quorumlab member promote 4
+Beside the nodes of quorumlab cluster it also needs --cluster-id, with the clusterId of their cluster.json.
 
 A new member is a learner first: it is sent everything and counts for nothing. Votes change through joint
 consensus, so there is no moment at which two majorities could disagree. An even number of voters survives no

@@ -66,6 +66,13 @@ export class LocalCluster {
     return statuses.find(({ raft }) => raft.role === 'leader' && raft.currentTerm === term) ?? null;
   }
 
+  /** The same as an id, which may also be that of a member that runs elsewhere; 0 for none. */
+  get leaderId(): NodeId {
+    const followed = this.#nodes.flatMap(({ status }) => status?.raft.leaderId || []);
+    const elsewhere = followed.find((id) => this.#nodes.every(({ nodeId }) => nodeId !== id));
+    return this.leader?.nodeId ?? elsewhere ?? 0;
+  }
+
   /** The client ports of all nodes, and the leader's id; 0 for none. */
   get directory() {
     const nodes = this.#nodes.map(({ nodeId: id, view }) => {

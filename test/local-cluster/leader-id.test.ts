@@ -1,0 +1,19 @@
+// Who leads a cluster of which only some members run here.
+import { expect, test, vi } from 'vitest';
+import { openClusterFolder } from '../../engine/local-cluster/cluster-folder.ts';
+import { LocalCluster, type LocalClusterOptions } from '../../engine/local-cluster/local-cluster.ts';
+import { sampleStatus } from '../main/sample-values.ts';
+
+test('a member that runs elsewhere leads when it is followed, and one of its own only when it says so', async () => {
+  const folder = await openClusterFolder({ path: null, nodes: 2, wayOut: 'elsewhere' });
+  const ports = [1, 2].map((nodeId) => ({ nodeId, client: nodeId, peer: 100 + nodeId }));
+  const cluster = new LocalCluster({ folder, ports } as unknown as LocalClusterOptions);
+  const status = vi.spyOn(cluster.node(1), 'status', 'get');
+  const whenFollowing = (leaderId: number) => {
+    status.mockReturnValue(sampleStatus(1, { leaderId }));
+    return cluster.leaderId;
+  };
+  const leaders = [0, 2, 4].map(whenFollowing);
+  await folder.close();
+  expect(leaders).toEqual([0, 0, 4]);
+});
