@@ -55,7 +55,7 @@ Every node gets the same --peers. Without --peers it is a cluster of one, to whi
 One that joins names itself and the members that it can find now; see: quorumlab member --help.
 
 Leave --new-cluster and --join out of later starts. A member whose folder was emptied is then noticed, and refused until
-you add --was-member, which may stay, with the other members in --peers: it hears every one of them and catches up before
+you add --was-member, which may stay, with all members in --peers: it hears every one of them and catches up before
 it votes. Taken for a new node, it would vote at once, and acknowledged writes could be lost.
 
 Listening beyond this machine needs a password for clients (QUORUMLAB_PASSWORD, or "password" in --config) and a
@@ -73,10 +73,9 @@ Exit codes: 0 stopped by you, 2 a setting, port or folder is unusable, 70 a bug,
     )
     .action(async (flags: ServeFlags) => {
       const config = await configOf(flags);
-      const isFirstStart = flags.newCluster === true || config.join === true;
       // Imported only here, because most of this program's code is the node, and other commands start faster without it.
       const { serveNode } = await import('./serve-node.ts');
-      await serveNode(config, { json: flags.json === true, isFirstStart });
+      await serveNode(config, { json: flags.json === true, isNewCluster: flags.newCluster === true });
     });
 }
 

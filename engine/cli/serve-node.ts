@@ -7,6 +7,7 @@ import {
   type NodeConfigInput,
   parseNodeConfig,
 } from '../control/node-config.ts';
+import { readNodeOwner } from '../disk/node-owner.ts';
 import { installHostCodecs } from '../node/host-codecs.ts';
 import { startNode } from '../node/node.ts';
 import { FILES_OF_A_NODE } from '../storage/log/memory-mark.ts';
@@ -15,13 +16,13 @@ import { CliExitCode, UsageError } from './exit-code.ts';
 import { goOnWithoutOutput, printJson, printLine, remark } from './terminal.ts';
 import { whenNpmEnds } from './when-npm-ends.ts';
 
-/** Throws a UsageError when a setting, a port or the folder cannot be used. `isFirstStart`: an empty folder is right. */
+/** Throws a UsageError when a setting, a port or the folder cannot be used. `isNewCluster`: the folder has not been used. */
 export async function serveNode(
   input: NodeConfigInput,
-  flags: { json: boolean; isFirstStart: boolean },
+  flags: { json: boolean; isNewCluster: boolean },
 ): Promise<void> {
   const settings = checked(input);
-  const config = { ...settings, wasMember: hasLostFiles(settings, flags.isFirstStart) };
+  const config = { ...settings, wasMember: hasLostFiles(settings, flags.isNewCluster) };
   installHostCodecs(config);
   goOnWithoutOutput();
   process.on('uncaughtException', (error) => {
@@ -66,11 +67,17 @@ export async function serveNode(
 }
 
 /** Only people know whether a node with an empty folder is new, or a member that has lost its votes and entries. [E14] */
-function hasLostFiles({ dataDir, wasMember }: NodeConfig, isFirstStart: boolean): boolean {
-  if (holdsNode(dataDir)) return false;
-  if (wasMember || isFirstStart) return wasMember;
+function hasLostFiles({ dataDir, join, wasMember }: NodeConfig, isNewCluster: boolean): boolean {
+  if (holdsNode(dataDir)) {
+    // Beside new nodes, its entries would pass for theirs.
+    if (!isNewCluster || readNodeOwner(dataDir) === null) return false;
+    throw new UsageError(
+      `${dataDir} has been used: leave --new-cluster out to go on with it. For a new cluster, every node needs an empty folder`,
+    );
+  }
+  if (wasMember || join || isNewCluster) return wasMember;
   throw new UsageError(
-    `${dataDir} is empty. If the cluster is new, add --new-cluster on every node, this once. If this node was a member and its files were lost, add --was-member, with the other members in --peers: it catches up before it votes`,
+    `${dataDir} is empty. If the cluster is new, add --new-cluster on every node, this once. If this node is new to a cluster that runs, add --join. If it was a member and its files were lost, add --was-member, with all members in --peers: it catches up before it votes`,
   );
 }
 

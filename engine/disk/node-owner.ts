@@ -8,6 +8,8 @@ export interface NodeOwner {
   nodeId: number;
   /** As this node was told. Empty for one that joined. */
   founders: readonly number[];
+  /** Of a cluster that this node began alone: the voters that it last knew to be committed, once there were others. */
+  grownTo?: readonly number[];
   /** How long the promises of its last run held that lease reads rest on; 0 without lease reads. [R6] */
   promiseMs: number;
   /** By how much the machine's clock was ahead of the cluster's time; absent where it never was. [K7] */
@@ -20,10 +22,17 @@ const FILE = 'node.json';
 export function readNodeOwner(folder: string): NodeOwner | null {
   try {
     const note = parseChecked(readFileSync(join(folder, FILE), 'utf8')) as Partial<NodeOwner>;
-    const { clusterId, nodeId = Number.NaN, founders, promiseMs = 0, clockAheadMs = 0 } = note;
+    const { clusterId, nodeId = Number.NaN, founders, grownTo, promiseMs = 0, clockAheadMs = 0 } = note;
     const isNote = typeof clusterId === 'string' && Number.isInteger(nodeId) && Array.isArray(founders);
     return isNote
-      ? { clusterId, nodeId, founders, promiseMs, ...(clockAheadMs > 0 && { clockAheadMs }) }
+      ? {
+          clusterId,
+          nodeId,
+          founders,
+          promiseMs,
+          ...(grownTo && { grownTo }),
+          ...(clockAheadMs > 0 && { clockAheadMs }),
+        }
       : null;
   } catch {
     return null;

@@ -9,12 +9,41 @@ import type { Configuration, NodeId } from '../raft/types.ts';
 import type { ClockNote } from '../requests/cluster-time.ts';
 
 /**
- * A node that began by joining goes on so, also when it is not told again. Until its log names the members, it would take its
- * peers for the founders of a cluster, and two such nodes would be a second one. [M9]
+ * The voters with which a log begins that names none, as far as the folder knows them; null: as the settings say. Options change
+ * from start to start, and a node that counted majorities among the wrong voters would make a second cluster. Throws an error that
+ * says what to do where the folder does not know them and the settings must not decide. [M9]
  */
-export function asItBegan(config: NodeConfig): NodeConfig {
-  const hasJoined = !config.wasMember && readNodeOwner(config.dataDir)?.founders.length === 0;
-  return hasJoined ? { ...config, join: true } : config;
+export function firstVoters(
+  config: NodeConfig,
+  { hasEntries }: { hasEntries: boolean },
+): readonly NodeId[] | null {
+  const { dataDir, peers } = config;
+  const owner = config.wasMember ? null : readNodeOwner(dataDir);
+  if (owner === null) return null;
+  const { founders, grownTo } = owner;
+  if (grownTo !== undefined) {
+    if (grownTo.every((id) => peers.some((peer) => peer.id === id))) return grownTo;
+    throw new Error(
+      `The log in ${dataDir} has lost the entries that say who the members are: name ${names(grownTo)} in --peers`,
+    );
+  }
+  if (founders.length > 0) return config.join ? founders : null;
+  if (config.join) return null;
+  if (!hasEntries) return [];
+  throw new Error(
+    `${dataDir} began with --join, and has not been taken in yet: add --join again. If this node was a member before its files were lost, empty the folder and use --was-member instead`,
+  );
+}
+
+/** To be called with the voters of each configuration that is committed. Damage to the log must not leave a founder alone again. */
+export function noteGrowth({ dataDir }: NodeConfig, voters: readonly NodeId[], log: Logger): void {
+  try {
+    const owner = readNodeOwner(dataDir);
+    if (owner?.founders.length !== 1 || String(owner.grownTo ?? owner.founders) === String(voters)) return;
+    writeNodeOwner(dataDir, { ...owner, grownTo: voters });
+  } catch (error) {
+    log.warn({ error: String(error) }, 'the new members are not noted beside the log');
+  }
 }
 
 /**
@@ -42,7 +71,11 @@ export function claimFolder(config: NodeConfig, configuration: Configuration | n
   const { founders } = owner;
   // What runs a cluster on one machine knows its members, and names nodes that are about to join, too.
   if (joins || wasMember || founders.length === 0) return;
-  const known = new Set([...founders, ...(configuration === null ? [] : members(configuration))]);
+  const known = new Set([
+    ...founders,
+    ...(owner.grownTo ?? []),
+    ...(configuration === null ? [] : members(configuration)),
+  ]);
   const strangers = peers.filter(({ id }) => !known.has(id));
   const missing =
     configuration === null ? founders.filter((id) => !peers.some((peer) => peer.id === id)) : [];

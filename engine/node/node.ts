@@ -11,12 +11,14 @@ import type { Logger } from '../host/log.ts';
 import type { PeerTransport } from '../host/peers.ts';
 import { Keyspace } from '../kv/keyspace.ts';
 import { openPeerTransport } from '../peers/peer-transport.ts';
+import type { Raft } from '../raft/raft.ts';
 import { EntryKind } from '../raft/types.ts';
 import { createCore } from '../replica/core.ts';
+import { configurationOf } from '../replica/raft-options.ts';
 import { Replica } from '../replica/replica.ts';
 import type { LogStoreError } from '../storage/types.ts';
 import { type ClientServer, openClientServer, servePages } from './client-server.ts';
-import { asItBegan, claimFolder, clockNoteOf, outlastPromises } from './folder-owner.ts';
+import { claimFolder, clockNoteOf, firstVoters, noteGrowth, outlastPromises } from './folder-owner.ts';
 import { createPages } from './health.ts';
 import { inTime } from './in-time.ts';
 import { type NodeDisk, openNodeDisk } from './node-disk.ts';
@@ -33,6 +35,7 @@ export interface NodeHost {
 
 /** A stop waits for the disk only so long. Everything that was acknowledged is synced already. */
 const DISK_CLOSE_MS_MAX = 1500;
+const MEMBERS_LOOK_MS = 200;
 
 /** Opens the folder and the ports. When one of them cannot be opened, closes the others and rejects. */
 export async function startNode(settings: NodeConfig, host: NodeHost): Promise<RunningNode> {
@@ -49,7 +52,7 @@ export async function startNode(settings: NodeConfig, host: NodeHost): Promise<R
     onFaultsChanged: (faults) => node?.diskFaultsChanged(faults),
   });
   try {
-    node = new RunningNode(asItBegan(config), host, { disk, keyspace, startedAt });
+    node = new RunningNode(config, host, { disk, keyspace, startedAt });
     await outlastPromises(config, host.log);
     await node.open();
   } catch (error) {
@@ -78,11 +81,14 @@ export class RunningNode {
     this.#host = host;
     this.#disk = disk;
     const { recovered, store, snapshots } = disk;
-    const raft = createCore({ config, clock: PROCESS_CLOCK, recovered, keyspace });
     const isTold =
       recovered.configuration !== null ||
       recovered.entries.some(({ kind }) => kind === EntryKind.configuration);
+    const voters = isTold ? null : firstVoters(config, { hasEntries: recovered.entries.length > 0 });
+    const bounds = voters === null ? {} : { configuration: configurationOf(voters, config) };
+    const raft = createCore({ config, clock: PROCESS_CLOCK, recovered, keyspace, bounds });
     claimFolder(config, isTold ? raft.configuration : null);
+    if (recovered.hasLostMemory) this.#endWithWrongMembers(raft);
     this.#replica = new Replica({
       ...{ config, startedAt, keyspace, recovered, store, snapshots },
       clock: PROCESS_CLOCK,
@@ -99,8 +105,30 @@ export class RunningNode {
           () => this.#replica.counters,
         ),
       ),
-      events: (events) => host.events(events),
+      events: (events) => {
+        for (const { event } of events) {
+          if (event.type === 'configurationChanged' && event.committed)
+            noteGrowth(config, event.configuration.voters, host.log);
+        }
+        host.events(events);
+      },
       powerCut: (seed) => this.#powerCut(seed),
+    });
+  }
+
+  /** It would wait for its vote for ever. [E14] */
+  #endWithWrongMembers(raft: Raft): void {
+    const stop = PROCESS_CLOCK.every(MEMBERS_LOOK_MS, () => {
+      const { votersInstead: voters, isRefetching } = raft;
+      if (this.#isStopping || !isRefetching || voters !== null) stop();
+      if (this.#isStopping || voters === null) return;
+      void this.#closePorts();
+      const names = voters.map((id) => `n${id}`).join(', ');
+      const way = 'empty its folder again, and name just these in --peers';
+      this.#host.fatal(
+        ExitCode.badConfiguration,
+        `the members are ${names}, not those that this node was started with: ${way}`,
+      );
     });
   }
 

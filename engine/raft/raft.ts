@@ -326,6 +326,11 @@ export class Raft {
     return this.#core.configuration;
   }
 
+  /** Of a member without memory that was started with other members than the cluster has: the true voters. [E14] */
+  get votersInstead(): readonly NodeId[] | null {
+    return this.#core.rejoin?.votersInstead ?? null;
+  }
+
   get lastApplied(): number {
     return this.#core.log.lastApplied;
   }

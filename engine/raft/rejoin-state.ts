@@ -6,6 +6,8 @@ export class Rejoin {
   readonly termsHeard = new Map<NodeId, number>();
   /** The committed members that each of them has on disk, as it told. */
   readonly membersTold = new Map<NodeId, CommittedMembers>();
+  /** It has everything back, and these vote, not those that it was started with. */
+  votersInstead: readonly NodeId[] | null = null;
   /** Every other member was heard, so `currentTerm` is at least as high as any in which this node may have voted. */
   isTermKnown = false;
   /** Term whose leader has noticed that this node lost its log, and no longer counts its old acknowledgements; 0: none. */

@@ -164,5 +164,19 @@ export function leaderIsAware(core: Core): void {
 export function checkRejoined(core: Core): void {
   const { rejoin, log } = core;
   if (rejoin === null || rejoin.goalIndex === 0 || core.stableTerm < core.currentTerm) return;
-  if (Math.min(log.commitIndex, log.stableIndex) >= rejoin.goalIndex) core.rejoin = null;
+  if (Math.min(log.commitIndex, log.stableIndex) < rejoin.goalIndex) return;
+  rejoin.votersInstead = votersInstead(core, rejoin);
+  if (rejoin.votersInstead === null) core.rejoin = null;
+}
+
+/**
+ * A log whose members never changed does not name them, so this node knows them only from its start. If it was started with
+ * others, it would count majorities among those: it gets no vote. [E14]
+ */
+function votersInstead({ configurations }: Core, { membersTold }: Rejoin): readonly NodeId[] | null {
+  const told = [...membersTold.values()].filter(({ configuration }) => configuration.voters.length > 0);
+  const newest = told.sort((left, right) => right.index - left.index)[0];
+  if (newest === undefined || configurations.latestIndex > newest.index) return null;
+  const [own, { voters }] = [configurations.latest.voters, newest.configuration];
+  return own.length === voters.length && own.every((id) => voters.includes(id)) ? null : voters;
 }

@@ -15,7 +15,7 @@ export interface CoreParts {
   clock: Clock;
   recovered: Recovered;
   keyspace: Keyspace;
-  /** Options that differ from the usual ones, for the simulator. */
+  /** Options that differ from the usual ones. */
   bounds?: Partial<RaftOptions>;
 }
 

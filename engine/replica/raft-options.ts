@@ -4,7 +4,7 @@ import type { NodeConfig } from '../control/node-config.ts';
 import type { Clock } from '../host/clock.ts';
 import { configurationCodec } from '../operations/configuration-codec.ts';
 import { DEFAULT_RAFT_OPTIONS, type RaftOptions } from '../raft/options.ts';
-import type { Configuration } from '../raft/types.ts';
+import type { Configuration, NodeId } from '../raft/types.ts';
 import { createLeaseClock } from './lease-clock.ts';
 
 /** From 1 to 10 ms: short enough that election timeouts seldom coincide, long enough that ticks cost little. */
@@ -22,7 +22,10 @@ export function raftOptionsOf(config: NodeConfig, clock: Clock, hasLostMemory = 
     ...DEFAULT_RAFT_OPTIONS,
     nodeId: config.nodeId,
     configurationCodec,
-    configuration: config.join && !hasLostMemory ? NO_MEMBERS : founders(config),
+    configuration: configurationOf(
+      config.join && !hasLostMemory ? [] : config.peers.map(({ id }) => id),
+      config,
+    ),
     tickIntervalMs,
     electionTimeoutTicks: [minTicks, Math.max(minTicks + 1, ticks(maxMs))],
     leaderPatienceTicks: Math.round(config.leaderPatienceMs / tickIntervalMs),
@@ -39,11 +42,12 @@ function leaseClockOf({ now, wallTime }: Clock, tickIntervalMs: number): () => n
   return () => leaseClock() / tickIntervalMs;
 }
 
-/** Of a node that joins: it has not heard yet who the members are. [M9] */
-const NO_MEMBERS: Configuration = { voters: [], votersOutgoing: [], learners: [] };
-
-/** With their addresses, which the first change of members writes into the log for later members. [M10] */
-function founders({ peers }: NodeConfig): Configuration {
-  const addresses = [...peers].sort((a, b) => a.id - b.id);
-  return { voters: addresses.map(({ id }) => id), votersOutgoing: [], learners: [], addresses };
+/**
+ * With the addresses that are known, which the first change of members writes into the log for later members. [M10]
+ * Without voters for a node that joins: it has not heard yet who the members are. [M9]
+ */
+export function configurationOf(voters: readonly NodeId[], { peers }: NodeConfig): Configuration {
+  const addresses = peers.filter(({ id }) => voters.includes(id)).sort((a, b) => a.id - b.id);
+  const sorted = voters.toSorted((a, b) => a - b);
+  return { voters: sorted, votersOutgoing: [], learners: [], ...(voters.length > 0 && { addresses }) };
 }

@@ -267,6 +267,9 @@ describe('serve', () => {
     for (const command of commands) command.signal('SIGTERM');
     for (const command of commands) expect(await command.exited()).toEqual({ code: 0, signal: null });
 
+    const used = await runHere([...serve(1), '--new-cluster']);
+    expect(used).toMatchObject({ code: 2, stdout: expect.stringContaining('leave --new-cluster out') });
+
     // An empty folder: nobody knows whether it is new or has lost its votes.
     const dataDir = join(folder, 'n3');
     const mark = join(dataDir, 'memory-lost');

@@ -1,10 +1,11 @@
 // A folder goes on with the node, the cluster and the founders that it began with.
+import { mkdtempSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { NodeConfig } from '../../engine/control/node-config.ts';
-import { claimFolder, outlastPromises } from '../../engine/node/folder-owner.ts';
+import { claimFolder, firstVoters, noteGrowth, outlastPromises } from '../../engine/node/folder-owner.ts';
 import type { Configuration } from '../../engine/raft/types.ts';
 import { RecordingLog } from '../peers/peer-fixture.ts';
 
@@ -50,6 +51,25 @@ test('who has missed changes of the members comes back with --join, and never al
   claimFolder(config([1, 4, 5], { join: true }), null);
   // The log knows them: the list only says where they are.
   claimFolder(config([1]), members(1, 4, 5));
+});
+
+test('[M9] a founder keeps its vote under --join, and who began by joining is asked once it has entries', () => {
+  claimFolder(config([1, 2, 3]), null);
+  expect(firstVoters(config([1, 2, 3, 4], { join: true }), { hasEntries: true })).toEqual([1, 2, 3]);
+  const joiner = { dataDir: mkdtempSync(join(dataDir, 'joiner-')) };
+  claimFolder(config([1, 2, 3], { ...joiner, join: true }), null);
+  expect(firstVoters(config([1, 2, 3], joiner), { hasEntries: false })).toEqual([]);
+  expect(() => firstVoters(config([1, 2, 3], joiner), { hasEntries: true })).toThrow(
+    /--join again.*--was-member/,
+  );
+});
+
+test('who began alone is not alone again when its log has lost the changes of members', () => {
+  claimFolder(config([1]), null);
+  noteGrowth(config([1]), [1, 2], new RecordingLog());
+  expect(() => firstVoters(config([1]), { hasEntries: true })).toThrow('name n1, n2 in --peers');
+  expect(firstVoters(config([1, 2]), { hasEntries: true })).toEqual([1, 2]);
+  claimFolder(config([1, 2]), null);
 });
 
 test('who runs the whole cluster names whom it wants', () => {

@@ -33,6 +33,7 @@ async function world({ password }: { password?: string } = {}) {
   const folder = await mkdtemp(join(tmpdir(), 'quorumlab-members-'));
   cleanUp.push(() => rm(folder, { recursive: true, force: true }));
   const running = new Map<number, RunningNode>();
+  const failures: string[] = [];
   const start = async (own: Address, settings: object): Promise<RunningNode> => {
     const config = parseNodeConfig({
       clusterId: 'test',
@@ -46,7 +47,11 @@ async function world({ password }: { password?: string } = {}) {
       ...settings,
     });
     const log = { info: () => {}, warn: () => {} };
-    const node = await startNode(config, { events: () => {}, fatal: () => {}, log });
+    const node = await startNode(config, {
+      events: () => {},
+      fatal: (_code, why) => failures.push(why),
+      log,
+    });
     running.set(own.id, node);
     return node;
   };
@@ -76,7 +81,7 @@ async function world({ password }: { password?: string } = {}) {
       await new Promise((resolve) => setImmediate(resolve));
     }
   };
-  return { running, start, stop, leader, ask };
+  return { folder, failures, running, start, stop, leader, ask };
 }
 
 const addOf = ({ id, client, peer }: Address) => ({
@@ -221,4 +226,18 @@ test('[M9] a node that began by joining is no founder when it is started again w
   await stop(2);
   const again = await start(own, { peers: [await addressOf(1), own] });
   expect(again.status().raft.configuration.voters).toEqual([]);
+});
+
+test('[E14] a member without memory that is told of only some members ends, and says which there are', async () => {
+  const { folder, failures, start, stop, leader } = await world();
+  const peers = [await addressOf(1), await addressOf(2), await addressOf(3)];
+  for (const own of peers) await start(own, { peers });
+  const { nodeId } = (await leader()).config;
+  const wiped = peers[nodeId % 3] as Address;
+  await stop(wiped.id);
+  await rm(join(folder, `n${wiped.id}`), { recursive: true });
+  const node = await start(wiped, { wasMember: true, peers: [wiped, peers[nodeId - 1]] });
+  await waitUntil('it ends', () => failures.length > 0);
+  expect(failures).toEqual([expect.stringContaining('the members are n1, n2, n3')]);
+  expect(node.status().alarms).toContain('refetching');
 });
