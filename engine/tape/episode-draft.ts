@@ -1,4 +1,5 @@
 // An episode while the feed is being read: what it holds so far, and whether something still belongs to it.
+import type { NodeEvent } from '../control/node-status.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { FeedItem } from './picture.ts';
 
@@ -111,10 +112,14 @@ export function isHandedOverFreely({ items, winner }: ElectionDraft, others: rea
       item.source === 'node' &&
       item.nodeId === transfer.nodeId &&
       item.at <= transfer.at &&
-      'alarm' in item.event &&
-      (item.event.alarm === 'noSpace' || item.event.alarm === 'diskHung'),
+      isAboutDisk(item.event),
   );
   return alarm?.source !== 'node' || alarm.event.type !== 'alarmRaised';
+}
+
+/** An alarm that a disk is full or hangs, or the end of one. */
+export function isAboutDisk(event: NodeEvent['event']): boolean {
+  return 'alarm' in event && (event.alarm === 'noSpace' || event.alarm === 'diskHung');
 }
 
 /** The episode of an item that neither begins nor ends one. Null: it gets an episode of its own. */

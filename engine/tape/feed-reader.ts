@@ -6,6 +6,7 @@ import {
   draft,
   type ElectionDraft,
   type FaultDraft,
+  isAboutDisk,
   isHandedOverFreely,
   isNear,
   type Leadership,
@@ -69,7 +70,8 @@ export class FeedReader {
     for (const election of this.#elections.all) this.#explain(election, loose);
     for (const item of loose) {
       const election = item.source === 'failover' ? this.#elections.ofGap(item.failover, item.at) : null;
-      (election ?? nearestDraft(item, this.#all) ?? this.#ownEpisode(item)).items.push(item);
+      const home = election ?? this.#faultOfAlarm(item) ?? nearestDraft(item, this.#all);
+      (home ?? this.#ownEpisode(item)).items.push(item);
     }
     return this.#all.filter(({ items }) => items.length > 0);
   }
@@ -198,7 +200,7 @@ export class FeedReader {
     fault.to = null;
     for (const id of added) for (const ids of [fault.inForce, fault.own]) ids.add(id);
     fault.nodes.add(nodeId);
-    if (disk.length > 0) fault.disks.add(nodeId);
+    if (disk.some(({ id }) => added.includes(`${nodeId} ${id}`))) fault.disks.add(nodeId);
     for (const { peer } of links) {
       fault.nodes.add(peer);
       for (const [end, other] of [
@@ -269,6 +271,14 @@ export class FeedReader {
       item.source === 'process' && /disk failed/.test(item.process.exit?.reason ?? '');
     const nodeId = items.find(isBroken)?.nodeId ?? 0;
     return this.#faults.findLast((fault) => isNear(fault, from) && fault.disks.has(nodeId)) ?? null;
+  }
+
+  /** An alarm about a disk belongs to the fault on that disk, whatever else is nearer in time. */
+  #faultOfAlarm(item: FeedItem): Draft | undefined {
+    if (item.source !== 'node' || !isAboutDisk(item.event)) return undefined;
+    const { at, nodeId } = item;
+    const isOnIt = (fault: FaultDraft) => fault.disks.has(nodeId) && fault.from <= at && isNear(fault, at);
+    return this.#faults.findLast(isOnIt);
   }
 
   #explain(election: ElectionDraft, loose: readonly FeedItem[]): void {

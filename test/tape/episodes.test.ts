@@ -341,3 +341,8 @@ it('a leader that is resumed leads again, though one that is cut off from it ask
   );
   expect(elections.map(({ to, items }) => [to, items.length])).toEqual([[first.at + 180, 2]]);
 });
+
+it('the alarm of a full disk is the reason of a hand-over, though a cut link has more to tell meanwhile', () => {
+  const election = episodesOf(recordedFeed('full-beside-cut')).findLast(({ after }) => after !== null);
+  expect(electionFacts(election as Episode).end).toMatchObject({ how: 'handedOver', alarm: 'noSpace' });
+});

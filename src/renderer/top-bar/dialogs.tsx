@@ -15,8 +15,8 @@ export function ResetDialog() {
     title: 'Delete all data?',
     description: (
       <span className="text-dim">
-        All nodes are killed, their folders are emptied and a new cluster starts. Every key and the whole log
-        are gone for good, folders of removed nodes too.
+        All nodes are killed, their folders are emptied and a new cluster starts. Every key, the timeline and
+        the whole log are gone for good, folders of removed nodes too.
       </span>
     ),
     details: [],

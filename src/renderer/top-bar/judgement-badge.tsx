@@ -56,7 +56,7 @@ function Lamp({
   return (
     <output
       className="whitespace-nowrap"
-      title={`${what}. Nothing that the nodes said breaks a rule of Raft.`}
+      title={`${what}. Nothing that the nodes said about leaders, votes, terms and logs contradicts what they said elsewhere.`}
       data-testid="promises"
     >
       <span className="sr-only">{what}</span>

@@ -345,7 +345,8 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
   const title = `Had ${rivals} ${hasAsked ? 'been heard' : 'asked'} first`;
   if (ahead === 0) {
     const both = own.index === 0 ? 'both logs were empty' : `both logs ended with entry ${count(own.index)}`;
-    return { title, text: `${name} would have voted for it: ${both}. Either of them could lead.` };
+    const text = `${name} would have voted for it: ${both}. Either of them could lead.`;
+    return { title: hasYielded(rival, winner, campaigns) ? `Had ${rivals} asked alone` : title, text };
   }
   if (ahead < 0) {
     return {
