@@ -4,6 +4,7 @@ import type { EntryBatch, EntryLife, EntryMoment, EntrySteps } from '../control/
 import type { Clock } from '../host/clock.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { NodeId, RaftEvent } from '../raft/types.ts';
+import { wallOffsetOf } from './wall-offset.ts';
 
 const NOTES_START = 64;
 const NOTES_MIN = 4096;
@@ -201,7 +202,7 @@ export class EntryTimes {
 
   /** To the microsecond. */
   #wallTime(): (time: number) => number {
-    const offset = this.#clock.wallTime() - this.#clock.now();
+    const offset = wallOffsetOf(this.#clock);
     return (time) => Math.round((time + offset) * 1000) / 1000;
   }
 

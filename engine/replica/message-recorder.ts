@@ -4,6 +4,7 @@ import type { MessagesEvent } from '../control/node-status.ts';
 import { RECORDED_FIELDS, type RecordedField, type RecordedMessage } from '../control/recorded-message.ts';
 import type { Clock } from '../host/clock.ts';
 import { carriesClocks, type Message, type MessageType, type NodeId } from '../raft/types.ts';
+import { wallOffsetOf } from './wall-offset.ts';
 
 const MESSAGES_MAX = 4096;
 const TOLD_BEFORE_MS = 250;
@@ -116,7 +117,7 @@ export class MessageRecorder {
     this.#tellFrom = now;
     if (rows.length === 0) return null;
     const told = rows.length > countMax ? this.#mostTelling(rows, countMax) : rows;
-    const wallOffset = this.#clock.wallTime() - now;
+    const wallOffset = wallOffsetOf(this.#clock);
     const messages = told.map((row) => this.#messageOf(row, wallOffset));
     return { type: 'messages', messages, dropped: rows.length - told.length };
   }

@@ -118,3 +118,18 @@ test('the ring forgets what is oldest', () => {
   expect(messages.length + dropped).toBe(4096);
   expect(Math.min(...messages.map(({ body }) => Number(body.prevLogIndex)))).toBeGreaterThanOrEqual(904);
 });
+
+test('a process that is set aside while it reads its clocks tells the right times all the same', () => {
+  const stalls = [44];
+  class StalledClock extends FakeClock {
+    override readonly wallTime = (): number => {
+      this.pass(stalls.pop() ?? 0);
+      return WALL_MS + this.ms;
+    };
+  }
+  const clock = new StalledClock(5000);
+  const recorder = new MessageRecorder(1, clock);
+  recorder.somethingHappened();
+  recorder.sent([vote], clock.now());
+  expect(recorder.take()?.messages.map(({ at }) => at)).toEqual([WALL_MS + 5000]);
+});
