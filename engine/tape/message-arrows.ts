@@ -1,5 +1,5 @@
 // Places an arrow in the space-time diagram for each message.
-import type { MessageType } from '../raft/types.ts';
+import type { MessageType, NodeId } from '../raft/types.ts';
 import { cross, type Shape } from './drawing.ts';
 import { beginOf, endOf, type TapeMessage } from './messages.ts';
 import {
@@ -34,6 +34,8 @@ const RANKS: Record<MessageType, number> = {
 const ARROWS_MAX = 1500;
 /** The arrow of a lost message ends so far before its receiver, as a share of the distance between two lines. */
 const LOST_SHORT = 0.25;
+/** So that its arrow has the colour of what the sender was. */
+const BEFORE_DEATH_MS = 0.01;
 
 /** `omitted`: how many messages are left out, here and by the nodes. */
 export function placeArrows(input: SpaceTimeInput, scale: Scale): { arrows: Arrow[]; omitted: number } {
@@ -75,7 +77,7 @@ function arrowOf(
   { input, scale, takesMs }: { input: SpaceTimeInput; scale: Scale; takesMs: number },
 ): Arrow {
   const { from, to } = message;
-  const sentAt = message.sentAt ?? beginOf(message) - takesMs;
+  const sentAt = message.sentAt ?? whileAlive(input, from, beginOf(message) - takesMs);
   const receivedAt = message.receivedAt ?? endOf(message) + takesMs;
   // Its receiver may have died while it was on a slow link.
   const lost =
@@ -104,6 +106,12 @@ function arrowOf(
         ? cross(last.x, last.y, 'dead', 3)
         : [head(start, last, colour, Math.min(7, 3 + scale.pitch / 8))];
   return { message, x1: start.x, y1: start.y, x2: last.x, y2: last.y, shapes: [line, ...tip] };
+}
+
+/** `at`, or the node's death if it was dead then: what it had sent may be read much later. */
+function whileAlive({ outline }: SpaceTimeInput, nodeId: NodeId, at: number): number {
+  const span = outline.spans.findLast((each) => each.nodeId === nodeId && each.at <= at);
+  return span?.role === 'dead' ? span.at - BEFORE_DEATH_MS : at;
 }
 
 function between(from: Point, to: Point, share: number): Point {

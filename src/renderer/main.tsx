@@ -26,9 +26,10 @@ const tape = new TapeCursor(hostTape(bridge), cluster);
 /** The same trouble twice is one notice. */
 const notify: Notify = (title, description, way) =>
   toast.error(title, { description, id: description, action: way && { label: way.label, onClick: way.go } });
-// Notices are about what was shown when they came.
+// The button of a notice leads into what was shown when it came.
 tape.store.subscribe(({ recording }, before) => {
-  if (recording !== before.recording) toast.dismiss();
+  if (recording === before.recording) return;
+  for (const notice of toast.getToasts()) if ('action' in notice && notice.action) toast.dismiss(notice.id);
 });
 const panel = {
   ...{ cluster, ui, tape },

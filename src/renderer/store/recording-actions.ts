@@ -33,6 +33,8 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
     failure: string,
     work: (goOn: (share: number) => boolean) => Promise<void>,
   ): Promise<void> => {
+    const former = ui.getState().fileWork?.words ?? words;
+    if (former !== words) notify(`${former} was given up`, 'The window does one such thing at a time.');
     ui.setState({ fileWork: { words, share: 0 } });
     const isWanted = () => ui.getState().fileWork?.words === words;
     try {

@@ -32,7 +32,7 @@ export interface Recording extends TapeSource {
   /** The promise that was broken in it. */
   broken: Judgement['broken'];
   names: ReadonlyMap<NodeId, string>;
-  /** What came of judging the lines of its clients. Null when `quorumlab check` has done that. */
+  /** What came of judging the lines of its clients. Null when `quorumlab check` or the panel that recorded it has done that. */
   clients: Omit<ClientsVerdict, 'shown'> | null;
   /** What `quorumlab check` says, if it has made this, or the violation of `clients`. `shows`: in milliseconds since 1970. */
   verdict: TapeVerdict | null;
@@ -78,12 +78,12 @@ export async function openRecording(
   const header = index.header();
   if (!index.isOrdered) return await openRecording(sorted(await file.text()), name, goOn);
   if (places.length === 0) throw new Error('It has a header, and no line after it.');
-  const clients = header.verdict === undefined ? index.judgeClients() : null;
+  const end = index.end();
+  const clients = header.verdict === undefined && end?.judgement === undefined ? index.judgeClients() : null;
   const witnessed = clients?.shown && {
     operations: operationsOfLines(clients.shown.lines, header.startedAt),
   };
   const all = { ...index.outline(), ...witnessed };
-  const end = index.end();
   const tape = { file, header, places, outline: all };
   const verdict = sinceEpoch(header.verdict ?? violationOf(clients), header);
   const [ofNodes, ofClients] = [index.broken, brokenIn(verdict)];

@@ -133,6 +133,13 @@ function removalSteps({ before, after, from }: Episode, context: Context): reado
 function brokenSteps({ from, to }: Episode, context: Context): readonly Step[] {
   const { broken } = context;
   if (broken === null || broken.to < from || broken.to > (to ?? broken.to) + NEAR_MS) return [];
+  // It is told with the last election that had begun by then.
+  if (
+    context.episodes.some(
+      (other) => other.kind === 'election' && from < other.from && other.from <= broken.to,
+    )
+  )
+    return [];
   const lies = liesBefore(from, context);
   const why = lies === null ? '' : ` Raft cannot keep it when disks lie, and ${lies}.`;
   return [{ at: broken.to, nodeId: null, text: `A promise was broken: ${broken.message}.${why}`, rules: [] }];
