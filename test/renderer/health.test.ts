@@ -174,8 +174,10 @@ test('a fault of another program lasts until it is over, and one that never is w
     [10, 'cut'],
     [15, 'hiccup'],
     [20, 'cut'],
-    [30, 'cut is over'],
-  ].map(([at, text]) => ({ at, text, kind: 'fault', source: 'userAction', nodeId: 1 }) as OutlineMark);
+    [30, 'cut is over', 'cut'],
+  ].map(
+    ([at, text, ends]) => ({ at, text, ends, kind: 'fault', source: 'userAction', nodeId: 1 }) as OutlineMark,
+  );
   const inForce = [5, 10, 29, 30].map((at) => faultsInForce(marks, at).map(({ text }) => text));
   expect(inForce).toEqual([[], ['cut'], ['cut'], []]);
 });
