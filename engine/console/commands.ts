@@ -88,7 +88,8 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'cluster',
     arguments: [],
-    summary: 'Kills all nodes, empties their folders and starts a new cluster. All keys are gone.',
+    summary:
+      'Kills all nodes, empties their folders and starts a new cluster. All keys are gone, and so is the timeline.',
     examples: ['reset'],
   },
   {

@@ -270,6 +270,11 @@ it('a reset under load empties the cluster, draws a new id and forgets the failo
   expect(view.clusterId).not.toBe(clusterId);
   expect(view.failovers).toEqual([]);
   expect(await run('scan')).toBe('0 keys');
+  // The new tape has all of the new cluster, also an election before the last node was up.
+  const { marks } = await host.call('tape:outline', undefined);
+  expect(marks.filter((mark) => mark.source === 'process' && mark.process.state === 'starting')).toHaveLength(
+    3,
+  );
 });
 
 it('what the host shows is what a window has put together from batches', async () => {

@@ -109,7 +109,7 @@ test('a partition is named by its sides, not by its links', () => {
     return { ...first, process: { ...first.process, nodeId }, status, links: status.faults.links };
   });
   expect(healthOf({ ...three, nodes: [...three.nodes, ...nodes] }).words).toBe(
-    'Degraded: split into n1, n2, n3 | n4, n5',
+    'Degraded: split (n1, n2, n3 | n4, n5)',
   );
 });
 

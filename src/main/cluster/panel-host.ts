@@ -198,8 +198,7 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
     for (const part of [workload, experiment, lessons]) part.abandon();
     // The end of the old leader is no failover.
     stopwatch.forget();
-    await supervisor.reset();
-    tape.clear();
+    await supervisor.reset(() => tape.clear());
     typed.forget();
   };
   const setTiming = async (timing: Timing) => {

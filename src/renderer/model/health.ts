@@ -155,7 +155,7 @@ function troublesOf(nodes: readonly NodeView[]): string[] {
   are([...isolated].map(nodeName), 'cut off');
   const others = links.filter(({ a, b }) => !isolated.has(a) && !isolated.has(b));
   const sides = sidesWords(cutPairs(others));
-  if (sides !== null) troubles.push(`split into ${sides}`);
+  if (sides !== null) troubles.push(`split (${sides})`);
   for (const { process, status } of nodes) {
     for (const alarm of status?.alarms ?? []) {
       // A node that is cut off hears no leader anyway.
