@@ -29,7 +29,7 @@ export async function importPatched(patch: Patch): Promise<PatchedEngine> {
 
 let unpatched: Promise<PatchedEngine> | undefined;
 
-/** The engine as it is. All tests of a worker share it, and so what has been compiled of it. */
+/** The engine as it is. */
 export function importUnpatched(): Promise<PatchedEngine> {
   unpatched ??= importPatched({ name: 'nothing', edits: [] });
   return unpatched;
