@@ -271,7 +271,9 @@ export class Nemesis {
   }
 
   #cut(kind: 'partition' | 'oneWay', shape: PartitionShape): void {
-    const { network, happened } = this.#world;
+    const { network } = this.#world;
+    // A node that is alone has no links.
+    const happened = shape.cuts.length === 0 ? () => {} : this.#world.happened;
     for (const { from, to } of shape.cuts) network.cut(from, to);
     happened(kind, 0, shape.name);
     const isNoticed = this.#random.chance(0.4);

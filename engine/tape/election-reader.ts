@@ -101,8 +101,11 @@ export class ElectionReader {
   end(at: number): ElectionDraft {
     // Others may have noticed a little earlier. Who has long been cut off asks for votes for another reason.
     const isThis = ({ to, isLost, from, items }: ElectionDraft) =>
-      to === null && (isLost || at - from < NEAR_MS || items.some(beginsTerm));
+      to === null
+        ? isLost || at - from < NEAR_MS || items.some(beginsTerm)
+        : at - to < HEARD_MS_MAX && items.some(beginsTerm);
     const election = this.#undecided().findLast(isThis) ?? this.#begin(at);
+    election.to = null;
     election.isLost = true;
     return election;
   }
@@ -141,7 +144,9 @@ export class ElectionReader {
     if (election?.before?.leaderId !== leaderId || election.before.term !== term) return;
     // Over a slow link, a leader is still heard when it has long stepped down or died.
     const isOver = this.#ended === this.#leadership || hasEnded(election, leaderId);
-    if (election.isLost && !isOver) leadsOn(election, at);
+    // A node that has missed the votes of a later term still follows it.
+    const isOutvoted = election.items.some((item) => isVoteAfter(term, item));
+    if (election.isLost && !isOver && !isOutvoted) leadsOn(election, at);
   }
 
   /** The node follows a leader now, and no longer asks for votes. */
@@ -181,6 +186,11 @@ export class ElectionReader {
 function leadsOn(election: ElectionDraft, at: number): void {
   election.isLost = false;
   election.to = at;
+}
+
+function isVoteAfter(term: number, item: FeedItem): boolean {
+  if (item.source !== 'node' || item.event.type !== 'voteCast') return false;
+  return item.event.granted && !item.event.preVote && item.event.term > term;
 }
 
 function isCampaignOf({ leaderId, term }: Leadership, item: FeedItem): boolean {
