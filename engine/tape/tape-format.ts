@@ -126,6 +126,13 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
     }
   }
   const { life, vote, process, log } = line;
+  const { frame, event, sequence } = line as Partial<TapeLine>;
+  const borrowed =
+    event && sequence === undefined ? 'event' : frame && !Array.isArray(frame.nodes) && 'frame';
+  if (borrowed) {
+    throw new TapeError(number, `"${borrowed}" is a field of Quorumlab’s own nodes: give yours another name`);
+  }
+  if (vote === '') throw new TapeError(number, 'a "vote" for nobody is null');
   if (life !== undefined && !(LIVES as readonly unknown[]).includes(life)) {
     throw new TapeError(number, `"life" must be one of ${LIVES.join(', ')}`);
   }
@@ -138,7 +145,6 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
   if (log !== undefined && !isLog(log)) {
     throw new TapeError(number, '"log" must be a list of [index, term] or [index, term, hash], by index');
   }
-  const { frame } = line as Pick<TapeLine, 'frame'>;
   return { ...line, t, ...(frame !== undefined && { frame: completed(frame) }) };
 }
 

@@ -129,6 +129,31 @@ describe('what breaks a promise is found, with its witnesses', () => {
       ['committedEntryLost', 3, 4],
     ],
     [
+      'a leader whose longer log has other entries in place of committed ones',
+      [
+        { n: '1', term: 2, role: 'leader', log: runs([1, 1], [4, 2]), last: 5, commit: 5 },
+        { n: '2', term: 3, role: 'leader', log: runs([1, 1]), last: 9, commit: 3 },
+      ],
+      ['committedEntryLost', 2, 3],
+    ],
+    [
+      'a leader that was one entry short, and tells of its first one at once',
+      [
+        { n: '1', term: 2, role: 'leader', log: runs([1, 2]), last: 5, commit: 5 },
+        { n: '2', term: 3, role: 'leader', log: runs([1, 2], [5, 3]) },
+      ],
+      ['committedEntryLost', 2, 3],
+    ],
+    [
+      'a leader that cuts off what others have committed',
+      [
+        { n: '1', term: 2, role: 'leader', last: 5, commit: 5 },
+        { n: '2', term: 3, role: 'leader', last: 5, commit: 3 },
+        { n: '2', last: 4 },
+      ],
+      ['committedEntryLost', 2, 4],
+    ],
+    [
       'two entries committed at one index',
       [
         {

@@ -112,18 +112,32 @@ export class CommittedEntryLost implements Judge {
   }
 
   /** A leader has everything that was committed in earlier terms, from its first moment on. */
-  #leadsWithout({ number, node, stated, now, isAhead }: StateReport): Omit<Finding, 'rule'> | null {
+  #leadsWithout(report: StateReport): Omit<Finding, 'rule'> | null {
+    const { number, node, stated, now, isAhead } = report;
     const { role, term, last } = now.state;
     if (role !== 'leader' || term === undefined || last === undefined) return null;
     const isTold = stated.last !== undefined || stated.log !== undefined;
     if (!isTold && (isAhead || stated.role === undefined)) return null;
-    const leader = `${term} ${node}`;
-    if (this.#leaders.has(leader)) return null;
-    this.#leaders.add(leader);
     const missed = this.#commits[firstWhere(this.#commits, ({ index }) => index > last)];
-    if (missed === undefined || missed.term >= term) return null;
+    if (missed === undefined || missed.term >= term) return this.#leadsWithOthers(report, term);
     const message = `${nameOf(missed.node)} knew entry ${missed.index} to be committed in term ${missed.term}, and ${nameOf(node)} leads term ${term} with a log that ends at ${last}`;
     return { witnesses: [missed.line, number], message };
+  }
+
+  /** Its log is long enough, and may still have other entries in their places. */
+  #leadsWithOthers({ number, node, stated, log }: StateReport, term: number): Omit<Finding, 'rule'> | null {
+    const leader = `${term} ${node}`;
+    const from = this.#leaders.has(leader) ? Number.POSITIVE_INFINITY : (this.#compared.get(node) ?? 0) + 1;
+    this.#leaders.add(leader);
+    const upTo = this.#commits[firstWhere(this.#commits, (commit) => commit.term >= term) - 1]?.index ?? 0;
+    for (const own of log.stretchesFrom(Math.min(from, stated.log?.[0]?.[0] ?? from))) {
+      if (own.from > upTo) break;
+      const other = this.#otherThan({ ...own, end: Math.min(own.end, upTo) });
+      if (other === undefined) continue;
+      const message = `${nameOf(other.node)} had committed entry ${Math.max(own.from, other.from)} of term ${other.term}, and ${nameOf(node)} leads term ${term} with one of term ${own.term} in its place`;
+      return { witnesses: [other.line, number], message };
+    }
+    return null;
   }
 
   #committedOtherwise({ number: line, node, stated, now, log }: StateReport): Omit<Finding, 'rule'> | null {
@@ -153,18 +167,27 @@ export class CommittedEntryLost implements Judge {
     this.#commits.splice(begin, Math.max(0, end - begin), commit);
   }
 
-  #compare(own: Omit<Stretch, 'before'> & Source): Omit<Finding, 'rule'> | null {
+  /** Committed entries of another term that stand where some of these do. */
+  #otherThan(own: Omit<Stretch, 'before'>): (Omit<Stretch, 'before'> & Source) | undefined {
+    return this.#committed.slice(...this.#placesOf(own)).find(({ term }) => term !== own.term);
+  }
+
+  #placesOf(own: Omit<Stretch, 'before'>): [begin: number, end: number] {
     const all = this.#committed;
-    let begin = firstWhere(all, ({ end }) => end >= own.from);
-    let end = begin;
-    for (let other = all[end]; other !== undefined && other.from <= own.end; other = all[++end]) {
-      if (other.term === own.term) continue;
+    return [firstWhere(all, ({ end }) => end >= own.from), firstWhere(all, ({ from }) => from > own.end)];
+  }
+
+  #compare(own: Omit<Stretch, 'before'> & Source): Omit<Finding, 'rule'> | null {
+    const other = this.#otherThan(own);
+    if (other !== undefined) {
       const [theirs, mine] = [other, own].map(({ node, term }) => `${nameOf(node)} had it from term ${term}`);
       return {
         witnesses: [other.line, own.line],
         message: `entry ${Math.max(own.from, other.from)} was committed twice: ${theirs}, ${mine}`,
       };
     }
+    const all = this.#committed;
+    let [begin, end] = this.#placesOf(own);
     // What lies between two entries of one term is of that term.
     if (all[begin - 1]?.term === own.term) begin -= 1;
     if (all[end]?.term === own.term) end += 1;
