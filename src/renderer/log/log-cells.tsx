@@ -2,7 +2,7 @@
 // compacted.
 import { type KeyboardEvent, type MouseEvent, useMemo, useState } from 'react';
 import { briefName, nodeName } from '../model/appearance.ts';
-import { count } from '../model/figures.ts';
+import { count, UNKNOWN } from '../model/figures.ts';
 import { isInside } from '../parts/is-inside.ts';
 import { useCanvas } from '../parts/use-canvas.ts';
 import { useSize } from '../parts/use-size.ts';
@@ -47,7 +47,7 @@ function LogsOfNodes() {
             .map(({ nodeId, lastIndex }) => (
               <li key={nodeId} style={{ height: rowHeight * namedEvery - 2, marginBottom: 2 }}>
                 <b title={nodeName(nodeId)}>{briefName(nodeId)}</b>{' '}
-                <span className="text-dim">to {count(lastIndex)}</span>
+                <span className="text-dim">{lastIndex === 0 ? UNKNOWN : `to ${count(lastIndex)}`}</span>
               </li>
             ))}
         </ul>

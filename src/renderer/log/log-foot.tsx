@@ -29,6 +29,7 @@ export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
     colour,
     alike: terms.filter((term) => termColour(colours, term) === colour),
   }));
+  const hasTerms = logs.nodes.some((log) => log.runs.some(({ term }) => term !== 0));
   const hasSnapshot = logs.nodes.some(({ firstIndex }) => firstIndex > Math.max(1, from));
   const hasEdge = logs.nodes.some(
     ({ firstIndex, snapshotIndex }) => Math.max(firstIndex, from) <= snapshotIndex && snapshotIndex <= to,
@@ -40,11 +41,13 @@ export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
       {hasEdge ? <span className="log-snapshot-edge">snapshot up to here</span> : null}
       {legend.map(({ colour, alike }) => (
         <span key={colour} className="log-term" style={{ ['--term' as string]: `var(${colour})` }}>
-          {alike[0] !== 0 ? termsWords(alike) : terms.length > 1 ? 'older terms' : 'terms not told'}
+          {alike[0] !== 0 ? termsWords(alike) : hasTerms ? 'older terms' : 'terms not told'}
         </span>
       ))}
       {entriesPerCell === 1 ? null : <span>{count(entriesPerCell)} entries a cell</span>}
-      <span className="log-committed ml-auto text-text">committed up to {count(logs.commitIndex)}</span>
+      <span className="log-committed ml-auto text-text">
+        {logs.commitIndex === 0 ? 'no commit known' : `committed up to ${count(logs.commitIndex)}`}
+      </span>
       {alone === '' ? null : <span className="min-w-0 truncate">{alone}</span>}
       {view.isFollowing ? null : (
         <Button size="small" kind="quiet" onClick={view.follow}>

@@ -1,10 +1,11 @@
 // The cluster as each member sees it, side by side: whom it follows, and how far it is. What differs from the leader stands out.
 import { otherLeaderOf } from '../../../engine/tape/disagreement.ts';
+import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
 import { alarmWords } from '../model/alarm-words.ts';
 import { nodeName } from '../model/appearance.ts';
-import { bytes, count, latency, milliseconds, UNKNOWN } from '../model/figures.ts';
+import { bytes, count, latency, milliseconds, toldCount, UNKNOWN } from '../model/figures.ts';
 import { NodeTag } from '../parts/node-tag.tsx';
 import { ScrollRegion } from '../parts/scroll-region.tsx';
 import { useView } from '../store/panel-context.tsx';
@@ -76,15 +77,15 @@ function Member({ view, node }: { view: ClusterView; node: NodeView }) {
       {head}
       <td data-differs={isOther}>{followsWords(node)}</td>
       <td data-differs={term !== undefined && term !== raft.currentTerm}>{count(raft.currentTerm)}</td>
-      <td>{count(raft.commitIndex)}</td>
-      <td>{count(raft.lastApplied)}</td>
+      <td>{toldCount(status, raft.commitIndex)}</td>
+      <td>{toldCount(status, raft.lastApplied)}</td>
       <td>{latency(disk.syncP50Ms)}</td>
       <td>{tripWords(node)}</td>
       <td title={etcd?.quotaBytes == null ? undefined : `of ${bytes(etcd.quotaBytes)} at most`}>
-        {bytes(etcd?.storeBytes ?? disk.bytes)}
+        {isForeign(status) ? UNKNOWN : bytes(etcd?.storeBytes ?? disk.bytes)}
       </td>
       <td className={troubles.length === 0 ? 'text-faint' : 'text-bad'}>
-        {troubles.length === 0 ? 'none' : troubles.join('; ')}
+        {troubles.join('; ') || (isForeign(status) ? UNKNOWN : 'none')}
       </td>
     </tr>
   );

@@ -83,7 +83,9 @@ function firstReason(reason: string): string {
 function electionHeadline(episode: Episode): Headline {
   const { before, after, to, cause } = episode;
   const { end, failover, candidates } = electionFacts(episode);
-  const why = before === null || end === null ? '' : `. ${nodeName(before.leaderId)} ${endWords(end, cause)}`;
+  const later = end?.how === 'deposed' && after !== null && to !== null && end.at > to ? ' afterwards' : '';
+  const why =
+    before === null || end === null ? '' : `. ${nodeName(before.leaderId)} ${endWords(end, cause)}${later}`;
   if (after !== null) {
     const gapMs = failover?.measuredFrom === 'acknowledgement' ? failover.gapMs : null;
     const gap = gapMs === null ? '' : `. No writes for ${spanWords(gapMs)}`;

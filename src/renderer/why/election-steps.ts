@@ -119,7 +119,11 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
   const what = preVote
     ? `asked${often} whether it could win term ${term}`
     : `asked${often} for votes in term ${term}${upTo}`;
-  const why = preVote ? whyAsked(name, reason) : name;
+  const why = preVote
+    ? whyAsked(name, reason)
+    : rule === 'E10'
+      ? `Told by the leader to take over, ${name}`
+      : name;
   const refusals = answers.filter(({ granted }) => !granted);
   const rules = [...(preVote ? [rule, 'E6'] : ['E5']), ...refusals.map((answer) => answer.rule)];
   const gaveUp = gaveUpWords(campaign);
