@@ -1,6 +1,7 @@
 // Runs one node in this process until a signal stops it.
 import { readdirSync } from 'node:fs';
 import pc from 'picocolors';
+import { createClient } from '../client/client.ts';
 import {
   ConfigError,
   type NodeConfig,
@@ -10,11 +11,14 @@ import {
 import { readNodeOwner } from '../disk/node-owner.ts';
 import { installHostCodecs } from '../node/host-codecs.ts';
 import { startNode } from '../node/node.ts';
+import type { MemberAddress } from '../raft/types.ts';
 import { FILES_OF_A_NODE } from '../storage/log/memory-mark.ts';
 import { describeEvent } from './event-text.ts';
 import { CliExitCode, UsageError } from './exit-code.ts';
 import { goOnWithoutOutput, printJson, printLine, remark } from './terminal.ts';
 import { whenNpmEnds } from './when-npm-ends.ts';
+
+const ASK_MS_MAX = 2000;
 
 /** Throws a UsageError when a setting, a port or the folder cannot be used. `isNewCluster`: the folder has not been used. */
 export async function serveNode(
@@ -23,6 +27,7 @@ export async function serveNode(
 ): Promise<void> {
   const settings = checked(input);
   const config = { ...settings, wasMember: hasLostFiles(settings, flags.isNewCluster) };
+  if (config.join && !config.wasMember && !holdsNode(config.dataDir)) await refuseVoter(config);
   installHostCodecs(config);
   goOnWithoutOutput();
   process.on('uncaughtException', (error) => {
@@ -78,6 +83,24 @@ function hasLostFiles({ dataDir, join, wasMember }: NodeConfig, isNewCluster: bo
   if (wasMember || join || isNewCluster) return wasMember;
   throw new UsageError(
     `${dataDir} is empty. If the cluster is new, add --new-cluster on every node, this once. If this node is new to a cluster that runs, add --join. If it was a member and its files were lost, add --was-member, with all members in --peers: it catches up before it votes`,
+  );
+}
+
+/**
+ * Nobody gets a vote before it has the log [M5]: a voter with an empty folder has lost it, and is no newcomer. Members that do not
+ * answer in time do not hold up the start.
+ */
+async function refuseVoter({ nodeId, peers, password, dataDir }: NodeConfig): Promise<void> {
+  const others = peers.filter(({ id }) => id !== nodeId);
+  const saysVoter = async ({ client: address }: MemberAddress): Promise<boolean> => {
+    const client = createClient({ addresses: [address], stay: true, password: password ?? undefined });
+    const list = await client.members.list({ address, deadlineMs: ASK_MS_MAX }).catch(() => null);
+    client.close();
+    return list?.members.some(({ id, role }) => id === nodeId && role !== 'learner') ?? false;
+  };
+  if (!(await Promise.all(others.map(saysVoter))).includes(true)) return;
+  throw new UsageError(
+    `n${nodeId} is a voter of this cluster already, and ${dataDir} is empty. If its files were lost, use --was-member in place of --join, with all members in --peers. A new node needs an --id that was never used`,
   );
 }
 

@@ -285,6 +285,10 @@ describe('serve', () => {
     commands.push(...(await Promise.all([1, 2].map((id) => startCli(serve(id))))));
     await eventually('it has caught up', () => !existsSync(mark));
     expect(await cli(['get', 'k', '-e', endpoints])).toMatchObject({ code: 0, stdout: 'v\n' });
+
+    // Nor does it pass for a newcomer.
+    const joined = await runHere([...serve(3).slice(0, -1), join(folder, 'empty'), '--join']);
+    expect(joined).toMatchObject({ code: 2, stdout: expect.stringContaining('n3 is a voter') });
   });
 
   test('one alone from a configuration file', async () => {
