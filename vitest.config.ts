@@ -14,8 +14,12 @@ const TIMEOUT_MS = 180_000;
  */
 const SHARED = {
   ...{ isolate: false, restoreMocks: true, expect: { poll: { timeout: 60_000 } } },
-  // Fewer garbage collections: a tenth less work.
-  execArgv: ['--max-semi-space-size=64', '--initial-old-space-size=512', '--no-parallel-scavenge'],
+  execArgv: [
+    // Fewer garbage collections: a tenth less work.
+    ...['--max-semi-space-size=64', '--initial-old-space-size=512', '--no-parallel-scavenge'],
+    // Node.js 20 optimises much that a test is done with by then. Later versions have no such option.
+    ...(process.version.startsWith('v20.') ? ['--interrupt-budget=1000000'] : []),
+  ],
 };
 
 /** These files are short and run for long: begun last, they would leave the other workers idle. */

@@ -37,11 +37,11 @@ export async function eventually<T>(
   deadlineMs = DEADLINE_MS,
 ): Promise<NonNullable<T>> {
   const end = performance.now() + deadlineMs;
-  for (;;) {
+  for (let waitMs = 5; ; waitMs = Math.min(waitMs + 1, 40)) {
     const answer = await ask();
     if (answer) return answer as NonNullable<T>;
     if (performance.now() > end) throw new Error(`not within ${deadlineMs} ms: ${what}`);
-    await new Promise((wake) => setTimeout(wake, 5));
+    await new Promise((wake) => setTimeout(wake, waitMs));
   }
 }
 
@@ -194,7 +194,7 @@ export class TestCluster {
     const cluster = await startLocalCluster({
       ...{ nodes, path: folder, firstPort: await freeBlock(PORT_OFFSETS) },
       launcher: createChildProcessLauncher({ entryPath: await program('engine-node.js') }),
-      settings: () => ({ statusIntervalMs: 50, ...config }),
+      settings: () => ({ statusIntervalMs: 100, ...config }),
       listener: {
         onEvents: (events) => {
           for (const event of events) said[event.nodeId]?.events.push(event);

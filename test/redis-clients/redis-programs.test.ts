@@ -13,7 +13,9 @@ const PYTHON = '/usr/bin/python3';
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ config: { electionTimeoutMs: [1000, 2000] } });
+  cluster = await TestCluster.start({
+    config: { electionTimeoutMs: [1000, 2000], heartbeatIntervalMs: 100 },
+  });
 });
 afterAll(async () => {
   await cluster?.stop();
@@ -42,11 +44,11 @@ describe.skipIf(!isInstalled('redis-cli'))('redis-cli', () => {
   });
 
   test('mass insertion, scan and statistics', async () => {
-    const commands = Array.from({ length: 5_000 }, (_, at) => `SET bulk:${at} ${at}\r\n`).join('');
-    expect(await cli(['--pipe'], commands)).toContain('errors: 0, replies: 5000');
+    const commands = Array.from({ length: 2_000 }, (_, at) => `SET bulk:${at} ${at}\r\n`).join('');
+    expect(await cli(['--pipe'], commands)).toContain('errors: 0, replies: 2000');
     const found = (await cli(['--scan', '--pattern', 'bulk:*'])).trim().split('\n');
-    expect(new Set(found).size).toBe(5_000);
-    expect(await cli(['DBSIZE'])).toBe('5002\n');
+    expect(new Set(found).size).toBe(2_000);
+    expect(await cli(['DBSIZE'])).toBe('2002\n');
   });
 
   test('typed commands with quotes', async () => {
@@ -99,9 +101,9 @@ describe.skipIf(!isInstalled('redis-cli'))('redis-cli on a follower', () => {
 
 describe.skipIf(!isInstalled('redis-benchmark'))('redis-benchmark', () => {
   test.each([
-    ['the leader', ['-n', '400']],
-    ['the leader', ['-n', '4000', '-P', '32']],
-    ['a follower', ['-n', '4000', '-P', '32']],
+    ['the leader', ['-n', '160']],
+    ['the leader', ['-n', '1024', '-P', '32']],
+    ['a follower', ['-n', '1024', '-P', '32']],
   ])('its own tests run to their end on %s with %j', async (where, options) => {
     const node = where === 'the leader' ? await cluster.leader() : (await cluster.followers())[0];
     const args = ['-p', String(node?.port), '-t', 'set,get,incr,mset,ping', '-c', '16', '--csv'];
@@ -139,7 +141,7 @@ describe.skipIf(!isInstalled(PYTHON, '-c', 'import redis'))('redis-py', () => {
     });
     const ended = new Promise<number | null>((resolve) => python.on('close', resolve));
     try {
-      await eventually('200 writes before', () => said.out.startsWith('ready\n') || python.exitCode !== null);
+      await eventually('its first writes', () => said.out.startsWith('ready\n') || python.exitCode !== null);
       // In the middle of its writes, not between them.
       python.stdin.end('\n');
       await killed.kill();

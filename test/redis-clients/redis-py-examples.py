@@ -51,8 +51,7 @@ try:
 except redis.ResponseError as error:
     assert str(error) == "value is not an integer or out of range", error
 
-for number in range(500):
-    text.set(f"scan:{number}", number)
+text.mset({f"scan:{number}": number for number in range(500)})
 assert len(set(text.scan_iter(match="scan:*", count=50))) == 500
 assert text.info("server")["redis_mode"] == "standalone"
 assert text.config_get("appendfsync") == {"appendfsync": "always"}

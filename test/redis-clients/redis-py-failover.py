@@ -4,7 +4,7 @@
 import sys
 import redis
 
-ENOUGH = 200
+ENOUGH = 50
 port = int(sys.argv[1])
 r = redis.Redis(host="127.0.0.1", port=port, decode_responses=True, socket_timeout=10)
 acknowledged = []

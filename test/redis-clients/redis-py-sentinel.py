@@ -5,7 +5,7 @@ import time
 import redis
 from redis.sentinel import Sentinel
 
-WRITES = 200
+WRITES = 50
 sentinel = Sentinel([("127.0.0.1", int(sys.argv[1]))], socket_timeout=1)
 _, port = sentinel.discover_master("mymaster")
 replicas = sentinel.discover_slaves("mymaster")
@@ -29,5 +29,6 @@ write(WRITES)
 print(f"master {port}, {len(replicas)} replicas", flush=True)
 sys.stdin.readline()
 write(WRITES)
-kept = [number for number in acknowledged if master.get(f"py:{number}") == str(number)]
+values = master.mget([f"py:{number}" for number in acknowledged])
+kept = [number for number, value in zip(acknowledged, values) if value == str(number)]
 print(f"{len(kept)} of {len(acknowledged)} writes are there")

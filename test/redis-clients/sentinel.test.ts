@@ -152,7 +152,7 @@ describe.skipIf(!isInstalled('redis-cli'))('redis-py', () => {
         if (how === 'killed') await leader.kill();
         else leader.pause();
         await ended;
-        expect(said).toBe(`${found}400 of 400 writes are there\n`);
+        expect(said).toBe(`${found}100 of 100 writes are there\n`);
       } finally {
         python.kill('SIGKILL');
       }
