@@ -195,7 +195,7 @@ function describe(violation: Violation, all: readonly Operation[]): string {
   const more = unplaced.length > 3 ? ` and ${unplaced.length - 3} more` : '';
   return (
     `${describeKey(key)}: no order explains ${describeOperation(failing)}; ` +
-    `the longest one places ${partialOrder.length} of ${total} operations, leaves ${value}, and has no place for ${next}${more}`
+    `the longest one places ${partialOrder.length} of ${total} operations that matter, leaves the value ${value}, and has no place for ${next}${more}`
   );
 }
 

@@ -35,6 +35,8 @@ export interface ElectionDraft extends Draft {
 
 export interface OutageDraft extends Draft {
   begin: 'start' | 'end' | 'pause';
+  /** When the last of its nodes went. */
+  grownAt: number;
   /** Those that are not back yet, and whether their process runs again. */
   missing: Map<NodeId, 'down' | 'runs'>;
 }

@@ -137,10 +137,10 @@ export class FeedReader {
 
   #outage(begin: OutageDraft['begin'], at: number): OutageDraft {
     const last = this.#outages.at(-1);
-    const isTogether = ({ from, items }: Draft) =>
-      begin === 'start' ? at - from < STARTS_APART_MS : at - (items.at(-1)?.at ?? 0) < NEAR_MS / 3;
-    if (last?.begin === begin && isTogether(last)) return last;
-    const outage = { ...draft('outage', at), begin, missing: new Map() };
+    const isTogether = ({ from, grownAt }: OutageDraft) =>
+      begin === 'start' ? at - from < STARTS_APART_MS : at - grownAt < NEAR_MS / 3;
+    if (last?.begin === begin && isTogether(last)) return Object.assign(last, { grownAt: at });
+    const outage = { ...draft('outage', at), begin, grownAt: at, missing: new Map() };
     this.#all.push(outage);
     this.#outages.push(outage);
     return outage;

@@ -18,7 +18,7 @@ const text = STALE.map((entry) => JSON.stringify(entry)).join('\n');
 
 test('begins with the verdict and its reason', () => {
   expect(describeCheck(checkText(text)).split('\n').slice(0, 9)).toEqual([
-    'violation: key "x": no order explains process b read → 1 (line 7); the longest one places 2 of 3 operations, leaves 2, and has no place for read → 1',
+    'violation: key "x": no order explains process b read → 1 (line 7); the longest one places 2 of 3 operations that matter, leaves the value 2, and has no place for read → 1',
     '4 operations (3 ok, 0 failed, 1 unknown) by 3 processes on 2 keys; 2 steps of search',
     '',
     'key "x": 3 of its 3 operations show it',

@@ -75,13 +75,15 @@ test('a search shows the events that it finds, and a kind that is hidden is gone
 });
 
 test('why it happened stands in the inspector, with the text of each rule, and can be shown again', async () => {
-  const { bridge, list } = await openEvents('leader-cut-off');
+  const { bridge, list, tape } = await openEvents('leader-cut-off');
   const [, why] = within(list).getAllByRole('button', { name: 'Why?' });
   fireEvent.click(why as HTMLElement);
   const card = screen.getByTestId('why');
   expect(card.textContent).toContain('Why does n2 lead, and not n1?');
   fireEvent.click(within(card).getByRole('button', { name: 'E5 · §5.4.1' }));
   expect(within(card).getByRole('note').textContent).toContain('Election restriction');
+  expect(card.textContent).toContain('This was before the timeline begins');
+  act(() => tape.store.setState(({ outline }) => ({ outline: outline && { ...outline, from: 0 } })));
   fireEvent.click(within(card).getByRole('button', { name: 'Show it again, slowly' }));
   await act(settled);
   expect(bridge.asked('tape:chunk').length).toBe(1);

@@ -13,10 +13,10 @@ const ROWS = [
 const ACTS =
   /kill|pause|restart|delete|remove|heal|add node|load|lesson|cut |faults of|attach|step down|campaign/i;
 
-async function openRecorded({ hasLive }: { hasLive: boolean }) {
+async function openRecorded({ hasLive, rows = ROWS }: { hasLive: boolean; rows?: string[] }) {
   const panel = await openPanel(<App />);
   panel.tape.store.setState({ hasLive });
-  const recording = await openRecording(new Blob([ROWS.join('\n')]), 'other.jsonl');
+  const recording = await openRecording(new Blob([rows.join('\n')]), 'other.jsonl');
   await act(async () => recording && (await panel.tape.open(recording)));
   // The console speaks with the live cluster, and says so.
   act(() => panel.ui.setState({ tab: 'events' }));
@@ -52,4 +52,20 @@ test('a page that carries a recording has no console, and no cluster to go back 
   expect(ui.getState().tab).toBe('events');
   expect(buttons()).toEqual([]);
   expect(palette().filter((label) => ACTS.test(label) || /live|console|keys/i.test(label))).toEqual([]);
+});
+
+test('what a tape does not tell is not shown as zero', async () => {
+  const { ui } = await openRecorded({ hasLive: false });
+  expect(screen.getByTestId('operations').textContent).toBe('–');
+  act(() => ui.setState({ tab: 'members' }));
+  const cells = within(await screen.findByTestId('members')).getAllByRole('cell');
+  expect(cells.map(({ textContent }) => textContent).filter((text) => /^0/.test(text))).toEqual([]);
+});
+
+test('a tape of clients alone says what came of judging them', async () => {
+  const call = '{"t":1,"process":"a","type":"invoke","f":"write","key":"x","value":1}';
+  await openRecorded({ hasLive: false, rows: ['{"tape":1}', call, '{"t":2,"process":"a","type":"ok"}'] });
+  expect(screen.getByTestId('promises').title).toBe(
+    '1 answer to the clients of this recording: linearizable',
+  );
 });

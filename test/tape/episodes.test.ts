@@ -346,3 +346,15 @@ it('the alarm of a full disk is the reason of a hand-over, though a cut link has
   const election = episodesOf(recordedFeed('full-beside-cut')).findLast(({ after }) => after !== null);
   expect(electionFacts(election as Episode).end).toMatchObject({ how: 'handedOver', alarm: 'noSpace' });
 });
+
+it('nodes that die long after another are an outage of their own, whatever is done to that one meanwhile', () => {
+  const told = (at: number, nodeId: number, state: string) =>
+    ({ id: at, source: 'process', at, nodeId, process: { state, exit: { reason: 'killed' } } }) as FeedItem;
+  const feed = [
+    told(1000, 3, 'crashed'),
+    told(20_000, 3, 'stopped'),
+    told(20_010, 1, 'crashed'),
+    told(20_020, 2, 'crashed'),
+  ];
+  expect(episodesOf(feed).map(outline)).toEqual(['outage 3*', 'outage 1,2*']);
+});

@@ -106,7 +106,7 @@ const GONE = 'What it holds is not known: no running node has it in its log now.
 const NOT_TOLD = 'Members say what it holds, and when it came, only to the program that has started them.';
 const NOT_RECORDED = 'Recordings do not hold what entries say.';
 const SUMMED_UP =
-  'Its times are summed up: nodes keep them for a minute, and not over a restart. Near an election or a fault, go back to it in the timeline.';
+  'Its times are summed up. Nodes keep them for a minute, and not over a restart; the timeline has those of the second after an election or a fault.';
 
 const STEPS = ['sent', 'received', 'synced', 'acknowledged', 'applied'] as const satisfies (keyof LifeRow)[];
 

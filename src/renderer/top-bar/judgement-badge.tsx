@@ -42,6 +42,9 @@ function Linearizable({ operations, whom }: { operations: number; whom: string }
   return <Lamp label="Linearizable" value={value} what={what} isGood={operations > 0} />;
 }
 
+const NODES_AGREE =
+  'Nothing that the nodes said about leaders, votes, terms and logs contradicts what they said elsewhere.';
+
 function Lamp({
   label,
   value,
@@ -53,10 +56,11 @@ function Lamp({
   what: string;
   isGood: boolean;
 }) {
+  const hasNodes = useView(({ nodes }) => nodes.length > 0);
   return (
     <output
       className="whitespace-nowrap"
-      title={`${what}. Nothing that the nodes said about leaders, votes, terms and logs contradicts what they said elsewhere.`}
+      title={hasNodes ? `${what}. ${NODES_AGREE}` : what}
       data-testid="promises"
     >
       <span className="sr-only">{what}</span>

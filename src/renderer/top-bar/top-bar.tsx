@@ -56,7 +56,7 @@ export function TopBar() {
           </>
         ) : null}
       </div>
-      {hasNodes ? <JudgementBadge /> : null}
+      {hasNodes || title !== undefined ? <JudgementBadge /> : null}
       {isPresenting ? null : <TopActions />}
     </header>
   );
@@ -250,7 +250,9 @@ function LeaderFigure() {
 function RateFigure() {
   const words = useView((view) => {
     const sample = view.samples.at(-1);
-    if (sample === undefined || view.at - sample.at > 3000) return '0';
+    // Only a panel takes samples: other tapes have none.
+    if (sample === undefined) return UNKNOWN;
+    if (view.at - sample.at > 3000) return '0';
     return shortCount(Math.round(sample.writesPerSecond + sample.readsPerSecond));
   });
   return (

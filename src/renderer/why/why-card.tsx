@@ -16,8 +16,14 @@ import { WhySteps } from './why-steps.tsx';
 export function WhyCard({ asked }: { asked: Question }) {
   const { ui, tape } = usePanel();
   const { episode, explanation } = useAnswer(asked);
+  const tapeFrom = useTape(({ recording, outline }) => (recording?.all ?? outline)?.from ?? 0);
   if (explanation === null) return null;
   const { question, answer, steps, otherwise, clients } = explanation;
+  // What the old leader did when it came back may be long after an election.
+  const to =
+    (asked.item === null && episode.kind === 'election' ? episode.to : null) ??
+    steps.at(-1)?.at ??
+    episode.from;
   return (
     <article aria-label={question} data-testid="why" className="selectable flex flex-col gap-4 px-4 py-3">
       <header>
@@ -39,22 +45,15 @@ export function WhyCard({ asked }: { asked: Question }) {
       </Part>
       {otherwise === null ? null : <Part title={otherwise.title}>{otherwise.text}</Part>}
       {clients === null ? null : <Part title="For clients">{clients}</Part>}
-      <div>
-        <Button
-          onClick={() =>
-            void tape.replaySlowly({
-              from: steps[0]?.at ?? episode.from,
-              // What the old leader did when it came back may be long after an election.
-              to:
-                (asked.item === null && episode.kind === 'election' ? episode.to : null) ??
-                steps.at(-1)?.at ??
-                episode.from,
-            })
-          }
-        >
-          <RotateCcw size={13} aria-hidden="true" /> Show it again, slowly
-        </Button>
-      </div>
+      {to < tapeFrom ? (
+        <p className="text-dim">This was before the timeline begins, and cannot be shown again.</p>
+      ) : (
+        <div>
+          <Button onClick={() => void tape.replaySlowly({ from: steps[0]?.at ?? episode.from, to })}>
+            <RotateCcw size={13} aria-hidden="true" /> Show it again, slowly
+          </Button>
+        </div>
+      )}
       {asked.item === null || episode.kind === 'other' ? null : <Whole episode={episode} />}
     </article>
   );
