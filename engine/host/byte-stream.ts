@@ -20,7 +20,6 @@ export interface ByteStream {
   /** Collects what is written until `uncork`, and sends it together. */
   cork(): void;
   uncork(): void;
-  isPaused(): boolean;
   pause(): unknown;
   resume(): unknown;
   /** Puts back what was read, for the next reader. */

@@ -4,6 +4,7 @@ import type { ByteStream } from '../host/byte-stream.ts';
 import type { Clock } from '../host/clock.ts';
 import type { ClientLimits } from './client-limits.ts';
 import { type ClientProtocol, type ProtocolHandler, recognizeProtocol } from './client-protocol.ts';
+import { Inflow } from './inflow.ts';
 import type { GatedConnection, InputGate } from './input-gate.ts';
 import type { ReadingTime } from './reading-time.ts';
 import { type Reply, ReplyRing } from './reply-ring.ts';
@@ -17,6 +18,8 @@ export interface ConnectionHost {
   readonly clock: Clock;
   readonly gate: InputGate;
   readonly readingTime: ReadingTime;
+  /** Of all connections together. */
+  readonly heldBytes: number;
   /** The protocol is known. Returns null when the stream is to be handed to `released`. */
   recognized(connection: ClientConnection, protocol: ClientProtocol): ProtocolHandler | null;
   /** Takes over the stream: it is paused, has no listeners, and the bytes that were read are put back. */
@@ -46,6 +49,7 @@ export class ClientConnection implements GatedConnection {
   /** Called when the client has read enough replies that there is room for more. Set by the protocol. */
   onDrained: (() => void) | null = null;
   readonly #stream: ByteStream;
+  readonly #inflow: Inflow;
   readonly #host: ConnectionHost;
   readonly #ring = new ReplyRing();
   #handler: ProtocolHandler | null = null;
@@ -65,9 +69,10 @@ export class ClientConnection implements GatedConnection {
   #held = false;
   /** Bytes were put back, because others have used up the time for reading. */
   #isPutOff = false;
-  readonly #onData = (bytes: Uint8Array): void => this.#receive(bytes);
-  readonly #onEnd = (): void => this.#receiveEnd();
+  /** For so long it has been paused, and the client has not read its replies. */
+  #stalledMs = 0;
   readonly #onDrain = (): void => {
+    this.#stalledMs = 0;
     this.#readsWell();
     this.#updateFlow();
     this.onDrained?.();
@@ -80,8 +85,12 @@ export class ClientConnection implements GatedConnection {
     this.#stream = stream;
     this.id = id;
     this.remoteAddress = `${stream.remoteAddress ?? ''}:${stream.remotePort ?? 0}`;
-    stream.on('data', this.#onData);
-    stream.on('end', this.#onEnd);
+    this.#inflow = new Inflow(stream, {
+      onBytes: (bytes) => this.#receive(bytes),
+      onEnd: () => this.#receiveEnd(),
+      onKept: () => this.#hasRoomAhead(),
+      nextTurn: host.clock.nextTurn,
+    });
     stream.on('drain', this.#onDrain);
     // Errors need no handling, because `close` follows. Without a listener they would end the process.
     stream.on('error', this.#onError);
@@ -132,6 +141,24 @@ export class ClientConnection implements GatedConnection {
 
   resumeReading(): void {
     this.#updateFlow();
+  }
+
+  /** To be called every `intervalMs`. A client that has stopped reading may be waiting to send the rest of its pipeline. */
+  watch(intervalMs: number): void {
+    const isStalled = this.#inflow.isPaused && this.#stream.writableNeedDrain;
+    this.#stalledMs = isStalled ? this.#stalledMs + intervalMs : 0;
+    if (this.#stalledMs <= intervalMs) return;
+    const { replyBytesMax, replyMsMax } = this.#host.limits;
+    if (this.#hasRoomAhead()) this.#inflow.readAhead();
+    else if (this.#inflow.keptBytes >= replyBytesMax && this.#stalledMs > replyMsMax)
+      this.#host.cut(this, 'slowReader');
+  }
+
+  /** What is read ahead must not get anybody cut off for memory. */
+  #hasRoomAhead(): boolean {
+    this.#updateFlow();
+    const { heldBytes, limits } = this.#host;
+    return this.#inflow.keptBytes < limits.replyBytesMax && heldBytes < limits.heldBytesMax / 2;
   }
 
   /** Reserves a slot for the reply to the next request, which takes `requestBytes` of memory until then. */
@@ -192,7 +219,7 @@ export class ClientConnection implements GatedConnection {
     this.#inputEnded = true;
     this.#discarding = true;
     this.#host.gate.forget(this);
-    this.#stream.resume();
+    this.#inflow.resume();
     this.#askForFlush();
   }
 
@@ -238,8 +265,7 @@ export class ClientConnection implements GatedConnection {
 
   #putOff(bytes: Uint8Array, wasServed: boolean): void {
     this.#isPutOff = true;
-    this.#stream.pause();
-    this.#stream.unshift(bytes);
+    this.#inflow.putBack(bytes);
     this.#host.readingTime.wait(() => {
       this.#isPutOff = false;
       this.#updateFlow();
@@ -282,7 +308,7 @@ export class ClientConnection implements GatedConnection {
       this.#gatedBytes = gatedBytes;
       this.#host.gate.requestBytesChanged(deltaBytes);
     }
-    const keptBytes = this.#handler?.keptBytes ?? 0;
+    const keptBytes = (this.#handler?.keptBytes ?? 0) + this.#inflow.keptBytes;
     const heldBytes = replyBytes + requestBytes + this.bufferedBytes + keptBytes;
     if (heldBytes !== this.#heldBytes) {
       const deltaBytes = heldBytes - this.#heldBytes;
@@ -293,7 +319,7 @@ export class ClientConnection implements GatedConnection {
     if (this.#discarding) return;
     const { outstanding } = this.#ring;
     const isAdmitted = this.#isAdmitted(requestBytes);
-    if (this.#stream.isPaused()) {
+    if (this.#inflow.isPaused) {
       // Goes on at half of each limit, so that a busy client does not stop and start with every request.
       if (
         isAdmitted &&
@@ -303,7 +329,7 @@ export class ClientConnection implements GatedConnection {
         requestBytes <= limits.requestBytesMax / 2 &&
         replyBytes <= limits.replyBytesPauseMax / 2
       ) {
-        this.#stream.resume();
+        this.#inflow.resume();
       }
     } else if (
       !isAdmitted ||
@@ -312,7 +338,7 @@ export class ClientConnection implements GatedConnection {
       requestBytes >= limits.requestBytesMax ||
       replyBytes >= limits.replyBytesPauseMax
     ) {
-      this.#stream.pause();
+      this.#inflow.pause();
     }
   }
 
@@ -327,8 +353,6 @@ export class ClientConnection implements GatedConnection {
   /** Hands the stream to `released`, with the bytes that were already read. */
   #handOver(bytes: Uint8Array): void {
     const stream = this.#stream;
-    stream.off('data', this.#onData);
-    stream.off('end', this.#onEnd);
     stream.off('drain', this.#onDrain);
     stream.off('error', this.#onError);
     stream.off('close', this.#onClose);
@@ -346,6 +370,7 @@ export class ClientConnection implements GatedConnection {
   #markClosed(): void {
     if (this.#closed) return;
     this.#closed = true;
+    this.#inflow.detach();
     this.#readsWell();
     this.#host.gate.requestBytesChanged(-this.#gatedBytes);
     this.#host.gate.forget(this);

@@ -33,8 +33,8 @@ export interface ClientPortStatus {
   memoryCutTotal: number;
 }
 
-/** A client that sends nothing for so long in the middle of a long request makes room for others. */
-const GATE_INTERVAL_MS = 1000;
+/** A client that sends nothing for so long in the middle of a long request makes room for others; one that reads nothing is read ahead. */
+const WATCH_INTERVAL_MS = 1000;
 /** When the port closes, clients have so long to read the last replies. */
 const CLOSE_MS_MAX = 500;
 const HTTP_UNAVAILABLE = 'HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n';
@@ -47,7 +47,7 @@ export class ClientPort implements ConnectionHost {
   readonly #options: ClientPortOptions;
   readonly #connections = new Set<ClientConnection>();
   readonly #httpStreams = new Set<ByteStream>();
-  readonly #stopGateWatch: () => void;
+  readonly #stopWatch: () => void;
   #toFlush: ClientConnection[] = [];
   #flushScheduled = false;
   #nextId = 1;
@@ -64,7 +64,14 @@ export class ClientPort implements ConnectionHost {
     this.gate = new InputGate({ bytesMax: this.limits.requestBytesTotalMax, later: clock.nextTurn });
     this.readingTime = new ReadingTime(clock.nextTurn);
     this.#options = options;
-    this.#stopGateWatch = clock.every(GATE_INTERVAL_MS, () => this.gate.watch());
+    this.#stopWatch = clock.every(WATCH_INTERVAL_MS, () => {
+      this.gate.watch();
+      for (const connection of this.#connections) connection.watch(WATCH_INTERVAL_MS);
+    });
+  }
+
+  get heldBytes(): number {
+    return this.#heldBytes;
   }
 
   status(): ClientPortStatus {
@@ -151,7 +158,7 @@ export class ClientPort implements ConnectionHost {
 
   /** Sends the replies that are ready, then closes all connections. */
   close(): void {
-    this.#stopGateWatch();
+    this.#stopWatch();
     for (const connection of this.#connections) connection.close();
     for (const stream of this.#httpStreams) stream.destroy();
     // A client that does not read must not keep the node from stopping.

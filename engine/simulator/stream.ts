@@ -126,10 +126,6 @@ export class SimulatedStream implements ByteStream {
 
   uncork(): void {}
 
-  isPaused(): boolean {
-    return this.#isPaused;
-  }
-
   pause(): void {
     this.#isPaused = true;
   }

@@ -180,6 +180,38 @@ describe('bounds', () => {
     expect(server.server.status().slowReadersCutTotal).toBe(0);
   });
 
+  /** 30 MB, which no socket's buffer takes, and as much comes back. */
+  const pipeline = ids(0, 300)
+    .map((id) => `{"command":"ping","id":${id}${' '.repeat(100_000)}}\n`)
+    .join('');
+
+  test('a client that sends all of a pipeline and its end before it reads gets every reply', async () => {
+    const server = await open({ limits: { requestsOutstandingMax: 10 } });
+    const late = await client(server);
+    late.socket.pause();
+    late.socket.end(pipeline, () => late.socket.resume());
+    const asked: unknown[] = [];
+    await waitUntil('everything', () => {
+      asked.push(...server.waiting.map(({ request }) => request.id));
+      server.answerAll(() => line);
+      return late.text.length === 300 * line.length;
+    });
+    expect(asked).toEqual(ids(0, 300));
+    await waitUntil('its end', () => server.server.status().connections === 0);
+  });
+
+  test('one that cannot get rid of its pipeline within the limit is cut off, and does not wait for ever', async () => {
+    const limits = { requestsOutstandingMax: 10, replyBytesMax: 4 * 1024 * 1024, replyMsMax: 10 };
+    const server = await open({ limits });
+    const late = await client(server);
+    late.socket.pause().write(pipeline);
+    await waitUntil('it is cut off', () => {
+      server.answerAll(() => line);
+      return server.server.status().slowReadersCutTotal === 1;
+    });
+    expect(server.server.status().heldBytes).toBe(0);
+  });
+
   test('a reader that lets its replies pile up past the limit is cut off, and the others go on', async () => {
     const log = new RecordingLog();
     const replyBytesMax = 4 * 1024 * 1024;
