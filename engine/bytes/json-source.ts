@@ -14,40 +14,39 @@ function skipSpace(json: string, start: number): number {
 
 /** The offset behind the string that begins at `start`. */
 function skipString(json: string, start: number): number {
-  let quote = json.indexOf('"', start + 1);
-  while (quote !== -1) {
-    let backslashes = 0;
-    while (json.charCodeAt(quote - 1 - backslashes) === 0x5c) backslashes++;
-    if (backslashes % 2 === 0) return quote + 1;
-    quote = json.indexOf('"', quote + 1);
+  const quote = json.indexOf('"', start + 1);
+  if (quote === -1) return json.length;
+  if (json.charCodeAt(quote - 1) !== 0x5c) return quote + 1;
+  // There may be millions of escaped quotes, and a search for each takes longer than a look at every character.
+  for (let at = start + 1; at < json.length; at++) {
+    const unit = json.charCodeAt(at);
+    if (unit === 0x22) return at + 1;
+    if (unit === 0x5c) at++;
   }
   return json.length;
 }
 
+/** What follows on a number, `true`, `false` or `null`. */
+const AFTER_LITERAL = /[\s,\]}]|$/g;
+/** Where a string, an object or an array begins or ends. */
+const STRUCTURE = /["[\]{}]/g;
+
 /** The offset behind the value that begins at `start`. A loop, because deep nesting would overflow the stack. */
 function skipValue(json: string, start: number): number {
+  if (!'"[{'.includes(json.charAt(start))) {
+    AFTER_LITERAL.lastIndex = start;
+    return AFTER_LITERAL.exec(json)?.index ?? json.length;
+  }
   let depth = 0;
-  let at = start;
-  while (at < json.length) {
-    const character = json[at] as string;
-    if (character === '"') {
-      at = skipString(json, at);
-    } else if (character === '{' || character === '[') {
-      depth++;
-      at++;
-      continue;
-    } else if (character === '}' || character === ']') {
-      depth--;
-      at++;
-    } else if (depth > 0) {
-      at++;
-      continue;
-    } else {
-      while (at < json.length && !/[\s,\]}]/.test(json[at] as string)) at++;
-    }
+  for (let at = start; ; ) {
+    STRUCTURE.lastIndex = at;
+    if (!STRUCTURE.test(json)) return json.length;
+    at = STRUCTURE.lastIndex;
+    const unit = json.charCodeAt(at - 1);
+    if (unit === 0x22) at = skipString(json, at - 1);
+    else depth += unit === 0x5b || unit === 0x7b ? 1 : -1;
     if (depth === 0) return at;
   }
-  return json.length;
 }
 
 /**
@@ -105,6 +104,7 @@ export function hasNumberLike(json: string, pattern: RegExp): boolean {
 
 /** Valid JSON without the white space between its tokens. */
 export function compact(json: string): string {
+  if (!/[ \n\r\t]/.test(json)) return json;
   const pieces: string[] = [];
   let from = 0;
   let at = 0;
@@ -124,13 +124,18 @@ export function compact(json: string): string {
   return pieces.join('');
 }
 
-/** The source text of each element of `json`, which is a valid array. Without white space between tokens. */
-export function elementSources(json: string): string[] {
+/** The source text of each element of the array that is the member `name` of `json`; of `json` itself without a name. */
+export function elementSources(json: string, name?: string): string[] {
+  const array = name === undefined ? json : (writtenMember(json, name) ?? '[]');
+  return writtenElements(array);
+}
+
+function writtenElements(json: string): string[] {
   const sources: string[] = [];
   let at = skipSpace(json, skipSpace(json, 0) + 1);
   while (at < json.length && json[at] !== ']') {
     const end = skipValue(json, at);
-    sources.push(compact(json.slice(at, end)));
+    sources.push(json.slice(at, end));
     at = skipSpace(json, end);
     if (json[at] === ',') at = skipSpace(json, at + 1);
   }
@@ -142,6 +147,11 @@ export function elementSources(json: string): string[] {
  * between tokens. If the name stands there twice, the last one counts, as for JSON.parse.
  */
 export function memberSource(json: string, name: string): string | null {
+  const written = writtenMember(json, name);
+  return written === null ? null : compact(written);
+}
+
+function writtenMember(json: string, name: string): string | null {
   let found: string | null = null;
   let at = skipSpace(json, skipSpace(json, 0) + 1);
   while (at < json.length && json[at] !== '}') {
@@ -154,5 +164,5 @@ export function memberSource(json: string, name: string): string | null {
     at = skipSpace(json, end);
     if (json[at] === ',') at = skipSpace(json, at + 1);
   }
-  return found === null ? null : compact(found);
+  return found;
 }

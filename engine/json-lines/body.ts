@@ -83,7 +83,7 @@ export class ParseContext {
   #elementText(name: string, at: number): string {
     let elements = this.#elements.get(name);
     if (elements === undefined) {
-      elements = elementSources(this.member(name) ?? '[]');
+      elements = elementSources(this.#text(), name);
       this.#elements.set(name, elements);
     }
     return elements[at] ?? '';
@@ -91,7 +91,8 @@ export class ParseContext {
 
   /** The text of the second element, when this is an array. */
   second(): string | null {
-    return elementSources(this.#text())[1] ?? null;
+    const second = elementSources(this.#text())[1];
+    return second === undefined ? null : compact(second);
   }
 }
 

@@ -60,7 +60,7 @@ export function transactionResults(
   return results.map((each: unknown, at) => {
     const result = (each ?? {}) as Fields;
     const source = () => {
-      sources ??= elementSources(memberSource(line, 'results') ?? '[]');
+      sources ??= elementSources(line, 'results');
       return memberSource(sources[at] ?? '{}', 'value');
     };
     return operationResult(result, replyValue(result, source, form));

@@ -141,7 +141,7 @@ function itemsOf(value: unknown, line: string, form: JsonForm): ReplyItem[] | nu
   const items: ReplyItem[] = [];
   let sources: readonly string[] | null = null;
   const sourceAt = (at: number) => {
-    sources ??= elementSources(memberSource(line, 'items') ?? '[]');
+    sources ??= elementSources(line, 'items');
     return memberSource(sources[at] ?? '{}', 'value');
   };
   for (const [at, element] of (value as unknown[]).entries()) {

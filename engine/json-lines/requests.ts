@@ -109,16 +109,8 @@ export class JsonRequests {
       case 'get':
       case 'read':
       case 'scan':
-        this.#takeData(request, to);
-        return;
       case 'backup':
-        // The following pages are in this node's memory: no other node has them, and nothing has to be confirmed.
-        if (request.cursor === null) this.#takeData(request, to);
-        else
-          sendReply(
-            to,
-            this.#backups.continue(to.id, to.connection, request.cursor, this.#options.clock.now()),
-          );
+        this.#takeData(request, to);
         return;
       case 'status':
         sendReply(to, this.#options.statusReply(to.id));
@@ -184,7 +176,9 @@ export class JsonRequests {
 
   #enqueue(request: DataRequest, to: Place, session: JsonSession): void {
     const { raft, queue, time, keyspace } = this.#options;
-    const isStale = request.type !== 'write' && request.consistency === 'stale';
+    // The following pages of a backup are in this node's memory: no other node has them, and nothing has to be confirmed.
+    const isPage = request.type === 'backup' && request.cursor !== null;
+    const isStale = isPage || (request.type !== 'write' && request.consistency === 'stale');
     if (!isStale && raft.role !== 'leader' && !request.forward) {
       this.#redirect(to);
       return;
@@ -239,7 +233,10 @@ export class JsonRequests {
             : scanReply(id, page, raft.lastApplied, time.datesAhead);
         };
       case 'backup':
-        return (_keyspace, client) => this.#backups.begin(id, client, clock.now(), time.datesAhead);
+        return (_keyspace, client) =>
+          request.cursor === null
+            ? this.#backups.begin(id, client, clock.now(), time.datesAhead)
+            : this.#backups.continue(id, client, request.cursor, clock.now());
       case 'get':
         return (keyspace) => getReply(id, keyspace.get(request.key), raft.lastApplied);
       case 'read':

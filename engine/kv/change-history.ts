@@ -130,11 +130,12 @@ export class ChangeHistory implements ChangeListener {
 
   /** The position of the first change of `revision` or later; null when some of those are forgotten. */
   positionOf(revision: number): number | null {
-    if (revision < this.#lowestRevision) return null;
+    if (Math.max(1, revision) < this.#lowestRevision) return null;
     let low = this.#head;
     let high = this.#end;
     while (low < high) {
-      const middle = (low + high) >>> 1;
+      // Positions count from the start of the process, and outgrow 32 bits.
+      const middle = Math.floor((low + high) / 2);
       if (this.revisionAt(middle) < revision) low = middle + 1;
       else high = middle;
     }

@@ -69,6 +69,7 @@ export class Keyspace {
   /** The plain write that is being applied. Used again for each, so that no objects are created. */
   readonly #plain = { write: noWrite(), item: emptyFields() };
   #lastApplied = 0;
+  #workBytes = 0;
 
   constructor(options: KeyspaceOptions = {}) {
     const { historyBytesMax } = options;
@@ -95,6 +96,11 @@ export class Keyspace {
   /** The replicated time: the latest that an applied entry carried, in milliseconds since 1970; 0 before the first. [K7] */
   get time(): number {
     return this.#store.time;
+  }
+
+  /** Bytes that entries have read and written beyond their own: a short one may copy a long value. Only rises. */
+  get workBytes(): number {
+    return this.#workBytes;
   }
 
   /** See Records.isFull. Entries are applied all the same: it is for who proposes them. */
@@ -132,7 +138,9 @@ export class Keyspace {
     if (time !== undefined) this.#passTime(time, index);
     const answer = session === null ? null : this.#sessions.answer({ index, term }, session);
     if (answer !== null) return answer;
+    const workBefore = this.#store.workBytes;
     const result = this.#execute({ index, term }, command);
+    this.#workBytes += this.#store.workBytes - workBefore;
     if (session !== null) this.#sessions.remember(session, result);
     return result;
   }

@@ -59,7 +59,7 @@ export class NodeSnapshots {
       raft,
       store,
       snapshots,
-      view: () => keyspace.view(),
+      keyspace,
       logBytes: config.snapshotLogBytes,
       trailingBytes: config.snapshotTrailingBytes,
       stateBlockBytes: options.sizes?.stateBlockBytes,

@@ -1,6 +1,7 @@
 // Takes snapshots while the node works: writes an unchanging view of the state, a little at a time, and then removes the
 // entries that the snapshot covers from the log. If it fails, everything stays as it was. [S1] [S9]
 import { type Clock, wait } from '../host/clock.ts';
+import type { Keyspace } from '../kv/keyspace.ts';
 import { dumpKeyspace } from '../kv/keyspace-dump.ts';
 import type { KeyspaceView } from '../kv/keyspace-state.ts';
 import type { Raft } from '../raft/raft.ts';
@@ -12,8 +13,7 @@ export interface SnapshotTakerOptions {
   raft: Raft;
   store: LogStore;
   snapshots: SnapshotStore;
-  /** The state as of now. It is read once and then released. */
-  view: () => KeyspaceView;
+  keyspace: Pick<Keyspace, 'view' | 'workBytes' | 'status'>;
   /** A snapshot is due when the log has grown by so many bytes since the last one. 0: only on demand. */
   logBytes: number;
   /** So many bytes of entries stay in memory, so that a follower that is a little behind needs no snapshot. */
@@ -30,6 +30,8 @@ const SLICE_MS_MAX = 1;
 const CATCHING_UP_FACTOR = 8;
 /** Length of the pause. Nodes often take their snapshots at the same time, so it is longer than the work. */
 const PAUSE_MS = 5;
+/** A start applies all entries behind the snapshot again, and so much of their work takes it a second or two. */
+const WORK_BYTES_MAX = 1024 ** 3;
 
 export class SnapshotTaker {
   readonly #options: SnapshotTakerOptions;
@@ -37,6 +39,7 @@ export class SnapshotTaker {
   #closed = false;
   /** Size of the log in memory after the last snapshot. */
   #bytesAtLast = 0;
+  #workAtLast = 0;
   #writtenBytes = 0;
 
   constructor(options: SnapshotTakerOptions) {
@@ -50,9 +53,12 @@ export class SnapshotTaker {
 
   /** Takes a snapshot when one is due. Called many times a second. */
   watch(): void {
-    const { logBytes, raft } = this.#options;
+    const { logBytes, raft, keyspace } = this.#options;
     if (logBytes === 0 || this.#running !== null || this.#closed) return;
-    if (raft.logBytes - this.#bytesAtLast >= logBytes) void this.take();
+    const workBytes = keyspace.workBytes - this.#workAtLast;
+    // Unless the snapshot would be more work than it saves.
+    const isCostly = workBytes >= WORK_BYTES_MAX && workBytes >= keyspace.status().bytes;
+    if (isCostly || raft.logBytes - this.#bytesAtLast >= logBytes) void this.take();
   }
 
   /**
@@ -76,9 +82,10 @@ export class SnapshotTaker {
     const { clock, raft, snapshots, onTaken, onFailed } = this.#options;
     const startedAt = clock.now();
     const point = raft.appliedPoint();
+    this.#workAtLast = this.#options.keyspace.workBytes;
     if (point.index === 0 || snapshots.snapshots[0]?.lastIncludedIndex === point.index) return null;
     this.#writtenBytes = 0;
-    const view = this.#options.view();
+    const view = this.#options.keyspace.view();
     try {
       const { index: lastIncludedIndex, term: lastIncludedTerm, configuration } = point;
       const writer = await snapshots.begin({ lastIncludedIndex, lastIncludedTerm, configuration });

@@ -547,6 +547,16 @@ describe('one connection', () => {
     opened.connection.onDrained?.();
     expect(opened.said()).toMatchObject([{ id: 5, value: 'b' }]);
   });
+
+  test('so does a further page of a backup', () => {
+    const opened = openLeader();
+    opened.connection.isFull = true;
+    opened.ask({ id: 1, command: 'backup', cursor: '1.1' });
+    expect(opened.said()).toEqual([]);
+    opened.connection.isFull = false;
+    opened.connection.onDrained?.();
+    expect(opened.said()).toMatchObject([{ id: 1, code: 'REFUSED' }]);
+  });
 });
 
 /** The leader has taken what was passed on to it, and sends it to everybody. */

@@ -83,7 +83,8 @@ describe('the history of changes', () => {
         const kept = told.filter((one) => one.revision >= lowestRevision);
         expect(contentOf(history)).toEqual(kept);
         expect(history.positionOf(lowestRevision)).toBe(history.begin);
-        expect(history.positionOf(lowestRevision - 1)).toBeNull();
+        // No change has the revision 0, so none of it is forgotten.
+        expect(history.positionOf(lowestRevision - 1)).toBe(lowestRevision === 1 ? history.begin : null);
         const last = kept.at(-1);
         if (last !== undefined) {
           const position = history.positionOf(last.revision);

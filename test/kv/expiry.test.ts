@@ -51,6 +51,13 @@ describe('[K7] replicated time', () => {
 });
 
 describe('[K8] the end of a key', () => {
+  it('frees few keys with one entry when they are long', () => {
+    const machine = new Machine().at(T);
+    for (let at = 0; at < 100; at++) machine.setFor(10, String(at).padStart(65_536, 'k'));
+    expect(machine.at(T + 10).apply({ type: 'advanceTime' })).toMatchObject({ count: 64 });
+    expect(machine.keys()).toEqual([]);
+  });
+
   it('holds for every operation, for scans and for counts, before anything has removed the key', () => {
     const machine = new Machine().at(T);
     for (let at = 0; at < 40; at++) machine.setFor(10, `k${at}`, '5');

@@ -1,7 +1,8 @@
 // What stays of the log in memory when a snapshot has been taken?
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Keyspace } from '../../engine/kv/keyspace.ts';
 import { PROCESS_CLOCK } from '../../engine/node/process-clock.ts';
+import { encodeProposal } from '../../engine/operations/command-codec.ts';
 import { SnapshotTaker, type SnapshotTakerOptions } from '../../engine/replica/snapshot-taker.ts';
 
 const TRAILING_BYTES = 100;
@@ -24,7 +25,7 @@ async function compactedWhen(matchedByAll: number): Promise<number> {
       ...{ snapshots: [{ lastIncludedIndex: 995 }], compactableIndex: 0 },
       begin: async () => ({ write: async () => {}, finish: async () => {}, abort: async () => {} }),
     },
-    view: () => new Keyspace().view(),
+    keyspace: new Keyspace(),
     ...{ logBytes: 0, trailingBytes: TRAILING_BYTES, onTaken: () => {} },
     onFailed: (error: unknown) => expect.fail(String(error)),
   };
@@ -38,4 +39,25 @@ test('[S10] what a follower still needs stays in the log, up to eight times as m
   expect(await compactedWhen(993)).toBe(990);
   expect(await compactedWhen(950)).toBe(950);
   expect(await compactedWhen(3)).toBe(1000 - (8 * TRAILING_BYTES) / 10);
+});
+
+test('[S10] a snapshot is due when short entries have copied a long value again and again', () => {
+  const keyspace = new Keyspace();
+  const appliedPoint = vi.fn(() => ({ index: 0 }));
+  const options = { clock: PROCESS_CLOCK, raft: { logBytes: 0, appliedPoint }, keyspace, logBytes: 1024 };
+  const taker = new SnapshotTaker(options as unknown as SnapshotTakerOptions);
+  const append = (index: number, value: string) =>
+    keyspace.apply(
+      index,
+      1,
+      encodeProposal({ command: { type: 'append', key: 'k', value }, session: null }).data,
+    );
+  append(1, 'x'.repeat(1000));
+  append(2, 'y');
+  expect(keyspace.workBytes).toBeGreaterThan(3000);
+  taker.watch();
+  expect(appliedPoint).not.toHaveBeenCalled();
+  vi.spyOn(keyspace, 'workBytes', 'get').mockReturnValue(1024 ** 3);
+  taker.watch();
+  expect(appliedPoint).toHaveBeenCalledOnce();
 });

@@ -27,6 +27,8 @@ export interface ChangeListener {
   restored(revision: number): void;
 }
 
+/** Keys of so many bytes take some 70 ms to remove. Like the counts, it must be the same on all nodes. */
+const DUE_KEY_BYTES_MAX = 4 * 1024 * 1024;
 /** A flush counts as so many bytes of work, because it makes new, empty records. */
 const FLUSH_BYTES = 64 * 1024;
 /** A buffer of up to this size is kept to build records in. Longer ones get one of their own. */
@@ -180,13 +182,14 @@ export class KeyStore {
     this.#listener?.removed(key, revision, expired);
   }
 
-  /** Removes at most `countMax` keys whose end has come, in the order of their ends. Returns how many. [K8] */
+  /** Removes at most `countMax` keys whose end has come, in the order of their ends; of long ones fewer. Returns how many. [K8] */
   removeDue(revision: number, countMax: number): number {
     let count = 0;
-    while (count < countMax) {
+    for (let bytes = 0; count < countMax && bytes < DUE_KEY_BYTES_MAX; ) {
       const first = this.#records.ends.first();
       if (first === null || first.expiresAt > this.time) break;
       this.remove(first.key, revision, true);
+      bytes += first.key.length;
       count++;
     }
     return count;
