@@ -28,8 +28,12 @@ export class PanelPage {
     await expect(async () => {
       timeout *= 2;
       if ((await menu.count()) === 0) await this.button(`More for n${nodeId}`).click({ timeout });
-      for (const [depth, name] of path.entries())
-        await menu.nth(depth).getByRole('menuitem', { name }).click({ timeout });
+      for (const [depth, name] of path.entries()) {
+        const item = menu.nth(depth).getByRole('menuitem', { name, disabled: false });
+        // A click has several steps, and on a busy machine a submenu has closed between them six times in a row.
+        if (timeout <= 4_000) await item.click({ timeout });
+        else await item.dispatchEvent('click', {}, { timeout });
+      }
     }).toPass({ timeout: 120_000 });
     await expect(menu).toHaveCount(0);
   }
