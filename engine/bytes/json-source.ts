@@ -50,18 +50,18 @@ function skipValue(json: string, start: number): number {
 }
 
 /**
- * JSON.parse takes a third of a second for this many values, or this many members of objects. A line has room for several
- * millions, which would keep a leader busy until its followers give it up.
+ * So many values take up to half a second, when they are nested. A line has room for several millions, which would keep a
+ * leader busy until its followers give it up.
  */
-const VALUES_MAX = 1_000_000;
-const MEMBERS_MAX = 250_000;
+const VALUES_MAX = 500_000;
+/** Beside its value: for a name that it has not seen in this place before, JSON.parse makes a new class of objects. */
+const VALUES_A_NAME = 4;
 /** Each is compared with all others of its length. */
 const LONG_NAMES_MAX = 100;
 
 /** Counts what JSON.parse would have to make of some texts. */
 export class ParseBudget {
   #values = 0;
-  #members = 0;
   #longNames = 0;
 
   /** Why `json` must not be parsed after the texts before, in words; null when it may. It need not be valid JSON. */
@@ -74,10 +74,10 @@ export class ParseBudget {
         if (isLongName && ++this.#longNames > LONG_NAMES_MAX)
           return over(`${LONG_NAMES_MAX} names of more than ${HASHED_CHARS_MAX} characters`);
         at = end - 1;
-      } else if (unit === 0x3a && ++this.#members > MEMBERS_MAX)
-        return over(`${MEMBERS_MAX} members of objects`);
-      else if ((unit === 0x2c || unit === 0x5b || unit === 0x7b) && ++this.#values > VALUES_MAX)
-        return over(`${VALUES_MAX} JSON values`);
+      } else if (unit === 0x3a) this.#values += VALUES_A_NAME;
+      else if (unit === 0x2c || unit === 0x5b || unit === 0x7b) this.#values += 1;
+      if (this.#values > VALUES_MAX)
+        return over(`${VALUES_MAX} JSON values (a member of an object counts as ${VALUES_A_NAME + 1})`);
     }
     return null;
   }
@@ -89,7 +89,7 @@ function over(limit: string): string {
 
 /** Why `json` must not be given to JSON.parse, in words; null when it may. */
 export function refusalToParse(json: string): string | null {
-  return json.length <= MEMBERS_MAX ? null : new ParseBudget().refusal(json);
+  return json.length <= VALUES_MAX / VALUES_A_NAME ? null : new ParseBudget().refusal(json);
 }
 
 /** Of valid JSON: whether one of its numbers matches. Strings do not count. */

@@ -183,8 +183,8 @@ describe('JSON values keep what JSON.parse would lose', () => {
   });
 
   it('too many members are refused, also spread over values that come as text', () => {
-    const wide = `{${'"a":0,'.repeat(150_000)}"a":0}`;
-    const limit = { code: 'TOO_LARGE', reply: expect.stringContaining('250000 members') };
+    const wide = `{${'"a":0,'.repeat(60_000)}"a":0}`;
+    const limit = { code: 'TOO_LARGE', reply: expect.stringContaining('500000 JSON values') };
     expect(parseRequest(`{"command":"cas","key":"k","expected":${wide},"value":${wide}}`)).toMatchObject(
       limit,
     );
