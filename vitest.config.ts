@@ -38,7 +38,8 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     passWithNoTests: true,
     // Many tests wait for processes, disks and clocks: with one worker a processor a third of the time goes unused.
-    maxWorkers: 2 * availableParallelism(),
+    // Each may need a band of ports, of which test/free-ports.ts has a few more.
+    maxWorkers: Math.min(16, 2 * availableParallelism()),
     projects: [
       {
         test: {

@@ -6,7 +6,8 @@ const HOST = '127.0.0.1';
 /** Below the ports that systems hand out for outgoing connections, one of which could take a dead node's port. */
 const FIRST = 10_000;
 const BAND_PORTS = 900;
-const BANDS = 24;
+/** They end at 26,200, where clusters on `anyPorts` begin: those would take a dead node's port too. */
+const BANDS = 18;
 
 /** Resolves to whether the port is free. With `keep`, this process has it from then on. */
 function isFree(port: number, { keep = false } = {}): Promise<boolean> {

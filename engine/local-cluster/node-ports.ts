@@ -38,7 +38,7 @@ export interface PortWishes {
 
 /** Below the range of outgoing connections, one of which could otherwise take the port while the node is down. */
 function somePorts(): number[] {
-  return Array.from({ length: 20 }, () => 10_000 + Math.floor(Math.random() * 22_000));
+  return Array.from({ length: 20 }, () => 26_200 + Math.floor(Math.random() * 6_300));
 }
 
 /** Usually n1 has 7001 for clients and 7101 for peers, n2 has 7002 and 7102, and so on. */
