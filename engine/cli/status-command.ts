@@ -145,6 +145,8 @@ Put back copies of their folders, or stop one and ask: quorumlab wal repair FOLD
 
 function summary(rows: readonly NodeRow[], leader: StatusFields | null): string {
   const up = rows.filter((row) => row.status !== null).length;
+  if (up === 0 && rows.some(({ error }) => error?.includes('password')))
+    return pc.red('The nodes ask for their password: give it in QUORUMLAB_PASSWORD');
   if (up === 0) return pc.red('No node answers. Start some with: quorumlab cluster --ephemeral');
   const share = `${up} of ${rows.length} up`;
   const forgetful = rows.filter(

@@ -153,6 +153,7 @@ it('what would lose the majority is refused in words, and nothing has changed', 
   expect(await run(`member remove n${doomed} --delete`)).toContain(`n${doomed} has left`);
   expect(await run('member list')).toContain('2 of 2 votes, 2 up');
   await expect(run(`member add n${doomed}`)).rejects.toThrow(/An id is used once.*add n4 instead/);
+  await expect(run(`wipe n${other}`)).rejects.toThrow(/would stop for good/);
   await expect(run('member remove n9')).rejects.toThrow(/There is no n9/);
   expect(existsSync(join(root, 'removed'))).toBe(false);
   expect(await run('set k v')).toBe('OK');

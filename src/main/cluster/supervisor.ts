@@ -198,6 +198,11 @@ export class Supervisor {
 
   #othersMustRemember(node: ManagedNode): void {
     const { folder } = this.#options;
+    if (this.#nodes.length < 3) {
+      throw new Error(
+        `Without the memory of ${node.name} no majority would be left, and the cluster would stop for good. Add a node first, or reset the cluster.`,
+      );
+    }
     const forgetful = this.#nodes.filter(
       (other) => other !== node && (this.#beingWiped.has(other) || !folder.hasMemory(other.nodeId)),
     );

@@ -93,6 +93,7 @@ function Filters(props: { search: string; onSearch: (search: string) => void; dr
           className="field w-44 pl-7"
           placeholder="Filter, e.g. n2 or E3"
           aria-label="Filter events"
+          maxLength={1000}
           value={props.search}
           onChange={(event) => props.onSearch(event.target.value)}
         />

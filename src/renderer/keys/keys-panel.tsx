@@ -148,6 +148,7 @@ function Head(props: HeadProps) {
         placeholder="user:   or   *:name"
         title="How keys begin, or a pattern with * ? [a-z]"
         aria-label="Filter keys: how they begin, or a pattern"
+        maxLength={1000}
         spellCheck={false}
         value={props.filter}
         onChange={(event) => ui.setState({ keyFilter: event.target.value })}

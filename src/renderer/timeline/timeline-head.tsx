@@ -158,6 +158,7 @@ function Filter({ marks }: { marks: Marks }) {
       <input
         className="field timeline-filter"
         aria-label="Marks where"
+        maxLength={1000}
         aria-describedby={wordsId}
         aria-invalid={mistake !== null}
         placeholder="Marks where: term > 4 and role = leader"
