@@ -5,7 +5,7 @@ import type { CounterChecker } from '../simulator/checkers/counters.ts';
 import type { Random } from '../simulator/random.ts';
 import { Generation, judge } from './generation.ts';
 import type { HistoryFile } from './history-file.ts';
-import { RecordingClient } from './recording-client.ts';
+import { RecordingClient, type RecordingClientOptions } from './recording-client.ts';
 import type { Tally } from './tally.ts';
 
 export interface ChaosWorkloadOptions {
@@ -13,6 +13,7 @@ export interface ChaosWorkloadOptions {
   addresses: readonly string[];
   random: Random;
   tally: Tally;
+  onWrote: RecordingClientOptions['onWrote'];
   counters: CounterChecker;
   history: HistoryFile;
   now: () => number;
@@ -46,13 +47,23 @@ export class ChaosWorkload {
   }
 
   #addClient(id: number): void {
-    const { addresses, random, tally, counters, now, onViolation } = this.#options;
+    const { addresses, random, tally, counters, now, onViolation, onWrote } = this.#options;
     const own = random.fork(`client ${id}`);
     const client = createClient({ addresses, random: own.fork('retries').next });
     this.#closers.push(() => client.close());
     const generation = (): Generation => this.#generation();
     this.#clients.push(
-      new RecordingClient({ id, client, random: own, tally, counters, now, generation, onViolation }),
+      new RecordingClient({
+        id,
+        client,
+        random: own,
+        tally,
+        counters,
+        now,
+        generation,
+        onViolation,
+        onWrote,
+      }),
     );
   }
 

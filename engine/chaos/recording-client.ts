@@ -2,6 +2,7 @@
 // outcome is sent again in its session, which must not apply it twice.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Receipt } from '../client/call.ts';
 import type { Client, WriteOptions } from '../client/client.ts';
 import { ClientError, type WriteSession } from '../client/client-error.ts';
 import type { CounterChecker } from '../simulator/checkers/counters.ts';
@@ -21,12 +22,15 @@ export interface RecordingClientOptions {
   generation: () => Generation;
   /** For errors that need no history: two increments with the same result, or keys written together that differ. */
   onViolation: (message: string) => void;
+  /** After each attempt of a write that was done, or, without a receipt, may have been. */
+  onWrote: (receipt: Receipt | null, tookMs: number) => void;
 }
 
 /** One call, with its records in the history. A call on several keys has a record for each. */
 interface Call {
   kind: OperationKind;
-  run: (options: WriteOptions) => Promise<void>;
+  /** Resolves to the receipt of a write. */
+  run: (options: WriteOptions) => Promise<Receipt | null>;
   records: RecordedCall[];
   /** Only for an increment. */
   counter: { key: string; call: number } | null;
@@ -108,10 +112,11 @@ export class RecordingClient {
   #read(keys: Generation, key: string): Call {
     const { client } = this.#options;
     const record = this.#record(keys, { f: 'read', key, value: null });
-    const run = async ({ deadlineMs }: WriteOptions): Promise<void> => {
+    const run = async ({ deadlineMs }: WriteOptions) => {
       const { found, value } = await client.get(key, { deadlineMs });
       record.value = found ? String(value) : null;
       this.#seen.set(key, record.value);
+      return null;
     };
     return { kind: 'read', run, records: [record], counter: null };
   }
@@ -119,8 +124,9 @@ export class RecordingClient {
   /** Not recorded, because a stale read need not be linearizable. */
   #staleRead(key: string): Call {
     const { client } = this.#options;
-    const run = async ({ deadlineMs }: WriteOptions): Promise<void> => {
+    const run = async ({ deadlineMs }: WriteOptions) => {
       await client.get(key, { deadlineMs, consistency: 'stale' });
+      return null;
     };
     return { kind: 'stale read', run, records: [], counter: null };
   }
@@ -129,14 +135,14 @@ export class RecordingClient {
     const { client } = this.#options;
     const value = this.#newValue();
     const record = this.#record(keys, { f: 'write', key, value });
-    const run = async (options: WriteOptions): Promise<void> => void (await client.set(key, value, options));
+    const run = async (options: WriteOptions) => (await client.set(key, value, options)).receipt;
     return { kind: 'set', run, records: [record], counter: null };
   }
 
   #delete(keys: Generation, key: string): Call {
     const { client } = this.#options;
     const record = this.#record(keys, { f: 'write', key, value: null });
-    const run = async (options: WriteOptions): Promise<void> => void (await client.delete(key, options));
+    const run = async (options: WriteOptions) => (await client.delete(key, options)).receipt;
     return { kind: 'delete', run, records: [record], counter: null };
   }
 
@@ -145,13 +151,14 @@ export class RecordingClient {
     const expected = this.#seen.get(key) ?? null;
     const value = this.#newValue();
     const record = this.#record(keys, { f: 'cas', key, value: [expected, value] });
-    const run = async (options: WriteOptions): Promise<void> => {
-      const { swapped, current } = await client.cas(key, expected, value, options);
+    const run = async (options: WriteOptions) => {
+      const { swapped, current, receipt } = await client.cas(key, expected, value, options);
       const seen = current === null ? null : String(current);
       this.#seen.set(key, swapped ? value : seen);
-      if (swapped) return;
+      if (swapped) return receipt;
       record.f = 'read';
       record.value = seen;
+      return receipt;
     };
     return { kind: 'cas', run, records: [record], counter: null };
   }
@@ -177,7 +184,7 @@ export class RecordingClient {
     const { client } = this.#options;
     const items = names.map((key) => [key, value] as const);
     const records = names.map((key, at) => this.#record(keys, { f: 'write', key, value }, at + 1));
-    const run = async (options: WriteOptions): Promise<void> => void (await client.bulkSet(items, options));
+    const run = async (options: WriteOptions) => (await client.bulkSet(items, options)).receipt;
     return { kind: 'bulk', run, records, counter: null };
   }
 
@@ -186,7 +193,7 @@ export class RecordingClient {
     const prefix = keys.twins(random.below(8));
     const names = TWIN_NAMES.map((name) => prefix + name);
     const records = names.map((key, at) => this.#record(keys, { f: 'read', key, value: null }, at + 1));
-    const run = async ({ deadlineMs }: WriteOptions): Promise<void> => {
+    const run = async ({ deadlineMs }: WriteOptions) => {
       const { items } = await client.scanPage({ prefix, deadlineMs });
       const values = new Map(items.map(({ key, value }) => [String(key), String(value)]));
       for (const record of records) record.value = values.get(record.key) ?? null;
@@ -195,6 +202,7 @@ export class RecordingClient {
         const seen = records.map(({ key, value }) => `${key} ${value}`).join(', ');
         onViolation(`keys that are only written together differ: ${seen}`);
       }
+      return null;
     };
     return { kind: 'scan', run, records, counter: null };
   }
@@ -203,9 +211,10 @@ export class RecordingClient {
     const { client, random, counters } = this.#options;
     const key = keys.counter(random.below(8));
     const counter = { key, call: counters.call(key) };
-    const run = async (options: WriteOptions): Promise<void> => {
-      const { value } = await client.incr(key, 1, options);
+    const run = async (options: WriteOptions) => {
+      const { value, receipt } = await client.incr(key, 1, options);
       this.#guard(() => counters.answered(counter, String(value)));
+      return receipt;
     };
     return { kind: 'incr', run, records: [], counter };
   }
@@ -231,17 +240,25 @@ export class RecordingClient {
   }
 
   async #attempt(call: Call): Promise<OperationOutcome> {
-    const { random, tally } = this.#options;
+    const { random, tally, now, onWrote } = this.#options;
     let session: WriteSession | null = null;
     let isInDoubt = false;
     for (let attempt = 0; ; attempt++) {
+      const sentMs = now();
       try {
-        await call.run({ deadlineMs: random.pick(DEADLINES_MS), ...(session !== null && { session }) });
+        const receipt = await call.run({
+          deadlineMs: random.pick(DEADLINES_MS),
+          ...(session !== null && { session }),
+        });
+        if (receipt !== null) onWrote(receipt, now() - sentMs);
         return 'ok';
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
         // When a later try fails for certain, the first one may still have been applied.
-        if (error.outcome === 'unknown') isInDoubt = true;
+        if (error.outcome === 'unknown') {
+          isInDoubt = true;
+          onWrote(null, now() - sentMs);
+        }
         session = error.session ?? session;
         const mayRepeat = isInDoubt && session !== null && attempt < REPEATS_MAX && !this.#isStopping;
         if (!mayRepeat || !random.chance(REPEATED_SHARE)) return isInDoubt ? 'unknown' : 'failed';

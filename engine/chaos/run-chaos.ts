@@ -9,6 +9,7 @@ import { CounterChecker } from '../simulator/checkers/counters.ts';
 import { Random } from '../simulator/random.ts';
 import type { ClusterItem } from '../tape/picture.ts';
 import { ChaosCluster } from './chaos-cluster.ts';
+import { ChaosStopwatch } from './chaos-stopwatch.ts';
 import { ChaosWorkload } from './chaos-workload.ts';
 import type { ChaosFault } from './fault-kinds.ts';
 import { checkCounters, compareStates, findLostWrites, verifyLog } from './final-checks.ts';
@@ -82,6 +83,7 @@ class ChaosRun {
   readonly #events = new Map<string, number>();
   readonly #over = new AbortController();
   readonly #now = (): number => performance.now() - this.#beganAt;
+  #onViolation = (_message: string): unknown => null;
   #lost = 0;
   #longestWellMs = 0;
   #finalIndex = 0;
@@ -103,6 +105,8 @@ class ChaosRun {
       startedAt: performance.timeOrigin + this.#beganAt,
       nodeIds: Array.from({ length: nodes }, (_, at) => at + 1),
     });
+    const stopwatch = new ChaosStopwatch(tape);
+    this.#onViolation = (violation) => tape.append([{ t: this.#now(), violation }]);
     const cluster = await ChaosCluster.start({
       nodes,
       leaseReads: this.#leaseReads,
@@ -110,13 +114,16 @@ class ChaosRun {
       folder,
       onItem: (item) => {
         tape.add(item);
+        stopwatch.happened(item);
         this.#happened(item);
       },
       onUnexpectedEnd: (what) => this.#violated(what),
     });
+    stopwatch.start(cluster.addresses);
     try {
-      return await this.#onCluster(cluster, tape, schedule);
+      return await this.#onCluster(cluster, { tape, stopwatch }, schedule);
     } finally {
+      stopwatch.close();
       await cluster.close();
       await tape.close();
     }
@@ -124,7 +131,7 @@ class ChaosRun {
 
   async #onCluster(
     cluster: ChaosCluster,
-    tape: TapeFile,
+    { tape, stopwatch }: { tape: TapeFile; stopwatch: ChaosStopwatch },
     schedule: ReturnType<typeof drawSchedule>,
   ): Promise<ChaosReport> {
     const history = new HistoryFile(tape);
@@ -138,7 +145,7 @@ class ChaosRun {
         if (mark.untilMs === null) this.#options.onFault?.(mark);
       },
     });
-    const workload = this.#createWorkload(cluster, history);
+    const workload = this.#createWorkload(cluster, history, stopwatch);
     const { faultsMs, isQuiet } = await this.#runFaults(nemesis, workload);
     const healedAtMs = this.#now();
     await nemesis.heal();
@@ -148,17 +155,19 @@ class ChaosRun {
     }
     const convergedMs = await this.#converge(cluster, isQuiet ? healedAtMs : this.#now());
     this.#finalIndex = cluster.commitIndex;
+    stopwatch.close();
     await this.#checkEverything(cluster, history, nemesis);
     this.#tally.finish();
     return this.#report({ nemesis, workload, faultsMs, isQuiet, convergedMs });
   }
 
-  #createWorkload(cluster: ChaosCluster, history: HistoryFile): ChaosWorkload {
+  #createWorkload(cluster: ChaosCluster, history: HistoryFile, stopwatch: ChaosStopwatch): ChaosWorkload {
     return new ChaosWorkload({
       clients: this.#options.clients,
       addresses: cluster.addresses,
       random: this.#random.fork('workload'),
       tally: this.#tally,
+      onWrote: stopwatch.wrote,
       counters: this.#counters,
       history,
       now: this.#now,
@@ -261,6 +270,7 @@ class ChaosRun {
   }
 
   #violated(message: string): void {
+    if (this.#violations.length === 0) this.#onViolation(message);
     if (this.#violations.length < REASONS_MAX) this.#violations.push(message);
     this.#over.abort();
   }

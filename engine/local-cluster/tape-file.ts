@@ -6,6 +6,7 @@ import type { ClusterItem } from '../tape/picture.ts';
 import { initialView } from '../tape/reduce.ts';
 import { TAPE_VERSION } from '../tape/tape-line.ts';
 import { TapeWriter } from '../tape/tape-writer.ts';
+import { TimedSamples } from '../tape/timed-samples.ts';
 
 const PENDING_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -34,6 +35,7 @@ export class TapeFile {
   readonly #startedAt: number;
   readonly #now: () => number;
   readonly #writer: TapeWriter;
+  readonly #samples = new TimedSamples();
   readonly #onFailure: (error: Error) => void;
   #size = 0;
   #pendingBytes = 0;
@@ -76,6 +78,8 @@ export class TapeFile {
     const missing = this.#dropped === 0 ? [] : [{ t: now - this.#startedAt, dropped: this.#dropped }];
     this.#dropped = 0;
     this.append([...missing, line]);
+    const sample = this.#samples.after(item, now);
+    if (sample !== null) this.add(sample);
   }
 
   append(lines: readonly object[]): TapePiece {

@@ -215,7 +215,7 @@ class Simulation implements ClusterView {
     } catch (error) {
       violation = this.#violationOf(error);
       this.#trace(0, 'VIOLATION', `${violation.checker} [${violation.rule}]: ${violation.message}`);
-      this.#tape?.remark(`VIOLATION ${violation.checker} [${violation.rule}]: ${violation.message}`);
+      this.#tape?.violation(`${violation.checker} [${violation.rule}]: ${violation.message}`);
     }
     this.#tape?.clients(this.#history.entries());
     return {
@@ -441,7 +441,7 @@ class Simulation implements ClusterView {
   #faultHappened(kind: FaultKind, node: NodeId, detail: string): void {
     this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
     this.#trace(node, `* ${kind}`, detail);
-    this.#tape?.fault(`${kind} ${detail}`.trim(), node);
+    this.#tape?.fault(kind, detail, node);
   }
 
   #trace(node: NodeId, what: string, detail: string): void {

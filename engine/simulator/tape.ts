@@ -6,9 +6,10 @@ import type { Message, NodeId } from '../raft/types.ts';
 import type { ClusterItem } from '../tape/picture.ts';
 import { TAPE_VERSION, type TapeLine } from '../tape/tape-line.ts';
 import { TapeWriter } from '../tape/tape-writer.ts';
+import { TimedSamples } from '../tape/timed-samples.ts';
 import { sumOfState } from './checkers/final-state.ts';
 import type { SimulatedNode } from './node.ts';
-import { CLOCK_BEGIN } from './plan.ts';
+import { CLOCK_BEGIN, FAULT_KINDS, type FaultKind } from './plan.ts';
 import { TIME_PER_MS } from './world.ts';
 
 const LOOK_INTERVAL_MS = 50;
@@ -31,6 +32,7 @@ export class SimulationTape {
   readonly #put: Write;
   readonly #options: SimulationTapeOptions;
   readonly #writer = new TapeWriter(CLOCK_BEGIN);
+  readonly #samples = new TimedSamples();
   readonly #states = new Map<NodeId, ProcessState>();
   #lookedAt = Number.NEGATIVE_INFINITY;
 
@@ -43,8 +45,7 @@ export class SimulationTape {
   }
 
   /** To be called after each step. Writes which nodes are alive, and every LOOK_INTERVAL_MS the status of each. */
-  update(): void {
-    const isDue = this.#t - this.#lookedAt >= LOOK_INTERVAL_MS;
+  update(isDue = this.#t - this.#lookedAt >= LOOK_INTERVAL_MS): void {
     if (isDue) this.#lookedAt = this.#t;
     for (const node of this.#options.nodes) {
       const state = stateOf(node);
@@ -65,7 +66,10 @@ export class SimulationTape {
     }
   }
 
-  fault(fault: string, node: NodeId): void {
+  fault(kind: FaultKind, detail: string, node: NodeId): void {
+    const name = kind.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+    // Bare figures tell a reader nothing.
+    const fault = /[a-z]/.test(detail) ? `${name}: ${detail}` : FAULT_KINDS[kind];
     const begun = fault.replace(/: over$/, '');
     this.#write({
       ...(node > 0 && { n: String(node) }),
@@ -78,6 +82,12 @@ export class SimulationTape {
     this.#write({ action });
   }
 
+  /** What a checker has found. The run ends here, so the nodes tell once more how they are. */
+  violation(violation: string): void {
+    this.update(true);
+    this.#write({ violation });
+  }
+
   readonly message = (what: 'sent' | 'received' | 'lost', id: number, message: Message): void => {
     const { type, from, to, ...body } = message;
     if (what === 'lost') this.#write({ lost: id });
@@ -87,6 +97,7 @@ export class SimulationTape {
 
   /** Writes a checksum of what each node holds. */
   states(nodes: readonly SimulatedNode[]): void {
+    this.update(true);
     for (const { id, raft, keyspace } of nodes) {
       this.#write({ n: String(id), applied: raft.lastApplied, state: String(sumOfState(keyspace)) });
     }
@@ -110,6 +121,8 @@ export class SimulationTape {
   #add(item: ClusterItem): void {
     const line = this.#writer.line(item, this.#now);
     if (line !== null) this.#put(line);
+    const sample = this.#samples.after(item, this.#now);
+    if (sample !== null) this.#add(sample);
   }
 
   #write(line: Omit<TapeLine, 't'> & Record<string, unknown>): void {

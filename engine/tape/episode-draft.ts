@@ -158,3 +158,8 @@ function nodesOf(item: FeedItem): readonly NodeId[] | null {
   if (item.event.type === 'snapshotTaken') return null;
   return 'peer' in item.event ? [item.nodeId, item.event.peer] : [item.nodeId];
 }
+
+/** An entry that changed the members was never committed, and the node is back at the configuration before it. [M1] */
+export function isUndoing(event: NodeEvent['event']): boolean {
+  return event.type === 'configurationChanged' && event.reason === 'the one after it was replaced';
+}

@@ -9,6 +9,7 @@ import {
   isAboutDisk,
   isHandedOverFreely,
   isNear,
+  isUndoing,
   type Leadership,
   lateOutage,
   NEAR_MS,
@@ -59,6 +60,7 @@ export class FeedReader {
   /** A node that catches up passes through the configurations of long ago. */
   #isOldNews(item: FeedItem): boolean {
     if (item.source !== 'node' || item.event.type !== 'configurationChanged') return false;
+    if (isUndoing(item.event) && this.#members?.to === null) return false;
     const { index } = item.event;
     const isNews = index > this.#configurationIndex || isNear(this.#members, item.at);
     return index < this.#configurationIndex || !isNews;
@@ -99,7 +101,7 @@ export class FeedReader {
       case 'faultsChanged':
         return this.#faultsChanged(item);
       case 'configurationChanged':
-        return event.index === 0 ? null : this.#configuration(item, event);
+        return event.index === 0 && !isUndoing(event) ? null : this.#configuration(item, event);
       default:
         return null;
     }
@@ -251,7 +253,7 @@ export class FeedReader {
       this.#all.push(this.#members);
     }
     for (const id of [...learners, ...voters, ...votersOutgoing]) this.#members.nodes.add(id);
-    const isDone = committed && votersOutgoing.length === 0 && learners.length === 0;
+    const isDone = (committed || isUndoing(event)) && votersOutgoing.length === 0 && learners.length === 0;
     this.#members.to = isDone ? at : null;
     return this.#members;
   }

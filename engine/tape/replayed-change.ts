@@ -1,5 +1,6 @@
 // A node that catches up passes through the changes of members of long ago, and tells of each as if it happened now.
 import type { NodeEvent } from '../control/node-status.ts';
+import { isUndoing } from './episode-draft.ts';
 import type { FeedItem, NodeView } from './picture.ts';
 
 /** True for a change that was committed before the feed began: of any other, whoever has committed it has told before. */
@@ -7,7 +8,7 @@ export function isReplayedChange(
   { nodeId, event }: NodeEvent,
   { nodes, feed }: { nodes: readonly NodeView[]; feed: readonly FeedItem[] },
 ): boolean {
-  if (event.type !== 'configurationChanged' || event.index === 0) return false;
+  if (event.type !== 'configurationChanged' || event.index === 0 || isUndoing(event)) return false;
   const rafts = nodes.flatMap(({ status }) => (status === null ? [] : { ...status.raft, id: status.nodeId }));
   if (rafts.some(({ id, role }) => id === nodeId && role === 'leader')) return false;
   const isTold = (item: FeedItem) =>

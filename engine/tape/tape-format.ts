@@ -101,6 +101,7 @@ const TYPES: { readonly [field: string]: 'string' | 'number' | 'object' } = {
   },
   ...{
     state: 'string',
+    violation: 'string',
     to: 'string',
     type: 'string',
     body: 'object',

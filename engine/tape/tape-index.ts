@@ -40,6 +40,8 @@ export class TapeIndex {
   readonly #operations = new ChosenOperations();
   readonly #judges = new NodeJudges();
   readonly #recordedClients = new RecordedClients();
+  /** Of a line that was not understood. It may name a node that only a later header lists. */
+  #failure: TapeError | null = null;
   #rows = 0;
   #characters = 0;
   #latest = Number.NEGATIVE_INFINITY;
@@ -61,7 +63,7 @@ export class TapeIndex {
     const parsed = this.#parser.parse(row);
     const reader = this.#reader ?? this.#begin();
     this.isOrdered &&= this.#parser.isOne;
-    if (parsed === null || !this.isOrdered) return null;
+    if (parsed === null || !this.isOrdered || this.#failure !== null) return null;
     const { line } = parsed;
     const time = reader.timeOf(line);
     // What clients did is no part of the picture. It may be told late, and counts from where it stands.
@@ -73,7 +75,7 @@ export class TapeIndex {
     const place = this.#placeAt(at, line.frame ?? null, reader);
     const operation = line.process === undefined ? null : this.#clients.add(line, time);
     if (operation !== null) this.#operations.add(operation);
-    for (const item of itemsOf(reader, parsed)) {
+    for (const item of this.#itemsOf(reader, parsed)) {
       this.#told({ at, item });
       this.#outline?.add(item, at);
       if (item.type === 'lesson' && item.lesson !== null) this.lesson = item.lesson;
@@ -85,8 +87,9 @@ export class TapeIndex {
     return place;
   }
 
-  /** Throws a TapeError for a tape without one. */
+  /** Throws a TapeError for a tape without one, and, after the last row, for a line that was not understood. */
   header(): TapeHeader {
+    if (this.#failure !== null && this.isOrdered) throw this.#failure;
     if (this.#header !== null) return this.#header;
     const { header } = this.#parser.tapeOf([]);
     this.#header = { ...header, startedAt: header.startedAt || this.#startedAt };
@@ -143,13 +146,13 @@ export class TapeIndex {
     this.#view = reduceBatch(view, batch);
     return this.#view;
   }
-}
 
-/** Whatever cannot be understood is told with its line. */
-function itemsOf(reader: TapeReader, { number, line }: NumberedLine): ClusterItem[] {
-  try {
-    return reader.items(line);
-  } catch (error) {
-    throw new TapeError(number, error instanceof Error ? error.message : String(error));
+  #itemsOf(reader: TapeReader, { number, line }: NumberedLine): ClusterItem[] {
+    try {
+      return reader.items(line);
+    } catch (error) {
+      this.#failure = new TapeError(number, error instanceof Error ? error.message : String(error));
+      return [];
+    }
   }
 }

@@ -98,6 +98,8 @@ export interface TapeLine extends NodeState {
   fault?: string;
   /** The fault ends here. */
   over?: boolean;
+  /** What the writer's own checks have found. */
+  violation?: string;
   /** What a person did. */
   action?: string;
   /** Lines that were thrown away because they came too fast. */

@@ -3,7 +3,7 @@
 import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 import type { ProcessState, ProcessView } from '../control/process-view.ts';
 import type { NodeId, Role } from '../raft/types.ts';
-import { foreignProcess, foreignStatus } from './foreign-nodes.ts';
+import { foreignProcess, foreignStatus, isForeign } from './foreign-nodes.ts';
 import { ForeignVotes, type ToldEvent } from './foreign-votes.ts';
 import { MessageLines } from './message-lines.ts';
 import type { ClusterItem, ClusterView } from './picture.ts';
@@ -35,7 +35,18 @@ export function readTape(text: string): Tape {
   return parser.tapeOf(lines);
 }
 
-const HEADER_BEGIN = '{"tape":';
+/** Objects in a header, itself among them. */
+const HEADER_OBJECTS_MAX = 20;
+
+/** Where the header begins with which a row ends, whatever the order of its fields; 0 when there is none. */
+function headerIn(row: string): number {
+  let at = row.includes('"tape"') ? row.length : 0;
+  for (let tries = 0; at > 0 && tries < HEADER_OBJECTS_MAX; tries++) {
+    at = row.lastIndexOf('{', at - 1);
+    if (at > 0 && isHeader(row.slice(at))) return at;
+  }
+  return 0;
+}
 
 /** Takes a tape row by row, however long it is. */
 export class TapeParser {
@@ -72,8 +83,8 @@ export class TapeParser {
 
   /** Without a line end after its last row, a tape's end and the next one's header are one row. */
   #parseTorn(row: string, error: TapeError): NumberedLine | null {
-    const end = row.lastIndexOf(HEADER_BEGIN);
-    if (end <= 0 || !isHeader(row.slice(end))) {
+    const end = headerIn(row);
+    if (end === 0) {
       this.#cutOff = error;
       return null;
     }
@@ -210,7 +221,9 @@ export class TapeReader {
       const event: NodeEvent = { nodeId, sequence: line.sequence ?? 0, at, event: line.event };
       return [{ type: 'event', event }];
     }
-    return line.status === undefined ? this.#foreignNode(nodeId, line, at) : [this.#status(nodeId, line, at)];
+    const known = this.#statuses.get(nodeId);
+    const isOwn = line.status !== undefined || (known !== undefined && !isForeign(known) && !line.life);
+    return isOwn ? [this.#status(nodeId, line, at)] : this.#foreignNode(nodeId, line, at);
   }
 
   /** The messages that are under way after the last line. They are written into the line of a `frame`. */
@@ -353,9 +366,14 @@ export class TapeReader {
 
 const RAFT_FIELDS = ['role', 'term', 'vote', 'commit', 'applied', 'first', 'last', 'log'] as const;
 
-function causeIn({ action, fault, over }: TapeLine, nodeId: NodeId | null, at: number): ClusterItem | null {
+function causeIn(
+  { action, violation, fault, over }: TapeLine,
+  nodeId: NodeId | null,
+  at: number,
+): ClusterItem | null {
   const told = { type: 'userAction', at, nodeId } as const;
   if (action !== undefined) return { ...told, text: action };
+  if (violation !== undefined) return { ...told, text: `Violation: ${violation}` };
   if (fault === undefined) return null;
   return {
     ...told,

@@ -37,7 +37,7 @@ export async function readTapeFile<Reader extends RowReader>(
   try {
     if (!existsSync(path)) {
       const names = (await readdir(folder)).map((name) => basename(name, SUFFIX));
-      throw new Error(`there is no such file; ${names.join(' and ')} come along`);
+      throw new Error(`there is no such file; ${names.join(', ')} come along`);
     }
     const reader = await feed(newReader(), readLines(createReadStream(path)));
     return { path, reader: reader.isOrdered ? reader : await feed(newReader(), sortedRows(path)) };

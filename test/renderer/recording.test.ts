@@ -300,3 +300,15 @@ test('clients that cannot be judged here are said to be so, and the recording pl
     reason: expect.stringContaining('too many'),
   });
 });
+
+test('joined tapes may each list their own node alone, end torn, and have their fields in any order', async () => {
+  const joined = [
+    '{"nodes":["alice"],"tape":1}',
+    '{"t":1,"n":"alice","role":"follower","term":1,"vote":"bob"}',
+    '{"t":3,"n":"ali{"nodes":["bob"],"tape":1}',
+    '{"t":2,"n":"bob","role":"leader","term":1}',
+  ];
+  const recording = await openRecording(fileOf(...joined), 'joined');
+  expect([...(recording?.names.values() ?? [])]).toEqual(['alice', 'bob']);
+  await expect(openRecording(fileOf(...joined.slice(0, 2)), 'one')).rejects.toThrow('line 2: "bob"');
+});

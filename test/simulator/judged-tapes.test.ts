@@ -3,7 +3,9 @@
 import { expect, it } from 'vitest';
 import { drawPlan } from '../../engine/simulator/plan.ts';
 import type { SimulationOptions } from '../../engine/simulator/simulation.ts';
+import { episodesOf } from '../../engine/tape/episodes.ts';
 import { judgeTape } from '../../engine/tape/judges/judge-tape.ts';
+import { Playback } from '../../engine/tape/playback.ts';
 import { readTape } from '../../engine/tape/tape-reader.ts';
 import { SEED, seedsFrom } from '../randomised.ts';
 import { importPatched, importUnpatched } from './patched-engine.ts';
@@ -49,4 +51,33 @@ it.each([
     }),
   );
   expect(verdict.findings.map((finding) => finding.rule)).toContain(rule);
+});
+
+it('a run that ends at a violation says so on its tape, and how the nodes were then', async () => {
+  const bug = PLANTED_BUGS.find(({ name }) => name === 'votes without comparing logs');
+  if (bug?.seed === undefined) throw new Error('no such bug');
+  const patched = await importPatched(bug);
+  const plan = patched.drawPlan(bug.seed);
+  const { findings } = await judge((options) => patched.simulate(plan, options));
+  expect(findings.map(({ rule }) => rule)).toEqual(['committedEntryLost', 'violationTold']);
+});
+
+it('at the end of a sound one everybody follows the leader, and the charts have figures', async () => {
+  const { simulate } = await importUnpatched();
+  const rows: string[] = [];
+  await simulate(drawPlan(127), { tape: (line) => rows.push(JSON.stringify(line)) });
+  const playback = new Playback(readTape(rows.join('\n')));
+  const { nodes, samples } = playback.viewAt(playback.to);
+  const followed = new Set(nodes.flatMap(({ status }) => status?.raft.leaderId ?? []));
+  expect([followed.size, followed.has(0)]).toEqual([1, false]);
+  expect(samples.some(({ writesPerSecond }) => writesPerSecond > 0)).toBe(true);
+});
+
+it('a change of members that was never committed is over when its entry is replaced', async () => {
+  const { simulate } = await importUnpatched();
+  const rows: string[] = [];
+  await simulate(drawPlan(121), { tape: (line) => rows.push(JSON.stringify(line)) });
+  const playback = new Playback(readTape(rows.join('\n')));
+  const [change] = episodesOf(playback.viewAt(playback.to).feed).filter(({ kind }) => kind === 'members');
+  expect(change?.to).toEqual(expect.any(Number));
 });

@@ -97,14 +97,16 @@ test('a node that the header does not name is refused, instead of being drawn as
   index.add('{"t":0,"n":"n1","role":"leader","term":1}');
   expect(index.outline().spans.at(-1)).toMatchObject({ nodeId: 2, role: 'leader' });
   const bob = '{"t":1,"n":"bob","role":"follower","term":1}';
-  expect(() => index.add(bob)).toThrow('line 3: "bob" is not among the "nodes" of the header');
+  index.add(bob);
+  expect(() => index.header()).toThrow('line 3: "bob" is not among the "nodes" of the header');
   const late = new TapeIndex();
   for (const row of ['{"tape":1,"nodes":["1"]}', '{"t":0,"n":"1","term":1}']) late.add(row);
   late.add('{"t":5,"n":"4","role":"follower","term":1}');
   expect(late.outline().spans.at(-1)).toMatchObject({ nodeId: 4, role: 'follower' });
   const bare = new TapeIndex();
   bare.add('{"tape":1}');
-  expect(() => bare.add('{"t":1,"n":"1","role":"leader","term":1}')).toThrow('line 2: "1" is not among');
+  bare.add('{"t":1,"n":"1","role":"leader","term":1}');
+  expect(() => bare.header()).toThrow('line 2: "1" is not among');
 });
 
 test('who leads is a mark, also where nobody tells who voted', () => {

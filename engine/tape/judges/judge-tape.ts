@@ -45,6 +45,9 @@ export class NodeJudges {
     if (plainItemOf(numbered.line)?.type === 'cluster') this.#beginAnew();
     const vote = this.#votes.checkMessage(numbered);
     let found = vote === null ? null : this.#found({ rule: 'oneVoteATerm', ...vote });
+    const { violation: message } = numbered.line;
+    if (message !== undefined)
+      found = this.#found({ rule: 'violationTold', witnesses: [numbered.number], message }) ?? found;
     const report = this.#states.read(numbered);
     if (report === null) return found;
     for (const judge of this.#judges) {

@@ -11,7 +11,8 @@ export const RULES = {
   statesDiffer: 'after the same entries all nodes hold the same',
   linearizable: 'clients see one store that does one thing after another',
 } as const;
-export type Rule = keyof typeof RULES;
+/** `violationTold`: not by our judges, but by whoever wrote the tape. */
+export type Rule = keyof typeof RULES | 'violationTold';
 
 export interface Finding {
   rule: Rule;

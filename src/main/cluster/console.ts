@@ -8,6 +8,7 @@ import type { ConsoleCommand, NodeTarget } from '../../../engine/console/command
 import { parseConsoleLine } from '../../../engine/console/grammar.ts';
 import { helpLines } from '../../../engine/console/help.ts';
 import type { ConsoleLine } from '../../../engine/console/line-view.ts';
+import type { Acknowledgement } from '../../../engine/local-cluster/failover-stopwatch.ts';
 import { wallClockMs } from '../../../engine/local-cluster/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
@@ -16,7 +17,6 @@ import type { ConsoleReply } from '../../shared/contract.ts';
 import { answerKeyCommand, isKeyCommand, type KeyCommand } from './console-keys.ts';
 import { memberLines, statusLines } from './console-status.ts';
 import type { ConsoleWatches } from './console-watches.ts';
-import type { Acknowledgement } from './failover-stopwatch.ts';
 
 export interface ConsoleOptions {
   /** Returns the client of the present cluster. After a reset there is a new one. */

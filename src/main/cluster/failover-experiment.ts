@@ -1,6 +1,7 @@
 // Kills the leader under a light load of its own and counts what was lost: it remembers each write that was
 // acknowledged, and reads them all back from the next leader. Its keys are removed at the end.
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Acknowledgement } from '../../../engine/local-cluster/failover-stopwatch.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
 import { votingSides } from '../../../engine/tape/membership.ts';
@@ -11,7 +12,6 @@ import type {
   FailoverGap,
 } from '../../../engine/tape/picture.ts';
 import { findingsWords, nextFailoverStep } from '../../shared/failover-experiment.ts';
-import type { Acknowledgement } from './failover-stopwatch.ts';
 import { WriteChecker, type WriteCheckerClient } from './write-checker.ts';
 
 export const EXPERIMENT_PREFIX = 'quorumlab:kill-the-leader:';

@@ -1,11 +1,11 @@
 // Checks the promises of Raft while the cluster runs: on the reports of its nodes, by the rules for tapes, and on the answers to
 // the panel's own clients. It does not see other clients.
 import type { Client } from '../../../engine/client/client.ts';
+import type { FailoverStopwatch } from '../../../engine/local-cluster/failover-stopwatch.ts';
 import { NodeJudges } from '../../../engine/tape/judges/judge-tape.ts';
 import type { ClusterItem, Judgement } from '../../../engine/tape/picture.ts';
 import type { TapeLine } from '../../../engine/tape/tape-line.ts';
 import { type AnsweredOperation, ClientJudge } from './client-judge.ts';
-import type { FailoverStopwatch } from './failover-stopwatch.ts';
 import { observedClient } from './observed-client.ts';
 import { SlowOperations } from './slow-operations.ts';
 

@@ -4,6 +4,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, createClient } from '../../../engine/client/client.ts';
 import type { ClusterEngine, ClusterFolder } from '../../../engine/local-cluster/cluster-folder.ts';
+import {
+  type Acknowledgement,
+  FailoverStopwatch,
+  type ProbeAnswer,
+} from '../../../engine/local-cluster/failover-stopwatch.ts';
 import type { NodeLauncher } from '../../../engine/local-cluster/node-launcher.ts';
 import { chooseNodePorts } from '../../../engine/local-cluster/node-ports.ts';
 import { wallClockMs } from '../../../engine/local-cluster/wall-clock.ts';
@@ -18,7 +23,6 @@ import { ClusterCommands } from './cluster-commands.ts';
 import { PanelConsole } from './console.ts';
 import { ConsoleWatches } from './console-watches.ts';
 import { ExperimentRunner } from './failover-experiment.ts';
-import { type Acknowledgement, FailoverStopwatch, type ProbeAnswer } from './failover-stopwatch.ts';
 import { KeyBrowser } from './key-browser.ts';
 import { KeyTransfers } from './key-transfers.ts';
 import { LessonRunner } from './lesson-runner.ts';

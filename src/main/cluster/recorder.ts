@@ -4,16 +4,15 @@ import type { NodeStatus } from '../../../engine/control/node-status.ts';
 import type { ProcessView } from '../../../engine/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/tape/picture.ts';
+import { RateSampler, SAMPLE_INTERVAL_MS } from '../../../engine/tape/rate-sampler.ts';
 import { initialView, reduceBatch } from '../../../engine/tape/reduce.ts';
 import { inTime } from '../../../engine/tape/tape-line.ts';
-import { RateSampler } from './rate-sampler.ts';
 
 const FRAME_MS = 16;
 /** Statuses alone wait for those of the other nodes, which come at the same moments. Two rounds of them are one picture. */
 const STATUSES_MS = 150;
 /** Of what has no news. Each batch costs the window some milliseconds, which is most of what it does while it is idle. */
 const NO_NEWS_MS = 300;
-const SAMPLE_INTERVAL_MS = 500;
 /** Events and samples of one batch; a window cannot tell more apart in a frame, and the feed keeps no more. */
 export const BATCH_EVENTS_MAX = 500;
 

@@ -3,10 +3,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, createClient } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
+import type { Acknowledgement } from '../../../engine/local-cluster/failover-stopwatch.ts';
 import { wallClockMs } from '../../../engine/local-cluster/wall-clock.ts';
 import type { WorkloadStatus } from '../../../engine/tape/picture.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
-import type { Acknowledgement } from './failover-stopwatch.ts';
 import { loadKey } from './load-keys.ts';
 
 const KEYS_COUNT = 10_000;

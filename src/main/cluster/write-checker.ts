@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
+import type { Acknowledgement } from '../../../engine/local-cluster/failover-stopwatch.ts';
 import { wallClockMs } from '../../../engine/local-cluster/wall-clock.ts';
-import type { Acknowledgement } from './failover-stopwatch.ts';
 
 const WRITERS_COUNT = 4;
 const WRITE_INTERVAL_MS = 15;

@@ -8,6 +8,7 @@ import {
   isHandingOver,
   type LeaderEnd,
 } from '../../../engine/tape/election-facts.ts';
+import { isUndoing } from '../../../engine/tape/episode-draft.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { alarmWords } from './alarm-words.ts';
@@ -199,7 +200,22 @@ function outageHeadline(episode: Episode): Headline {
   const removed = namesOf(removedIn(episode));
   if (removed !== '')
     return { text: `${names} ${was} ${how}${why}. ${removed} left the cluster`, tone: 'plain' };
+  const deaths = deathsIn(episode, to);
+  if (nodes.length === 1 && deaths.length > 1 && begin !== 'pause') {
+    const within = outageSpan(episode, to).replace('for', 'within');
+    return {
+      text: `${names} was down ${deaths.length} times ${within}${reasonsIn(deaths)}${emptied}`,
+      tone: 'plain',
+    };
+  }
   return { text: `${names} ${was} ${how} ${outageSpan(episode, to)}${why}${emptied}`, tone: 'plain' };
+}
+
+/** A node may run in between, and die again before it has found a leader. */
+function deathsIn({ items }: Episode, to: number): readonly FeedItem[] {
+  const changes = items.flatMap((item) => (item.source === 'process' && item.at <= to ? item : []));
+  const isEnd = (at: number) => /crashed|stopped/.test(changes[at]?.process.state ?? '');
+  return changes.filter((_, at) => isEnd(at) && !isEnd(at - 1));
 }
 
 function faultHeadline({ faults, from, to }: Episode): Headline {
@@ -229,6 +245,9 @@ function membersHeadline({ items, to }: Episode): Headline {
     item.source === 'node' && item.event.type === 'configurationChanged' ? [item.event.configuration] : [],
   );
   const voters = [...(configurations.at(-1)?.voters ?? [])].sort((left, right) => left - right);
+  const last = items.findLast((item) => item.source === 'node' && item.event.type === 'configurationChanged');
+  if (to !== null && last?.source === 'node' && isUndoing(last.event))
+    return { text: `A change of members was undone: ${listed(voters.map(nodeName))} vote`, tone: 'plain' };
   const [joined, left] = [configurations.flatMap(joining), configurations.flatMap(leaving)];
   const changes = [
     ...(joined.length > 0

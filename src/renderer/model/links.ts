@@ -6,7 +6,6 @@ import {
   sumOfLinkEffects,
 } from '../../../engine/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import type { NodeView } from '../../../engine/tape/picture.ts';
 
 /** One direction of a link, as the faults on both of its ends shape it. */
@@ -115,9 +114,8 @@ export function reuseLinks(
 
 function isConnected(node: NodeView, peer: NodeId): boolean {
   if (node.process.state !== 'running') return false;
-  // Nodes of other programs do not report their links, and etcd does only in its metrics.
-  const isSilent = node.status?.etcd !== undefined && node.status.links.length === 0;
-  if (node.status !== null && (isForeign(node.status) || isSilent)) return true;
+  // Simulated nodes and those of other programs do not report their links, and etcd does only in its metrics.
+  if (node.status?.links.length === 0) return true;
   return node.status?.links.some((link) => link.peer === peer && link.connected) === true;
 }
 

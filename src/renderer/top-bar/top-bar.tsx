@@ -250,7 +250,7 @@ function LeaderFigure() {
 function RateFigure() {
   const words = useView((view) => {
     const sample = view.samples.at(-1);
-    // Only a panel takes samples: other tapes have none.
+    // Tapes of other programs have none.
     if (sample === undefined) return UNKNOWN;
     if (view.at - sample.at > 3000) return '0';
     return shortCount(Math.round(sample.writesPerSecond + sample.readsPerSecond));

@@ -281,7 +281,7 @@ function decisive(
       : `${nodeName(rival)}’s log was more up to date, but a majority voted without it`;
   if (isFirst(winner, rival, campaigns)) return `${logs}, and ${name} asked first.`;
   const heard = campaigns.filter(({ candidate, answers }) => candidate === rival && answers.length > 0);
-  const refusal = refusalOf(rival, heard.slice(0, 1));
+  const refusal = refusalOf(rival, heard.slice(0, 1), votes);
   const first = campaigns.find(({ candidate }) => candidate === winner || candidate === rival);
   if (refusal === undefined || first?.candidate !== rival)
     return `${logs}, and ${name} was the first to have a majority.`;
@@ -328,13 +328,18 @@ function isFirst(winner: NodeId, rival: NodeId, campaigns: readonly Campaign[]):
   return first?.candidate === winner;
 }
 
-/** Because of which it had no majority: not while more others said yes. */
-function refusalOf(rival: NodeId, campaigns: readonly Campaign[]): Answer | undefined {
+/** Because of which it had no majority: not while more others said yes. Best that of one of the winner's `votes`. */
+function refusalOf(
+  rival: NodeId,
+  campaigns: readonly Campaign[],
+  votes: readonly NodeId[] = [],
+): Answer | undefined {
   const failed = campaigns.find(({ candidate, answers }) => {
     const granted = answers.filter((answer) => answer.granted).length;
     return candidate === rival && granted < answers.length - granted;
   });
-  const refusal = failed?.answers.find(({ granted }) => !granted);
+  const refusals = failed?.answers.filter(({ granted }) => !granted) ?? [];
+  const refusal = refusals.find(({ voter }) => votes.includes(voter)) ?? refusals[0];
   return failed && refusal && { ...refusal, reason: refusalWords(refusal, failed) };
 }
 

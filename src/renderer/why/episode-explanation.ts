@@ -173,6 +173,11 @@ export function explainMembers(episode: Episode): Explanation {
   const isJoining = / joine?[ds]?\b| join/.test(what);
   // Every node tells of every change.
   const steps = firstOfEach(ownSteps(episode), ({ text }) => text);
+  if (what.endsWith('undone')) {
+    const answer =
+      'Its entry was not committed, and a later leader had another in its place. A node goes by the newest configuration in its log, so the one before is in force again.';
+    return { question: 'Why did the members not change?', answer, steps, otherwise: null, clients: null };
+  }
   const joint =
     'Nodes learn of a change one after the other, so the old members and the new ones must both agree for a while.';
   const learning = 'Whoever is new gets the log first, and then its vote.';

@@ -4,6 +4,7 @@ import { RotateCcw, X } from 'lucide-react';
 import { type ReactNode, useRef } from 'react';
 import { useShallow } from 'zustand/react/shallow';
 import type { Episode } from '../../../engine/tape/episodes.ts';
+import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { headlineOf } from '../model/episode-words.ts';
 import { episodesIn } from '../model/feed-episodes.ts';
 import { standstillOf } from '../model/standstill.ts';
@@ -69,7 +70,10 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   const broken = useTape(({ recording }) => recording?.broken) ?? judged;
   const last = useRef<{ asked: Question; episode: Episode; explanation: Explanation | null }>(null);
   const episodes = episodesIn(feed);
-  const episode = episodes.find((other) => isSame(other, asked.episode)) ?? asked.episode;
+  const same = episodes.filter((other) => isSame(other, asked.episode));
+  // One episode may end in the moment in which the next begins.
+  const episode =
+    same.find(({ items }) => isAlike(items[0], asked.episode.items[0])) ?? same[0] ?? asked.episode;
   const kept = last.current?.asked === asked ? last.current : null;
   if (kept !== null && isPast && episode.items.length <= kept.episode.items.length) return kept;
   const explanation = explain({ ...asked, episode }, { episodes, experiment, standstill, broken });
@@ -83,7 +87,13 @@ function isSame(left: Episode, right: Episode): boolean {
   // On a tape without times everything happens at once.
   if (left.after !== null && right.after !== null && left.after.term !== right.after.term) return false;
   if (left.kind !== right.kind || first === undefined) return false;
-  return left.items.some(({ at, nodeId }) => nodeId === first.nodeId && Math.abs(at - first.at) < 0.01);
+  return left.items.some((item) => isAlike(item, first));
+}
+
+function isAlike(left: FeedItem | undefined, right: FeedItem | undefined): boolean {
+  const whatOf = (item: FeedItem) =>
+    `${item.nodeId} ${item.source === 'node' ? item.event.type : item.source}`;
+  return !!left && !!right && Math.abs(left.at - right.at) < 0.01 && whatOf(left) === whatOf(right);
 }
 
 function Part({ title, children }: { title: string; children: ReactNode }) {

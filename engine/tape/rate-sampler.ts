@@ -1,10 +1,12 @@
 // Points for the live charts, from the counters in node statuses: rates are differences of what a node counted
 // between two of its own statuses, never a guess from the time they took to arrive.
-import type { NodeStatus } from '../../../engine/control/node-status.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
-import { entriesBehind } from '../../../engine/tape/lag.ts';
-import { leaderOf } from '../../../engine/tape/leader.ts';
-import type { ClusterView, RateSample } from '../../../engine/tape/picture.ts';
+import type { NodeStatus } from '../control/node-status.ts';
+import type { NodeId } from '../raft/types.ts';
+import { entriesBehind } from './lag.ts';
+import { leaderOf } from './leader.ts';
+import type { ClusterView, RateSample } from './picture.ts';
+
+export const SAMPLE_INTERVAL_MS = 500;
 
 interface Counters {
   pid: number;

@@ -7,10 +7,10 @@
 // Such a gap starts when the panel killed or paused the leader, or when it lost its majority (others died, or links were cut).
 // Without such a cause it starts when the loss was noticed, by the end of the leader's process or the start of an election,
 // and is a little too short, unless a write that was waiting shows its real length. `measuredFrom` says so.
-import type { NodeEvent } from '../../../engine/control/node-status.ts';
-import type { ProcessView } from '../../../engine/control/process-view.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
-import type { FailoverGap } from '../../../engine/tape/picture.ts';
+import type { NodeEvent } from '../control/node-status.ts';
+import type { ProcessView } from '../control/process-view.ts';
+import type { NodeId } from '../raft/types.ts';
+import type { FailoverGap } from '../tape/picture.ts';
 import { WaitingWrites } from './waiting-writes.ts';
 
 /** A client counts as writing when it was acknowledged this shortly before the loss. */

@@ -1,6 +1,6 @@
 // Counts the writes that were waiting while clients could not write. They are answered shortly after the gap has ended. Only
 // then it is known how many there were, and for how long they had waited.
-import type { FailoverGap } from '../../../engine/tape/picture.ts';
+import type { FailoverGap } from '../tape/picture.ts';
 
 /** Writes that were waiting are answered within this time after the end of the gap. */
 const COUNTED_MS = 300;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { FailoverStopwatch, type ProbeAnswer } from '../../engine/local-cluster/failover-stopwatch.ts';
 import type { FailoverGap } from '../../engine/tape/picture.ts';
-import { FailoverStopwatch, type ProbeAnswer } from '../../src/main/cluster/failover-stopwatch.ts';
-import { roleEvent, sampleProcess } from './sample-values.ts';
+import { roleEvent, sampleProcess } from '../main/sample-values.ts';
 
 /** A stopwatch on a clock that the test turns, and a cluster that acknowledges probes when the test says so. */
 function setUp() {
