@@ -10,10 +10,13 @@ const now = (): number => performance.timeOrigin + performance.now();
 export class ChaosStopwatch {
   readonly #stopwatch: FailoverStopwatch;
   #client: Client | null = null;
+  /** Whether the run's clients are at work. */
+  isLoaded = (): boolean => false;
 
   constructor(tape: TapeFile) {
     this.#stopwatch = new FailoverStopwatch({
       now,
+      isLoaded: () => this.isLoaded(),
       probe: async (deadlineMs) => {
         if (this.#client === null) throw new Error('the cluster has not started yet');
         const startedAt = now();

@@ -27,6 +27,8 @@ const CALLS_MAX = 500;
 const AGE_MS_MAX = 8_000;
 
 export class ChaosWorkload {
+  /** Its clients make no further calls. */
+  isStopped = false;
   readonly #options: ChaosWorkloadOptions;
   readonly #clients: RecordingClient[] = [];
   readonly #closers: (() => void)[] = [];
@@ -74,6 +76,7 @@ export class ChaosWorkload {
 
   /** Resolves when no call is under way, and all of the history is on the tape. */
   async stop(): Promise<void> {
+    this.isStopped = true;
     for (const client of this.#clients) client.stop();
     await Promise.all(this.#running);
     for (const close of this.#closers) close();

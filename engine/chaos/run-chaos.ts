@@ -146,6 +146,7 @@ class ChaosRun {
       },
     });
     const workload = this.#createWorkload(cluster, history, stopwatch);
+    stopwatch.isLoaded = () => !workload.isStopped;
     const { faultsMs, isQuiet } = await this.#runFaults(nemesis, workload);
     const healedAtMs = this.#now();
     await nemesis.heal();

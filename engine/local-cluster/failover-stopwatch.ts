@@ -42,6 +42,8 @@ export interface FailoverStopwatchOptions {
   now: () => number;
   /** One linearizable read; rejects when it was not answered in time. */
   probe: (deadlineMs: number) => Promise<ProbeAnswer>;
+  /** Whether clients are known to write without a pause. Otherwise their last acknowledgement tells. */
+  isLoaded?: () => boolean;
   /** Called when a gap opens and again when it closes, with the same id. */
   onFailover: (gap: FailoverGap) => void;
 }
@@ -255,7 +257,8 @@ export class FailoverStopwatch {
     const struckAt = isDisrupted ? this.#disruption?.at : undefined;
     const lostAt = this.#withoutMajority.get(from.nodeId);
     const since = Math.min(struckAt ?? noticedAt, lostAt ?? noticedAt, noticedAt);
-    const isWriting = since - this.#lastAcknowledgedAt <= RECENT_MS_MAX;
+    const silentMs = since - this.#lastAcknowledgedAt;
+    const isWriting = this.#options.isLoaded?.() ? Number.isFinite(silentMs) : silentMs <= RECENT_MS_MAX;
     this.#waiting.gapBegins(since);
     return {
       ...how,

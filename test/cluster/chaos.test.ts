@@ -56,6 +56,7 @@ test('a short chaos run keeps every promise, and the checker says so of its file
   const index = new TapeIndex();
   for (const row of looked.tape.trimEnd().split('\n')) index.add(row);
   expect(index.isOrdered, 'the window reads the tape piece by piece, however long it is').toBe(true);
+  expect(index.end()?.samples.length, 'for its charts').toBeGreaterThan(0);
   expect(judgeTape(readTape(looked.tape))).toMatchObject({
     verdict: 'ok',
     notSeen: ['statesDiffer'],

@@ -127,3 +127,9 @@ test('the times of a copy that was fetched again are not mixed with those of the
   const row = { nodeId: 2, sent: 1000, received: null, synced: null, acknowledged: 1020, applied: null };
   expect(historyOf([leader, wiped]).rows[1]).toEqual(row);
 });
+
+test('a node that was away has it when it got it, though nobody tells when it was sent there', () => {
+  const leader = { nodeId: 1, life: { received: 1000, followers: [{ id: 2, sent: 1001 }, { id: 3 }] } };
+  const late = { nodeId: 3, life: { received: 3100, synced: 3120, followers: [] } };
+  expect(historyOf([leader, late]).rows.at(-1)).toMatchObject({ nodeId: 3, received: 3100, synced: 3120 });
+});

@@ -312,3 +312,9 @@ test('joined tapes may each list their own node alone, end torn, and have their 
   expect([...(recording?.names.values() ?? [])]).toEqual(['alice', 'bob']);
   await expect(openRecording(fileOf(...joined.slice(0, 2)), 'one')).rejects.toThrow('line 2: "bob"');
 });
+
+test('a tape whose writer has found a violation opens there', async () => {
+  const { feed, recording } = await shown(fileOf(HEADER, ...ROWS, '{"t":9000,"violation":"a key is gone"}'));
+  expect(feed.shownTime()).toBe(14_000);
+  expect(recording.broken).toMatchObject({ rule: 'violationTold', message: 'a key is gone' });
+});

@@ -74,7 +74,8 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
     // A new leader knows that the others have it, and not who sent it.
     if (typeof firstSent !== 'number' && row.sent === null)
       return { ...row, sent: undefined, acknowledged: undefined };
-    if (row.sent !== undefined && row.nodeId !== sender?.nodeId) return row;
+    // Only who sent it had it by then: when it was sent to one that came late may not be told.
+    if (row.nodeId !== sender?.nodeId) return row;
     return { ...row, sent: undefined, received: noLater(row.received, sent) };
   });
   const committed = firstOf(said.map(({ life }) => life.committed));

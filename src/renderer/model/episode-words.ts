@@ -140,13 +140,16 @@ export function removedIn(episode: Episode): readonly NodeId[] {
 }
 
 /** `for 3 s`, until its process ran again: it may have found a leader, at `to`, much later. Several come back at different times. */
-export function outageSpan({ items, from, nodes }: Episode, to: number): string {
+export function outageSpan(episode: Episode, to: number): string {
+  const { items, from, nodes } = episode;
   // What was near an outage may have been before it.
   const changes = items.filter(({ source, at }) => source === 'process' && at <= to);
   const last = changes.at(-1);
   const ranAt = last?.source === 'process' && last.process.state === 'running' ? last.at : to;
   const span = spanWords(ranAt - (changes[0]?.at ?? from));
-  return nodes.length === 1 ? `for ${span}` : `(the last was back after ${span})`;
+  if (nodes.length !== 1) return `(the last was back after ${span})`;
+  const { length: times } = deathsIn(episode, to);
+  return times > 1 ? `${times} times within ${span}` : `for ${span}`;
 }
 
 /** `n2 and n3 are down: power cut. n1 was away, and is running again by now` */
@@ -190,7 +193,7 @@ function outageHeadline(episode: Episode): Headline {
   const firsts = [...outageStates(episode).keys()].map((id) =>
     items.find(({ source, nodeId }) => source === 'process' && nodeId === id),
   );
-  const why = begin === 'pause' ? '' : reasonsIn(firsts);
+  const why = begin === 'pause' ? '' : reasonsIn(nodes.length === 1 ? deathsIn(episode, to) : firsts);
   const wiped = items.flatMap((item) =>
     item.source === 'process' && item.process.state === 'stopped' && item.process.exit?.reason === WIPED
       ? item.nodeId
@@ -200,14 +203,6 @@ function outageHeadline(episode: Episode): Headline {
   const removed = namesOf(removedIn(episode));
   if (removed !== '')
     return { text: `${names} ${was} ${how}${why}. ${removed} left the cluster`, tone: 'plain' };
-  const deaths = deathsIn(episode, to);
-  if (nodes.length === 1 && deaths.length > 1 && begin !== 'pause') {
-    const within = outageSpan(episode, to).replace('for', 'within');
-    return {
-      text: `${names} was down ${deaths.length} times ${within}${reasonsIn(deaths)}${emptied}`,
-      tone: 'plain',
-    };
-  }
   return { text: `${names} ${was} ${how} ${outageSpan(episode, to)}${why}${emptied}`, tone: 'plain' };
 }
 

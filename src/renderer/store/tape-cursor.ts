@@ -166,7 +166,13 @@ export class TapeCursor {
     const failed = lines.find((line) => line.kind === 'expected' && !line.held);
     const [gap] = recording.all.gaps;
     const incident = gap === undefined ? undefined : Math.max(from, beginOf(gap, spans) - BEFORE_INCIDENT_MS);
-    const begin = failed?.at ?? recording.verdict?.shows?.to ?? incident ?? firstLedAt(spans) ?? from;
+    const begin =
+      failed?.at ??
+      recording.verdict?.shows?.to ??
+      recording.broken?.to ??
+      incident ??
+      firstLedAt(spans) ??
+      from;
     this.store.setState({ recording, at: begin, outline: recording.all, range: whole });
     await this.goTo(begin);
   }
