@@ -2,10 +2,8 @@
 import type { Receipt } from '../client/call.ts';
 import { type Client, createClient } from '../client/client.ts';
 import { FailoverStopwatch } from '../local-cluster/failover-stopwatch.ts';
-import type { TapeFile } from '../local-cluster/tape-file.ts';
+import { steadyClock as now, type TapeFile } from '../local-cluster/tape-file.ts';
 import type { ClusterItem } from '../tape/picture.ts';
-
-const now = (): number => performance.timeOrigin + performance.now();
 
 export class ChaosStopwatch {
   readonly #stopwatch: FailoverStopwatch;

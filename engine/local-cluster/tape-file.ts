@@ -28,7 +28,8 @@ export interface TapePiece {
   bytes: number;
 }
 
-const steadyClock = () => performance.timeOrigin + performance.now();
+/** Milliseconds since 1970, whatever is done to the machine's clock meanwhile. */
+export const steadyClock = () => performance.timeOrigin + performance.now();
 
 export class TapeFile {
   readonly #file: FileHandle;

@@ -78,10 +78,6 @@ export class SimulationTape {
     });
   }
 
-  remark(action: string): void {
-    this.#write({ action });
-  }
-
   /** What a checker has found. The run ends here, so the nodes tell once more how they are. */
   violation(violation: string): void {
     this.update(true);
