@@ -3,10 +3,13 @@ import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 
 const HOST = '127.0.0.1';
-/** Below the ports that systems hand out for outgoing connections, one of which could take a dead node's port. */
-const FIRST = 10_000;
-const BAND_PORTS = 900;
-/** They end at 26,200, where clusters on `anyPorts` begin: those would take a dead node's port too. */
+/**
+ * Below the ports that systems hand out for outgoing connections, one of which could take a dead node's port; and above
+ * 10080, the highest of those to which `fetch` and browsers refuse to connect (Fetch standard, "Port blocking").
+ */
+const FIRST = 10_100;
+const BAND_PORTS = 890;
+/** They end before 26,200, where clusters on `anyPorts` begin: those would take a dead node's port too. */
 const BANDS = 18;
 
 /** Resolves to whether the port is free. With `keep`, this process has it from then on. */

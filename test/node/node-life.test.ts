@@ -58,8 +58,12 @@ describe('three nodes', () => {
   test('tell their figures to whoever reads the metrics page, each time anew', async () => {
     cluster = await startCluster();
     const leader = await cluster.elected();
-    const page = async ({ node }: InProcessNode): Promise<string> =>
-      (await fetch(`http://${node.clientAddress}/metrics`)).text();
+    const page = ({ node }: InProcessNode): Promise<string> =>
+      fetch(`http://${node.clientAddress}/metrics`).then(
+        (response) => response.text(),
+        // Its own message is "fetch failed", whatever the reason.
+        (error: Error) => Promise.reject(new Error(`${node.clientAddress}: ${error.cause}`)),
+      );
     const committed = async (): Promise<number> => {
       const line = /^quorumlab_server_proposals_committed_total\{node_id="\d"\} (\d+)$/m.exec(
         await page(leader),
