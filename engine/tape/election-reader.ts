@@ -58,10 +58,10 @@ export class ElectionReader {
     // Or that the leader is back, which it had missed.
     const isJustBack = ({ candidates, to, cause }: ElectionDraft) =>
       cause !== null && to !== null && candidates.has(nodeId) && at - to < HEARD_MS_MAX;
-    const open = this.#undecided().findLast(isOpen);
+    const open = this.#growing().findLast(isOpen);
     if (open !== undefined) open.to = null;
     const election =
-      open ?? this.#undecided().findLast(isJustBack) ?? this.all.findLast(isJustWon) ?? this.#begin(at);
+      open ?? this.#growing().findLast(isJustBack) ?? this.all.findLast(isJustWon) ?? this.#begin(at);
     election.candidates.set(nodeId, at);
     election.nodes.add(nodeId);
     this.#asked.set(`${nodeId} ${term}`, election);
@@ -104,7 +104,7 @@ export class ElectionReader {
       to === null
         ? isLost || at - from < NEAR_MS || items.some(beginsTerm)
         : at - to < HEARD_MS_MAX && items.some(beginsTerm);
-    const election = this.#undecided().findLast(isThis) ?? this.#begin(at);
+    const election = this.#growing().findLast(isThis) ?? this.#begin(at);
     election.to = null;
     election.isLost = true;
     return election;
@@ -151,7 +151,7 @@ export class ElectionReader {
 
   /** The node follows a leader now, and no longer asks for votes. */
   follows(nodeId: NodeId, at: number): void {
-    const asked = this.#undecided().findLast(({ candidates }) => candidates.has(nodeId));
+    const asked = this.#growing().findLast(({ candidates }) => candidates.has(nodeId));
     if (asked?.isLost === false && isNear(asked, at)) asked.to = at;
   }
 
@@ -171,6 +171,11 @@ export class ElectionReader {
   /** Those about the present leader. */
   #undecided(): ElectionDraft[] {
     return this.all.filter(({ before, winner }) => winner === null && before === this.#leadership);
+  }
+
+  /** Of these, the ones that can take more: what has ended before a later one began stays as it is. */
+  #growing(): ElectionDraft[] {
+    return this.#undecided().filter(({ to }, position, all) => to === null || position === all.length - 1);
   }
 
   #begin(at: number, before = this.#leadership): ElectionDraft {
