@@ -148,10 +148,8 @@ export class ClientConnection implements GatedConnection {
     const isStalled = this.#inflow.isPaused && this.#stream.writableNeedDrain;
     this.#stalledMs = isStalled ? this.#stalledMs + intervalMs : 0;
     if (this.#stalledMs <= intervalMs) return;
-    const { replyBytesMax, replyMsMax } = this.#host.limits;
     if (this.#hasRoomAhead()) this.#inflow.readAhead();
-    else if (this.#inflow.keptBytes >= replyBytesMax && this.#stalledMs > replyMsMax)
-      this.#host.cut(this, 'slowReader');
+    else if (this.#stalledMs > this.#host.limits.replyMsMax) this.#host.cut(this, 'slowReader');
   }
 
   /** What is read ahead must not get anybody cut off for memory. */

@@ -200,17 +200,22 @@ describe('bounds', () => {
     await waitUntil('its end', () => server.server.status().connections === 0);
   });
 
-  test('one that cannot get rid of its pipeline within the limit is cut off, and does not wait for ever', async () => {
-    const limits = { requestsOutstandingMax: 10, replyBytesMax: 4 * 1024 * 1024, replyMsMax: 10 };
-    const server = await open({ limits });
-    const late = await client(server);
-    late.socket.pause().write(pipeline);
-    await waitUntil('it is cut off', () => {
-      server.answerAll(() => line);
-      return server.server.status().slowReadersCutTotal === 1;
-    });
-    expect(server.server.status().heldBytes).toBe(0);
-  });
+  test.each([
+    ['its own limit', { replyBytesMax: 4 * 1024 * 1024 }],
+    ['that of all connections', { heldBytesMax: 16 * 1024 * 1024 }],
+  ])(
+    'one that cannot get rid of its pipeline within %s is cut off, and does not wait for ever',
+    async (_, limit) => {
+      const server = await open({ limits: { requestsOutstandingMax: 10, replyMsMax: 10, ...limit } });
+      const late = await client(server);
+      late.socket.pause().write(pipeline);
+      await waitUntil('it is cut off', () => {
+        server.answerAll(() => line);
+        return server.server.status().slowReadersCutTotal === 1;
+      });
+      expect(server.server.status().heldBytes).toBe(0);
+    },
+  );
 
   test('a reader that lets its replies pile up past the limit is cut off, and the others go on', async () => {
     const log = new RecordingLog();
