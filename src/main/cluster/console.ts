@@ -17,6 +17,7 @@ import type { ConsoleReply } from '../../shared/contract.ts';
 import { answerKeyCommand, isKeyCommand, type KeyCommand } from './console-keys.ts';
 import { memberLines, statusLines } from './console-status.ts';
 import type { ConsoleWatches } from './console-watches.ts';
+import { errorWords } from './error-words.ts';
 
 export interface ConsoleOptions {
   /** Returns the client of the present cluster. After a reset there is a new one. */
@@ -141,14 +142,9 @@ function shownReceipt({ nodeId, index, term, attempts, elapsedMs }: Receipt): Co
   return { node: nodeId ?? 0, index, term, attempts, elapsedMs };
 }
 
-function errorLines(error: ClientError, { nodes }: ClusterView): ConsoleLine[] {
+function errorLines(error: ClientError, view: ClusterView): ConsoleLine[] {
   if (error.code === 'CLOSED') return [{ tone: 'error', text: 'The cluster was reset before it answered.' }];
-  // The client knows addresses, and those of nodes that have left too; here nodes have names.
-  const states = nodes.map(({ process }) => `n${process.nodeId} ${process.state}`).join(', ');
-  const names = new Map(nodes.map(({ process }) => [process.clientAddress, `n${process.nodeId}`]));
-  const message = error.message
-    .replace(/ Nodes: .*$/s, ` Nodes: ${states}.`)
-    .replace(/[^\s(]+:\d+/g, (address) => names.get(address) ?? address);
+  const message = errorWords(error, view);
   const lines: ConsoleLine[] = [{ tone: 'error', text: `${error.code}: ${message}` }];
   if (error.outcome === 'unknown' && !message.includes('Read the key')) {
     lines.push({ tone: 'note', text: 'Unknown, not failed: read the key to see whether it was written.' });

@@ -1,5 +1,6 @@
 // Adds and removes members of the panel's cluster, one at a time. Adding a node has several steps: it is started, becomes a
 // learner, catches up, and gets a vote. A leader that is removed hands leadership over first. Each step is shown in the panel.
+
 import { relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientError } from '../../../engine/client/client-error.ts';
@@ -18,6 +19,7 @@ import {
   nextNodeId,
 } from '../../../engine/tape/membership.ts';
 import type { ClusterView, MemberChangeView, MemberStage } from '../../../engine/tape/picture.ts';
+import { errorWords } from './error-words.ts';
 import type { Supervisor } from './supervisor.ts';
 
 const POLL_MS = 50;
@@ -122,7 +124,10 @@ export class MemberChanges {
         this.#options.onRemark(`The cluster knows that n${nodeId} has moved to other ports`, nodeId);
       } catch (error) {
         if (this.#closed) return;
-        this.#options.onRemark(`n${nodeId} has moved to other ports, and ${wordsOf(error)}`, nodeId);
+        this.#options.onRemark(
+          `n${nodeId} has moved to other ports, and ${errorWords(error, this.#options.view())}`,
+          nodeId,
+        );
       }
     }
   }
@@ -282,7 +287,7 @@ export class MemberChanges {
       await until(() => this.#isShown(work), SETTLE_MS_MAX).catch(() => undefined);
       this.#stage(work, 'done');
     } catch (error) {
-      const failure = work.cancelled ?? wordsOf(error);
+      const failure = work.cancelled ?? errorWords(error, this.#options.view());
       const isGone = !this.#options.supervisor.nodeIds.includes(nodeId);
       if (isGone || work.cancelled !== null) this.#stage(work, 'done');
       else this.#tell(work, failure);
@@ -358,10 +363,6 @@ export class MemberChanges {
 function doing({ nodeId, kind }: Work): string {
   const words = { add: 'added', promote: 'promoted', remove: 'removed' } as const;
   return `n${nodeId} is being ${words[kind]}`;
-}
-
-function wordsOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** Removes the advice to read the key, which makes no sense for a change of members. */

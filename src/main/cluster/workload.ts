@@ -12,6 +12,8 @@ import { loadKey } from './load-keys.ts';
 const KEYS_COUNT = 10_000;
 /** Clients beyond so many share connections: the panel's process has one thread for all of them. */
 const CONNECTIONS_MAX = 8;
+/** Of the values of all clients together: that thread encodes them, and serves nobody else meanwhile. */
+const MIB_UNDER_WAY_MAX = 32;
 const PACE_INTERVAL_MS = 4;
 /** After an outage, operations that could not begin are not made up for, except those of so many milliseconds. */
 const BURST_MS_MAX = 50;
@@ -47,8 +49,14 @@ export class Workload {
     return this.#run;
   }
 
-  /** Replaces a load that is running. Its counters begin at zero. */
+  /** Replaces a load that is running. Its counters begin at zero. Throws for one that is too heavy, and changes nothing. */
   start(request: WorkloadRequest): void {
+    const clientsMax = Math.floor((MIB_UNDER_WAY_MAX * 2 ** 20) / request.valueBytes);
+    if (request.clients > clientsMax) {
+      throw new Error(
+        `The panel has at most ${MIB_UNDER_WAY_MAX} MiB of values under way: take up to ${clientsMax} clients, or smaller values.`,
+      );
+    }
     this.stop();
     const number = ++this.#startsCount;
     // The last operations of the load before may still end, and would tell that it has stopped.
