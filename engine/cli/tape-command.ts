@@ -21,7 +21,7 @@ export function addTape(program: Command): void {
   const rules = Object.entries(RULES).map(([rule, what]) => `  ${rule.padEnd(20)}${what}`);
   tape
     .command('judge')
-    .argument('<file>', 'the tape, JSON Lines; - for standard input')
+    .argument('<file>', 'the tape, or the name of one that comes along; - for standard input')
     .description('say which of the promises of Raft was broken first, and where')
     .option('--json', 'print the verdict as one line of JSON')
     .addHelpText(

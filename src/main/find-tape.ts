@@ -20,6 +20,12 @@ interface RowReader extends Pick<TapeIndex, 'header' | 'isOrdered'> {
   add(row: string): unknown;
 }
 
+/** A file of that name goes before a built-in recording. */
+export function pathOfTape({ file, rendererDir }: TapeName): string {
+  const shipped = join(rendererDir, 'recordings', `${basename(file)}${SUFFIX}`);
+  return !existsSync(file) && existsSync(shipped) ? shipped : file;
+}
+
 /** Returns the path of the tape, which may be compressed. Throws a UsageError when there is no such file, or it is no tape. */
 export async function findTape(name: TapeName): Promise<string> {
   const { path } = await readTapeFile(name, () => new TapeIndex());
@@ -31,12 +37,10 @@ export async function readTapeFile<Reader extends RowReader>(
   { file, rendererDir }: TapeName,
   newReader: () => Reader,
 ): Promise<{ path: string; reader: Reader }> {
-  const folder = join(rendererDir, 'recordings');
-  const shipped = join(folder, `${basename(file)}${SUFFIX}`);
-  const path = !existsSync(file) && existsSync(shipped) ? shipped : file;
+  const path = pathOfTape({ file, rendererDir });
   try {
     if (!existsSync(path)) {
-      const names = (await readdir(folder)).map((name) => basename(name, SUFFIX));
+      const names = (await readdir(join(rendererDir, 'recordings'))).map((name) => basename(name, SUFFIX));
       throw new Error(`there is no such file; ${names.join(', ')} come along`);
     }
     const reader = await feed(newReader(), readLines(createReadStream(path)));

@@ -14,6 +14,13 @@ export function addTapePages(program: Command): void {
     await writeTextPage(rows, { rendererDir, ...options });
   });
   const tape = program.commands.find((command) => command.name() === 'tape');
+  // The engine's command knows files only: the recordings come with the window.
+  tape?.commands
+    .find((command) => command.name() === 'judge')
+    ?.hook('preAction', async ({ processedArgs }) => {
+      const { pathOfTape } = await import('./find-tape.ts');
+      processedArgs[0] = pathOfTape({ file: processedArgs[0], rendererDir });
+    });
   tape
     ?.command('html')
     .description('make one HTML file that plays a tape anywhere')

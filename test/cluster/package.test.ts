@@ -43,6 +43,11 @@ test('everything is bundled: it brings no other package, and runs', async () => 
   await ended;
 });
 
+test('a recording that comes along is judged by its name', async () => {
+  const bin = join(project, 'node_modules', '.bin', 'quorumlab');
+  expect((await run(bin, ['tape', 'judge', 'failover'], { cwd: project })).stdout).toMatch(/^ok\n/);
+});
+
 test('alone it opens the panel on a running cluster', async () => {
   const env = { ...process.env, QUORUMLAB_DATA_DIR: join(project, 'data'), QUORUMLAB_PORTS: 'any' };
   const bin = join(project, 'node_modules', '.bin', 'quorumlab');
