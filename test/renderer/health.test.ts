@@ -19,6 +19,12 @@ test('a dead follower is named', () => {
   expect(healthOf(viewAfter(dead(2)))).toEqual({ level: 'warn', words: 'Degraded: n2 is down' });
 });
 
+test('a node that has left the cluster may be down', () => {
+  const configuration = { voters: [1, 3], votersOutgoing: [], learners: [], addresses: [] };
+  const leader = statusItem(1, { raft: { role: 'leader', configuration, progress: [progressOf(3)] } });
+  expect(healthOf(viewAfter(leader, dead(2))).words).toBe('Healthy');
+});
+
 test('a paused node is not up, and is called paused', () => {
   const view = viewAfter({ type: 'process', process: processOf(3, { state: 'paused' }) });
   expect(healthOf(view).words).toBe('Degraded: n3 is paused');

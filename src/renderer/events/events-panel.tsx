@@ -229,7 +229,9 @@ function FeedRow({ row, top }: { row: EventRow; top: number }) {
       <Moment at={item.at} />
       <span className="max-w-40 truncate pl-[17px]">
         {item.nodeId === null ? (
-          <span className="text-faint">{item.source === 'userAction' ? 'panel' : 'clients'}</span>
+          <span className="text-faint">
+            {item.source !== 'userAction' ? 'clients' : item.isFault ? 'cluster' : 'panel'}
+          </span>
         ) : (
           <NodeTag nodeId={item.nodeId} />
         )}

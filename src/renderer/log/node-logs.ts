@@ -1,8 +1,10 @@
 // Compares the logs of the nodes. Two logs are equal up to the last index at which both have the same term [L2]. So it is enough
 // to compare runs of terms, and long logs cost no more than short ones.
+
 import { WIPED } from '../../../engine/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
+import { membershipOf, membersOf } from '../../../engine/tape/membership.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
 import { isDown, nodeName } from '../model/appearance.ts';
 import { count } from '../model/figures.ts';
@@ -161,7 +163,8 @@ export function loneWords(view: Pick<ClusterView, 'nodes'>, logs: Logs): string[
     if (first > log.lastIndex) return [];
     const isOne = first === log.lastIndex;
     const entries = isOne ? count(first) : `${count(first)}–${count(log.lastIndex)}`;
-    const fate = first <= logs.commitIndex && !isKept ? ', and will be replaced' : '';
+    const isMember = membershipOf(membersOf(view), log.nodeId) !== 'outside';
+    const fate = first <= logs.commitIndex && !isKept && isMember ? ', and will be replaced' : '';
     return [`${entries} ${isOne ? 'is' : 'are'} on ${nodeName(log.nodeId)} alone${fate}`];
   });
 }

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { entriesBehind } from '../../../engine/tape/lag.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
-import { followedLeader, membersOf, votingSides } from '../../../engine/tape/membership.ts';
+import { followedLeader, membershipOf, membersOf, votingSides } from '../../../engine/tape/membership.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
 import { alarmSentence } from './alarm-words.ts';
 import { isDown, isUp, nodeName } from './appearance.ts';
@@ -102,11 +102,15 @@ export function memoryLoss(view: ClusterView): { names: string; isFinal: boolean
   return null;
 }
 
-/** Without nodes that are just being added: that they start and join is nothing to worry about. */
+/** Without nodes that are just being added, and those that have left: nothing about them is to worry about. */
 function settled({ nodes, changes }: ClusterView): readonly NodeView[] {
+  const members = membersOf({ nodes });
+  const gone = nodes.filter(
+    (node) => members.committed && isDown(node) && membershipOf(members, node.process.nodeId) === 'outside',
+  );
   const coming = changes.filter(({ kind, failure }) => kind === 'add' && failure === null);
   const leaving = changes.filter(({ kind, stage }) => kind === 'remove' && stage === 'stopping');
-  const ids = [...coming, ...leaving].map(({ nodeId }) => nodeId);
+  const ids = [...coming, ...leaving, ...gone.map(({ process }) => process)].map(({ nodeId }) => nodeId);
   return ids.length === 0 ? nodes : nodes.filter(({ process }) => !ids.includes(process.nodeId));
 }
 

@@ -6,15 +6,16 @@ import { type LanePath, type PlacedLink, type Point, pointAt, pointsOf } from '.
 export interface LinkLinesProps {
   link: LinkState;
   placed: PlacedLink;
+  isFaint: boolean;
   onPick: (key: string) => void;
 }
 
-export const LinkLines = memo(function LinkLines({ link, placed, onPick }: LinkLinesProps) {
+export const LinkLines = memo(function LinkLines({ link, placed, isFaint, onPick }: LinkLinesProps) {
   const { forward, backward, middleShare } = placed;
   const alive = link.runs.a && link.runs.b;
   const pick = () => onPick(`${link.a}-${link.b}`);
   return (
-    <g className="link">
+    <g className="link" data-faint={isFaint}>
       {/* biome-ignore lint/a11y/noStaticElementInteractions: a larger target for the pointer; the label in the middle is the button. */}
       <path
         className="link-target"

@@ -62,17 +62,15 @@ function Links({ layout, width, height }: { layout: TopologyLayout; width: numbe
     return link === undefined ? [] : [{ key: `${place.a}-${place.b}`, place, link }];
   });
   const isCrowded = layout.links.some((link) => link.isCrowded);
-  // Drawn, the cuts of a partition would cross everything that still works; left out, its sides stand apart.
+  // The cuts of a partition cross everything that still works: they are drawn faintly, and without labels.
   const isSplit = isCrowded && sidesWords(cutPairs(states)) !== null;
-  const isLeftOut = (link: LinkState) => isSplit && linkCondition(link) === 'cut';
+  const isFaint = (link: LinkState) => isSplit && linkCondition(link) === 'cut';
   return (
     <>
       <svg className="topology-links" width={width} height={height} aria-hidden="true">
-        {placed
-          .filter(({ link }) => !isLeftOut(link))
-          .map(({ key, place, link }) => (
-            <LinkLines key={key} link={link} placed={place} onPick={setOpen} />
-          ))}
+        {placed.map(({ key, place, link }) => (
+          <LinkLines key={key} link={link} placed={place} isFaint={isFaint(link)} onPick={setOpen} />
+        ))}
       </svg>
       <div className="topology-layer">
         {placed
@@ -89,7 +87,7 @@ function Links({ layout, width, height }: { layout: TopologyLayout; width: numbe
           middle={place.middle}
           brief={layout.card.density !== 'full'}
           crowded={isCrowded}
-          unseen={isLeftOut(link)}
+          unseen={isFaint(link)}
           quiet={
             showsMessages ||
             isCrowded ||

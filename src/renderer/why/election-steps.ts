@@ -249,8 +249,9 @@ function voteWords(
   if (logEnd.index === 0) return `${voted}.`;
   const [ends, has] =
     voters.length === 1 ? ['its own log ends', 'it has'] : ['their own logs end', 'they have'];
+  if (own.index === 0) return `${voted}: ${has} no entry yet, and so none that ${nodeName(candidate)} lacks.`;
   if (compareLogs(logEnd, own) === 0) return `${voted}: ${ends} with the same entry.`;
-  if (own.index > 0 && own.term < logEnd.term) {
+  if (own.term < logEnd.term) {
     const theirs = `that of ${nodeName(candidate)} in term ${logEnd.term}`;
     return `${voted}: ${ends} in term ${own.term}, ${theirs}.${own.index > logEnd.index ? ' The later term counts, not the length.' : ''}`;
   }
