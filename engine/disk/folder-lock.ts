@@ -19,6 +19,8 @@ interface Holder {
   startedAt: string;
   /** Name of its socket in the folder; empty for none. */
   socket: string;
+  /** Of the folder that it has locked: a copy of the folder, with this lock in it, is not its own. Empty when unknown. */
+  inode: string;
 }
 
 /** Folders that this process has locked, by real path. */
@@ -33,7 +35,12 @@ export async function lockFolder(folder: string): Promise<FolderLock> {
     );
   });
   const socket = `${LOCK_NAME}.${randomBytes(6).toString('hex')}`;
-  const self: Holder = { pid: process.pid, startedAt: startOf(process.pid), socket };
+  const self: Holder = {
+    pid: process.pid,
+    startedAt: startOf(process.pid),
+    socket,
+    inode: inodeOf(realFolder),
+  };
   if (heldHere.has(realFolder)) throw inUse(folder, self);
   // Before there is a lock that names it: whoever has a lock can be asked.
   const closeSocket = await listenIn(realFolder, socket);
@@ -145,17 +152,22 @@ function holderIn(text: string | null): Holder | null {
   try {
     const parsed: unknown = JSON.parse(text ?? '');
     if (typeof parsed !== 'object' || parsed === null) return null;
-    const { pid, startedAt, socket } = parsed as Partial<Record<keyof Holder, unknown>>;
+    const { pid, startedAt, socket, inode } = parsed as Partial<Record<keyof Holder, unknown>>;
     if (typeof pid !== 'number' || !Number.isInteger(pid) || pid <= 0) return null;
     const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
-    return { pid, startedAt: textOf(startedAt), socket: textOf(socket) };
+    return { pid, startedAt: textOf(startedAt), socket: textOf(socket), inode: textOf(inode) };
   } catch {
     return null;
   }
 }
 
 async function isAlive(realFolder: string, holder: Holder): Promise<boolean> {
-  return isRunning(holder) || (await isListeningIn(realFolder, holder.socket));
+  const isItsFolder = holder.inode === '' || holder.inode === inodeOf(realFolder);
+  return (isItsFolder && isRunning(holder)) || (await isListeningIn(realFolder, holder.socket));
+}
+
+function inodeOf(folder: string): string {
+  return String(fs.statSync(folder, { bigint: true }).ino);
 }
 
 /** False, too, for a process of another container. */

@@ -57,7 +57,7 @@ export interface LogStoreStatus extends LogHealth {
   /** Counted since start. */
   syncsTotal: number;
   entriesSyncedTotal: number;
-  /** Of the latest few thousand syncs, in milliseconds; 0 before the first. */
+  /** Of the last sync and those of the three seconds before it, in milliseconds; 0 before the first. */
   syncP50Ms: number;
   syncP99Ms: number;
   batchesQueued: number;

@@ -53,6 +53,14 @@ it('names the living process that holds it, and the way out', async () => {
   );
 });
 
+it('is not held in a copy of the folder', async () => {
+  const lock = await lockFolder(folder);
+  const copy = await mkdtemp(join(folder, 'copy-'));
+  await writeFile(join(copy, 'lock'), await readFile(join(folder, 'lock')));
+  await (await lockFolder(copy)).release();
+  await lock.release();
+});
+
 it('is free again once its holder was killed', async () => {
   const pid = await livingProcess();
   await writeFile(join(folder, 'lock'), JSON.stringify({ pid, startedAt: '' }));

@@ -1,5 +1,5 @@
 // Bits turned in a leader's snapshots while it runs: a follower that needs one gets another, or a new one. [S3]
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { waitUntil } from '../wait-until.ts';
@@ -13,19 +13,19 @@ afterEach(async () => {
   cluster = null;
 });
 
-/** Turns a bit in the data of the newest snapshots: header and trailer stay whole. */
-async function damageNewest(folder: string, count: number): Promise<void> {
-  const names = (await readdir(folder)).filter((name) => name.endsWith('.snap')).sort();
-  expect(names.length).toBe(2);
-  for (const name of names.slice(-count)) {
-    const bytes = await readFile(join(folder, name));
-    const middle = bytes.length >> 1;
-    bytes[middle] = (bytes[middle] as number) ^ 1;
-    await writeFile(join(folder, name), bytes);
-  }
+/** In the data: header and trailer stay whole. */
+async function turnBit(path: string): Promise<void> {
+  const bytes = await readFile(path);
+  const middle = bytes.length >> 1;
+  bytes[middle] = (bytes[middle] as number) ^ 1;
+  await writeFile(path, bytes);
 }
 
-test.each([1, 2])('[S3] %i of 2 snapshots damaged: the follower gets a new one', async (damaged) => {
+test.each([
+  [1, 'damaged', turnBit],
+  [2, 'damaged', turnBit],
+  [2, 'deleted', rm],
+])('[S3] %i of 2 snapshots %s: the follower gets a new one', async (damaged, _, damage) => {
   cluster = await startCluster(3, { snapshotLogBytes: 0, snapshotTrailingBytes: 0 });
   const leader = await cluster.elected();
   const behind = cluster.nodes.find((node) => node !== leader);
@@ -39,7 +39,10 @@ test.each([1, 2])('[S3] %i of 2 snapshots damaged: the follower gets a new one',
     await leader.node.act({ kind: 'snapshot' });
   }
   client.close();
-  await damageNewest(leader.node.config.dataDir, damaged);
+  const { dataDir } = leader.node.config;
+  const names = (await readdir(dataDir)).filter((name) => name.endsWith('.snap')).sort();
+  expect(names.length).toBe(2);
+  for (const name of names.slice(-damaged)) await damage(join(dataDir, name));
   const back = await cluster.restart(behind.id);
   await waitUntil('the follower is level', () => back.node.status().keyspace.keys === 10);
   const told = leader.events.filter(({ event }) => event.type === 'snapshotFailed' && event.rule === 'S3');

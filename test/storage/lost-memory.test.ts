@@ -62,6 +62,12 @@ it('[E14] an emptied folder of a member has lost its memory until it is whole, a
   expect((await open(fs.afterKill(), { wasMember: true })).recovered.hasLostMemory).toBe(false);
 });
 
+it('[E14] a new folder has lost nothing because somebody keeps output in it', async () => {
+  await fs.mkdir(FOLDER);
+  await (await fs.open(`${FOLDER}/out.log`, 'create')).close();
+  expect((await open(fs)).recovered.hasLostMemory).toBe(false);
+});
+
 it('[E14] whichever segments are deleted or cut short, the vote is remembered or the loss is', async () => {
   const segments = await killedAfterVote();
   expect(segments.length).toBeGreaterThan(4);

@@ -374,7 +374,7 @@ export class LogWriter implements LogStore {
       return;
     }
     const now = this.#options.now();
-    this.#figures.record(now - this.#startedAt);
+    this.#figures.record(this.#startedAt, now);
     this.#lastWriteAt = now;
     this.#writeFull = false;
     if (this.#log.active.positionBytes === 0) this.#options.pool.begun();

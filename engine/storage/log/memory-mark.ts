@@ -7,7 +7,8 @@ import { sequenceOfSegmentName } from './segment-format.ts';
 
 const MARK_NAME = 'memory-lost';
 /** Segments, snapshots, damaged ones that were renamed, the node's note, which is written once there is a log, and the mark. */
-export const FILES_OF_A_NODE = /\.(log|snap)(\.bad)?$|^node\.json$|^memory-lost$/;
+export const FILES_OF_A_NODE =
+  /^(segment-\d+\.log|snapshot-[\d-]+\.snap)(\.bad)?$|^node\.json$|^memory-lost$/;
 
 const MARKED = 'it has not caught up since then';
 

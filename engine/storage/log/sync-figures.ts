@@ -1,25 +1,32 @@
 // Percentiles of the durations of the latest syncs.
 
 const RING_LENGTH = 2048;
+/** Syncs that ended longer before the last one are forgotten, so that a disk that turns slow is seen at once. */
+const WINDOW_MS = 3000;
 
 export class SyncFigures {
-  readonly #ring = new Float64Array(RING_LENGTH);
+  readonly #durationsMs = new Float64Array(RING_LENGTH);
+  readonly #endedAt = new Float64Array(RING_LENGTH);
   #count = 0;
 
-  record(durationMs: number): void {
-    this.#ring[this.#count % RING_LENGTH] = durationMs;
-    this.#count++;
+  /** Milliseconds of one monotonic clock. */
+  record(startedAt: number, endedAt: number): void {
+    const place = this.#count++ % RING_LENGTH;
+    this.#durationsMs[place] = endedAt - startedAt;
+    this.#endedAt[place] = endedAt;
   }
 
   /** Milliseconds; 0 before the first sync. */
   percentiles(): { p50Ms: number; p99Ms: number } {
-    const length = Math.min(this.#count, RING_LENGTH);
-    if (length === 0) return { p50Ms: 0, p99Ms: 0 };
-    const sorted = this.#ring.slice(0, length).sort();
+    const since = (this.#endedAt[(this.#count - 1) % RING_LENGTH] ?? 0) - WINDOW_MS;
+    const sorted = this.#durationsMs
+      .subarray(0, this.#count)
+      .filter((_, place) => (this.#endedAt[place] ?? 0) >= since)
+      .sort();
     return { p50Ms: at(sorted, 0.5), p99Ms: at(sorted, 0.99) };
   }
 }
 
 function at(sorted: Float64Array, share: number): number {
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
+  return sorted[Math.floor(sorted.length * share)] ?? 0;
 }

@@ -1,6 +1,6 @@
 // The snapshots on a node's disk, of which the newest two are kept. A new one is written into a temporary file, which gets
 // its name when it is complete and synced, so that a failure at any point changes nothing.
-import { type FileSystem, joinPath, removeIfThere } from '../files/file-system.ts';
+import { type FileSystem, FileSystemError, joinPath, removeIfThere } from '../files/file-system.ts';
 import type { RecoveryVerdict } from '../types.ts';
 import {
   BLOCK_DATA_BYTES,
@@ -193,10 +193,10 @@ export class SnapshotStore {
   }
 
   /**
-   * The newest snapshot that is not damaged, after reading it to its end. Damaged ones are put aside and reported. Null when
-   * none is left. [S3]
+   * The newest snapshot that is not damaged, after reading it to its end. Damaged ones are put aside; they are reported, and
+   * so are those that somebody has deleted. Null when none is left. [S3]
    */
-  async newestSound(onDamaged: (error: SnapshotCorruptError) => void): Promise<SnapshotOnDisk | null> {
+  async newestSound(onDamaged: (error: Error) => void): Promise<SnapshotOnDisk | null> {
     for (;;) {
       const [snapshot] = this.#snapshots;
       if (snapshot === undefined) return null;
@@ -206,8 +206,9 @@ export class SnapshotStore {
         if (this.#snapshots.includes(snapshot)) return snapshot;
       } catch (error) {
         if (!this.#snapshots.includes(snapshot)) continue;
-        if (!(error instanceof SnapshotCorruptError)) throw error;
-        await this.reject(snapshot, error.message);
+        if (error instanceof SnapshotCorruptError) await this.reject(snapshot, error.message);
+        else if (error instanceof FileSystemError && error.code === 'ENOENT') this.#forget(snapshot.name);
+        else throw error;
         onDamaged(error);
       }
     }
@@ -215,7 +216,7 @@ export class SnapshotStore {
 
   /** Puts a snapshot aside that was found damaged. */
   async reject(snapshot: SnapshotOnDisk, reason: string): Promise<void> {
-    this.#snapshots = this.#snapshots.filter((other) => other.name !== snapshot.name);
+    this.#forget(snapshot.name);
     await this.#setAside(snapshot.name, reason);
     await this.#fs.syncFolder(this.#folder);
   }
@@ -242,9 +243,13 @@ export class SnapshotStore {
       .filter(({ name }) => (this.#holds.get(name) ?? 0) === 0);
     for (const { name } of surplus) {
       await removeIfThere(this.#fs, joinPath(this.#folder, name));
-      this.#snapshots = this.#snapshots.filter((other) => other.name !== name);
+      this.#forget(name);
     }
     if (surplus.length > 0) await this.#fs.syncFolder(this.#folder);
+  }
+
+  #forget(name: string): void {
+    this.#snapshots = this.#snapshots.filter((other) => other.name !== name);
   }
 
   async #setAside(name: string, reason: string): Promise<void> {

@@ -168,7 +168,8 @@ function Note({ node, badge, change, otherLeader }: NoteProps) {
   const { process, status, disk, links } = node;
   const name = nodeName(process.nodeId);
   const told = useToldFaults().flatMap(({ nodeId, text }) => (nodeId === process.nodeId ? text : []));
-  const alarms = status?.alarms ?? [];
+  // One that has just been elected tells only a moment later that it has a leader.
+  const alarms = status?.alarms.filter((each) => each !== 'noQuorum' || status.raft.role !== 'leader') ?? [];
   // `noQuorum` comes last, because the line above the topology says it as well.
   const alarm = alarms.find((each) => each !== 'noQuorum') ?? alarms[0];
   if (alarm !== undefined) {
@@ -225,7 +226,7 @@ function Trouble({ tone, words, hint }: { tone: 'bad' | 'warn'; words: string; h
 function Figures({ node }: { node: NodeView }) {
   const raft = node.status?.raft;
   const disk = node.status?.disk;
-  const hangs = disk !== undefined && disk.syncInFlightMs > SYNC_HANGS_MS;
+  const hangs = disk !== undefined && disk.syncInFlightMs > Math.max(SYNC_HANGS_MS, disk.syncP50Ms);
   // etcd does not tell where its log ends.
   const isEtcd = node.status?.etcd !== undefined;
   const index = (value = 0) => (node.status === null ? UNKNOWN : toldCount(node.status, value));
