@@ -318,17 +318,25 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     const now = performance.now();
     this.#deadlineTimer = null;
     let next = Number.POSITIVE_INFINITY;
+    /** The longest deadline among the operations of each link. */
+    const patienceMs = new Map<NodeLink, number>();
     for (const operation of this.#pending) {
-      if (operation.deadlineAt <= now) this.#expired(operation, now);
-      else next = Math.min(next, operation.deadlineAt);
+      const { link, deadlineMs, deadlineAt } = operation;
+      if (link !== null) patienceMs.set(link, Math.max(deadlineMs, patienceMs.get(link) ?? 0));
+      if (deadlineAt <= now) this.#expired(operation);
+      else next = Math.min(next, deadlineAt);
     }
     this.#deadlineDueAt = next;
     if (next !== Number.POSITIVE_INFINITY) {
       this.#deadlineTimer = startTimer(() => this.#expire(), next - now);
     }
+    // A connection is given up when it was silent for longer than any of its operations would wait.
+    for (const [link, limitMs] of patienceMs) {
+      if (link.quietMs(now) >= limitMs) link.abandon(`no answer for ${Math.round(link.quietMs(now))} ms`);
+    }
   }
 
-  #expired(operation: Operation, now: number): void {
+  #expired(operation: Operation): void {
     const link = operation.link;
     if (link !== null && operation.effect !== 'read') operation.unknown = true;
     const within = `within ${Math.round(operation.deadlineMs)} ms`;
@@ -345,10 +353,6 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
       const reason = operation.lastReason ?? this.#sessionQueue.lastReason ?? 'No leader was found';
       const message = `nobody could serve this ${within}. ${reason}. Nodes: ${state}`;
       this.#fail(operation, 'UNAVAILABLE', message);
-    }
-    // The node has answered nothing during the whole request, so the connection is given up too.
-    if (link !== null && link.quietMs(now) >= operation.deadlineMs) {
-      link.abandon(`no answer for ${Math.round(link.quietMs(now))} ms`);
     }
   }
 

@@ -1,5 +1,5 @@
-// The client's side of a watch. It has a connection of its own to any node. When that node is lost, stops answering or has no
-// leader, the watch continues at another one with the next event.
+// The client's side of a watch. It has a connection of its own to any node. When that node is lost, stops answering or may be
+// left behind, the watch continues at another one with the next event.
 import type { Socket } from 'node:net';
 import { memberSource } from '../bytes/json-source.ts';
 import type { ClientKey, ReplyValue } from '../json-lines/client-value.ts';
@@ -69,8 +69,8 @@ const QUEUE_LENGTH_MAX = 4096;
 const QUEUE_CHARS_MAX = 16 * 1024 * 1024;
 /** A node that is silent for longer is given up. It should report progress every five seconds. */
 const SILENCE_MS_MAX = 12_000;
-/** After so many progress reports without a leader, another node is tried. */
-const LEADERLESS_LINES_MAX = 2;
+/** After so many progress reports in a row of a node that may be left behind, another one is tried. */
+const DOUBTFUL_LINES_MAX = 2;
 const RETRY = { baseMs: 10, maxMs: 1000 };
 const LINE_CHARS_MAX = 256 * 1024 * 1024;
 
@@ -92,11 +92,13 @@ export class WatchStream implements Watch {
   #partialChars = 0;
   #attempts = 0;
   #isConnected = false;
-  #leaderlessLines = 0;
+  #doubtfulLines = 0;
   #address = '';
+  /** Nodes that were left since one last served the watch. All others get their turn before these. */
+  readonly #left = new Set<string>();
   /**
    * A node has forgotten the changes that come next: its error, and the nodes that have been asked so far. Null again once one
-   * remembers, which `ok` does not show: etcd takes a watch before it looks.
+   * serves the watch, which `ok` does not show: etcd takes a watch before it looks, and a node that is left behind never has them.
    */
   #forgotten: { error: ClientError; asked: Set<string> } | null = null;
   #timer: NodeJS.Timeout | null = null;
@@ -190,7 +192,8 @@ export class WatchStream implements Watch {
   #dial(): void {
     const forgotten = this.#forgotten;
     const addresses = this.#host.addresses().filter((address) => forgotten?.asked.has(address) !== true);
-    const address = addresses[forgotten === null ? this.#attempts % Math.max(1, addresses.length) : 0];
+    if (addresses.every((address) => this.#left.has(address))) this.#left.clear();
+    const address = addresses.find((each) => !this.#left.has(each));
     if (address === undefined) {
       if (forgotten === null || this.#host.isAsking()) this.#again();
       else this.#finish(forgotten.error);
@@ -199,7 +202,7 @@ export class WatchStream implements Watch {
     this.#address = address;
     const socket = dial(address, this.#host.route);
     this.#socket = socket;
-    this.#leaderlessLines = 0;
+    this.#doubtfulLines = 0;
     this.#toSkip = this.#eventsOfNext;
     socket.setEncoding('utf8');
     socket.setKeepAlive(true, 5000);
@@ -236,6 +239,7 @@ export class WatchStream implements Watch {
     this.#hangUp();
     if (this.#end !== null) return;
     this.#forgotten?.asked.add(this.#address);
+    this.#left.add(this.#address);
     const delayMs = backoffMs(this.#host.random, { attempt: this.#attempts++, ...RETRY });
     this.#timer = setTimeout(() => this.#dial(), delayMs);
   }
@@ -303,7 +307,7 @@ export class WatchStream implements Watch {
   }
 
   #event(type: WatchEvent['type'], fields: Fields, line: string): void {
-    this.#forgotten = null;
+    this.#isServed();
     const revision = Number(fields.revision);
     const more = fields.more === true;
     if (this.#next !== null && revision === this.#next && this.#toSkip > 0) {
@@ -338,15 +342,22 @@ export class WatchStream implements Watch {
     this.#queuedChars += chars;
   }
 
-  #progress({ revision, leader_id: leaderId }: Fields): void {
-    this.#forgotten = null;
+  #progress({ revision, node_id: nodeId, leader_id: leaderId }: Fields): void {
     if (typeof revision === 'number' && this.#next !== null && revision >= this.#next) {
       this.#next = revision + 1;
       this.#eventsOfNext = 0;
+      this.#isServed();
     }
-    this.#leaderlessLines = leaderId === null ? this.#leaderlessLines + 1 : 0;
-    // A node without a leader gets no new entries.
-    if (this.#leaderlessLines >= LEADERLESS_LINES_MAX) this.#again();
+    // Only a leader knows that nothing happens. A follower may hear it and get no entries, as when its disk is full.
+    const isSure = leaderId === nodeId || (leaderId !== null && this.#host.addresses().length === 1);
+    if (isSure) this.#isServed();
+    else if (++this.#doubtfulLines >= DOUBTFUL_LINES_MAX) this.#again();
+  }
+
+  #isServed(): void {
+    this.#forgotten = null;
+    this.#doubtfulLines = 0;
+    this.#left.clear();
   }
 }
 

@@ -76,7 +76,10 @@ export class EtcdRequests {
     { status, deadlineMs }: { status: () => NodeStatus | null; deadlineMs: number },
   ) {
     this.#store = new EtcdStore(gateway, deadlineMs);
-    this.#watches = new EtcdWatches(gateway, () => status()?.raft.leaderId ?? 0);
+    this.#watches = new EtcdWatches(gateway, () => ({
+      nodeId: status()?.nodeId ?? 0,
+      leaderId: status()?.raft.leaderId ?? 0,
+    }));
     this.#status = status;
   }
 

@@ -6,6 +6,7 @@ import {
   eventLine,
   progressLine,
   unwatchReply,
+  type WatchedNode,
   type WatchId,
   watchEndLine,
   watchReply,
@@ -44,13 +45,13 @@ const WATCHES_PER_CONNECTION_MAX = 256;
 
 export class EtcdWatches {
   readonly #gateway: EtcdGateway;
-  readonly #leaderId: () => number;
+  readonly #node: () => WatchedNode;
   readonly #connected = new Map<ClientConnection, Map<WatchId, Running>>();
   readonly #timer: NodeJS.Timeout;
 
-  constructor(gateway: EtcdGateway, leaderId: () => number) {
+  constructor(gateway: EtcdGateway, node: () => WatchedNode) {
     this.#gateway = gateway;
-    this.#leaderId = leaderId;
+    this.#node = node;
     this.#timer = setInterval(() => this.#tellProgress(), PROGRESS_INTERVAL_MS);
   }
 
@@ -164,11 +165,11 @@ export class EtcdWatches {
   }
 
   #tellProgress(): void {
-    const leaderId = this.#leaderId();
+    const node = this.#node();
     for (const [connection, watches] of this.#connected) {
       for (const [watch, running] of watches) {
         running.revision = Math.max(running.revision, running.reported);
-        send(connection, progressLine(watch, running.revision, leaderId === 0 ? null : leaderId));
+        send(connection, progressLine(watch, running.revision, node));
         // Otherwise a watch without changes would go on, after a reconnect, from a revision that is compacted by then.
         running.stream?.send({ progress_request: {} });
       }

@@ -49,11 +49,14 @@ function membersOf(request: ClientCommand): Record<string, unknown> {
   return 'json' in request ? { command: 'txn' } : transactionMembers(request);
 }
 
-/** The request as one line, `\n` included. */
+/** The request as one line, `\n` included. Throws for what is no JSON, or cannot be written as JSON. */
 export function encodeRequest(request: ClientCommand, options: RequestOptions = {}): string {
   // JSON.stringify leaves out what is undefined.
   const line = JSON.stringify({ ...options, ...membersOf(request) });
   if (request.command !== 'txn' || !('json' in request)) return `${line}\n`;
+  // It goes into the line as it is: with a line end in it, it would be two requests.
+  JSON.parse(request.json.text);
+  if (!request.json.text.trimStart().startsWith('{')) throw new TypeError('a transaction is a JSON object');
   // `command` and the options come last, because JSON.parse takes the last one of two members with the same name.
   const members = compact(request.json.text).slice(1, -1);
   return `{${members}${members === '' ? '' : ','}${line.slice(1)}\n`;

@@ -19,6 +19,8 @@ export interface JsonLinesOptions {
   limits: JsonLimits;
   /** False: the client has still to send the password, and may send nothing long before. */
   isAdmitted?(connection: ClientConnection): boolean;
+  /** Memory of what its requests have left behind, such as watches. */
+  keptBytes?(connection: ClientConnection): number;
   onRequests(connection: ClientConnection, requests: readonly ClientRequest[]): void;
 }
 
@@ -27,7 +29,6 @@ const LINE_END = Uint8Array.of(0x0a);
 const FIRST_LINE_BYTES_MAX = 64 * 1024;
 
 export class JsonLinesHandler implements ProtocolHandler {
-  readonly keptBytes = 0;
   readonly #connection: ClientConnection;
   readonly #options: JsonLinesOptions;
   #splitter: JsonLineSplitter;
@@ -46,6 +47,10 @@ export class JsonLinesHandler implements ProtocolHandler {
 
   get #lineBytesMax(): number {
     return this.#isAdmitted ? this.#options.limits.lineBytesMax : FIRST_LINE_BYTES_MAX;
+  }
+
+  get keptBytes(): number {
+    return this.#options.keptBytes?.(this.#connection) ?? 0;
   }
 
   get bufferedBytes(): number {

@@ -2,8 +2,9 @@
 // answered when it is committed. The core allows one change at a time, so at most one client waits for its reply.
 
 import type { MemberStatus } from '../control/node-status.ts';
+import type { ChangeResult } from '../raft/membership.ts';
 import type { Raft } from '../raft/raft.ts';
-import type { NodeId, RaftEvent } from '../raft/types.ts';
+import type { MemberAddress, NodeId, RaftEvent } from '../raft/types.ts';
 import { type MemberRequest, memberChangedReply, memberListReply, memberRefusedReply } from './members.ts';
 import { errorReply, redirectReply } from './reply.ts';
 import { type ReplyTo, sendReply } from './session.ts';
@@ -15,7 +16,6 @@ export interface MemberDirectory {
 }
 
 export interface MemberRequestsOptions {
-  nodeId: NodeId;
   raft: Raft;
   addresses: MemberDirectory;
   requestTimeoutMs: number;
@@ -49,7 +49,9 @@ export class MemberRequests {
       this.#redirect(to);
       return;
     }
-    const result = raft.proposeConfiguration(request.change);
+    const { change } = request;
+    const refusal = change.type === 'relocate' ? this.#refusalToMove(change.member) : null;
+    const result = refusal ?? raft.proposeConfiguration(change);
     if (!result.accepted) {
       sendReply(to, memberRefusedReply(to.id, result));
       return;
@@ -57,6 +59,22 @@ export class MemberRequests {
     this.#replyUnknown('another change has begun since');
     this.#underWay = { to, index: result.index, term: result.term, arrivedAt };
     wake();
+  }
+
+  /**
+   * A new address is in force at once. Were it wrong, and the member needed for a majority, no change could correct it. The core
+   * cannot judge this: it does not know which addresses are in use. [M8] [M10]
+   */
+  #refusalToMove({ id, peer }: MemberAddress): ChangeResult | null {
+    const { raft, addresses } = this.#options;
+    const { configuration, progress } = raft.status();
+    const { voters } = configuration;
+    const inUse = addresses.list().find((member) => member.id === id)?.peer;
+    if (peer === inUse || voters.length === 1 || !voters.includes(id)) return null;
+    const up = [raft.id, ...progress.flatMap((each) => (each.recentActive ? each.id : []))];
+    if (voters.filter((voter) => voter !== id && up.includes(voter)).length * 2 > voters.length) return null;
+    const reason = `no majority is up without n${id}, which is at ${inUse}: start the nodes with ${peer} for it in --peers, then ask again`;
+    return { accepted: false, why: 'wouldLoseMajority', reason, rule: 'M8' };
   }
 
   #redirect(to: ReplyTo): void {
@@ -67,10 +85,10 @@ export class MemberRequests {
   }
 
   #list(to: ReplyTo): string {
-    const { nodeId, raft, addresses } = this.#options;
+    const { raft, addresses } = this.#options;
     const { configuration, configurationIndex, commitIndex, lastIndex, progress, leaderId } = raft.status();
     return memberListReply(to.id, {
-      node_id: nodeId,
+      node_id: raft.id,
       leader_id: leaderId === 0 ? null : leaderId,
       index: configurationIndex,
       committed: configurationIndex <= commitIndex,

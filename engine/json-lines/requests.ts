@@ -79,7 +79,7 @@ export class JsonRequests {
     this.#refusals = refusalsOf(requestTimeoutMs);
     this.watches = new Watches({
       keyspace,
-      leaderId: () => raft.leaderId,
+      node: () => ({ nodeId: raft.id, leaderId: raft.leaderId }),
       datesAhead: () => time.datesAhead,
       wake: options.wake,
       watchesPerConnectionMax: watchesPerConnectionMax ?? WATCHES_PER_CONNECTION_MAX,

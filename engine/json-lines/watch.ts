@@ -8,6 +8,12 @@ import { opening } from './reply.ts';
 
 export type WatchId = string | number;
 
+/** The node that serves a watch, and the leader as it knows it; 0 for none. */
+export interface WatchedNode {
+  nodeId: number;
+  leaderId: number;
+}
+
 /** One change of a key; see kv/change-history.ts. */
 interface ChangeOfKey extends StoredValue {
   type: 'put' | 'delete' | 'flush';
@@ -48,9 +54,9 @@ export function eventLine(watch: WatchId, members: string, more: boolean): strin
   return `{"watch":${JSON.stringify(watch)},${members}${more ? ',"more":true' : ''}}\n`;
 }
 
-/** Says that all changes up to `revision` have been sent. `leaderId`: the leader as this node knows it; null for none. */
-export function progressLine(watch: WatchId, revision: number, leaderId: number | null): string {
-  return `{"watch":${JSON.stringify(watch)},"event":"progress","revision":${revision},"leader_id":${leaderId}}\n`;
+/** Says that all changes up to `revision` have been sent. */
+export function progressLine(watch: WatchId, revision: number, { nodeId, leaderId }: WatchedNode): string {
+  return `{"watch":${JSON.stringify(watch)},"event":"progress","revision":${revision},"node_id":${nodeId},"leader_id":${leaderId || null}}\n`;
 }
 
 /** The last line of a watch that could not keep up. */

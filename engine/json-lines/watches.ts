@@ -13,6 +13,7 @@ import {
   eventLine,
   progressLine,
   unwatchReply,
+  type WatchedNode,
   type WatchId,
   watchEndLine,
   watchReply,
@@ -29,9 +30,9 @@ export interface WatchConnection {
 
 interface Watcher {
   watch: WatchId;
-  request: WatchRequest;
-  /** The request's key or prefix. */
+  /** The key or prefix. Nothing else of the request is kept: its `id` may be as long as a line. */
   key: Uint8Array;
+  isPrefix: boolean;
   /** Position in the history of the next change to look at. */
   position: number;
   /** All changes before this revision have been sent. */
@@ -51,11 +52,13 @@ interface WatchingConnection {
   watchers: Map<WatchId, Watcher>;
   /** For watches without a name of their own. */
   nextName: number;
+  /** Memory of its watchers. */
+  bytes: number;
 }
 
 export interface WatchesOptions {
   keyspace: Keyspace;
-  leaderId(): number;
+  node(): WatchedNode;
   /** See reply.ts. */
   datesAhead(): number;
   /** Asks for another call of `sendChanges`: this one has left something to do. */
@@ -74,6 +77,8 @@ const LOOKS_PER_KIB = 20;
 /** Comparing so many bytes of a key takes as long as one more look. */
 const COMPARED_BYTES_PER_LOOK = 32;
 const PROGRESS_INTERVAL_MS = 5000;
+/** Memory of a watcher besides its key, roughly. */
+const WATCHER_BYTES = 512;
 
 export class Watches {
   readonly #options: WatchesOptions;
@@ -95,6 +100,9 @@ export class Watches {
     return count;
   }
 
+  /** Memory that the watches of this connection take. */
+  readonly keptBytes = (connection: WatchConnection): number => this.#connected.get(connection)?.bytes ?? 0;
+
   /** Begins or ends a watch. Returns the reply. */
   take(request: WatchRequest | UnwatchRequest, connection: WatchConnection): string {
     return request.type === 'watch' ? this.#begin(request, connection) : this.#end(request, connection);
@@ -105,7 +113,12 @@ export class Watches {
     const { history, revision } = keyspace;
     const { id, fromRevision } = request;
     if (history === null) return errorReply(id, 'UNAVAILABLE', 'this node keeps no history of changes');
-    const connected = this.#connected.get(connection) ?? { connection, watchers: new Map(), nextName: 1 };
+    const connected = this.#connected.get(connection) ?? {
+      connection,
+      watchers: new Map(),
+      nextName: 1,
+      bytes: 0,
+    };
     if (connected.watchers.size >= watchesPerConnectionMax) {
       const limit = `${watchesPerConnectionMax} watches (setting watchesPerConnectionMax)`;
       return errorReply(id, 'TOO_LARGE', `this connection is at its limit of ${limit}`);
@@ -119,7 +132,8 @@ export class Watches {
     const position = fromRevision === null ? history.end : history.positionOf(from);
     if (position === null) return compactedReply(id, history.lowestRevision);
     const key = bytesFromByteString(request.bytes);
-    connected.watchers.set(watch, { watch, request, key, position, nextRevision: from });
+    connected.watchers.set(watch, { watch, key, isPrefix: request.isPrefix, position, nextRevision: from });
+    connected.bytes += WATCHER_BYTES + key.length;
     this.#connected.set(connection, connected);
     this.#sentEnd = -1;
     return watchReply(id, watch, from);
@@ -127,7 +141,7 @@ export class Watches {
 
   #end({ id, watch }: UnwatchRequest, connection: WatchConnection): string {
     const connected = this.#connected.get(connection);
-    const existed = connected?.watchers.delete(watch) === true;
+    const existed = connected !== undefined && forget(connected, watch);
     if (connected?.watchers.size === 0) this.#connected.delete(connection);
     return unwatchReply(id, existed);
   }
@@ -180,26 +194,27 @@ export class Watches {
   tick(now: number): void {
     if (now - this.#progressAt < PROGRESS_INTERVAL_MS) return;
     this.#progressAt = now;
-    const leaderId = this.#options.leaderId();
+    const node = this.#options.node();
     for (const { connection, watchers } of this.#connected.values()) {
       if (connection.closed) {
         this.#connected.delete(connection);
         continue;
       }
       for (const { watch, nextRevision } of watchers.values()) {
-        send(connection, progressLine(watch, nextRevision - 1, leaderId === 0 ? null : leaderId));
+        send(connection, progressLine(watch, nextRevision - 1, node));
       }
     }
   }
 
   /** False when changes are left, because the client must read first what it was sent, or for the next call. */
-  #sendTo({ connection, watchers }: WatchingConnection, pass: Pass): boolean {
+  #sendTo(connected: WatchingConnection, pass: Pass): boolean {
+    const { connection, watchers } = connected;
     const { history } = pass;
     let room = PENDING_BYTES_MAX - connection.unreadBytes;
     const served: Watcher[] = [];
     for (const watcher of watchers.values()) {
       if (watcher.nextRevision < history.lowestRevision) {
-        watchers.delete(watcher.watch);
+        forget(connected, watcher.watch);
         send(connection, watchEndLine(watcher.watch, history.lowestRevision));
         continue;
       }
@@ -237,9 +252,9 @@ export class Watches {
     let at = Math.max(watcher.position, history.begin);
     for (; at < history.end && room > 0; at++) {
       if (pass.looksLeft <= 0 && held?.revision !== history.revisionAt(at)) break;
-      const { key, request, nextRevision: revision } = watcher;
+      const { key, isPrefix, nextRevision: revision } = watcher;
       const { comparedBytes } = history;
-      const isWanted = history.concerns(at, { key, isPrefix: request.isPrefix, revision });
+      const isWanted = history.concerns(at, { key, isPrefix, revision });
       pass.looksLeft -= 1 + Math.floor((history.comparedBytes - comparedBytes) / COMPARED_BYTES_PER_LOOK);
       if (!isWanted) continue;
       const change = lines.changeAt(at);
@@ -258,6 +273,13 @@ export class Watches {
 
 function send(connection: WatchConnection, line: string): void {
   if (!connection.closed) connection.reply(connection.reserve(), line);
+}
+
+/** False when there is no such watch. */
+function forget(connected: WatchingConnection, watch: WatchId): boolean {
+  const watcher = connected.watchers.get(watch);
+  if (watcher !== undefined) connected.bytes -= WATCHER_BYTES + watcher.key.length;
+  return connected.watchers.delete(watch);
 }
 
 function unusedName(connected: WatchingConnection): number {

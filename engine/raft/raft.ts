@@ -273,6 +273,10 @@ export class Raft {
     return this.#core.role;
   }
 
+  get id(): NodeId {
+    return this.#core.id;
+  }
+
   get leaderId(): NodeId {
     return this.#core.leaderId;
   }

@@ -28,9 +28,9 @@ export class NodeMembers {
 
   constructor({ clock, dial, config, raft, wake }: NodeMembersOptions) {
     this.#clock = clock;
-    const { nodeId, requestTimeoutMs } = config;
+    const { requestTimeoutMs } = config;
     this.addresses = new MemberAddresses(config, () => raft.configuration);
-    this.requests = new MemberRequests({ nodeId, raft, addresses: this.addresses, requestTimeoutMs, wake });
+    this.requests = new MemberRequests({ raft, addresses: this.addresses, requestTimeoutMs, wake });
     this.#lookup = new MemberLookup({
       clock,
       dial,

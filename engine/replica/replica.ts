@@ -218,6 +218,7 @@ export class Replica {
           : new JsonLinesHandler(connection, {
               limits: { ...DEFAULT_JSON_LIMITS, ...config.limits },
               isAdmitted: this.#json.isAdmitted,
+              keptBytes: this.#json.watches.keptBytes,
               onRequests: this.#json.take,
             }),
       onClosed: (connection) => this.#resp.disconnected(connection),

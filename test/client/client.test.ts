@@ -1,6 +1,7 @@
 // The client against real sockets whose other end is scripted: what it sends, to whom, how often, and what
 // it says when things go wrong. Real nodes are in test/cluster.
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { JsonText } from '../../engine/bytes/json-text.ts';
 import { type Client, type ClientOptions, createClient } from '../../engine/client/client.ts';
 import { ClientError } from '../../engine/client/client-error.ts';
 import {
@@ -381,6 +382,25 @@ describe('when the reply is lost', () => {
     await client.set('next', 'v');
     expect(opened).toBe(2);
   });
+
+  test('an impatient read leaves the connection to a write that waits longer', async () => {
+    const waiting: ScriptedConnection[] = [];
+    const slow = await node(leads(1, (_, connection) => void waiting.push(connection)));
+    const client = clientOf([slow], { suspectAfterMs: 60_000 });
+    const written = client.set('k', 'v', { deadlineMs: 60_000 });
+    await eventually('the write has arrived', () => waiting.length === 1);
+    expect(await failure(client.get('k', { deadlineMs: 30 }))).toMatchObject({ code: 'TIMEOUT' });
+    waiting[0]?.reply({ status: 'ok', success: true, index: 6, term: 1 });
+    expect((await written).receipt.attempts).toBe(1);
+  });
+
+  test.each(['{"success":[{"command":"set","key":"a","value":"two\nlines"}]}', '[]'])(
+    'a transaction that is no JSON object is not sent, for it could pass for two requests: %j',
+    async (text) => {
+      const error = await failure(clientOf([await node(leads(1, () => undefined))]).txn(new JsonText(text)));
+      expect(error).toMatchObject({ code: 'INVALID_ARGUMENT', outcome: 'definite', attempts: 0 });
+    },
+  );
 
   test('the deadline of a read is definite', async () => {
     const only = await node(leads(1, () => undefined));

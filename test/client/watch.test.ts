@@ -74,6 +74,37 @@ test('goes on at a node that remembers, past those that have forgotten', async (
   expect(asked.sort()).toEqual(['one from undefined', 'three from 101', 'two from 101']);
 });
 
+test('leaves followers that tell nothing new, though they hear their leader, and stays with the leader', async () => {
+  const asked: string[] = [];
+  const answer = (connection: ScriptedConnection) => {
+    const progress = { watch: 1, event: 'progress', revision: 6, node_id: asked.length, leader_id: 3 };
+    later(connection, progress, progress, {
+      watch: 1,
+      event: 'put',
+      key: `at n${asked.length}`,
+      revision: 7,
+    });
+    return { id: 'watch', status: 'ok', watch: 1, revision: 7 };
+  };
+  const addresses = await Promise.all(['a', 'b', 'c'].map((name) => watched(name, asked, answer)));
+  const client = createClient({ addresses });
+  open.push(() => client.close());
+  expect((await client.watch({ fromRevision: 7 }).next()).value).toMatchObject({ key: 'at n3' });
+  expect(asked.sort()).toEqual(['a from 7', 'b from 7', 'c from 7']);
+});
+
+test('ends with COMPACTED when the only node that has not forgotten is left behind', async () => {
+  const stuck = (connection: ScriptedConnection) => {
+    const progress = { watch: 1, event: 'progress', revision: 6, node_id: 1, leader_id: 2 };
+    later(connection, progress, progress);
+    return { id: 'watch', status: 'ok', watch: 1, revision: 7 };
+  };
+  const addresses = [await watched('one', [], stuck), await watched('two', [], forgotten(200))];
+  const client = createClient({ addresses });
+  open.push(() => client.close());
+  await expect(client.watch({ fromRevision: 7 }).next()).rejects.toMatchObject({ code: 'COMPACTED' });
+});
+
 test('ends with COMPACTED when nobody remembers, each asked once, also when one is down', async () => {
   const asked: string[] = [];
   const down = new ScriptedNode(() => undefined);

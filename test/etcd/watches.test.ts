@@ -20,7 +20,7 @@ function watchJobs() {
       return { send: (message) => void asked.push(message), close: () => {} };
     },
   };
-  const watches = new EtcdWatches(gateway as EtcdGateway, () => 1);
+  const watches = new EtcdWatches(gateway as EtcdGateway, () => ({ nodeId: 1, leaderId: 1 }));
   const lines: string[] = [];
   const connection = {
     closed: false,

@@ -63,7 +63,7 @@ function open(settings: Settings = {}) {
   let isAwake = false;
   const watches = new Watches({
     keyspace,
-    leaderId: () => 2,
+    node: () => ({ nodeId: 1, leaderId: 2 }),
     datesAhead: () => datesAhead,
     wake: () => {
       isAwake = true;
@@ -97,6 +97,16 @@ function open(settings: Settings = {}) {
 }
 
 describe('[K10] a watch', () => {
+  test('counts as memory of its connection by its key, whatever else its request held', () => {
+    const { watches, ask } = open();
+    const connection = new Connection();
+    ask(connection, { command: 'watch', id: 'i'.repeat(100_000), prefix: 'p'.repeat(50_000) });
+    ask(connection, { command: 'watch' });
+    expect(watches.keptBytes(connection)).toBe(50_000 + 2 * 512);
+    ask(connection, { command: 'unwatch', watch: 1 });
+    expect(watches.keptBytes(connection)).toBe(512);
+  });
+
   test('tells every change of its keys from now on, once and in order', () => {
     const { watches, set, apply, ask } = open();
     const connection = new Connection();
@@ -395,7 +405,9 @@ describe('[K10] a watch', () => {
     watches.sendChanges();
     watches.tick(6000);
     watches.tick(6001);
-    expect(connection.take()).toEqual([{ watch: 1, event: 'progress', revision: 1, leader_id: 2 }]);
+    expect(connection.take()).toEqual([
+      { watch: 1, event: 'progress', revision: 1, node_id: 1, leader_id: 2 },
+    ]);
     connection.closed = true;
     watches.tick(20_000);
     expect(watches.watchCount).toBe(0);

@@ -92,6 +92,16 @@ const addOf = ({ id, client, peer }: Address) => ({
 });
 
 describe('a cluster', () => {
+  test('[M8] [M10] does not move a member on which its majority depends: a wrong port could not be taken back', async () => {
+    const { start, ask } = await world();
+    const [one, two] = [await addressOf(1), await addressOf(2)];
+    for (const own of [one, two]) await start(own, { peers: [one, two] });
+    const update = (to: Address) => ask({ ...addOf(to), command: 'member_update' });
+    const refusal = { code: 'REFUSED', message: expect.stringContaining('--peers') };
+    expect(await update(await addressOf(2))).toMatchObject(refusal);
+    expect(await update({ ...two, client: 'elsewhere:1' })).toMatchObject({ status: 'ok' });
+  });
+
   test('[M4] [M5] [M10] grows by a node that knows only where the first ones are, and forgets nothing in a restart', async () => {
     const { running, start, stop, leader, ask } = await world();
     const founders = [await addressOf(1), await addressOf(2), await addressOf(3)];
