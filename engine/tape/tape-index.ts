@@ -2,7 +2,7 @@
 // rows one by one and keeps none of them.
 
 import { ChosenOperations, ClientLines } from './client-operations.ts';
-import { NodeJudges } from './judges/judge-tape.ts';
+import { JudgesInOrder } from './judges/judges-in-order.ts';
 import { type ClientsVerdict, RecordedClients } from './judges/recorded-clients.ts';
 import { type Outline, OutlineBuilder } from './outline.ts';
 import type { ClusterItem, ClusterView, Judgement, LessonView } from './picture.ts';
@@ -38,7 +38,7 @@ export class TapeIndex {
   #waiting: ClusterItem[] = [];
   readonly #clients = new ClientLines();
   readonly #operations = new ChosenOperations();
-  readonly #judges = new NodeJudges();
+  readonly #judges = new JudgesInOrder();
   readonly #recordedClients = new RecordedClients();
   /** Of a line that was not understood. It may name a node that only a later header lists. */
   #failure: TapeError | null = null;
@@ -49,8 +49,6 @@ export class TapeIndex {
   isOrdered = true;
   /** The last lesson on the tape, as it was at its end. */
   lesson: LessonView | null = null;
-  /** The first rule that its nodes have broken. For what clients saw there is `judgeClients`. */
-  broken: Judgement['broken'] = null;
 
   /** `startedAt`: of a tape that does not say when it began, in milliseconds since 1970. `told`: hears every item. */
   constructor(startedAt = 0, told: (item: TimedItem) => void = () => {}) {
@@ -82,7 +80,7 @@ export class TapeIndex {
       this.#waiting.push(item);
     }
     this.#recordedClients.add(parsed);
-    this.broken ??= this.#judges.checkAt(line, at);
+    if (line.process === undefined) this.#judges.add(line, at);
     if (this.#waiting.length >= ITEMS_MAX) this.#picture();
     return place;
   }
@@ -100,6 +98,11 @@ export class TapeIndex {
     const outline = this.#outline?.outline() ?? { from: 0, to: 0, spans: [], marks: [], gaps: [] };
     const operations = [...this.#operations.all(), ...this.#clients.unanswered()];
     return { ...outline, operations, to: Math.max(outline.from, this.#latest) };
+  }
+
+  /** After the last row: the first rule that its nodes have broken. */
+  judgeNodes(): Judgement['broken'] {
+    return this.#judges.end();
   }
 
   /** After the last row. */

@@ -119,26 +119,26 @@ export function withChanges(status: NodeStatus, changes: StatusChanges): NodeSta
   return next as unknown as NodeStatus;
 }
 
-/** Items that stand on the tape as they are, under the name of their type. */
-const PLAIN_ITEMS = [
-  'sample',
-  'workload',
-  'failover',
-  'experiment',
-  'lesson',
-  'judgement',
-  'operations',
-  'memberChange',
-  'nodeGone',
-  'cluster',
-] as const satisfies readonly ClusterItem['type'][];
+/** Items that stand on the tape as they are, under the name of their type; each with a member that it always has. */
+const PLAIN_ITEMS = Object.entries({
+  sample: 'sample',
+  workload: 'workload',
+  failover: 'failover',
+  experiment: 'experiment',
+  lesson: 'lesson',
+  judgement: 'judgement',
+  operations: 'operations',
+  memberChange: 'change',
+  nodeGone: 'nodeId',
+  cluster: 'clusterId',
+} satisfies { [Item in ClusterItem as Item['type']]?: keyof Item });
 
-/** The item that stands on the line as it is. On lines about a node or a client, such fields are another program's. */
+/** The item that stands on the line as it is. Without its member, or on lines about a node or a client, it is another program's. */
 export function plainItemOf(line: TapeLine): ClusterItem | null {
   if (line.n !== undefined || line.process !== undefined) return null;
-  const fields = line as unknown as Readonly<Record<string, unknown>>;
-  const type = PLAIN_ITEMS.find((name) => typeof fields[name] === 'object' && fields[name] !== null);
-  return type === undefined ? null : ({ ...(fields[type] as object), type } as ClusterItem);
+  const fields = line as unknown as Readonly<Record<string, Record<string, unknown> | undefined>>;
+  const [type] = PLAIN_ITEMS.find(([name, member]) => fields[name]?.[member] !== undefined) ?? [];
+  return type === undefined ? null : ({ ...fields[type], type } as ClusterItem);
 }
 
 /** When an item happened; when it arrived, if it does not say. Milliseconds since 1970. */

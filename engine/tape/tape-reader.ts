@@ -222,7 +222,7 @@ export class TapeReader {
       return [{ type: 'event', event }];
     }
     const known = this.#statuses.get(nodeId);
-    const isOwn = line.status !== undefined || (known !== undefined && !isForeign(known) && !line.life);
+    const isOwn = line.status?.at !== undefined || (known !== undefined && !isForeign(known) && !line.life);
     return isOwn ? [this.#status(nodeId, line, at)] : this.#foreignNode(nodeId, line, at);
   }
 

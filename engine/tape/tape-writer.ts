@@ -3,6 +3,7 @@
 import type { NodeStatus } from '../control/node-status.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../control/process-view.ts';
 import type { NodeId } from '../raft/types.ts';
+import { isForeign } from './foreign-nodes.ts';
 import { logChanges } from './log-runs.ts';
 import type { ClusterItem, ClusterView } from './picture.ts';
 import { sameJson } from './reduce.ts';
@@ -101,6 +102,23 @@ export class TapeWriter {
     const isLater = this.#startedAt + micros / 1000 > at;
     return Math.max(0, (isLater ? micros - 1 : micros) / 1000);
   }
+}
+
+/**
+ * What a picture tells for certain about Quorumlab's own nodes, as lines would have. It may have followed events whose term
+ * and vote are not on disk yet, so only a leader tells its term; and its role after its log, as an event does.
+ */
+export function linesOfFrame({ nodes }: ClusterView, t: number): TapeLine[] {
+  return nodes.flatMap(({ status }): TapeLine[] => {
+    if (status === null || isForeign(status)) return [];
+    const { role, term: _term, vote: _vote, ...log } = stateChanges(undefined, status);
+    const line = { t, n: String(status.nodeId) };
+    if (role !== 'leader') return [{ ...line, ...log }];
+    return [
+      { ...line, ...log, term: status.raft.currentTerm },
+      { ...line, role, sequence: status.sequence },
+    ];
+  });
 }
 
 function lifeOf({ state, exit }: ProcessView): NodeState {

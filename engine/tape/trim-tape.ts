@@ -27,7 +27,16 @@ export async function excerptOf(
   stretch: Stretch,
 ): Promise<string[]> {
   const texts = await partsOf(chunkAt, stretch);
-  return texts.map((text) => text.replaceAll(/"dataDir":"(?:[^"\\]|\\.)*"/g, '"dataDir":""'));
+  return texts.map(withoutFolders);
+}
+
+const DATA_DIR = /"dataDir":"((?:[^"\\]|\\.)+)"/g;
+
+/** Errors of a disk name the folder too. */
+function withoutFolders(text: string): string {
+  const folders = new Set(Array.from(text.matchAll(DATA_DIR), ([, folder = '']) => folder));
+  const emptied = text.replaceAll(DATA_DIR, '"dataDir":""');
+  return [...folders].reduce((rest, folder) => rest.replaceAll(`${folder}/`, ''), emptied);
 }
 
 async function partsOf(

@@ -37,7 +37,7 @@ export async function writeSvg({ from, to, output, ...name }: TapeSvgOptions): P
   const { path, reader } = await readTapeFile(name, () => new DrawnPart(from, to));
   const { begin, items, nodes, outline } = reader;
   const edges = { from: begin + from, to: to === undefined ? outline.to : begin + to };
-  if (edges.from >= edges.to)
+  if (edges.from >= Math.min(edges.to, outline.to))
     throw new UsageError(`there is nothing between ${from} ms and ${to ?? 'the end'}`);
   if (reader.isTooMuch)
     throw new UsageError('there are too many messages for one drawing: choose a part with --from and --to');
@@ -106,7 +106,7 @@ class DrawnPart {
     return this.#items.sort((left, right) => left.at - right.at);
   }
 
-  /** Those at its end. */
+  /** Those that are there at some time of it. */
   get nodes(): NodeId[] {
     return [...this.#nodes].sort((left, right) => left - right);
   }
@@ -118,7 +118,7 @@ class DrawnPart {
       if (t <= this.#to) this.#nodes.add(item.process.nodeId);
       this.#items.push(timed);
     } else if (item.type === 'nodeGone') {
-      if (t <= this.#to) this.#nodes.delete(item.nodeId);
+      if (t < this.#from) this.#nodes.delete(item.nodeId);
     } else if (this.#from - AROUND_MS <= t && t <= this.#to + AROUND_MS) {
       this.#kept += drawnIn(item);
       if (drawnIn(item) > 0 && !this.isTooMuch) this.#items.push(timed);

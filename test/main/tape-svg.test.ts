@@ -44,3 +44,9 @@ test('of a long tape, the members and messages of the part that is asked for are
   expect(svg).toContain('>n2<');
   expect(svg).not.toContain('>n9<');
 });
+
+test('a member that leaves in the part is drawn, one that has left before is not', async () => {
+  const left = `${TAPE}{"t":7200040,"nodeGone":{"nodeId":2}}\n{"t":7200090,"n":"1","commit":1}\n`;
+  expect(await drawn(left, { from: 7_200_000, to: 7_200_050 })).toContain('>n2<');
+  expect(await drawn(left, { from: 7_200_045, to: 7_200_050 })).not.toContain('>n2<');
+});

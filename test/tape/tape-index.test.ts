@@ -124,3 +124,23 @@ test('a node that leads one term after the other has won twice', () => {
   for (const row of ['{"tape":1,"nodes":["1"]}', says(0, 1), says(5, 1), says(10, 2)]) index.add(row);
   expect(index.outline().marks.map(({ at }) => at)).toEqual([0, 10]);
 });
+
+test('lines that stand a little out of order are judged in order of time', () => {
+  const brokenIn = (...commits: [t: number, commit: number][]) => {
+    const index = new TapeIndex();
+    for (const row of longTape(25)) index.add(row);
+    for (const [t, commit] of commits) index.add(JSON.stringify({ t, n: '2', commit }));
+    return index.judgeNodes()?.rule;
+  };
+  expect(brokenIn([25_002, 30_001], [25_001, 30_000])).toBeUndefined();
+  expect(brokenIn([25_002, 30_000], [25_001, 30_001])).toBe('commitGoesBack');
+});
+
+test('fields of another program that have the names of ours are passed over', () => {
+  const more = [
+    '{"t":1000,"operations":{"clients":3},"failover":{"ms":5}}',
+    '{"t":1001,"n":"2","life":"dead","status":{"cpu":1}}',
+  ];
+  const { nodes, failovers } = new Playback(readTape([...longTape(1), ...more].join('\n'))).viewAt(2001);
+  expect([nodes[1]?.process.state, failovers]).toEqual(['crashed', []]);
+});

@@ -1,6 +1,7 @@
 // A part of a tape is a tape: it begins with the picture of its first moment.
 import { expect, test } from 'vitest';
 import type { Role } from '../../engine/raft/types.ts';
+import { judgeTape } from '../../engine/tape/judges/judge-tape.ts';
 import type { ClusterItem } from '../../engine/tape/picture.ts';
 import { Playback } from '../../engine/tape/playback.ts';
 import { initialView } from '../../engine/tape/reduce.ts';
@@ -101,4 +102,43 @@ test('a node is what it says it is, also where the cut is between its event and 
   const part = new Playback(readTape(trimTape(text, { from: 1015, to: 1040 })));
   const roleAt = (at: number) => part.viewAt(at).nodes[0]?.status?.raft.role;
   expect([1015, 1020, 1030].map(roleAt)).toEqual(['candidate', 'follower', 'follower']);
+});
+
+/** n1 leads term 1 and has committed entry 5; then come `lines`. Saved from between the two. */
+async function savedWith(...lines: object[]): Promise<string> {
+  const writer = new TapeWriter(1000);
+  const status = sampleStatus(1, { role: 'leader' });
+  const raft = { ...status.raft, commitIndex: 5, lastIndex: 5 };
+  const processes = [1, 2].map((id) => ({ ...sampleProcess(id), dataDir: `/home/me/n${id}` }));
+  const rows = [
+    { tape: 1, nodes: ['1', '2'], startedAt: 1000 },
+    writer.frame(initialView({ clusterId: 'c', at: 1000, processes })),
+    writer.line({ type: 'status', status: { ...status, raft } }, 1000),
+    ...lines,
+  ];
+  const text = rows.map((row) => JSON.stringify(row)).join('\n');
+  return (await excerptOf(async () => ({ from: 1000, to: null, text }), { from: 1015, to: 1040 })).join('');
+}
+
+test('it is judged with what its first picture tells', async () => {
+  const ruleWith = async (last: number) =>
+    judgeTape(readTape(await savedWith({ t: 20, n: '2', role: 'leader', term: 2, last }))).findings[0]?.rule;
+  expect([await ruleWith(5), await ruleWith(4)]).toEqual([undefined, 'committedEntryLost']);
+});
+
+test.each([10, 20])('what the panel found at %i ms is a violation, though no line shows it', async (t) => {
+  const broken = { rule: 'linearizable', message: 'a read went back', from: 1001, to: 1002 };
+  const saved = await savedWith({ t, judgement: { judgement: { operations: 2, broken } } });
+  expect(judgeTape(readTape(saved))).toMatchObject({ verdict: 'violation' });
+});
+
+test('it names no folder, not even in an error', async () => {
+  const saved = await savedWith({
+    t: 20,
+    n: '1',
+    life: 'dead',
+    reason: 'sync /home/me/n1/segment-1.log: EIO',
+  });
+  expect(saved).toContain('sync segment-1.log');
+  expect(saved).not.toContain('/home');
 });

@@ -4,6 +4,7 @@ import type { CheckOptions } from '../../checker/check.ts';
 import type { Judgement } from '../picture.ts';
 import { plainItemOf, type TapeLine } from '../tape-line.ts';
 import type { NumberedLine, Tape } from '../tape-reader.ts';
+import { linesOfFrame } from '../tape-writer.ts';
 import { type ClientsJudgement, judgeClients } from './clients.ts';
 import { OneLeaderATerm, OneVoteATerm, TermGoesBack } from './elections.ts';
 import { CommitGoesBack, CommittedEntryLost, LogsMatch, StatesDiffer } from './logs.ts';
@@ -38,9 +39,15 @@ export class NodeJudges {
   #votes = new OneVoteATerm();
   #judges = this.#newJudges();
   readonly #seen = new Set<Rule>();
+  #isFirst = true;
 
   /** Takes the lines in order of time. Returns null unless this line is the first to break a rule. */
   check(numbered: NumberedLine): Finding | null {
+    const { frame, t } = numbered.line;
+    // A saved part begins with a picture, and its lines tell only what changes from there.
+    const lines = this.#isFirst && frame !== undefined ? linesOfFrame(frame, t) : null;
+    this.#isFirst = false;
+    if (lines !== null) return lines.map((line) => this.check({ ...numbered, line })).find(Boolean) ?? null;
     // Another cluster in the same folders: its terms and entries begin anew.
     if (plainItemOf(numbered.line)?.type === 'cluster') this.#beginAnew();
     const vote = this.#votes.checkMessage(numbered);
@@ -107,6 +114,7 @@ function verdictOf(
 ): TapeVerdict {
   const findings = [...judges.findings];
   if (clients.finding !== null) findings.push({ rule: 'linearizable', ...clients.finding });
+  if (findings.length === 0) findings.push(...foundByPanel(lines));
   const places = new Map(lines.map(({ number }, place) => [number, place]));
   const placeOf = ({ witnesses }: Finding) => Math.max(...witnesses.map((line) => places.get(line) ?? 0));
   findings.sort((left, right) => placeOf(left) - placeOf(right));
@@ -124,9 +132,22 @@ function verdictOf(
   };
 }
 
+/** The panel has seen more than it records: the values that its clients read, and what came before a saved part. */
+function foundByPanel(lines: readonly NumberedLine[]): Finding[] {
+  for (const { number, line } of lines) {
+    const item = plainItemOf(line);
+    const broken = (item?.type === 'judgement' ? item.judgement : line.frame?.judgement)?.broken;
+    if (broken == null) continue;
+    const message = `the panel that recorded it found ${broken.rule} broken: ${broken.message}`;
+    return [{ rule: 'violationTold', witnesses: [number], message }];
+  }
+  return [];
+}
+
 /** The fields that the judges read. The others of a long tape need not be kept in memory. */
 export function partForJudges(line: TapeLine): TapeLine {
   if (line.process !== undefined) return line;
-  const { frame: _frame, status: _status, event, nodeProcess: _process, ...rest } = line;
+  const { frame, status: _status, event, nodeProcess: _process, ...rest } = line;
+  if (frame !== undefined) return { ...rest, frame: { ...frame, samples: [], feed: [], failovers: [] } };
   return event?.type === 'messages' ? { ...rest, event } : rest;
 }

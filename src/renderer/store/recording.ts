@@ -86,7 +86,7 @@ export async function openRecording(
   const all = { ...index.outline(), ...witnessed };
   const tape = { file, header, places, outline: all };
   const verdict = sinceEpoch(header.verdict ?? violationOf(clients), header);
-  const [ofNodes, ofClients] = [index.broken, brokenIn(verdict)];
+  const [ofNodes, ofClients] = [index.judgeNodes(), brokenIn(verdict)];
   const first =
     clients !== null && ofNodes !== null && ofNodes.to <= (ofClients?.to ?? ofNodes.to) ? ofNodes : ofClients;
   return {
