@@ -5,16 +5,17 @@ export function IndexField({ label, onIndex }: { label: string; onIndex: (index:
   const [text, setText] = useState('');
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    const index = Number(text.replace(/\D/g, ''));
-    if (index === 0) return;
+    if (text.trim() === '') return;
     setText('');
-    onIndex(index);
+    onIndex(Number(text.replace(/\D/g, '')));
   };
   return (
     <form onSubmit={submit}>
       <input
         className="field"
         inputMode="numeric"
+        pattern="\s*[1-9](\d*|\d{0,2}([,. ]\d{3})+)\s*"
+        title="The index of an entry: a whole number from 1 up"
         placeholder={label}
         aria-label={label}
         value={text}

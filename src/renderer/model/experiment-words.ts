@@ -130,7 +130,7 @@ function stepWords(
       return {
         label: 'Kill the leader',
         headline: `With ${step.voters === 1 ? 'one voter' : `${step.voters} voters`} none may fail.`,
-        detail: 'Add a node, and one may.',
+        detail: step.voters === 1 ? 'Add two nodes, and one may.' : 'Add a node, and one may.',
       };
     default:
       return {

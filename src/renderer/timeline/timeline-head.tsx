@@ -97,14 +97,10 @@ function PlayButton() {
 function Speed() {
   const { tape } = usePanel();
   const speed = useTape((state) => state.speed);
-  const choose = (next: number) => {
-    if (tape.store.getState().plays) tape.play(next);
-    else tape.store.setState({ speed: next });
-  };
   const entries = SPEEDS.map((each) => ({
     ...({ kind: 'item', label: `${each} ×` } as const),
     ...(each === 1 ? { hint: 'as it happened' } : {}),
-    onSelect: () => choose(each),
+    onSelect: () => tape.store.setState({ speed: each }),
   }));
   return (
     <MenuButton label="Speed" entries={entries}>
