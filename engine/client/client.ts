@@ -283,7 +283,12 @@ class ClusterClient implements Client {
   }
 
   async bulkSet(items: Iterable<BulkItem>, options?: WriteOptions) {
-    const pairs = Array.from(items, ([key, value, expiry]) => ({ key, value, ...expiry }));
+    const pairs = Array.from(items, (item) => {
+      // A string of two letters would pass for a pair.
+      if (!Array.isArray(item)) throw refusedLocally('INVALID_ARGUMENT', 'each item is a pair: [key, value]');
+      const [key, value, expiry] = item;
+      return { key, value, ...expiry };
+    });
     const { reply, receipt } = await this.#write({ command: 'bulk_set', items: pairs }, options);
     return { count: reply.count ?? pairs.length, receipt };
   }
@@ -363,6 +368,8 @@ class ClusterClient implements Client {
         'INVALID_ARGUMENT',
         `fromRevision is ${options.fromRevision}, and must be a number`,
       );
+    if (typeof (options.prefix ?? '') !== 'string' || typeof (options.key ?? '') !== 'string')
+      throw refusedLocally('INVALID_ARGUMENT', 'the prefix or key of a watch must be a string');
     const watch = new WatchStream(this.#watchHost, options);
     this.#watches.add(watch);
     return watch;

@@ -35,6 +35,9 @@ const OPEN_SESSION_MS = 5_000;
 /** A few tries, because a leader with a full disk hands over to a node that has space. Then the caller gets the error. */
 const NO_SPACE_REFUSALS_MAX = 5;
 
+/** A node answers within five seconds, if only that it cannot (setting requestTimeoutMs). */
+const SILENCE_MS_BASE = 6_000;
+
 export interface DispatcherOptions {
   addresses: readonly string[];
   session: ClientSession;
@@ -166,6 +169,10 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
 
   isWanted(): boolean {
     return this.#waiting.size > 0;
+  }
+
+  isNeeded(link: NodeLink): boolean {
+    return [...this.#pending].some((operation) => operation.link === link && operation.target === link);
   }
 
   linkDown(link: NodeLink): void {
@@ -318,11 +325,12 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     const now = performance.now();
     this.#deadlineTimer = null;
     let next = Number.POSITIVE_INFINITY;
-    /** The longest deadline among the operations of each link. */
-    const patienceMs = new Map<NodeLink, number>();
+    const silent = new Set<NodeLink | null>();
+    const awaited = new Set<NodeLink | null>();
     for (const operation of this.#pending) {
-      const { link, deadlineMs, deadlineAt } = operation;
-      if (link !== null) patienceMs.set(link, Math.max(deadlineMs, patienceMs.get(link) ?? 0));
+      const { link, deadlineAt } = operation;
+      if ((link?.quietMs(now) ?? 0) < patienceMsOf(operation)) awaited.add(link);
+      else if (deadlineAt <= now) silent.add(link);
       if (deadlineAt <= now) this.#expired(operation);
       else next = Math.min(next, deadlineAt);
     }
@@ -330,9 +338,9 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     if (next !== Number.POSITIVE_INFINITY) {
       this.#deadlineTimer = startTimer(() => this.#expire(), next - now);
     }
-    // A connection is given up when it was silent for longer than any of its operations would wait.
-    for (const [link, limitMs] of patienceMs) {
-      if (link.quietMs(now) >= limitMs) link.abandon(`no answer for ${Math.round(link.quietMs(now))} ms`);
+    // Its silence has cost an operation, and none of the others wants to wait any longer.
+    for (const link of silent) {
+      if (!awaited.has(link)) link?.abandon(`no answer for ${Math.round(link.quietMs(now))} ms`);
     }
   }
 
@@ -408,4 +416,12 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     this.#pendingBytes -= operation.chars;
     this.#sessionQueue.settled(operation);
   }
+}
+
+/**
+ * How long a silent connection is kept for this operation, though others time out on it. It may be dead, or only slow: so
+ * each attempt is given twice the time.
+ */
+function patienceMsOf({ deadlineMs, attempts }: Operation): number {
+  return Math.min(deadlineMs, SILENCE_MS_BASE * 2 ** (attempts - 1));
 }

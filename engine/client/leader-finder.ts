@@ -28,6 +28,8 @@ export interface LeaderFinderListener {
   denied(message: string): void;
   /** True while requests wait for a node. Otherwise the search stops. */
   isWanted(): boolean;
+  /** True while requests wait on this link that no other node may answer. Their deadlines decide how long it is kept. */
+  isNeeded(link: NodeLink): boolean;
 }
 
 export class LeaderFinder implements NodeLinkListener {
@@ -196,7 +198,8 @@ export class LeaderFinder implements NodeLinkListener {
 
   #approach(link: NodeLink): void {
     if (link.state === 'open') {
-      if (link !== this.#leader && link.quietMs(performance.now()) > PROBE_QUIET_MS_MAX) {
+      const isSilent = link !== this.#leader && link.quietMs(performance.now()) > PROBE_QUIET_MS_MAX;
+      if (isSilent && !this.#listener.isNeeded(link)) {
         // When a machine fails, its connections stay open on this side.
         link.abandon(`no answer for ${PROBE_QUIET_MS_MAX} ms`);
       } else this.#probe(link);

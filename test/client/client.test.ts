@@ -35,6 +35,12 @@ function clientOf(nodes: readonly ScriptedNode[], options: Partial<ClientOptions
   return client;
 }
 
+/** For the client's clock; its timers do not notice. */
+function passTime(ms: number): void {
+  const now = performance.now.bind(performance);
+  vi.spyOn(performance, 'now').mockImplementation(() => now() + ms);
+}
+
 async function failure(promise: Promise<unknown>): Promise<ClientError> {
   const error = await promise.then(
     () => new Error('it succeeded'),
@@ -392,6 +398,30 @@ describe('when the reply is lost', () => {
     expect(await failure(client.get('k', { deadlineMs: 30 }))).toMatchObject({ code: 'TIMEOUT' });
     waiting[0]?.reply({ status: 'ok', success: true, index: 6, term: 1 });
     expect((await written).receipt.attempts).toBe(1);
+  });
+
+  test('but not for ever: a connection that stays silent is replaced, however long one call would wait', async () => {
+    const slow = await node(leads(1, () => (slow.requests.length > 2 ? { status: 'ok' } : undefined)));
+    const client = clientOf([slow], { suspectAfterMs: 60_000 });
+    const written = client.set('k', 'v', { deadlineMs: 3_600_000 });
+    await eventually('the write has arrived', () => slow.requests.length === 1);
+    passTime(7000);
+    await failure(client.get('k', { deadlineMs: 30 }));
+    expect((await written).receipt.attempts).toBe(2);
+  });
+
+  test('a client that stays with a follower waits for it as long as its deadline says', async () => {
+    const waiting: ScriptedConnection[] = [];
+    const follower = await node((request, connection) => {
+      if (request.command === 'status' && waiting.length === 0) return followerStatus(2);
+      return void waiting.push(connection);
+    });
+    const read = clientOf([follower], { stay: true, deadlineMs: 60_000 }).get('k');
+    await eventually('the read has arrived', () => waiting.length > 0);
+    passTime(3000);
+    await eventually('the client asks how the node is', () => waiting.length > 1);
+    waiting[0]?.reply({ status: 'ok', value: 'v', revision: 1 });
+    expect(await read).toMatchObject({ value: 'v' });
   });
 
   test.each(['{"success":[{"command":"set","key":"a","value":"two\nlines"}]}', '[]'])(
