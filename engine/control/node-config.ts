@@ -62,6 +62,11 @@ export const nodeConfigSchema = z
      */
     peers: z.array(memberSchema).min(1).max(15),
     /**
+     * Client ports of further nodes, `host:port`, that are asked who the members are when an unknown node connects. For a
+     * node that was away while all whom it knows were replaced. [M10]
+     */
+    seeds: z.array(memberSchema.shape.client).max(15).default([]),
+    /**
      * This node joins a running cluster: with an empty folder it has no vote, and waits until `member_add` on the leader
      * takes it in. May stay set afterwards, because the log then says who the members are. [M9]
      */

@@ -2,7 +2,7 @@
 // answered when it is committed. The core allows one change at a time, so at most one client waits for its reply.
 
 import type { MemberStatus } from '../control/node-status.ts';
-import type { ChangeResult } from '../raft/membership.ts';
+import { type ChangeResult, refusalOfAddresses } from '../raft/membership.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { MemberAddress, NodeId, RaftEvent } from '../raft/types.ts';
 import { type MemberRequest, memberChangedReply, memberListReply, memberRefusedReply } from './members.ts';
@@ -18,6 +18,8 @@ export interface MemberDirectory {
 export interface MemberRequestsOptions {
   raft: Raft;
   addresses: MemberDirectory;
+  /** Whether this node's link to the member stands, at the address that is in use now. */
+  isConnected(id: NodeId): boolean;
   requestTimeoutMs: number;
   wake(): void;
 }
@@ -65,13 +67,22 @@ export class MemberRequests {
    * A new address is in force at once. Were it wrong, and the member needed for a majority, no change could correct it. The core
    * cannot judge this: it does not know which addresses are in use. [M8] [M10]
    */
-  #refusalToMove({ id, peer }: MemberAddress): ChangeResult | null {
-    const { raft, addresses } = this.#options;
+  #refusalToMove(member: MemberAddress): ChangeResult | null {
+    const { raft, addresses, isConnected } = this.#options;
+    const { id, peer } = member;
+    const taken = refusalOfAddresses(
+      addresses.list().filter((other) => other.id !== id),
+      member,
+    );
+    if (taken !== null) return taken;
     const { configuration, progress } = raft.status();
     const { voters } = configuration;
-    const inUse = addresses.list().find((member) => member.id === id)?.peer;
+    const inUse = addresses.list().find((each) => each.id === id)?.peer;
     if (peer === inUse || voters.length === 1 || !voters.includes(id)) return null;
-    const up = [raft.id, ...progress.flatMap((each) => (each.recentActive ? each.id : []))];
+    const up = [
+      raft.id,
+      ...progress.flatMap((each) => (each.recentActive && isConnected(each.id) ? each.id : [])),
+    ];
     if (voters.filter((voter) => voter !== id && up.includes(voter)).length * 2 > voters.length) return null;
     const reason = `no majority is up without n${id}, which is at ${inUse}: start the nodes with ${peer} for it in --peers, then ask again`;
     return { accepted: false, why: 'wouldLoseMajority', reason, rule: 'M8' };

@@ -23,6 +23,8 @@ export interface NodeSettings {
   join?: true;
   /** The first members of a new cluster, or nodes that a joining one can ask. Addresses as `host:port`. */
   peers: readonly { id: NodeId; peer: string; client: string }[];
+  /** Client ports of the other present nodes, which `peers` may lack. */
+  seeds?: readonly string[];
   /** All others are in control/node-config.ts. */
   [setting: string]: unknown;
 }

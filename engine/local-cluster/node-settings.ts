@@ -27,6 +27,7 @@ export function settingsOf(folder: ClusterFolder, nodeId: NodeId): NodeSettings 
       peer: `${HOST}:${peer}`,
       client: `${HOST}:${client}`,
     })),
+    seeds: folder.nodes.flatMap((node) => (node.present && node !== own ? `${HOST}:${node.client}` : [])),
   };
 }
 

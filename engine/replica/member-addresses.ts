@@ -97,10 +97,10 @@ export class MemberAddresses {
 
   /** Client addresses of the nodes that can be asked who the members are. */
   seeds(): string[] {
-    const { peers, nodeId } = this.#config;
+    const { peers, seeds, nodeId } = this.#config;
     const ids = new Set([...peers.map((member) => member.id), ...members(this.#configuration())]);
     ids.delete(nodeId);
-    return [...ids].flatMap((id) => this.clientAddressOf(id) ?? []);
+    return [...new Set([...seeds, ...[...ids].flatMap((id) => this.clientAddressOf(id) ?? [])])];
   }
 
   /** The members or their addresses have changed: connects to the new ones, and soon closes the links to removed ones. */

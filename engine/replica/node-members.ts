@@ -30,7 +30,15 @@ export class NodeMembers {
     this.#clock = clock;
     const { requestTimeoutMs } = config;
     this.addresses = new MemberAddresses(config, () => raft.configuration);
-    this.requests = new MemberRequests({ raft, addresses: this.addresses, requestTimeoutMs, wake });
+    const isConnected = (id: NodeId) =>
+      this.#transport?.status().some(({ peer, connected }) => peer === id && connected) ?? false;
+    this.requests = new MemberRequests({
+      raft,
+      addresses: this.addresses,
+      isConnected,
+      requestTimeoutMs,
+      wake,
+    });
     this.#lookup = new MemberLookup({
       clock,
       dial,

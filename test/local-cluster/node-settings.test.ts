@@ -45,7 +45,10 @@ it('[E14] without a change of members it asks all founders, and no node that is 
   expect(peersOf(1)).toEqual([1, 2, 3]);
 });
 
-it('a founder that has missed every change of members begins with the founders', () => {
+it('a founder that has missed every change of members begins with the founders, and can ask the newcomers', () => {
   changeMembers([4]);
   expect(peersOf(1)).toEqual([1, 2, 3]);
+  expect(settingsOf(folder, 1).seeds).toContain(
+    settingsOf(folder, 4).peers.find(({ id }) => id === 4)?.client,
+  );
 });

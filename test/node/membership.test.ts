@@ -92,6 +92,27 @@ const addOf = ({ id, client, peer }: Address) => ({
 });
 
 describe('a cluster', () => {
+  test('[M10] is found again by a founder that was away while the others were replaced', async () => {
+    const { start, stop, ask } = await world();
+    const [one, two, three, four] = [
+      await addressOf(1),
+      await addressOf(2),
+      await addressOf(3),
+      await addressOf(4),
+    ];
+    const peers = [one, two, three];
+    for (const own of peers) await start(own, { peers });
+    await ask({ command: 'set', key: 'a', value: '1' });
+    await stop(3);
+    await start(four, { peers: [...peers, four], join: true });
+    await ask(addOf(four));
+    await expect.poll(() => ask({ command: 'member_promote', node_id: 4 })).toMatchObject({ status: 'ok' });
+    await expect.poll(() => ask({ command: 'member_remove', node_id: 1 })).toMatchObject({ status: 'ok' });
+    for (const id of [1, 2]) await stop(id);
+    await start(three, { peers, seeds: [four.client], wasMember: true });
+    expect(await ask({ command: 'set', key: 'a', value: '2' })).toMatchObject({ status: 'ok' });
+  });
+
   test('[M8] [M10] does not move a member on which its majority depends: a wrong port could not be taken back', async () => {
     const { start, ask } = await world();
     const [one, two] = [await addressOf(1), await addressOf(2)];
@@ -99,6 +120,7 @@ describe('a cluster', () => {
     const update = (to: Address) => ask({ ...addOf(to), command: 'member_update' });
     const refusal = { code: 'REFUSED', message: expect.stringContaining('--peers') };
     expect(await update(await addressOf(2))).toMatchObject(refusal);
+    expect(await update({ ...two, client: one.client })).toMatchObject({ code: 'REFUSED' });
     expect(await update({ ...two, client: 'elsewhere:1' })).toMatchObject({ status: 'ok' });
   });
 
