@@ -222,6 +222,7 @@ export class Replica {
               onRequests: this.#json.take,
             }),
       onClosed: (connection) => this.#resp.disconnected(connection),
+      queuedBytes: () => this.#queue.queuedBytes,
     });
   }
 

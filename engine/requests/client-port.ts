@@ -19,6 +19,8 @@ export interface ClientPortOptions {
   serveHttp(stream: ByteStream): void;
   /** Replies to this connection are ignored from now on. */
   onClosed(connection: ClientConnection): void;
+  /** See InputGateOptions. */
+  queuedBytes?: () => number;
 }
 
 /** Counted since the port was opened. */
@@ -58,10 +60,14 @@ export class ClientPort implements ConnectionHost {
   #memoryCutTotal = 0;
 
   constructor(options: ClientPortOptions) {
-    const { clock } = options;
+    const { clock, queuedBytes } = options;
     this.limits = { ...CLIENT_LIMITS_DEFAULT, ...options.limits };
     this.clock = clock;
-    this.gate = new InputGate({ bytesMax: this.limits.requestBytesTotalMax, later: clock.nextTurn });
+    this.gate = new InputGate({
+      bytesMax: this.limits.requestBytesTotalMax,
+      queuedBytes,
+      later: clock.nextTurn,
+    });
     this.readingTime = new ReadingTime(clock.nextTurn);
     this.#options = options;
     this.#stopWatch = clock.every(WATCH_INTERVAL_MS, () => {

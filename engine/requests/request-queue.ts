@@ -84,6 +84,11 @@ export class RequestQueue {
     this.reads = new ReadServer(options);
   }
 
+  /** Of the writes that are not committed yet. */
+  get queuedBytes(): number {
+    return this.#pending.reduce((sum, { bytes }) => sum + bytes, this.#options.raft.uncommittedBytes);
+  }
+
   /** Takes an encoded write, whose reply goes into the slot. */
   write<Client extends Requester, Context>(
     client: Client,

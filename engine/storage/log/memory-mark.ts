@@ -6,9 +6,9 @@ import { findMissingSegment } from './newest-segments.ts';
 import { sequenceOfSegmentName } from './segment-format.ts';
 
 const MARK_NAME = 'memory-lost';
-/** Segments, snapshots, damaged ones that were renamed, the node's note, which is written once there is a log, and the mark. */
+/** Segments, snapshots, damaged ones that were renamed, the node's notes, which are written once there is a log, and the mark. */
 export const FILES_OF_A_NODE =
-  /^(segment-\d+\.log|snapshot-[\d-]+\.snap)(\.bad)?$|^node\.json$|^memory-lost$/;
+  /^(segment-\d+\.log|snapshot-[\d-]+\.snap)(\.bad)?$|^node\.json$|^newest-segments$|^memory-lost$/;
 
 const MARKED = 'it has not caught up since then';
 

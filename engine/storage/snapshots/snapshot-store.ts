@@ -206,7 +206,7 @@ export class SnapshotStore {
         if (this.#snapshots.includes(snapshot)) return snapshot;
       } catch (error) {
         if (!this.#snapshots.includes(snapshot)) continue;
-        if (error instanceof SnapshotCorruptError) await this.reject(snapshot, error.message);
+        if (isDamage(error)) await this.reject(snapshot, error.message);
         else if (error instanceof FileSystemError && error.code === 'ENOENT') this.#forget(snapshot.name);
         else throw error;
         onDamaged(error);
@@ -266,4 +266,9 @@ export class SnapshotStore {
   #say(kind: RecoveryVerdict['kind'], file: string, message: string): void {
     this.verdicts.push({ kind, file, offsetBytes: 0, lostBytes: 0, message });
   }
+}
+
+/** Wrong bytes, or a sector that cannot be read. */
+function isDamage(error: unknown): error is Error {
+  return error instanceof SnapshotCorruptError || (error instanceof FileSystemError && error.code === 'EIO');
 }
