@@ -2,6 +2,7 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { ClusterItem, ClusterView } from '../../engine/tape/picture.ts';
 import { Playback } from '../../engine/tape/playback.ts';
@@ -176,7 +177,7 @@ it('without a disk it says so once, and keeps the last minutes in memory', async
 it('a write that fails costs nothing that is on disk, and is tried again', async () => {
   pass(2);
   await ring.close();
-  const [path, at] = [join(folder, '000003.tape.jsonl'), now];
+  const [path, at] = [join(folder, '000003.tape.jsonl.gz'), now];
   await rm(path);
   await mkdir(path);
   fill(2);
@@ -190,6 +191,6 @@ it('a write that fails costs nothing that is on disk, and is tried again', async
   await rm(path, { recursive: true });
   fill(1);
   await ring.close();
-  expect((await ring.chunk(at)).text).toBe(await readFile(path, 'utf8'));
+  expect((await ring.chunk(at)).text).toBe(String(gunzipSync(await readFile(path))));
   expect(troubles).toHaveLength(1);
 });

@@ -2,6 +2,8 @@
 // Each file of it begins with the whole picture, so that any moment is found by reading one of them.
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { gunzip, gzip } from 'node:zlib';
 import { type Outline, OutlineBuilder } from '../../../engine/tape/outline.ts';
 import type { ClusterBatch, ClusterView } from '../../../engine/tape/picture.ts';
 import { TAPE_VERSION, type TapeHeader, type TapeLine } from '../../../engine/tape/tape-line.ts';
@@ -37,7 +39,7 @@ interface TapeFile {
   from: number;
   /** Where the next one begins; null while it is being written. */
   to: number | null;
-  /** Bytes, or nearly: characters. */
+  /** Bytes on disk, compressed. While it has its `text`, the characters of that. */
   size: number;
   /** Of the picture with which it begins. */
   pictureSize: number;
@@ -113,7 +115,11 @@ export class TapeRing {
   /** A tape that begins with the whole picture and holds `at`, or the next one where that is forgotten. */
   async chunk(at: number): Promise<TapeChunk> {
     const { from, to, path, text } = this.#all.find((file) => file.to === null || at < file.to) as TapeFile;
-    return { from, to, text: text === null ? await readFile(path, 'utf8') : `${text.join('\n')}\n` };
+    return {
+      from,
+      to,
+      text: text === null ? String(await promisify(gunzip)(await readFile(path))) : `${text.join('\n')}\n`,
+    };
   }
 
   /** To be called after a reset. Deletes everything that was recorded. */
@@ -140,7 +146,7 @@ export class TapeRing {
 
   #begin(view: ClusterView): void {
     this.#number += 1;
-    const name = `${String(this.#number).padStart(6, '0')}.tape.jsonl`;
+    const name = `${String(this.#number).padStart(6, '0')}.tape.jsonl.gz`;
     const from = this.#options.now();
     const before = this.#files.at(-1);
     if (before !== undefined) before.to = from;
@@ -167,8 +173,9 @@ export class TapeRing {
   #store(file: TapeFile): void {
     this.#later(async () => {
       if (file.text === null) return;
-      await writeFile(file.path, `${file.text.join('\n')}\n`, { mode: 0o600 });
-      if (file !== this.#files.at(-1)) file.text = null;
+      const packed = await promisify(gzip)(`${file.text.join('\n')}\n`, { level: 1 });
+      await writeFile(file.path, packed, { mode: 0o600 });
+      if (file !== this.#files.at(-1)) Object.assign(file, { text: null, size: packed.length });
       this.#hasTrouble &&= this.#files.slice(0, -1).some(({ text }) => text !== null);
     });
   }
@@ -209,7 +216,7 @@ export class TapeRing {
     const { folder } = this.#options;
     try {
       await mkdir(folder, { recursive: true, mode: 0o700 });
-      const old = (await readdir(folder)).filter((name) => name.endsWith('.tape.jsonl'));
+      const old = (await readdir(folder)).filter((name) => name.includes('.tape.jsonl'));
       await Promise.all(old.map((name) => rm(join(folder, name), { force: true })));
     } catch (error) {
       this.#trouble(error);
