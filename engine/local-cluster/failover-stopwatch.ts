@@ -11,7 +11,7 @@ import type { NodeEvent } from '../control/node-status.ts';
 import type { ProcessView } from '../control/process-view.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { FailoverGap } from '../tape/picture.ts';
-import { WaitingWrites } from './waiting-writes.ts';
+import { type Undone, WaitingWrites } from './waiting-writes.ts';
 
 /** A client counts as writing when it was acknowledged this shortly before the loss. */
 const RECENT_MS_MAX = 250;
@@ -95,9 +95,9 @@ export class FailoverStopwatch {
     this.#waiting.acknowledged(ack);
   }
 
-  /** A client's write, sent at that time, has an unknown outcome. */
-  unanswered(startedAt: number): void {
-    this.#waiting.unanswered({ startedAt, at: this.#options.now() });
+  /** A client's write, sent at that time, has an unknown outcome; or its request has failed. */
+  unanswered(startedAt: number, outcome: Undone = 'unknown'): void {
+    this.#waiting.unanswered({ startedAt, at: this.#options.now() }, outcome);
   }
 
   #take(ack: Acknowledgement): void {

@@ -2,11 +2,13 @@
 // then it is known how many there were, and for how long they had waited.
 import type { FailoverGap } from '../tape/picture.ts';
 
-/** Writes that were waiting are answered within this time after the end of the gap. */
+/** Most writes that were waiting are answered within this time after the end of the gap. Later ones are told afterwards. */
 const COUNTED_MS = 300;
 /** A write that takes less has not waited for a leader. */
 const WAITED_MS_MIN = 20;
 const RECENT_MAX = 1000;
+
+export type Undone = 'unknown' | 'failed';
 
 interface Ended {
   at: number;
@@ -23,9 +25,9 @@ export class WaitingWrites {
   readonly #report: (gap: FailoverGap) => void;
   #ended: Ended | null = null;
   /** Since the gap began. */
-  #unknown = 0;
-  /** When the last unknown outcomes came: a client may hear of a leader's end before the panel does. */
-  #unknownAt: number[] = [];
+  #undone = { unknown: 0, failed: 0 };
+  /** When the last of them came: a client may hear of a leader's end before the panel does. */
+  #recent: { at: number; outcome: Undone }[] = [];
   /** Set while there is something to tell. */
   #timer: NodeJS.Timeout | undefined;
 
@@ -37,7 +39,8 @@ export class WaitingWrites {
   gapBegins(since: number): void {
     this.#tell();
     this.#ended = null;
-    this.#unknown = this.#unknownAt.filter((at) => at >= since).length;
+    this.#undone = { unknown: 0, failed: 0 };
+    for (const { at, outcome } of this.#recent) if (at >= since) this.#undone[outcome] += 1;
   }
 
   gapEnds(at: number, lastWriteAt: number): void {
@@ -55,13 +58,14 @@ export class WaitingWrites {
     if (ended === null || startedAt >= ended.at || at - startedAt < WAITED_MS_MIN) return;
     ended.done += 1;
     ended.waitingSince = Math.min(ended.waitingSince, startedAt);
+    this.#tellSoon();
   }
 
-  /** A write has an unknown outcome. One that was sent to a paused leader learns that long after the gap. */
-  unanswered({ startedAt, at }: { startedAt: number; at: number }): void {
-    this.#unknownAt = [...this.#unknownAt.slice(-RECENT_MAX), at];
+  /** A write has an unknown outcome, or a request has failed. One that was sent to a paused leader learns that long after the gap. */
+  unanswered({ startedAt, at }: { startedAt: number; at: number }, outcome: Undone): void {
+    this.#recent = [...this.#recent.slice(-RECENT_MAX), { at, outcome }];
     if (this.#ended !== null && startedAt >= this.#ended.at) return;
-    this.#unknown += 1;
+    this.#undone[outcome] += 1;
     if (this.#ended !== null) this.#tellSoon();
   }
 
@@ -79,9 +83,10 @@ export class WaitingWrites {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     const ended = this.#ended;
-    if (ended === null || ended.gap === null || ended.done + this.#unknown === 0) return;
+    const { unknown, failed } = this.#undone;
+    if (ended === null || ended.gap === null || ended.done + unknown + failed === 0) return;
     const { gap, at, lastWriteAt, waitingSince, done } = ended;
-    const writes = { done, unknown: this.#unknown };
+    const writes = { done, unknown, ...(failed > 0 && { failed }) };
     // A write may have been waiting before the loss of the leader was known.
     const from = Math.max(lastWriteAt, waitingSince);
     if (gap.measuredFrom === 'acknowledgement' || from >= gap.lastAcknowledgedAt) {

@@ -41,9 +41,9 @@ export interface FailoverGap {
   toTerm: number | null;
   /**
    * Writes of the panel's clients that waited: how many were acknowledged after the gap, and how many have an unknown outcome.
-   * Absent while they are counted, and when there were none.
+   * `failed`: their requests, reads too, that were refused or given up. Absent while they are counted, and when there were none.
    */
-  writes?: { done: number; unknown: number };
+  writes?: { done: number; unknown: number; failed?: number };
 }
 
 /** One point of the live charts: counters of one interval over the whole cluster. */

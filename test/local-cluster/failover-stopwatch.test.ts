@@ -136,6 +136,12 @@ describe('while clients write', () => {
       for (const startedAt of [0, Number.MAX_SAFE_INTEGER]) stopwatch.unanswered(startedAt);
       vi.advanceTimersByTime(1000);
       expect(gaps.at(-1)).toMatchObject({ id: 1, gapMs: 1999, writes: { done: 2, unknown: 2 } });
+      acknowledge(2, 4, waitingSince + 8);
+      vi.advanceTimersByTime(1000);
+      expect(gaps.at(-1)?.writes).toEqual({ done: 3, unknown: 2 });
+      stopwatch.unanswered(0, 'failed');
+      vi.advanceTimersByTime(1000);
+      expect(gaps.at(-1)?.writes).toEqual({ done: 3, unknown: 2, failed: 1 });
     });
   });
 

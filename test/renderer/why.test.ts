@@ -673,3 +673,11 @@ test('the time that a candidate waits for its disk is not laid to its voter', ()
 test('a refusal after the winner had begun its term is not why the rival lost', () => {
   expect(election('refused-afterwards').answer).toMatch(/^Both asked at once, and n2 let n1 go first/);
 });
+
+test('full disks that kept an election from beginning are named on its card, and it on theirs', () => {
+  const cards = answers('disks-full');
+  const steps = cards.findLast(({ episode }) => episode.kind === 'election')?.steps ?? [];
+  expect(steps.filter(({ text }) => text.includes('whose disk is full does not ask'))).toHaveLength(2);
+  const faults = cards.filter(({ episode }) => episode.kind === 'fault');
+  expect(faults.map(({ answer }) => answer?.includes('n1 leads term 2'))).toEqual([true, true]);
+});

@@ -128,6 +128,9 @@ function eventLine({ type, key, value, revision, expiresAt, expired }: WatchEven
   }
   const text = shownValue(value);
   const shown = text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text;
-  const end = expiresAt === null ? '' : `  until ${new Date(expiresAt).toISOString().slice(11, 19)} UTC`;
+  const end =
+    expiresAt === null
+      ? ''
+      : `  until ${new Date(expiresAt).toISOString().replace('T', ' ').slice(0, -5)} UTC`;
   return { tone: 'table', text: `${at}  put     ${shownKey(key)}  ${shown}${end}` };
 }

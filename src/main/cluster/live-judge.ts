@@ -31,7 +31,8 @@ export class LiveJudge {
     observedClient(client, {
       answered: (operation) => this.#answered(operation),
       ended: (operation) => {
-        if (operation.outcome === 'unknown') this.#stopwatch.unanswered(operation.from);
+        if (operation.outcome === 'unknown' || operation.outcome === 'failed')
+          this.#stopwatch.unanswered(operation.from, operation.outcome);
         this.#operations.add(operation);
         this.#tellSoon();
       },

@@ -11,6 +11,8 @@ import { usePanel, useTape } from '../store/panel-context.tsx';
 const RECENT_MAX = 3000;
 /** Nodes report a message up to so much later. And while the range moves by less, nothing is read again. */
 const STEP_MS = 1000;
+/** An operation is told when it ends, at its deadline at the latest. */
+const OPERATION_MS_MAX = 6000;
 
 export interface Told {
   messages: readonly TapeMessage[];
@@ -23,7 +25,7 @@ export function useMessages(edges: Edges): Told {
   // The other end of a slow message lies outside.
   const delayMs = delayMsMax(troubles, edges.from, edges.to);
   const from = (Math.floor((edges.from - delayMs) / STEP_MS) - 1) * STEP_MS;
-  const to = (Math.ceil((edges.to + delayMs) / STEP_MS) + 1) * STEP_MS;
+  const to = (Math.ceil((edges.to + Math.max(delayMs, OPERATION_MS_MAX)) / STEP_MS) + 1) * STEP_MS;
   const read = useReadItems(from, to);
   const recent = useRecentItems(from, to);
   return useMemo(() => {

@@ -29,7 +29,7 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
   return [gap, ...waited, ...(isIts ? lossWords(experiment) : [])].join(' ');
 }
 
-function waitedWords({ done, unknown }: NonNullable<FailoverGap['writes']>): readonly string[] {
+function waitedWords({ done, unknown, failed = 0 }: NonNullable<FailoverGap['writes']>): readonly string[] {
   return [
     ...(done === 0
       ? []
@@ -39,6 +39,7 @@ function waitedWords({ done, unknown }: NonNullable<FailoverGap['writes']>): rea
       : [
           `${many(unknown, 'write')} got no answer in time: nobody told whether ${unknown === 1 ? 'it is' : 'they are'} done.`,
         ]),
+    ...(failed === 0 ? [] : [`${many(failed, 'request')} failed, and changed nothing.`]),
   ];
 }
 

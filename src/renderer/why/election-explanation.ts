@@ -90,8 +90,7 @@ function troubleSteps(
     const since =
       (other.kind === 'outage' ? other.items.find(({ source }) => source === 'process')?.at : null) ??
       other.from;
-    const isOnDisk = other.faults.some(({ nodeId, disk }) => disk.length > 0 && candidates.includes(nodeId));
-    const text = `Meanwhile, ${headlineOf(other).text}.${isOnDisk ? ' What a node asks or answers may wait for its disk before it leaves.' : ''}`;
+    const text = `Meanwhile, ${headlineOf(other).text}.${diskWords(other, candidates)}`;
     return {
       at: Math.max(firstAt, since),
       nodeId: null,
@@ -385,4 +384,15 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
       : `Had ${name} voted for ${rivals}`,
     text: `${rivals} lacked ${moreWords(own, other)}. ${loss}`,
   };
+}
+
+/** What a fault on the disk of a candidate means for its election. */
+function diskWords({ faults, items }: Episode, candidates: ElectionFacts['candidates']): string {
+  if (!faults.some(({ nodeId, disk }) => disk.length > 0 && candidates.includes(nodeId))) return '';
+  const isFull = items.some(
+    (item) => item.source === 'node' && item.event.type === 'alarmRaised' && item.event.alarm === 'noSpace',
+  );
+  return isFull
+    ? ' A node whose disk is full does not ask for votes.'
+    : ' What a node asks or answers may wait for its disk before it leaves.';
 }
