@@ -113,6 +113,7 @@ export function refusalsOf(requestTimeoutMs: number): Refusals {
       code: 'NO_SPACE',
       message: 'this node has room for hardly any further keys and values; delete some',
     },
+    queueFull: definite('too many writes wait for the disks already; nothing was done'),
     notBegun: definite(`the write could not begin ${after}; nothing was done`),
     writeLost: unknown('leadership was lost before the write was committed'),
     writeLate: unknown(`no majority had the write on disk ${after}`),

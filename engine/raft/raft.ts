@@ -277,11 +277,6 @@ export class Raft {
     return this.#core.id;
   }
 
-  /** Of the entries that this node has taken as a leader, and not yet committed. */
-  get uncommittedBytes(): number {
-    return this.#core.uncommittedBytes;
-  }
-
   get leaderId(): NodeId {
     return this.#core.leaderId;
   }

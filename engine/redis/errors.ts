@@ -37,6 +37,7 @@ export function failureReplies(requestTimeoutMs: number): RespFailures {
     notLeader: '-CLUSTERDOWN no leader is known; nothing was done\r\n',
     noSpace: DISK_FULL,
     keyspaceFull: '-OOM this node has room for hardly any further keys and values; delete some\r\n',
+    queueFull: '-TRYAGAIN too many writes wait for the disks already; nothing was done\r\n',
     notBegun: `-TRYAGAIN the write could not begin ${after}; nothing was done\r\n`,
     writeLost: '-TIMEOUT leadership was lost before the write was committed; it may have happened\r\n',
     writeLate: `-TIMEOUT no majority had the write on disk ${after}; it may have happened\r\n`,

@@ -222,7 +222,6 @@ export class Replica {
               onRequests: this.#json.take,
             }),
       onClosed: (connection) => this.#resp.disconnected(connection),
-      queuedBytes: () => this.#queue.queuedBytes,
     });
   }
 

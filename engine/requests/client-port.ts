@@ -19,8 +19,6 @@ export interface ClientPortOptions {
   serveHttp(stream: ByteStream): void;
   /** Replies to this connection are ignored from now on. */
   onClosed(connection: ClientConnection): void;
-  /** See InputGateOptions. */
-  queuedBytes?: () => number;
 }
 
 /** Counted since the port was opened. */
@@ -60,14 +58,10 @@ export class ClientPort implements ConnectionHost {
   #memoryCutTotal = 0;
 
   constructor(options: ClientPortOptions) {
-    const { clock, queuedBytes } = options;
+    const { clock } = options;
     this.limits = { ...CLIENT_LIMITS_DEFAULT, ...options.limits };
     this.clock = clock;
-    this.gate = new InputGate({
-      bytesMax: this.limits.requestBytesTotalMax,
-      queuedBytes,
-      later: clock.nextTurn,
-    });
+    this.gate = new InputGate({ bytesMax: this.limits.requestBytesTotalMax, later: clock.nextTurn });
     this.readingTime = new ReadingTime(clock.nextTurn);
     this.#options = options;
     this.#stopWatch = clock.every(WATCH_INTERVAL_MS, () => {

@@ -11,8 +11,6 @@ export interface GatedConnection {
 export interface InputGateOptions {
   /** While whole requests of this size have no reply, all connections together, no further ones are read. */
   bytesMax: number;
-  /** Size of the writes that wait to be committed. They stay when their client has gone, and count for no connection then. */
-  queuedBytes?: (() => number) | undefined;
   /** Runs a function in the next turn of the event loop. */
   later: (run: () => void) => void;
 }
@@ -25,9 +23,6 @@ const LONG_REQUESTS_MAX = 4;
 const PROGRESS_BYTES_MIN = 256 * 1024;
 /** So many waiting connections may go on in one turn, since nobody knows how much each will bring. */
 const RESUMED_AT_ONCE_MAX = 32;
-
-/** Well above `bytesMax`, so that it matters only when clients do not wait for their replies. */
-const QUEUED_BYTES_MAX = 32 * 1024 * 1024;
 
 export class InputGate {
   readonly #options: InputGateOptions;
@@ -98,8 +93,7 @@ export class InputGate {
   }
 
   get #hasRoom(): boolean {
-    const { bytesMax, queuedBytes } = this.#options;
-    return this.#requestBytes < bytesMax && (queuedBytes?.() ?? 0) < Math.max(bytesMax, QUEUED_BYTES_MAX);
+    return this.#requestBytes < this.#options.bytesMax;
   }
 
   #resumeSoon(): void {

@@ -52,6 +52,11 @@ export interface RequestQueueOptions {
 
 /** A batch of this size gets no further writes, because it travels in one message. */
 const BATCH_BYTES_WANTED = 1024 * 1024;
+/**
+ * Of writes that are not proposed yet. Clients that wait for their replies are held back in their sockets long before; but
+ * the writes of one that has reset its connection stay here, and count for no connection any more. [L7]
+ */
+const PENDING_BYTES_MAX = 128 * 1024 * 1024;
 /** The slowest link between nodes that is waited for. */
 const BYTES_PER_MS_MIN = 1000;
 
@@ -84,11 +89,6 @@ export class RequestQueue {
     this.reads = new ReadServer(options);
   }
 
-  /** Of the writes that are not committed yet. */
-  get queuedBytes(): number {
-    return this.#pending.reduce((sum, { bytes }) => sum + bytes, this.#options.raft.uncommittedBytes);
-  }
-
   /** Takes an encoded write, whose reply goes into the slot. */
   write<Client extends Requester, Context>(
     client: Client,
@@ -103,6 +103,10 @@ export class RequestQueue {
     }
     let batch = this.#pending[this.#pending.length - 1];
     if (batch === undefined || batch.bytes >= BATCH_BYTES_WANTED) {
+      if (this.#pending.reduce((sum, { bytes }) => sum + bytes, 0) >= PENDING_BYTES_MAX) {
+        client.fail(slot, 'queueFull', context);
+        return;
+      }
       batch = newWrites(this.#options.now());
       this.#pending.push(batch);
       this.#options.wake();

@@ -7,6 +7,7 @@ export type RequestFailure =
   | 'notLeader'
   | 'noSpace'
   | 'keyspaceFull'
+  | 'queueFull'
   | 'notBegun'
   | 'writeLost'
   | 'writeLate'

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { parseNodeConfig } from '../../engine/control/node-config.ts';
 import { PROCESS_CLOCK } from '../../engine/node/process-clock.ts';
 import { PROCESS_FACTS } from '../../engine/node/process-facts.ts';
-import type { Message } from '../../engine/raft/types.ts';
+import { EntryKind, type Message } from '../../engine/raft/types.ts';
 import { bulks } from '../../engine/redis/reply.ts';
 import { RespServer } from '../../engine/redis/server.ts';
 import type { ClientConnection } from '../../engine/requests/client-connection.ts';
@@ -264,4 +264,13 @@ test.each([
   const { send, unanswered } = openLeader().client();
   send(...Array.from({ length: 50 }, () => [['MULTI'], other, ['LCS', 'k', 'k'], ['EXEC']]).flat());
   expect(unanswered()).toBeLessThanOrEqual(2);
+});
+
+test('[L7] writes that no connection holds back any more are refused from 128 MiB on', () => {
+  const { queue } = openLeader();
+  const failures: string[] = [];
+  const gone = { writesWaiting: 0, readsWaiting: 0, fail: (_: number, why: string) => failures.push(why) };
+  const entry = { index: 0, term: 0, kind: EntryKind.command, data: new Uint8Array(16 * 1024 * 1024) };
+  for (let slot = 0; slot < 10; slot++) queue.write(gone as never, slot, entry, unused, null);
+  expect([gone.writesWaiting, failures]).toEqual([8, ['queueFull', 'queueFull']]);
 });

@@ -5,9 +5,9 @@ import { ReadingTime } from '../../engine/requests/reading-time.ts';
 
 const KIB = 1024;
 
-function openGate(bytesMax = 100, queuedBytes = () => 0) {
+function openGate(bytesMax = 100) {
   const turns: (() => void)[] = [];
-  const gate = new InputGate({ bytesMax, queuedBytes, later: (run) => turns.push(run) });
+  const gate = new InputGate({ bytesMax, later: (run) => turns.push(run) });
   const resumed: string[] = [];
   const connection = (name: string, bufferedBytes = 0): GatedConnection & { bufferedBytes: number } => ({
     bufferedBytes,
@@ -98,15 +98,4 @@ test('when the time for reading is up, those that had none of it go on first', (
   expect([time.isUp, read]).toEqual([true, []]);
   for (const run of turns) run();
   expect([time.isUp, read]).toEqual([false, ['waiting', 'served']]);
-});
-
-test('[L7] writes of clients that have gone keep others waiting until they are committed', () => {
-  let queuedBytes = 40_000_000;
-  const { gate, connection, turn } = openGate(100, () => queuedBytes);
-  expect(gate.admits(connection('next', 1_000_000))).toBe(false);
-  gate.watch();
-  expect(turn()).toEqual([]);
-  queuedBytes = 0;
-  gate.watch();
-  expect(turn()).toEqual(['next']);
 });

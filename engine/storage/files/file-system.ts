@@ -32,7 +32,7 @@ export class FileSystemError extends Error {
 
 const ADVICE: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full: make room, then start again',
-  EIO: 'the disk is failing: move that file away and start again, and the node gets from the others what it lacks',
+  EIO: 'the disk is failing: remove no file; copy the whole folder to a sound disk, or replace this member',
   EROFS: 'the file system is read-only: choose a folder that can be written',
   EACCES: 'this user may not write there: change its owner, or choose another folder',
   EPERM: 'this user may not write there: change its owner, or choose another folder',
