@@ -2,7 +2,7 @@
 // answered when it is committed. The core allows one change at a time, so at most one client waits for its reply.
 
 import type { MemberStatus } from '../control/node-status.ts';
-import { type ChangeResult, refusalOfAddresses } from '../raft/membership.ts';
+import type { ChangeResult } from '../raft/membership.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { MemberAddress, NodeId, RaftEvent } from '../raft/types.ts';
 import { type MemberRequest, memberChangedReply, memberListReply, memberRefusedReply } from './members.ts';
@@ -35,6 +35,8 @@ interface ChangeUnderWay {
 export class MemberRequests {
   readonly #options: MemberRequestsOptions;
   #underWay: ChangeUnderWay | null = null;
+  /** The member that the last change has moved. */
+  #moved: NodeId | null = null;
 
   constructor(options: MemberRequestsOptions) {
     this.#options = options;
@@ -52,15 +54,26 @@ export class MemberRequests {
       return;
     }
     const { change } = request;
-    const refusal = change.type === 'relocate' ? this.#refusalToMove(change.member) : null;
+    const refusal =
+      this.#refusalAfterMove() ?? (change.type === 'relocate' ? this.#refusalToMove(change.member) : null);
     const result = refusal ?? raft.proposeConfiguration(change);
     if (!result.accepted) {
       sendReply(to, memberRefusedReply(to.id, result));
       return;
     }
+    this.#moved = change.type === 'relocate' ? change.member.id : null;
     this.#replyUnknown('another change has begun since');
     this.#underWay = { to, index: result.index, term: result.term, arrivedAt };
     wake();
+  }
+
+  /** For a while, answers from its old address make a member pass for one that is up. [M8] */
+  #refusalAfterMove(): ChangeResult | null {
+    const { raft, isConnected } = this.#options;
+    const moved = raft.status().progress.find(({ id }) => id === this.#moved);
+    if (moved?.recentActive !== true || isConnected(moved.id)) return null;
+    const reason = `n${moved.id} has not been reached at its new address yet`;
+    return { accepted: false, why: 'notReady', reason, rule: 'M8' };
   }
 
   /**
@@ -68,21 +81,22 @@ export class MemberRequests {
    * cannot judge this: it does not know which addresses are in use. [M8] [M10]
    */
   #refusalToMove(member: MemberAddress): ChangeResult | null {
-    const { raft, addresses, isConnected } = this.#options;
+    const { raft, addresses } = this.#options;
     const { id, peer } = member;
-    const taken = refusalOfAddresses(
-      addresses.list().filter((other) => other.id !== id),
-      member,
-    );
-    if (taken !== null) return taken;
+    const others = addresses.list().flatMap((each) => (each.id === id ? [] : [each.client, each.peer]));
+    if (peer === member.client || others.includes(peer) || others.includes(member.client)) {
+      return {
+        accepted: false,
+        why: 'addressTaken',
+        reason: `n${id} needs two ports of its own`,
+        rule: 'M8',
+      };
+    }
     const { configuration, progress } = raft.status();
     const { voters } = configuration;
     const inUse = addresses.list().find((each) => each.id === id)?.peer;
     if (peer === inUse || voters.length === 1 || !voters.includes(id)) return null;
-    const up = [
-      raft.id,
-      ...progress.flatMap((each) => (each.recentActive && isConnected(each.id) ? each.id : [])),
-    ];
+    const up = [raft.id, ...progress.flatMap((each) => (each.recentActive ? each.id : []))];
     if (voters.filter((voter) => voter !== id && up.includes(voter)).length * 2 > voters.length) return null;
     const reason = `no majority is up without n${id}, which is at ${inUse}: start the nodes with ${peer} for it in --peers, then ask again`;
     return { accepted: false, why: 'wouldLoseMajority', reason, rule: 'M8' };

@@ -76,8 +76,7 @@ function refusalOf(core: Core, change: ConfigurationChange): Refusal | null {
   const id = 'member' in change ? change.member.id : change.id;
   if (change.type === 'addLearner') {
     if (known.includes(id)) return refuse('alreadyMember', `n${id} is a member already`, 'M8');
-    if (!configuration.former?.includes(id))
-      return refusalOfAddresses(configuration.addresses ?? [], change.member);
+    if (!configuration.former?.includes(id)) return refusalOfAddresses(configuration, change.member);
     // With an empty folder it would catch up through configurations in which it had a vote, and could elect itself; and
     // late answers of the old node would pass for those of the new one.
     const reason = `n${id} was a member once and left: give the new node an id that was never used`;
@@ -96,11 +95,11 @@ function refusalOf(core: Core, change: ConfigurationChange): Refusal | null {
 }
 
 /** Nobody would ever answer there as the new member, and clients would be sent to another one. [M8] */
-export function refusalOfAddresses(others: readonly MemberAddress[], added: MemberAddress): Refusal | null {
-  for (const { id, client, peer } of others) {
+function refusalOfAddresses({ addresses = [] }: Configuration, added: MemberAddress): Refusal | null {
+  for (const { id, client, peer } of addresses) {
     const taken = [client, peer].find((address) => address === added.client || address === added.peer);
     if (taken)
-      return refuse('addressTaken', `${taken} belongs to n${id}: give n${added.id} ports of its own`, 'M8');
+      return refuse('addressTaken', `${taken} belongs to n${id}: give the new node its own ports`, 'M8');
   }
   return null;
 }

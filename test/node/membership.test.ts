@@ -92,6 +92,18 @@ const addOf = ({ id, client, peer }: Address) => ({
 });
 
 describe('a cluster', () => {
+  test('[M8] gives no vote to a learner that was just moved to a port where nobody is', async () => {
+    const { start, ask } = await world();
+    const [one, two] = [await addressOf(1), await addressOf(2)];
+    await start(one, { peers: [one] });
+    const learner = await start(two, { peers: [one, two], join: true });
+    await ask(addOf(two));
+    await ask({ command: 'set', key: 'a', value: '1' });
+    await waitUntil('it is level', () => learner.status().keyspace.keys === 1);
+    await ask({ ...addOf(await addressOf(2)), command: 'member_update' });
+    expect(await ask({ command: 'member_promote', node_id: 2 })).toMatchObject({ code: 'REFUSED' });
+  });
+
   test('[M10] is found again by a founder that was away while the others were replaced', async () => {
     const { start, stop, ask } = await world();
     const [one, two, three, four] = [
