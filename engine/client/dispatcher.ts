@@ -420,8 +420,9 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
 
 /**
  * How long a silent connection is kept for this operation, though others time out on it. It may be dead, or only slow: so
- * each attempt is given twice the time.
+ * each attempt is given twice the time, and one that is the only attempt all of it.
  */
-function patienceMsOf({ deadlineMs, attempts }: Operation): number {
+function patienceMsOf({ deadlineMs, attempts, effect, target, link }: Operation): number {
+  if (effect === 'plainWrite' || target === link) return deadlineMs;
   return Math.min(deadlineMs, SILENCE_MS_BASE * 2 ** (attempts - 1));
 }
