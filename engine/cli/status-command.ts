@@ -154,6 +154,10 @@ function summary(rows: readonly NodeRow[], leader: StatusFields | null): string 
   );
   if (leader === null && forgetful.length * 2 >= rows.length)
     return pc.red(`Nobody leads (${share}). ${NO_MEMORY}`);
+  if (leader === null && up * 2 > rows.length)
+    return pc.yellow(
+      `None that answers leads (${share}): an election is under way, or the leader is out of reach`,
+    );
   if (leader === null)
     return pc.yellow(`Nobody leads (${share}): no reads but --stale, and no writes, until a majority is up`);
   const unasked = memberIds(leader).filter((id) => !rows.some(({ status }) => status?.node_id === id));

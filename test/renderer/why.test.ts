@@ -676,8 +676,24 @@ test('a refusal after the winner had begun its term is not why the rival lost', 
 
 test('full disks that kept an election from beginning are named on its card, and it on theirs', () => {
   const cards = answers('disks-full');
-  const steps = cards.findLast(({ episode }) => episode.kind === 'election')?.steps ?? [];
-  expect(steps.filter(({ text }) => text.includes('whose disk is full does not ask'))).toHaveLength(2);
+  const last = cards.findLast(({ episode }) => episode.kind === 'election');
+  expect(last?.answer).toContain('n1’s and n2’s disks were full');
   const faults = cards.filter(({ episode }) => episode.kind === 'fault');
   expect(faults.map(({ answer }) => answer?.includes('n1 leads term 2'))).toEqual([true, true]);
+});
+
+test('a voter whose disk is full is not said to be one that could have led', () => {
+  const feed = recordedFeed('leader-killed');
+  const lastOf = (items: readonly FeedItem[]) => {
+    const episodes = episodesOf(items);
+    const episode = episodes.findLast(({ kind }) => kind === 'election') as Episode;
+    return explain({ episode, item: null }, { ...CALM, episodes });
+  };
+  const nodeId = Number(/and not n(\d)/.exec(lastOf(feed)?.question ?? '')?.[1]);
+  const event = { type: 'alarmRaised', alarm: 'noSpace', message: '' } as const;
+  const card = lastOf([{ id: -1, at: 0, source: 'node', nodeId, event }, ...feed]);
+  expect(card).toMatchObject({
+    answer: expect.stringContaining(`n${nodeId}’s disk was full`),
+    otherwise: null,
+  });
 });

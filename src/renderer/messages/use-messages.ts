@@ -11,8 +11,8 @@ import { usePanel, useTape } from '../store/panel-context.tsx';
 const RECENT_MAX = 3000;
 /** Nodes report a message up to so much later. And while the range moves by less, nothing is read again. */
 const STEP_MS = 1000;
-/** An operation is told when it ends, at its deadline at the latest. */
-const OPERATION_MS_MAX = 6000;
+/** An operation is told when it ends, at its deadline at the latest: the console's is ten seconds. */
+const OPERATION_MS_MAX = 11_000;
 
 export interface Told {
   messages: readonly TapeMessage[];

@@ -50,7 +50,7 @@ export function alarmSentence(alarm: Alarm, name: string): string {
 export function alarmAdvice(alarm: Alarm): string {
   switch (alarm) {
     case 'noSpace':
-      return 'It acknowledges nothing and has given leadership away. It goes on by itself once there is room.';
+      return 'It acknowledges nothing and does not lead while another can. It goes on by itself once there is room.';
     case 'storeFull':
       return 'It has reached its limit, and the whole cluster refuses writes. Compact old revisions, defragment each member, and disarm the alarm: etcdctl compact, defrag, alarm disarm.';
     case 'dataDiffers':

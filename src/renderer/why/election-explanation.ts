@@ -17,6 +17,7 @@ import { count, listed } from '../model/figures.ts';
 import { clientsWords, many } from './clients-words.ts';
 import { compareLogs, electionSteps, moreWords, refusalWords } from './election-steps.ts';
 import { type Context, type Explanation, episodesDuring, leadsStill, type Step } from './explanation.ts';
+import { fullDuring, fullWords } from './full-disks.ts';
 import { liesBefore } from './lying-disks.ts';
 import { remarkSteps } from './remarks.ts';
 
@@ -24,7 +25,8 @@ export function explainElection(episode: Episode, context: Context): Explanation
   const facts = electionFacts(episode);
   const winner = episode.after?.leaderId ?? null;
   const race = untilWon(winner, facts);
-  const rival = winner === null ? null : rivalOf(winner, episode, race);
+  const full = fullDuring(episode, context);
+  const rival = winner === null ? null : rivalOf(winner, episode, { ...race, full });
   const steps = electionSteps(episode, facts);
   const troubles = [
     ...troubleSteps(episode, { ...facts, firstAt: steps[0]?.at ?? episode.from }, context),
@@ -35,7 +37,7 @@ export function explainElection(episode: Episode, context: Context): Explanation
     answer:
       winner === null
         ? withoutWinner(episode, facts, context)
-        : [decisive(winner, rival, race), ...cutOffWords(episode, race)].join(' '),
+        : [decisive(winner, rival, race), ...cutOffWords(episode, race), ...fullWords(full)].join(' '),
     steps: [...steps, ...troubles, ...removalSteps(episode, context), ...brokenSteps(episode, context)].sort(
       (left, right) => left.at - right.at,
     ),
@@ -90,7 +92,8 @@ function troubleSteps(
     const since =
       (other.kind === 'outage' ? other.items.find(({ source }) => source === 'process')?.at : null) ??
       other.from;
-    const text = `Meanwhile, ${headlineOf(other).text}.${diskWords(other, candidates)}`;
+    const isOnDisk = other.faults.some(({ nodeId, disk }) => disk.length > 0 && candidates.includes(nodeId));
+    const text = `Meanwhile, ${headlineOf(other).text}.${isOnDisk ? ' What a node asks or answers may wait for its disk before it leaves.' : ''}`;
     return {
       at: Math.max(firstAt, since),
       nodeId: null,
@@ -147,11 +150,11 @@ function brokenSteps({ from, to }: Episode, context: Context): readonly Step[] {
 /** The rules by which a node refuses everybody: it has lost entries or its memory, or is no member yet. */
 const WITHOUT_VOTE = ['E11', 'E14', 'M9'];
 
-/** The node that could have won instead: another candidate, or else a voter. Whoever was cut off, or has no vote, could not. */
+/** The node that could have won instead: another candidate, or else a voter. Whoever was cut off, or had no vote or no room, could not. */
 function rivalOf(
   winner: NodeId,
   { before }: Episode,
-  { campaigns, logEnds, end, votes }: ElectionFacts,
+  { campaigns, logEnds, end, votes, full }: ElectionFacts & { full: readonly NodeId[] },
 ): NodeId | null {
   const isHeard = (id: NodeId) =>
     votes.includes(id) ||
@@ -167,7 +170,11 @@ function rivalOf(
   const wasUp = end === null || end.how === 'handedOver' || end.how === 'deposed';
   const fits = (id: NodeId) =>
     id !== winner && logEnds.has(id) && isHeard(id) && !hasNoVote(id) && (wasUp || id !== before?.leaderId);
-  return campaigns.map(({ candidate }) => candidate).find(fits) ?? [...logEnds.keys()].find(fits) ?? null;
+  return (
+    campaigns.map(({ candidate }) => candidate).find(fits) ??
+    [...logEnds.keys()].find((id) => fits(id) && !full.includes(id)) ??
+    null
+  );
 }
 
 function questionOf(episode: Episode, facts: ElectionFacts, rival: NodeId | null, context: Context): string {
@@ -384,15 +391,4 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
       : `Had ${name} voted for ${rivals}`,
     text: `${rivals} lacked ${moreWords(own, other)}. ${loss}`,
   };
-}
-
-/** What a fault on the disk of a candidate means for its election. */
-function diskWords({ faults, items }: Episode, candidates: ElectionFacts['candidates']): string {
-  if (!faults.some(({ nodeId, disk }) => disk.length > 0 && candidates.includes(nodeId))) return '';
-  const isFull = items.some(
-    (item) => item.source === 'node' && item.event.type === 'alarmRaised' && item.event.alarm === 'noSpace',
-  );
-  return isFull
-    ? ' A node whose disk is full does not ask for votes.'
-    : ' What a node asks or answers may wait for its disk before it leaves.';
 }

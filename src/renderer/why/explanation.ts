@@ -47,12 +47,14 @@ export interface Context {
   broken: Judgement['broken'];
 }
 
+/** An election is wanted from its leader's end on, though nobody may be able to ask for votes then. */
+export function beginOf({ from, cause }: Episode): number {
+  return cause?.kind === 'outage' ? Math.min(from, cause.from) : from;
+}
+
 /** The others that went on at some time during this one. */
 export function episodesDuring(episode: Episode, { episodes }: Context): readonly Episode[] {
   const endOf = ({ to }: Episode) => to ?? Number.POSITIVE_INFINITY;
-  // An election is wanted from its leader's end on, though nobody may be able to ask for votes then.
-  const beginOf = ({ from, cause }: Episode) =>
-    cause?.kind === 'outage' ? Math.min(from, cause.from) : from;
   return episodes.filter(
     (other) => other.id !== episode.id && beginOf(other) < endOf(episode) && beginOf(episode) < endOf(other),
   );
