@@ -1,11 +1,11 @@
 // Lets one process at a time use a folder: a file in it holds the pid and start time of the process that has the lock. The
 // lock of a dead process does not count, even if it was killed; nor, on Linux, where the start time is known, does one
-// whose pid belongs to another process by now. A process of another container is known by its socket. Disk faults are not
-// injected here.
+// whose pid belongs to another process by now. A process of another container is known by its socket, and one whose file
+// somebody has deleted by a name in the kernel. Disk faults are not injected here.
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { FileSystemError, type FolderLock, joinPath } from '../storage/files/file-system.ts';
-import { isListeningIn, listenIn } from './lock-socket.ts';
+import { isListeningIn, listenIn, takeNameOf } from './lock-socket.ts';
 
 const LOCK_NAME = 'lock';
 const CLAIM_NAME = 'lock.claim';
@@ -50,12 +50,21 @@ export async function lockFolder(folder: string): Promise<FolderLock> {
     closeSocket();
     throw error;
   }
+  const giveUp = async (): Promise<void> => {
+    await fs.promises.rm(joinPath(realFolder, LOCK_NAME), { force: true });
+    closeSocket();
+  };
+  const returnName = await takeNameOf(realFolder);
+  if (returnName === null) {
+    await giveUp();
+    throw locked(folder, 'in use by a running process whose lock file was deleted; stop it first');
+  }
   heldHere.add(realFolder);
   return {
     release: async () => {
       if (!heldHere.delete(realFolder)) return;
-      await fs.promises.rm(joinPath(realFolder, LOCK_NAME), { force: true });
-      closeSocket();
+      returnName();
+      await giveUp();
     },
   };
 }

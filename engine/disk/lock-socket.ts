@@ -44,3 +44,18 @@ export async function isListeningIn(folder: string, name: string): Promise<boole
     fs.closeSync(directory);
   }
 }
+
+/**
+ * Takes a name for the folder in the kernel's abstract namespace, where nobody can delete it. Returns what gives it back; null
+ * when another process has it.
+ */
+export async function takeNameOf(folder: string): Promise<(() => void) | null> {
+  if (process.platform !== 'linux') return () => {};
+  const { dev, ino } = fs.statSync(folder, { bigint: true });
+  const server = createServer((socket) => socket.destroy()).unref();
+  const isTaken = await new Promise<boolean>((resolve) => {
+    server.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'EADDRINUSE'));
+    server.listen(`\0quorumlab-folder-${dev}-${ino}`, () => resolve(false));
+  });
+  return isTaken ? null : () => void server.close();
+}

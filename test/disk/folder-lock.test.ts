@@ -99,6 +99,19 @@ it.runIf(process.platform === 'linux')(
   },
 );
 
+it.runIf(process.platform === 'linux')('is still held when somebody has deleted its files', async () => {
+  child = spawn(process.execPath, ['--import', 'tsx', LOCKING, folder], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  if (child.stdout !== null) await once(child.stdout, 'data');
+  for (const name of await readdir(folder)) await rm(join(folder, name));
+  await expect(lockFolder(folder)).rejects.toThrow('whose lock file was deleted; stop it first');
+  expect(await readdir(folder)).toEqual([]);
+  child.kill('SIGKILL');
+  await once(child, 'exit');
+  await (await lockFolder(folder)).release();
+});
+
 it('takes over from a lock that names nobody', async () => {
   await writeFile(join(folder, 'lock'), 'torn');
   await (await lockFolder(folder)).release();
