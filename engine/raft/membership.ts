@@ -120,16 +120,24 @@ function refusalToPromote(core: Core, id: NodeId): Refusal | null {
   return refuse('learnerBehind', reason, 'M5');
 }
 
+/** It answers, and its log grows or has nothing to catch up with. One whose disk is full or hangs only answers. */
+function isWorking(core: Core, id: NodeId): boolean {
+  const progress = core.progress.get(id);
+  if (progress === undefined || !core.isActive(id)) return core.isActive(id);
+  const isGrowing = core.tickCount - progress.matchedAtTick < core.silenceTicksMax;
+  return isGrowing || progress.matchIndex >= core.catchUpIndex;
+}
+
 /** A change after which no majority is up could never be committed, nor could one that takes it back. [M8] */
 function refusalOfVoters(core: Core, voters: readonly NodeId[]): Refusal | null {
   if (voters.length === 0) return refuse('noVoters', 'nobody would be left to vote', 'M8');
   const { voters: today } = core.configuration;
   if (voters.length === today.length && voters.every((id) => today.includes(id))) return null;
-  const active = voters.filter((id) => core.isActive(id));
+  const active = voters.filter((id) => isWorking(core, id));
   const needed = Math.floor(voters.length / 2) + 1;
   if (active.length >= needed) return null;
   const named = active.map((id) => `n${id}`).join(', ') || 'none';
-  const reason = `of the voters after the change, ${named} ${active.length === 1 ? 'is' : 'are'} up, and a majority is ${needed}`;
+  const reason = `of the voters after the change, ${named} ${active.length === 1 ? 'is' : 'are'} up and writing, and a majority is ${needed}`;
   return refuse('wouldLoseMajority', reason, 'M8');
 }
 

@@ -335,6 +335,16 @@ describe('refusals', () => {
     expect(alone.change({ type: 'remove', id: 1 })).toMatchObject({ why: 'noVoters', rule: 'M8' });
   });
 
+  test('[M8] a voter that answers and writes nothing does not count for the majority after a change', () => {
+    const { cluster, followers } = four();
+    const [full, kept] = followers;
+    cluster.passes = ({ type, from }) => type !== 'AppendEntriesResponse' || from !== full;
+    cluster.propose('a');
+    cluster.tick(4 * DEFAULT_RAFT_OPTIONS.electionTimeoutTicks[1]);
+    expect(cluster.change({ type: 'remove', id: kept })).toMatchObject({ why: 'wouldLoseMajority' });
+    expect(cluster.change({ type: 'remove', id: full })).toMatchObject({ accepted: true });
+  });
+
   test('[M8] a change that would lose the majority that is up', () => {
     const { cluster, followers } = four();
     const [lost, kept] = followers;
