@@ -77,6 +77,8 @@ const LOOKS_PER_KIB = 20;
 /** Comparing so many bytes of a key takes as long as one more look. */
 const COMPARED_BYTES_PER_LOOK = 32;
 const PROGRESS_INTERVAL_MS = 5000;
+/** Lines of progress in one tick: some 10 ms. */
+const PROGRESS_LINES_MAX = 8192;
 /** Memory of a watcher besides its key, roughly. */
 const WATCHER_BYTES = 512;
 
@@ -89,6 +91,8 @@ export class Watches {
   /** The last call left something to look at. */
   #isCatchingUp = false;
   #progressAt = 0;
+  /** Connections that are still to be told in this round of progress. */
+  #untold: WatchingConnection[] = [];
 
   constructor(options: WatchesOptions) {
     this.#options = options;
@@ -192,14 +196,20 @@ export class Watches {
 
   /** Reports progress every five seconds. `now`: milliseconds of the node's monotonic clock. */
   tick(now: number): void {
-    if (now - this.#progressAt < PROGRESS_INTERVAL_MS) return;
-    this.#progressAt = now;
-    const node = this.#options.node();
-    for (const { connection, watchers } of this.#connected.values()) {
+    if (this.#untold.length === 0 && now - this.#progressAt >= PROGRESS_INTERVAL_MS) {
+      this.#progressAt = now;
+      this.#untold = [...this.#connected.values()].reverse();
+    }
+    for (let lines = 0; lines < PROGRESS_LINES_MAX; ) {
+      const connected = this.#untold.pop();
+      if (connected === undefined) return;
+      const { connection, watchers } = connected;
       if (connection.closed) {
         this.#connected.delete(connection);
         continue;
       }
+      const node = this.#options.node();
+      lines += watchers.size;
       for (const { watch, nextRevision } of watchers.values()) {
         send(connection, progressLine(watch, nextRevision - 1, node));
       }

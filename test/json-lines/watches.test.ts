@@ -413,6 +413,19 @@ describe('[K10] a watch', () => {
     expect(watches.watchCount).toBe(0);
   });
 
+  test('progress of very many watches is spread over several ticks', () => {
+    const { watches, ask } = open({ watchesPerConnectionMax: 1024 });
+    const connections = Array.from({ length: 12 }, () => new Connection());
+    for (const connection of connections) {
+      for (let count = 0; count < 1024; count++) ask(connection, { command: 'watch', key: 'k' });
+    }
+    const toldAt = (now: number) => {
+      watches.tick(now);
+      return connections.filter((connection) => connection.events().length > 0).length;
+    };
+    expect([6000, 6050, 6100].map(toldAt)).toEqual([8, 4, 0]);
+  });
+
   test('taken up again after any event, on any node, loses and repeats nothing: a mirror stays true', () =>
     property(
       fc.tuple(log, fc.nat(), fc.nat(), fc.integer({ min: 1, max: 20 })),
