@@ -58,6 +58,9 @@ Leave --new-cluster and --join out of later starts. A member whose folder was em
 you add --was-member, which may stay, with all members in --peers: it hears every one of them and catches up before
 it votes. Taken for a new node, it would vote at once, and acknowledged writes could be lost.
 
+A node that was down while all members that it knows were replaced needs somebody to ask: name client ports of present
+members in --config, as "seeds": ["127.0.0.1:7004"].
+
 Listening beyond this machine needs a password for clients (QUORUMLAB_PASSWORD, or "password" in --config) and a
 secret between nodes (QUORUMLAB_PEER_SECRET, or "peerSecret"), the same on every node. They prove who is there;
 what is sent is neither hidden nor signed, so across networks you do not own, connect loopback ports by tunnels.

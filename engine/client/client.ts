@@ -287,7 +287,9 @@ class ClusterClient implements Client {
       // A string of two letters would pass for a pair.
       if (!Array.isArray(item)) throw refusedLocally('INVALID_ARGUMENT', 'each item is a pair: [key, value]');
       const [key, value, expiry] = item;
-      return { key, value, ...expiry };
+      if (typeof (expiry ?? {}) !== 'object')
+        throw refusedLocally('INVALID_ARGUMENT', 'the third of an item is its end, such as { ttlMs: 1000 }');
+      return { ...expiry, key, value };
     });
     const { reply, receipt } = await this.#write({ command: 'bulk_set', items: pairs }, options);
     return { count: reply.count ?? pairs.length, receipt };

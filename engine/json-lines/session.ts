@@ -99,7 +99,7 @@ export type Refusals = Readonly<
 >;
 
 export function refusalsOf(requestTimeoutMs: number): Refusals {
-  const after = `within ${requestTimeoutMs} ms (setting requestTimeoutMs)`;
+  const after = `in time (setting requestTimeoutMs: ${requestTimeoutMs} ms)`;
   const definite = (message: string) => ({ code: 'UNAVAILABLE', message }) as const;
   const unknown = (message: string) =>
     ({ code: 'TIMEOUT', message: `${message}; it may have happened` }) as const;

@@ -27,7 +27,7 @@ export class WaitingWrites {
   /** Since the gap began. */
   #undone = { unknown: 0, failed: 0 };
   /** When the last of them came: a client may hear of a leader's end before the panel does. */
-  #recent: { at: number; outcome: Undone }[] = [];
+  readonly #recent: { at: number; outcome: Undone }[] = [];
   /** Set while there is something to tell. */
   #timer: NodeJS.Timeout | undefined;
 
@@ -63,7 +63,7 @@ export class WaitingWrites {
 
   /** A write has an unknown outcome, or a request has failed. One that was sent to a paused leader learns that long after the gap. */
   unanswered({ startedAt, at }: { startedAt: number; at: number }, outcome: Undone): void {
-    this.#recent = [...this.#recent.slice(-RECENT_MAX), { at, outcome }];
+    if (this.#recent.push({ at, outcome }) > 2 * RECENT_MAX) this.#recent.splice(0, RECENT_MAX);
     if (this.#ended !== null && startedAt >= this.#ended.at) return;
     this.#undone[outcome] += 1;
     if (this.#ended !== null) this.#tellSoon();

@@ -32,7 +32,7 @@ export function failureReply(result: FailedResult): ByteString {
 export type RespFailures = Readonly<Record<RequestFailure, ByteString>>;
 
 export function failureReplies(requestTimeoutMs: number): RespFailures {
-  const after = `within ${requestTimeoutMs} ms (setting requestTimeoutMs)`;
+  const after = `in time (setting requestTimeoutMs: ${requestTimeoutMs} ms)`;
   return {
     notLeader: '-CLUSTERDOWN no leader is known; nothing was done\r\n',
     noSpace: DISK_FULL,

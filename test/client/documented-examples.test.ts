@@ -41,7 +41,7 @@ function announced(code: string): string[] {
 function shown(value: unknown): string {
   if (typeof value === 'string') return value;
   return typeof value === 'bigint'
-    ? String(value)
+    ? `${value}n`
     : JSON.stringify(value, (_name, each) => (typeof each === 'bigint' ? Number(each) : each));
 }
 
