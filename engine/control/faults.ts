@@ -46,6 +46,8 @@ export type DiskFaultCost = 'time' | 'service' | 'process' | 'data';
 interface EffectFacts<Effect> {
   /** What the call does then, such as "fails with EIO". */
   words(effect: Effect): string;
+  /** In two words, for a chip. */
+  name(effect: Effect): string;
   costs(effect: Effect): DiskFaultCost;
   /** The calls that it can be applied to. */
   fits: readonly DiskOperation[];
@@ -60,12 +62,14 @@ export const DISK_EFFECTS: {
 } = {
   error: {
     words: ({ code }) => `fails with ${code}`,
+    name: ({ code }) => (code === 'ENOSPC' ? 'disk full' : 'disk fails'),
     costs: ({ code }) => (code === 'ENOSPC' ? 'service' : 'process'),
     fits: DISK_OPERATIONS,
     of: () => ({ kind: 'error', code: 'EIO' }),
   },
   delay: {
     words: ({ delayMs }) => `takes ${delayMs < 1000 ? `${delayMs} ms` : `${delayMs / 1000} s`} longer`,
+    name: () => 'slow disk',
     costs: () => 'time',
     fits: DISK_OPERATIONS,
     figure: { label: 'Longer by', unit: 'ms', usual: 200, min: 1, max: 60_000 },
@@ -73,24 +77,28 @@ export const DISK_EFFECTS: {
   },
   hang: {
     words: () => 'never returns',
+    name: () => 'disk hangs',
     costs: () => 'service',
     fits: DISK_OPERATIONS,
     of: () => ({ kind: 'hang' }),
   },
   shortWrite: {
     words: () => 'fails half-way',
+    name: () => 'torn write',
     costs: () => 'process',
     fits: ['write'],
     of: () => ({ kind: 'shortWrite' }),
   },
   bitFlip: {
     words: () => 'turns one bit',
+    name: () => 'bit flips',
     costs: () => 'data',
     fits: ['write', 'read'],
     of: () => ({ kind: 'bitFlip' }),
   },
   lyingSync: {
     words: () => 'reports success, syncs nothing',
+    name: () => 'disk lies',
     costs: () => 'data',
     fits: ['sync', 'syncFolder'],
     of: () => ({ kind: 'lyingSync' }),
@@ -120,6 +128,11 @@ export function diskFaultWords({ operations, effect, countMax, probability: odds
   const often = countMax === undefined ? '' : countMax === 1 ? ', once' : `, ${countMax} times`;
   const share = odds < 1 ? `, ${Math.round(odds * 100)} % of calls` : '';
   return `${operations.join(', ')} ${words(effect)}${often}${share}`;
+}
+
+/** Such as `slow disk`. */
+export function diskFaultName({ effect }: DiskFault): string {
+  return factsOf(effect).name(effect);
 }
 
 export function diskFaultCost({ effect }: Pick<DiskFault, 'effect'>): DiskFaultCost {
@@ -202,6 +215,8 @@ interface LinkEffectFacts<Effect> {
   examples: readonly string[];
   /** In menus, before the figure. */
   label: string;
+  /** What such a link is, for a chip. */
+  adjective: string;
   /** What it takes. `usual`: what menus offer. */
   figures: readonly { name: string; unit: string; max: number; usual: readonly number[]; optional?: true }[];
   /** Such as "slowed by 20 ms". */
@@ -221,6 +236,7 @@ export const LINK_EFFECTS: {
     summary: 'Cuts one link, both ways unless told.',
     examples: ['cut n1 n2', 'cut n1 n2 --one-way'],
     label: 'Cut',
+    adjective: 'cut',
     figures: [],
     words: () => 'cut',
     of: () => ({ kind: 'cut' }),
@@ -231,6 +247,7 @@ export const LINK_EFFECTS: {
     summary: 'Delays every message on a link, both ways unless told.',
     examples: ['slow n1 n2 50', 'slow n1 n2 50 20'],
     label: 'Slow by',
+    adjective: 'slow',
     figures: [
       { name: 'ms', unit: 'ms', max: 60_000, usual: [10, 50, 200] },
       { name: 'jitter', unit: 'ms', max: 60_000, usual: [], optional: true },
@@ -244,6 +261,7 @@ export const LINK_EFFECTS: {
     summary: 'Loses a share of the messages on a link, both ways unless told.',
     examples: ['lose n1 n2 20'],
     label: 'Lose',
+    adjective: 'lossy',
     figures: [{ name: 'percent', unit: '%', max: 100, usual: [5, 20, 50] }],
     words: ({ probability }) => `loses ${Math.round(probability * 100)} %`,
     of: (percent = 0) => ({ kind: 'loss', probability: percent / 100 }),

@@ -284,7 +284,8 @@ export class Replica {
       keyspace: keyspace.status(),
       connections: this.clients.status().connections,
       faults: this.#faults,
-      alarms: this.#alarms.list,
+      // The watchdog looks only now and then.
+      alarms: this.#alarms.list.filter((alarm) => alarm !== 'noQuorum' || raft.leaderId === 0),
       clientAddress: this.#addresses.client,
       peerAddress: this.#addresses.peer,
     });

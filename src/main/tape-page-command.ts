@@ -1,6 +1,6 @@
 // tape html, tape svg, tape open and check: show a tape in the window or as a drawing, without a cluster. The code for them is loaded only
 // when a command is used.
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import { addCheck } from '../../engine/cli/check-command.ts';
 import { integer } from '../../engine/cli/client-options.ts';
 import { programFiles } from './program.ts';
@@ -44,13 +44,8 @@ Exit codes: 0 written, 2 the file is no tape, or the page cannot be written.`,
     ?.command('svg')
     .description('draw the messages between the nodes')
     .argument('<file>', 'the tape, or the name of one that comes along')
-    .option(
-      '--from <ms>',
-      'from here on, in milliseconds since its start',
-      integer(0, Number.MAX_SAFE_INTEGER),
-      0,
-    )
-    .option('--to <ms>', 'up to here (default: the end)', integer(0, Number.MAX_SAFE_INTEGER))
+    .option('--from <ms>', 'from here on, in milliseconds since its start', milliseconds, 0)
+    .option('--to <ms>', 'up to here (default: the end)', milliseconds)
     .option('-o, --output <file>', 'write it there instead of standard output')
     .addHelpText(
       'after',
@@ -88,4 +83,9 @@ Exit codes: 0 stopped by you, 2 the file is no tape, or the port is taken.`,
       const { servePage } = await import('./tape-page.ts');
       await servePage({ file, rendererDir, port });
     });
+}
+
+function milliseconds(text: string): number {
+  if (!/^\d+(\.\d+)?$/.test(text)) throw new InvalidArgumentError('it must be milliseconds, such as 11500.5');
+  return Number(text);
 }

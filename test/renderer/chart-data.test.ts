@@ -8,6 +8,7 @@ import {
   type ChartRow,
   chartMarks,
   chartRows,
+  chartSpanMs,
   MARKS_MAX,
   nodesOfSeries,
   thinned,
@@ -104,4 +105,8 @@ test('charts stand still for longer the longer nothing happens, and move at once
     return shown.samples === samples;
   });
   expect(drawnAt).toEqual([0, 1, 2, 3, 4, 5, 20, 80, 140, 200, 201]);
+});
+
+test('a short recording fills the charts', () => {
+  expect([null, 0, 9000, 600_000].map((ms) => chartSpanMs(1, ms))).toEqual([60_000, 4000, 12_000, 60_000]);
 });

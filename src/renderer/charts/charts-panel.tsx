@@ -9,6 +9,7 @@ import {
   type ChartRow,
   chartMarks,
   chartRows,
+  chartSpanMs,
   type NodeSeries,
   nodesOfSeries,
   thinned,
@@ -17,7 +18,15 @@ import { axisCount, milliseconds, shortCount } from '../model/figures.ts';
 import { Button } from '../parts/button.tsx';
 import { ScrollRegion } from '../parts/scroll-region.tsx';
 import { CHART_MINUTES } from '../store/interface-store.ts';
-import { useActions, useCan, useCluster, useInterface, usePanel, useView } from '../store/panel-context.tsx';
+import {
+  useActions,
+  useCan,
+  useCluster,
+  useInterface,
+  usePanel,
+  useTape,
+  useView,
+} from '../store/panel-context.tsx';
 import { LiveChart, type LiveChartProps, type Series } from './live-chart.tsx';
 import { useRestingSamples } from './use-resting-samples.ts';
 
@@ -44,7 +53,9 @@ export function ChartsPanel() {
   const minutes = useInterface((state) => state.chartMinutes);
   const pastAt = useCluster((state) => state.pastAt);
   const to = pastAt ?? samples.at(-1)?.at ?? 0;
-  const span = useMemo(() => [to - minutes * 60_000, to] as const, [to, minutes]);
+  const recordedMs = useTape(({ recording }) => recording && recording.all.to - recording.all.from);
+  const spanMs = chartSpanMs(minutes, recordedMs);
+  const span = useMemo(() => [to - spanMs, to] as const, [to, spanMs]);
   const rows = useMemo(
     () => thinned(chartRows(samples, span[0]), (span[1] - span[0]) / ROWS_MAX),
     [samples, span],

@@ -4,12 +4,13 @@ import { Download, Maximize2, ZoomIn, ZoomOut } from 'lucide-react';
 import { useCallback, useMemo, useState } from 'react';
 import { type Shape, svgOf } from '../../../engine/tape/drawing.ts';
 import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
+import { wonElections } from '../../../engine/tape/outline.ts';
 import { drawSpaceTime, FILE_SIZE, type SpaceTime } from '../../../engine/tape/space-time.ts';
 import { xAt } from '../../../engine/tape/space-time-scale.ts';
 import type { TapeVerdict } from '../../../engine/tape/tape-line.ts';
 import { nodeName } from '../model/appearance.ts';
 import type { Size } from '../model/topology-layout.ts';
-import { IconButton } from '../parts/button.tsx';
+import { Button, IconButton } from '../parts/button.tsx';
 import { saveFile } from '../parts/files.ts';
 import { resolvedColour, useCanvas } from '../parts/use-canvas.ts';
 import { useSize } from '../parts/use-size.ts';
@@ -192,6 +193,10 @@ function Tip({ mark, isTimed, width }: { mark: Mark; isTimed: boolean; width: nu
 /** `above`: where the clients begin. */
 function Nothing({ above }: { above: number | undefined }) {
   const isOthers = useView(({ nodes }) => nodes.some(({ status }) => status !== null && isForeign(status)));
+  const { tape } = usePanel();
+  const at = useCluster(({ pastAt }) => pastAt);
+  const spans = useTape(({ outline }) => outline?.spans);
+  const next = at === null ? undefined : wonElections(spans ?? []).find((won) => won.at > at);
   return (
     <p
       className="messages-nothing"
@@ -201,6 +206,17 @@ function Nothing({ above }: { above: number | undefined }) {
         {isOthers
           ? 'The recording has no messages from here.'
           : 'No messages are kept from here: only nodes that live through an election or a fault tell of theirs.'}
+        {next === undefined ? null : (
+          <Button
+            size="small"
+            className="pointer-events-auto ml-2"
+            // The diagram would capture the pointer, and the click with it.
+            onPointerDown={(event) => event.stopPropagation()}
+            onClick={() => void tape.goTo(next.at)}
+          >
+            Go to the next election
+          </Button>
+        )}
       </span>
     </p>
   );

@@ -136,3 +136,12 @@ export function nodesOfSeries(rows: readonly ChartRow[], series: NodeSeries): No
   }
   return [...found].sort((left, right) => left - right);
 }
+
+/** The axis has four steps of whole seconds. */
+const SPAN_STEP_MS = 4000;
+
+/** How much time the charts show. `recordedMs`: the length of the recording that is open, which is to fill them. */
+export function chartSpanMs(minutes: number, recordedMs: number | null): number {
+  const steps = Math.max(1, Math.ceil((recordedMs ?? Number.POSITIVE_INFINITY) / SPAN_STEP_MS));
+  return Math.min(minutes * 60_000, steps * SPAN_STEP_MS);
+}

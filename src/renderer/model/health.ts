@@ -162,8 +162,8 @@ function troublesOf(nodes: readonly NodeView[]): string[] {
   if (sides !== null) troubles.push(`split (${sides})`);
   for (const { process, status } of nodes) {
     for (const alarm of status?.alarms ?? []) {
-      // A node that is cut off hears no leader anyway. One that has just been elected tells a moment later that it does.
-      const isPlain = sides !== null || isolated.has(process.nodeId) || status?.raft.role === 'leader';
+      // A node that is cut off hears no leader anyway.
+      const isPlain = sides !== null || isolated.has(process.nodeId);
       if (alarm === 'noQuorum' && isPlain) continue;
       troubles.push(alarmSentence(alarm, nodeName(process.nodeId)));
     }

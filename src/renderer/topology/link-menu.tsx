@@ -64,7 +64,7 @@ export const LinkMenu = memo(function LinkMenu({
     'data-testid': `link-${link.a}-${link.b}`,
     'data-condition': condition,
     'data-quiet': quiet && condition === 'whole' && (link.connected || !link.runs.a || !link.runs.b),
-    'data-crowded': crowded && condition === 'cut',
+    'data-crowded': crowded && condition !== 'whole',
     'data-unseen': unseen,
     style: { left: middle.x, top: middle.y },
     children: (

@@ -2,7 +2,7 @@
 // state of its process counts before its last status.
 import { HardDrive, TriangleAlert } from 'lucide-react';
 import { memo } from 'react';
-import { diskFaultWords } from '../../../engine/control/faults.ts';
+import { diskFaultName, diskFaultWords } from '../../../engine/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { MemberChangeView, NodeView } from '../../../engine/tape/picture.ts';
 import { sameJson } from '../../../engine/tape/reduce.ts';
@@ -15,7 +15,7 @@ import {
   isDown,
   nodeName,
 } from '../model/appearance.ts';
-import { linkFaultWords } from '../model/fault-words.ts';
+import { linkFaultName, linkFaultWords } from '../model/fault-words.ts';
 import { count, duration, latency, toldCount, UNKNOWN } from '../model/figures.ts';
 import { stageWords } from '../model/member-words.ts';
 import type { CardSize, Point } from '../model/topology-layout.ts';
@@ -168,8 +168,7 @@ function Note({ node, badge, change, otherLeader }: NoteProps) {
   const { process, status, disk, links } = node;
   const name = nodeName(process.nodeId);
   const told = useToldFaults().flatMap(({ nodeId, text }) => (nodeId === process.nodeId ? text : []));
-  // One that has just been elected tells only a moment later that it has a leader.
-  const alarms = status?.alarms.filter((each) => each !== 'noQuorum' || status.raft.role !== 'leader') ?? [];
+  const alarms = status?.alarms ?? [];
   // `noQuorum` comes last, because the line above the topology says it as well.
   const alarm = alarms.find((each) => each !== 'noQuorum') ?? alarms[0];
   if (alarm !== undefined) {
@@ -178,7 +177,8 @@ function Note({ node, badge, change, otherLeader }: NoteProps) {
   }
   const words = [...told, ...disk.map(diskFaultWords), ...links.map(linkFaultWords)];
   if (words.length > 0) {
-    const brief = words.length === 1 ? (words[0] ?? '') : `${words.length} faults`;
+    const [name = ''] = [...told, ...disk.map(diskFaultName), ...links.map(linkFaultName)];
+    const brief = words.length === 1 ? name : `${words.length} faults`;
     return <Trouble tone="warn" words={brief} hint={words.join('; ')} />;
   }
   const member = change !== null && change.failure === null ? stageWords(change) : badge;

@@ -28,6 +28,35 @@ test('the page shows who led, and who took over', async ({ page }) => {
   }
 });
 
+test('the buttons of the timeline play, stand still and step, and Messages leads to the election', async ({
+  page,
+}, testInfo) => {
+  const output = testInfo.outputPath('page.html');
+  await promisify(execFile)(process.execPath, [CLI, 'tape', 'html', 'failover', '-o', output]);
+  await page.goto(pathToFileURL(output).href);
+  const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
+  const leader = page.getByTestId('leader');
+  await expect(leader).toHaveText(/term 1$/);
+  await page.getByRole('tab', { name: 'Messages' }).click();
+  await button('Go to the next election').click();
+  await expect(page.getByText('No messages are kept')).toBeHidden();
+  await expect(leader).toHaveText(/term 2$/);
+
+  const moment = page.getByTestId('moment');
+  const elected = await moment.innerText();
+  await button('Previous mark').click();
+  await expect(moment).not.toHaveText(elected, { useInnerText: true });
+  await button('Next mark').click();
+  await expect(moment).toHaveText(elected, { useInnerText: true });
+
+  await button(/^Speed/).click();
+  await page.getByRole('menuitem', { name: '0.01 ×' }).click();
+  await button('Play').click();
+  await expect(moment).not.toHaveText(elected, { useInnerText: true });
+  await button('Stand still').click();
+  await expect(button('Play')).toBeVisible();
+});
+
 test('seven nodes have their whole names in the smallest window', async ({ page }, testInfo) => {
   const [tape, output] = [testInfo.outputPath('seven.jsonl'), testInfo.outputPath('page.html')];
   const nodes = ['1', '2', '3', '4', '5', '6', '7'];
