@@ -92,12 +92,11 @@ export class MemberRequests {
         rule: 'M8',
       };
     }
-    const { configuration, progress } = raft.status();
-    const { voters } = configuration;
+    const { voters } = raft.configuration;
     const inUse = addresses.list().find((each) => each.id === id)?.peer;
     if (peer === inUse || voters.length === 1 || !voters.includes(id)) return null;
-    const up = [raft.id, ...progress.flatMap((each) => (each.recentActive ? each.id : []))];
-    if (voters.filter((voter) => voter !== id && up.includes(voter)).length * 2 > voters.length) return null;
+    const refusal = raft.refusalWithout(id);
+    if (refusal?.accepted !== false || refusal.why === 'notReady') return refusal;
     const reason = `no majority is up without n${id}, which is at ${inUse}: start the nodes with ${peer} for it in --peers, then ask again`;
     return { accepted: false, why: 'wouldLoseMajority', reason, rule: 'M8' };
   }

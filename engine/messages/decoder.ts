@@ -26,6 +26,7 @@ import {
   PEER_PREFIX_BYTES,
   PROPOSE_HEAD_BYTES,
   SNAPSHOT_HEAD_BYTES,
+  UNABLE_FLAG,
 } from './frames.ts';
 import { HANDSHAKE_BYTES_MAX, type Handshake, readHandshake } from './handshake.ts';
 
@@ -191,7 +192,9 @@ function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: bool
   if (crc32(bytes, start + 4, summed) !== readU32(bytes, start)) {
     throw new PeerFrameError('corrupt', 'the CRC of a peer frame does not match');
   }
-  const flags = bytes[start + 9] as number;
+  const isUnable =
+    code === MessageCode.HeartbeatResponse && ((bytes[start + 9] as number) & UNABLE_FLAG) !== 0;
+  const flags = (bytes[start + 9] as number) - (isUnable ? UNABLE_FLAG : 0);
   const hasClocks = flags >= CLOCKS_FLAG && CLOCKED.has(code);
   if (flags > (hasClocks ? 3 : 1)) throw new DecodeError(`unknown flags ${flags}`, start + 9);
   const prefix = {
@@ -213,7 +216,7 @@ function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: bool
   const clocks = hasClocks ? { clocks: { time: reader.u48(), wall: reader.u48() } } : null;
   const message = decodePlain(prefix, code, (flags & 1) === 1, reader);
   reader.finish();
-  return clocks === null ? message : Object.assign(message, clocks);
+  return Object.assign(message, clocks, isUnable ? { isUnable } : null);
 }
 
 /** For messages without a flag: refuses one that has it, so that each message has one encoding. */

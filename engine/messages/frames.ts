@@ -4,7 +4,8 @@
 //   0  u32  CRC-32 of the bytes from 4 on, without the entry frames at the end, which have CRCs of their own
 //   4  u32  length of the whole frame in bytes
 //   8  u8   message code
-//   9  u8   flags: 1 as below; 2: the sender's clocks (u48 time, u48 wall) stand before the message's numbers
+//   9  u8   flags: 1 as below; 2: the sender's clocks (u48 time, u48 wall) stand before the message's numbers;
+//           4, only in a HeartbeatResponse: isUnable
 //  10  u32  from
 //  14  u32  to
 //  18  u48  term
@@ -49,6 +50,7 @@ import type {
 
 export const PEER_PREFIX_BYTES = 24;
 export const CLOCKS_FLAG = 2;
+export const UNABLE_FLAG = 4;
 /** Largest frame, entries included: a batch of entries, and one of the largest size at its end. */
 export const PEER_FRAME_BYTES_MAX = FRAME_BYTES_MAX + 32 * 1024 * 1024;
 export const APPEND_HEAD_BYTES = PEER_PREFIX_BYTES + 34;
@@ -97,6 +99,7 @@ function plain(message: Message, flag: boolean, numbers: readonly number[], cloc
   const all = clocks === undefined ? numbers : [clocks.time, clocks.wall, ...numbers];
   const frame = head(message, flag, PEER_PREFIX_BYTES + 6 * all.length);
   if (clocks !== undefined) frame[9] = (frame[9] as number) | CLOCKS_FLAG;
+  if (message.type === 'HeartbeatResponse' && message.isUnable) frame[9] = (frame[9] as number) | UNABLE_FLAG;
   let at = PEER_PREFIX_BYTES;
   for (const number of all) {
     writeU48(frame, at, number);

@@ -20,7 +20,7 @@ import { readU16, readU32, writeU16, writeU32 } from '../bytes/little-endian.ts'
 import type { NodeId } from '../raft/types.ts';
 
 /** Raised whenever nodes of the version before could not read what this one sends. */
-export const PEER_VERSION = 4;
+export const PEER_VERSION = 5;
 export const HANDSHAKE_HEAD_BYTES = 28;
 export const HANDSHAKE_BYTES_MAX = 1024;
 export const CLUSTER_ID_BYTES_MAX = 64;

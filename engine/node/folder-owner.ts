@@ -75,6 +75,7 @@ export function claimFolder(config: NodeConfig, configuration: Configuration | n
     ...founders,
     ...(owner.grownTo ?? []),
     ...(configuration === null ? [] : members(configuration)),
+    ...(configuration?.former ?? []),
   ]);
   const strangers = peers.filter(({ id }) => !known.has(id));
   const missing =

@@ -23,7 +23,7 @@ export type ConfigurationChange =
 export type ChangeRefusal =
   | 'notLeader'
   | 'transferring'
-  /** No entry of this leader's term is committed yet. [M3] */
+  /** No entry of this leader's term is committed yet [M3], or it does not know yet who is up [M8]. */
   | 'notReady'
   | 'changeUnderWay'
   | 'unknownMember'
@@ -120,24 +120,30 @@ function refusalToPromote(core: Core, id: NodeId): Refusal | null {
   return refuse('learnerBehind', reason, 'M5');
 }
 
-/** It answers, and its log grows or has nothing to catch up with. One whose disk is full or hangs only answers. */
-function isWorking(core: Core, id: NodeId): boolean {
-  const progress = core.progress.get(id);
-  if (progress === undefined || !core.isActive(id)) return core.isActive(id);
-  const isGrowing = core.tickCount - progress.matchedAtTick < core.silenceTicksMax;
-  return isGrowing || progress.matchIndex >= core.catchUpIndex;
-}
-
 /** A change after which no majority is up could never be committed, nor could one that takes it back. [M8] */
 function refusalOfVoters(core: Core, voters: readonly NodeId[]): Refusal | null {
   if (voters.length === 0) return refuse('noVoters', 'nobody would be left to vote', 'M8');
   const { voters: today } = core.configuration;
   if (voters.length === today.length && voters.every((id) => today.includes(id))) return null;
-  const active = voters.filter((id) => isWorking(core, id));
+  return refusalOfMajority(core, voters, voters);
+}
+
+/** Null when so many of `counted` answer, have their vote and can write that they are a majority of `voters`. [M8] */
+export function refusalOfMajority(
+  core: Core,
+  voters: readonly NodeId[],
+  counted: readonly NodeId[],
+): Refusal | null {
+  const isAble = (id: NodeId) =>
+    id === core.id ? core.isEligible : core.isActive(id) && core.progress.get(id)?.isAble;
+  const able = counted.filter((id) => isAble(id) === true);
   const needed = Math.floor(voters.length / 2) + 1;
-  if (active.length >= needed) return null;
-  const named = active.map((id) => `n${id}`).join(', ') || 'none';
-  const reason = `of the voters after the change, ${named} ${active.length === 1 ? 'is' : 'are'} up and writing, and a majority is ${needed}`;
+  if (able.length >= needed) return null;
+  const unheard = counted.filter((id) => isAble(id) === null);
+  const named = (ids: readonly NodeId[]) => ids.map((id) => `n${id}`).join(', ') || 'none';
+  if (able.length + unheard.length >= needed)
+    return refuse('notReady', `this leader has not heard from ${named(unheard)} yet`, 'M8');
+  const reason = `of the voters after the change, ${named(able)} can vote and write, and a majority is ${needed}`;
   return refuse('wouldLoseMajority', reason, 'M8');
 }
 

@@ -61,6 +61,8 @@ export class Progress {
   nextIndex: number;
   /** The core's tick at which the follower was last heard from. [E8] */
   heardAtTick: number;
+  /** It can vote and write, by its last answer to a heartbeat; null before the first. False when its connection broke. [M8] */
+  isAble: boolean | null = null;
   /** The core's tick at which it had last been asked to take over, and had not; 0 for never. [E10] */
   refusedAtTick = 0;
   /** The core's tick at which the last AppendEntries left for it. [L9] */

@@ -19,6 +19,7 @@ import {
   continueChange,
   dismissDeparted,
   proposeConfiguration,
+  refusalOfMajority,
 } from './membership.ts';
 import { checkOptions, type RaftOptions } from './options.ts';
 import type { Progress } from './progress.ts';
@@ -130,6 +131,8 @@ export class Raft {
   /** The connection to a peer broke: its process has most likely died. [E9] */
   peerLost(peer: NodeId): void {
     const core = this.#core;
+    const progress = core.progress.get(peer);
+    if (progress !== undefined) progress.isAble = false;
     if (core.role === 'follower' && core.leaderId === peer && peer !== 0) leaderConnectionLost(core);
   }
 
@@ -150,6 +153,16 @@ export class Raft {
     if (progress === undefined) return;
     progress.becomeProbe();
     sendAppend(core, progress);
+  }
+
+  /** Leader: why the voters could not decide anything without this one now; null when they could. [M8] */
+  refusalWithout(id: NodeId): ChangeResult | null {
+    const { voters } = this.#core.configuration;
+    return refusalOfMajority(
+      this.#core,
+      voters,
+      voters.filter((voter) => voter !== id),
+    );
   }
 
   /** Drops entries up to `index`, which a durable snapshot covers. */

@@ -236,7 +236,14 @@ export function handleHeartbeat(core: Core, message: Heartbeat): void {
   core.log.commitTo(Math.min(message.leaderCommit, core.heartbeatCommitMax));
   const { from: to, readRound } = message;
   const promiseMs = promise(core, message);
-  core.send({ type: 'HeartbeatResponse', to, readRound, ...(promiseMs !== undefined && { promiseMs }) });
+  const isUnable = core.isRefetching || core.hasDiverged || !core.isEligible;
+  core.send({
+    type: 'HeartbeatResponse',
+    to,
+    readRound,
+    ...(promiseMs !== undefined && { promiseMs }),
+    ...(isUnable && { isUnable }),
+  });
 }
 
 /** Leader: a follower that answers but is behind may have lost a message, so it is sent another one. [L9] */
@@ -244,6 +251,7 @@ export function handleHeartbeatResponse(core: Core, message: HeartbeatResponse):
   const progress = core.progress.get(message.from);
   if (progress === undefined) return;
   progress.heardAtTick = core.tickCount;
+  progress.isAble = message.isUnable !== true;
   if (progress.matchIndex >= core.log.lastIndex && progress.state !== 'probe') return;
   // Reads cause many heartbeats: what was sent just now is most likely under way, not lost.
   if ((core.tickCount - progress.sentAtTick) * 2 < core.options.heartbeatTicks) return;

@@ -160,6 +160,8 @@ export interface HeartbeatResponse extends Addressed {
   readRound: number;
   /** The sender will elect nobody else for so long. Absent: no promise. [R6] */
   promiseMs?: number;
+  /** The sender has no vote, or its disk takes nothing: no majority can count on it. [M8] */
+  isUnable?: true;
   clocks?: Clocks;
 }
 

@@ -107,7 +107,7 @@ function append(prevLogIndex: number, terms: readonly number[], term = 9): Appen
 }
 
 describe('peer frames', () => {
-  it('golden: version 4 on the wire', () => {
+  it('golden: version 5 on the wire', () => {
     const head = '01000000' + '02000000' + '030000000000';
     const asked = { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 0, lastLogTerm: 0 } as const;
     const committed = {
@@ -313,9 +313,9 @@ describe('peer frames', () => {
 });
 
 describe('the handshake', () => {
-  it('golden: version 4', () => {
+  it('golden: version 5', () => {
     const bytes = encodeHandshake(HELLO);
-    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a04002000');
+    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a05002000');
     expect(Buffer.from(bytes.subarray(16)).toString('hex')).toBe(
       '01000000' + '02000000' + '04' + '00' + '0000' + '64656d6f',
     );
@@ -335,7 +335,7 @@ describe('the handshake', () => {
       const bytes = encodeHandshake(fields);
       expect(bytes.length).toBeLessThanOrEqual(HANDSHAKE_BYTES_MAX);
       const reading = readHandshake(Uint8Array.from([...bytes, 1, 2, 3]));
-      expect(reading).toEqual({ status: 'whole', bytes: bytes.length, handshake: { ...fields, version: 4 } });
+      expect(reading).toEqual({ status: 'whole', bytes: bytes.length, handshake: { ...fields, version: 5 } });
       for (let length = 0; length < bytes.length; length++) {
         expect(readHandshake(bytes.subarray(0, length)).status).toBe('incomplete');
       }

@@ -42,6 +42,8 @@ test('who was alone does not become one of three by its options, nor one of thre
   }
   // Once they are members, they may be named.
   claimFolder(config([1, 2, 3]), members(1, 2, 3));
+  // Also when they have left again: nobody changes the settings for that.
+  claimFolder(config([1, 2, 3]), { ...members(1, 2), former: [3] });
 });
 
 test('who has missed changes of the members comes back with --join, and never alone', () => {

@@ -165,6 +165,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
   plain('AppendEntriesResponse', ['matchIndex', 'prevLogIndex', 'conflictIndex', 'conflictTerm'], 'success'),
   withClocks(plain('Heartbeat', ['leaderCommit', 'readRound'])),
   withClocks(plain('HeartbeatResponse', ['readRound'])),
+  withClocks(plain('HeartbeatResponse', ['readRound'])).map((one) => ({ ...one, isUnable: true }) as Message),
   plain('InstallSnapshotResponse', ['lastIncludedIndex', 'offset'], 'installed'),
   plain('TimeoutNow', []),
   plain('ReadIndex', ['requestId']),

@@ -120,6 +120,7 @@ describe('joint consensus', () => {
       node.say({ type: 'AppendEntriesResponse', from: 2, term: 1, ...acked(lastIndex) });
       node.say({ type: 'AppendEntriesResponse', from: id, term: 1, ...acked(lastIndex) });
     }
+    node.say({ type: 'HeartbeatResponse', from: 4, term: 1, readRound: 0 });
     expect(node.raft.proposeConfiguration({ type: 'replace', id: 2, by: 4 })).toMatchObject({
       accepted: true,
     });
@@ -335,14 +336,37 @@ describe('refusals', () => {
     expect(alone.change({ type: 'remove', id: 1 })).toMatchObject({ why: 'noVoters', rule: 'M8' });
   });
 
-  test('[M8] a voter that answers and writes nothing does not count for the majority after a change', () => {
+  test('[M8] a voter whose disk takes nothing is no part of the majority after a change', () => {
     const { cluster, followers } = four();
     const [full, kept] = followers;
-    cluster.passes = ({ type, from }) => type !== 'AppendEntriesResponse' || from !== full;
-    cluster.propose('a');
-    cluster.tick(4 * DEFAULT_RAFT_OPTIONS.electionTimeoutTicks[1]);
+    cluster.node(full).raft.setEligible(false);
+    cluster.tick(heartbeatTicks);
     expect(cluster.change({ type: 'remove', id: kept })).toMatchObject({ why: 'wouldLoseMajority' });
     expect(cluster.change({ type: 'remove', id: full })).toMatchObject({ accepted: true });
+  });
+
+  test('[M8] nor one that has no vote yet: without its leader it would never get one [E14]', () => {
+    const { cluster, leader, followers } = four();
+    cluster.passes = ({ type }) => type !== 'ReadIndex';
+    cluster.node(followers[0]).wipe();
+    leader.raft.peerConnected(followers[0]);
+    cluster.tick(4 * heartbeatTicks);
+    expect(cluster.change({ type: 'remove', id: leader.id })).toMatchObject({ why: 'wouldLoseMajority' });
+    cluster.passes = () => true;
+    cluster.tick(4 * heartbeatTicks);
+    expect(cluster.change({ type: 'remove', id: leader.id })).toMatchObject({ accepted: true });
+  });
+
+  test('[M8] nor one whose connection has just broken, or that a new leader has not heard yet', () => {
+    const { cluster, leader, followers } = four();
+    const [first, second] = followers;
+    leader.raft.peerLost(first);
+    expect(cluster.change({ type: 'remove', id: second })).toMatchObject({ why: 'wouldLoseMajority' });
+    cluster.down.add(leader.id);
+    const next = cluster.elect();
+    cluster.tick(heartbeatTicks);
+    const other = next.id === first ? second : first;
+    expect(cluster.change({ type: 'remove', id: other })).toMatchObject({ why: 'notReady', rule: 'M8' });
   });
 
   test('[M8] a change that would lose the majority that is up', () => {
@@ -429,6 +453,7 @@ describe('removal', () => {
     node.becomeLeader();
     node.say({ type: 'AppendEntriesResponse', from: 2, term: 1, ...acked(1) });
     node.say({ type: 'AppendEntriesResponse', from: 3, term: 1, ...acked(1) });
+    for (const from of [2, 3]) node.say({ type: 'HeartbeatResponse', from, term: 1, readRound: 0 });
     expect(node.raft.proposeConfiguration({ type: 'remove', id: 1 })).toMatchObject({ index: 2 });
     node.settle();
     node.say({ type: 'AppendEntriesResponse', from: 2, term: 1, ...acked(2) });

@@ -152,7 +152,7 @@ const BUGS: readonly PlantedBug[] = [
   },
   {
     name: '[M3] begins a change before the last one is done',
-    seed: 41,
+    seed: 294,
     withChanges: true,
     file: 'membership.ts',
     from: 'if (core.isJoint || configurations.latestIndex > log.commitIndex) {',

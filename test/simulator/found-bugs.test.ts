@@ -159,6 +159,7 @@ describe('bugs that simulations found', () => {
     expect(raft.proposeConfiguration({ type: 'promote', id: 2 })).toMatchObject({ why: 'learnerBehind' });
     const matchIndex = added.accepted ? added.index : 0;
     raft.step({ type: 'AppendEntriesResponse', from: 2, to: 1, term, ...answer, matchIndex });
+    raft.step({ type: 'HeartbeatResponse', from: 2, to: 1, term, readRound: 0 });
     expect(raft.proposeConfiguration({ type: 'promote', id: 2 })).toMatchObject({ accepted: true });
   });
 });

@@ -406,7 +406,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'begins a change while another is under way',
-    seed: 2,
+    seed: 6,
     rule: 'M3',
     theme: 'members',
     edits: [
@@ -558,7 +558,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a voter that is to go never campaigns',
-    seed: 552,
+    seed: 718,
     rule: 'M7',
     theme: 'members',
     edits: [
