@@ -163,7 +163,7 @@ const ENGINE = {
     why: 'tests of others get the clusters that everybody runs.',
   },
   console: {
-    uses: ['control', 'operations'],
+    uses: ['bytes', 'control', 'operations'],
     types: ['raft', 'json-lines'],
     why: 'the language of console and command line, whoever carries it out.',
   },

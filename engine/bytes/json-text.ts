@@ -13,3 +13,6 @@ export class JsonText {
     return this.text;
   }
 }
+
+/** A whole text that is a number of JSON. */
+export const JSON_NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;

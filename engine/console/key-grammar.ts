@@ -1,5 +1,6 @@
 // Parses the commands on keys: single operations, transactions and watches.
 
+import { JSON_NUMBER, JsonText } from '../bytes/json-text.ts';
 import type {
   CasCommand,
   KeyOperation,
@@ -235,7 +236,8 @@ function conditionOf(help: CommandHelp, words: readonly Word[]): TransactionCond
   }
   const op = relationOf(middle?.text);
   if (op !== null && last !== undefined && rest.length === 0) {
-    return { key, op, value: last.text };
+    const isNumber = !last.quoted && JSON_NUMBER.test(last.text);
+    return { key, op, value: isNumber ? new JsonText(last.text) : last.text };
   }
   const written = words.map((part) => part.text).join(' ');
   return wrongArguments(

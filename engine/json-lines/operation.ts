@@ -63,6 +63,7 @@ export function itemOf(item: unknown, what: string, context: ParseContext): Expi
   }
   if (typeof item !== 'object' || item === null) invalid(`${what} must be {"key":k,"value":v} or [k,v]`);
   const body = item as Body;
+  refuseOptionsOfOthers('item', body);
   const key = keyOf(body, context);
   const { value, kind } = storedOf(body.value, { name: 'value', encoding: body.encoding, context });
   return { key, value, kind, expiry: expiryOf(body) ?? { type: 'none' } };
@@ -132,8 +133,30 @@ function keyOperationOf(name: KeyOperationName, body: Body, context: ParseContex
   return { type: name, key: keyOf(body, context), ...Object.fromEntries(given) } as Operation;
 }
 
+/** Who takes these members. Elsewhere they are refused: a lock whose `ttl_ms` was passed over would never end. */
+const OPTIONS: readonly (readonly [member: string, commands: readonly string[]])[] = [
+  ['ttl_ms', ['set', 'expire', 'item']],
+  ['expires_at', ['set', 'expire', 'item']],
+  ['keep_ttl', ['set', 'expire', 'item']],
+  ['only_if', ['set', 'expire', 'bulk_set']],
+  ['return_previous', ['set']],
+];
+
+function refuseOptionsOfOthers(name: string, body: Body): void {
+  for (const [member, commands] of OPTIONS) {
+    if ((body[member] ?? false) === false || commands.includes(name)) continue;
+    invalid(`${name} takes no "${member}": set does, also with others in a txn`);
+  }
+}
+
 /** Null when `name` is no operation on keys. Throws a Refusal when a member of `body` is wrong. */
 export function operationOf(name: unknown, body: Body, context: ParseContext): Operation | null {
+  const operation = plainOperationOf(name, body, context);
+  if (operation !== null && name !== 'set') refuseOptionsOfOthers(String(name), body);
+  return operation;
+}
+
+function plainOperationOf(name: unknown, body: Body, context: ParseContext): Operation | null {
   switch (name) {
     case 'set':
       return setOf(body, context);

@@ -1,4 +1,5 @@
 // A transaction is one entry: conditions, and two lists of operations, of which one is carried out.
+import { JSON_NUMBER } from '../bytes/json-text.ts';
 import type {
   FailedResult,
   Guard,
@@ -152,22 +153,22 @@ function relates(order: number, relation: Relation): boolean {
 
 function valueHolds(record: KeyRecord | undefined, guard: Extract<Guard, { type: 'value' }>): boolean {
   const { relation, value } = guard;
+  // A stored text counts too: Redis clients and the console store their numbers as text.
+  const isNumeric = value?.kind === ValueKind.json && JSON_NUMBER.test(value.value);
+  if (isNumeric && record !== undefined && JSON_NUMBER.test(record.value))
+    return relates(numericOrder(record.value, value.value), relation);
   if (relation === '=') return equals(record, value);
   if (relation === '!=') return !equals(record, value);
-  if (record === undefined || value === null) return false;
-  const bothJson = record.kind === ValueKind.json && value.kind === ValueKind.json;
-  const order =
-    (bothJson ? numericOrder(record.value, value.value) : null) ?? compareBytes(record.value, value.value);
-  return relates(order, relation);
+  return record !== undefined && value !== null && relates(compareBytes(record.value, value.value), relation);
 }
 
 const WHOLE = /^-?[0-9]+$/;
 
-/** Null when one of the two is no number. Whole numbers compare exactly, however long. */
-function numericOrder(left: string, right: string): number | null {
+/** Whole numbers compare exactly, however long; others as doubles. */
+function numericOrder(left: string, right: string): number {
   if (WHOLE.test(left) && WHOLE.test(right)) return wholeOrder(left, right);
   const [a, b] = [Number(left), Number(right)];
-  return Number.isNaN(a) || Number.isNaN(b) || left === '' || right === '' ? null : Math.sign(a - b);
+  return a === b ? 0 : Math.sign(a - b);
 }
 
 /** By their digits. BigInt would need seconds for a value of some MiB, on every node that applies the entry. */

@@ -53,8 +53,8 @@ export interface RequestQueueOptions {
 /** A batch of this size gets no further writes, because it travels in one message. */
 const BATCH_BYTES_WANTED = 1024 * 1024;
 /**
- * Of writes that are not proposed yet. Clients that wait for their replies are held back in their sockets long before; but
- * the writes of one that has reset its connection stay here, and count for no connection any more. [L7]
+ * Of writes that are not proposed yet. Clients are held back in their sockets long before; but each of thousands may bring one
+ * request of up to 64 KiB, and the writes of one that has reset its connection count for no connection any more. [L7]
  */
 const PENDING_BYTES_MAX = 128 * 1024 * 1024;
 /** The slowest link between nodes that is waited for. */

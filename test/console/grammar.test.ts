@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { JsonText } from '../../engine/bytes/json-text.ts';
 import type { ConsoleCommand } from '../../engine/console/command.ts';
 import { COMMAND_HELP, findCommand, signatureOf } from '../../engine/console/commands.ts';
 import { completeConsoleLine, hintConsoleLine } from '../../engine/console/completion.ts';
@@ -162,7 +163,7 @@ describe('a console line becomes a command', () => {
         type: 'txn',
         request: {
           compare: [
-            { key: 'a', op: '=', value: '1' },
+            { key: 'a', op: '=', value: new JsonText('1') },
             { key: 'b', exists: false },
             { key: 'c', op: '>', revision: 4 },
           ],

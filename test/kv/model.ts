@@ -56,7 +56,14 @@ function decimal(text: string): bigint | null {
 
 /** Whole numbers exactly, others as doubles. */
 function numericOrder(left: string, right: string): number | null {
-  if (decimal(left) === null || decimal(right) === null) return null;
+  const isNumber = (text: string) => {
+    try {
+      return text === text.trim() && typeof JSON.parse(text) === 'number';
+    } catch {
+      return false;
+    }
+  };
+  if (!isNumber(left) || !isNumber(right)) return null;
   const whole = /^-?\d+$/.test(left) && /^-?\d+$/.test(right);
   const [a, b] = whole ? [BigInt(left), BigInt(right)] : [Number(left), Number(right)];
   if (a === b) return 0;
@@ -194,14 +201,12 @@ export class ModelKeyspace {
     if (guard.type === 'revision') return related(record?.revision ?? 0, guard.revision, guard.relation);
     const spell = (stored: StoredValue | null | undefined) =>
       stored === null || stored === undefined ? 'absent' : `${stored.kind}${stored.value}`;
+    const order = record && guard.value?.kind === 1 ? numericOrder(record.value, guard.value.value) : null;
+    if (order !== null) return related(order, 0, guard.relation);
     if (guard.relation === '=' || guard.relation === '!=') {
       return (spell(record) === spell(guard.value)) === (guard.relation === '=');
     }
     if (record === undefined || guard.value === null) return false;
-    if (record.kind === 1 && guard.value.kind === 1) {
-      const order = numericOrder(record.value, guard.value.value);
-      if (order !== null) return related(order, 0, guard.relation);
-    }
     return related(byBytes(record.value, guard.value.value), 0, guard.relation);
   }
 

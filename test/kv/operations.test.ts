@@ -201,8 +201,13 @@ describe('[K9] transactions', () => {
     ['1.5', 1, '<', '2', 1, true],
     ['a', 0, '<', 'b', 0, true],
     ['a', 0, '<', 'a', 0, false],
-    ['5', 0, '=', '5', 1, false],
-    ['5', 0, '!=', '5', 1, true],
+    ['5', 1, '=', '5', 0, false],
+    ['5', 1, '!=', '5', 0, true],
+    ['10', 0, '>', '9', 1, true],
+    ['10.0', 1, '=', '10', 1, true],
+    ['1.50', 1, '!=', '1.5', 1, false],
+    ['1e400', 1, '=', '1e400', 1, true],
+    ['007', 0, '=', '7', 1, false],
   ])('%s (%i) %s %s (%i) is %s', (value, kind, relation, other, otherKind, holds) => {
     const machine = new Machine();
     machine.apply({ type: 'set', key: 'k', value, kind });
