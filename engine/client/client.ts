@@ -29,6 +29,11 @@ export interface ClientOptions {
   /** Client ports of one or more nodes, as `host:port`. The client asks them for the others. */
   addresses: readonly string[];
   /**
+   * Only nodes of this cluster are used: `cluster_id` of a status. When absent, it is the cluster of the first address that answers,
+   * and another one only after all its nodes have gone, as in a reset.
+   */
+  clusterId?: string | undefined;
+  /**
    * How long a call may take, all attempts together, in milliseconds. 5,000 when absent; each call may set its own. A function
    * is asked at each call.
    */
@@ -245,6 +250,7 @@ class ClusterClient implements Client {
     this.#watchHost = {
       ...link,
       json: this.#json,
+      clusterId: options.clusterId,
       random,
       addresses: () => (stays ? [first] : this.#dispatcher.finder.addressesByUse()),
       isAsking: () => !stays && this.#dispatcher.finder.isAsking,
@@ -254,6 +260,7 @@ class ClusterClient implements Client {
     this.#dispatcher = new Dispatcher({
       forward: options.forward === true,
       addresses: options.addresses,
+      clusterId: options.clusterId ?? null,
       session: new ClientSession({ writesMax: options.writesInFlightMax ?? 256 }),
       pendingMax: options.pendingMax ?? 65_536,
       pendingBytesMax: options.pendingBytesMax ?? 64 * 1024 * 1024,

@@ -48,6 +48,8 @@ export interface DispatcherOptions {
   link: NodeLinkOptions;
   /** Requests ask the node to pass them on to a leader that is out of reach from here. */
   forward: boolean;
+  /** See ClientOptions. */
+  clusterId: string | null;
 }
 
 export interface Submission {

@@ -39,11 +39,12 @@ export class LeaderFinder implements NodeLinkListener {
   readonly #linkOptions: NodeLinkOptions;
   readonly #forward: boolean;
   readonly #probing = new Set<NodeLink>();
-  /** Those that the caller named, which tell which cluster is meant. */
+  /** Those that the caller named, which tell which cluster is meant, unless the caller has. */
   readonly #named: ReadonlySet<NodeLink>;
   /** Named, or of the same cluster by their own word: requests are sent to no others. */
   readonly #ours: Set<NodeLink>;
-  #clusterId: string | null = null;
+  #clusterId: string | null;
+  readonly #isClusterFixed: boolean;
   /** What each node has last said about its state, for error messages. */
   readonly #lastStates = new Map<NodeLink, string>();
   #leader: NodeLink | null = null;
@@ -56,9 +57,11 @@ export class LeaderFinder implements NodeLinkListener {
   constructor(
     addresses: readonly string[],
     listener: LeaderFinderListener,
-    options: { random: () => number; link: NodeLinkOptions; forward: boolean },
+    options: { random: () => number; link: NodeLinkOptions; forward: boolean; clusterId: string | null },
   ) {
     this.#forward = options.forward;
+    this.#clusterId = options.clusterId;
+    this.#isClusterFixed = options.clusterId !== null;
     this.#listener = listener;
     this.#random = options.random;
     this.#linkOptions = options.link;
@@ -164,7 +167,8 @@ export class LeaderFinder implements NodeLinkListener {
 
   linkOpened(link: NodeLink): void {
     if (this.#closed) return;
-    this.#probe(link);
+    // Another cluster may have taken the port of a node that died.
+    this.#probe(link, { isGate: this.#clusterId !== null });
     this.#ready(link);
   }
 
@@ -206,11 +210,12 @@ export class LeaderFinder implements NodeLinkListener {
     } else if (link.state === 'closed' && performance.now() >= link.retryAt) link.connect();
   }
 
-  #probe(link: NodeLink): void {
+  #probe(link: NodeLink, { isGate } = { isGate: false }): void {
     if (this.#probing.has(link)) return;
     this.#probing.add(link);
     const probe: Exchange = {
       line: PROBE_LINE,
+      isGate,
       answered: (reply) => {
         this.#probing.delete(link);
         this.#heard(link, reply);
@@ -232,8 +237,7 @@ export class LeaderFinder implements NodeLinkListener {
     }
     const { clusterId, role, currentTerm, leaderAddress, members } = readProbe(link, reply);
     if (!this.#isOurs(link, clusterId)) {
-      this.#lastStates.set(link, 'a node of another cluster');
-      this.forget(link);
+      link.abandon('a node of another cluster');
       return;
     }
     this.#lastStates.set(link, `${role} in term ${currentTerm}, ${leaderAddress ?? 'no leader'}`);
@@ -263,12 +267,14 @@ export class LeaderFinder implements NodeLinkListener {
     return link.state === 'open' ? !this.#ours.has(link) : link.failure !== null;
   }
 
-  /** Through a tunnel, the address that a node tells of another one may lead to a cluster on this machine. */
+  /**
+   * A named node may bring another cluster, as after a reset, but not while a node of the present one still answers. Through a
+   * tunnel, the address that a node tells of another one may lead to a cluster on this machine.
+   */
   #isOurs(link: NodeLink, clusterId: string | null): boolean {
-    if (this.#named.has(link)) {
-      // It changes when the cluster is reset.
-      this.#clusterId = clusterId;
-      return true;
+    if (clusterId !== this.#clusterId && this.#named.has(link) && !this.#isClusterFixed) {
+      const isPresent = [...this.#ours].some((other) => other !== link && this.#lastStates.has(other));
+      if (this.#clusterId === null || !isPresent) this.#clusterId = clusterId;
     }
     if (clusterId !== this.#clusterId) {
       this.#ours.delete(link);

@@ -13,6 +13,8 @@ export interface Exchange {
   readonly line: string;
   /** How JSON values of the reply are wanted; parsed when absent. */
   readonly jsonForm?: JsonForm;
+  /** Later requests leave only when this one is answered. */
+  readonly isGate?: boolean;
   answered(reply: Reply, link: NodeLink): void;
   /** The connection was lost before the reply came. `sent` is false when the request had not been sent. */
   lost(sent: boolean, link: NodeLink): void;
@@ -54,6 +56,8 @@ export class NodeLink {
   #awaiting: Exchange[] = [];
   #awaitingHead = 0;
   #flushScheduled = false;
+  /** A gate has been sent, and is not answered yet. */
+  #isGated = false;
   #partial: string[] = [];
   #partialChars = 0;
   #failuresInRow = 0;
@@ -142,6 +146,7 @@ export class NodeLink {
     this.#awaiting = [];
     this.#awaitingHead = 0;
     this.#unsent = [];
+    this.#isGated = false;
     for (const exchange of sent) exchange.lost(true, this);
     for (const exchange of unsent) exchange.lost(false, this);
     this.#listener.linkClosed(this);
@@ -166,12 +171,13 @@ export class NodeLink {
     if (socket === null || this.state !== 'open') return;
     let at = 0;
     if (this.#unsent.length > 0 && this.awaitingCount === 0) this.#heardAt = performance.now();
-    while (at < this.#unsent.length && !socket.writableNeedDrain) {
+    while (at < this.#unsent.length && !this.#isGated && !socket.writableNeedDrain) {
       let text = '';
-      while (at < this.#unsent.length && text.length < WRITE_CHARS_MAX) {
+      while (at < this.#unsent.length && !this.#isGated && text.length < WRITE_CHARS_MAX) {
         const exchange = this.#unsent[at++] as Exchange;
         text += `${exchange.line}\n`;
         this.#awaiting.push(exchange);
+        this.#isGated = exchange.isGate === true;
       }
       socket.write(text);
     }
@@ -224,6 +230,10 @@ export class NodeLink {
       this.#awaitingHead = 0;
     }
     exchange.answered(reply, this);
+    if (exchange.isGate === true && socket === this.#socket) {
+      this.#isGated = false;
+      this.#flush();
+    }
     return socket === this.#socket;
   }
 }

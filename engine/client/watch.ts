@@ -56,6 +56,7 @@ export interface WatchHost {
   addresses(): readonly string[];
   /** True while there may soon be more addresses. */
   isAsking(): boolean;
+  clusterId: string | undefined;
   password: string | null;
   route: Route;
   json: JsonForm;
@@ -94,6 +95,9 @@ export class WatchStream implements Watch {
   #isConnected = false;
   #doubtfulLines = 0;
   #address = '';
+  /** Of the node that it is connected to, and of the one that served it first: a revision means nothing in another cluster. */
+  #nodeClusterId: unknown;
+  #clusterId: unknown;
   /** Nodes that were left since one last served the watch. All others get their turn before these. */
   readonly #left = new Set<string>();
   /**
@@ -111,6 +115,7 @@ export class WatchStream implements Watch {
   constructor(host: WatchHost, options: WatchOptions) {
     this.#host = host;
     this.#options = options;
+    this.#clusterId = host.clusterId;
     this.#next = options.fromRevision ?? null;
     this.started = new Promise((resolve, reject) => {
       this.#begun = resolve;
@@ -210,6 +215,7 @@ export class WatchStream implements Watch {
     socket.on('connect', () => {
       const { password } = this.#host;
       if (password !== null) socket.write(`${JSON.stringify({ command: 'auth', id: 'auth', password })}\n`);
+      socket.write(`${JSON.stringify({ command: 'status', id: 'status' })}\n`);
       const { prefix, key } = this.#options;
       const request = { command: 'watch', id: 'watch', prefix, key, from_revision: this.#next ?? undefined };
       socket.write(`${JSON.stringify(request)}\n`);
@@ -285,9 +291,18 @@ export class WatchStream implements Watch {
     }
   }
 
-  #reply({ id, status, code, message, revision }: Fields): void {
+  #reply({ id, status, code, message, revision, cluster_id: clusterId }: Fields): void {
+    if (id === 'status') {
+      this.#nodeClusterId = clusterId;
+      if (clusterId !== undefined && clusterId !== (this.#clusterId ?? clusterId))
+        this.#isForgotten(
+          `${this.#address} belongs to another cluster now, which has none of the changes so far`,
+        );
+      return;
+    }
     if (status === 'ok') {
       if (id !== 'watch' || typeof revision !== 'number') return;
+      this.#clusterId ??= this.#nodeClusterId;
       this.#attempts = 0;
       this.#isConnected = true;
       this.#next ??= revision;

@@ -94,7 +94,11 @@ export class RunningTestCluster implements TestCluster {
   }
 
   client(options: Omit<ClientOptions, 'addresses'> = {}): Client {
-    const client = createClient({ ...options, addresses: this.addresses });
+    const client = createClient({
+      clusterId: this.#cluster.folder.clusterId,
+      ...options,
+      addresses: this.addresses,
+    });
     this.#clients.push(client);
     return client;
   }

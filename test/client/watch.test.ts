@@ -105,6 +105,30 @@ test('ends with COMPACTED when the only node that has not forgotten is left behi
   await expect(client.watch({ fromRevision: 7 }).next()).rejects.toMatchObject({ code: 'COMPACTED' });
 });
 
+test('ends with COMPACTED when another cluster has taken the address', async () => {
+  let clusterId = 'first';
+  const node = new ScriptedNode((request, connection) => {
+    if (request.command === 'status') return { ...leaderStatus(1), id: request.id, cluster_id: clusterId };
+    if (request.command !== 'watch') return undefined;
+    if (clusterId === 'first')
+      later(connection, { watch: 1, event: 'put', key: 'a', value: 1, revision: 100 });
+    return { id: 'watch', status: 'ok', watch: 1, revision: request.from_revision ?? 100 };
+  });
+  await node.start();
+  open.push(() => node.kill());
+  const client = createClient({ addresses: [node.address] });
+  open.push(() => client.close());
+  const watch = client.watch();
+  await watch.next();
+  await node.kill();
+  clusterId = 'second';
+  await node.start(node.port);
+  await expect(watch.next()).rejects.toMatchObject({
+    code: 'COMPACTED',
+    message: expect.stringContaining('belongs to another cluster now'),
+  });
+});
+
 test('ends with COMPACTED when nobody remembers, each asked once, also when one is down', async () => {
   const asked: string[] = [];
   const down = new ScriptedNode(() => undefined);

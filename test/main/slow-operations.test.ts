@@ -17,3 +17,10 @@ test('the slowest three of each tenth of a second, each in a row that is free', 
   expect(taken.reduce((sum, { untold }) => sum + 1 + untold, 0)).toBeCloseTo(40);
   expect(operations.take()).toEqual([]);
 });
+
+test('writes go before reads that have waited as long', () => {
+  const operations = new SlowOperations();
+  for (const [at, name] of ['get', 'get', 'get', 'set'].entries())
+    operations.add({ from: 1000 + at, to: 1050, outcome: 'ok', isRead: name === 'get', words: () => name });
+  expect(operations.take().map(({ words }) => words)).toEqual(['get', 'get', 'set']);
+});

@@ -50,7 +50,13 @@ function observedMethod(method: Method, name: string, { answered, ended }: Obser
   return async (...parameters) => {
     const startedAt = wallClockMs();
     const end = (outcome: EndedOperation['outcome']) =>
-      ended({ from: startedAt, to: wallClockMs(), outcome, words: () => wordsOf(name, parameters[0]) });
+      ended({
+        from: startedAt,
+        to: wallClockMs(),
+        outcome,
+        isRead: name === 'get',
+        words: () => wordsOf(name, parameters[0]),
+      });
     const answer = await method(...parameters).catch((error: unknown) => {
       const isAnswer = error instanceof ClientError && error.code !== 'CLOSED';
       if (isAnswer) end(error.outcome === 'unknown' ? 'unknown' : 'failed');

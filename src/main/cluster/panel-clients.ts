@@ -1,14 +1,17 @@
 // The clients that the panel itself uses. A reset replaces them, so that requests to the old cluster are not repeated in the
 // new one.
-import { type Client, createClient } from '../../../engine/client/client.ts';
+import { type Client, type ClientOptions, createClient } from '../../../engine/client/client.ts';
 import { pacedDeadlineMs, type Timing } from './timing.ts';
 
 const CONSOLE_DEADLINE_MS = 10_000;
 /** Shorter, because only one node is asked. */
 const ONE_NODE_DEADLINE_MS = 3_000;
 
+/** The cluster as it is now. Its id keeps clients from another one, which may take the port of a dead node. */
+export type OwnCluster = () => Pick<ClientOptions, 'addresses' | 'clusterId'>;
+
 export class PanelClients {
-  readonly #addresses: () => readonly string[];
+  readonly #cluster: OwnCluster;
   readonly #observe: (client: Client) => Client;
   readonly #timing: () => Timing;
   /** For what people do. */
@@ -17,8 +20,8 @@ export class PanelClients {
   #probe: Client;
 
   /** `observe`: sees what a person does with it. */
-  constructor(addresses: () => readonly string[], observe: (client: Client) => Client, timing: () => Timing) {
-    this.#addresses = addresses;
+  constructor(cluster: OwnCluster, observe: (client: Client) => Client, timing: () => Timing) {
+    this.#cluster = cluster;
     this.#observe = observe;
     this.#timing = timing;
     [this.#client, this.#probe] = this.#create();
@@ -30,7 +33,7 @@ export class PanelClients {
   /** Creates a client that uses only one node. The caller must close it. */
   at(address: string): Client {
     const deadlineMs = pacedDeadlineMs(ONE_NODE_DEADLINE_MS, this.#timing());
-    return createClient({ addresses: [address], stay: true, deadlineMs, json: 'text' });
+    return createClient({ ...this.#cluster(), addresses: [address], stay: true, deadlineMs, json: 'text' });
   }
 
   /** Tells the clients about a node, because the ones that they know may be removed in time. */
@@ -48,11 +51,11 @@ export class PanelClients {
   }
 
   #create(): [Client, Client] {
-    const addresses = this.#addresses();
+    const cluster = this.#cluster();
     // The pace may change between two calls.
     const deadlineMs = () => pacedDeadlineMs(CONSOLE_DEADLINE_MS, this.#timing());
     // Values are shown as they are stored, with all their digits.
-    const client = createClient({ addresses, deadlineMs, json: 'text' });
-    return [this.#observe(client), createClient({ addresses })];
+    const client = createClient({ ...cluster, deadlineMs, json: 'text' });
+    return [this.#observe(client), createClient(cluster)];
   }
 }

@@ -29,7 +29,7 @@ import { LessonRunner } from './lesson-runner.ts';
 import { LiveJudge } from './live-judge.ts';
 import { MemberChanges } from './member-changes.ts';
 import { type OpenCluster, openCluster, type WantedCluster } from './open-cluster.ts';
-import { PanelClients } from './panel-clients.ts';
+import { type OwnCluster, PanelClients } from './panel-clients.ts';
 import { Recorder } from './recorder.ts';
 import { Supervisor } from './supervisor.ts';
 import { type TapeLimits, TapeRing } from './tape-ring.ts';
@@ -178,9 +178,9 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
       onGone: (nodeId) => recorder.add({ type: 'nodeGone', nodeId }),
     },
   });
-  const addresses = () => supervisor.processes().map(({ clientAddress }) => clientAddress);
+  const cluster = () => ownCluster(supervisor, folder);
   const judge = new LiveJudge((item) => recorder.add(item), stopwatch);
-  const clients: PanelClients = new PanelClients(addresses, judge.observe, () => supervisor.timing);
+  const clients: PanelClients = new PanelClients(cluster, judge.observe, () => supervisor.timing);
   const recorder: Recorder = new Recorder({
     clusterId: folder.clusterId,
     processes: supervisor.processes(),
@@ -189,13 +189,13 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
   const tape = createTape(folder, options.history, { judge, recorder, onRemark });
   const changes: MemberChanges = createChanges({ supervisor, folder, clients, recorder, anyPorts });
   const workload = new Workload({
-    addresses,
+    cluster,
     observe: judge.observe,
     random: randomOf(options, 'load'),
     onStatus: (status) => recorder.add({ type: 'workload', workload: status }),
     onAcknowledged,
   });
-  const experiment = createExperiment({ judge, supervisor, recorder, onAcknowledged, onRemark });
+  const experiment = createExperiment({ cluster, judge, supervisor, recorder, onAcknowledged, onRemark });
   const reset = async () => {
     // What is under way goes on when the reset is refused.
     supervisor.mustNotReset();
@@ -332,20 +332,22 @@ function createLessons(
   });
 }
 
+function ownCluster(supervisor: Supervisor, { clusterId }: ClusterFolder): ReturnType<OwnCluster> {
+  return { clusterId, addresses: supervisor.processes().map(({ clientAddress }) => clientAddress) };
+}
+
 function createExperiment(of: {
+  cluster: OwnCluster;
   judge: LiveJudge;
   supervisor: Supervisor;
   recorder: Recorder;
   onAcknowledged: (ack: Acknowledgement) => void;
   onRemark: (text: string, nodeId: NodeId | null) => void;
 }): ExperimentRunner {
-  const { judge, supervisor, recorder, onAcknowledged, onRemark } = of;
+  const { cluster, judge, supervisor, recorder, onAcknowledged, onRemark } = of;
   return new ExperimentRunner({
     writingMs: EXPERIMENT_WRITING_MS,
-    connect: () =>
-      judge.observe(
-        createClient({ addresses: supervisor.processes().map(({ clientAddress }) => clientAddress) }),
-      ),
+    connect: () => judge.observe(createClient(cluster())),
     view: () => recorder.view(),
     kill: (nodeId) => supervisor.kill(nodeId),
     onAcknowledged,

@@ -138,8 +138,11 @@ export async function mayHoldLoadKeys(options: PerformLessonOptions): Promise<bo
 }
 
 function clientOf({ view, judge, timing }: PerformLessonOptions): Client {
-  const addresses = view().nodes.map(({ process }) => process.clientAddress);
-  return judge.observe(createClient({ addresses, deadlineMs: CLIENT_DEADLINE_MS * timing().pace }));
+  const { nodes, clusterId } = view();
+  const addresses = nodes.map(({ process }) => process.clientAddress);
+  return judge.observe(
+    createClient({ addresses, clusterId, deadlineMs: CLIENT_DEADLINE_MS * timing().pace }),
+  );
 }
 
 /** The lesson's timing. Null when it is the present one: another one restarts all nodes. */

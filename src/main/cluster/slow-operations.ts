@@ -7,6 +7,7 @@ const CHOSEN_MAX = 3;
 /** Times are milliseconds since 1970. */
 export interface EndedOperation extends Pick<ClientOperation, 'from' | 'outcome'> {
   to: number;
+  isRead?: boolean;
   /** `get`, `set` and so on, and the key. */
   words: () => string;
 }
@@ -25,7 +26,7 @@ export class SlowOperations {
     if (interval !== this.#interval) this.#choose();
     this.#interval = interval;
     this.#count += 1;
-    const faster = this.#slowest.findIndex((other) => tookMs(other) < tookMs(operation));
+    const faster = this.#slowest.findIndex((other) => weightOf(other) < weightOf(operation));
     if (faster < 0 && this.#slowest.length >= CHOSEN_MAX) return;
     this.#slowest.splice(faster < 0 ? this.#slowest.length : faster, 0, operation);
     this.#slowest.length = Math.min(this.#slowest.length, CHOSEN_MAX);
@@ -60,6 +61,7 @@ export class SlowOperations {
   }
 }
 
-function tookMs({ from, to }: EndedOperation): number {
-  return to - from;
+/** Of those that have waited through the same failover, the writes tell more. */
+function weightOf({ from, to, isRead }: EndedOperation): number {
+  return (to - from) * (isRead ? 0.5 : 1);
 }

@@ -8,6 +8,7 @@ import { wallClockMs } from '../../../engine/local-cluster/wall-clock.ts';
 import type { WorkloadStatus } from '../../../engine/tape/picture.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
 import { loadKey } from './load-keys.ts';
+import type { OwnCluster } from './panel-clients.ts';
 
 const KEYS_COUNT = 10_000;
 /** Clients beyond so many share connections: the panel's process has one thread for all of them. */
@@ -21,8 +22,7 @@ const REPORT_INTERVAL_MS = 250;
 const PAUSE_AFTER_FAILURE_MS = 50;
 
 export interface WorkloadOptions {
-  /** Client ports of the nodes that there are now, `host:port`. */
-  addresses: () => readonly string[];
+  cluster: OwnCluster;
   observe: (client: Client) => Client;
   /** Like Math.random: chooses keys, and between reading and writing. */
   random: () => number;
@@ -103,7 +103,7 @@ class Run {
     this.#request = request;
     this.#value = 'v'.repeat(request.valueBytes);
     this.#clients = Array.from({ length: Math.min(request.clients, CONNECTIONS_MAX) }, () =>
-      options.observe(createClient({ addresses: options.addresses() })),
+      options.observe(createClient(options.cluster())),
     );
     this.#paceTimer = setInterval(() => this.#pace(), PACE_INTERVAL_MS);
     this.#reportTimer = setInterval(() => this.#report(), REPORT_INTERVAL_MS);

@@ -1,0 +1,46 @@
+// Another cluster takes the port of a node that died: its leader would acknowledge anything.
+import { afterEach, expect, test } from 'vitest';
+import { type ClientOptions, createClient } from '../../engine/client/client.ts';
+import { followerStatus, leaderStatus, ScriptedNode } from './scripted-node.ts';
+
+const open: (() => Promise<void> | void)[] = [];
+
+afterEach(async () => {
+  for (const close of open.splice(0).reverse()) await close();
+});
+
+async function nodeOf(clusterId: string, status: object, port = 0): Promise<ScriptedNode> {
+  const node = new ScriptedNode(({ command }) =>
+    command === 'status' ? { ...status, cluster_id: clusterId } : { status: 'ok', value: clusterId },
+  );
+  await node.start(port);
+  open.push(() => node.kill());
+  return node;
+}
+
+/** A client that has heard a leader and its follower, and a stranger in the leader's place. */
+async function replaceLeader(options: Partial<ClientOptions> = {}) {
+  const [leader, follower] = [await nodeOf('ours', leaderStatus(1)), await nodeOf('ours', followerStatus(2))];
+  const client = createClient({ addresses: [leader.address, follower.address], sessions: false, ...options });
+  open.push(() => client.close());
+  for (const { address } of [leader, follower]) await client.ping({ address });
+  await leader.kill();
+  return { client, follower, stranger: await nodeOf('other', leaderStatus(1), leader.port) };
+}
+
+test('it is sent nothing while a node of the first cluster answers', async () => {
+  const { client, follower, stranger } = await replaceLeader();
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  await expect(client.ping({ address: stranger.address })).rejects.toThrow('a node of another cluster');
+  expect(stranger.requests).toEqual([]);
+  await follower.kill();
+  expect((await client.get('k')).value).toBe('other');
+});
+
+test('and never when the cluster is named', async () => {
+  const { client, follower, stranger } = await replaceLeader({ clusterId: 'ours' });
+  await follower.kill();
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  await expect(client.ping({ address: stranger.address })).rejects.toThrow('a node of another cluster');
+  expect(stranger.requests).toEqual([]);
+});
