@@ -34,6 +34,7 @@ test('a leader that wakes from a pause is no election', () => {
 
 test('in the past it is the election at the cursor, else the quarter second around it', () => {
   expect(shown(10_190)).toEqual([9970, 10_224, 10_000]);
+  expect(shown(10_270)).toEqual([9970, 10_279, 10_000]);
   expect(shown(112)).toEqual([99, 115, 100]);
   const calm = shown(30_010);
   expect(calm[0]).toBeLessThanOrEqual(30_010);

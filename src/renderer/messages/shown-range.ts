@@ -12,6 +12,8 @@ export interface ShownRange extends Edges {
 const ELECTION_MS_MAX = 3000;
 /** The death of a leader that is its cause is no further away. */
 const CAUSE_MS_MAX = 500;
+/** A slow replay goes on until clients write again. So long the election stays in view, and the diagram grows with the cursor. */
+const AFTER_ELECTION_MS = 150;
 const PAGE_MS = 250;
 const SPAN_MS_MIN = 0.5;
 const SPAN_MS_MAX = 120_000;
@@ -22,7 +24,10 @@ export function electionAround(outline: Outline, at: number | null): ShownRange 
   const near =
     at === null ? won.slice(-1) : won.filter((span) => Math.abs(span.at - at) < 2 * ELECTION_MS_MAX);
   const elections = near.map((span) => electionOf(outline, span));
-  return elections.findLast(({ from, to }) => at === null || (from <= at && at <= to)) ?? null;
+  if (at === null) return elections.at(-1) ?? null;
+  const election = elections.findLast(({ from, to }) => from <= at && at <= to + AFTER_ELECTION_MS);
+  if (election === undefined || at <= election.to) return election ?? null;
+  return { ...election, to: at + (at - election.from) * 0.03 };
 }
 
 function electionOf({ spans }: Outline, won: OutlineSpan): ShownRange {

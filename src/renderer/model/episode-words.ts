@@ -161,9 +161,12 @@ function openOutageWords(episode: Episode): string {
     const [is, was] = ids.length === 1 ? ['is', 'was'] : ['are', 'were'];
     if (state === 'starting' || state === 'running')
       return `${namesOf(ids)} ${was} away, and ${is} ${state} again by now`;
-    const lasts = ids.map((id) =>
-      episode.items.findLast(({ source, nodeId }) => source === 'process' && nodeId === id),
-    );
+    // Why it went down, and why it did not come up again.
+    const lasts = ids.flatMap((id) => {
+      const own = episode.items.filter((item) => item.source === 'process' && item.nodeId === id);
+      const ran = own.findLastIndex((item) => item.source === 'process' && item.process.state === 'running');
+      return [own[ran + 1], own.at(-1)];
+    });
     return `${namesOf(ids)} ${is} ${state}${state === 'paused' ? '' : reasonsIn(lasts)}`;
   });
   return sentences.join('. ');

@@ -27,10 +27,11 @@ export function onTimelineKey(
   if (!isSlider) return false;
   const { at, range, recording } = tape.store.getState();
   const edges = tape.edges();
-  const go = (byMs: number) => {
+  const stopAt = (moment: number) => {
     tape.pause();
-    void tape.goTo((at ?? edges.to) + byMs);
+    void tape.goTo(moment);
   };
+  const go = (byMs: number) => stopAt((at ?? edges.to) + byMs);
   const stepMs = range.spanMs / (shiftKey ? 20 : 200);
   const keys: Record<string, () => void> = {
     ' ': () => togglePlay(tape),
@@ -40,8 +41,8 @@ export function onTimelineKey(
     ArrowUp: () => go(stepMs),
     PageUp: () => go(range.spanMs / 5),
     PageDown: () => go(-range.spanMs / 5),
-    Home: () => void tape.goTo(edges.from),
-    End: () => (recording === null ? tape.live() : void tape.goTo(edges.to)),
+    Home: () => stopAt(edges.from),
+    End: () => (recording === null ? tape.live() : stopAt(edges.to)),
     '+': () => tape.showRange(zoomed(range, 0.5, 0.5, edges)),
     '-': () => tape.showRange(zoomed(range, 2, 0.5, edges)),
   };

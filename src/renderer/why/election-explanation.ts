@@ -1,4 +1,5 @@
 // Explains why this node became leader and not another one, from the votes and the logs.
+import { type DiskFault, diskFaultCost } from '../../../engine/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import {
   type Answer,
@@ -41,7 +42,10 @@ export function explainElection(episode: Episode, context: Context): Explanation
     steps: [...steps, ...troubles, ...removalSteps(episode, context), ...brokenSteps(episode, context)].sort(
       (left, right) => left.at - right.at,
     ),
-    otherwise: winner === null || rival === null ? null : otherwise(winner, rival, race),
+    otherwise:
+      winner === null || rival === null
+        ? null
+        : otherwise(winner, rival, { ...race, hadLies: liesBefore(episode.from, context) !== null }),
     clients: clientsWords(facts, context),
   };
 }
@@ -75,6 +79,10 @@ function cutOffWords(
     : [`${listed(apart.map(nodeName))} ${apart.length === 1 ? 'was' : 'were'} cut off from all who voted.`];
 }
 
+function holdsUp(fault: DiskFault): boolean {
+  return ['time', 'service'].includes(diskFaultCost(fault));
+}
+
 /** What else was broken, beside its cause. What is older than the first step, at `firstAt`, stands right behind that. */
 function troubleSteps(
   episode: Episode,
@@ -92,7 +100,9 @@ function troubleSteps(
     const since =
       (other.kind === 'outage' ? other.items.find(({ source }) => source === 'process')?.at : null) ??
       other.from;
-    const isOnDisk = other.faults.some(({ nodeId, disk }) => disk.length > 0 && candidates.includes(nodeId));
+    const isOnDisk = other.faults.some(
+      ({ nodeId, disk }) => disk.some(holdsUp) && candidates.includes(nodeId),
+    );
     const text = `Meanwhile, ${headlineOf(other).text}.${isOnDisk ? ' What a node asks or answers may wait for its disk before it leaves.' : ''}`;
     return {
       at: Math.max(firstAt, since),
@@ -350,7 +360,11 @@ function refusalOf(
 }
 
 /** Only what E5 makes certain: how the winner would have answered. */
-function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explanation['otherwise'] {
+function otherwise(
+  winner: NodeId,
+  rival: NodeId,
+  facts: ElectionFacts & { hadLies: boolean },
+): Explanation['otherwise'] {
   const { end, logEnds, campaigns, votes } = facts;
   const [own, other] = [logEnds.get(winner), logEnds.get(rival)];
   if (own === undefined || other === undefined || end?.how === 'handedOver') return null;
@@ -374,9 +388,10 @@ function otherwise(winner: NodeId, rival: NodeId, facts: ElectionFacts): Explana
   }
   const isOne = own.term === other.term && own.index - other.index === 1;
   const [them, they] = isOne ? ['it', 'it is'] : ['them', 'they are'];
-  // With as many as a majority without it, it was committed nowhere.
+  // With as many as a majority without it, it was committed nowhere, if disks have kept what they synced.
   const lacking = [...logEnds.values()].filter((log) => log && compareLogs(own, log) > 0).length;
-  const told = lacking < votes.length ? `, though a client may have been told that ${they} done` : '';
+  const told =
+    lacking < votes.length || facts.hadLies ? `, though a client may have been told that ${they} done` : '';
   const loss = `As leader ${rivals} would have removed ${them} from ${name}${told}.`;
   if (isFirst(winner, rival, campaigns)) {
     return {

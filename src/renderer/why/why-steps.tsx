@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { spanWords } from '../model/episode-words.ts';
 import { clockTime } from '../model/figures.ts';
 import { NodeTag } from '../parts/node-tag.tsx';
-import { usePanel } from '../store/panel-context.tsx';
+import { useCluster, usePanel } from '../store/panel-context.tsx';
 import type { Step } from './explanation.ts';
 import { RULE_TEXTS, ruleLabel, sourceWords } from './rule-texts.ts';
 
@@ -45,8 +45,9 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
   const { tape, ui } = usePanel();
   const [open, setOpen] = useState(isOnly ? (rules.at(-1) ?? null) : null);
   const { at, nodeId, text, about } = step;
+  const isToCome = useCluster(({ pastAt }) => pastAt !== null && pastAt < at);
   return (
-    <li>
+    <li className={isToCome ? 'text-faint' : undefined}>
       {nodeId === null ? null : (
         <span className="mr-1.5">
           <NodeTag nodeId={nodeId} />
@@ -87,6 +88,7 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
         >
           {time}
         </button>
+        {isToCome ? <span className="text-small italic">still to come</span> : null}
       </span>
       {open === null ? null : <RuleCard rule={open} />}
     </li>
