@@ -58,6 +58,8 @@ Leave --new-cluster and --join out of later starts. A member whose folder was em
 you add --was-member, which may stay, with all members in --peers: it hears every one of them and catches up before
 it votes. Taken for a new node, it would vote at once, and acknowledged writes could be lost.
 
+A folder that is left from an earlier cluster of the same --cluster-id is turned away too, and its node says so.
+
 A node that was down while all members that it knows were replaced needs somebody to ask: name client ports of present
 members in --config, as "seeds": ["127.0.0.1:7004"].
 

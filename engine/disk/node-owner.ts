@@ -6,6 +6,8 @@ import { checkedText, parseChecked } from './checked-json.ts';
 export interface NodeOwner {
   clusterId: string;
   nodeId: number;
+  /** See node/cluster-origin.ts. Absent while it is not known. */
+  origin?: number;
   /** As this node was told. Empty for one that joined. */
   founders: readonly number[];
   /** Of a cluster that this node began alone: the voters that it last knew to be committed, once there were others. */
@@ -22,7 +24,15 @@ const FILE = 'node.json';
 export function readNodeOwner(folder: string): NodeOwner | null {
   try {
     const note = parseChecked(readFileSync(join(folder, FILE), 'utf8')) as Partial<NodeOwner>;
-    const { clusterId, nodeId = Number.NaN, founders, grownTo, promiseMs = 0, clockAheadMs = 0 } = note;
+    const {
+      clusterId,
+      nodeId = Number.NaN,
+      founders,
+      grownTo,
+      origin,
+      promiseMs = 0,
+      clockAheadMs = 0,
+    } = note;
     const isNote = typeof clusterId === 'string' && Number.isInteger(nodeId) && Array.isArray(founders);
     return isNote
       ? {
@@ -30,6 +40,7 @@ export function readNodeOwner(folder: string): NodeOwner | null {
           nodeId,
           founders,
           promiseMs,
+          ...(origin && { origin }),
           ...(grownTo && { grownTo }),
           ...(clockAheadMs > 0 && { clockAheadMs }),
         }

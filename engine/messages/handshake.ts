@@ -10,18 +10,19 @@
 //  24  u8   bytes of the cluster id
 //  25  u8   bytes of the authentication; 0 for none
 //  26  u16  bytes of the refusal; 0: the connection is accepted
-//  28       cluster id (UTF-8), authentication, refusal (UTF-8)
+//  28  u48  origin; 0 when the sender knows none
+//  34       cluster id (UTF-8), authentication, refusal (UTF-8)
 //
 // The side that connects sends first. The other answers with its own handshake, or with a refusal, and closes then. Each
-// side checks version, cluster id, `from` and `to`.
+// side checks version, cluster id, origin, `from` and `to`.
 
 import { crc32 } from '../bytes/crc32.ts';
-import { readU16, readU32, writeU16, writeU32 } from '../bytes/little-endian.ts';
+import { readU16, readU32, readU48, writeU16, writeU32, writeU48 } from '../bytes/little-endian.ts';
 import type { NodeId } from '../raft/types.ts';
 
 /** Raised whenever nodes of the version before could not read what this one sends. */
 export const PEER_VERSION = 5;
-export const HANDSHAKE_HEAD_BYTES = 28;
+export const HANDSHAKE_HEAD_BYTES = 34;
 export const HANDSHAKE_BYTES_MAX = 1024;
 export const CLUSTER_ID_BYTES_MAX = 64;
 export const REFUSAL_BYTES_MAX = 512;
@@ -32,6 +33,8 @@ const MAGIC = new Uint8Array([0x89, 0x51, 0x4c, 0x50, 0x0d, 0x0a, 0x1a, 0x0a]);
 export interface Handshake {
   version: number;
   clusterId: string;
+  /** Tells clusters of the same name apart: see node/cluster-origin.ts. */
+  origin: number;
   from: NodeId;
   /** 0: any node. */
   to: NodeId;
@@ -80,6 +83,7 @@ export function encodeHandshake(handshake: Omit<Handshake, 'version'>): Uint8Arr
   bytes[24] = clusterId.length;
   bytes[25] = authentication.length;
   writeU16(bytes, 26, refusal.length);
+  writeU48(bytes, 28, handshake.origin);
   let at = HANDSHAKE_HEAD_BYTES;
   for (const field of [clusterId, authentication, refusal]) {
     bytes.set(field, at);
@@ -141,6 +145,7 @@ function readFields(bytes: Uint8Array, length: number): HandshakeReading {
   const handshake: Handshake = {
     version: PEER_VERSION,
     clusterId,
+    origin: readU48(bytes, 28),
     from: readU32(bytes, 16),
     to: readU32(bytes, 20),
     // Not `slice`: on a Buffer of Node.js that is a view.

@@ -18,6 +18,7 @@ import { configurationOf } from '../replica/raft-options.ts';
 import { Replica } from '../replica/replica.ts';
 import type { LogStoreError } from '../storage/types.ts';
 import { type ClientServer, openClientServer, servePages } from './client-server.ts';
+import { ClusterOrigin } from './cluster-origin.ts';
 import { claimFolder, clockNoteOf, firstVoters, noteGrowth, outlastPromises } from './folder-owner.ts';
 import { createPages } from './health.ts';
 import { inTime } from './in-time.ts';
@@ -36,6 +37,7 @@ export interface NodeHost {
 /** A stop waits for the disk only so long. Everything that was acknowledged is synced already. */
 const DISK_CLOSE_MS_MAX = 1500;
 const MEMBERS_LOOK_MS = 200;
+const ORIGIN_LOOK_MS = 20;
 
 /** Opens the folder and the ports. When one of them cannot be opened, closes the others and rejects. */
 export async function startNode(settings: NodeConfig, host: NodeHost): Promise<RunningNode> {
@@ -67,6 +69,7 @@ export class RunningNode {
   readonly #host: NodeHost;
   readonly #disk: NodeDisk;
   readonly #replica: Replica;
+  readonly #origin: ClusterOrigin;
   #ports: { peers: PeerTransport; clients: ClientServer } | null = null;
   #isStopping = false;
   #stopped: Promise<void> | null = null;
@@ -88,6 +91,8 @@ export class RunningNode {
     const bounds = voters === null ? {} : { configuration: configurationOf(voters, config) };
     const raft = createCore({ config, clock: PROCESS_CLOCK, recovered, keyspace, bounds });
     claimFolder(config, isTold ? raft.configuration : null);
+    this.#origin = new ClusterOrigin(config.dataDir, host.log);
+    if (this.#origin.value === 0 && raft.commitIndex === 0) this.#drawOrigin(raft);
     if (recovered.hasLostMemory) this.#endWithWrongMembers(raft);
     this.#replica = new Replica({
       ...{ config, startedAt, keyspace, recovered, store, snapshots },
@@ -116,6 +121,13 @@ export class RunningNode {
     });
   }
 
+  #drawOrigin(raft: Raft): void {
+    const stop = PROCESS_CLOCK.every(ORIGIN_LOOK_MS, () => {
+      if (this.#isStopping || raft.commitIndex > 0) stop();
+      if (!this.#isStopping && raft.isFirstLeader) this.#origin.draw();
+    });
+  }
+
   /** It would wait for its vote for ever. [E14] */
   #endWithWrongMembers(raft: Raft): void {
     const stop = PROCESS_CLOCK.every(MEMBERS_LOOK_MS, () => {
@@ -138,6 +150,7 @@ export class RunningNode {
     const peers = await openPeerTransport({
       nodeId: config.nodeId,
       clusterId: config.clusterId,
+      origin: this.#origin,
       secret: config.peerSecret ?? null,
       ...config.peer,
       peers: replica.members.addresses.links(),

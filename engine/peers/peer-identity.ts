@@ -3,9 +3,17 @@
 import { encodeHandshake, type Handshake } from '../messages/handshake.ts';
 import type { NodeId } from '../raft/types.ts';
 
+/** A number that tells clusters of the same name apart; 0 while this node knows none. */
+export interface Origin {
+  readonly value: number;
+  /** From a peer. Called only while `value` is 0. */
+  learn(value: number): void;
+}
+
 export interface PeerIdentity {
   nodeId: NodeId;
   clusterId: string;
+  origin: Origin;
   /** Shared by all nodes of the cluster; null for none. See peer-secret.ts. */
   secret: string | null;
 }
@@ -19,11 +27,11 @@ const NO_AUTHENTICATION = new Uint8Array(0);
 
 /** The bytes of this node's handshake to `to`. */
 export function handshakeTo(
-  { nodeId, clusterId }: PeerIdentity,
+  { nodeId, clusterId, origin }: PeerIdentity,
   to: NodeId,
   { refusal = null, authentication = NO_AUTHENTICATION }: IntroductionDetails = {},
 ): Uint8Array {
-  return encodeHandshake({ clusterId, from: nodeId, to, authentication, refusal });
+  return encodeHandshake({ clusterId, origin: origin.value, from: nodeId, to, authentication, refusal });
 }
 
 /** Why this node closes the connection after such a handshake; null when it need not. */
@@ -37,5 +45,14 @@ export function objection(identity: PeerIdentity, handshake: Handshake): string 
   }
   if (handshake.to !== nodeId) return `node ${handshake.to} was expected here, this is node ${nodeId}`;
   if (handshake.from === nodeId) return `two nodes have the id ${nodeId}`;
-  return null;
+  return objectionToOrigin(identity, handshake.from, handshake.origin);
+}
+
+export function objectionToOrigin(
+  { nodeId, origin }: PeerIdentity,
+  peer: NodeId,
+  theirs: number,
+): string | null {
+  if (theirs === 0 || origin.value === 0 || theirs === origin.value) return null;
+  return `the folders of node ${peer} and node ${nodeId} are of two clusters with the same name: start the one that is left from an earlier cluster with its right folder, or with an empty one`;
 }

@@ -11,7 +11,7 @@ import type { Heartbeat, HeartbeatResponse, Message, MessageType } from '../raft
 import type { IncomingConnection } from './incoming-connection.ts';
 import { LinkFilter, linkConditions } from './link-filter.ts';
 import { OutgoingConnection } from './outgoing-connection.ts';
-import type { PeerIdentity } from './peer-identity.ts';
+import { objectionToOrigin, type PeerIdentity } from './peer-identity.ts';
 import { RoundTrip } from './round-trip.ts';
 
 /** What the links of one node share. */
@@ -33,7 +33,10 @@ const SILENCE_MS_MAX = 3000;
 /** When the queue is full for entries and snapshots, so much is still taken of other messages. */
 const SMALL_MESSAGES_BYTES_MAX = 1024 * 1024;
 
-/** Leaders have terms from 1 up. A heartbeat of term 0 measures the round trip, and never gets to the core. */
+/**
+ * Leaders have terms from 1 up. A heartbeat of term 0 measures the round trip, and never gets to the core. Its `leaderCommit` is
+ * the sender's origin, which is drawn when the first connections stand already.
+ */
 const PROBE_TERM = 0;
 
 export class PeerLink {
@@ -129,13 +132,13 @@ export class PeerLink {
     if (isMoving && this.#outboundFilter.clear) this.#context.listener.onBytesMoved?.(this.address.id);
     if (!this.#up) return;
     const readRound = this.#roundTrip.nextProbe(nowMs);
-    const { nodeId } = this.#context.identity;
+    const { nodeId, origin } = this.#context.identity;
     this.send({
       type: 'Heartbeat',
       from: nodeId,
       to: this.address.id,
       term: PROBE_TERM,
-      leaderCommit: 0,
+      leaderCommit: origin.value,
       readRound,
     });
   }
@@ -217,7 +220,11 @@ export class PeerLink {
       this.#roundTrip.answer(probe.readRound, performance.now());
       return;
     }
-    const { from: to, to: from, readRound } = probe;
+    const { from: to, to: from, readRound, leaderCommit: theirs } = probe;
+    const { identity } = this.#context;
+    if (identity.origin.value === 0 && theirs !== 0) identity.origin.learn(theirs);
+    const objection = objectionToOrigin(identity, to, theirs);
+    if (objection !== null && this.#up) this.#takeDown(objection, false);
     this.send({ type: 'HeartbeatResponse', from, to, term: PROBE_TERM, readRound });
   }
 

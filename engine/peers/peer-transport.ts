@@ -13,12 +13,13 @@ import type { Handshake } from '../messages/handshake.ts';
 import type { Message, NodeId } from '../raft/types.ts';
 import { IncomingConnection, type IncomingGate } from './incoming-connection.ts';
 import { type Listening, listen } from './listen.ts';
-import { objection, type PeerIdentity } from './peer-identity.ts';
+import { type Origin, objection, type PeerIdentity } from './peer-identity.ts';
 import { PeerLink, type PeerLinkContext } from './peer-link.ts';
 
 export interface PeerTransportOptions {
   nodeId: NodeId;
   clusterId: string;
+  origin: Origin;
   /** Nodes prove to each other that they know it; none when absent. */
   secret?: string | null | undefined;
   host: string;
@@ -69,7 +70,8 @@ class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
   #refusalLoggedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: PeerTransportOptions) {
-    this.identity = { nodeId: options.nodeId, clusterId: options.clusterId, secret: options.secret ?? null };
+    const { nodeId, clusterId, origin, secret = null } = options;
+    this.identity = { nodeId, clusterId, origin, secret };
     this.listener = options.listener;
     this.random = options.random;
     this.log = options.log ?? SILENT_LOG;

@@ -333,6 +333,12 @@ export class Raft {
     return Math.min(...there.map((each) => Math.max(each.matchIndex, each.pendingSnapshotIndex)));
   }
 
+  /** It leads, has written the first entry of the log, and that is committed: true of one node only, in one term. */
+  get isFirstLeader(): boolean {
+    const { role, log, currentTerm } = this.#core;
+    return role === 'leader' && log.commitIndex > 0 && log.termAt(1) === currentTerm;
+  }
+
   /** A leader is known, and this node will hear from it what is committed: it is not removed. */
   get hasLeader(): boolean {
     return this.#core.hasLeader;

@@ -193,7 +193,9 @@ export class Network {
 function greetedDecoder(from: NodeId, to: NodeId): PeerDecoder {
   const decoder = new PeerDecoder();
   const clusterId = 'simulation';
-  decoder.push(encodeHandshake({ clusterId, from, to, authentication: new Uint8Array(0), refusal: null }));
+  decoder.push(
+    encodeHandshake({ clusterId, from, to, authentication: new Uint8Array(0), origin: 0, refusal: null }),
+  );
   return decoder;
 }
 

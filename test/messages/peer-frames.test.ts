@@ -19,6 +19,7 @@ import { property } from '../property.ts';
 const HELLO: Handshake = {
   version: PEER_VERSION,
   clusterId: 'demo',
+  origin: 0x010203040506,
   from: 1,
   to: 2,
   authentication: new Uint8Array(0),
@@ -315,9 +316,9 @@ describe('peer frames', () => {
 describe('the handshake', () => {
   it('golden: version 5', () => {
     const bytes = encodeHandshake(HELLO);
-    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a05002000');
+    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a05002600');
     expect(Buffer.from(bytes.subarray(16)).toString('hex')).toBe(
-      '01000000' + '02000000' + '04' + '00' + '0000' + '64656d6f',
+      '01000000' + '02000000' + '04' + '00' + '0000' + '060504030201' + '64656d6f',
     );
   });
 
@@ -328,6 +329,7 @@ describe('the handshake', () => {
         .filter((id) => Buffer.byteLength(id) <= 64),
       from: fc.integer({ min: 1, max: 2 ** 32 - 1 }),
       to: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
+      origin: fc.integer({ min: 0, max: 2 ** 48 - 1 }),
       authentication: fc.uint8Array({ maxLength: 255 }),
       refusal: fc.option(fc.string({ minLength: 1, maxLength: 60 })),
     });

@@ -13,6 +13,7 @@ export interface InProcessNode {
   node: RunningNode;
   events: NodeEvent[];
   fatal: number[];
+  warnings: string[];
 }
 
 export interface InProcessCluster {
@@ -57,12 +58,13 @@ export async function startCluster(
     });
     const events: NodeEvent[] = [];
     const fatal: number[] = [];
+    const warnings: string[] = [];
     const node = await startNode(config, {
       events: (batch) => void events.push(...batch),
       fatal: (code) => void fatal.push(code),
-      log: { info: () => {}, warn: () => {} },
+      log: { info: () => {}, warn: (_fields, message) => void warnings.push(message) },
     });
-    return { id, node, events, fatal };
+    return { id, node, events, fatal, warnings };
   };
   const nodes: InProcessNode[] = [];
   for (const { id } of peers) nodes.push(await start(id, false));

@@ -44,7 +44,7 @@ class Stranger {
   }
 
   say(authentication: Uint8Array, from = 2): void {
-    this.socket.write(encodeHandshake({ clusterId, from, to: 1, authentication, refusal: null }));
+    this.socket.write(encodeHandshake({ clusterId, from, to: 1, authentication, origin: 0, refusal: null }));
   }
 
   async heard(): Promise<Handshake> {

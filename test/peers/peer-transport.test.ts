@@ -45,7 +45,14 @@ async function dial(peer: TestPeer): Promise<Socket> {
 }
 
 function handshake(from: number, to: number, clusterId = 'test-cluster'): Uint8Array {
-  return encodeHandshake({ clusterId, from, to, authentication: new Uint8Array(0), refusal: null });
+  return encodeHandshake({
+    clusterId,
+    origin: 0,
+    from,
+    to,
+    authentication: new Uint8Array(0),
+    refusal: null,
+  });
 }
 
 /** What the other side says about a handshake: its refusal, or null for a welcome. */
