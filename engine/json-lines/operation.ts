@@ -140,19 +140,22 @@ const OPTIONS: readonly (readonly [member: string, commands: readonly string[]])
   ['keep_ttl', ['set', 'expire', 'item']],
   ['only_if', ['set', 'expire', 'bulk_set']],
   ['return_previous', ['set']],
+  ['expected', ['cas']],
+  ['if', []],
 ];
 
 function refuseOptionsOfOthers(name: string, body: Body): void {
   for (const [member, commands] of OPTIONS) {
     if ((body[member] ?? false) === false || commands.includes(name)) continue;
-    invalid(`${name} takes no "${member}": set does, also with others in a txn`);
+    const others = commands.length === 0 ? 'conditions are the "compare" of a txn' : `${commands[0]} does`;
+    invalid(`${name} takes no "${member}": ${others}`);
   }
 }
 
 /** Null when `name` is no operation on keys. Throws a Refusal when a member of `body` is wrong. */
 export function operationOf(name: unknown, body: Body, context: ParseContext): Operation | null {
   const operation = plainOperationOf(name, body, context);
-  if (operation !== null && name !== 'set') refuseOptionsOfOthers(String(name), body);
+  if (operation !== null) refuseOptionsOfOthers(String(name), body);
   return operation;
 }
 
@@ -189,6 +192,7 @@ function guardOf(item: unknown, what: string, context: ParseContext): Guard {
   const key = keyOf(body, context);
   const given = ['value', 'revision', 'exists'].filter((name) => body[name] !== undefined);
   if (given.length !== 1) invalid(`${what} needs one of "value", "revision" and "exists"`);
+  if (body.exists !== undefined && (body.op ?? '=') !== '=') invalid(`${what}: "exists" takes no "op"`);
   if (body.exists !== undefined) return { type: 'exists', key, exists: flagOf(body, 'exists') };
   const relation = wordOf<Relation>(body, 'op', ['=', '!=', '<', '>']);
   const { revision, value } = body;
@@ -214,6 +218,7 @@ function guardOf(item: unknown, what: string, context: ParseContext): Guard {
 
 /** Throws a Refusal when a member of `body` is wrong. */
 export function transactionOf(body: Body, context: ParseContext): Command {
+  refuseOptionsOfOthers('txn', body);
   const listOf = (name: 'compare' | 'then' | 'else'): readonly unknown[] => {
     const list = body[name] ?? [];
     return Array.isArray(list) ? list : invalid(`"${name}" must be an array`);

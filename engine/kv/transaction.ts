@@ -162,20 +162,21 @@ function valueHolds(record: KeyRecord | undefined, guard: Extract<Guard, { type:
   return record !== undefined && value !== null && relates(compareBytes(record.value, value.value), relation);
 }
 
-const WHOLE = /^-?[0-9]+$/;
-
-/** Whole numbers compare exactly, however long; others as doubles. */
-function numericOrder(left: string, right: string): number {
-  if (WHOLE.test(left) && WHOLE.test(right)) return wholeOrder(left, right);
-  const [a, b] = [Number(left), Number(right)];
-  return a === b ? 0 : Math.sign(a - b);
+/** A number of JSON as `sign` times 0.`digits` times 10^`exponent`, without zeros at either end of the digits. */
+function normalised(text: string): { sign: number; digits: string; exponent: number } {
+  const [mantissa = '', power = '0'] = text.toLowerCase().split('e');
+  const [whole = '', fraction = ''] = mantissa.replace('-', '').split('.');
+  const all = whole + fraction;
+  const first = all.search(/[1-9]/);
+  if (first < 0) return { sign: 0, digits: '', exponent: 0 };
+  let end = all.length;
+  while (all[end - 1] === '0') end--;
+  const exponent = whole.length - first + Number(power);
+  return { sign: text.startsWith('-') ? -1 : 1, digits: all.slice(first, end), exponent };
 }
 
-/** By their digits. BigInt would need seconds for a value of some MiB, on every node that applies the entry. */
-function wholeOrder(left: string, right: string): number {
-  const [a, b] = [left.replace(/^-?0*/, ''), right.replace(/^-?0*/, '')];
-  const isNegative = left.startsWith('-') && a !== '';
-  if (isNegative !== (right.startsWith('-') && b !== '')) return isNegative ? -1 : 1;
-  const order = a.length - b.length || compareBytes(a, b);
-  return isNegative ? -order : order;
+/** Exactly, by their digits. Doubles would round, and BigInt would need seconds for some MiB, on every node. */
+function numericOrder(left: string, right: string): number {
+  const [a, b] = [normalised(left), normalised(right)];
+  return a.sign - b.sign || a.sign * (a.exponent - b.exponent || compareBytes(a.digits, b.digits));
 }

@@ -207,6 +207,9 @@ describe('[K9] transactions', () => {
     ['10.0', 1, '=', '10', 1, true],
     ['1.50', 1, '!=', '1.5', 1, false],
     ['1e400', 1, '=', '1e400', 1, true],
+    ['40e8213', 0, '=', '71e9054', 1, false],
+    ['0.10000000000000000001', 1, '>', '0.1', 1, true],
+    ['-0.05e2', 1, '=', '-5', 1, true],
     ['007', 0, '=', '7', 1, false],
   ])('%s (%i) %s %s (%i) is %s', (value, kind, relation, other, otherKind, holds) => {
     const machine = new Machine();
