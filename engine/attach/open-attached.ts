@@ -87,19 +87,23 @@ function attached(
   cluster: AttachedCluster,
   { password, route }: Reach,
 ): Attached {
+  const answered = () =>
+    cluster.members
+      .filter(({ status }) => status !== null)
+      .sort((left, right) => rankOf(left) - rankOf(right));
+  // It changes when the cluster is reset.
+  const clusterId = () => answered()[0]?.status?.clusterId ?? '';
   return {
     ...{ engine, cluster },
     connect({ at, deadlineMs = at === undefined ? DEADLINE_MS : ONE_MEMBER_DEADLINE_MS } = {}) {
       // Only members that have answered: another cluster may be at the address of one that has not.
-      const members = cluster.members
-        .filter(({ address, status }) => status !== null && (at ?? address) === address)
-        .sort((left, right) => rankOf(left) - rankOf(right));
+      const members = answered().filter(({ address }) => (at ?? address) === address);
       const addresses = members.map(({ address }) => address).filter((address) => route(address) !== null);
       if (addresses.length === 0) throw new Error('This member cannot be reached from here.');
       const stay = at !== undefined;
       // Members of etcd pass requests on unasked.
       const forward = engine === 'quorumlab';
-      return createClient({ addresses, stay, forward, deadlineMs, json: 'text', password, route });
+      return createClient({ addresses, clusterId, stay, forward, deadlineMs, json: 'text', password, route });
     },
     close: () => cluster.close(),
   };

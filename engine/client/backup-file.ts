@@ -64,6 +64,7 @@ export function readItem(line: string): BulkItem | string {
   try {
     const parsed: unknown = JSON.parse(line);
     const { key, value, kind, expiry } = itemOf(parsed, 'it', new ExactLine(line, NO_LIMITS));
+    if (expiry.type === 'keep') return '"keep_ttl" is not taken here: give "expires_at"';
     const ends = 'ms' in expiry ? { [expiry.type === 'at' ? 'expiresAt' : 'ttlMs']: expiry.ms } : {};
     const text = (parsed as Fields).encoding === 'base64' ? null : textFromByteString(value);
     const given =

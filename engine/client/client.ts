@@ -30,9 +30,9 @@ export interface ClientOptions {
   addresses: readonly string[];
   /**
    * Only nodes of this cluster are used: `cluster_id` of a status. When absent, it is the cluster of the first address that answers,
-   * and another one only after all its nodes have gone, as in a reset.
+   * and another one only after all its nodes have gone, as in a reset. A function is asked at each new connection.
    */
-  clusterId?: string | undefined;
+  clusterId?: string | (() => string) | undefined;
   /**
    * How long a call may take, all attempts together, in milliseconds. 5,000 when absent; each call may set its own. A function
    * is asked at each call.
@@ -234,7 +234,7 @@ class ClusterClient implements Client {
     if (options.addresses.length === 0)
       throw new TypeError('a client needs the address of at least one node');
     for (const address of options.addresses) splitAddress(address);
-    const { deadlineMs = DEADLINE_MS } = options;
+    const { deadlineMs = DEADLINE_MS, clusterId = null } = options;
     this.#deadlineMs = typeof deadlineMs === 'number' ? () => deadlineMs : deadlineMs;
     this.#writeEffect = options.sessions === false || options.stay === true ? 'plainWrite' : 'sessionWrite';
     this.#json = options.json ?? 'parsed';
@@ -250,7 +250,11 @@ class ClusterClient implements Client {
     this.#watchHost = {
       ...link,
       json: this.#json,
-      clusterId: options.clusterId,
+      clusterFor: (address, told) => {
+        const { finder } = this.#dispatcher;
+        finder.accepts(finder.link(address), told);
+        return finder.clusterId;
+      },
       random,
       addresses: () => (stays ? [first] : this.#dispatcher.finder.addressesByUse()),
       isAsking: () => !stays && this.#dispatcher.finder.isAsking,
@@ -260,7 +264,7 @@ class ClusterClient implements Client {
     this.#dispatcher = new Dispatcher({
       forward: options.forward === true,
       addresses: options.addresses,
-      clusterId: options.clusterId ?? null,
+      clusterId: typeof clusterId === 'string' ? () => clusterId : clusterId,
       session: new ClientSession({ writesMax: options.writesInFlightMax ?? 256 }),
       pendingMax: options.pendingMax ?? 65_536,
       pendingBytesMax: options.pendingBytesMax ?? 64 * 1024 * 1024,
@@ -443,6 +447,12 @@ class ClusterClient implements Client {
   }
 
   #write(request: ClientCommand, options: WriteOptions = {}): Promise<Settled> {
+    // JavaScript lets them pass, and a lock without its end would be held for ever.
+    const stray = ['ttlMs', 'expiresAt', 'onlyIf'].find((name) => Reflect.get(options, name) !== undefined);
+    if (stray !== undefined && request.command !== 'expire')
+      return Promise.reject(
+        refusedLocally('INVALID_ARGUMENT', `${request.command} takes no ${stray} here: set does`),
+      );
     const session = options.session ?? null;
     if (
       session !== null &&

@@ -49,7 +49,7 @@ export interface DispatcherOptions {
   /** Requests ask the node to pass them on to a leader that is out of reach from here. */
   forward: boolean;
   /** See ClientOptions. */
-  clusterId: string | null;
+  clusterId: (() => string) | null;
 }
 
 export interface Submission {

@@ -41,10 +41,13 @@ export class LeaderFinder implements NodeLinkListener {
   readonly #probing = new Set<NodeLink>();
   /** Those that the caller named, which tell which cluster is meant, unless the caller has. */
   readonly #named: ReadonlySet<NodeLink>;
-  /** Named, or of the same cluster by their own word: requests are sent to no others. */
+  /** Named, or of the same cluster by their own word: no others are tried. */
   readonly #ours: Set<NodeLink>;
   #clusterId: string | null;
-  readonly #isClusterFixed: boolean;
+  /** Of the caller; null: the nodes tell. */
+  readonly #wantedClusterId: (() => string) | null;
+  /** A named node has told of this cluster. It is used when none of `untried` leads to the present one. */
+  #next: { clusterId: string | null; untried: Set<NodeLink> } | null = null;
   /** What each node has last said about its state, for error messages. */
   readonly #lastStates = new Map<NodeLink, string>();
   #leader: NodeLink | null = null;
@@ -57,11 +60,16 @@ export class LeaderFinder implements NodeLinkListener {
   constructor(
     addresses: readonly string[],
     listener: LeaderFinderListener,
-    options: { random: () => number; link: NodeLinkOptions; forward: boolean; clusterId: string | null },
+    options: {
+      random: () => number;
+      link: NodeLinkOptions;
+      forward: boolean;
+      clusterId: (() => string) | null;
+    },
   ) {
     this.#forward = options.forward;
-    this.#clusterId = options.clusterId;
-    this.#isClusterFixed = options.clusterId !== null;
+    this.#clusterId = options.clusterId?.() ?? null;
+    this.#wantedClusterId = options.clusterId;
     this.#listener = listener;
     this.#random = options.random;
     this.#linkOptions = options.link;
@@ -72,6 +80,11 @@ export class LeaderFinder implements NodeLinkListener {
   /** The last known leader. Its link may still be connecting. */
   get leader(): NodeLink | null {
     return this.#leader !== null && this.#ours.has(this.#leader) ? this.#leader : null;
+  }
+
+  /** Of the cluster that is used; null while no node has answered. */
+  get clusterId(): string | null {
+    return this.#clusterId;
   }
 
   get links(): IterableIterator<NodeLink> {
@@ -180,6 +193,7 @@ export class LeaderFinder implements NodeLinkListener {
 
   linkClosed(link: NodeLink): void {
     this.#lastStates.delete(link);
+    this.#tried(link);
     if (link === this.#leader) {
       // Begins a new search with short times between its rounds.
       this.#stopSearch();
@@ -268,16 +282,38 @@ export class LeaderFinder implements NodeLinkListener {
   }
 
   /**
-   * A named node may bring another cluster, as after a reset, but not while a node of the present one still answers. Through a
-   * tunnel, the address that a node tells of another one may lead to a cluster on this machine.
+   * Whether a node that names this cluster may be used. One that the caller named may bring another cluster, as after a reset, but
+   * only when no node of the present one is left.
    */
-  #isOurs(link: NodeLink, clusterId: string | null): boolean {
-    if (clusterId !== this.#clusterId && this.#named.has(link) && !this.#isClusterFixed) {
-      const isPresent = [...this.#ours].some((other) => other !== link && this.#lastStates.has(other));
-      if (this.#clusterId === null || !isPresent) this.#clusterId = clusterId;
+  accepts(link: NodeLink, clusterId: string | null): boolean {
+    if (this.#wantedClusterId !== null) this.#clusterId = this.#wantedClusterId();
+    if (clusterId === this.#clusterId) {
+      this.#next = null;
+      return true;
     }
-    if (clusterId !== this.#clusterId) {
-      this.#ours.delete(link);
+    if (this.#wantedClusterId !== null || !this.#named.has(link)) return false;
+    this.#next ??= { clusterId, untried: new Set(this.#clusterId === null ? [] : this.#links.values()) };
+    for (const other of [...this.#next.untried]) {
+      if (other === link) continue;
+      if (other.state === 'open') this.#approach(other);
+      else other.connect();
+    }
+    this.#tried(link);
+    return clusterId === this.#clusterId;
+  }
+
+  #tried(link: NodeLink): void {
+    this.#next?.untried.delete(link);
+    if (this.#next?.untried.size !== 0) return;
+    this.#clusterId = this.#next.clusterId;
+    this.#next = null;
+  }
+
+  /** Through a tunnel, the address that a node tells of another one may lead to a cluster on this machine. */
+  #isOurs(link: NodeLink, clusterId: string | null): boolean {
+    if (!this.accepts(link, clusterId)) {
+      // A watch may find the next cluster at a named address.
+      if (!this.#named.has(link)) this.#ours.delete(link);
       return false;
     }
     if (!this.#ours.has(link)) {

@@ -56,7 +56,8 @@ export interface WatchHost {
   addresses(): readonly string[];
   /** True while there may soon be more addresses. */
   isAsking(): boolean;
-  clusterId: string | undefined;
+  /** The node at this address has named its cluster. Returns the one that the client uses. */
+  clusterFor(address: string, told: string): string | null;
   password: string | null;
   route: Route;
   json: JsonForm;
@@ -95,9 +96,8 @@ export class WatchStream implements Watch {
   #isConnected = false;
   #doubtfulLines = 0;
   #address = '';
-  /** Of the node that it is connected to, and of the one that served it first: a revision means nothing in another cluster. */
-  #nodeClusterId: unknown;
-  #clusterId: unknown;
+  /** Where it began: a revision means nothing in another cluster. */
+  #clusterId: string | null = null;
   /** Nodes that were left since one last served the watch. All others get their turn before these. */
   readonly #left = new Set<string>();
   /**
@@ -115,7 +115,6 @@ export class WatchStream implements Watch {
   constructor(host: WatchHost, options: WatchOptions) {
     this.#host = host;
     this.#options = options;
-    this.#clusterId = host.clusterId;
     this.#next = options.fromRevision ?? null;
     this.started = new Promise((resolve, reject) => {
       this.#begun = resolve;
@@ -293,16 +292,11 @@ export class WatchStream implements Watch {
 
   #reply({ id, status, code, message, revision, cluster_id: clusterId }: Fields): void {
     if (id === 'status') {
-      this.#nodeClusterId = clusterId;
-      if (clusterId !== undefined && clusterId !== (this.#clusterId ?? clusterId))
-        this.#isForgotten(
-          `${this.#address} belongs to another cluster now, which has none of the changes so far`,
-        );
+      if (typeof clusterId === 'string') this.#checkCluster(clusterId);
       return;
     }
     if (status === 'ok') {
       if (id !== 'watch' || typeof revision !== 'number') return;
-      this.#clusterId ??= this.#nodeClusterId;
       this.#attempts = 0;
       this.#isConnected = true;
       this.#next ??= revision;
@@ -312,6 +306,15 @@ export class WatchStream implements Watch {
     const text = typeof message === 'string' ? message : 'refused without a reason';
     if (code === 'COMPACTED') this.#isForgotten(text);
     else if (isFinal(code)) this.#finish(refusedLocally(code, text));
+    else this.#again();
+  }
+
+  #checkCluster(told: string): void {
+    const used = this.#host.clusterFor(this.#address, told);
+    if (used !== (this.#clusterId ?? used)) {
+      const message = `${this.#address} belongs to another cluster now, which has none of the changes so far`;
+      this.#finish(refusedLocally('COMPACTED', message));
+    } else if (used === told) this.#clusterId = told;
     else this.#again();
   }
 

@@ -73,6 +73,27 @@ export async function chooseNodePorts(
   return { ports, notes, taken: replaced };
 }
 
+/**
+ * Where both usual ports of a node are taken, another cluster has them. Then it is left all of its own, also those of its dead nodes:
+ * its clients look there.
+ */
+async function apartFromOthers(
+  ids: readonly NodeId[],
+  wishes: PortWishes,
+): Promise<Omit<ChosenPorts, 'moved'>> {
+  const usual = await chooseNodePorts(ids, wishes);
+  const { taken } = usual;
+  const theirs = taken.find((port) => taken.includes(port + PEER_OFFSET));
+  if (theirs === undefined || wishes.anyPorts || taken.length === 2 * ids.length) return usual;
+  const { ports } = await chooseNodePorts(ids, { ...wishes, anyPorts: true });
+  const clients = ports.map(({ client }) => client).join(', ');
+  return {
+    ports,
+    taken,
+    notes: [`Port ${theirs} is taken, as if by another cluster: the nodes serve clients on ${clients}`],
+  };
+}
+
 /** Chooses ports for all nodes of the folder. */
 export async function choosePorts(
   folder: Pick<ClusterFolder, 'nodes' | 'engine'>,
@@ -84,7 +105,7 @@ export async function choosePorts(
   const isBound = ({ joined, peer }: NodeRecord) => joined || (folder.engine === 'etcd' && peer !== 0);
   const remembered = wishes.anyPorts ? folder.nodes : folder.nodes.filter(isBound);
   const reserved = folder.nodes.filter((node) => !node.present);
-  const chosen = await chooseNodePorts(ids, { ...wishes, remembered, reserved });
+  const chosen = await apartFromOthers(ids, { ...wishes, remembered, reserved });
   const moved = chosen.ports.filter(({ nodeId, client, peer }) =>
     present.some(
       (had) => had.nodeId === nodeId && isBound(had) && (had.client !== client || had.peer !== peer),

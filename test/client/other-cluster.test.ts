@@ -10,8 +10,10 @@ afterEach(async () => {
 });
 
 async function nodeOf(clusterId: string, status: object, port = 0): Promise<ScriptedNode> {
-  const node = new ScriptedNode(({ command }) =>
-    command === 'status' ? { ...status, cluster_id: clusterId } : { status: 'ok', value: clusterId },
+  const node = new ScriptedNode(({ command, id }) =>
+    command === 'status'
+      ? { ...status, id, cluster_id: clusterId }
+      : { status: 'ok', id, value: clusterId, revision: clusterId.length },
   );
   await node.start(port);
   open.push(() => node.kill());
@@ -35,6 +37,19 @@ test('it is sent nothing while a node of the first cluster answers', async () =>
   expect(stranger.requests).toEqual([]);
   await follower.kill();
   expect((await client.get('k')).value).toBe('other');
+});
+
+test('nor when the client has only heard of that node, and neither is a watch', async () => {
+  const next = await nodeOf('ours', { ...followerStatus(2), members: [] });
+  const first = await nodeOf('ours', { ...leaderStatus(1), members: [{ client: next.address }] });
+  const client = createClient({ addresses: [first.address] });
+  open.push(() => client.close());
+  await client.get('k');
+  await first.kill();
+  const stranger = await nodeOf('other', leaderStatus(1), first.port);
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  expect(stranger.requests).toEqual([]);
+  expect(await client.watch().started).toBe('ours'.length);
 });
 
 test('and never when the cluster is named', async () => {
