@@ -142,6 +142,13 @@ it('a fourth and a fifth node become voters, two of five may die, the leader can
   expect(readdirSync(root).filter((name) => /^(n\d|removed)$/.test(name))).toEqual(['n1', 'n2', 'n3']);
 });
 
+it('a wipe is refused beside a node whose damage has not shown yet', async () => {
+  const [damaged = 0, other = 0] = nodeIds().filter((id) => id !== leaderId());
+  for (const key of ['a', 'b', 'c']) await run(`set ${key} v`);
+  await run(`corrupt n${damaged} 1`);
+  await expect(run(`wipe n${other}`)).rejects.toThrow(/would stop for good/);
+});
+
 it('what would lose the majority is refused in words, and nothing has changed', async () => {
   const [doomed = 0, other = 0] = nodeIds().filter((id) => id !== leaderId());
   await run(`kill n${doomed}`);

@@ -19,6 +19,8 @@ export interface FaultInjectorOptions {
   onFaultsChanged: (faults: readonly DiskFault[]) => void;
 }
 
+const DELAY_STEP_MS = 1000;
+
 export class FaultInjector {
   readonly #options: FaultInjectorOptions;
   #faults: readonly DiskFault[] = [];
@@ -59,7 +61,7 @@ export class FaultInjector {
       for (const fault of this.#faults) {
         if (!this.#hitBy(fault, operation, path)) continue;
         const { effect } = fault;
-        if (effect.kind === 'delay') await this.#options.wait(effect.delayMs);
+        if (effect.kind === 'delay') await this.#delay(fault, effect.delayMs);
         else if (effect.kind === 'hang') await this.#hang(fault.id);
         else if (effect.kind === 'bitFlip') injected.bitFlip = true;
         else if (effect.kind === 'lyingSync') injected.lyingSync = true;
@@ -92,6 +94,14 @@ export class FaultInjector {
     if (fault.effect.kind === 'hang') return;
     this.#faults = this.#faults.filter((other) => other !== fault);
     this.#options.onFaultsChanged(this.#faults);
+  }
+
+  /** A long one ends with its fault, so that a disk which was healed is well. */
+  async #delay({ id, countMax }: DiskFault, delayMs: number): Promise<void> {
+    for (let leftMs = delayMs; leftMs > 0; leftMs -= DELAY_STEP_MS) {
+      await this.#options.wait(Math.min(leftMs, DELAY_STEP_MS));
+      if (countMax === undefined && !this.#faults.some((fault) => fault.id === id)) return;
+    }
   }
 
   #hang(id: string): Promise<void> {

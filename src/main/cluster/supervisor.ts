@@ -41,6 +41,8 @@ export interface SupervisorOptions extends Omit<LocalClusterOptions, 'settings'>
 
 export class Supervisor {
   readonly #beingWiped = new Set<ManagedNode>();
+  /** Until they start again, and find the damage. */
+  readonly #corrupted = new Set<NodeId>();
   readonly #options: SupervisorOptions;
   readonly #cluster: LocalCluster;
   readonly #changes = new NodeChanges();
@@ -50,7 +52,11 @@ export class Supervisor {
   constructor(options: SupervisorOptions) {
     this.#options = options;
     const settings = (nodeId: NodeId) => timingSettings(this.#timing, nodeId);
-    this.#cluster = new LocalCluster({ ...options, settings });
+    const onProcess = (process: ProcessView): void => {
+      if (process.state === 'starting') this.#corrupted.delete(process.nodeId);
+      options.listener.onProcess(process);
+    };
+    this.#cluster = new LocalCluster({ ...options, settings, listener: { ...options.listener, onProcess } });
   }
 
   get #nodes(): readonly ManagedNode[] {
@@ -171,6 +177,7 @@ export class Supervisor {
     const record = await node.corruptRecord({ index, seed }).catch((error: Error) => {
       throw new Error(`Nothing was corrupted on ${node.name}: ${error.message}`);
     });
+    this.#corrupted.add(nodeId);
     const where = `bit ${record.bit} at offset ${record.offsetBytes} of ${record.file}`;
     const when = node.alive ? '; it shows when the node starts again' : '';
     this.#tell(`Corrupted entry ${record.index} on ${node.name}'s disk (${where})${when}`, nodeId);
@@ -198,9 +205,9 @@ export class Supervisor {
 
   #othersMustRemember(node: ManagedNode): void {
     const { folder } = this.#options;
-    if (this.#nodes.length < 3) {
+    if (!this.#canDoWithout(node)) {
       throw new Error(
-        `Without the memory of ${node.name} no majority would be left, and the cluster would stop for good. Add a node first, or reset the cluster.`,
+        `Without the memory of ${node.name} no majority would be left, and the cluster would stop for good. Add a voter first, let damaged nodes start and catch up, or reset the cluster.`,
       );
     }
     const forgetful = this.#nodes.filter(
@@ -210,6 +217,21 @@ export class Supervisor {
     throw new Error(
       `${forgetful.map(({ name }) => name).join(' and ')} has no memory yet. Without that of ${node.name} no majority would ` +
         'remember what was acknowledged, and none of it could be trusted again. Let it catch up first, or reset the cluster.',
+    );
+  }
+
+  /** Whether the other voters whose logs are whole are a majority, before and after a change that is under way. */
+  #canDoWithout(node: ManagedNode): boolean {
+    const told = this.#nodes.flatMap(({ status }) => status?.raft ?? []);
+    const newest = told.sort((left, right) => right.configurationIndex - left.configurationIndex)[0];
+    const { voters = this.nodeIds, votersOutgoing = [] } = newest?.configuration ?? {};
+    const isRepairing = ({ status, nodeId }: ManagedNode) =>
+      status?.alarms.includes('refetching') === true && this.#options.folder.hasMemory(nodeId);
+    const lost = this.#nodes
+      .filter((each) => each === node || this.#corrupted.has(each.nodeId) || isRepairing(each))
+      .map(({ nodeId }) => nodeId);
+    return [voters, votersOutgoing].every(
+      (side) => side.length === 0 || side.filter((id) => !lost.includes(id)).length * 2 > side.length,
     );
   }
 
