@@ -25,16 +25,49 @@ export function trimFeed(feed: readonly FeedItem[], countMax: number): readonly 
     if (isTooLong && kept.size > 1) break;
     for (const item of isTooLong ? shortened(wanted, room / 2, episode.after) : wanted) kept.add(item);
   }
+  // A question without its answers would pass for one that nobody answered.
+  for (const [outcome, ask] of asksOfOutcomes(feed)) {
+    if (kept.has(ask)) kept.add(outcome);
+    else if (outcome !== feed.at(-1)) kept.delete(outcome);
+  }
   const resumed = new Set(newestFirst.flatMap(({ items }) => behindLastGap(items, kept)));
   return feed
     .filter((item) => kept.has(item))
     .map((item) => (resumed.has(item) ? { ...item, isAfterGap: true } : item));
 }
 
-/** The item with which an episode goes on behind the last that were left out of it, if any were. */
+/** The request that each vote answers, and that a candidate gives up. */
+function asksOfOutcomes(feed: readonly FeedItem[]): ReadonlyMap<FeedItem, FeedItem> {
+  const latest = new Map<string, FeedItem>();
+  const asks = new Map<FeedItem, FeedItem>();
+  for (const item of feed.toSorted((left, right) => left.at - right.at)) {
+    if (item.source !== 'node') continue;
+    const { event, nodeId } = item;
+    if (event.type === 'electionStarted')
+      latest.set(`${nodeId} ${event.term} ${event.preVote}`, item).set(`${nodeId}`, item);
+    const givesUp =
+      event.type === 'roleChanged' &&
+      event.to === 'follower' &&
+      ['candidate', 'preCandidate'].includes(event.from);
+    const ask =
+      event.type === 'voteCast'
+        ? latest.get(`${event.candidate} ${event.term} ${event.preVote}`)
+        : givesUp && latest.get(`${nodeId}`);
+    if (ask) asks.set(item, ask);
+  }
+  return asks;
+}
+
+/**
+ * The items with which an episode goes on behind the last that were left out of it, if any were: the first, and the first request
+ * of each candidate, because what is left may be read as several episodes.
+ */
 function behindLastGap(items: readonly FeedItem[], kept: ReadonlySet<FeedItem>): FeedItem[] {
   const gap = items.findLastIndex((item) => !kept.has(item));
-  return gap < 0 ? [] : items.slice(gap + 1, gap + 2);
+  const rest = gap < 0 ? [] : items.slice(gap + 1);
+  const asks = rest.filter((item) => item.source === 'node' && item.event.type === 'electionStarted');
+  const firsts = asks.filter((ask) => asks.find(({ nodeId }) => nodeId === ask.nodeId) === ask);
+  return [...rest.slice(0, 1), ...firsts];
 }
 
 function rootOf(episode: Episode): Episode {

@@ -38,7 +38,11 @@ Exit codes: 0 written, 2 the file is no tape, or the page cannot be written.`,
     )
     .action(async (file: string, { output }: { output?: string }) => {
       const { writePage } = await import('./tape-page.ts');
-      await writePage({ file, rendererDir, output: output ?? `${file.replace(/(\.tape)?\.\w+$/, '')}.html` });
+      await writePage({
+        file,
+        rendererDir,
+        output: output ?? `${file.replace(/(\.tape)?\.\w+(\.gz)?$/, '')}.html`,
+      });
     });
   tape
     ?.command('svg')

@@ -60,7 +60,7 @@ test('a leader that was cut off: the longer log decided, and what its entry is w
     }),
   );
   expect(steps.map(({ text }) => text)).toContain(
-    'n2 asked for votes in term 4, with a log up to entry 775. n1 voted for it: its own log ends with entry 774, so it has nothing that n2 lacks. The question was taken up by n1 119 ms later. A candidate sends it only when the new term is on its own disk.',
+    'n2 asked for votes in term 4, with a log up to entry 775. n1 voted for it: its own log ends with entry 774, so it has nothing that n2 lacks. The question was taken up by n1 119 ms later. A candidate sends it only when the new term is on its own disk, and the link takes its time too.',
   );
   expect(otherwise).toEqual({
     title: 'Had n1 asked first',

@@ -358,3 +358,28 @@ it('nodes that die long after another are an outage of their own, whatever is do
   ];
   expect(episodesOf(feed).map(outline)).toEqual(['outage 3*', 'outage 1,2*']);
 });
+
+it('a long election is shortened by whole campaigns, and says that it was', () => {
+  const history = recordedFeed('leader-killed');
+  const last = history.at(-1) as FeedItem;
+  const asked = { term: 9, preVote: true, reason: 'heard from no leader', rule: 'E2' };
+  const round = [
+    { nodeId: 7, event: { type: 'electionStarted', ...asked } },
+    ...[8, 9].map((nodeId) => ({
+      nodeId,
+      event: { type: 'voteCast', ...asked, candidate: 7, granted: true },
+    })),
+  ];
+  let feed: readonly FeedItem[] = history;
+  for (let i = 0; i < 3000; i++) {
+    const item = { id: last.id + 1 + i, at: last.at + 20_000 + i * 100, source: 'node', ...round[i % 3] };
+    feed = [...feed, item as FeedItem];
+    if (feed.length > FEED_MAX) feed = trimFeed(feed, FEED_MAX);
+  }
+  const late = episodesOf(feed).filter(({ from }) => from > last.at);
+  const answers = late.flatMap((episode) =>
+    electionFacts(episode).campaigns.map((each) => each.answers.length),
+  );
+  expect(new Set(answers)).toEqual(new Set([2]));
+  expect(late.at(-1)?.items.some(({ isAfterGap }) => isAfterGap)).toBe(true);
+});

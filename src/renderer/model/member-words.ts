@@ -37,7 +37,7 @@ const STAGE_WORDS: Record<MemberChangeView['stage'], string> = {
   joining: 'joins as a learner',
   catchingUp: 'catches up',
   promoting: 'gets its vote',
-  handingOver: 'hands leadership over',
+  handingOver: 'hands over',
   removing: 'leaves',
   stopping: 'its process stops',
   done: 'done',

@@ -51,7 +51,9 @@ export async function unpacked(file: Blob): Promise<Blob> {
     return await unpacked(new Blob([bytes]));
   }
   if (first !== 0x1f || second !== 0x8b) return file;
-  return await new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).blob();
+  return await new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).blob().catch(() => {
+    throw new Error('It is packed with gzip, and damaged or cut short.');
+  });
 }
 
 /** So much is read at once: a few frames' work, and the window moves on in between. */

@@ -90,6 +90,8 @@ function Alarm({ broken }: { broken: Broken }) {
     const isThere = from !== to && from >= tape.edges().from;
     notify('Broken promise', `${message}.`, isThere ? first : undefined);
     await tape.goTo(to);
+    // Log and messages go there too, wherever they were scrolled to.
+    tape.store.setState(({ replays }) => ({ replays: replays + 1 }));
     const room = Math.max(500, (to - from) * ROOM);
     tape.showRange({ spanMs: to - from + 2 * room, to: to + room });
   };

@@ -9,7 +9,7 @@ import { badgeOf, catchUpOf } from '../model/member-words.ts';
 import { sidesWords } from '../model/partition.ts';
 import { layoutTopology, type TopologyLayout } from '../model/topology-layout.ts';
 import { useSize } from '../parts/use-size.ts';
-import { useInterface, useView } from '../store/panel-context.tsx';
+import { useInterface, useTape, useView } from '../store/panel-context.tsx';
 import { FlightLayer } from './flight-layer.tsx';
 import { LaneFlow } from './lane-flow.tsx';
 import { LinkLines } from './link-lines.tsx';
@@ -54,6 +54,7 @@ function useLinkStates(): readonly LinkState[] {
 function Links({ layout, width, height }: { layout: TopologyLayout; width: number; height: number }) {
   const states = useLinkStates();
   const showsMessages = useShowsMessages();
+  const isStill = useTape(({ at, plays }) => at !== null && !plays);
   const leaderId = useView((view) => currentLeader(view)?.process.nodeId ?? 0);
   const [open, setOpen] = useState<string | null>(null);
   const onOpenChange = useCallback((key: string, next: boolean) => setOpen(next ? key : null), []);
@@ -72,7 +73,7 @@ function Links({ layout, width, height }: { layout: TopologyLayout; width: numbe
           <LinkLines key={key} link={link} placed={place} isFaint={isFaint(link)} onPick={setOpen} />
         ))}
       </svg>
-      <div className="topology-layer">
+      <div className="topology-layer" data-still={isStill}>
         {placed
           .filter(({ link }) => link.runs.a && link.runs.b)
           .flatMap(({ key, place, link }) => [

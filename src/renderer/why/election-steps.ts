@@ -120,7 +120,7 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
     ? `asked${often} whether it could win term ${term}`
     : `asked${often} for votes in term ${term}${upTo}`;
   const why = preVote
-    ? whyAsked(name, reason)
+    ? whyAsked(name, times > 1 && reason.startsWith('no majority') ? '' : reason)
     : rule === 'E10'
       ? `Told by the leader to take over, ${name}`
       : name;
@@ -170,7 +170,9 @@ function slowWords({ at, answers, preVote, isForeign }: Campaign): string {
   // Other programs may record an answer only when it is back.
   if (isForeign) return ` The answer of ${whom} is recorded ${later} later.`;
   const rule =
-    preVote || last.delayMs > 0 ? '' : ' A candidate sends it only when the new term is on its own disk.';
+    preVote || last.delayMs > 0
+      ? ''
+      : ' A candidate sends it only when the new term is on its own disk, and the link takes its time too.';
   return ` The question was taken up by ${whom} ${later} later.${rule}`;
 }
 
