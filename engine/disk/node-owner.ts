@@ -8,6 +8,8 @@ export interface NodeOwner {
   nodeId: number;
   /** See node/cluster-origin.ts. Absent while it is not known. */
   origin?: number;
+  /** The peers that have told the same origin. */
+  met?: readonly number[];
   /** As this node was told. Empty for one that joined. */
   founders: readonly number[];
   /** Of a cluster that this node began alone: the voters that it last knew to be committed, once there were others. */
@@ -30,6 +32,7 @@ export function readNodeOwner(folder: string): NodeOwner | null {
       founders,
       grownTo,
       origin,
+      met,
       promiseMs = 0,
       clockAheadMs = 0,
     } = note;
@@ -40,7 +43,7 @@ export function readNodeOwner(folder: string): NodeOwner | null {
           nodeId,
           founders,
           promiseMs,
-          ...(origin && { origin }),
+          ...(origin && { origin, met: met ?? [] }),
           ...(grownTo && { grownTo }),
           ...(clockAheadMs > 0 && { clockAheadMs }),
         }

@@ -140,6 +140,8 @@ export interface StatusReply {
   version: string;
   node_id: NodeId;
   cluster_id: string;
+  /** Tells clusters with the same id apart. Absent while the node knows none. */
+  origin?: number;
   role: Role;
   currentTerm: number;
   /** Null while nobody leads. */

@@ -10,7 +10,7 @@
 //  24  u8   bytes of the cluster id
 //  25  u8   bytes of the authentication; 0 for none
 //  26  u16  bytes of the refusal; 0: the connection is accepted
-//  28  u48  origin; 0 when the sender knows none
+//  28  u48  origin; 0 when the sender knows none, 1 when it founds a cluster that has none yet
 //  34       cluster id (UTF-8), authentication, refusal (UTF-8)
 //
 // The side that connects sends first. The other answers with its own handshake, or with a refusal, and closes then. Each

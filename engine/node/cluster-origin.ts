@@ -1,37 +1,77 @@
 // A random number that a cluster gets with its first entry, and that every node keeps beside its log. People give clusters the same
 // name again, and the log of an earlier one would pass for this one's wherever index and term agree.
 //
-// Only one node ever draws it: the leader that wrote the first entry, when that is committed. The others hear it from their peers.
-// If that leader dies in between, the cluster has no origin, and is known by its name alone.
+// Only one node ever draws it: the leader that wrote the first entry, when that is committed. The others hear it from their leader.
+// If the first leader dies in between, the cluster has no origin, and is known by its name alone.
+//
+// Until then a founder cannot tell a node of an earlier cluster from one that was quicker. But that node can: it has met the founder's
+// id in its own cluster.
 import { randomInt } from 'node:crypto';
 import { readNodeOwner, writeNodeOwner } from '../disk/node-owner.ts';
 import type { Logger } from '../host/log.ts';
 import type { Origin } from '../peers/peer-identity.ts';
+import type { NodeId } from '../raft/types.ts';
+
+const ORIGIN_UNKNOWN = 0;
+/** What a founder tells until its cluster has one. */
+const ORIGIN_TO_COME = 1;
+
+export interface ClusterOriginOptions {
+  nodeId: NodeId;
+  /** After `claimFolder`. */
+  dataDir: string;
+  /** It was started as a founder of a new cluster, with an empty log. */
+  isFounding: boolean;
+  /** 0 for none. */
+  leaderId(): NodeId;
+  log: Logger;
+}
 
 export class ClusterOrigin implements Origin {
+  /** 0 while it is not known. */
   value: number;
-  readonly #dataDir: string;
-  readonly #log: Logger;
+  readonly #options: ClusterOriginOptions;
+  readonly #met: Set<NodeId>;
 
-  /** To be made after `claimFolder`. */
-  constructor(dataDir: string, log: Logger) {
-    this.#dataDir = dataDir;
-    this.#log = log;
-    this.value = readNodeOwner(dataDir)?.origin ?? 0;
+  constructor(options: ClusterOriginOptions) {
+    const owner = readNodeOwner(options.dataDir);
+    this.#options = options;
+    this.value = owner?.origin ?? ORIGIN_UNKNOWN;
+    this.#met = new Set(owner?.met);
   }
 
-  learn(value: number): void {
-    this.value = value;
-    try {
-      const owner = readNodeOwner(this.#dataDir);
-      if (owner !== null) writeNodeOwner(this.#dataDir, { ...owner, origin: value });
-    } catch (error) {
-      this.#log.warn({ error: String(error) }, 'the origin of the cluster is not noted beside the log');
-    }
+  get told(): number {
+    return this.value === ORIGIN_UNKNOWN && this.#options.isFounding ? ORIGIN_TO_COME : this.value;
+  }
+
+  objection(peer: NodeId, theirs: number): string | null {
+    const { nodeId } = this.#options;
+    if (theirs === ORIGIN_TO_COME && this.#met.has(peer))
+      return `node ${peer} begins a new cluster, and the folder of node ${nodeId} is of an earlier one with the same name: empty that too, or, if node ${peer} has lost its files, empty its folder again and use --was-member`;
+    if (theirs <= ORIGIN_TO_COME || this.value === ORIGIN_UNKNOWN || theirs === this.value) return null;
+    return `the folders of node ${peer} and node ${nodeId} are of two clusters with the same name: start the one that is left from an earlier cluster with its right folder, or with an empty one`;
+  }
+
+  heard(peer: NodeId, theirs: number): void {
+    if (theirs <= ORIGIN_TO_COME || this.#met.has(peer)) return;
+    if (this.value === ORIGIN_UNKNOWN && peer !== this.#options.leaderId()) return;
+    this.#met.add(peer);
+    this.#keep(theirs);
   }
 
   /** To be called by the leader whose first entry of the log is committed. */
   draw(): void {
-    if (this.value === 0) this.learn(randomInt(1, 2 ** 48));
+    if (this.value === ORIGIN_UNKNOWN) this.#keep(randomInt(ORIGIN_TO_COME + 1, 2 ** 48));
+  }
+
+  #keep(origin: number): void {
+    const { dataDir, log } = this.#options;
+    this.value = origin;
+    try {
+      const owner = readNodeOwner(dataDir);
+      if (owner !== null) writeNodeOwner(dataDir, { ...owner, origin, met: [...this.#met] });
+    } catch (error) {
+      log.warn({ error: String(error) }, 'the origin of the cluster is not noted beside the log');
+    }
   }
 }

@@ -91,13 +91,18 @@ export class RunningNode {
     const bounds = voters === null ? {} : { configuration: configurationOf(voters, config) };
     const raft = createCore({ config, clock: PROCESS_CLOCK, recovered, keyspace, bounds });
     claimFolder(config, isTold ? raft.configuration : null);
-    this.#origin = new ClusterOrigin(config.dataDir, host.log);
+    this.#origin = new ClusterOrigin({
+      ...{ nodeId: config.nodeId, dataDir: config.dataDir, log: host.log },
+      isFounding: !config.join && !raft.isRefetching && raft.status().lastIndex === 0,
+      leaderId: () => raft.leaderId,
+    });
     if (this.#origin.value === 0 && raft.commitIndex === 0) this.#drawOrigin(raft);
     if (recovered.hasLostMemory) this.#endWithWrongMembers(raft);
     this.#replica = new Replica({
       ...{ config, startedAt, keyspace, recovered, store, snapshots },
       clock: PROCESS_CLOCK,
       clockNote: clockNoteOf(config, host.log),
+      origin: this.#origin,
       process: PROCESS_FACTS,
       log: host.log,
       raft,

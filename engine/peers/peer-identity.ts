@@ -3,11 +3,14 @@
 import { encodeHandshake, type Handshake } from '../messages/handshake.ts';
 import type { NodeId } from '../raft/types.ts';
 
-/** A number that tells clusters of the same name apart; 0 while this node knows none. */
+/** A number that tells clusters of the same name apart: see node/cluster-origin.ts. */
 export interface Origin {
-  readonly value: number;
-  /** From a peer. Called only while `value` is 0. */
-  learn(value: number): void;
+  /** As it is told to peers. */
+  readonly told: number;
+  /** Why a peer that tells this one is refused; null when it is not. */
+  objection(peer: NodeId, theirs: number): string | null;
+  /** From a peer that was not refused. */
+  heard(peer: NodeId, theirs: number): void;
 }
 
 export interface PeerIdentity {
@@ -31,7 +34,7 @@ export function handshakeTo(
   to: NodeId,
   { refusal = null, authentication = NO_AUTHENTICATION }: IntroductionDetails = {},
 ): Uint8Array {
-  return encodeHandshake({ clusterId, origin: origin.value, from: nodeId, to, authentication, refusal });
+  return encodeHandshake({ clusterId, origin: origin.told, from: nodeId, to, authentication, refusal });
 }
 
 /** Why this node closes the connection after such a handshake; null when it need not. */
@@ -45,14 +48,5 @@ export function objection(identity: PeerIdentity, handshake: Handshake): string 
   }
   if (handshake.to !== nodeId) return `node ${handshake.to} was expected here, this is node ${nodeId}`;
   if (handshake.from === nodeId) return `two nodes have the id ${nodeId}`;
-  return objectionToOrigin(identity, handshake.from, handshake.origin);
-}
-
-export function objectionToOrigin(
-  { nodeId, origin }: PeerIdentity,
-  peer: NodeId,
-  theirs: number,
-): string | null {
-  if (theirs === 0 || origin.value === 0 || theirs === origin.value) return null;
-  return `the folders of node ${peer} and node ${nodeId} are of two clusters with the same name: start the one that is left from an earlier cluster with its right folder, or with an empty one`;
+  return identity.origin.objection(handshake.from, handshake.origin);
 }

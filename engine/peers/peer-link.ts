@@ -11,7 +11,7 @@ import type { Heartbeat, HeartbeatResponse, Message, MessageType } from '../raft
 import type { IncomingConnection } from './incoming-connection.ts';
 import { LinkFilter, linkConditions } from './link-filter.ts';
 import { OutgoingConnection } from './outgoing-connection.ts';
-import { objectionToOrigin, type PeerIdentity } from './peer-identity.ts';
+import type { PeerIdentity } from './peer-identity.ts';
 import { RoundTrip } from './round-trip.ts';
 
 /** What the links of one node share. */
@@ -138,7 +138,7 @@ export class PeerLink {
       from: nodeId,
       to: this.address.id,
       term: PROBE_TERM,
-      leaderCommit: origin.value,
+      leaderCommit: origin.told,
       readRound,
     });
   }
@@ -221,10 +221,10 @@ export class PeerLink {
       return;
     }
     const { from: to, to: from, readRound, leaderCommit: theirs } = probe;
-    const { identity } = this.#context;
-    if (identity.origin.value === 0 && theirs !== 0) identity.origin.learn(theirs);
-    const objection = objectionToOrigin(identity, to, theirs);
-    if (objection !== null && this.#up) this.#takeDown(objection, false);
+    const { origin } = this.#context.identity;
+    const objection = origin.objection(to, theirs);
+    if (objection === null) origin.heard(to, theirs);
+    else if (this.#up) this.#takeDown(objection, false);
     this.send({ type: 'HeartbeatResponse', from, to, term: PROBE_TERM, readRound });
   }
 

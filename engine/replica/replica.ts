@@ -55,6 +55,8 @@ export interface ReplicaParts {
   snapshotSizes?: SnapshotSizes;
   turnLimits?: TurnLimits;
   clockNote?: ClockNote;
+  /** See node/cluster-origin.ts. */
+  origin?: { readonly value: number };
   /** This member lost its folder and has caught up: the next start is an ordinary one. [E14] */
   forgetLoss(): void;
   dial: Dial;
@@ -191,7 +193,7 @@ export class Replica {
       watchesPerConnectionMax: config.limits.watchesPerConnectionMax,
       looksMax: turnLimits?.looksMax,
       clientAddressOf: (id) => this.members.addresses.clientAddressOf(id),
-      statusReply: (id) => statusReplyOf(id, this.status()),
+      statusReply: (id) => statusReplyOf(id, this.status(), this.#parts.origin?.value),
     });
   }
 

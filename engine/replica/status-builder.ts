@@ -117,12 +117,13 @@ function buildRaftStatus(sources: StatusSources, now: number): RaftStatus {
 }
 
 /** The reply to the `status` command of the JSON line protocol. */
-export function statusReplyOf(id: RequestId, status: NodeStatus): string {
+export function statusReplyOf(id: RequestId, status: NodeStatus, origin = 0): string {
   const { raft, links, keyspace, members } = status;
   return statusReply(id, {
     version: VERSION,
     node_id: status.nodeId,
     cluster_id: status.clusterId,
+    ...(origin !== 0 && { origin }),
     role: raft.role,
     currentTerm: raft.currentTerm,
     leader_id: raft.leaderId === 0 ? null : raft.leaderId,

@@ -39,3 +39,19 @@ test('the folder of an earlier cluster is turned away, and an empty one is taken
   const { origin } = readNodeOwner(folderOf(await cluster.elected())) ?? {};
   await waitUntil('it knows the origin again', () => readNodeOwner(folderOf(last))?.origin === origin);
 });
+
+test('a node that is left running does not become part of the next cluster', async () => {
+  const cluster = await startCluster();
+  clusters.push(cluster);
+  const left = cluster.nodes[2] as InProcessNode;
+  await waitUntil('it has met the others', () => readNodeOwner(folderOf(left))?.met?.length === 2);
+  for (const each of cluster.nodes.slice(0, 2)) {
+    await each.node.stop('a new cluster is to begin');
+    await rm(folderOf(each), { recursive: true });
+  }
+  const first = await cluster.restart(1, { wasMember: false });
+  await waitUntil('it says why', () => first.warnings.some((line) => line.includes('begins a new cluster')));
+  await cluster.restart(2, { wasMember: false });
+  await waitUntil('the two have an origin', () => readNodeOwner(folderOf(first))?.origin !== undefined);
+  expect(readNodeOwner(folderOf(first))?.origin).not.toBe(readNodeOwner(folderOf(left))?.origin);
+});

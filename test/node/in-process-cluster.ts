@@ -21,7 +21,7 @@ export interface InProcessCluster {
   leader(): InProcessNode;
   elected(): Promise<InProcessNode>;
   /** Starts the stopped node `id` again, in its folder. */
-  restart(id: number): Promise<InProcessNode>;
+  restart(id: number, how?: { wasMember: boolean }): Promise<InProcessNode>;
   close(): Promise<void>;
 }
 
@@ -84,8 +84,8 @@ export async function startCluster(
       });
       return leader();
     },
-    restart: async (id) => {
-      const started = await start(id, true);
+    restart: async (id, { wasMember } = { wasMember: true }) => {
+      const started = await start(id, wasMember);
       nodes[id - 1] = started;
       return started;
     },

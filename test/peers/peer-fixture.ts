@@ -81,7 +81,7 @@ export async function openPeer(id: NodeId, options: Partial<PeerTransportOptions
   const transport = await openPeerTransport({
     nodeId: id,
     clusterId: 'test-cluster',
-    origin: { value: 0, learn: () => {} },
+    origin: { told: 0, objection: () => null, heard: () => {} },
     host: '127.0.0.1',
     port: 0,
     peers: [],

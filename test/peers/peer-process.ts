@@ -7,7 +7,7 @@ const { id, peers } = JSON.parse(process.argv[2] ?? '') as { id: number; peers: 
 const transport = await openPeerTransport({
   nodeId: id,
   clusterId: 'test-cluster',
-  origin: { value: 0, learn: () => {} },
+  origin: { told: 0, objection: () => null, heard: () => {} },
   host: '127.0.0.1',
   port: 0,
   peers,
