@@ -250,10 +250,10 @@ class ClusterClient implements Client {
     this.#watchHost = {
       ...link,
       json: this.#json,
-      clusterFor: (address, told) => {
+      judge: (address, status) => {
         const { finder } = this.#dispatcher;
-        finder.accepts(finder.link(address), told);
-        return finder.clusterId;
+        const isUsed = finder.cluster.accepts(finder.link(address), status);
+        return { isUsed, generation: finder.cluster.generation };
       },
       random,
       addresses: () => (stays ? [first] : this.#dispatcher.finder.addressesByUse()),
@@ -448,7 +448,9 @@ class ClusterClient implements Client {
 
   #write(request: ClientCommand, options: WriteOptions = {}): Promise<Settled> {
     // JavaScript lets them pass, and a lock without its end would be held for ever.
-    const stray = ['ttlMs', 'expiresAt', 'onlyIf'].find((name) => Reflect.get(options, name) !== undefined);
+    const stray = ['ttlMs', 'expiresAt', 'keepTtl', 'onlyIf'].find(
+      (name) => Reflect.get(options, name) !== undefined,
+    );
     if (stray !== undefined && request.command !== 'expire')
       return Promise.reject(
         refusedLocally('INVALID_ARGUMENT', `${request.command} takes no ${stray} here: set does`),

@@ -3,6 +3,7 @@
 // over them is decided by the Dispatcher.
 import type { OkReply, Reply } from '../json-lines/client.ts';
 import { backoffMs } from './backoff.ts';
+import { ClusterChoice } from './cluster-choice.ts';
 import { type Exchange, NodeLink, type NodeLinkListener, type NodeLinkOptions } from './node-link.ts';
 
 /** Time between two rounds of questions while no leader is known. Short at first: an election takes a few milliseconds. */
@@ -33,21 +34,17 @@ export interface LeaderFinderListener {
 }
 
 export class LeaderFinder implements NodeLinkListener {
+  readonly cluster: ClusterChoice;
   readonly #links = new Map<string, NodeLink>();
   readonly #listener: LeaderFinderListener;
   readonly #random: () => number;
   readonly #linkOptions: NodeLinkOptions;
   readonly #forward: boolean;
   readonly #probing = new Set<NodeLink>();
-  /** Those that the caller named, which tell which cluster is meant, unless the caller has. */
+  /** Those that the caller gave. */
   readonly #named: ReadonlySet<NodeLink>;
   /** Named, or of the same cluster by their own word: no others are tried. */
   readonly #ours: Set<NodeLink>;
-  #clusterId: string | null;
-  /** Of the caller; null: the nodes tell. */
-  readonly #wantedClusterId: (() => string) | null;
-  /** A named node has told of this cluster. It is used when none of `untried` leads to the present one. */
-  #next: { clusterId: string | null; untried: Set<NodeLink> } | null = null;
   /** What each node has last said about its state, for error messages. */
   readonly #lastStates = new Map<NodeLink, string>();
   #leader: NodeLink | null = null;
@@ -68,23 +65,23 @@ export class LeaderFinder implements NodeLinkListener {
     },
   ) {
     this.#forward = options.forward;
-    this.#clusterId = options.clusterId?.() ?? null;
-    this.#wantedClusterId = options.clusterId;
     this.#listener = listener;
     this.#random = options.random;
     this.#linkOptions = options.link;
-    this.#named = new Set(addresses.map((address) => this.link(address)));
-    this.#ours = new Set(this.#named);
+    const named = new Set(addresses.map((address) => this.link(address)));
+    this.#named = named;
+    this.#ours = new Set(named);
+    this.cluster = new ClusterChoice({
+      wantedId: options.clusterId,
+      links: () => this.#links.values(),
+      isNamed: (link) => named.has(link),
+      ask: (link) => (link.state === 'open' ? this.#approach(link) : link.connect()),
+    });
   }
 
   /** The last known leader. Its link may still be connecting. */
   get leader(): NodeLink | null {
     return this.#leader !== null && this.#ours.has(this.#leader) ? this.#leader : null;
-  }
-
-  /** Of the cluster that is used; null while no node has answered. */
-  get clusterId(): string | null {
-    return this.#clusterId;
   }
 
   get links(): IterableIterator<NodeLink> {
@@ -181,7 +178,7 @@ export class LeaderFinder implements NodeLinkListener {
   linkOpened(link: NodeLink): void {
     if (this.#closed) return;
     // Another cluster may have taken the port of a node that died.
-    this.#probe(link, { isGate: this.#clusterId !== null });
+    this.#probe(link, { isGate: this.cluster.isMade });
     this.#ready(link);
   }
 
@@ -193,7 +190,7 @@ export class LeaderFinder implements NodeLinkListener {
 
   linkClosed(link: NodeLink): void {
     this.#lastStates.delete(link);
-    this.#tried(link);
+    this.cluster.tried(link);
     if (link === this.#leader) {
       // Begins a new search with short times between its rounds.
       this.#stopSearch();
@@ -249,9 +246,9 @@ export class LeaderFinder implements NodeLinkListener {
       this.#lastStates.set(link, reply.status === 'error' ? reply.message : 'it redirects');
       return;
     }
-    const { clusterId, role, currentTerm, leaderAddress, members } = readProbe(link, reply);
-    if (!this.#isOurs(link, clusterId)) {
-      link.abandon('a node of another cluster');
+    const { role, currentTerm, leaderAddress, members } = readProbe(link, reply);
+    if (!this.#isOurs(link, reply)) {
+      if (this.cluster.isMade) link.abandon('a node of another cluster');
       return;
     }
     this.#lastStates.set(link, `${role} in term ${currentTerm}, ${leaderAddress ?? 'no leader'}`);
@@ -281,37 +278,9 @@ export class LeaderFinder implements NodeLinkListener {
     return link.state === 'open' ? !this.#ours.has(link) : link.failure !== null;
   }
 
-  /**
-   * Whether a node that names this cluster may be used. One that the caller named may bring another cluster, as after a reset, but
-   * only when no node of the present one is left.
-   */
-  accepts(link: NodeLink, clusterId: string | null): boolean {
-    if (this.#wantedClusterId !== null) this.#clusterId = this.#wantedClusterId();
-    if (clusterId === this.#clusterId) {
-      this.#next = null;
-      return true;
-    }
-    if (this.#wantedClusterId !== null || !this.#named.has(link)) return false;
-    this.#next ??= { clusterId, untried: new Set(this.#clusterId === null ? [] : this.#links.values()) };
-    for (const other of [...this.#next.untried]) {
-      if (other === link) continue;
-      if (other.state === 'open') this.#approach(other);
-      else other.connect();
-    }
-    this.#tried(link);
-    return clusterId === this.#clusterId;
-  }
-
-  #tried(link: NodeLink): void {
-    this.#next?.untried.delete(link);
-    if (this.#next?.untried.size !== 0) return;
-    this.#clusterId = this.#next.clusterId;
-    this.#next = null;
-  }
-
   /** Through a tunnel, the address that a node tells of another one may lead to a cluster on this machine. */
-  #isOurs(link: NodeLink, clusterId: string | null): boolean {
-    if (!this.accepts(link, clusterId)) {
+  #isOurs(link: NodeLink, status: OkReply): boolean {
+    if (!this.cluster.accepts(link, status.fields)) {
       // A watch may find the next cluster at a named address.
       if (!this.#named.has(link)) this.#ours.delete(link);
       return false;
@@ -338,16 +307,14 @@ function readProbe(
   link: NodeLink,
   reply: OkReply,
 ): {
-  clusterId: string | null;
   role: string;
   currentTerm: number;
   leaderAddress: string | null;
   members: readonly string[];
 } {
-  const { node_id: nodeId, cluster_id: clusterId, role, currentTerm, leader, members } = reply.fields;
+  const { node_id: nodeId, role, currentTerm, leader, members } = reply.fields;
   if (typeof nodeId === 'number') link.nodeId = nodeId;
   return {
-    clusterId: typeof clusterId === 'string' ? clusterId : null,
     role: typeof role === 'string' ? role : 'unknown',
     currentTerm: typeof currentTerm === 'number' ? currentTerm : 0,
     leaderAddress: typeof leader === 'string' ? leader : null,

@@ -56,8 +56,8 @@ export interface WatchHost {
   addresses(): readonly string[];
   /** True while there may soon be more addresses. */
   isAsking(): boolean;
-  /** The node at this address has named its cluster. Returns the one that the client uses. */
-  clusterFor(address: string, told: string): string | null;
+  /** Whether the node with this status is of the cluster that the client uses, and a number that rises when that changes. */
+  judge(address: string, status: Fields): { isUsed: boolean; generation: number };
   password: string | null;
   route: Route;
   json: JsonForm;
@@ -96,8 +96,8 @@ export class WatchStream implements Watch {
   #isConnected = false;
   #doubtfulLines = 0;
   #address = '';
-  /** Where it began: a revision means nothing in another cluster. */
-  #clusterId: string | null = null;
+  /** Of the cluster in which it began: a revision means nothing in another. */
+  #generation: number | null = null;
   /** Nodes that were left since one last served the watch. All others get their turn before these. */
   readonly #left = new Set<string>();
   /**
@@ -268,7 +268,7 @@ export class WatchStream implements Watch {
   #read(line: string): void {
     let fields: Fields;
     try {
-      fields = JSON.parse(line) as Fields;
+      fields = (JSON.parse(line) as Fields | null) ?? {};
     } catch {
       this.#again(); // Not a node. Another address may be right.
       return;
@@ -286,15 +286,12 @@ export class WatchStream implements Watch {
         this.#isForgotten(fields.message);
         return;
       default:
-        this.#reply(fields);
+        if (fields.id !== 'status') this.#reply(fields);
+        else if (fields.status === 'ok') this.#checkCluster(fields);
     }
   }
 
-  #reply({ id, status, code, message, revision, cluster_id: clusterId }: Fields): void {
-    if (id === 'status') {
-      if (typeof clusterId === 'string') this.#checkCluster(clusterId);
-      return;
-    }
+  #reply({ id, status, code, message, revision }: Fields): void {
     if (status === 'ok') {
       if (id !== 'watch' || typeof revision !== 'number') return;
       this.#attempts = 0;
@@ -309,12 +306,12 @@ export class WatchStream implements Watch {
     else this.#again();
   }
 
-  #checkCluster(told: string): void {
-    const used = this.#host.clusterFor(this.#address, told);
-    if (used !== (this.#clusterId ?? used)) {
+  #checkCluster(status: Fields): void {
+    const { isUsed, generation } = this.#host.judge(this.#address, status);
+    if (generation !== (this.#generation ?? generation)) {
       const message = `${this.#address} belongs to another cluster now, which has none of the changes so far`;
       this.#finish(refusedLocally('COMPACTED', message));
-    } else if (used === told) this.#clusterId = told;
+    } else if (isUsed) this.#generation = generation;
     else this.#again();
   }
 

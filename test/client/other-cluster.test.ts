@@ -12,7 +12,7 @@ afterEach(async () => {
 async function nodeOf(clusterId: string, status: object, port = 0): Promise<ScriptedNode> {
   const node = new ScriptedNode(({ command, id }) =>
     command === 'status'
-      ? { ...status, id, cluster_id: clusterId }
+      ? { origin: 1, ...status, id, cluster_id: clusterId }
       : { status: 'ok', id, value: clusterId, revision: clusterId.length },
   );
   await node.start(port);
@@ -21,13 +21,13 @@ async function nodeOf(clusterId: string, status: object, port = 0): Promise<Scri
 }
 
 /** A client that has heard a leader and its follower, and a stranger in the leader's place. */
-async function replaceLeader(options: Partial<ClientOptions> = {}) {
+async function replaceLeader(options: Partial<ClientOptions> = {}, name = 'other') {
   const [leader, follower] = [await nodeOf('ours', leaderStatus(1)), await nodeOf('ours', followerStatus(2))];
   const client = createClient({ addresses: [leader.address, follower.address], sessions: false, ...options });
   open.push(() => client.close());
   for (const { address } of [leader, follower]) await client.ping({ address });
   await leader.kill();
-  return { client, follower, stranger: await nodeOf('other', leaderStatus(1), leader.port) };
+  return { client, follower, stranger: await nodeOf(name, { ...leaderStatus(1), origin: 2 }, leader.port) };
 }
 
 test('it is sent nothing while a node of the first cluster answers', async () => {
@@ -50,6 +50,19 @@ test('nor when the client has only heard of that node, and neither is a watch', 
   await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
   expect(stranger.requests).toEqual([]);
   expect(await client.watch().started).toBe('ours'.length);
+});
+
+test('nor when it has the same name, and another origin', async () => {
+  const { client, stranger } = await replaceLeader({}, 'ours');
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  expect(stranger.requests).toEqual([]);
+});
+
+test('a client that has heard nobody yet asks any node that it is told to', async () => {
+  const [named, other] = [await nodeOf('ours', leaderStatus(1)), await nodeOf('ours', followerStatus(2))];
+  const client = createClient({ addresses: [named.address] });
+  open.push(() => client.close());
+  expect((await client.ping({ address: other.address })).receipt.node).toBe(other.address);
 });
 
 test('and never when the cluster is named', async () => {

@@ -1,0 +1,74 @@
+// Which cluster a client uses. Another one may take the port of a node that died, and its leader would acknowledge anything; or all
+// ports, after a reset. So an address that the caller named may bring another cluster, but only when no node of the present one is left.
+import type { NodeLink } from './node-link.ts';
+
+/** Null: the node does not tell, or does not know yet. */
+interface Cluster {
+  id: string | null;
+  origin: number | null;
+}
+
+export interface ClusterChoiceOptions {
+  /** The id that the caller wants; null: any. */
+  wantedId: (() => string) | null;
+  links(): Iterable<NodeLink>;
+  isNamed(link: NodeLink): boolean;
+  /** Makes the link answer a status, or close. */
+  ask(link: NodeLink): void;
+}
+
+export class ClusterChoice {
+  /** Rises when one cluster follows on another. */
+  generation = 0;
+  readonly #options: ClusterChoiceOptions;
+  #present: Cluster | null = null;
+  /** It follows when none of `untried` leads to the present one. */
+  #next: { cluster: Cluster; untried: Set<NodeLink> } | null = null;
+
+  constructor(options: ClusterChoiceOptions) {
+    this.#options = options;
+  }
+
+  /** From now on a node may be of the wrong cluster. */
+  get isMade(): boolean {
+    return this.#options.wantedId !== null || (this.#present?.id ?? null) !== null;
+  }
+
+  /** Whether the node that has answered this status may be used. */
+  accepts(link: NodeLink, { cluster_id: id, origin }: Readonly<Record<string, unknown>>): boolean {
+    const { wantedId, links, isNamed, ask } = this.#options;
+    const told = {
+      id: typeof id === 'string' ? id : null,
+      origin: typeof origin === 'number' ? origin : null,
+    };
+    if (wantedId !== null && told.id !== wantedId()) return false;
+    const present = this.#present;
+    if (present !== null && isSame(present, told)) {
+      present.origin ??= told.origin;
+      this.#next = null;
+    } else if (wantedId !== null && present?.id !== told.id) {
+      this.#choose(told);
+    } else if (isNamed(link)) {
+      this.#next ??= { cluster: told, untried: new Set(this.isMade ? links() : []) };
+      for (const other of [...this.#next.untried]) if (other !== link) ask(other);
+      this.tried(link);
+    }
+    return this.#present !== null && isSame(this.#present, told);
+  }
+
+  /** The link does not lead to the present cluster. */
+  tried(link: NodeLink): void {
+    this.#next?.untried.delete(link);
+    if (this.#next?.untried.size === 0) this.#choose(this.#next.cluster);
+  }
+
+  #choose(cluster: Cluster): void {
+    this.generation++;
+    this.#present = cluster;
+    this.#next = null;
+  }
+}
+
+function isSame(one: Cluster, other: Cluster): boolean {
+  return one.id === other.id && (one.origin ?? other.origin) === (other.origin ?? one.origin);
+}
