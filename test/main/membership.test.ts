@@ -147,6 +147,10 @@ it('a wipe is refused beside a node whose damage has not shown yet', async () =>
   for (const key of ['a', 'b', 'c']) await run(`set ${key} v`);
   await run(`corrupt n${damaged} 1`);
   await expect(run(`wipe n${other}`)).rejects.toThrow(/would stop for good/);
+  await run(`restart n${damaged}`);
+  await run('set d v');
+  const isWhole = () => view.nodes.every(({ status }) => status?.alarms.length === 0);
+  await waitUntil('it has caught up', isWhole, DEADLINE_MS);
 });
 
 it('what would lose the majority is refused in words, and nothing has changed', async () => {

@@ -100,7 +100,8 @@ export class FaultInjector {
   async #delay({ id, countMax }: DiskFault, delayMs: number): Promise<void> {
     for (let leftMs = delayMs; leftMs > 0; leftMs -= DELAY_STEP_MS) {
       await this.#options.wait(Math.min(leftMs, DELAY_STEP_MS));
-      if (countMax === undefined && !this.#faults.some((fault) => fault.id === id)) return;
+      const { effect } = this.#faults.find((fault) => fault.id === id) ?? {};
+      if (countMax === undefined && (effect?.kind !== 'delay' || effect.delayMs < delayMs)) return;
     }
   }
 

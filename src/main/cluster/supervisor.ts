@@ -8,6 +8,7 @@ import {
   type LinkFault,
   type NodeFaults,
 } from '../../../engine/control/faults.ts';
+import type { NodeStatus } from '../../../engine/control/node-status.ts';
 import type { FolderFate, ProcessView } from '../../../engine/control/process-view.ts';
 import { LocalCluster, type LocalClusterOptions } from '../../../engine/local-cluster/local-cluster.ts';
 import type { ManagedNode, ManagedNodeListener } from '../../../engine/local-cluster/managed-node.ts';
@@ -25,6 +26,7 @@ import {
   withoutPace,
   withPace,
 } from './timing.ts';
+import { WholeVoters } from './whole-voters.ts';
 
 export interface SupervisorOptions extends Omit<LocalClusterOptions, 'settings'> {
   /** Like Math.random: for the bits and bytes that faults hit. */
@@ -41,8 +43,7 @@ export interface SupervisorOptions extends Omit<LocalClusterOptions, 'settings'>
 
 export class Supervisor {
   readonly #beingWiped = new Set<ManagedNode>();
-  /** Until they start again, and find the damage. */
-  readonly #corrupted = new Set<NodeId>();
+  readonly #wholeVoters = new WholeVoters();
   readonly #options: SupervisorOptions;
   readonly #cluster: LocalCluster;
   readonly #changes = new NodeChanges();
@@ -53,10 +54,18 @@ export class Supervisor {
     this.#options = options;
     const settings = (nodeId: NodeId) => timingSettings(this.#timing, nodeId);
     const onProcess = (process: ProcessView): void => {
-      if (process.state === 'starting') this.#corrupted.delete(process.nodeId);
+      if (process.state === 'starting') this.#wholeVoters.starting(process.nodeId);
       options.listener.onProcess(process);
     };
-    this.#cluster = new LocalCluster({ ...options, settings, listener: { ...options.listener, onProcess } });
+    const onStatus = (status: NodeStatus): void => {
+      this.#wholeVoters.heard(status);
+      options.listener.onStatus(status);
+    };
+    this.#cluster = new LocalCluster({
+      ...options,
+      settings,
+      listener: { ...options.listener, onProcess, onStatus },
+    });
   }
 
   get #nodes(): readonly ManagedNode[] {
@@ -177,7 +186,7 @@ export class Supervisor {
     const record = await node.corruptRecord({ index, seed }).catch((error: Error) => {
       throw new Error(`Nothing was corrupted on ${node.name}: ${error.message}`);
     });
-    this.#corrupted.add(nodeId);
+    this.#wholeVoters.damaged(nodeId);
     const where = `bit ${record.bit} at offset ${record.offsetBytes} of ${record.file}`;
     const when = node.alive ? '; it shows when the node starts again' : '';
     this.#tell(`Corrupted entry ${record.index} on ${node.name}'s disk (${where})${when}`, nodeId);
@@ -205,33 +214,18 @@ export class Supervisor {
 
   #othersMustRemember(node: ManagedNode): void {
     const { folder } = this.#options;
-    if (!this.#canDoWithout(node)) {
-      throw new Error(
-        `Without the memory of ${node.name} no majority would be left, and the cluster would stop for good. Add a voter first, let damaged nodes start and catch up, or reset the cluster.`,
-      );
-    }
     const forgetful = this.#nodes.filter(
       (other) => other !== node && (this.#beingWiped.has(other) || !folder.hasMemory(other.nodeId)),
     );
-    if (forgetful.length === 0) return;
+    if (forgetful.length === 0) {
+      if (this.#wholeVoters.canDoWithout(node.nodeId, this.nodeIds)) return;
+      throw new Error(
+        `Without the memory of ${node.name} no majority would be left, and the cluster would stop for good. Add a voter first, restart damaged nodes and let them catch up, or reset the cluster.`,
+      );
+    }
     throw new Error(
       `${forgetful.map(({ name }) => name).join(' and ')} has no memory yet. Without that of ${node.name} no majority would ` +
         'remember what was acknowledged, and none of it could be trusted again. Let it catch up first, or reset the cluster.',
-    );
-  }
-
-  /** Whether the other voters whose logs are whole are a majority, before and after a change that is under way. */
-  #canDoWithout(node: ManagedNode): boolean {
-    const told = this.#nodes.flatMap(({ status }) => status?.raft ?? []);
-    const newest = told.sort((left, right) => right.configurationIndex - left.configurationIndex)[0];
-    const { voters = this.nodeIds, votersOutgoing = [] } = newest?.configuration ?? {};
-    const isRepairing = ({ status, nodeId }: ManagedNode) =>
-      status?.alarms.includes('refetching') === true && this.#options.folder.hasMemory(nodeId);
-    const lost = this.#nodes
-      .filter((each) => each === node || this.#corrupted.has(each.nodeId) || isRepairing(each))
-      .map(({ nodeId }) => nodeId);
-    return [voters, votersOutgoing].every(
-      (side) => side.length === 0 || side.filter((id) => !lost.includes(id)).length * 2 > side.length,
     );
   }
 
@@ -251,6 +245,7 @@ export class Supervisor {
     const node = this.#node(nodeId);
     const disk = [...node.faults.disk.filter(({ id }) => id !== fault.id), fault];
     await node.setFaults({ ...node.faults, disk });
+    if (fault.effect.kind === 'bitFlip') this.#wholeVoters.damaged(nodeId);
     this.#tell(`Disk fault on n${nodeId}: ${diskFaultWords(fault)}`, nodeId);
   }
 
@@ -309,6 +304,7 @@ export class Supervisor {
     return this.#startAnew('Reset: all keys are being removed', 'to delete all data', () => {
       this.#timing = USUAL_TIMING;
       this.#backToFounders();
+      this.#wholeVoters.forget();
       this.#options.listener.onCluster(this.#options.folder.clusterId);
       beforeStart();
     });
