@@ -100,7 +100,7 @@ export class FailoverStopwatch {
     this.#waiting.unanswered({ startedAt, at: this.#options.now() }, outcome);
   }
 
-  #take(ack: Acknowledgement): void {
+  #take(ack: Acknowledgement, { isWrite } = { isWrite: true }): void {
     const outage = this.#outage;
     if (outage === null) {
       this.#acknowledgedWithoutOutage(ack);
@@ -111,11 +111,11 @@ export class FailoverStopwatch {
     } else if (!outage.certain && ack.startedAt >= outage.since) {
       // The election led nowhere: the leader still serves.
       this.#end();
-      this.#lastAcknowledgedAt = ack.at;
+      if (isWrite) this.#lastAcknowledgedAt = ack.at;
     } else if (outage.pause === 'resumed') {
       // Resumed before the others elected a new leader.
       this.#resolve(outage, ack);
-    } else if (ack.at > outage.lastAcknowledgedAt && this.#wasUnderWay(outage, ack)) {
+    } else if (isWrite && ack.at > outage.lastAcknowledgedAt && this.#wasUnderWay(outage, ack)) {
       outage.lastAcknowledgedAt = ack.at;
       outage.measuredFrom = 'acknowledgement';
     }
@@ -145,6 +145,9 @@ export class FailoverStopwatch {
   /** To be called for each event of a node. */
   event({ nodeId, event }: NodeEvent): void {
     if (event.type === 'roleChanged' && event.to === 'leader') this.#elected({ nodeId, term: event.term });
+    // From here on it takes no writes, though it answers reads. [E10]
+    if (event.type === 'transferStarted') this.disrupted(nodeId);
+    if (event.type === 'transferEnded' && !event.completed) this.#disruption = null;
     const cause = endIn(nodeId, event);
     if (cause !== null) {
       this.#explain(nodeId, cause);
@@ -367,7 +370,7 @@ export class FailoverStopwatch {
     // The lost leader may still answer. That does not end the outage.
     const isFromLost = outage.certain && outage.pause !== 'resumed' && answer.nodeId === outage.from.nodeId;
     if (isFromLost && (term ?? 0) <= outage.from.term) return;
-    this.#take({ ...answer, term });
+    this.#take({ ...answer, term }, { isWrite: false });
   }
 
   #probe(deadlineMs: number): void {

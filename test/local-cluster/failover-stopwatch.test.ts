@@ -432,3 +432,18 @@ it('two leaders lost before a write succeeds are one gap', () => {
   expect(gaps.map(({ id }) => id)).toEqual([1, 1]);
   expect(gaps.at(-1)).toMatchObject({ gapMs: 700, fromLeader: 1, toLeader: 3, toTerm: 6 });
 });
+
+it('a handover without clients lasts from its beginning, whatever reads the old leader still answers', async () => {
+  const { gaps, probes, stopwatch, acknowledge, elect, campaign } = setUp();
+  elect(1, 3);
+  const event = { type: 'transferStarted', term: 3, target: 2, rule: 'E10' } as const;
+  stopwatch.event({ nodeId: 1, sequence: 1, at: 0, event });
+  vi.advanceTimersByTime(200);
+  campaign(2, 4);
+  probes[0]?.resolve({ startedAt: Date.now(), at: Date.now() + 1, nodeId: 1 });
+  await vi.advanceTimersByTimeAsync(100);
+  elect(2, 4);
+  acknowledge(2, 4);
+  await vi.advanceTimersByTimeAsync(200);
+  expect(gaps.at(-1)).toMatchObject({ gapMs: 300, measuredFrom: 'loss' });
+});

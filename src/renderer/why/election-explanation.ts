@@ -58,6 +58,8 @@ function untilWon(winner: NodeId | null, facts: ElectionFacts): ElectionFacts {
     (campaign) => !campaign.preVote && isBefore(campaign) && campaign.candidate === winner,
   );
   const campaigns = facts.campaigns
+    // Nor a later term, which may have begun while the votes were on their way.
+    .filter(({ term }) => term <= (won?.term ?? term))
     .filter((campaign) => isBefore(campaign) && !(campaign.preVote && campaign.at > (won?.at ?? campaign.at)))
     .map((campaign) => ({ ...campaign, answers: campaign.answers.filter(isBefore) }));
   return { ...facts, campaigns };
