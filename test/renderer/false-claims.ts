@@ -102,15 +102,16 @@ const CLAIMS: readonly Claim[] = [
       facts.told('leaderElected').some((won) => won.nodeId === nodeId && won.term === term),
   },
   {
-    // The leader before is the last one.
+    // The leader before is the last one by then: votes may be so slow that an earlier term gets its leader afterwards.
     words: /^n(\d+) led term (\d+), and/,
-    holds: ([nodeId, term], { after, from }, facts) =>
+    holds: ([nodeId, term], { after, from, to }, facts) =>
       facts
         .told('leaderElected')
         .every((won) =>
           won.term === term
             ? won.nodeId === nodeId
-            : won.term < term || (after === null ? won.at >= from : won.term >= after.term),
+            : won.term < term ||
+              (after === null ? won.at >= from : won.term >= after.term || won.at > (to ?? won.at)),
         ),
   },
   { words: /^n(\d+) led term (\d+), and (?:was killed|died(?!: its disk))/, holds: befell('crashed') },
