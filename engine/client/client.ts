@@ -449,7 +449,7 @@ class ClusterClient implements Client {
   #write(request: ClientCommand, options: WriteOptions = {}): Promise<Settled> {
     // JavaScript lets them pass, and a lock without its end would be held for ever.
     const stray = ['ttlMs', 'expiresAt', 'keepTtl', 'onlyIf'].find(
-      (name) => Reflect.get(options, name) !== undefined,
+      (name) => (Reflect.get(options, name) ?? false) !== false,
     );
     if (stray !== undefined && request.command !== 'expire')
       return Promise.reject(

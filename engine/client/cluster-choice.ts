@@ -6,6 +6,10 @@ import type { NodeLink } from './node-link.ts';
 interface Cluster {
   id: string | null;
   origin: number | null;
+  /** The highest commit index that was told. */
+  committed: number;
+  /** Of a founder that knows no origin yet: where its log ends. Null for any other node. */
+  foundedUpTo: number | null;
 }
 
 export interface ClusterChoiceOptions {
@@ -35,16 +39,14 @@ export class ClusterChoice {
   }
 
   /** Whether the node that has answered this status may be used. */
-  accepts(link: NodeLink, { cluster_id: id, origin }: Readonly<Record<string, unknown>>): boolean {
+  accepts(link: NodeLink, status: Readonly<Record<string, unknown>>): boolean {
     const { wantedId, links, isNamed, ask } = this.#options;
-    const told = {
-      id: typeof id === 'string' ? id : null,
-      origin: typeof origin === 'number' ? origin : null,
-    };
+    const told = clusterOf(status);
     if (wantedId !== null && told.id !== wantedId()) return false;
     const present = this.#present;
     if (present !== null && isSame(present, told)) {
       present.origin ??= told.origin;
+      present.committed = Math.max(present.committed, told.committed);
       this.#next = null;
     } else if (wantedId !== null && present?.id !== told.id) {
       this.#choose(told);
@@ -69,6 +71,20 @@ export class ClusterChoice {
   }
 }
 
-function isSame(one: Cluster, other: Cluster): boolean {
-  return one.id === other.id && (one.origin ?? other.origin) === (other.origin ?? one.origin);
+function clusterOf(status: Readonly<Record<string, unknown>>): Cluster {
+  const { cluster_id: id, origin, founding, commitIndex, lastIndex } = status;
+  return {
+    id: typeof id === 'string' ? id : null,
+    origin: typeof origin === 'number' ? origin : null,
+    committed: Number(commitIndex ?? 0),
+    foundedUpTo: founding === true ? Number(lastIndex) : null,
+  };
+}
+
+function isSame(present: Cluster, told: Cluster): boolean {
+  if (present.id !== told.id) return false;
+  if (present.origin === null) return true;
+  if (told.origin !== null) return told.origin === present.origin;
+  // A founder of ours may never have heard the origin, if the first leader died at once. But if it leads, it has all entries.
+  return told.foundedUpTo === null || told.foundedUpTo >= Math.max(1, present.committed);
 }

@@ -142,6 +142,8 @@ export interface StatusReply {
   cluster_id: string;
   /** Tells clusters with the same id apart. Absent while the node knows none. */
   origin?: number;
+  /** It was started as a founder of a new cluster, and knows no origin yet. */
+  founding?: true;
   role: Role;
   currentTerm: number;
   /** Null while nobody leads. */

@@ -154,12 +154,19 @@ function relates(order: number, relation: Relation): boolean {
 function valueHolds(record: KeyRecord | undefined, guard: Extract<Guard, { type: 'value' }>): boolean {
   const { relation, value } = guard;
   // A stored text counts too: Redis clients and the console store their numbers as text.
-  const isNumeric = value?.kind === ValueKind.json && JSON_NUMBER.test(value.value);
-  if (isNumeric && record !== undefined && JSON_NUMBER.test(record.value))
+  const isNumeric = value?.kind === ValueKind.json && isNumber(value.value);
+  if (isNumeric && record !== undefined && isNumber(record.value))
     return relates(numericOrder(record.value, value.value), relation);
   if (relation === '=') return equals(record, value);
   if (relation === '!=') return !equals(record, value);
   return record !== undefined && value !== null && relates(compareBytes(record.value, value.value), relation);
+}
+
+/** Longer ones compare as bytes: some MiB of digits would keep every node from its heartbeats. */
+const NUMBER_CHARACTERS_MAX = 1000;
+
+function isNumber(text: string): boolean {
+  return text.length <= NUMBER_CHARACTERS_MAX && JSON_NUMBER.test(text);
 }
 
 /** A number of JSON as `sign` times 0.`digits` times 10^`exponent`, without zeros at either end of the digits. */
@@ -175,7 +182,7 @@ function normalised(text: string): { sign: number; digits: string; exponent: num
   return { sign: text.startsWith('-') ? -1 : 1, digits: all.slice(first, end), exponent };
 }
 
-/** Exactly, by their digits. Doubles would round, and BigInt would need seconds for some MiB, on every node. */
+/** Exactly, by their digits: doubles would round. */
 function numericOrder(left: string, right: string): number {
   const [a, b] = [normalised(left), normalised(right)];
   return a.sign - b.sign || a.sign * (a.exponent - b.exponent || compareBytes(a.digits, b.digits));

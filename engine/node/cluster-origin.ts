@@ -11,6 +11,7 @@ import { readNodeOwner, writeNodeOwner } from '../disk/node-owner.ts';
 import type { Logger } from '../host/log.ts';
 import type { Origin } from '../peers/peer-identity.ts';
 import type { NodeId } from '../raft/types.ts';
+import type { OriginStatus } from '../replica/status-builder.ts';
 
 const ORIGIN_UNKNOWN = 0;
 /** What a founder tells until its cluster has one. */
@@ -44,10 +45,16 @@ export class ClusterOrigin implements Origin {
     return this.value === ORIGIN_UNKNOWN && this.#options.isFounding ? ORIGIN_TO_COME : this.value;
   }
 
+  /** For clients. */
+  get status(): OriginStatus {
+    if (this.value !== ORIGIN_UNKNOWN) return { origin: this.value };
+    return this.#options.isFounding ? { founding: true } : {};
+  }
+
   objection(peer: NodeId, theirs: number): string | null {
     const { nodeId } = this.#options;
     if (theirs === ORIGIN_TO_COME && this.#met.has(peer))
-      return `node ${peer} begins a new cluster, and the folder of node ${nodeId} is of an earlier one with the same name: empty that too, or, if node ${peer} has lost its files, empty its folder again and use --was-member`;
+      return `node ${peer} begins a new cluster, and node ${nodeId} knows it as a member of its own. If node ${peer} has lost its files, empty its folder again and start it with --was-member. Only if all the former data is to go, start node ${nodeId} anew too`;
     if (theirs <= ORIGIN_TO_COME || this.value === ORIGIN_UNKNOWN || theirs === this.value) return null;
     return `the folders of node ${peer} and node ${nodeId} are of two clusters with the same name: start the one that is left from an earlier cluster with its right folder, or with an empty one`;
   }

@@ -35,7 +35,7 @@ import { NodeMembers } from './node-members.ts';
 import { NodeSnapshots, type SnapshotSizes } from './node-snapshots.ts';
 import { tickIntervalMsOf } from './raft-options.ts';
 import { recoveryEvent } from './recovery-event.ts';
-import { buildStatus, statusReplyOf } from './status-builder.ts';
+import { buildStatus, type OriginStatus, statusReplyOf } from './status-builder.ts';
 import { Ticker } from './ticker.ts';
 import { Watchdog } from './watchdog.ts';
 
@@ -56,7 +56,7 @@ export interface ReplicaParts {
   turnLimits?: TurnLimits;
   clockNote?: ClockNote;
   /** See node/cluster-origin.ts. */
-  origin?: { readonly value: number };
+  origin?: { readonly status: OriginStatus };
   /** This member lost its folder and has caught up: the next start is an ordinary one. [E14] */
   forgetLoss(): void;
   dial: Dial;
@@ -193,7 +193,7 @@ export class Replica {
       watchesPerConnectionMax: config.limits.watchesPerConnectionMax,
       looksMax: turnLimits?.looksMax,
       clientAddressOf: (id) => this.members.addresses.clientAddressOf(id),
-      statusReply: (id) => statusReplyOf(id, this.status(), this.#parts.origin?.value),
+      statusReply: (id) => statusReplyOf(id, this.status(), this.#parts.origin?.status),
     });
   }
 

@@ -15,7 +15,7 @@ import { VERSION } from '../control/version.ts';
 import type { Clock } from '../host/clock.ts';
 import type { ProcessFacts } from '../host/process-facts.ts';
 import type { RequestId } from '../json-lines/line.ts';
-import { statusReply } from '../json-lines/reply.ts';
+import { type StatusReply, statusReply } from '../json-lines/reply.ts';
 import type { CoreStatus } from '../raft/status.ts';
 import type { ClientCounters } from '../requests/client-counters.ts';
 import type { LogStoreStatus } from '../storage/types.ts';
@@ -116,14 +116,16 @@ function buildRaftStatus(sources: StatusSources, now: number): RaftStatus {
   };
 }
 
+export type OriginStatus = Pick<StatusReply, 'origin' | 'founding'>;
+
 /** The reply to the `status` command of the JSON line protocol. */
-export function statusReplyOf(id: RequestId, status: NodeStatus, origin = 0): string {
+export function statusReplyOf(id: RequestId, status: NodeStatus, origin?: OriginStatus): string {
   const { raft, links, keyspace, members } = status;
   return statusReply(id, {
     version: VERSION,
     node_id: status.nodeId,
     cluster_id: status.clusterId,
-    ...(origin !== 0 && { origin }),
+    ...origin,
     role: raft.role,
     currentTerm: raft.currentTerm,
     leader_id: raft.leaderId === 0 ? null : raft.leaderId,

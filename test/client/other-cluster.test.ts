@@ -72,3 +72,19 @@ test('and never when the cluster is named', async () => {
   await expect(client.ping({ address: stranger.address })).rejects.toThrow('a node of another cluster');
   expect(stranger.requests).toEqual([]);
 });
+
+test('a founder without entries is a stranger, and one that has all is not, though it never heard the origin', async () => {
+  const first = await nodeOf('ours', { ...leaderStatus(1), commitIndex: 5 });
+  const follower = await nodeOf('ours', followerStatus(2));
+  const client = createClient({ addresses: [first.address, follower.address] });
+  open.push(() => client.close());
+  await client.get('k');
+  await first.kill();
+  const founder = { ...leaderStatus(1), origin: undefined, founding: true };
+  const stranger = await nodeOf('ours', { ...founder, lastIndex: 1 }, first.port);
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  expect(stranger.requests).toEqual([]);
+  await stranger.kill();
+  await nodeOf('ours', { ...founder, lastIndex: 6 }, first.port);
+  expect((await client.get('k')).receipt.node).toBe(first.address);
+});
