@@ -133,3 +133,8 @@ test('a node that was away has it when it got it, though nobody tells when it wa
   const late = { nodeId: 3, life: { received: 3100, synced: 3120, followers: [] } };
   expect(historyOf([leader, late]).rows.at(-1)).toMatchObject({ nodeId: 3, received: 3100, synced: 3120 });
 });
+
+test('an author that got it back as committed did not propose it then', () => {
+  const life = { received: 1000, committed: 1000, synced: 1050, followers: [] };
+  expect(commitMs(historyOf([{ nodeId: 1, life }]), 1)).toBeNull();
+});

@@ -147,14 +147,22 @@ test('an answer that was asked for in the middle of an election grows as the pas
   );
   const asked = view.feed.findIndex(({ id }) => id === episode?.items.at(2)?.id);
   const early = { ...view, feed: view.feed.slice(0, asked + 1) };
-  const show = (shown: ClusterView) => act(() => cluster.jumpTo(shown, START, []));
+  const show = (shown: ClusterView, afterMs = 0) => act(() => cluster.jumpTo(shown, START + afterMs, []));
   show(early);
   const soFar = episodesOf(early.feed).findLast(({ kind }) => kind === 'election');
   if (soFar === undefined) throw new Error('nobody asks for votes yet');
   act(() => ui.setState({ why: { episode: soFar, item: null } }));
   const says = () => screen.getByTestId('why').textContent;
   expect(says()).toContain('Why does nobody lead?');
-  show(view);
+  // The report of the gap's end takes the place of that of its beginning: there are no more items than before.
+  const isOpen = { gapMs: null, firstAcknowledgedAt: null };
+  const feed = view.feed.map((item) =>
+    item.source === 'failover' ? { ...item, failover: { ...item.failover, ...isOpen } } : item,
+  );
+  show({ ...view, feed }, 50);
+  expect(says()).toContain('No write is acknowledged at the moment');
+  show(view, 100);
+  expect(says()).toContain('no write was acknowledged');
   expect(says()).toContain('Why does n1 lead, and not n2?');
   show(early);
   expect(says()).toContain('Why does n1 lead, and not n2?');

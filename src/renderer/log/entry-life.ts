@@ -95,7 +95,12 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
  * Whether `firstAt` is when the entry was proposed. `author`: who led its term; undefined where that is not known. Others have
  * got it later, and hear later of its commit. So has an author that lost it and got it again.
  */
-export function isFromBeginning({ rows, firstAt }: EntryHistory, author: NodeId | undefined): boolean {
+export function isFromBeginning(
+  { rows, firstAt, committed }: EntryHistory,
+  author: NodeId | undefined,
+): boolean {
+  // It came as committed, from somebody who had it before.
+  if (typeof committed === 'number' && firstAt !== null && committed <= firstAt) return false;
   const own = rows.find(({ nodeId }) => nodeId === author);
   return author === undefined || (firstAt !== null && own?.received === firstAt && own.sent === undefined);
 }

@@ -70,7 +70,7 @@ function whoLeadsWithout(
   const answer =
     open !== undefined && electionFacts(open).candidates.length > 0
       ? 'The others are electing one of themselves. Writes wait until then.'
-      : 'Nobody has asked for votes yet: the others wait for an election timeout.';
+      : 'Nobody has asked for votes yet: the others do when their connection to it breaks, or after an election timeout.';
   const question = leaderId === 0 ? 'Who is going to lead?' : `Who takes over from ${nodeName(leaderId)}?`;
   return { question, answer, otherwise: null };
 }
@@ -105,9 +105,10 @@ export function explainFault(episode: Episode, context: Context): Explanation {
   const where =
     disks.length > 0 ? `with ${listed(disks)} disk` : `on ${listed(faultyIn([episode], 'links'))} links`;
   const during = episodesDuring(episode, context);
+  const isOfOthers = ({ nodes }: Episode) => nodes.some((id) => !episode.nodes.includes(id));
   const isAlone =
     faultyIn([episode, ...during], 'disk').length === 1 &&
-    !during.some((other) => other.kind === 'outage' && other.cause?.id !== episode.id);
+    !during.some((other) => other.kind === 'outage' && other.cause?.id !== episode.id && isOfOthers(other));
   const rule =
     disks.length === 0 || isAlone || during.some(({ cause }) => cause?.id === episode.id)
       ? ''

@@ -60,24 +60,26 @@ export function WhyCard({ asked }: { asked: Question }) {
   );
 }
 
-/** Updated while the episode grows. In the past it is never less than it was, however little has happened yet. */
+/** Updated while the episode grows. It tells what was known at the latest moment that was shown since it was asked. */
 function useAnswer(asked: Question): { episode: Episode; explanation: Explanation | null } {
-  const isPast = useCluster(({ pastAt }) => pastAt !== null);
+  const at = useCluster(({ pastAt }) => pastAt ?? Number.POSITIVE_INFINITY);
   const feed = useView((view) => view.feed);
   const experiment = useView((view) => view.experiment);
   const standstill = useView(useShallow(standstillOf));
   const judged = useView((view) => view.judgement?.broken ?? null);
   const broken = useTape(({ recording }) => recording?.broken) ?? judged;
-  const last = useRef<{ asked: Question; episode: Episode; explanation: Explanation | null }>(null);
+  const last = useRef<{ asked: Question; at: number; episode: Episode; explanation: Explanation | null }>(
+    null,
+  );
   const episodes = episodesIn(feed);
   const same = episodes.filter((other) => isSame(other, asked.episode));
   // One episode may end in the moment in which the next begins.
   const episode =
     same.find(({ items }) => isAlike(items[0], asked.episode.items[0])) ?? same[0] ?? asked.episode;
   const kept = last.current?.asked === asked ? last.current : null;
-  if (kept !== null && isPast && episode.items.length <= kept.episode.items.length) return kept;
+  if (kept !== null && at < kept.at) return kept;
   const explanation = explain({ ...asked, episode }, { episodes, experiment, standstill, broken });
-  last.current = { asked, episode, explanation };
+  last.current = { asked, at, episode, explanation };
   return last.current;
 }
 
