@@ -26,7 +26,7 @@ const LIMITS: TapeLimits = {
   durationMs: 2 * 3_600_000,
   bytes: 256 * MIB,
   fileMs: 60_000,
-  // Whoever jumps to a moment waits until its file is read and parsed: some 30 ms.
+  // Whoever jumps to a moment waits until its file is read, parsed and drawn: some 70 ms on two cores.
   fileBytes: MIB,
   memoryBytes: 32 * MIB,
 };
