@@ -73,22 +73,33 @@ export class RateSampler {
     const leader = leaderOf(view)?.status ?? null;
     return {
       at,
-      intervalMs: at - lastAt,
-      writesPerSecond,
-      readsPerSecond,
-      writeP50Ms: leader?.clients.writeP50Ms ?? 0,
-      writeP99Ms: leader?.clients.writeP99Ms ?? 0,
+      intervalMs: rounded(at - lastAt),
+      writesPerSecond: rounded(writesPerSecond),
+      readsPerSecond: rounded(readsPerSecond),
+      writeP50Ms: rounded(leader?.clients.writeP50Ms ?? 0),
+      writeP99Ms: rounded(leader?.clients.writeP99Ms ?? 0),
       lag: (leader?.raft.progress ?? [])
         .filter(({ id }) => id !== leader?.nodeId)
         .flatMap((follower) => {
           const entries = entriesBehind(view, follower);
-          return entries === null ? [] : [{ nodeId: follower.id, entries, ms: follower.lagMs }];
+          return entries === null ? [] : [{ nodeId: follower.id, entries, ms: rounded(follower.lagMs) }];
         }),
       sync: view.nodes.flatMap(({ status }) =>
         status === null
           ? []
-          : [{ nodeId: status.nodeId, p50Ms: status.disk.syncP50Ms, p99Ms: status.disk.syncP99Ms }],
+          : [
+              {
+                nodeId: status.nodeId,
+                p50Ms: rounded(status.disk.syncP50Ms),
+                p99Ms: rounded(status.disk.syncP99Ms),
+              },
+            ],
       ),
     };
   }
+}
+
+/** Every picture on a tape repeats the last 600 samples: with all their digits they were most of what a jump had to read. */
+function rounded(figure: number): number {
+  return Math.round(figure * 100) / 100;
 }

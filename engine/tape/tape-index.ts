@@ -21,9 +21,9 @@ export interface TapePlace {
   underWay: readonly UnderWay[];
 }
 
-/** So much without a picture of its own lies between two places: some 50 ms to read. */
-const ROWS_MAX = 10_000;
-const CHARACTERS_MAX = 2 * 1024 * 1024;
+/** So much without a picture of its own lies between two places: some 10 ms to read. */
+const ROWS_MAX = 2500;
+const CHARACTERS_MAX = 512 * 1024;
 /** Items that are put into the picture at once. */
 const ITEMS_MAX = 200;
 

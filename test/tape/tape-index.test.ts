@@ -44,15 +44,15 @@ test('from any place on, the pictures are the same', () => {
 test('long rows are read from more places', () => {
   const index = new TapeIndex();
   const note = 'x'.repeat(1024);
-  const rows = longTape(9).map((row) => row.replace('}', `,"note":"${note}"}`));
-  expect(rows.flatMap((row) => index.add(row) ?? []).length).toBeGreaterThan(4);
+  const rows = longTape(2).map((row) => row.replace('}', `,"note":"${note}"}`));
+  expect(rows.flatMap((row) => index.add(row) ?? []).length).toBeGreaterThan(3);
 });
 
 test('a message that is under way between two places arrives', () => {
   const index = new TapeIndex();
-  const rows = longTape(12);
-  rows.splice(10_000, 0, '{"t":9997,"n":"1","send":"a","to":"2","type":"Gossip"}');
-  rows.push('{"t":12000,"n":"2","recv":"a"}');
+  const rows = longTape(3);
+  rows.splice(2500, 0, '{"t":2496,"n":"1","send":"a","to":"2","type":"Gossip"}');
+  rows.push('{"t":3000,"n":"2","recv":"a"}');
   const [place] = rows.flatMap((row) => index.add(row) ?? []).slice(1);
   const frame = JSON.stringify({ t: (place?.at ?? 0) - 1000, ...place });
   const { items } = new Playback(readTape([rows[0], frame, rows.at(-1)].join('\n')));
@@ -76,14 +76,14 @@ test('its outline has each term, and it knows whether it is in order', () => {
 });
 
 test('what clients did may be told late: the tape is in order nevertheless', () => {
-  const rows = longTape(12);
-  const calls = Array.from({ length: 10_000 }, (_, t) => `{"t":${t / 10},"process":"c1","type":"info"}`);
-  rows.splice(9000, 0, ...calls);
+  const rows = longTape(3);
+  const calls = Array.from({ length: 2500 }, (_, t) => `{"t":${t / 10},"process":"c1","type":"info"}`);
+  rows.splice(2000, 0, ...calls);
   const index = new TapeIndex();
   const places = rows.flatMap((row) => index.add(row) ?? []);
   expect(index.isOrdered).toBe(true);
-  expect(places.map(({ at }) => at)).toEqual([1000, 9989, 10_990]);
-  expect(index.outline()).toMatchObject({ from: 1000, to: 12_999 });
+  expect(places.map(({ at }) => at)).toEqual([1000, 2996, 3497]);
+  expect(index.outline()).toMatchObject({ from: 1000, to: 3999 });
 });
 
 test('a file that is no tape is refused with its line', () => {

@@ -26,8 +26,8 @@ const LIMITS: TapeLimits = {
   durationMs: 2 * 3_600_000,
   bytes: 256 * MIB,
   fileMs: 60_000,
-  // Whoever jumps to a moment waits until its file is read, parsed and drawn: some 70 ms on two cores.
-  fileBytes: MIB,
+  // Whoever jumps to a moment waits until its file, and near an end the next one, is read and parsed. The picture is about as large.
+  fileBytes: MIB / 4,
   memoryBytes: 32 * MIB,
 };
 /** So much before and after the witnesses of a broken promise is kept. */
@@ -115,11 +115,9 @@ export class TapeRing {
   /** A tape that begins with the whole picture and holds `at`, or the next one where that is forgotten. */
   async chunk(at: number): Promise<TapeChunk> {
     const { from, to, path, text } = this.#all.find((file) => file.to === null || at < file.to) as TapeFile;
-    return {
-      from,
-      to,
-      text: text === null ? String(await promisify(gunzip)(await readFile(path))) : `${text.join('\n')}\n`,
-    };
+    if (text !== null) return { from, to, text: `${text.join('\n')}\n` };
+    // In one piece: each further one would wait for a turn of the event loop.
+    return { from, to, text: String(await promisify(gunzip)(await readFile(path), { chunkSize: MIB })) };
   }
 
   /** To be called after a reset. Deletes everything that was recorded. */

@@ -79,9 +79,10 @@ function paintRuler(brush: Brush, colour: Colour, scene: LogScene): void {
   brush.fillStyle = colour('--faint');
   const { columns, pitch } = scene.grid;
   for (const { first, left } of cellsOf(scene)) {
+    if (first % step !== 0 || first <= 0) continue;
     const words = count(first);
     const isWhole = left + brush.measureText(words).width < columns * pitch;
-    if (first % step === 0 && first > 0 && isWhole) brush.fillText(words, left + 1, RULER_PX / 2 - 0.5);
+    if (isWhole) brush.fillText(words, left + 1, RULER_PX / 2 - 0.5);
   }
 }
 

@@ -22,8 +22,8 @@ export interface CachedChunk {
   playback: Playback;
 }
 
-/** Going back and forth reads nothing anew. Each takes some megabytes. */
-const CHUNKS_MAX = 16;
+/** Going back and forth reads nothing anew. Each takes about a megabyte, and holds eight seconds of a light load. */
+const CHUNKS_MAX = 64;
 /** Events may reach the tape so much later. */
 const LATE_MS = 250;
 /** What happened so shortly before and after a moment tells how far the logs had come. A status is never older, while its node runs. */
