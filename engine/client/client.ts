@@ -5,12 +5,13 @@
 
 import { JsonText } from '../bytes/json-text.ts';
 import { type ClientCommand, encodeRequest, type ReplyItem } from '../json-lines/client.ts';
-import type {
-  ExpireCommand,
-  ExpiryOptions,
-  SetOptions,
-  TransactionOperation,
-  TransactionRequest,
+import {
+  type ExpireCommand,
+  type ExpiryOptions,
+  type SetOptions,
+  strayMember,
+  type TransactionOperation,
+  type TransactionRequest,
 } from '../json-lines/client-operation.ts';
 import { operationResult, type TransactionResult } from '../json-lines/client-result.ts';
 import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../json-lines/client-value.ts';
@@ -342,8 +343,8 @@ class ClusterClient implements Client {
     options: WriteOptions & Pick<ExpireCommand, 'onlyIf'> = {},
   ) {
     const when = typeof end === 'number' ? { ttlMs: end } : end;
-    const command = { command: 'expire', key, onlyIf: options.onlyIf, ...when } as const;
-    const { reply, receipt } = await this.#write(command, options);
+    const { onlyIf, ...how } = options;
+    const { reply, receipt } = await this.#write({ command: 'expire', key, onlyIf, ...when }, how);
     return { changed: reply.success === true, receipt };
   }
 
@@ -447,14 +448,11 @@ class ClusterClient implements Client {
   }
 
   #write(request: ClientCommand, options: WriteOptions = {}): Promise<Settled> {
-    // JavaScript lets them pass, and a lock without its end would be held for ever.
-    const stray = ['ttlMs', 'expiresAt', 'keepTtl', 'onlyIf'].find(
-      (name) => (Reflect.get(options, name) ?? false) !== false,
-    );
-    if (stray !== undefined && request.command !== 'expire')
-      return Promise.reject(
-        refusedLocally('INVALID_ARGUMENT', `${request.command} takes no ${stray} here: set does`),
-      );
+    const stray = strayMember(options, ['deadlineMs', 'session', 'consistency']);
+    if (stray !== undefined) {
+      const message = `${request.command} has no option ${stray}: set has ends and conditions, and txn any condition`;
+      return Promise.reject(refusedLocally('INVALID_ARGUMENT', message));
+    }
     const session = options.session ?? null;
     if (
       session !== null &&

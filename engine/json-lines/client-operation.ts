@@ -104,7 +104,21 @@ export function lineMembers(request: object): Fields {
   return members;
 }
 
+/**
+ * A member that is given and not `known`. JavaScript lets it pass, and the write would be done without its condition, or a lock
+ * without its end held for ever.
+ */
+export function strayMember(given: object, known: readonly string[]): string | undefined {
+  return Object.entries(given).find(
+    ([name, value]) => (value ?? false) !== false && !known.includes(name),
+  )?.[0];
+}
+
+/** Throws a TypeError for a member that a transaction does not have. */
 export function transactionMembers(request: TransactionRequest): Fields {
+  const stray = strayMember(request, ['command', 'compare', 'success', 'failure', 'onFailure']);
+  if (stray !== undefined)
+    throw new TypeError(`a txn has compare, success, failure and onFailure, but no ${stray}`);
   const { compare = [], success = [], failure = [], onFailure } = request;
   return {
     command: 'txn',

@@ -134,6 +134,21 @@ describe('transactions', () => {
     expect((await client.get('a')).found).toBe(true);
   });
 
+  test('a condition or an end under a name that the call does not have is refused, not dropped', async () => {
+    const client = clientOf(await cluster(1));
+    await client.set('k', 1);
+    const success = [{ command: 'delete', key: 'k' }] as const;
+    const guarded = { if: [{ key: 'k', value: 2 }], success };
+    const [lease, expected] = [
+      { deadlineMs: 5000, ttlMs: 50 },
+      { deadlineMs: 5000, revision: 99 },
+    ];
+    await expect(client.txn(guarded)).rejects.toThrow('but no if');
+    await expect(client.incr('k', 1, lease)).rejects.toThrow('incr has no option ttlMs');
+    await expect(client.delete('k', expected)).rejects.toThrow('delete has no option revision');
+    expect((await client.get('k')).value).toBe(1);
+  });
+
   test('a set can be bound to absence, keep an end and give the old value back', async () => {
     const client = clientOf(await cluster(1));
     expect(await client.set('k', 'a', { onlyIf: 'present' })).toMatchObject({ written: false });
