@@ -89,7 +89,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     group: 'cluster',
     arguments: [],
     summary:
-      'Kills all nodes, empties their folders and starts a new cluster. All keys are gone, and so is the timeline.',
+      'Kills all nodes, empties their folders and starts a new cluster. All keys are gone, and so is the timeline. The window asks first.',
     examples: ['reset'],
   },
   {

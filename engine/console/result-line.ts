@@ -20,7 +20,15 @@ export function resultLine(
   if (success === false) {
     const isThere = revision !== null || count !== null;
     const why = isThere ? 'what is there stays as it was' : 'there is no such key';
-    return { tone: 'note', text: `Not done: ${value === null ? why : `the value is ${shown(value)}`}` };
+    const instead = value === null ? why : `the value is ${shown(value)}`;
+    // As after an incr: the number 1 is not the text "1".
+    const isAlike = operation?.command === 'cas' && value !== null && operation.expected === shown(value);
+    if (isAlike && typeof value !== 'string')
+      return {
+        tone: 'note',
+        text: `Not done: ${instead} as JSON, not as text. A txn compares numbers as numbers`,
+      };
+    return { tone: 'note', text: `Not done: ${instead}` };
   }
   if (length !== null) return { tone: 'value', text: String(length) };
   if (exists === true) return { tone: 'value', text: ttlMs === null ? 'no end' : describeDuration(ttlMs) };

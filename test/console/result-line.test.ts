@@ -15,3 +15,14 @@ test('set tells the value before when it is asked for it, and cas never tells th
   expect(said(set, null)).toBe('OK');
   expect(said({ command: 'cas', key: 'colour', expected: 'red', value: 'blue' }, 'blue')).toBe('OK');
 });
+
+test('a cas that fails on a value which looks like the expected one says how they differ', () => {
+  const failed = (expected: string, value: number) =>
+    resultLine(operationResult({ success: false, revision: 7 }, value), String, {
+      ...{ command: 'cas', key: 'count', expected, value: 2 },
+    }).text;
+  expect(failed('1', 1)).toBe(
+    'Not done: the value is 1 as JSON, not as text. A txn compares numbers as numbers',
+  );
+  expect(failed('3', 1)).toBe('Not done: the value is 1');
+});

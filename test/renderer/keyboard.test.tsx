@@ -72,6 +72,16 @@ test.each([
   },
 );
 
+test('a typed reset deletes nothing before it is confirmed', async () => {
+  const { bridge } = await openPanel(<Keyboard />);
+  typeKeys('reset\n');
+  await act(settled);
+  expect(touched(bridge)).toEqual([]);
+  fireEvent.click(screen.getByText('Delete all data'));
+  await act(settled);
+  expect(touched(bridge).map(({ channel }) => channel)).toEqual(['cluster:reset']);
+});
+
 test('no key alone does anything to the cluster', async () => {
   const { bridge } = await openPanel(<Keyboard />);
   for (const key of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-+*.') {

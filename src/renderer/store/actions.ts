@@ -223,8 +223,11 @@ function consoleActions({
   return {
     execute,
     clearConsole,
-    /** A line that was typed. */
-    submitLine: (line: string) => queue.submit(line),
+    /** A line that was typed. `reset` asks as its button does: in a terminal that word only clears the screen. */
+    submitLine: (line: string) => {
+      if (/^\s*reset\s*$/i.test(line) && attached() === null) ui.setState({ overlay: 'reset' });
+      else queue.submit(line);
+    },
     /** One after the other, behind those that wait already. */
     submitLines: (lines: readonly string[]) => queue.add(lines),
     forgetLines: () => queue.clear(),
