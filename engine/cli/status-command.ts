@@ -143,7 +143,11 @@ function asTable(rows: readonly NodeRow[], leader: StatusFields | null): string 
 const NO_MEMORY = `Nodes that are refetching have no vote, and the others are no majority.
 Put back copies of their folders, or stop one and ask: quorumlab wal repair FOLDER`;
 
-function summary(rows: readonly NodeRow[], leader: StatusFields | null): string {
+function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {
+  const members = leader === null ? [] : memberIds(leader);
+  const rows = asked.filter(
+    ({ status }) => status === null || members.length === 0 || members.includes(count(status, 'node_id')),
+  );
   const up = rows.filter((row) => row.status !== null).length;
   if (up === 0 && rows.some(({ error }) => error?.includes('password')))
     return pc.red('The nodes ask for their password: give it in QUORUMLAB_PASSWORD');
@@ -160,7 +164,7 @@ function summary(rows: readonly NodeRow[], leader: StatusFields | null): string 
     );
   if (leader === null)
     return pc.yellow(`Nobody leads (${share}): no reads but --stale, and no writes, until a majority is up`);
-  const unasked = memberIds(leader).filter((id) => !rows.some(({ status }) => status?.node_id === id));
+  const unasked = members.filter((id) => !rows.some(({ status }) => status?.node_id === id));
   // An endpoint that does not answer may be any of them.
   const more = unasked.length > rows.length - up ? `; not heard from here: n${unasked.join(', n')}` : '';
   return `${pc.green(`n${text(leader, 'node_id')} leads`)} in term ${text(leader, 'currentTerm')}, ${share}${more}`;

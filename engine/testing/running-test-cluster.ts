@@ -140,12 +140,12 @@ export class RunningTestCluster implements TestCluster {
     return this.#onLinks(target, 'cut-off', LINK_EFFECTS.cut.of());
   }
 
-  slowLinks(delayMs: number, target: Target = 'leader'): Promise<number> {
-    return this.#onLinks(target, 'slow-links', LINK_EFFECTS.delay.of(delayMs));
+  async slowLinks(delayMs: number, target: Target = 'leader'): Promise<number> {
+    return await this.#onLinks(target, 'slow-links', LINK_EFFECTS.delay.of(checkedDelay(delayMs)));
   }
 
-  slowDisk(delayMs: number, target: Target = 'leader'): Promise<number> {
-    return this.#onDisk(target, namedDiskFault('sync-delay', delayMs));
+  async slowDisk(delayMs: number, target: Target = 'leader'): Promise<number> {
+    return await this.#onDisk(target, namedDiskFault('sync-delay', checkedDelay(delayMs)));
   }
 
   fillDisk(target: Target = 'leader'): Promise<number> {
@@ -217,4 +217,10 @@ function canLead({ view, faults }: ManagedNode): boolean {
 async function killNode(node: ManagedNode): Promise<void> {
   node.kill();
   await node.gone();
+}
+
+/** A test that slows nothing by mistake would pass. */
+function checkedDelay(delayMs: number): number {
+  if (Number.isFinite(delayMs) && delayMs >= 0) return delayMs;
+  throw new TypeError(`the delay is ${delayMs}, and must be a number of milliseconds, such as 200`);
 }

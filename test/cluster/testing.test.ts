@@ -40,6 +40,7 @@ describe('startCluster', () => {
       await client.set('count', ++writes);
       await cluster.heal();
     }
+    await expect(cluster.slowDisk(Number.NaN)).rejects.toThrow('number of milliseconds');
     await cluster.slowDisk(5);
     await cluster.slowLinks(5, 1);
     expect((await client.get('count')).value).toBe(writes);
