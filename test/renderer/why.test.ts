@@ -571,7 +571,9 @@ test('who was refused lost by that, not by giving way; who has no vote was no ri
   expect(cardOf('election', [died(5000, 1), ...refused, ...winning, gaveWay, won]).answer).toMatch(
     /n3 asked first, but n2 refused/,
   );
-  expect(cardOf('election', [died(5000, 1), ...winning, won]).question).toBe('Why does n2 lead, and not n3?');
+  const { question, answer } = cardOf('election', [died(5000, 1), ...winning, won]);
+  expect(question).toBe('Why does n2 lead, and not n3?');
+  expect(answer).toContain('n4 had lost entries, and could neither vote nor lead');
 });
 
 test('[E10] a hand-over that fails is no campaign, and one that comes late is no race', () => {

@@ -1,5 +1,6 @@
 // The charts tab: throughput, write latency, replication lag and sync time, with what happened marked in each.
 import { useMemo, useRef } from 'react';
+import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
 import { followedLeader } from '../../../engine/tape/membership.ts';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
@@ -68,6 +69,9 @@ export function ChartsPanel() {
   const none = rows.length < 2 ? waiting : null;
   const canLoad = useCan('processes');
   const noLag = useView(noLagWords);
+  const isOwn = useView(({ nodes }) =>
+    nodes.some(({ status }) => status !== null && !isForeign(status) && !status.etcd),
+  );
   const charts: readonly ChartProps[] = [
     {
       title: 'Throughput, op/s',
@@ -81,7 +85,7 @@ export function ChartsPanel() {
       series: LATENCY,
       format: milliseconds,
       axisFormat: axisMs,
-      empty: none ?? noLatency(rows, canLoad),
+      empty: none ?? noLatency(rows, { canLoad, isOwn }),
     },
     {
       title: 'Replication lag, entries',
@@ -120,9 +124,13 @@ function noLagWords(view: ClusterView): string {
 }
 
 /** Null when there is something to draw. */
-function noLatency(rows: readonly ChartRow[], canLoad: boolean): string | null {
+function noLatency(
+  rows: readonly ChartRow[],
+  { canLoad, isOwn }: { canLoad: boolean; isOwn: boolean },
+): string | null {
   if (rows.some(({ p50 }) => p50 !== null)) return null;
-  if (rows.some(({ writes }) => writes > 0)) return 'These nodes do not tell how long a write takes.';
+  if (rows.some(({ writes }) => writes > 0))
+    return isOwn ? 'The leader has not told it yet.' : 'These nodes do not tell how long a write takes.';
   return `No write in this time.${canLoad ? ' Start the load or set a key.' : ''}`;
 }
 

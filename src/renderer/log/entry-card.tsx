@@ -119,7 +119,9 @@ function Life({ history, firstAt, isWhole }: { history: EntryHistory; firstAt: n
     <table className="mt-2 w-full text-right">
       <caption className="mb-1 text-left text-small text-faint">
         Milliseconds since {isWhole ? 'it was proposed' : 'the first step that is still known'}
-        {isLate ? '. A node that lost it and got it again tells of its new copy' : ''}
+        {isLate
+          ? '. A node that got it late, or again after losing it, tells of the copy that it has now'
+          : ''}
       </caption>
       <thead>
         <tr className="text-small text-faint">

@@ -114,7 +114,7 @@ function stepWords(
           leader === null
             ? 'Nobody leads yet.'
             : `If ${nodeName(leader.process.nodeId)} died now, too few could vote.`,
-        detail: leader === null ? 'That takes a moment.' : 'One starts, or fetches what it lost: a moment.',
+        detail: leader === null ? 'That takes a moment.' : 'One starts, or has yet to fetch what it lost.',
       };
     }
     case 'heal':

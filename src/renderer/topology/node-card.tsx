@@ -172,7 +172,7 @@ function Note({ node, badge, change, otherLeader }: NoteProps) {
   // `noQuorum` comes last, because the line above the topology says it as well.
   const alarm = alarms.find((each) => each !== 'noQuorum') ?? alarms[0];
   if (alarm !== undefined) {
-    const words = alarm === 'noQuorum' ? NO_LEADER : alarmWords(alarm);
+    const words = alarm === 'noQuorum' ? NO_LEADER : alarm === 'refetching' ? alarm : alarmWords(alarm);
     return <Trouble tone="bad" words={words} hint={alarms.map(alarmWords).join('; ')} />;
   }
   const words = [...told, ...disk.map(diskFaultWords), ...links.map(linkFaultWords)];

@@ -38,7 +38,12 @@ export function explainElection(episode: Episode, context: Context): Explanation
     answer:
       winner === null
         ? withoutWinner(episode, facts, context)
-        : [decisive(winner, rival, race), ...cutOffWords(episode, race), ...fullWords(full)].join(' '),
+        : [
+            decisive(winner, rival, race),
+            ...cutOffWords(episode, race),
+            ...withoutVoteWords(race),
+            ...fullWords(full),
+          ].join(' '),
     steps: [...steps, ...troubles, ...removalSteps(episode, context), ...brokenSteps(episode, context)].sort(
       (left, right) => left.at - right.at,
     ),
@@ -161,6 +166,19 @@ function brokenSteps({ from, to }: Episode, context: Context): readonly Step[] {
 
 /** The rules by which a node refuses everybody: it has lost entries or its memory, or is no member yet. */
 const WITHOUT_VOTE = ['E11', 'E14', 'M9'];
+
+/** Of those that refused because they had lost entries, and did not vote for the winner after all. */
+function withoutVoteWords({ campaigns, votes }: ElectionFacts): string[] {
+  const voters = campaigns.flatMap(({ answers }) =>
+    answers.flatMap(({ voter, rule }) =>
+      (rule === 'E11' || rule === 'E14') && !votes.includes(voter) ? voter : [],
+    ),
+  );
+  const names = listed([...new Set(voters)].sort((left, right) => left - right).map(nodeName));
+  return names === ''
+    ? []
+    : [`${names} had lost entries, and could neither vote nor lead before they were back.`];
+}
 
 /** The node that could have won instead: another candidate, or else a voter. Whoever was cut off, or had no vote or no room, could not. */
 function rivalOf(

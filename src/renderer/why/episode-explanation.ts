@@ -227,7 +227,12 @@ function ownSteps({ kind, items }: Episode): readonly Step[] {
     .filter((item) => !isDone(item))
     .map((item) => {
       const { text, rule } = sentenceOf(item);
-      return { at: item.at, nodeId: item.nodeId, text: `${text}.`, rules: rule === null ? [] : [rule] };
+      return {
+        at: item.at,
+        nodeId: item.nodeId,
+        text: text.replace(/\.?$/, '.'),
+        rules: rule === null ? [] : [rule],
+      };
     });
 }
 
