@@ -38,6 +38,11 @@ const SMALL_MESSAGES_BYTES_MAX = 1024 * 1024;
  * the sender's origin, which is drawn when the first connections stand already.
  */
 const PROBE_TERM = 0;
+/**
+ * Probes count from 1. An answer to none says that a long message is arriving: its sender cannot see that once buffers on the way
+ * have taken it, and its heartbeats wait behind it.
+ */
+const STILL_ARRIVING = 0;
 
 export class PeerLink {
   readonly address: PeerAddress;
@@ -49,6 +54,8 @@ export class PeerLink {
   #incoming: IncomingConnection | null = null;
   /** `onConnected` was called and `onDisconnected` not yet. */
   #up = false;
+  /** The last bytes since the last probe were part of a message. */
+  #isInMessage = false;
   #failedDials = 0;
   #lastFailure = '';
   #redialTimer: NodeJS.Timeout | null = null;
@@ -105,6 +112,7 @@ export class PeerLink {
   }
 
   receive(messages: readonly Message[]): void {
+    this.#isInMessage = false;
     if (this.#inboundFilter.clear) {
       this.#deliver(messages);
       return;
@@ -114,7 +122,8 @@ export class PeerLink {
 
   /** Part of a message has arrived. */
   receivePart(): void {
-    if (this.#inboundFilter.clear) this.#context.listener.onBytesMoved?.(this.address.id);
+    this.#isInMessage = this.#inboundFilter.clear;
+    if (this.#isInMessage) this.#context.listener.onBytesMoved?.(this.address.id);
   }
 
   send(message: Message): void {
@@ -131,6 +140,8 @@ export class PeerLink {
     const isMoving = this.#outgoing.checkProgress(nowMs);
     if (isMoving && this.#outboundFilter.clear) this.#context.listener.onBytesMoved?.(this.address.id);
     if (!this.#up) return;
+    if (this.#isInMessage) this.#answerProbe(STILL_ARRIVING);
+    this.#isInMessage = false;
     const readRound = this.#roundTrip.nextProbe(nowMs);
     const { nodeId, origin } = this.#context.identity;
     this.send({
@@ -217,14 +228,20 @@ export class PeerLink {
 
   #receiveProbe(probe: Heartbeat | HeartbeatResponse): void {
     if (probe.type === 'HeartbeatResponse') {
-      this.#roundTrip.answer(probe.readRound, performance.now());
+      if (probe.readRound === STILL_ARRIVING) this.#context.listener.onBytesMoved?.(this.address.id);
+      else this.#roundTrip.answer(probe.readRound, performance.now());
       return;
     }
-    const { from: to, to: from, readRound, leaderCommit: theirs } = probe;
+    const { from: peer, readRound, leaderCommit: theirs } = probe;
     const { origin } = this.#context.identity;
-    const objection = origin.objection(to, theirs);
-    if (objection === null) origin.heard(to, theirs);
+    const objection = origin.objection(peer, theirs);
+    if (objection === null) origin.heard(peer, theirs);
     else if (this.#up) this.#takeDown(objection, false);
+    this.#answerProbe(readRound);
+  }
+
+  #answerProbe(readRound: number): void {
+    const [from, to] = [this.#context.identity.nodeId, this.address.id];
     this.send({ type: 'HeartbeatResponse', from, to, term: PROBE_TERM, readRound });
   }
 

@@ -350,6 +350,46 @@ describe('strangers', () => {
     await waitUntil('the message', () => one.listener.messages.length === 1);
   });
 
+  test('[E8] a sender whose long message lies in buffers on the way hears that it is arriving', async () => {
+    const two = await openPeer(2);
+    // A tunnel that takes everything at once; when it is slow, it passes on a byte at a time.
+    let held: Buffer | null = null;
+    let passByte = () => {};
+    const tunnel = createServer((from) => {
+      const to = connect({ host: two.address.host, port: two.address.port, noDelay: true });
+      for (const socket of [from, to]) sockets.push(socket.on('error', () => {}));
+      to.pipe(from);
+      from.on('data', (bytes: Buffer) => {
+        if (held === null) to.write(bytes);
+        else held = Buffer.concat([held, bytes]);
+      });
+      passByte = () => {
+        if (held?.length) to.write(held.subarray(0, 1));
+        held = held?.subarray(1) ?? null;
+      };
+    }).listen(0, '127.0.0.1');
+    await once(tunnel, 'listening');
+    const { port } = tunnel.address() as { port: number };
+    const one = await openPeer(1, { peers: [{ ...two.address, port }] });
+    two.transport.addPeer(one.address);
+    await waitUntil('both connected', () => isConnected(one, 2) && isConnected(two, 1));
+    // Handshakes are signs of life too.
+    await waitUntil('a round trip', () => typeof one.transport.status()[0]?.roundTripMs === 'number');
+    two.transport.send([heartbeat(2, 1, 7)]);
+    two.transport.flush();
+    await waitUntil('all that was on its way', () => readRounds(one).includes(7));
+    one.listener.moving.length = 0;
+    held = Buffer.alloc(0);
+    one.transport.send([appendEntries(1, 2, { prevLogIndex: 0, sizes: [10_000] })]);
+    one.transport.flush();
+    await waitUntil('a sign of life', () => {
+      passByte();
+      return one.listener.moving.includes(2);
+    });
+    expect(two.listener.messages).toEqual([]);
+    tunnel.close();
+  });
+
   test('a message in the name of another node is nonsense', async () => {
     const one = await openPeer(1, { peers: [{ id: 2, host: '127.0.0.1', port: 1 }] });
     const socket = await dial(one);
