@@ -106,6 +106,8 @@ export class WatchedKeys {
   readonly #names = new KeyNames();
   /** Size of the keys. */
   bytes = 0;
+  /** WATCH commands that have failed, as during an election. In Redis none does, so clients do not look: their EXEC must not run. */
+  unanswered = 0;
 
   /** A key that is watched already keeps the older revision, so that changes since the first WATCH count. */
   add(key: ByteString, revision: number): void {

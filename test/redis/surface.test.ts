@@ -295,7 +295,8 @@ describe('three nodes', () => {
       /^-ERR the watched keys are over the limit/,
     );
     const [, , executed] = await follower.pipeline([['MULTI'], ['PING'], ['EXEC']]);
-    expect(executed).toBe('*1\r\n+PONG\r\n');
+    // It would run without the guard that was asked for.
+    expect(executed).toBe('*-1\r\n');
     // What would make strings longer than there can be, or take hours.
     expect(await follower.ask('COMMAND', 'INFO', ...Array(1001).fill('client'))).toMatch(
       /^-ERR at most 1000/,

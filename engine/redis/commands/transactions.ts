@@ -116,6 +116,7 @@ function exec(session: RespSession): ByteString | null {
   session.transaction = null;
   session.watched = null;
   if (transaction.hasError) return EXEC_ABORT;
+  if (watched !== null && watched.unanswered > 0) return nullArray(session.version);
   const { queued } = transaction;
   const { steps, operations } = stepsOf(queued, session);
   const command = {
@@ -170,13 +171,16 @@ function readTogether(
 function watch(argv: readonly ByteString[], session: RespSession): ByteString | null {
   const keys = argv.slice(1);
   const { lineBytesMax } = session.node.limits;
-  const bytes = keys.reduce((sum, key) => sum + key.length, session.watched?.bytes ?? 0);
+  session.watched ??= new WatchedKeys();
+  const { watched } = session;
+  watched.unanswered += 1;
+  const bytes = keys.reduce((sum, key) => sum + key.length, watched.bytes);
   if (bytes > lineBytesMax) {
     return error(`ERR the watched keys are over the limit of ${lineBytesMax} bytes (setting lineBytesMax)`);
   }
   const serve = (keyspace: Keyspace): ByteString => {
-    session.watched ??= new WatchedKeys();
-    for (const key of keys) session.watched.add(key, keyspace.revisionOf(key));
+    watched.unanswered -= 1;
+    for (const key of keys) watched.add(key, keyspace.revisionOf(key));
     return OK;
   };
   const slot = session.reserve(0);
