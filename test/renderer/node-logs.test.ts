@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { RaftStatus } from '../../engine/control/node-status.ts';
 import { WIPED } from '../../engine/control/process-view.ts';
 import type { ClusterItem } from '../../engine/tape/picture.ts';
-import { logsOf, loneWords, partsOf, termColours } from '../../src/renderer/log/node-logs.ts';
+import { entryWords, logsOf, loneWords, partsOf, termColours } from '../../src/renderer/log/node-logs.ts';
 import { killed, processOf, progressOf, START, statusItem, viewAfter } from './sample-view.ts';
 
 type Runs = RaftStatus['logTerms'];
@@ -26,7 +26,7 @@ function look(...items: ClusterItem[]) {
   const logs = logsOf(view);
   const look = (nodeId: number, from: number, to: number) => {
     const log = logs.nodes.find((other) => other.nodeId === nodeId);
-    const parts = log === undefined ? [] : partsOf(logs, log, { from, to });
+    const parts = log === undefined ? [] : partsOf(log, { from, to });
     return parts.map(
       ({ first, last, term, committed }) => `${first}–${last} term ${term}${committed ? ' ✓' : ''}`,
     );
@@ -136,4 +136,28 @@ test('a node whose folder was emptied has an empty log', () => {
     [3, 0],
   ]);
   expect(parts(3, 1, 120)).toEqual([]);
+});
+
+const behindSnapshot = (nodeId: number, index: number, term: number) =>
+  said(nodeId, [], index, { firstIndex: index + 1, commitIndex: index, lastLogTerm: term });
+
+test('what a node has in its own snapshot is not on it alone', () => {
+  const whole = (nodeId: number) => said(nodeId, [[1, 1]], 5, { commitIndex: 5 });
+  expect(look(whole(1), behindSnapshot(2, 5, 1), whole(3)).alone).toEqual([]);
+});
+
+test('a snapshot of others does not make committed what a cut-off leader has in its place', () => {
+  const stale = said(1, [[1, 2]], 8, { commitIndex: 7 });
+  const terms: Runs = [
+    [1, 2],
+    [8, 3],
+  ];
+  const told = look(stale, behindSnapshot(2, 9, 3), said(3, terms, 9, { commitIndex: 9 }));
+  expect(told.look(1, 7, 9)).toEqual(['7–7 term 2 ✓', '8–8 term 2']);
+  expect(told.alone).toEqual(['8 is on n1 alone, and will be replaced']);
+  const untold = look(stale, behindSnapshot(2, 9, 3), behindSnapshot(3, 9, 3));
+  expect(entryWords(untold.logs, { nodeId: 1, index: 8 })).toBe('8 on n1: term 2, not known to be committed');
+  expect(untold.alone).toEqual([]);
+  // A later entry of its own term is committed, so this one is.
+  expect(look(stale, behindSnapshot(2, 9, 2)).look(1, 7, 9)).toEqual(['7–8 term 2 ✓']);
 });

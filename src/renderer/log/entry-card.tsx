@@ -6,7 +6,7 @@ import { NodeTag } from '../parts/node-tag.tsx';
 import { useAttached, useCluster, useTape } from '../store/panel-context.tsx';
 import { showsOwnCluster } from '../store/tape-cursor.ts';
 import { commitMs, type EntryHistory, historyAt, isFromBeginning, type LifeRow } from './entry-life.ts';
-import { isCommitted, type Logs, termAt } from './node-logs.ts';
+import { committedWords, isCommitted, type Logs, termAt } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
 import { useEntry, usePastHistory } from './use-entry.ts';
 
@@ -53,7 +53,7 @@ interface FactsProps {
   holders: readonly number[];
   /** All are asked: in the past, those that held it then may have it only in their snapshots by now. */
   nodeIds: readonly number[];
-  isCommitted: boolean;
+  isCommitted: boolean | null;
 }
 
 function Facts({ index, term, holders, nodeIds, isCommitted }: FactsProps) {
@@ -75,7 +75,7 @@ function Facts({ index, term, holders, nodeIds, isCommitted }: FactsProps) {
   const after = isDone && tookMs !== null ? ` after ${milliseconds(tookMs)}` : '';
   const having = rows.flatMap(({ nodeId, received }) => (received === undefined ? [] : nodeId));
   const where = listed([...new Set([...holders, ...having])].sort((a, b) => a - b).map(nodeName));
-  const facts = `${isDone ? 'committed' : 'not committed'}${after}, on ${where}.`;
+  const facts = `${committedWords(isDone || isCommitted)}${after}, on ${where}.`;
   return (
     <>
       {entry ? (

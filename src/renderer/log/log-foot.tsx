@@ -23,7 +23,7 @@ export interface LogFootProps {
 export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
   const { from, entriesPerCell } = view.window;
   const to = from + grid.columns * entriesPerCell;
-  const parts = logs.nodes.flatMap((log) => partsOf(logs, log, { from: Math.max(1, from), to }));
+  const parts = logs.nodes.flatMap((log) => partsOf(log, { from: Math.max(1, from), to }));
   const terms = [...new Set(parts.map(({ term }) => term))].sort((a, b) => a - b);
   const legend = [...new Set(terms.map((term) => termColour(colours, term)))].map((colour) => ({
     colour,

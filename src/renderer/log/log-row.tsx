@@ -56,7 +56,7 @@ function Cell({ index, logs, colours, log }: LogRowProps & { log: NodeLog }) {
       <Popover.Trigger
         className="log-cell"
         aria-label={entryWords(logs, chosen)}
-        data-committed={isCommitted(logs, log, index)}
+        data-committed={isCommitted(logs, log, index) === true}
         data-dead={log.isDead}
         style={{ ['--term' as string]: `var(${termColour(colours, term)})` }}
       >

@@ -29,6 +29,10 @@ export interface NodeLog {
   lastIndex: number;
   /** Oldest first, without gaps. */
   runs: readonly TermRun[];
+  /** Up to here its entries are known to be committed, by itself or by others. */
+  committedUpTo: number;
+  /** From here on others are known to be committed in their place; Infinity when none is. */
+  replacedFrom: number;
 }
 
 export interface Logs {
@@ -41,15 +45,59 @@ export interface Logs {
 
 export function logsOf({ nodes }: Pick<ClusterView, 'nodes'>): Logs {
   const known = nodes.flatMap((node) => logOf(node) ?? []);
-  const logs = known.map(({ log }) => log);
   const furthest = known.reduce((best, { commitIndex }) => Math.max(best, commitIndex), 0);
+  const committed = committedRuns(known);
+  const logs = known.map((own) => ({ ...own.log, ...fateOf(own, committed, furthest) }));
   const position = known.findIndex(({ commitIndex }) => commitIndex === furthest);
   return { nodes: logs, commitIndex: furthest, committedLog: logs[position] ?? null };
 }
 
 interface KnownLog {
-  log: NodeLog;
+  log: Omit<NodeLog, 'committedUpTo' | 'replacedFrom'>;
   commitIndex: number;
+  /** Also when that entry is in the snapshot; 0: not told. */
+  lastTerm: number;
+}
+
+/** By term: its entries that any node holds and knows to be committed. */
+function committedRuns(known: readonly KnownLog[]): ReadonlyMap<number, TermRun> {
+  const committed = new Map<number, TermRun>();
+  for (const { log, commitIndex, lastTerm } of known) {
+    const end = { first: log.lastIndex, last: log.lastIndex, term: lastTerm };
+    for (const run of log.runs.length === 0 ? [end] : log.runs) {
+      if (run.term === 0 || run.first > commitIndex) continue;
+      const { first, last } = committed.get(run.term) ?? { first: run.first, last: 0 };
+      const own = Math.min(run.last, commitIndex);
+      committed.set(run.term, {
+        first: Math.min(first, run.first),
+        last: Math.max(last, own),
+        term: run.term,
+      });
+    }
+  }
+  return committed;
+}
+
+/** An entry is committed when a later one of its term is. Of others that the rest has only in snapshots, nothing is known. */
+function fateOf(
+  { log, commitIndex }: KnownLog,
+  committed: ReadonlyMap<number, TermRun>,
+  furthest: number,
+): Pick<NodeLog, 'committedUpTo' | 'replacedFrom'> {
+  const ends = log.runs.flatMap(({ first, last, term }) => {
+    const end = Math.min(last, term === 0 ? furthest : (committed.get(term)?.last ?? 0));
+    return end >= first ? end : [];
+  });
+  const committedUpTo = Math.max(commitIndex, log.firstIndex - 1, ...ends);
+  const conflicts = log.runs.flatMap((own) =>
+    [...committed.values()].flatMap((other) => {
+      const first = Math.max(own.first, other.first, committedUpTo + 1);
+      return own.term !== 0 && own.term !== other.term && first <= Math.min(own.last, other.last)
+        ? first
+        : [];
+    }),
+  );
+  return { committedUpTo, replacedFrom: Math.min(...conflicts) };
 }
 
 function logOf(node: NodeView): KnownLog | null {
@@ -58,6 +106,7 @@ function logOf(node: NodeView): KnownLog | null {
     return {
       log: { nodeId, isDead: isDown(node), firstIndex: 1, snapshotIndex: 0, lastIndex: 0, runs: [] },
       commitIndex: 0,
+      lastTerm: 0,
     };
   }
   const { raft, etcd, disk } = node.status ?? node.lastWords ?? {};
@@ -73,6 +122,7 @@ function logOf(node: NodeView): KnownLog | null {
   return {
     log: { nodeId, isDead: isDown(node), firstIndex, snapshotIndex, lastIndex, runs },
     commitIndex: raft.commitIndex,
+    lastTerm: raft.lastLogTerm,
   };
 }
 
@@ -81,11 +131,14 @@ export function termAt(log: NodeLog, index: number): number | null {
   return log.runs.find(({ first, last }) => first <= index && index <= last)?.term ?? null;
 }
 
-/** Whether the entry that this log has at `index` is committed, and not just another one there. */
-export function isCommitted({ commitIndex, committedLog }: Logs, log: NodeLog, index: number): boolean {
-  if (index > commitIndex || committedLog === null) return false;
-  const [own, committed] = [termAt(log, index), termAt(committedLog, index)];
-  return own === committed || own === 0 || !committed;
+/** Whether the entry that this log has at `index` is committed, and not just another one there. Null: only snapshots could tell. */
+export function isCommitted({ commitIndex }: Logs, log: NodeLog, index: number): boolean | null {
+  if (index <= log.committedUpTo) return true;
+  return index > commitIndex || index >= log.replacedFrom ? false : null;
+}
+
+export function committedWords(committed: boolean | null): string {
+  return committed === null ? 'not known to be committed' : committed ? 'committed' : 'not committed';
 }
 
 /** For screen readers: `118 on n2: term 4, committed`. */
@@ -94,7 +147,7 @@ export function entryWords(logs: Logs, { nodeId, index }: { nodeId: NodeId; inde
   const term = log === undefined ? null : termAt(log, index);
   const where = `${count(index)} on ${nodeName(nodeId)}`;
   if (log === undefined || term === null) return `${where}: not there`;
-  return `${where}: term ${term}, ${isCommitted(logs, log, index) ? 'committed' : 'not committed'}`;
+  return `${where}: term ${term}, ${committedWords(isCommitted(logs, log, index))}`;
 }
 
 /** The first and the last index that any log has. */
@@ -110,14 +163,13 @@ export interface LogPart extends TermRun {
 }
 
 /** The log from `from` to `to`, both included, as far as it holds entries there. */
-export function partsOf(logs: Logs, log: NodeLog, { from, to }: { from: number; to: number }): LogPart[] {
-  const edges = new Set([from, logs.commitIndex + 1]);
-  for (const { first } of [...log.runs, ...(logs.committedLog?.runs ?? [])]) edges.add(first);
+export function partsOf(log: NodeLog, { from, to }: { from: number; to: number }): LogPart[] {
+  const edges = new Set([from, log.committedUpTo + 1, ...log.runs.map(({ first }) => first)]);
   const inside = [...edges].filter((edge) => from <= edge && edge <= to).sort((a, b) => a - b);
   return inside.flatMap((first, position) => {
     const last = Math.min((inside[position + 1] ?? to + 1) - 1, log.lastIndex);
     const term = termAt(log, first);
-    return term === null ? [] : [{ first, last, term, committed: isCommitted(logs, log, first) }];
+    return term === null ? [] : [{ first, last, term, committed: first <= log.committedUpTo }];
   });
 }
 
@@ -132,14 +184,14 @@ function agreement(nodes: readonly NodeLog[]): (log: NodeLog) => number {
   }
   const begins = [...nodes].sort((left, right) => right.firstIndex - left.firstIndex).slice(0, 2);
   return (log) => {
-    // What another one has in its snapshot is committed.
+    // What another one has in its snapshot may be the same.
     const snapshot = (begins.find((other) => other !== log)?.firstIndex ?? 1) - 1;
     const shared = log.runs.flatMap((run) => {
       const same = furthest.get(run.term)?.find((other) => other.log !== log)?.run;
       const last = Math.min(run.last, same?.last ?? 0);
       return last >= Math.max(run.first, same?.first ?? 0) ? last : [];
     });
-    return Math.max(0, Math.min(log.lastIndex, snapshot), ...shared);
+    return Math.max(log.firstIndex - 1, Math.min(log.lastIndex, snapshot, log.replacedFrom - 1), ...shared);
   };
 }
 
@@ -158,13 +210,12 @@ export function loneWords(view: Pick<ClusterView, 'nodes'>, logs: Logs): string[
     if (logs.nodes.length < 2 || (isSending && log.nodeId === leader?.process.nodeId)) return [];
     const next = agreedUpTo(log) + 1;
     // Unless they have lost it, the others only have not said yet that they have what is committed.
-    const isKept = isCommitted(logs, log, next);
-    const first = isKept && !hasLoss ? logs.commitIndex + 1 : next;
+    const first = hasLoss ? next : Math.max(next, log.committedUpTo + 1);
     if (first > log.lastIndex) return [];
     const isOne = first === log.lastIndex;
     const entries = isOne ? count(first) : `${count(first)}–${count(log.lastIndex)}`;
     const isMember = membershipOf(membersOf(view), log.nodeId) !== 'outside';
-    const fate = first <= logs.commitIndex && !isKept && isMember ? ', and will be replaced' : '';
+    const fate = first >= log.replacedFrom && isMember ? ', and will be replaced' : '';
     return [`${entries} ${isOne ? 'is' : 'are'} on ${nodeName(log.nodeId)} alone${fate}`];
   });
 }

@@ -44,7 +44,7 @@ export function paintLog(brush: Brush, colour: Colour, scene: LogScene): void {
   };
   logs.nodes.forEach((log, row) => {
     const top = RULER_PX + row * rowHeight;
-    const parts = partsOf(logs, log, shown);
+    const parts = partsOf(log, shown);
     for (const cell of cells) paintCell(brush, colour, scene, { log, top, parts, ...cell });
     paintSnapshotEdge(brush, colour, scene, { log, top });
   });
