@@ -313,7 +313,8 @@ describe('ports', () => {
     const remembered = [{ nodeId: 1, client: port, peer: 0 }];
     const { ports, taken } = await chooseNodePorts([1], { remembered });
     expect(taken).toContain(port);
-    expect(ports[0]?.client).toBeLessThan(32_000);
+    // Where those of Linux begin.
+    expect(ports[0]?.client).toBeLessThan(32_768);
     blocker.close();
   });
 });
