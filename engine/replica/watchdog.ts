@@ -51,7 +51,7 @@ export class Watchdog {
     alarms.set(
       'noQuorum',
       isLong,
-      () => 'no leader for three election timeouts: no majority is in reach, or it refuses its votes',
+      () => 'no leader for a while: no majority is in reach, or it refuses its votes',
     );
   }
 

@@ -111,7 +111,7 @@ class Parser {
   }
 
   #one(): Condition {
-    const word = this.next();
+    const word = this.next()?.toLowerCase();
     if (word === 'not') {
       const condition = this.#one();
       return (facts) => !condition(facts);
@@ -156,7 +156,7 @@ class Parser {
   }
 
   #takes(word: string): boolean {
-    if (this.#words[this.#position] !== word) return false;
+    if (this.#words[this.#position]?.toLowerCase() !== word) return false;
     this.#position += 1;
     return true;
   }

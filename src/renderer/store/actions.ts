@@ -83,7 +83,7 @@ export function createActions(options: RecordingActionsOptions) {
     },
     ...nodeActions(ask),
     ...faultActions(ask),
-    ...consoleActions({ bridge, ui, permit, attached }),
+    ...consoleActions({ bridge, ui, tape, permit, attached }),
     ...keyActions({ bridge, ui, messageOf, permit, attached, clusterId }),
     ...attachActions(ask, bridge, attached),
     ...memberActions(ask),
@@ -192,9 +192,10 @@ function attachActions(ask: Ask, bridge: Bridge, attached: RecordingActionsOptio
 function consoleActions({
   bridge,
   ui,
+  tape,
   permit,
   attached,
-}: Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'attached'> & { permit: Permit }) {
+}: Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'tape' | 'attached'> & { permit: Permit }) {
   const run = async (line: string) => {
     if (!changesOthers(line, attached)) return await bridge.call('console:execute', { line });
     const permission = await permit(line);
@@ -225,8 +226,9 @@ function consoleActions({
     clearConsole,
     /** A line that was typed. `reset` asks as its button does: in a terminal that word only clears the screen. */
     submitLine: (line: string) => {
-      if (/^\s*reset\s*$/i.test(line) && attached() === null) ui.setState({ overlay: 'reset' });
-      else queue.submit(line);
+      if (!/^\s*reset\s*$/i.test(line) || attached() !== null) return queue.submit(line);
+      tape.live();
+      ui.setState({ overlay: 'reset' });
     },
     /** One after the other, behind those that wait already. */
     submitLines: (lines: readonly string[]) => queue.add(lines),

@@ -338,7 +338,11 @@ function withoutMajority(winner: NodeId, campaigns: readonly Campaign[]): string
 function hasYielded(rival: NodeId, winner: NodeId, campaigns: readonly Campaign[]): boolean {
   const last = campaigns.findLast(({ candidate }) => candidate === rival);
   if (last?.gaveUp?.yieldedTo !== winner) return false;
-  return last.answers.length > 0 && refusalOf(rival, campaigns) === undefined;
+  // The winner had to ask anew after that, so it decided nothing.
+  const since = campaigns.filter(
+    ({ candidate, preVote, at }) => candidate === winner && preVote && at > last.at,
+  );
+  return since.length <= 1 && last.answers.length > 0 && refusalOf(rival, campaigns) === undefined;
 }
 
 /** The first term that was begun and brought no leader: candidates took votes from each other, or too few came back. */

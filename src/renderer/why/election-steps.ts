@@ -200,12 +200,13 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
     if (isLate(answer) && answer.isLost)
       return `${listed(voters)} agreed as well, but that was lost on a cut link.`;
     return isLate(answer)
-      ? `${listed(voters)} agreed as well, but others had made a majority before that arrived.`
+      ? `${listed(voters)} agreed as well, but others made a majority without that.`
       : voteWords(voters, answer, campaign);
   });
   const no = together(refused, (answer, voters) => {
     const [names, why] = [listed(voters), refusalWords(answer, campaign)];
-    if (!hasAgreed(answer)) return `${names} refused: ${why}.`;
+    if (!hasAgreed(answer))
+      return `${names} refused: ${why}.${answer.isLost ? ' That was lost on a cut link.' : ''}`;
     return isLast(answer) ? `Later ${names} refused: ${why}.` : `Before that ${names} had refused: ${why}.`;
   });
   return [...yes, ...no].join(' ');
@@ -234,7 +235,7 @@ function together(
 ): string[] {
   const sentences = answers.map((answer) => {
     const alike = answers.filter((other) => say(other, []) === say(answer, []));
-    return say(answer, [...new Set(alike.map(({ voter }) => nodeName(voter)))]);
+    return say(answer, [...new Set(alike.map(({ voter }) => voter))].sort((a, b) => a - b).map(nodeName));
   });
   return [...new Set(sentences)];
 }
