@@ -3,8 +3,9 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Receipt } from '../client/call.ts';
-import type { Client, WriteOptions } from '../client/client.ts';
+import type { Client } from '../client/client.ts';
 import { ClientError, type WriteSession } from '../client/client-error.ts';
+import type { WriteOptions } from '../client/options.ts';
 import type { CounterChecker } from '../simulator/checkers/counters.ts';
 import type { Random } from '../simulator/random.ts';
 import { type Generation, REGISTERS, type RecordedCall } from './generation.ts';

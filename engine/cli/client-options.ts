@@ -1,7 +1,8 @@
 // The options of all commands that talk to a cluster, such as --endpoints, --deadline and --json.
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { type Client, createClient, type WriteOptions } from '../client/client.ts';
+import { type Client, createClient } from '../client/client.ts';
 import { splitAddress } from '../client/dial.ts';
+import type { WriteOptions } from '../client/options.ts';
 import { parseSessionName } from '../operations/session-name.ts';
 import { UnavailableError, UsageError } from './exit-code.ts';
 

@@ -1,7 +1,7 @@
 // scan: lists keys in order.
 import type { Command } from 'commander';
 import { itemLine } from '../client/backup-file.ts';
-import type { ScanOptions } from '../client/client.ts';
+import type { ScanOptions } from '../client/options.ts';
 import { SCAN_LIMIT_DEFAULT, SCAN_OPTIONS, type ValuesOf } from '../console/options.ts';
 import type { ReplyItem } from '../json-lines/client.ts';
 import { type ReadFlags, withClient, withReadOptions } from './client-options.ts';

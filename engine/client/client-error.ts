@@ -62,3 +62,14 @@ export function refusedLocally(code: ClientErrorCode, message: string): ClientEr
     session: null,
   });
 }
+
+/**
+ * The error of a write that its caller has numbered. It may be a repetition, so that this call did nothing is not the outcome of the
+ * write; unless the request is one that no node would have taken before either.
+ */
+export function ofRepetition(error: ClientError, session: WriteSession): ClientError {
+  const { code, outcome, attempts, elapsedMs, node } = error;
+  if (outcome !== 'definite' || code === 'INVALID_ARGUMENT' || code === 'TOO_LARGE') return error;
+  const message = `${error.message}. This try did nothing, but an earlier one may have: repeat it with the same session and seq`;
+  return new ClientError(message, { code, outcome: 'unknown', attempts, elapsedMs, node, session });
+}

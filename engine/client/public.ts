@@ -13,17 +13,10 @@ export type {
 export type { TransactionResult } from '../json-lines/client-result.ts';
 export type { ClientKey, ClientValue, ReplyValue } from '../json-lines/client-value.ts';
 export type { CallOptions, Receipt } from './call.ts';
-export type {
-  BackupPage,
-  BulkItem,
-  Client,
-  ClientOptions,
-  ReadOptions,
-  ScanOptions,
-  WriteOptions,
-} from './client.ts';
+export type { BackupPage, BulkItem, Client } from './client.ts';
 export { createClient } from './client.ts';
 export type { ClientErrorCode, WriteSession } from './client-error.ts';
 export { ClientError } from './client-error.ts';
 export type { MemberList, MemberPlace, Members } from './members.ts';
+export type { ClientOptions, ReadOptions, ScanOptions, WriteOptions } from './options.ts';
 export type { Watch, WatchEvent, WatchOptions } from './watch.ts';

@@ -264,6 +264,8 @@ async function takeFolder(root: string, wayOut: string): Promise<FolderLock> {
   return lockFolder(root).catch((error: unknown) => {
     if (!(error instanceof FileSystemError)) throw error;
     if (error.code === 'ELOCKED') throw new FolderInUse(`${root} is ${error.detail}: ${wayOut}.`);
+    if (error.code === 'ENOSPC')
+      throw new Error(`The disk of ${root} is full: make room there, and start again.`);
     throw new Error(`The folder ${root} cannot be used (${error.code}). Choose another: ${wayOut}.`);
   });
 }

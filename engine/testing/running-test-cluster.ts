@@ -1,5 +1,6 @@
 // The cluster that `startCluster` returns: node processes on this machine, as the panel has them.
-import { type Client, type ClientOptions, createClient } from '../client/client.ts';
+import { type Client, createClient } from '../client/client.ts';
+import type { ClientOptions } from '../client/options.ts';
 import {
   type DiskFault,
   diskFaultCost,

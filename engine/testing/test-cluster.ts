@@ -1,5 +1,6 @@
 // What a test can do with a cluster. Only types, which are part of the published package.
-import type { Client, ClientOptions } from '../client/client.ts';
+import type { Client } from '../client/client.ts';
+import type { ClientOptions } from '../client/options.ts';
 
 /** The number of a node, or the present leader. */
 export type Target = number | 'leader';

@@ -2,8 +2,9 @@
 // it says when things go wrong. Real nodes are in test/cluster.
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { JsonText } from '../../engine/bytes/json-text.ts';
-import { type Client, type ClientOptions, createClient } from '../../engine/client/client.ts';
+import { type Client, createClient } from '../../engine/client/client.ts';
 import { ClientError } from '../../engine/client/client-error.ts';
+import type { ClientOptions } from '../../engine/client/options.ts';
 import {
   eventually,
   followerStatus,
@@ -341,6 +342,15 @@ describe('when the reply is lost', () => {
     expect(only.requests[0]).toMatchObject({ session: SESSION, seq: 1 });
     expect(error).toMatchObject({ code: 'TIMEOUT', outcome: 'unknown', session: { id: SESSION, seq: 1 } });
     expect(error.message).toContain(`seq 1 of session ${SESSION}: it applies once`);
+  });
+
+  test('a repetition that reaches nobody leaves the write in doubt, and can be repeated again', async () => {
+    const only = await node(leads(1, () => undefined));
+    const client = clientOf([only]);
+    await only.kill();
+    const session = { id: SESSION, seq: 1 };
+    const error = await failure(client.incr('k', 1, { session, deadlineMs: 100 }));
+    expect(error).toMatchObject({ code: 'UNAVAILABLE', outcome: 'unknown', session });
   });
 
   test('the write after one in doubt has another session, so that the first can be repeated', async () => {

@@ -1,6 +1,7 @@
 // Another cluster takes the port of a node that died: its leader would acknowledge anything.
 import { afterEach, expect, test } from 'vitest';
-import { type ClientOptions, createClient } from '../../engine/client/client.ts';
+import { createClient } from '../../engine/client/client.ts';
+import type { ClientOptions } from '../../engine/client/options.ts';
 import { followerStatus, leaderStatus, ScriptedNode } from './scripted-node.ts';
 
 const open: (() => Promise<void> | void)[] = [];

@@ -1,7 +1,8 @@
 // Real node processes from the built bundle, on loopback, each in a temporary folder: started, killed by pid,
 // paused, restarted, given faults, and watched through the same messages that the panel gets.
 import { join, resolve } from 'node:path';
-import { type Client, type ClientOptions, createClient } from '../../engine/client/client.ts';
+import { type Client, createClient } from '../../engine/client/client.ts';
+import type { ClientOptions } from '../../engine/client/options.ts';
 import { ExitCode, type NodeAction } from '../../engine/control/control.ts';
 import type { EntriesRead } from '../../engine/control/entry-view.ts';
 import { NO_FAULTS, type NodeFaults } from '../../engine/control/faults.ts';

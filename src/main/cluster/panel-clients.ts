@@ -1,6 +1,7 @@
 // The clients that the panel itself uses. A reset replaces them, so that requests to the old cluster are not repeated in the
 // new one.
-import { type Client, type ClientOptions, createClient } from '../../../engine/client/client.ts';
+import { type Client, createClient } from '../../../engine/client/client.ts';
+import type { ClientOptions } from '../../../engine/client/options.ts';
 import { pacedDeadlineMs, type Timing } from './timing.ts';
 
 const CONSOLE_DEADLINE_MS = 10_000;

@@ -1,0 +1,77 @@
+// What a client, and each of its calls, can be told.
+import type { JsonForm } from '../json-lines/client-value.ts';
+import type { Consistency } from '../json-lines/line.ts';
+import type { CallOptions } from './call.ts';
+import type { WriteSession } from './client-error.ts';
+
+export interface ClientOptions {
+  /** Client ports of one or more nodes, as `host:port`. The client asks them for the others. */
+  addresses: readonly string[];
+  /**
+   * Only nodes of this cluster are used: `cluster_id` of a status. When absent, it is the cluster of the first address that answers,
+   * and another one only after all its nodes have gone, as in a reset. A function is asked at each new connection.
+   */
+  clusterId?: string | (() => string) | undefined;
+  /**
+   * How long a call may take, all attempts together, in milliseconds. 5,000 when absent; each call may set its own. A function
+   * is asked at each call.
+   */
+  deadlineMs?: number | (() => number) | undefined;
+  /** How many calls may be pending at a time. Further ones reject with `BUSY`. 65,536 when absent. */
+  pendingMax?: number | undefined;
+  /** Total size of the pending requests, in characters. 64 Mi when absent. A single larger request is allowed. */
+  pendingBytesMax?: number | undefined;
+  /** How many writes may be sent without a reply yet. Further ones wait in the client. 256 when absent. */
+  writesInFlightMax?: number | undefined;
+  /**
+   * Uses only the first address, and asks that node to pass requests on to the leader. For clients that can reach no other
+   * node. Writes then have no session.
+   */
+  stay?: boolean | undefined;
+  /** While the leader cannot be reached from here, another node passes requests on to it. */
+  forward?: boolean | undefined;
+  /** False: writes have no session, so a write whose reply is lost fails with an unknown outcome. True when absent. */
+  sessions?: boolean | undefined;
+  /** When the leader has not answered for so long, the client asks the others whether there is a new one. Default: 250 ms. */
+  suspectAfterMs?: number | undefined;
+  /** 1,000 ms when absent. */
+  connectTimeoutMs?: number | undefined;
+  /** The password of the cluster's client ports, if they have one. */
+  password?: string | undefined;
+  /**
+   * Where the node with this address is reached from here, as through a tunnel; null: nowhere at present. The address itself when
+   * absent.
+   */
+  route?: ((address: string) => string | null) | undefined;
+  /** `text`: returns JSON values as JsonText, exactly as they were stored. `parsed` when absent. */
+  json?: JsonForm | undefined;
+  /** Random numbers from 0 to below 1, for the time between retries. `Math.random` when absent. */
+  random?: (() => number) | undefined;
+}
+
+export interface ReadOptions extends CallOptions {
+  /** `linearizable` (default) sees every acknowledged write. `stale` is answered by any node at once, and may miss some. */
+  consistency?: Consistency | undefined;
+}
+
+export interface WriteOptions extends CallOptions {
+  /**
+   * The write's identity. To repeat a write whose outcome is unknown, take it from the error. A caller can also number its
+   * writes in a session that it has opened. When absent, the client uses its own session.
+   */
+  session?: WriteSession | undefined;
+}
+
+export interface ScanOptions extends ReadOptions {
+  prefix?: string | undefined;
+  /** Only keys that fit this pattern: `*`, `?`, `[a-z]`, and `\\` before one of these that stands for itself. */
+  match?: string | undefined;
+  /** The first key, if it exists. */
+  start?: string | undefined;
+  /** Only keys before this one. */
+  end?: string | undefined;
+  /** Most items in a page. */
+  limit?: number | undefined;
+  /** The cursor of the page before. */
+  cursor?: string | undefined;
+}
