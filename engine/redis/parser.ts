@@ -163,7 +163,9 @@ export class RespParser implements RespArgs {
         const bytes = this.#readNumber('too big bulk count string');
         if (bytes === INCOMPLETE) return this.error === null ? this.#checkSize() : false;
         if (bytes < 0) return this.#fail('invalid bulk length');
-        if (this.restricted && bytes > RESTRICTED_BULK_BYTES_MAX) {
+        // All of them together, so that nobody without the password takes the place of a long request.
+        const isLong = this.#at - this.#commandStart + bytes > 3 * RESTRICTED_BULK_BYTES_MAX;
+        if (this.restricted && (bytes > RESTRICTED_BULK_BYTES_MAX || isLong)) {
           return this.#fail('unauthenticated bulk length');
         }
         if (this.#at - this.#commandStart + bytes > this.#limits.requestBytesMax)

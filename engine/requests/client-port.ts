@@ -61,7 +61,11 @@ export class ClientPort implements ConnectionHost {
     const { clock } = options;
     this.limits = { ...CLIENT_LIMITS_DEFAULT, ...options.limits };
     this.clock = clock;
-    this.gate = new InputGate({ bytesMax: this.limits.requestBytesTotalMax, later: clock.nextTurn });
+    this.gate = new InputGate({
+      bytesMax: this.limits.requestBytesTotalMax,
+      spareBytesMax: this.limits.heldBytesMax / 8,
+      later: clock.nextTurn,
+    });
     this.readingTime = new ReadingTime(clock.nextTurn);
     this.#options = options;
     this.#stopWatch = clock.every(WATCH_INTERVAL_MS, () => {

@@ -11,6 +11,8 @@ export interface GatedConnection {
 export interface InputGateOptions {
   /** While whole requests of this size have no reply, all connections together, no further ones are read. */
   bytesMax: number;
+  /** Beside the few long requests that have a place, others arrive up to this size together: those few may have slow senders. */
+  spareBytesMax: number;
   /** Runs a function in the next turn of the event loop. */
   later: (run: () => void) => void;
 }
@@ -29,6 +31,9 @@ export class InputGate {
   #requestBytes = 0;
   /** Connections that may go on with a long request, and how much of it had arrived at the last check. */
   readonly #longRequests = new Map<GatedConnection, number>();
+  /** Long requests without a place, and their size. */
+  readonly #spare = new Map<GatedConnection, number>();
+  #spareBytes = 0;
   /** Connections that are not read now, oldest first. */
   readonly #waiting = new Set<GatedConnection>();
   #isScheduled = false;
@@ -58,9 +63,13 @@ export class InputGate {
       if (this.#longRequests.has(connection)) return true;
       if (this.#longRequests.size < LONG_REQUESTS_MAX && this.#hasRoom) {
         this.#longRequests.set(connection, Number.NEGATIVE_INFINITY);
+        this.#countSpare(connection, 0);
         return true;
       }
+      this.#countSpare(connection, connection.bufferedBytes);
+      if (this.#hasRoom && this.#hasSpare) return true;
     } else {
+      this.#countSpare(connection, 0);
       if (this.#longRequests.delete(connection)) this.#resumeSoon();
       if (this.#hasRoom) return true;
     }
@@ -72,6 +81,7 @@ export class InputGate {
   forget(connection: GatedConnection): void {
     const had = this.#longRequests.delete(connection);
     this.#waiting.delete(connection);
+    this.#countSpare(connection, 0);
     if (had) this.#resumeSoon();
   }
 
@@ -96,6 +106,19 @@ export class InputGate {
     return this.#requestBytes < this.#options.bytesMax;
   }
 
+  get #hasSpare(): boolean {
+    return this.#spareBytes < this.#options.spareBytesMax;
+  }
+
+  #countSpare(connection: GatedConnection, bytes: number): void {
+    const before = this.#spare.get(connection) ?? 0;
+    if (bytes === before) return;
+    this.#spareBytes += bytes - before;
+    if (bytes === 0) this.#spare.delete(connection);
+    else this.#spare.set(connection, bytes);
+    if (bytes < before) this.#resumeSoon();
+  }
+
   #resumeSoon(): void {
     if (this.#isScheduled || this.#waiting.size === 0) return;
     this.#isScheduled = true;
@@ -111,11 +134,13 @@ export class InputGate {
     for (const connection of this.#waiting) {
       if (!this.#hasRoom) break;
       const isLong = connection.bufferedBytes > SHORT_BYTES;
-      if (isLong && this.#longRequests.size >= LONG_REQUESTS_MAX) continue;
+      const hasPlace = this.#longRequests.size < LONG_REQUESTS_MAX;
+      if (isLong && !hasPlace && !this.#hasSpare) continue;
       if (count++ === RESUMED_AT_ONCE_MAX) break;
       this.#waiting.delete(connection);
-      if (isLong) {
+      if (isLong && hasPlace) {
         this.#longRequests.set(connection, connection.bufferedBytes);
+        this.#countSpare(connection, 0);
         long.push(connection);
       }
       connection.resumeReading();

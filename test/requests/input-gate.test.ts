@@ -5,9 +5,9 @@ import { ReadingTime } from '../../engine/requests/reading-time.ts';
 
 const KIB = 1024;
 
-function openGate(bytesMax = 100) {
+function openGate(bytesMax = 100, spareBytesMax = 0) {
   const turns: (() => void)[] = [];
-  const gate = new InputGate({ bytesMax, later: (run) => turns.push(run) });
+  const gate = new InputGate({ bytesMax, spareBytesMax, later: (run) => turns.push(run) });
   const resumed: string[] = [];
   const connection = (name: string, bufferedBytes = 0): GatedConnection & { bufferedBytes: number } => ({
     bufferedBytes,
@@ -49,6 +49,18 @@ test('[L7] of many long requests a few arrive at a time, and each of those to it
   expect(turn()).toEqual(['4', '0']);
   next.bufferedBytes = 200 * KIB;
   expect(gate.admits(next)).toBe(true);
+});
+
+test('[L7] while slow senders have all places, other long requests arrive, up to a size together', () => {
+  const { gate, connection, turn } = openGate(100, 500 * KIB);
+  for (let at = 0; at < 4; at++) gate.admits(connection(`slow ${at}`, 100 * KIB));
+  const [quick, large] = [connection('quick', 200 * KIB), connection('large', 200 * KIB)];
+  expect([gate.admits(quick), gate.admits(large)]).toEqual([true, true]);
+  large.bufferedBytes = 400 * KIB;
+  expect(gate.admits(large)).toBe(false);
+  gate.forget(quick);
+  expect(turn()).toEqual(['large']);
+  expect(gate.admits(large)).toBe(true);
 });
 
 test('[L7] who begins a long request and sends nothing, or goes, keeps nobody waiting', () => {
