@@ -23,7 +23,13 @@ import { ClientSession } from './client-session.ts';
 import { splitAddress } from './dial.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { createMembers, type Members } from './members.ts';
-import type { ClientOptions, ReadOptions, ScanOptions, WriteOptions } from './options.ts';
+import {
+  asOptions,
+  type ClientOptions,
+  type ReadOptions,
+  type ScanOptions,
+  type WriteOptions,
+} from './options.ts';
 import { type Watch, type WatchHost, type WatchOptions, WatchStream } from './watch.ts';
 
 export type BulkItem = readonly [key: ClientKey, value: ClientValue, expiry?: ExpiryOptions | undefined];
@@ -205,7 +211,10 @@ class ClusterClient implements Client {
   }
 
   async set(key: ClientKey, value: ClientValue, options: WriteOptions & SetOptions = {}) {
-    const { ttlMs, expiresAt, keepTtl, onlyIf, returnPrevious, ...how } = options;
+    const { ttlMs, expiresAt, keepTtl, onlyIf, returnPrevious, ...how } = asOptions(
+      options,
+      '{ ttlMs: 1000 }',
+    );
     const command = {
       command: 'set',
       key,
@@ -319,6 +328,7 @@ class ClusterClient implements Client {
 
   watch(options: WatchOptions = {}): Watch {
     if (this.#isClosed) throw refusedLocally('CLOSED', 'this client is closed');
+    asOptions(options, "{ prefix: 'user:' }");
     if (!Number.isFinite(options.fromRevision ?? 0))
       throw refusedLocally(
         'INVALID_ARGUMENT',
@@ -332,13 +342,13 @@ class ClusterClient implements Client {
   }
 
   async scanPage(options: ScanOptions = {}) {
-    const { deadlineMs: _own, ...range } = options;
+    const { deadlineMs: _own, ...range } = asOptions(options, "{ prefix: 'user:' }");
     const { reply, receipt } = await this.#read({ command: 'scan', ...range }, options);
     return { items: reply.items ?? [], cursor: reply.cursor, receipt };
   }
 
   async *scan(options: ScanOptions = {}): AsyncGenerator<ReplyItem, void, undefined> {
-    let cursor: string | null | undefined = options.cursor;
+    let cursor: string | null | undefined = asOptions(options, "{ prefix: 'user:' }").cursor;
     do {
       const page: { items: readonly ReplyItem[]; cursor: string | null } = await this.scanPage({
         ...options,

@@ -2,7 +2,7 @@
 import type { JsonForm } from '../json-lines/client-value.ts';
 import type { Consistency } from '../json-lines/line.ts';
 import type { CallOptions } from './call.ts';
-import type { WriteSession } from './client-error.ts';
+import { refusedLocally, type WriteSession } from './client-error.ts';
 
 export interface ClientOptions {
   /** Client ports of one or more nodes, as `host:port`. The client asks them for the others. */
@@ -74,4 +74,10 @@ export interface ScanOptions extends ReadOptions {
   limit?: number | undefined;
   /** The cursor of the page before. */
   cursor?: string | undefined;
+}
+
+/** Throws a ClientError for what is no object: in JavaScript, `scan('user:')` would read all keys. */
+export function asOptions<Options>(given: Options, example: string): Options {
+  if (typeof given === 'object' && given !== null) return given;
+  throw refusedLocally('INVALID_ARGUMENT', `options are an object, such as ${example}`);
 }

@@ -146,6 +146,7 @@ describe('transactions', () => {
     await expect(client.txn(guarded)).rejects.toThrow('but no if');
     await expect(client.incr('k', 1, lease)).rejects.toThrow('incr has no option ttlMs');
     await expect(client.set('k', 2, expected)).rejects.toThrow('set has no option revision');
+    await expect(client.scan('user:' as never).next()).rejects.toThrow('options are an object');
     await expect(client.delete('k', expected)).rejects.toThrow('delete has no option revision');
     expect((await client.get('k')).value).toBe(1);
   });
