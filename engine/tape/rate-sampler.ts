@@ -19,6 +19,11 @@ interface Counters {
 /** Members of etcd are asked for their counters every two seconds only; until the next answer their last rate counts. */
 const REPEATED_MS_MAX = 2_500;
 
+/** Whether the rates in the samples are of some two seconds before, as those of etcd. */
+export function hasLateRates({ nodes }: Pick<ClusterView, 'nodes'>): boolean {
+  return nodes.some(({ status, lastWords }) => (status ?? lastWords)?.etcd !== undefined);
+}
+
 export class RateSampler {
   /** Per node: the newest counters, and those at the last sample. */
   readonly #newest = new Map<NodeId, Counters>();

@@ -72,9 +72,15 @@ test.each([
   },
 );
 
-test('a typed reset deletes nothing before it is confirmed', async () => {
+const paste = (text: string) => fireEvent.paste(prompt(), { clipboardData: { getData: () => text } });
+
+test.each([
+  ['typed', () => typeKeys('reset\n')],
+  ['quoted', () => typeKeys('"reset"\n')],
+  ['pasted', () => paste('reset\nset a 1\n')],
+])('a %s reset deletes nothing before it is confirmed', async (_how, enter) => {
   const { bridge } = await openPanel(<Keyboard />);
-  typeKeys('reset\n');
+  enter();
   await act(settled);
   expect(touched(bridge)).toEqual([]);
   fireEvent.click(screen.getByText('Delete all data'));

@@ -156,8 +156,19 @@ test('a snapshot of others does not make committed what a cut-off leader has in 
   expect(told.look(1, 7, 9)).toEqual(['7–7 term 2 ✓', '8–8 term 2']);
   expect(told.alone).toEqual(['8 is on n1 alone, and will be replaced']);
   const untold = look(stale, behindSnapshot(2, 9, 3), behindSnapshot(3, 9, 3));
-  expect(entryWords(untold.logs, { nodeId: 1, index: 8 })).toBe('8 on n1: term 2, not known to be committed');
+  expect(entryWords(untold.logs, { nodeId: 1, index: 8 })).toBe('8 on n1: term 2, perhaps committed');
   expect(untold.alone).toEqual([]);
   // A later entry of its own term is committed, so this one is.
   expect(look(stale, behindSnapshot(2, 9, 2)).look(1, 7, 9)).toEqual(['7–8 term 2 ✓']);
+});
+
+test('what nodes have forgotten to be committed is not called uncommitted', () => {
+  const restarted = (nodeId: number, lastIndex: number) =>
+    said(nodeId, [[1, 4]], lastIndex, { commitIndex: 2 });
+  const { logs } = look(restarted(1, 4), restarted(2, 3), restarted(3, 2));
+  expect(entryWords(logs, { nodeId: 1, index: 3 })).toBe('3 on n1: term 4, perhaps committed');
+  expect(entryWords(logs, { nodeId: 1, index: 4 })).toBe('4 on n1: term 4, not committed');
+  const leader = said(1, [[1, 4]], 4, { role: 'leader', currentTerm: 4, commitIndex: 2 });
+  const led = look(leader, restarted(2, 3), restarted(3, 2));
+  expect(entryWords(led.logs, { nodeId: 1, index: 3 })).toBe('3 on n1: term 4, not committed');
 });

@@ -6,7 +6,7 @@ import { Button } from '../parts/button.tsx';
 import { useView } from '../store/panel-context.tsx';
 import { IndexField } from './index-field.tsx';
 import type { CellGrid } from './log-window.ts';
-import { type Logs, loneWords, partsOf, termColour } from './node-logs.ts';
+import { isCommitted, type Logs, loneWords, partsOf, termColour } from './node-logs.ts';
 import type { LogView } from './use-log-window.ts';
 
 /** Of one colour: there are fewer colours than terms. */
@@ -34,6 +34,11 @@ export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
   const hasEdge = logs.nodes.some(
     ({ firstIndex, snapshotIndex }) => Math.max(firstIndex, from) <= snapshotIndex && snapshotIndex <= to,
   );
+  const mayBeMore =
+    logs.commitIndex > 0 &&
+    logs.nodes.some(
+      (log) => log.lastIndex > logs.commitIndex && isCommitted(logs, log, logs.commitIndex + 1) === null,
+    );
   const alone = useView((state) => loneWords(state, logs).join(' · '));
   return (
     <div className="log-foot">
@@ -47,6 +52,7 @@ export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
       {entriesPerCell === 1 ? null : <span>{count(entriesPerCell)} entries a cell</span>}
       <span className="log-committed ml-auto text-text">
         {logs.commitIndex === 0 ? 'no commit known' : `committed up to ${count(logs.commitIndex)}`}
+        {mayBeMore ? ' at least' : ''}
       </span>
       {alone === '' ? null : <span className="min-w-0 truncate">{alone}</span>}
       {view.isFollowing ? null : (

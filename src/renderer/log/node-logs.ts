@@ -41,6 +41,8 @@ export interface Logs {
   /** Highest index that any node knows committed, and the log of the node that does. */
   commitIndex: number;
   committedLog: NodeLog | null;
+  /** Nothing beyond it is committed. Only a leader knows that, once an entry of its own term is: others forget, or hear late. */
+  isCommitFinal: boolean;
 }
 
 export function logsOf({ nodes }: Pick<ClusterView, 'nodes'>): Logs {
@@ -49,7 +51,12 @@ export function logsOf({ nodes }: Pick<ClusterView, 'nodes'>): Logs {
   const committed = committedRuns(known);
   const logs = known.map((own) => ({ ...own.log, ...fateOf(own, committed, furthest) }));
   const position = known.findIndex(({ commitIndex }) => commitIndex === furthest);
-  return { nodes: logs, commitIndex: furthest, committedLog: logs[position] ?? null };
+  const isCommitFinal = nodes.some(({ status }) => {
+    const log =
+      status?.raft.role === 'leader' ? logs.find(({ nodeId }) => nodeId === status.nodeId) : undefined;
+    return log !== undefined && [0, status?.raft.currentTerm].includes(termAt(log, furthest) ?? -1);
+  });
+  return { nodes: logs, commitIndex: furthest, committedLog: logs[position] ?? null, isCommitFinal };
 }
 
 interface KnownLog {
@@ -131,14 +138,17 @@ export function termAt(log: NodeLog, index: number): number | null {
   return log.runs.find(({ first, last }) => first <= index && index <= last)?.term ?? null;
 }
 
-/** Whether the entry that this log has at `index` is committed, and not just another one there. Null: only snapshots could tell. */
-export function isCommitted({ commitIndex }: Logs, log: NodeLog, index: number): boolean | null {
+/** Whether the entry that this log has at `index` is committed, and not just another one there. Null: no node can tell now. */
+export function isCommitted(logs: Logs, log: NodeLog, index: number): boolean | null {
   if (index <= log.committedUpTo) return true;
-  return index > commitIndex || index >= log.replacedFrom ? false : null;
+  if (index >= log.replacedFrom) return false;
+  if (index <= logs.commitIndex) return null;
+  const holders = logs.nodes.filter((other) => termAt(other, index) === termAt(log, index));
+  return logs.isCommitFinal || 2 * holders.length < logs.nodes.length ? false : null;
 }
 
 export function committedWords(committed: boolean | null): string {
-  return committed === null ? 'not known to be committed' : committed ? 'committed' : 'not committed';
+  return committed === null ? 'perhaps committed' : committed ? 'committed' : 'not committed';
 }
 
 /** For screen readers: `118 on n2: term 4, committed`. */

@@ -123,10 +123,11 @@ function catchingUp(view: ClusterView): string[] {
       // A learner that catches up is what was asked for, and its card says how far it is.
       .filter(({ learner }) => !learner)
       .filter(({ id, recentActive, lagMs }) => up.has(id) && recentActive && lagMs > CATCHING_UP_MS)
-      .map(
-        (follower) =>
-          `${nodeName(follower.id)} is ${count(entriesBehind(view, follower) ?? follower.lagEntries)} entries behind`,
-      )
+      .flatMap((follower) => {
+        const behind = entriesBehind(view, follower) ?? follower.lagEntries;
+        const entries = behind === 1 ? '1 entry' : `${count(behind)} entries`;
+        return behind === 0 ? [] : `${nodeName(follower.id)} is ${entries} behind`;
+      })
   );
 }
 

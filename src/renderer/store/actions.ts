@@ -83,14 +83,18 @@ export function createActions(options: RecordingActionsOptions) {
     },
     ...nodeActions(ask),
     ...faultActions(ask),
-    ...consoleActions({ bridge, ui, tape, permit, attached }),
+    ...consoleActions({ bridge, ui, permit, attached }),
     ...keyActions({ bridge, ui, messageOf, permit, attached, clusterId }),
     ...attachActions(ask, bridge, attached),
     ...memberActions(ask),
     ...recordings,
     powerCutAll: () => ask('cut the power', 'cluster:powerCut', {}),
     healAll: () => ask('heal the cluster', 'cluster:heal', undefined),
-    resetCluster: () => ask('reset the cluster', 'cluster:reset', undefined),
+    /** From the past too: it was confirmed, and ends the past as well. */
+    resetCluster: () => {
+      tape.live();
+      return ask('reset the cluster', 'cluster:reset', undefined);
+    },
     killTheLeader: () => ask('kill the leader', 'experiment:start', undefined),
     stopExperiment: () => ask('stop', 'experiment:stop', undefined),
     ...lessons,
@@ -192,11 +196,18 @@ function attachActions(ask: Ask, bridge: Bridge, attached: RecordingActionsOptio
 function consoleActions({
   bridge,
   ui,
-  tape,
   permit,
   attached,
-}: Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'tape' | 'attached'> & { permit: Permit }) {
+}: Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'attached'> & { permit: Permit }) {
+  /** As its button does: in a terminal that word only clears the screen. */
+  const askToReset = (): ConsoleReply => {
+    const rest = queue.waiting === 0 ? '' : ' The lines after it were not run: paste them again afterwards.';
+    queue.clear();
+    ui.setState({ overlay: 'reset' });
+    return { ok: true, lines: [{ tone: 'note', text: `The window asks first.${rest}` }], receipt: null };
+  };
   const run = async (line: string) => {
+    if (attached() === null && isReset(line)) return askToReset();
     if (!changesOthers(line, attached)) return await bridge.call('console:execute', { line });
     const permission = await permit(line);
     return await bridge.call('console:execute', { line, ...permission }).finally(() => lookForKeysAgain(ui));
@@ -224,16 +235,18 @@ function consoleActions({
   return {
     execute,
     clearConsole,
-    /** A line that was typed. `reset` asks as its button does: in a terminal that word only clears the screen. */
-    submitLine: (line: string) => {
-      if (!/^\s*reset\s*$/i.test(line) || attached() !== null) return queue.submit(line);
-      tape.live();
-      ui.setState({ overlay: 'reset' });
-    },
+    /** A line that was typed. */
+    submitLine: (line: string) => queue.submit(line),
     /** One after the other, behind those that wait already. */
     submitLines: (lines: readonly string[]) => queue.add(lines),
     forgetLines: () => queue.clear(),
   };
+}
+
+function isReset(line: string): boolean {
+  // A line may have millions of characters.
+  const parsed = line.trim().length > 1000 ? null : parseConsoleLine(line);
+  return parsed?.ok === true && parsed.command?.type === 'reset';
 }
 
 /** Whether a line would change the keys of an attached cluster, or anything else there. */

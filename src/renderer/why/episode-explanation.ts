@@ -230,7 +230,7 @@ function ownSteps({ kind, items }: Episode): readonly Step[] {
       return {
         at: item.at,
         nodeId: item.nodeId,
-        text: text.replace(/\.?$/, '.'),
+        text: /[.!?]$/.test(text) ? text : `${text}.`,
         rules: rule === null ? [] : [rule],
       };
     });
