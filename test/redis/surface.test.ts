@@ -411,6 +411,9 @@ describe('bounds', () => {
     const another = connectTo(cluster.leader());
     another.sendBytes('*1\r\n$16385\r\n');
     expect(await another.take(1)).toEqual(['-ERR Protocol error: unauthenticated bulk length\r\n']);
+    const third = connectTo(cluster.leader());
+    third.sendBytes(`*10\r\n${`$16000\r\n${'x'.repeat(16_000)}\r\n`.repeat(3)}$16000\r\n`);
+    expect(await third.take(1)).toEqual(['-ERR Protocol error: unauthenticated bulk length\r\n']);
     for (const connection of connections.splice(0)) connection.close();
     await cluster.close();
   });
