@@ -87,11 +87,13 @@ export class ElectionReader {
     election.winner = winner;
     election.to = at;
     election.nodes.add(leaderId);
-    if (isOvertaken) {
-      election.items.push(...asked.items.filter((item) => isCampaignOf(winner, item)));
-      asked.items = asked.items.filter((item) => !isCampaignOf(winner, item));
-      return election;
+    // It asked during an election that another one has won, in a term before or after its own.
+    if (asked?.winner != null && asked !== election) {
+      const own = asked.items.filter((item) => isCampaignOf(winner, item));
+      election.items = [...own, ...election.items].sort((left, right) => left.at - right.at);
+      asked.items = asked.items.filter((item) => !own.includes(item));
     }
+    if (isOvertaken) return election;
     this.#leadership = winner;
     for (const other of undecided) other.to ??= Math.max(other.from, election.from);
     return election;
