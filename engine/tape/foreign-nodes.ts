@@ -3,6 +3,7 @@ import { NO_FAULTS } from '../control/faults.ts';
 import { NODE_STATUS_VERSION, type NodeStatus } from '../control/node-status.ts';
 import type { ProcessView } from '../control/process-view.ts';
 import type { NodeId } from '../raft/types.ts';
+import type { ClusterView } from './picture.ts';
 
 export function foreignProcess(nodeId: NodeId, at: number): ProcessView {
   const nowhere = { clientAddress: '', peerAddress: '', dataDir: '' };
@@ -47,4 +48,9 @@ export function foreignStatus(nodeId: NodeId, { pid }: ProcessView, voters: read
     faults: NO_FAULTS,
     alarms: [],
   };
+}
+
+/** Whether the nodes, living or dead, are members of etcd. */
+export function isEtcd({ nodes }: Pick<ClusterView, 'nodes'>): boolean {
+  return nodes.some(({ status, lastWords }) => (status ?? lastWords)?.etcd !== undefined);
 }

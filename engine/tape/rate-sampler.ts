@@ -16,12 +16,14 @@ interface Counters {
   isEtcd: boolean;
 }
 
-/** Members of etcd are asked for their counters every two seconds only; until the next answer their last rate counts. */
+/** Members of etcd are asked for their counters every two seconds only; until the next answer their last rate of reads counts. */
 const REPEATED_MS_MAX = 2_500;
 
-/** Whether the rates in the samples are of some two seconds before, as those of etcd. */
-export function hasLateRates({ nodes }: Pick<ClusterView, 'nodes'>): boolean {
-  return nodes.some(({ status, lastWords }) => (status ?? lastWords)?.etcd !== undefined);
+/** The highest revision that a member of etcd has told up to `at`. Each write that changes something raises it by one. */
+interface Revision {
+  clusterId: string;
+  revision: number;
+  at: number;
 }
 
 export class RateSampler {
@@ -30,6 +32,8 @@ export class RateSampler {
   readonly #sampled = new Map<NodeId, Counters>();
   readonly #rates = new Map<NodeId, { at: number; writes: number; reads: number }>();
   readonly #probes = new Map<NodeId, number>();
+  /** Of etcd: the newest, that at the last sample, and the rate up to it. */
+  #revisions: { newest: Revision; sampled: Revision; rate: number } | null = null;
   #lastAt: number | null = null;
 
   /** This node has answered a read by which the panel times a failover. That is no client's work, and is not counted. */
@@ -39,6 +43,7 @@ export class RateSampler {
 
   status(status: NodeStatus): void {
     const { pid, uptimeMs } = status.process;
+    if (status.etcd !== undefined) this.#noteRevision(status);
     // This time its counters could not be read.
     if (status.etcd !== undefined && uptimeMs === 0) return;
     const counters = {
@@ -59,7 +64,8 @@ export class RateSampler {
   sample(view: ClusterView, at: number): RateSample | null {
     const lastAt = this.#lastAt;
     this.#lastAt = at;
-    let writesPerSecond = 0;
+    const leader = leaderOf(view)?.status ?? null;
+    let writesPerSecond = this.#revisionsPerSecond(at);
     let readsPerSecond = 0;
     for (const [nodeId, newest] of this.#newest) {
       const before = this.#sampled.get(nodeId);
@@ -70,12 +76,12 @@ export class RateSampler {
         this.#rates.set(nodeId, { at, writes: writes / seconds, reads: reads / seconds });
       }
       const rate = this.#rates.get(nodeId);
-      if (rate === undefined || at - rate.at > (newest.isEtcd ? REPEATED_MS_MAX : 0)) continue;
-      writesPerSecond += rate.writes;
+      const isServing = leader !== null && view.nodes.some(({ status }) => status?.nodeId === nodeId);
+      if (rate === undefined || at - rate.at > (newest.isEtcd && isServing ? REPEATED_MS_MAX : 0)) continue;
+      if (!newest.isEtcd) writesPerSecond += rate.writes;
       readsPerSecond += rate.reads;
     }
     if (lastAt === null) return null;
-    const leader = leaderOf(view)?.status ?? null;
     return {
       at,
       intervalMs: rounded(at - lastAt),
@@ -101,6 +107,25 @@ export class RateSampler {
             ],
       ),
     };
+  }
+
+  /** Unlike the counters, it comes with every status, so that writes are seen to stop when they do. */
+  #noteRevision({ clusterId, keyspace: { revision }, at }: NodeStatus): void {
+    const known = this.#revisions;
+    const told = { clusterId, revision, at };
+    if (known?.newest.clusterId !== clusterId) this.#revisions = { newest: told, sampled: told, rate: 0 };
+    else known.newest = { ...told, revision: Math.max(revision, known.newest.revision) };
+  }
+
+  /** Since the last call. */
+  #revisionsPerSecond(at: number): number {
+    if (this.#revisions === null) return 0;
+    const { newest, sampled } = this.#revisions;
+    // An attached cluster is asked as often as it is sampled, so that one sample may come between two answers.
+    if (newest.at <= sampled.at) return at - newest.at < 2 * SAMPLE_INTERVAL_MS ? this.#revisions.rate : 0;
+    const rate = ((newest.revision - sampled.revision) * 1000) / (newest.at - sampled.at);
+    this.#revisions = { newest, sampled: newest, rate };
+    return rate;
   }
 }
 

@@ -80,6 +80,32 @@ it("rates are differences of the nodes' own counters over their own time", () =>
   expect(sample).toMatchObject({ writeP50Ms: 1.5, writeP99Ms: 4.5 });
 });
 
+it("etcd's writes stop in the chart when they stop, though its counters come every two seconds", () => {
+  const etcd = {
+    version: '3.5',
+    memberId: 'a',
+    storeBytes: 0,
+    storeBytesInUse: 0,
+    quotaBytes: null,
+    errors: [],
+  };
+  const tell = (nodeId: number, revision: number) => {
+    const countedAt = Date.now() - (Date.now() % 2000);
+    const own = sampleStatus(nodeId, { at: Date.now(), uptimeMs: countedAt, writesTotal: countedAt / 10 });
+    recorder.add({ type: 'status', status: { ...own, etcd, keyspace: { ...own.keyspace, revision } } });
+  };
+  // Three seconds of 300 writes a second, one without, and one of 100. The second member is always behind.
+  let revision = 0;
+  for (const writes of [30, 30, 30, 0, 10].flatMap((each) => Array<number>(10).fill(each))) {
+    revision += writes;
+    tell(1, revision);
+    tell(2, revision - 20);
+    vi.advanceTimersByTime(100);
+  }
+  const rates = recorder.view().samples.map(({ writesPerSecond }) => writesPerSecond);
+  expect(rates).toEqual([300, 300, 300, 300, 300, 0, 0, 100, 100]);
+});
+
 it('the reads that time a failover are not charted as those of clients', () => {
   recorder.add(status(1, { role: 'leader', readsTotal: 0 }));
   vi.advanceTimersByTime(501);

@@ -1,10 +1,9 @@
 // The charts tab: throughput, write latency, replication lag and sync time, with what happened marked in each.
 import { useMemo, useRef } from 'react';
-import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
+import { isEtcd, isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
 import { followedLeader } from '../../../engine/tape/membership.ts';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
-import { hasLateRates } from '../../../engine/tape/rate-sampler.ts';
 import { nodeColour, nodeDash, nodeName } from '../model/appearance.ts';
 import {
   type ChartMark,
@@ -69,14 +68,14 @@ export function ChartsPanel() {
     pastAt === null ? 'The first figures arrive within seconds.' : 'No figures were recorded up to here.';
   const none = rows.length < 2 ? waiting : null;
   const canLoad = useCan('processes');
-  const isEtcd = useView(hasLateRates);
+  const hasLateReads = useView(isEtcd);
   const noLag = useView(noLagWords);
   const isOwn = useView(({ nodes }) =>
     nodes.some(({ status }) => status !== null && !isForeign(status) && !status.etcd),
   );
   const charts: readonly ChartProps[] = [
     {
-      title: isEtcd ? 'Throughput, op/s, some 2 s late' : 'Throughput, op/s',
+      title: hasLateReads ? 'Throughput, op/s (reads 2 s late)' : 'Throughput, op/s',
       series: THROUGHPUT,
       format: shortCount,
       axisFormat: axisCount,

@@ -1,13 +1,12 @@
 // The logs of the nodes at the moment that is shown.
 import { useRef } from 'react';
+import { isEtcd } from '../../../engine/tape/foreign-nodes.ts';
 import { useView } from '../store/panel-context.tsx';
 import { type Logs, logsOf } from './node-logs.ts';
 
 /** False for etcd, which tells nothing about its log. */
 export function useHasLogs(): boolean {
-  return useView(({ nodes }) =>
-    nodes.every(({ status, lastWords }) => (status ?? lastWords)?.etcd === undefined),
-  );
+  return !useView(isEtcd);
 }
 
 /** Returns the same object until a log has changed, so that not every status causes a redraw. */

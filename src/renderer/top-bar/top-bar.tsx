@@ -18,7 +18,6 @@ import {
 import type { ReactNode } from 'react';
 import { followedLeader } from '../../../engine/tape/membership.ts';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
-import { hasLateRates } from '../../../engine/tape/rate-sampler.ts';
 import { nodeName } from '../model/appearance.ts';
 import { count, milliseconds, shortCount, UNKNOWN } from '../model/figures.ts';
 import { currentLeader, type Health, healthOf } from '../model/health.ts';
@@ -254,8 +253,6 @@ function RateFigure() {
     const sample = view.samples.at(-1);
     // Tapes of other programs have none.
     if (sample === undefined) return UNKNOWN;
-    // It would be that of before the failover.
-    if (hasLateRates(view) && view.failovers.at(-1)?.gapMs === null) return UNKNOWN;
     if (view.at - sample.at > 3000) return '0';
     return shortCount(Math.round(sample.writesPerSecond + sample.readsPerSecond));
   });
