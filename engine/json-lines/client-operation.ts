@@ -110,7 +110,8 @@ export function lineMembers(request: object): Fields {
  */
 export function strayMember(given: object, known: readonly string[]): string | undefined {
   return Object.entries(given).find(
-    ([name, value]) => (value ?? false) !== false && !known.includes(name),
+    ([name, value]) =>
+      (name === 'expected' ? value !== undefined : (value ?? false) !== false) && !known.includes(name),
   )?.[0];
 }
 

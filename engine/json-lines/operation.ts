@@ -6,6 +6,7 @@ import {
   type ExpiringItem,
   type Guard,
   isKeyOperation,
+  isRead,
   type KeyOperationName,
   type KeyValue,
   type Operation,
@@ -26,6 +27,7 @@ import {
   stringBytes,
   wordOf,
 } from './body.ts';
+import { refuseStrayMembers } from './stray-members.ts';
 
 const SIGNED_DECIMAL = /^(?:0|-?[1-9][0-9]{0,18})$/;
 const INT64_MAX = 2n ** 63n - 1n;
@@ -63,7 +65,7 @@ export function itemOf(item: unknown, what: string, context: ParseContext): Expi
   }
   if (typeof item !== 'object' || item === null) invalid(`${what} must be {"key":k,"value":v} or [k,v]`);
   const body = item as Body;
-  refuseOptionsOfOthers('item', body);
+  refuseStrayMembers('item', body);
   const key = keyOf(body, context);
   const { value, kind } = storedOf(body.value, { name: 'value', encoding: body.encoding, context });
   return { key, value, kind, expiry: expiryOf(body) ?? { type: 'none' } };
@@ -133,29 +135,10 @@ function keyOperationOf(name: KeyOperationName, body: Body, context: ParseContex
   return { type: name, key: keyOf(body, context), ...Object.fromEntries(given) } as Operation;
 }
 
-/** Who takes these members. Elsewhere they are refused: a lock whose `ttl_ms` was passed over would never end. */
-const OPTIONS: readonly (readonly [member: string, commands: readonly string[]])[] = [
-  ['ttl_ms', ['set', 'expire', 'item']],
-  ['expires_at', ['set', 'expire', 'item']],
-  ['keep_ttl', ['set', 'expire', 'item']],
-  ['only_if', ['set', 'expire', 'bulk_set']],
-  ['return_previous', ['set']],
-  ['expected', ['cas']],
-  ['if', []],
-];
-
-function refuseOptionsOfOthers(name: string, body: Body): void {
-  for (const [member, commands] of OPTIONS) {
-    if ((body[member] ?? false) === false || commands.includes(name)) continue;
-    const others = commands.length === 0 ? 'conditions are the "compare" of a txn' : `${commands[0]} does`;
-    invalid(`${name} takes no "${member}": ${others}`);
-  }
-}
-
 /** Null when `name` is no operation on keys. Throws a Refusal when a member of `body` is wrong. */
 export function operationOf(name: unknown, body: Body, context: ParseContext): Operation | null {
   const operation = plainOperationOf(name, body, context);
-  if (operation !== null) refuseOptionsOfOthers(String(name), body);
+  if (operation !== null && !isRead(operation.type)) refuseStrayMembers(String(name), body);
   return operation;
 }
 
@@ -189,6 +172,7 @@ function transactionOperationOf(item: unknown, what: string, context: ParseConte
 function guardOf(item: unknown, what: string, context: ParseContext): Guard {
   if (typeof item !== 'object' || item === null || Array.isArray(item)) invalid(`${what} must be an object`);
   const body = item as Body;
+  refuseStrayMembers('condition', body);
   const key = keyOf(body, context);
   const given = ['value', 'revision', 'exists'].filter((name) => body[name] !== undefined);
   if (given.length !== 1) invalid(`${what} needs one of "value", "revision" and "exists"`);
@@ -218,7 +202,7 @@ function guardOf(item: unknown, what: string, context: ParseContext): Guard {
 
 /** Throws a Refusal when a member of `body` is wrong. */
 export function transactionOf(body: Body, context: ParseContext): Command {
-  refuseOptionsOfOthers('txn', body);
+  refuseStrayMembers('txn', body);
   const listOf = (name: 'compare' | 'then' | 'else'): readonly unknown[] => {
     const list = body[name] ?? [];
     return Array.isArray(list) ? list : invalid(`"${name}" must be an array`);

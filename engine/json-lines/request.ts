@@ -1,5 +1,5 @@
 // Parses one line of the JSON line protocol into a request, or into the error reply to send.
-// Unknown members are ignored. A known member with a wrong value gets an error that names it.
+// Unknown members are ignored, except by writes. A known member with a wrong value gets an error that names it.
 
 import type { ByteString } from '../bytes/byte-string.ts';
 import { Glob } from '../bytes/glob.ts';

@@ -171,7 +171,7 @@ describe('JSON values keep what JSON.parse would lose', () => {
     });
     expect(
       commandOf(
-        `{"command":"bulk_set","items":[ [ "a" , ${spaced} ],{"x":[{}],"key":"b","value":${spaced}},["c","d"]]}`,
+        `{"command":"bulk_set","items":[ [ "a" , ${spaced} ],{"revision":[{}],"key":"b","value":${spaced}},["c","d"]]}`,
       ),
     ).toMatchObject({ items: [{ value: json }, { value: json, kind: 1 }, { value: 'd', kind: 0 }] });
   });
@@ -240,6 +240,16 @@ describe('refusals', () => {
     ['{"command":"cas","key":"k","expected":null,"value":1,"ttl_ms":5}', 'INVALID_ARGUMENT'],
     ['{"command":"bulk_set","items":[["k",1]],"ttl_ms":5}', 'INVALID_ARGUMENT'],
     ['{"command":"bulk_set","items":[{"key":"k","value":1,"only_if":"absent"}]}', 'INVALID_ARGUMENT'],
+    ['{"command":"set","key":"k","value":1,"ttlMs":5}', 'INVALID_ARGUMENT'],
+    ['{"command":"set","key":"k","value":1,"expected":null}', 'INVALID_ARGUMENT'],
+    ['{"command":"delete","key":"k","revision":5}', 'INVALID_ARGUMENT'],
+    ['{"command":"bulk_set","items":[{"key":"k","value":1,"ttl":5}]}', 'INVALID_ARGUMENT'],
+    ['{"command":"txn","conditions":[],"then":[{"command":"get","key":"k"}]}', 'INVALID_ARGUMENT'],
+    ['{"command":"txn","then":[{"command":"incr","key":"k","value":5}]}', 'INVALID_ARGUMENT'],
+    [
+      '{"command":"txn","compare":[{"key":"k","value":1,"result":">"}],"then":[{"command":"get","key":"k"}]}',
+      'INVALID_ARGUMENT',
+    ],
     ['{"command":"txn"}', 'INVALID_ARGUMENT'],
     ['{"command":"txn","then":{}}', 'INVALID_ARGUMENT'],
     ['{"command":"txn","then":[{"command":"txn","then":[]}]}', 'INVALID_ARGUMENT'],

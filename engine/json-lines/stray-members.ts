@@ -1,0 +1,48 @@
+// Refuses the members that a write does not have. Passed over, a misspelt condition would let it overwrite, and a lock whose end is
+// misspelt would be held for ever.
+import { argumentsOf, isKeyOperation } from '../operations/command.ts';
+import { type Body, invalid } from './body.ts';
+
+/** Of any request, and of how its key and value are written. */
+const COMMON: ReadonlySet<string> = new Set([
+  ...['id', 'command', 'type', 'session', 'seq', 'pending_from', 'forward', 'consistency'],
+  ...['key_encoding', 'encoding', 'expected_encoding'],
+]);
+const EXPIRY = ['ttl_ms', 'expires_at', 'keep_ttl'];
+
+/** Of the writes that have a parser of their own, and of their parts. An item may be one of a scan, with its revision. */
+const MEMBERS: Readonly<Record<string, readonly string[]>> = {
+  set: ['key', 'value', ...EXPIRY, 'only_if', 'return_previous'],
+  cas: ['key', 'expected', 'value'],
+  incr: ['key', 'by'],
+  expire: ['key', ...EXPIRY, 'only_if'],
+  bulk_set: ['items', 'only_if'],
+  item: ['key', 'value', ...EXPIRY, 'revision'],
+  txn: ['compare', 'then', 'else', 'on_failure'],
+  condition: ['key', 'op', 'value', 'revision', 'exists'],
+};
+const NAME_CHARACTERS_MAX = 64;
+
+function membersOf(name: string): readonly string[] {
+  return (
+    MEMBERS[name] ?? ['key', ...(isKeyOperation(name) ? argumentsOf(name) : []).map((each) => each.name)]
+  );
+}
+
+/** Throws a Refusal. Null and false stand for no such member, except in `expected`, where null is a condition. */
+export function refuseStrayMembers(name: string, body: Body): void {
+  const own = membersOf(name);
+  for (const member in body) {
+    if (COMMON.has(member) || own.includes(member)) continue;
+    if ((body[member] ?? false) === false && member !== 'expected') continue;
+    const stray = JSON.stringify(member.slice(0, NAME_CHARACTERS_MAX));
+    invalid(`${name} takes no ${stray}: ${wayOut(member, own)}`);
+  }
+}
+
+function wayOut(member: string, own: readonly string[]): string {
+  if (member === 'if') return 'conditions are the "compare" of a txn';
+  const isOption = [...EXPIRY, 'only_if', 'return_previous'].includes(member);
+  if (isOption || member === 'expected') return `${isOption ? 'set' : 'cas'} does`;
+  return `it has ${own.join(', ')}`;
+}
