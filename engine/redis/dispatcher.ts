@@ -4,7 +4,7 @@ import type { ByteString } from '../bytes/byte-string.ts';
 import { refusalOfWrite } from '../operations/write-limits.ts';
 import type { CommandIndex } from './command-index.ts';
 import { arityError, arityFits, subcommandError } from './command-table.ts';
-import { abort } from './commands/transactions.ts';
+import { abort, failWatch } from './commands/transactions.ts';
 import type { RespSink } from './handler.ts';
 import { sizeRefusal } from './key-command.ts';
 import type { RespArgs } from './parser.ts';
@@ -58,6 +58,7 @@ export class RespDispatcher implements RespSink {
     session.node.commandsTotal++;
     const misuse = this.#misuseOf(bound, args);
     if (misuse !== null) {
+      if (misuse === TOO_MANY_ARGUMENTS && bound.spec.name === 'watch') failWatch(session);
       if (session.transaction !== null && bound.spec.name === 'exec') session.answer(abort(session, misuse));
       else this.#reject(error(misuse));
       return;

@@ -143,6 +143,7 @@ describe('three nodes', () => {
     const keys = Array<string>(100_000).fill('k');
     for (const command of ['EXISTS', 'MGET', 'WATCH'])
       expect(await leader.ask(command, ...keys)).toMatch(/^-ERR more than 100000 arguments/);
+    expect((await leader.pipeline([['MULTI'], ['SET', 'unwatched', '1'], ['EXEC']]))[2]).toBe('*-1\r\n');
     const half = ['EXISTS', ...keys.slice(0, 60_000)];
     const replies = await leader.pipeline([['MULTI'], half, half, ['EXEC']]);
     expect(replies.slice(2).map((reply) => reply.slice(0, 10))).toEqual(['-ERR more ', '-EXECABORT']);

@@ -110,6 +110,12 @@ export function abort(session: RespSession, misuse: string): ByteString {
   return error(`EXECABORT Transaction discarded because of: ${misuse.replace(/^ERR /, '')}`);
 }
 
+/** The keys are not watched, so the next EXEC must not run. */
+export function failWatch(session: RespSession): void {
+  session.watched ??= new WatchedKeys();
+  session.watched.unanswered += 1;
+}
+
 function exec(session: RespSession): ByteString | null {
   const { transaction, watched, node } = session;
   if (transaction === null) return error('ERR EXEC without MULTI');
