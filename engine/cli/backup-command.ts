@@ -129,12 +129,16 @@ ${EXIT_CODES_HELP}`,
       // The backup is read twice, to check it and to restore it, so a pipe is copied into a file first.
       const folder = join(tmpdir(), `quorumlab-restore-${randomUUID()}`);
       removeAtEnd(folder);
-      await mkdir(folder, { mode: 0o700 });
       const copy = join(folder, 'backup.jsonl');
-      await pipeline(
-        file === undefined ? process.stdin : createReadStream(file),
-        createWriteStream(copy, { mode: 0o600 }),
-      );
+      try {
+        await mkdir(folder, { mode: 0o700 });
+        const source = file === undefined ? process.stdin : createReadStream(file);
+        await pipeline(source, createWriteStream(copy, { mode: 0o600 }));
+      } catch (error) {
+        throw new UsageError(
+          `the backup cannot be copied (${(error as Error).message}): name a file, or a folder with room in TMPDIR. Nothing was restored`,
+        );
+      }
       await restore(copy, flags);
     });
 }

@@ -24,7 +24,7 @@ Exit codes:
   1  the answer is no: no such key, another value, nobody leads
   2  the command makes no sense, or a node refused it as wrong; nothing was done
   3  no node could serve it in time; nothing was done
-  4  the reply was lost: the write may have happened`;
+  4  the reply was lost, or could not be printed: the write may have happened`;
 
 /** The command was used wrongly. The message should say what to do instead. */
 export class UsageError extends Error {

@@ -1,6 +1,8 @@
 // scan: lists keys in order.
 import type { Command } from 'commander';
 import { itemLine } from '../client/backup-file.ts';
+import type { Client } from '../client/client.ts';
+import { ClientError } from '../client/client-error.ts';
 import type { ScanOptions } from '../client/options.ts';
 import { SCAN_LIMIT_DEFAULT, SCAN_OPTIONS, type ValuesOf } from '../console/options.ts';
 import type { ReplyItem } from '../json-lines/client.ts';
@@ -45,7 +47,7 @@ ${EXIT_CODES_HELP}`,
         let left = flags.all ? Number.POSITIVE_INFINITY : (flags.limit ?? SCAN_LIMIT_DEFAULT);
         let cursor = flags.cursor;
         do {
-          const page = await client.scanPage(pageOptions(prefix, flags, { cursor, left }));
+          const page = await readPage(client, pageOptions(prefix, flags, { cursor, left }));
           left -= page.items.length;
           cursor = page.cursor ?? undefined;
           if (flags.json) items.push(...page.items);
@@ -55,6 +57,16 @@ ${EXIT_CODES_HELP}`,
         else if (cursor !== undefined) remark(`there are more: --all, or go on with --cursor ${cursor}`);
       });
     });
+}
+
+/** Nodes that are set to give fewer items at a time choose the size themselves. */
+async function readPage(client: Client, options: ScanOptions): ReturnType<Client['scanPage']> {
+  try {
+    return await client.scanPage(options);
+  } catch (error) {
+    if (!(error instanceof ClientError) || error.code !== 'TOO_LARGE') throw error;
+    return await client.scanPage({ ...options, limit: undefined });
+  }
 }
 
 function pageOptions(

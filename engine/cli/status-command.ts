@@ -145,14 +145,18 @@ Put back copies of their folders, or stop one and ask: quorumlab wal repair FOLD
 
 function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {
   const members = leader === null ? [] : memberIds(leader);
-  const rows = asked.filter(
-    ({ status }) => status === null || members.length === 0 || members.includes(count(status, 'node_id')),
-  );
+  const heard = asked.filter(({ status }) => status !== null && members.includes(count(status, 'node_id')));
+  // Endpoints that are silent may be members, but no more of them than are missing.
+  const silent = asked
+    .filter(({ status }) => status === null)
+    .slice(0, Math.max(0, members.length - heard.length));
+  const rows = members.length === 0 ? asked : [...heard, ...silent];
   const up = rows.filter((row) => row.status !== null).length;
   if (up === 0 && rows.some(({ error }) => error?.includes('password')))
     return pc.red('The nodes ask for their password: give it in QUORUMLAB_PASSWORD');
   if (up === 0) return pc.red('No node answers. Start some with: quorumlab cluster --ephemeral');
-  const share = `${up} of ${rows.length} up`;
+  const share =
+    rows.length < members.length ? `${up} of ${members.length} answered` : `${up} of ${rows.length} up`;
   const forgetful = rows.filter(
     ({ status }) => Array.isArray(status?.alarms) && status.alarms.includes('refetching'),
   );

@@ -18,7 +18,8 @@ export function tolerateClosedPipes(): void {
     // EIO: the terminal is gone.
     if (mustPrint && error.code !== 'EPIPE' && error.code !== 'EIO') {
       process.stderr.write(`The output cannot be written, and is not whole: ${error.message}\n`);
-      process.exit(CliExitCode.usage);
+      // A write has been made by now: a script must not take it for one that did nothing.
+      process.exit(CliExitCode.unknown);
     }
     output.abort();
   });

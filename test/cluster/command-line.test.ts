@@ -237,6 +237,13 @@ describe('bulk-set and scan', () => {
     expect(await readdir(temporary)).toEqual([]);
   });
 
+  test('a restore from a pipe says when it has no place for its copy', async () => {
+    const pipe = join(folder, 'uncopied-pipe');
+    execFileSync('mkfifo', [pipe]);
+    const ended = await cli(['restore', pipe], { env: { TMPDIR: join(folder, 'missing') } });
+    expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining('TMPDIR') });
+  });
+
   test('bytes that are no text are refused where text is read, and never replaced', async () => {
     const latin = Buffer.from('["caf\u00e9",1]\n', 'latin1');
     for (const args of [['bulk-set'], ['txn'], ['set', 'k', '--parse']]) {
@@ -286,6 +293,13 @@ describe('status and errors', () => {
     expect(parsed.nodes).toHaveLength(3);
     const follower = String(cluster.addresses[leader.id % 3]);
     expect(await json(['status', '-e', follower])).toMatchObject({ leader: leader.id });
+  });
+
+  test('status counts members, not endpoints', async () => {
+    const withGone = await quorumlab(['status', '-e', [...cluster.addresses, '127.0.0.1:1'].join(',')]);
+    expect(withGone.stdout).toContain('3 of 3 up');
+    const one = await quorumlab(['status', '-e', cluster.addresses[0] ?? '']);
+    expect(one.stdout).toMatch(/[12] of 3 answered; not heard from here: n\d/);
   });
 
   test('nothing is there: exit code 3, in words and in JSON', async () => {
