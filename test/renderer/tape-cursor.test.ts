@@ -229,7 +229,7 @@ async function lookingAcross() {
   const cursor = new TapeCursor(source, feed, host);
   await settled();
   const lastIndex = () => feed.store.getState().view?.nodes[0]?.status?.raft.lastIndex;
-  return { cursor, border, lastIndex, reads: () => reads };
+  return { cursor, feed, border, lastIndex, reads: () => reads };
 }
 
 test('what a node says after the end of a file is known before it', async () => {
@@ -245,4 +245,19 @@ test('a paused node keeps what it had', async () => {
   const { cursor, border, lastIndex } = await lookingAcross();
   await cursor.goTo(border + 4000);
   expect(lastIndex()).toBe(205);
+});
+
+test('a jump is shown before the file beside its own is read, a step only after it', async () => {
+  const shownOn = async (...offsets: number[]) => {
+    const { cursor, border, lastIndex, feed } = await lookingAcross();
+    const shown: unknown[] = [];
+    feed.store.subscribe(() => shown.push(lastIndex()));
+    for (const offset of offsets) {
+      shown.length = 0;
+      await cursor.goTo(border + offset);
+    }
+    return shown;
+  };
+  expect(await shownOn(-20)).toEqual([200, 205]);
+  expect(await shownOn(-1500, -20)).toEqual([205]);
 });

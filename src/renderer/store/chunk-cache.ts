@@ -83,19 +83,20 @@ export class ChunkCache {
    * TapeError for what is no tape.
    */
   async read(at: number): Promise<Readonly<CachedChunk>> {
-    const chunk = this.#find(at) ?? (await this.#read(at));
-    for (const moment of neighbours(chunk, Math.max(at, chunk.from))) {
-      if (this.#find(moment) === undefined) await this.#read(moment);
-    }
-    return chunk;
+    return this.#find(at) ?? (await this.#read(at));
+  }
+
+  /** Reads what tells more exactly how far the logs had come at `at`. False: that was known. Throws as `read` does. */
+  async readAround(chunk: Readonly<CachedChunk>, at: number): Promise<boolean> {
+    const missing = neighbours(chunk, Math.max(at, chunk.from)).filter((moment) => !this.#find(moment));
+    for (const moment of missing) await this.#read(moment);
+    return missing.length > 0;
   }
 
   async #read(at: number): Promise<CachedChunk> {
     const askedAt = this.#now();
     const { from, to, text } = await this.#source.chunk(at);
     const playback = new Playback(readTape(text));
-    // Makes the pictures on the way, so that no jump has to wait for them.
-    playback.viewAt(playback.to);
     const known = this.#chunks.find((other) => other.from === from);
     const since = Math.min(at, from, known?.since ?? from);
     const chunk = { since, from, to: to ?? askedAt - LATE_MS, isOpen: to === null, playback };

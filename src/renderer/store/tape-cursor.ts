@@ -272,11 +272,15 @@ export class TapeCursor {
     while (this.#target !== null) {
       const at = this.#target;
       try {
-        const chunk = this.#chunks.known(at) ?? (await this.#chunks.read(at));
+        const chunk = await this.#chunks.read(at);
+        // A jump does not wait for the files beside its own. A step does, or logs would shrink for a frame.
+        const isShown = this.#target === at && !this.#isStep(at);
+        if (isShown) this.#show(chunk, at);
+        const knowsMore = this.#target === at && (await this.#chunks.readAround(chunk, at));
         if (this.#target !== at) continue;
         // The tape has a gap, or does not reach back so far any more.
         if (chunk.from > at) void this.loadOutline();
-        this.#show(chunk, at);
+        if (knowsMore || !isShown) this.#show(chunk, at);
       } catch (error) {
         if (this.#target !== at) continue;
         this.pause();
@@ -312,11 +316,15 @@ export class TapeCursor {
     if (this.store.getState().recording === null) this.store.setState({ outline: outline.outline() });
   }
 
+  #isStep(at: number): boolean {
+    const before = this.#shownAt;
+    return before !== null && at >= before && at - before < STEP_MS;
+  }
+
   #show({ from, playback }: Readonly<CachedChunk>, wanted: number): void {
     const at = Math.max(from, wanted);
     if (at !== wanted) this.store.setState({ at });
-    const before = this.#shownAt;
-    const isStep = before !== null && at >= before && at - before < STEP_MS;
+    const before = this.#isStep(at) ? this.#shownAt : null;
     this.#shownAt = at;
     const { failure, recording, outline } = this.store.getState();
     if (failure !== null) this.store.setState({ failure: null });
@@ -328,8 +336,8 @@ export class TapeCursor {
       nodes: nodesAt(picture.nodes, this.#itemsAround(picture.nodes, at), at),
       failovers: failoversAt(picture.failovers, outline?.gaps ?? [], at),
     };
-    const happened = this.#chunks.between(isStep ? before : at - LATELY_MS, at).map(({ item }) => item);
-    if (isStep) this.#feed.showPast(view, at, happened);
+    const happened = this.#chunks.between(before ?? at - LATELY_MS, at).map(({ item }) => item);
+    if (before !== null) this.#feed.showPast(view, at, happened);
     else this.#feed.jumpTo(view, at, happened);
   }
 
