@@ -1,5 +1,5 @@
 // The keyboard of the window: typed text belongs to the console, and no key alone touches the cluster.
-import { act, fireEvent, screen } from '@testing-library/react';
+import { act, fireEvent, screen, waitFor } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
 import { BottomTabs } from '../../src/renderer/bottom-tabs.tsx';
@@ -86,6 +86,15 @@ test.each([
   fireEvent.click(screen.getByText('Delete all data'));
   await act(settled);
   expect(touched(bridge).map(({ channel }) => channel)).toEqual(['cluster:reset']);
+});
+
+test('the prompt has the focus again when a reset is not wanted', async () => {
+  await openPanel(<Keyboard />);
+  typeKeys('reset');
+  fireEvent.keyDown(prompt(), { key: 'Enter' });
+  await act(settled);
+  fireEvent.click(screen.getByText('Keep it'));
+  await waitFor(() => expect(document.activeElement).toBe(prompt()));
 });
 
 test('no key alone does anything to the cluster', async () => {

@@ -172,3 +172,9 @@ test('what nodes have forgotten to be committed is not called uncommitted', () =
   const led = look(leader, restarted(2, 3), restarted(3, 2));
   expect(entryWords(led.logs, { nodeId: 1, index: 3 })).toBe('3 on n1: term 4, not committed');
 });
+
+test('in logs that tell no terms, the commit of others says nothing about an entry', () => {
+  const { logs } = look(said(1, [], 8, { commitIndex: 5 }), said(2, [], 9, { commitIndex: 9 }));
+  expect(entryWords(logs, { nodeId: 1, index: 5 })).toContain(', committed');
+  expect(entryWords(logs, { nodeId: 1, index: 8 })).toContain('perhaps committed');
+});

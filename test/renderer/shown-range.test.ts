@@ -57,3 +57,12 @@ test('zooming keeps the moment under the pointer, and both ends of the tape stay
   expect(movedRange(range, -9, tape).from).toBe(START - 50);
   expect(movedRange(range, 99, tape).to).toBe(START + 1050);
 });
+
+test('while nobody has missed a silent leader yet, it is all of the wait for the next one', () => {
+  const spans = [span(110, 1, 'leader'), span(20_000, 1, 'paused'), span(21_200, 2, 'preCandidate')];
+  const gap = { from: START + 20_000, to: START + 21_300 } as Outline['gaps'][number];
+  const paused = { ...outline, gaps: [gap], spans: [...spans, span(21_250, 2, 'leader', 2)] };
+  const range = { from: START + 19_900, to: START + 21_350, origin: START + 20_000 };
+  expect(automaticRange(paused, START + 20_500)).toEqual(range);
+  expect(automaticRange(paused, START + 21_220).origin).toBe(START + 21_200);
+});

@@ -91,8 +91,10 @@ function fateOf(
   committed: ReadonlyMap<number, TermRun>,
   furthest: number,
 ): Pick<NodeLog, 'committedUpTo' | 'replacedFrom'> {
+  // Terms that are too old to be told are of committed entries. A log that tells none may hold anything.
+  const untoldUpTo = log.runs.some(({ term }) => term !== 0) ? furthest : 0;
   const ends = log.runs.flatMap(({ first, last, term }) => {
-    const end = Math.min(last, term === 0 ? furthest : (committed.get(term)?.last ?? 0));
+    const end = Math.min(last, term === 0 ? untoldUpTo : (committed.get(term)?.last ?? 0));
     return end >= first ? end : [];
   });
   const committedUpTo = Math.max(commitIndex, log.firstIndex - 1, ...ends);

@@ -37,7 +37,9 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
   const scale = useRef(1);
   scale.current = followScale(useEntryRate(), grid, scale.current);
   const ends = endsOf(logs);
-  const window = stay?.window ?? followWindow(ends.lastIndex, scale.current, grid);
+  // In the past the log may not reach so far yet.
+  const isThere = stay !== null && stay.window.from <= ends.lastIndex;
+  const window = isThere ? stay.window : followWindow(ends.lastIndex, scale.current, grid);
   const look = (wanted: LogWindow) => {
     const next = scrolledWindow(wanted, ends, grid);
     setStay(next === null ? null : { window: next, isScrolled: true });

@@ -14,6 +14,8 @@ const ELECTION_MS_MAX = 3000;
 const CAUSE_MS_MAX = 500;
 /** A slow replay goes on until clients write again. So long the election stays in view, and the diagram grows with the cursor. */
 const AFTER_ELECTION_MS = 150;
+/** A longer wait for a leader is shown page by page. */
+const SILENCE_MS_MAX = 10_000;
 const PAGE_MS = 250;
 const SPAN_MS_MIN = 0.5;
 const SPAN_MS_MAX = 120_000;
@@ -26,8 +28,18 @@ export function electionAround(outline: Outline, at: number | null): ShownRange 
   const elections = near.map((span) => electionOf(outline, span));
   if (at === null) return elections.at(-1) ?? null;
   const election = elections.findLast(({ from, to }) => from <= at && at <= to + AFTER_ELECTION_MS);
-  if (election === undefined || at <= election.to) return election ?? null;
+  if (election === undefined) return silenceAround(outline, at);
+  if (at <= election.to) return election;
   return { ...election, to: at + (at - election.from) * 0.03 };
+}
+
+/** From the last write under a leader that fell silent to the election of the next: nobody asks before a timeout has passed. */
+function silenceAround(outline: Outline, at: number): ShownRange | null {
+  const gap = outline.gaps.find(({ from, to }) => from <= at && at <= (to ?? from));
+  const won = wonElections(outline.spans).find((span) => at < span.at && span.at <= (gap?.to ?? at));
+  if (gap === undefined || won === undefined || won.at - gap.from > SILENCE_MS_MAX) return null;
+  const room = (won.at - gap.from) * 0.08;
+  return { from: gap.from - room, to: won.at + room, origin: gap.from };
 }
 
 function electionOf({ spans }: Outline, won: OutlineSpan): ShownRange {

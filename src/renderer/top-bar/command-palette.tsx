@@ -17,6 +17,7 @@ import {
   useTape,
 } from '../store/panel-context.tsx';
 import { SHIPPED } from '../store/shipped-recordings.ts';
+import { showsOwnCluster } from '../store/tape-cursor.ts';
 
 interface PaletteItem {
   group: string;
@@ -219,9 +220,11 @@ function windowItems({ actions, ui, tape }: Panel): PaletteItem[] {
       ...{ group, label: 'Open a recording…' },
       run: () => pickFile((file) => void actions.openRecording(file)),
     },
+    ...(showsOwnCluster(tape.store.getState()) ? saveItems({ actions, tape }) : []),
     ...(hasLive ? hostItems({ actions, ui }) : []),
     { group, label: 'Show members', run: () => ui.setState({ tab: 'members' }) },
     { group, label: 'Show the whole log', run: () => ui.setState({ tab: 'log' }) },
+    { group, label: 'Show messages', run: () => ui.setState({ tab: 'messages' }) },
     { group, label: 'Show charts', run: () => ui.setState({ tab: 'charts' }) },
     { group, label: 'Show events', run: () => ui.setState({ tab: 'events' }) },
     { group, label: 'Theme: dark', run: () => ui.setState({ theme: 'dark' }) },
@@ -229,6 +232,16 @@ function windowItems({ actions, ui, tape }: Panel): PaletteItem[] {
     { group, label: 'Theme: as the system', run: () => ui.setState({ theme: 'system' }) },
     { group, label: 'Keyboard shortcuts', hint: '?', run: () => ui.setState({ overlay: 'shortcuts' }) },
   ];
+}
+
+function saveItems({ actions, tape }: Pick<Panel, 'actions' | 'tape'>): PaletteItem[] {
+  return (['recording', 'page'] as const).map((as) => ({
+    ...{ group: 'Window', label: `Save the last 10 minutes as a ${as === 'page' ? 'web page' : as}` },
+    run: () => {
+      const { to } = tape.edges();
+      void actions.saveRecording({ from: to - 10 * 60_000, to }, as);
+    },
+  }));
 }
 
 /** A page that carries a recording has no host. */
