@@ -19,16 +19,9 @@ import type { ProposedState, ReadState } from '../raft/ready.ts';
 import { type Entry, EntryKind } from '../raft/types.ts';
 import type { ClientCounters } from './client-counters.ts';
 import type { ClusterTime } from './cluster-time.ts';
+import { ReadRounds, serveAt } from './read-rounds.ts';
 import { ReadServer } from './read-server.ts';
-import {
-  newReads,
-  newWrites,
-  push,
-  pushBehind,
-  type ReadBatch,
-  type ReadColumns,
-  type WriteBatch,
-} from './request-batches.ts';
+import { newReads, newWrites, push, pushBehind, type ReadBatch, type WriteBatch } from './request-batches.ts';
 import type { AnyReply, AnyServe, ReadServe, Requester, RequestFailure, WriteReply } from './requester.ts';
 import { StallDetector } from './stall-detector.ts';
 
@@ -72,12 +65,10 @@ export class RequestQueue {
   #passedOn: WriteBatch | null = null;
   /** Writes in the log, in index order. */
   #writes: WriteBatch[] = [];
-  /** Reads that wait for their round or their entry, in token order. */
-  #reads: ReadBatch[] = [];
+  readonly #rounds: ReadRounds;
   readonly #stallDetector: StallDetector;
   /** `lastApplied` when the time of a write last ran out. */
   #stalledAt = -1;
-  #token = 0;
   /** The term at the end of the last turn. */
   #term = 0;
   /** This node led at the end of the last turn. */
@@ -87,6 +78,7 @@ export class RequestQueue {
     this.#options = options;
     this.#stallDetector = new StallDetector(options);
     this.reads = new ReadServer(options);
+    this.#rounds = new ReadRounds(options, this.reads);
   }
 
   /** Takes an encoded write, whose reply goes into the slot. */
@@ -175,28 +167,19 @@ export class RequestQueue {
   submit(): void {
     this.#giveUpBefore(this.#options.raft.lastApplied + 1);
     this.reads.turnBegins();
-    if (this.#pendingReads !== null) this.#ask(this.#pendingReads, 0);
+    if (this.#pendingReads !== null) this.#rounds.ask(this.#pendingReads, 0);
     this.#pendingReads = null;
     // If they follow writes that were passed on, they wait until the leader has told the index of those.
     if (this.#pendingLateReads !== null && this.#passedOn === null) {
       const last = this.#writes[this.#writes.length - 1];
-      this.#ask(this.#pendingLateReads, last === undefined ? 0 : last.firstIndex + last.entries.length - 1);
+      this.#rounds.ask(
+        this.#pendingLateReads,
+        last === undefined ? 0 : last.firstIndex + last.entries.length - 1,
+      );
       this.#pendingLateReads = null;
     }
     while (this.#passedOn === null && this.#proposeNext());
-    if (this.#reads.length > 0) this.#serveConfirmed();
-  }
-
-  /** All reads of a turn share its read round. */
-  #ask(reads: ReadBatch, indexMin: number): void {
-    reads.token = ++this.#token;
-    reads.indexMin = Math.max(indexMin, this.#options.time.waitIndex);
-    if (!this.#options.raft.hasLeader) {
-      this.#failReads(reads, 'notLeader');
-      return;
-    }
-    this.#reads.push(reads);
-    this.#options.raft.readIndex(reads.token);
+    this.#rounds.serveConfirmed();
   }
 
   /** False when there is nothing to propose, or it cannot be proposed now. */
@@ -205,7 +188,7 @@ export class RequestQueue {
     if (batch === undefined) return false;
     const { raft, time, isDiskFull } = this.#options;
     const { entries } = batch;
-    if (batch.isBehindReads) batch.readsFirst = this.#token;
+    if (batch.isBehindReads) batch.readsFirst = this.#rounds.token;
     if (isDiskFull()) {
       // On a follower too: it would not learn for a long time whether the write was applied.
       this.#failWrites(batch, 'noSpace');
@@ -286,7 +269,7 @@ export class RequestQueue {
         if (now() >= until) break;
       } else raft.appliedUpTo(index);
     }
-    if (this.#reads.length > 0) this.#serveConfirmed();
+    this.#rounds.serveConfirmed();
     // Less is uncommitted now, so waiting writes may be proposed. [L7]
     if (this.#pending.length > 0) this.#options.wake();
   }
@@ -296,7 +279,7 @@ export class RequestQueue {
     this.#giveUpBefore(index);
     const batch = this.#writes[0];
     if (batch === undefined || batch.term !== term || index < batch.firstIndex) return;
-    if (batch.firstIndex === index && batch.readsFirst > 0) this.#serveUpTo(batch.readsFirst);
+    if (batch.firstIndex === index && batch.readsFirst > 0) this.#rounds.serveUpTo(batch.readsFirst);
     const offset = index - batch.firstIndex;
     const client = batch.clients[offset];
     if (client !== undefined) this.reads.serveBefore(client, batch.slots[offset] as number);
@@ -345,51 +328,13 @@ export class RequestQueue {
   #serveBehind(reads: NonNullable<WriteBatch['reads']>, offset: number): void {
     while (reads.served < reads.offsets.length && (reads.offsets[reads.served] as number) <= offset) {
       (reads.clients[reads.served] as Requester).readsBehindWrites--;
-      this.#serveAt(reads, reads.served++);
+      serveAt(this.reads, reads, reads.served++);
     }
   }
 
   /** A majority has confirmed these reads, or, with index 0, could not. */
   confirmReads(states: readonly ReadState[]): void {
-    for (const { token, index } of states) {
-      const batch = this.#reads.find((waiting) => waiting.token === token);
-      if (batch === undefined || batch.done) continue;
-      if (index === 0) this.#failReads(batch, 'readLost');
-      else batch.index = Math.max(index, batch.indexMin);
-    }
-    this.#serveConfirmed();
-  }
-
-  #serveConfirmed(): void {
-    const { lastApplied } = this.#options.raft;
-    for (const batch of this.#reads) {
-      if (batch.done) continue;
-      // In order: the next read of a connection must not see an older state than the one before.
-      if (batch.index === 0 || batch.index > lastApplied) break;
-      this.#serveBatch(batch);
-    }
-    while (this.#reads[0]?.done) this.#reads.shift();
-  }
-
-  #serveUpTo(token: number): void {
-    for (const batch of this.#reads) {
-      if (batch.token > token) break;
-      if (!batch.done) this.#serveBatch(batch);
-    }
-    while (this.#reads[0]?.done) this.#reads.shift();
-  }
-
-  #serveBatch(batch: ReadBatch): void {
-    batch.done = true;
-    this.#options.counters.readLatency.record(this.#options.now() - batch.arrivedAt);
-    for (let at = 0; at < batch.clients.length; at++) {
-      (batch.clients[at] as Requester).readsWaiting--;
-      this.#serveAt(batch, at);
-    }
-  }
-
-  #serveAt({ clients, slots, serves, contexts }: ReadColumns, at: number): void {
-    this.reads.serve(clients[at] as Requester, slots[at] as number, serves[at] as AnyServe, contexts[at]);
+    this.#rounds.confirm(states);
   }
 
   /**
@@ -397,7 +342,7 @@ export class RequestQueue {
    * some day: their clients are told that the outcome is unknown.
    */
   turnEnds(): void {
-    const { currentTerm, leaderId, hasLeader, role } = this.#options.raft;
+    const { currentTerm, leaderId, hasLeader, role, commitIndex } = this.#options.raft;
     if (leaderId !== 0 && !hasLeader) this.#leave();
     // A leader that has stepped down does not lead the same term again, so its writes of that term are unknown too.
     const termOver = this.#isLeading && role !== 'leader' ? this.#term : 0;
@@ -405,23 +350,15 @@ export class RequestQueue {
     if (this.#term === currentTerm && termOver === 0) return;
     this.#term = currentTerm;
     this.#lose(({ term }) => term !== currentTerm || term === termOver);
-    this.#loseReads();
+    // The entry of the old term for which they wait may never be committed.
+    this.#rounds.failWhere(({ indexMin }) => indexMin > commitIndex, 'readLost');
     if (this.#pending.length > 0) this.#options.wake();
   }
 
   /** This node was removed, and will not learn what becomes of its clients' requests. [M7] */
   #leave(): void {
     this.#lose(() => true);
-    for (const batch of this.#reads) if (!batch.done) this.#failReads(batch, 'readLost');
-  }
-
-  /** Fails the reads that wait for an entry of the old term, which may never be committed. */
-  #loseReads(): void {
-    const { commitIndex } = this.#options.raft;
-    for (const batch of this.#reads) {
-      if (!batch.done && batch.indexMin > commitIndex) this.#failReads(batch, 'readLost');
-    }
-    while (this.#reads[0]?.done) this.#reads.shift();
+    this.#rounds.failWhere(() => true, 'readLost');
   }
 
   /** Fails the batches for which it is unknown whether they will be applied. */
@@ -449,10 +386,7 @@ export class RequestQueue {
     // Who was not read meanwhile has waited as long, and with a time of its own each would keep the next ones waiting.
     const isBackedUp = this.#stalledAt === raft.lastApplied && isInputHeld();
     this.#expireWrites(isBackedUp ? Number.POSITIVE_INFINITY : arrivedBefore);
-    for (const batch of this.#reads) {
-      if (batch.arrivedAt < arrivedBefore && !batch.done) this.#failReads(batch, 'readLate');
-    }
-    while (this.#reads[0]?.done) this.#reads.shift();
+    this.#rounds.failWhere(({ arrivedAt }) => arrivedAt < arrivedBefore, 'readLate');
     this.reads.expire();
   }
 
@@ -491,18 +425,7 @@ export class RequestQueue {
 
   /** The writes may be applied at any time now without this queue's noticing, and earlier reads must not see them. [R8] */
   #failReadsBefore(batch: WriteBatch): void {
-    for (const reads of this.#reads) {
-      if (!reads.done && reads.token <= batch.readsFirst) this.#failReads(reads, 'readLost');
-    }
+    this.#rounds.failWhere(({ token }) => token <= batch.readsFirst, 'readLost');
     for (const client of batch.clients.slice(batch.applied)) this.reads.failAllOf(client);
-  }
-
-  #failReads(batch: ReadBatch, failure: RequestFailure): void {
-    batch.done = true;
-    for (let at = 0; at < batch.clients.length; at++) {
-      const client = batch.clients[at] as Requester;
-      client.readsWaiting--;
-      client.fail(batch.slots[at] as number, failure, batch.contexts[at]);
-    }
   }
 }

@@ -508,7 +508,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: 'requests/request-queue.ts',
-        from: 'if (batch.isBehindReads) batch.readsFirst = this.#token;',
+        from: 'if (batch.isBehindReads) batch.readsFirst = this.#rounds.token;',
         to: '',
       },
     ],
