@@ -2,12 +2,13 @@
 import { ChevronRight } from 'lucide-react';
 import { type CSSProperties, memo, useState } from 'react';
 import type { ConsoleLine } from '../../../engine/console/line-view.ts';
+import { isEtcd } from '../../../engine/tape/foreign-nodes.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
-import { nodeName } from '../model/appearance.ts';
+import { namesIn } from '../model/appearance.ts';
 import { count, milliseconds, UNKNOWN } from '../model/figures.ts';
 import { Button } from '../parts/button.tsx';
 import type { ConsoleEntry } from '../store/interface-store.ts';
-import { useView } from '../store/panel-context.tsx';
+import { usePanel } from '../store/panel-context.tsx';
 
 const TONES: Record<ConsoleLine['tone'], string> = {
   value: 'text-text',
@@ -80,10 +81,12 @@ function LongText({ text }: { text: string }) {
 function Receipt({ receipt }: { receipt: NonNullable<ConsoleReply['receipt']> }) {
   const [open, setOpen] = useState(false);
   const { node, index, term, attempts, elapsedMs } = receipt;
-  const isEtcd = useView(({ nodes }) => nodes.some(({ status }) => status?.etcd !== undefined));
+  // A recording that is shown has other nodes than those which have answered.
+  const live = { nodes: usePanel().cluster.liveNodes };
+  const name = namesIn(live).get(node) ?? `n${node}`;
   const facts = [
-    ['served by', nodeName(node)],
-    [isEtcd ? 'revision' : 'index', index === null ? UNKNOWN : count(index)],
+    ['served by', name],
+    [isEtcd(live) ? 'revision' : 'index', index === null ? UNKNOWN : count(index)],
     ['term', term === null ? UNKNOWN : count(term)],
     ['attempts', count(attempts)],
     ['took', milliseconds(elapsedMs)],
@@ -92,9 +95,9 @@ function Receipt({ receipt }: { receipt: NonNullable<ConsoleReply['receipt']> })
     <span className="flex shrink-0 items-baseline gap-3 font-sans text-small text-faint">
       {open ? (
         <dl className="flex gap-3">
-          {facts.map(([name, value]) => (
-            <div key={name} className="flex gap-1">
-              <dt>{name}</dt>
+          {facts.map(([fact, value]) => (
+            <div key={fact} className="flex gap-1">
+              <dt>{fact}</dt>
               <dd className="font-medium text-dim">{value}</dd>
             </div>
           ))}
@@ -107,7 +110,7 @@ function Receipt({ receipt }: { receipt: NonNullable<ConsoleReply['receipt']> })
         className="inline-flex items-center gap-1 rounded-sm hover:text-text"
         onClick={() => setOpen(!open)}
       >
-        {open ? null : `${nodeName(node)} · ${milliseconds(elapsedMs)}`}
+        {open ? null : `${name} · ${milliseconds(elapsedMs)}`}
         <ChevronRight size={12} className={open ? 'rotate-180' : ''} />
       </button>
     </span>

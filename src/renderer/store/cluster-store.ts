@@ -91,6 +91,11 @@ export class ClusterFeed {
     return this.#live?.clusterId ?? null;
   }
 
+  /** Of the cluster as it is now, whatever is shown. */
+  get liveNodes(): ClusterView['nodes'] {
+    return this.#live?.nodes ?? [];
+  }
+
   /** The one that is open, whatever moment is shown. */
   get lesson(): ClusterView['lesson'] {
     return this.#live?.lesson ?? null;
