@@ -37,6 +37,8 @@ interface Watcher {
   position: number;
   /** All changes before this revision have been sent. */
   nextRevision: number;
+  /** `addedBytes` of the history when its client was last told the newest revision. */
+  toldAtBytes: number;
 }
 
 /** One call of `sendChanges`, which all watches share. */
@@ -77,6 +79,8 @@ const LOOKS_PER_KIB = 20;
 /** Comparing so many bytes of a key takes as long as one more look. */
 const COMPARED_BYTES_PER_LOOK = 32;
 const PROGRESS_INTERVAL_MS = 5000;
+/** Also when this share of the history is new: the revision that a client knows must be one from which other nodes can go on. */
+const PROGRESS_HISTORY_SHARE = 1 / 8;
 /** Lines of progress in one tick: some 10 ms. */
 const PROGRESS_LINES_MAX = 8192;
 /** Memory of a watcher besides its key, roughly. */
@@ -136,7 +140,8 @@ export class Watches {
     const position = fromRevision === null ? history.end : history.positionOf(from);
     if (position === null) return compactedReply(id, history.lowestRevision);
     const key = bytesFromByteString(request.bytes);
-    connected.watchers.set(watch, { watch, key, isPrefix: request.isPrefix, position, nextRevision: from });
+    const place = { position, nextRevision: from, toldAtBytes: history.addedBytes };
+    connected.watchers.set(watch, { watch, key, isPrefix: request.isPrefix, ...place });
     connected.bytes += WATCHER_BYTES + key.length;
     this.#connected.set(connection, connected);
     this.#sentEnd = -1;
@@ -230,6 +235,7 @@ export class Watches {
       }
       room = this.#sendToWatcher(watcher, { connection, pass, room });
       served.push(watcher);
+      room -= this.#tellIfFar(watcher, connection, pass);
       if (watcher.position === history.end) continue;
       // The next call begins with those that this one has not come to.
       for (const each of served) {
@@ -240,6 +246,18 @@ export class Watches {
     }
     if (watchers.size === 0) this.#connected.delete(connection);
     return true;
+  }
+
+  /** Tells a watch that is level how far it is, if much has happened since. Returns the bytes sent. */
+  #tellIfFar(watcher: Watcher, connection: WatchConnection, pass: Pass): number {
+    const { end, addedBytes, bytesMax } = pass.history;
+    if (watcher.position < end || addedBytes - watcher.toldAtBytes <= bytesMax * PROGRESS_HISTORY_SHARE)
+      return 0;
+    watcher.toldAtBytes = addedBytes;
+    const line = progressLine(watcher.watch, watcher.nextRevision - 1, this.#options.node());
+    pass.looksLeft -= LOOKS_PER_EVENT;
+    send(connection, line);
+    return line.length;
   }
 
   /** Returns how many more bytes the connection may be sent now. */
@@ -255,6 +273,7 @@ export class Watches {
       const line = eventLine(watcher.watch, lines.membersOf(change), more);
       room -= line.length;
       pass.looksLeft -= LOOKS_PER_EVENT + LOOKS_PER_KIB * Math.floor(line.length / 1024);
+      if (change.revision === this.#options.keyspace.revision) watcher.toldAtBytes = history.addedBytes;
       send(connection, line);
     };
     // The history may have dropped changes that this watcher did not need. If it had needed them, `#sendTo` would have

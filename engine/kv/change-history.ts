@@ -64,6 +64,7 @@ export class ChangeHistory implements ChangeListener {
   #end = 0;
   #comparedBytes = 0;
   #bytes = 0;
+  #addedBytes = 0;
   #lowestRevision = 1;
   readonly #fields = emptyFields();
 
@@ -84,6 +85,11 @@ export class ChangeHistory implements ChangeListener {
   /** The position that the next change will have. Positions are never used again, but by `takeBack`. */
   get end(): number {
     return this.#end;
+  }
+
+  /** Of all changes so far, the forgotten ones too. */
+  get addedBytes(): number {
+    return this.#addedBytes;
   }
 
   put(fields: Readonly<RecordFields>): void {
@@ -225,6 +231,7 @@ export class ChangeHistory implements ChangeListener {
     page.used = writeRecord(page.bytes, page.used + 1, fields);
     this.#end++;
     this.#bytes += length + PLACE_BYTES;
+    this.#addedBytes += length + PLACE_BYTES;
     if (this.#bytes > UNTRIMMED_FACTOR * this.bytesMax) this.#forget(fields.revision);
   }
 

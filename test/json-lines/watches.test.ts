@@ -365,7 +365,9 @@ describe('[K10] a watch', () => {
       }
       connection.unreadBytes = 0;
       watches.sendChanges();
-      expect(connection.take()).toMatchObject([{ watch: 'slow', event: 'end', code: 'COMPACTED' }]);
+      expect(connection.take().filter(({ event }) => event !== 'progress')).toMatchObject([
+        { watch: 'slow', event: 'end', code: 'COMPACTED' },
+      ]);
       for (let at = 0; at < 25; at++) {
         set('b', String(at));
         watches.sendChanges();
@@ -411,6 +413,19 @@ describe('[K10] a watch', () => {
     connection.closed = true;
     watches.tick(20_000);
     expect(watches.watchCount).toBe(0);
+  });
+
+  test('that hears nothing while other keys change fast always knows a revision from which it could go on', () => {
+    const { watches, keyspace, set, ask } = open({ historyBytesMax: 8000 });
+    const connection = new Connection();
+    ask(connection, { command: 'watch', key: 'quiet' });
+    for (let count = 0; count < 200; count++) {
+      set('busy', 'v'.repeat(300));
+      watches.sendChanges();
+      const next = (connection.lines.at(-1)?.revision ?? 0) + 1;
+      expect(keyspace.history?.positionOf(next)).not.toBeNull();
+    }
+    expect(connection.lines.length).toBeLessThan(70);
   });
 
   test('progress of very many watches is spread over several ticks', () => {
