@@ -215,7 +215,7 @@ function parseLoad(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   const { plain, options } = splitOptions(help, words, LOAD_OPTIONS);
   checkCount(help, plain, 0, 1);
   const rate = plain[0]?.text.toLowerCase() ?? String(LOAD_DEFAULTS.ratePerSecond);
-  if (rate === 'stop') return { type: 'loadStop' };
+  if (rate === 'stop' || Number.parseFloat(rate) === 0) return { type: 'loadStop' };
   const ratePerSecond = rate === 'max' ? 0 : numberOf(help, plain[0], 1_000_000);
   const { clients = LOAD_DEFAULTS.clients, bytes = LOAD_DEFAULTS.valueBytes, writes = 100 } = options;
   return { type: 'load', ratePerSecond, clients, valueBytes: bytes, writeRatio: writes / 100 };

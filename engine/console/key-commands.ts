@@ -66,7 +66,8 @@ export const OPERATION_COMMANDS: readonly CommandHelp[] = [
       { name: 'new', kind: 'text' },
       ...optionArguments(CAS_OPTIONS),
     ],
-    summary: 'Writes only if the value is the expected one; --absent: only if there is none.',
+    summary:
+      'Writes only if the value is the expected one; --absent: only if there is none. As set does, it takes an end away.',
     examples: ['cas lock me --absent', 'cas lock me you'],
   },
   {

@@ -1,5 +1,6 @@
-// Splits a console line into words. Quotes count only at the beginning of a word, or after the first `=` of key=value.
-// Elsewhere they are plain characters, so that {"a":1} can be typed as it is.
+// Splits a console line into words. Quotes count only at the beginning of a word, or after the first `=` of an option of scan or of a
+// pair of bulk-set. Elsewhere they are plain characters, so that {"a":1} and name="bob" can be typed as they are.
+import { findCommand } from './commands.ts';
 
 export interface Word {
   text: string;
@@ -32,24 +33,42 @@ const ESCAPES: Record<string, string> = { n: '\n', r: '\r', t: '\t' };
 export function splitWords(line: string): Word[] {
   const words: Word[] = [];
   let position = runAt(line, 0, SPACE).length;
+  let command: string | null = null;
   while (position < line.length) {
-    const word = readWord(line, position);
-    words.push(word);
+    const name = findCommand(command ?? '')?.name;
+    const isOption = name === 'scan' && line.startsWith('--', position);
+    const word = readWord(line, position, isOption || name === 'bulk-set');
+    // Quotes around its text do not make a text of the option.
+    words.push(isOption ? { ...word, quoted: false } : word);
+    command = commandAfter(word, command, words[0]?.text.toLowerCase() === 'txn');
     position = word.end + runAt(line, word.end, SPACE).length;
   }
   return words;
 }
 
-function readWord(line: string, start: number): Word {
+/** No command is longer. */
+const COMMAND_CHARS_MAX = 32;
+
+/** The command to which the next word belongs; null when that word is one itself. A transaction has several. */
+function commandAfter({ text, quoted }: Word, command: string | null, isTransaction: boolean): string | null {
+  if (!isTransaction || quoted) return command ?? text.slice(0, COMMAND_CHARS_MAX);
+  if (/^(then|else)$/i.test(text)) return null;
+  const semicolon = text.lastIndexOf(';');
+  if (semicolon < 0 && command !== null) return command;
+  return text.slice(semicolon + 1).slice(0, COMMAND_CHARS_MAX) || null;
+}
+
+function readWord(line: string, start: number, isPair: boolean): Word {
   const word: Word = { text: '', start, end: start, quoted: false, open: false, equals: -1 };
   let position = start;
   while (position < line.length && !isSpace(line[position])) {
     const character = line[position] ?? '';
-    const quoteMayOpen = position === start || (word.equals >= 0 && word.equals === word.text.length - 1);
+    const quoteMayOpen =
+      position === start || (isPair && word.equals >= 0 && word.equals === word.text.length - 1);
     if (quoteMayOpen && (character === '"' || character === "'")) {
       position = readQuoted(line, position, word);
       // After a key in quotes, `=` continues the word. Anything else begins a new one.
-      if (line[position] !== '=' || word.equals >= 0) break;
+      if (!isPair || line[position] !== '=' || word.equals >= 0) break;
     } else if (character === '=' && word.equals < 0) {
       word.equals = word.text.length;
       word.text += character;

@@ -223,6 +223,7 @@ describe('a refused line names the way out', () => {
     ['set k two words', /needs quotes.*set greeting 'hello world'/],
     ['set k "open', /quote is still open/],
     ['get "a"b', /space after the closing quote, before "b"/],
+    ['set "a"=b c', /space after the closing quote/],
     ['bulk-set a', /"a" is not key=value/],
     ['bulk-set =1', /is not key=value/],
     ['incr n 1.5', /not a whole number/],
@@ -363,4 +364,22 @@ it('too many words, and too many keys at once, are refused with the limit', () =
   expect(parseConsoleLine(`incr n ${'9'.repeat(1e6)}`)).toMatchObject({
     message: expect.stringContaining('64 bits'),
   });
+});
+
+it('quotes behind an equals sign are kept as typed, except in the pairs of bulk-set', () => {
+  const commandOf = (line: string) => {
+    const parsed = parseConsoleLine(line);
+    return parsed.ok ? parsed.command : parsed.message;
+  };
+  expect(commandOf('set k="1" /p?q="a"&b=\'\'')).toMatchObject({
+    operations: [{ key: 'k="1"', value: '/p?q="a"&b=\'\'' }],
+  });
+  expect(commandOf('txn then set bulk-set x="1";bulk-set a="2 3"; set b y="4" ')).toMatchObject({
+    request: { success: [{ value: 'x="1"' }, { items: [{ key: 'a', value: '2 3' }] }, { value: 'y="4"' }] },
+  });
+  expect(commandOf('scan --match="a b"')).toMatchObject({ match: 'a b' });
+});
+
+it('a load of nothing is no load', () => {
+  expect(parseConsoleLine('load 0')).toEqual({ ok: true, command: { type: 'loadStop' } });
 });
