@@ -27,6 +27,7 @@ import {
   asOptions,
   type ClientOptions,
   type ReadOptions,
+  SCAN_MEMBERS,
   type ScanOptions,
   type WriteOptions,
 } from './options.ts';
@@ -170,7 +171,7 @@ class ClusterClient implements Client {
       throw new TypeError('a client needs the address of at least one node');
     for (const address of options.addresses) splitAddress(address);
     const { deadlineMs = DEADLINE_MS, clusterId = null } = options;
-    this.#deadlineMs = typeof deadlineMs === 'number' ? () => deadlineMs : deadlineMs;
+    this.#deadlineMs = typeof deadlineMs === 'function' ? deadlineMs : () => deadlineMs;
     this.#writeEffect = options.sessions === false || options.stay === true ? 'plainWrite' : 'sessionWrite';
     this.#json = options.json ?? 'parsed';
     const link = {
@@ -328,7 +329,7 @@ class ClusterClient implements Client {
 
   watch(options: WatchOptions = {}): Watch {
     if (this.#isClosed) throw refusedLocally('CLOSED', 'this client is closed');
-    asOptions(options, "{ prefix: 'user:' }");
+    asOptions(options, "{ prefix: 'user:' }", ['prefix', 'key', 'fromRevision', 'signal']);
     if (!Number.isFinite(options.fromRevision ?? 0))
       throw refusedLocally(
         'INVALID_ARGUMENT',
@@ -342,7 +343,7 @@ class ClusterClient implements Client {
   }
 
   async scanPage(options: ScanOptions = {}) {
-    const { deadlineMs: _own, ...range } = asOptions(options, "{ prefix: 'user:' }");
+    const { deadlineMs: _own, ...range } = asOptions(options, "{ prefix: 'user:' }", SCAN_MEMBERS);
     const { reply, receipt } = await this.#read({ command: 'scan', ...range }, options);
     return { items: reply.items ?? [], cursor: reply.cursor, receipt };
   }

@@ -92,8 +92,8 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
   submit({ line, session, ...how }: Submission): Promise<Settled> {
     const { pendingMax, pendingBytesMax } = this.#options;
     if (this.#closed) return Promise.reject(refusedLocally('CLOSED', 'this client is closed'));
-    if (!(how.deadlineMs > 0)) {
-      const message = `deadlineMs must be a number above 0, not ${how.deadlineMs}`;
+    if (typeof how.deadlineMs !== 'number' || !(how.deadlineMs > 0)) {
+      const message = `deadlineMs must be a number above 0, not ${typeof how.deadlineMs === 'string' ? 'a string' : how.deadlineMs}`;
       return Promise.reject(refusedLocally('INVALID_ARGUMENT', message));
     }
     if (this.#pending.size - (this.#sessionQueue.isOpening ? 1 : 0) >= pendingMax) {

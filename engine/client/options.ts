@@ -1,4 +1,5 @@
 // What a client, and each of its calls, can be told.
+import { strayMember } from '../json-lines/client-operation.ts';
 import type { JsonForm } from '../json-lines/client-value.ts';
 import type { Consistency } from '../json-lines/line.ts';
 import type { CallOptions } from './call.ts';
@@ -76,8 +77,18 @@ export interface ScanOptions extends ReadOptions {
   cursor?: string | undefined;
 }
 
-/** Throws a ClientError for what is no object: in JavaScript, `scan('user:')` would read all keys. */
-export function asOptions<Options>(given: Options, example: string): Options {
-  if (typeof given === 'object' && given !== null) return given;
-  throw refusedLocally('INVALID_ARGUMENT', `options are an object, such as ${example}`);
+export const SCAN_MEMBERS = [
+  ...['prefix', 'match', 'start', 'end', 'limit', 'cursor', 'consistency', 'deadlineMs'],
+] as const satisfies readonly (keyof ScanOptions)[];
+
+/**
+ * Throws a ClientError for what is no object, or has other members than the `known` ones: in JavaScript, `scan('user:')` and
+ * `scan({ pattern })` would read all keys.
+ */
+export function asOptions<Options>(given: Options, example: string, known?: readonly string[]): Options {
+  if (typeof given !== 'object' || given === null || Array.isArray(given))
+    throw refusedLocally('INVALID_ARGUMENT', `options are an object, such as ${example}`);
+  const stray = known && strayMember(given, known);
+  if (stray === undefined) return given;
+  throw refusedLocally('INVALID_ARGUMENT', `there is no option ${stray}, only ${known?.join(', ')}`);
 }

@@ -147,6 +147,9 @@ describe('transactions', () => {
     await expect(client.incr('k', 1, lease)).rejects.toThrow('incr has no option ttlMs');
     await expect(client.set('k', 2, expected)).rejects.toThrow('set has no option revision');
     await expect(client.scan('user:' as never).next()).rejects.toThrow('options are an object');
+    await expect(client.scan({ pattern: 'user:*' } as never).next()).rejects.toThrow('no option pattern');
+    expect(() => client.watch({ from: 1 } as never)).toThrow('no option from');
+    await expect(client.get('k', { deadlineMs: '50' as never })).rejects.toThrow('not a string');
     await expect(client.delete('k', expected)).rejects.toThrow('delete has no option revision');
     expect((await client.get('k')).value).toBe(1);
   });
