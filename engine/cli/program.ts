@@ -28,6 +28,8 @@ export function createProgram(more: readonly ((program: Command) => void)[] = []
       'A replicated key-value store over Raft: durable, linearizable, and made to be watched and broken.',
     )
     .version(VERSION, '-V, --version')
+    // Or a value that begins with -V would print the version, and end well without being written.
+    .enablePositionalOptions()
     .showHelpAfterError('(quorumlab <command> --help shows how)')
     .showSuggestionAfterError()
     .exitOverride()

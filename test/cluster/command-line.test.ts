@@ -46,6 +46,7 @@ test('the program ends by itself, with what it printed and its exit code', async
   expect(await program(['set', 'program', 'grün'])).toMatchObject({ code: 0, stdout: 'OK\n' });
   expect(await program(['get', 'program'])).toEqual({ code: 0, stdout: 'grün\n', stderr: '' });
   expect(await program(['get', 'nothing'])).toEqual({ code: 1, stdout: '', stderr: '(nil)\n' });
+  expect(await program(['set', 'program', '-Vx'])).toMatchObject({ code: 2, stdout: '' });
   expect(await program(['status', '--json'])).toMatchObject({ code: 0, stderr: '' });
   expect(await program(['scan', '-e', 'nowhere'])).toMatchObject({ code: 2, stdout: '' });
 });
