@@ -73,13 +73,23 @@ export class LocalCluster {
     return this.leader?.nodeId ?? elsewhere ?? 0;
   }
 
-  /** The client ports of all nodes, and the leader's id; 0 for none. */
+  /** The client ports of all nodes, members that run elsewhere among them, and the leader's id; 0 for none. */
   get directory() {
-    const nodes = this.#nodes.map(({ nodeId: id, view }) => {
-      const [host = HOST, port] = view.clientAddress.split(':');
-      return { id, host, port: Number(port), isUp: view.state === 'running' };
+    const statuses = this.#nodes.flatMap(({ status }) => status ?? []);
+    const isHeard = (id: NodeId) =>
+      statuses.some(({ links }) => links.some(({ peer, connected }) => peer === id && connected));
+    const known = new Map<NodeId, { address: string; isUp: boolean }>();
+    for (const { id, client } of statuses.flatMap(({ members }) => members)) {
+      if (client !== '') known.set(id, { address: client, isUp: isHeard(id) });
+    }
+    for (const { nodeId, view } of this.#nodes) {
+      known.set(nodeId, { address: view.clientAddress, isUp: view.state === 'running' });
+    }
+    const nodes = [...known].map(([id, { address, isUp }]) => {
+      const [, host = HOST, port] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];
+      return { id, host, port: Number(port), isUp };
     });
-    return { nodes, leaderId: this.leader?.nodeId ?? 0 };
+    return { nodes, leaderId: this.leaderId };
   }
 
   /** The client addresses of all nodes, `host:port`. */

@@ -33,6 +33,10 @@ function canElectWithout(
   const sides = votingSides(view);
   return others.some((candidate) => {
     const heard = others.filter((node) => !isCut(candidate, node)).map(({ process }) => process.nodeId);
+    // Members that run outside of the panel count as far as they are heard.
+    for (const { peer, connected } of candidate.status?.links ?? []) {
+      if (connected && view.nodes.every(({ process }) => process.nodeId !== peer)) heard.push(peer);
+    }
     return sides.every(({ voters, needed }) => voters.filter((id) => heard.includes(id)).length >= needed);
   });
 }

@@ -14,6 +14,12 @@ test('a member that runs elsewhere leads when it is followed, and one of its own
     return cluster.leaderId;
   };
   const leaders = [0, 2, 4].map(whenFollowing);
+  const members = [{ id: 4, role: 'voter', client: '[::1]:7004', peer: '[::1]:7104' }] as const;
+  status.mockReturnValue({ ...sampleStatus(1, { leaderId: 4 }), members });
+  const { directory } = cluster;
   await folder.close();
+  // What a sentinel tells.
+  expect(directory.leaderId).toBe(4);
+  expect(directory.nodes).toContainEqual({ id: 4, host: '::1', port: 7004, isUp: false });
   expect(leaders).toEqual([0, 0, 4]);
 });

@@ -6,6 +6,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { createClient } from '../../engine/client/client.ts';
 import { createChildProcessLauncher } from '../../engine/local-cluster/child-process-launcher.ts';
 import { leaderOf } from '../../engine/tape/leader.ts';
 import { membersOf } from '../../engine/tape/membership.ts';
@@ -176,4 +177,16 @@ it('a node that cannot start is not added, and leaves nothing behind', async () 
   await expect(host.call('member:add', {})).rejects.toThrow(/n4 ended at once/);
   await waitUntil('it is gone', () => nodeIds().length === 3, DEADLINE_MS);
   expect(membersOf(view).learners).toEqual([]);
+});
+
+it('the number of a member that was added from elsewhere is not given to another node', async () => {
+  const client = createClient({ addresses: view.nodes.map(({ process }) => process.clientAddress) });
+  await client.members
+    .add({ id: 4, client: '127.0.0.1:1', peer: '127.0.0.1:2' })
+    .finally(() => client.close());
+  await waitUntil('it is told', () => membersOf(view).learners.includes(4), DEADLINE_MS);
+  await expect(run('member add n4')).rejects.toThrow(/outside of this panel: add n5/);
+  await host.call('member:add', {});
+  await waitUntil('it is shown', () => nodeIds().length === 4, DEADLINE_MS);
+  expect(nodeIds()).toEqual([1, 2, 3, 5]);
 });

@@ -72,8 +72,8 @@ export class MemberChanges {
 
   /** Resolves to the id once the node votes. A node that runs and does not vote yet goes on from where it is. */
   async add(wanted?: NodeId): Promise<NodeId> {
-    const { supervisor, folder } = this.#options;
-    const nodeId = wanted ?? nextNodeId(folder.nodes.map((node) => node.nodeId));
+    const { supervisor } = this.#options;
+    const nodeId = wanted ?? nextNodeId(this.#usedIds());
     const isThere = supervisor.nodeIds.includes(nodeId);
     this.#mustBePossible(nodeId, isThere);
     await this.#run(nodeId, 'add', async (work) => {
@@ -339,8 +339,18 @@ export class MemberChanges {
     throw new Error(`There is no n${nodeId}: this cluster has ${nodeIds.map((id) => `n${id}`).join(', ')}.`);
   }
 
+  /** Members may have been added and removed from the command line too. */
+  #usedIds(): NodeId[] {
+    const { folder, view } = this.#options;
+    const told = view().nodes.flatMap(({ status, lastWords }) => {
+      const { voters = [], learners = [], former = [] } = (status ?? lastWords)?.raft.configuration ?? {};
+      return [...voters, ...learners, ...former];
+    });
+    return [...folder.nodes.map(({ nodeId }) => nodeId), ...told];
+  }
+
   #mustBePossible(nodeId: NodeId, isThere: boolean): void {
-    const { supervisor, folder } = this.#options;
+    const { supervisor } = this.#options;
     if (isThere) {
       if (this.#membership(nodeId) !== 'voter') return;
       throw new Error(`n${nodeId} is a member already, and votes.`);
@@ -349,9 +359,12 @@ export class MemberChanges {
       throw new Error(`${NODES_MAX} nodes are the most that one panel runs. Remove one first.`);
     }
     if (nodeId > 99) throw new Error('A node has a number from 1 to 99.');
-    const had = folder.nodes.find((node) => node.nodeId === nodeId);
-    if (had !== undefined) {
-      const next = nextNodeId(folder.nodes.map((node) => node.nodeId));
+    const used = this.#usedIds();
+    const next = nextNodeId(used);
+    if (this.#membership(nodeId) !== 'outside') {
+      throw new Error(`n${nodeId} is a member that runs outside of this panel: add n${next} instead.`);
+    }
+    if (used.includes(nodeId)) {
       throw new Error(
         `n${nodeId} was a member before and has left. An id is used once, since votes of its former life may ` +
           `still be remembered: add n${next} instead.`,
