@@ -30,6 +30,7 @@ export interface Acknowledgement {
   /** When the write was sent and when its reply came: milliseconds since the epoch. */
   startedAt: number;
   at: number;
+  /** Who has answered. That may be a follower which has passed the write on, as all members of etcd do. */
   nodeId: NodeId | null;
   term: number | null;
 }
@@ -70,7 +71,8 @@ interface Outage {
 
 export class FailoverStopwatch {
   readonly #options: FailoverStopwatchOptions;
-  #leader: { nodeId: NodeId; term: number } | null = null;
+  /** `isGuessed`: it has answered first in that term, and the election is not known yet. */
+  #leader: { nodeId: NodeId; term: number; isGuessed?: true } | null = null;
   #lastAcknowledgedAt = Number.NEGATIVE_INFINITY;
   #disruption: { nodeId: NodeId; at: number } | null = null;
   /** Nodes that cannot lead at the moment, and since when. */
@@ -106,7 +108,8 @@ export class FailoverStopwatch {
       this.#acknowledgedWithoutOutage(ack);
       return;
     }
-    if (isUnderNextLeader(ack, outage.from)) {
+    // A probe tells no term, and goes to the leader where there is one.
+    if (this.#isUnderNextLeader(ack, outage.from) || (ack.term === null && isFromOther(ack, outage.from))) {
       this.#resolve(outage, ack);
     } else if (!outage.certain && ack.startedAt >= outage.since) {
       // The election led nowhere: the leader still serves.
@@ -121,10 +124,21 @@ export class FailoverStopwatch {
     }
   }
 
+  /** A repeated write that the old leader had committed gets its first reply again, with the old term, from the new one. */
+  #isUnderNextLeader(ack: Acknowledgement, from: { nodeId: NodeId; term: number }): boolean {
+    if (ack.term !== null && ack.term > from.term) return true;
+    return isFromOther(ack, from) && ack.nodeId === this.#leaderAfter(from)?.nodeId;
+  }
+
+  #leaderAfter({ term }: { term: number }): { nodeId: NodeId; term: number } | null {
+    return this.#leader !== null && this.#leader.term > term ? this.#leader : null;
+  }
+
   /** The reply was on its way when the leader was lost. One that is elected again also answers writes of its former term. */
   #wasUnderWay({ certain, from, openedAt }: Outage, ack: Acknowledgement): boolean {
     const leadsAgain = this.#leader?.nodeId === from.nodeId && this.#leader.term > from.term;
-    return !leadsAgain && (!certain || ack.at - openedAt <= RECENT_MS_MAX);
+    // Another node may have passed it on, or lead already.
+    return !leadsAgain && !isFromOther(ack, from) && (!certain || ack.at - openedAt <= RECENT_MS_MAX);
   }
 
   /** The panel is about to kill, stop or pause this node. */
@@ -205,16 +219,18 @@ export class FailoverStopwatch {
 
   #acknowledgedWithoutOutage(ack: Acknowledgement): void {
     const from = this.#leader;
-    if (from !== null && isUnderNextLeader(ack, from)) {
+    if (from !== null && this.#isUnderNextLeader(ack, from)) {
       // The next leader answers before its election and the end of the old one are known.
       const nodeId = ack.nodeId ?? from.nodeId;
       const how = { cause: `n${nodeId} took over`, isExplained: false, certain: true, pause: 'no' } as const;
       // It is not known when the outage began, but this write has been waiting since it was sent.
       const outage = this.#newOutage(from, how, ack.startedAt);
-      this.#leader = { nodeId, term: Math.max(ack.term ?? 0, from.term) };
+      this.#leader = { nodeId, term: ack.term ?? from.term, isGuessed: true };
       this.#awaitExplanation(outage, ack);
     }
-    this.#lastAcknowledgedAt = Math.max(this.#lastAcknowledgedAt, ack.at);
+    // A follower may have passed it on, or a new leader has repeated the reply: certain is that it was written after it was sent.
+    const isUnsure = this.#leader !== null && isFromOther(ack, this.#leader);
+    this.#lastAcknowledgedAt = Math.max(this.#lastAcknowledgedAt, isUnsure ? ack.startedAt : ack.at);
   }
 
   /** The reason for the old leader's end is known now. */
@@ -246,6 +262,8 @@ export class FailoverStopwatch {
     const { outage, ack, timer } = this.#unexplained;
     clearTimeout(timer);
     this.#unexplained = null;
+    // An election was tried, and a follower has answered the probe.
+    if (!outage.certain && this.#nextTerm(outage, ack) === null) return;
     this.#report(outage, ack);
   }
 
@@ -277,6 +295,7 @@ export class FailoverStopwatch {
 
   #elected(leader: { nodeId: NodeId; term: number }): void {
     const before = this.#leader;
+    if (before?.isGuessed && leader.term === before.term) this.#leader = leader;
     if (before !== null && leader.term <= before.term) return;
     // When it is the same node in a higher term, it was not lost in between: there would have been an event.
     if (before !== null && before.nodeId !== leader.nodeId) {
@@ -321,7 +340,13 @@ export class FailoverStopwatch {
   /** The term that writes work in again: the reply's own, unless that is of an older write. */
   #nextTerm({ from, pause }: Outage, ack: Acknowledgement): number | null {
     if (ack.term !== null && (ack.term > from.term || pause === 'resumed')) return ack.term;
-    return this.#leader !== null && this.#leader.term > from.term ? this.#leader.term : null;
+    return this.#leaderAfter(from)?.term ?? null;
+  }
+
+  #nextLeader(outage: Outage, ack: Acknowledgement): NodeId | null {
+    const term = this.#nextTerm(outage, ack);
+    if (term === outage.from.term) return outage.from.nodeId;
+    return this.#leader?.term === term ? this.#leader.nodeId : (ack.nodeId ?? this.#leader?.nodeId ?? null);
   }
 
   #report(outage: Outage, ack: Acknowledgement | null): void {
@@ -338,7 +363,7 @@ export class FailoverStopwatch {
       cause: outage.cause,
       fromLeader: outage.from.nodeId,
       fromTerm: outage.from.term,
-      toLeader: ack === null ? null : (ack.nodeId ?? this.#leader?.nodeId ?? null),
+      toLeader: ack === null ? null : this.#nextLeader(outage, ack),
       toTerm: ack === null ? null : this.#nextTerm(outage, ack),
     };
     if (ack !== null) this.#waiting.reported(gap);
@@ -366,7 +391,10 @@ export class FailoverStopwatch {
   #answered(answer: ProbeAnswer): void {
     const outage = this.#outage;
     if (outage === null) return;
-    const term = this.#leader?.nodeId === answer.nodeId ? this.#leader.term : null;
+    // What was asked after the loss is not answered without the next leader, whoever passes the answer on.
+    const next =
+      outage.certain && answer.startedAt >= outage.openedAt ? this.#leaderAfter(outage.from) : null;
+    const term = this.#leader?.nodeId === answer.nodeId ? this.#leader.term : (next?.term ?? null);
     // The lost leader may still answer. That does not end the outage.
     const isFromLost = outage.certain && outage.pause !== 'resumed' && answer.nodeId === outage.from.nodeId;
     if (isFromLost && (term ?? 0) <= outage.from.term) return;
@@ -395,11 +423,6 @@ function endIn(nodeId: NodeId, event: NodeEvent['event']): string | null {
   return `n${nodeId} stepped down: ${event.reason}`;
 }
 
-/**
- * Who answered counts before the term: a repeated write that the old leader had committed gets its first reply
- * again, with the old term, from the new one.
- */
-function isUnderNextLeader(ack: Acknowledgement, from: { nodeId: NodeId; term: number }): boolean {
-  if (ack.nodeId !== null && ack.nodeId !== from.nodeId) return true;
-  return ack.term !== null && ack.term > from.term;
+function isFromOther({ nodeId }: Acknowledgement, from: { nodeId: NodeId }): boolean {
+  return nodeId !== null && nodeId !== from.nodeId;
 }

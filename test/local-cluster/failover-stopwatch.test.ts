@@ -204,16 +204,17 @@ describe('news that comes late', () => {
     ]);
   });
 
-  it('an old reply from a new leader is late news as well, and its election then opens no second gap', () => {
+  it('an old reply from a new leader, which looks like that of a follower, does not hide the gap', () => {
     const { gaps, stopwatch, acknowledge, elect } = setUp();
     elect(1, 3);
     acknowledge(1, 3);
     vi.advanceTimersByTime(30);
-    acknowledge(2, 3);
+    acknowledge(2, 3, Date.now() - 30);
     stopwatch.process(sampleProcess(1, 'crashed'));
     elect(2, 4);
+    acknowledge(2, 4);
     vi.advanceTimersByTime(500);
-    expect(gaps).toMatchObject([{ gapMs: 30, toLeader: 2, toTerm: 4 }]);
+    expect(gaps.at(-1)).toMatchObject({ id: 1, gapMs: 30, toLeader: 2, toTerm: 4 });
   });
 
   it('without any news of the cause it is reported a moment later all the same', () => {
@@ -446,4 +447,49 @@ it('a handover without clients lasts from its beginning, whatever reads the old 
   acknowledge(2, 4);
   await vi.advanceTimersByTimeAsync(200);
   expect(gaps.at(-1)).toMatchObject({ gapMs: 300, measuredFrom: 'loss' });
+});
+
+describe('a follower that passes writes on', () => {
+  it('is no new leader, and does not shorten the gap of the real one', () => {
+    const { gaps, stopwatch, acknowledge, elect } = setUp();
+    elect(1, 3);
+    acknowledge(2, 3);
+    vi.advanceTimersByTime(200);
+    expect(gaps).toEqual([]);
+    acknowledge(2, 3);
+    stopwatch.process(sampleProcess(1, 'crashed'));
+    acknowledge(2, 3);
+    vi.advanceTimersByTime(1200);
+    elect(3, 4);
+    acknowledge(2, 4);
+    expect(gaps.at(-1)).toMatchObject({ id: 1, gapMs: 1201, fromLeader: 1, toLeader: 3, toTerm: 4 });
+  });
+
+  it('does not stay the leader because it answered before the election was known', () => {
+    const { gaps, acknowledge, elect } = setUp();
+    elect(1, 3);
+    acknowledge(2, 4);
+    elect(3, 4);
+    vi.advanceTimersByTime(200);
+    expect(gaps).toMatchObject([{ fromLeader: 1, toLeader: 3 }]);
+  });
+
+  it('makes no failover of an election that led nowhere by answering the probe', async () => {
+    const { gaps, probes, campaign, elect } = setUp();
+    elect(1, 3);
+    campaign(3, 4);
+    probes[0]?.resolve({ startedAt: Date.now(), at: Date.now(), nodeId: 2 });
+    await vi.advanceTimersByTimeAsync(200);
+    expect(gaps).toEqual([]);
+  });
+
+  it('ends the gap after its own leadership by answering a probe', async () => {
+    const { gaps, probes, stopwatch, elect } = setUp();
+    elect(1, 3);
+    stopwatch.event(roleEvent(1, { from: 'leader', to: 'follower', term: 4 }));
+    elect(2, 4);
+    probes[0]?.resolve({ startedAt: Date.now(), at: Date.now() + 20, nodeId: 1 });
+    await vi.advanceTimersByTimeAsync(200);
+    expect(gaps.at(-1)).toMatchObject({ gapMs: 20, toLeader: 2, toTerm: 4 });
+  });
 });
