@@ -3,11 +3,16 @@
 import { argumentsOf, isKeyOperation } from '../operations/command.ts';
 import { type Body, invalid } from './body.ts';
 
-/** Of any request, and of how its key and value are written. */
-const COMMON: ReadonlySet<string> = new Set([
+/** Of any request. */
+const OF_REQUESTS: ReadonlySet<string> = new Set([
   ...['id', 'command', 'type', 'session', 'seq', 'pending_from', 'forward', 'consistency'],
-  ...['key_encoding', 'encoding', 'expected_encoding'],
 ]);
+/** Each says how another member is written. */
+const ENCODED: Readonly<Record<string, string>> = {
+  key_encoding: 'key',
+  encoding: 'value',
+  expected_encoding: 'expected',
+};
 const EXPIRY = ['ttl_ms', 'expires_at', 'keep_ttl'];
 
 /** Of the writes that have a parser of their own, and of their parts. An item may be one of a scan, with its revision. */
@@ -32,8 +37,12 @@ function membersOf(name: string): readonly string[] {
 /** Throws a Refusal. Null and false stand for no such member, except in `expected`, where null is a condition. */
 export function refuseStrayMembers(name: string, body: Body): void {
   const own = membersOf(name);
+  const isRequest = name !== 'item' && name !== 'condition';
   for (const member in body) {
-    if (COMMON.has(member) || own.includes(member)) continue;
+    if (own.includes(member) || (isRequest && OF_REQUESTS.has(member))) continue;
+    // An operation of a transaction can serve as an item, if it does the same.
+    if (name === 'item' && member === 'command' && body.command === 'set') continue;
+    if (own.includes(ENCODED[member] ?? '')) continue;
     if ((body[member] ?? false) === false && member !== 'expected') continue;
     const stray = JSON.stringify(member.slice(0, NAME_CHARACTERS_MAX));
     invalid(`${name} takes no ${stray}: ${wayOut(member, own)}`);

@@ -250,6 +250,8 @@ describe('refusals', () => {
       '{"command":"txn","compare":[{"key":"k","value":1,"result":">"}],"then":[{"command":"get","key":"k"}]}',
       'INVALID_ARGUMENT',
     ],
+    ['{"command":"bulk_set","items":[["k","AA=="]],"encoding":"base64"}', 'INVALID_ARGUMENT'],
+    ['{"command":"bulk_set","items":[{"command":"delete","key":"k","value":1}]}', 'INVALID_ARGUMENT'],
     ['{"command":"txn"}', 'INVALID_ARGUMENT'],
     ['{"command":"txn","then":{}}', 'INVALID_ARGUMENT'],
     ['{"command":"txn","then":[{"command":"txn","then":[]}]}', 'INVALID_ARGUMENT'],
