@@ -5,6 +5,7 @@ import { splitAddress } from '../client/dial.ts';
 import type { WriteOptions } from '../client/options.ts';
 import { parseSessionName } from '../operations/session-name.ts';
 import { UnavailableError, UsageError } from './exit-code.ts';
+import { printsReplies } from './terminal.ts';
 
 export const ENDPOINTS_DEFAULT = '127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003';
 
@@ -91,6 +92,7 @@ export function withWriteOptions(command: Command): Command {
 
 /** Runs `use` with a client, and closes the client afterwards. */
 export async function withClient<T>(flags: CommonFlags, use: (client: Client) => Promise<T>): Promise<T> {
+  printsReplies();
   if (flags.endpoints.some(isUrl)) return withEtcd(flags, use);
   const client = createClient({
     addresses: flags.endpoints,

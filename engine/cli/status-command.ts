@@ -145,7 +145,7 @@ Put back copies of their folders, or stop one and ask: quorumlab wal repair FOLD
 
 function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {
   const members = leader === null ? [] : memberIds(leader);
-  const heard = asked.filter(({ status }) => status !== null && members.includes(count(status, 'node_id')));
+  const heard = members.flatMap((id) => asked.find(({ status }) => status?.node_id === id) ?? []);
   // Endpoints that are silent may be members, but no more of them than are missing.
   const silent = asked
     .filter(({ status }) => status === null)

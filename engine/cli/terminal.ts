@@ -11,6 +11,7 @@ const output = new AbortController();
 export const outputClosed: AbortSignal = output.signal;
 
 let mustPrint = true;
+let exitCodeWithoutOutput: number = CliExitCode.usage;
 
 /** Without this, a reader that closes the pipe early, as `| head` does, would end the program with an error. */
 export function tolerateClosedPipes(): void {
@@ -18,13 +19,17 @@ export function tolerateClosedPipes(): void {
     // EIO: the terminal is gone.
     if (mustPrint && error.code !== 'EPIPE' && error.code !== 'EIO') {
       process.stderr.write(`The output cannot be written, and is not whole: ${error.message}\n`);
-      // A write has been made by now: a script must not take it for one that did nothing.
-      process.exit(CliExitCode.unknown);
+      process.exit(exitCodeWithoutOutput);
     }
     output.abort();
   });
   // What cannot be told to anybody is no reason to end.
   process.stderr.on('error', () => {});
+}
+
+/** From now on, output that fails is a lost reply: a script must not take a write for one that did nothing. */
+export function printsReplies(): void {
+  exitCodeWithoutOutput = CliExitCode.unknown;
 }
 
 /** For programs that serve others and only tell about it: they go on when their output goes to a disk that is full. */
