@@ -21,7 +21,8 @@ export class OwnWrites {
   readonly #random: Random;
   readonly #wire: Wire;
   #isStopping = false;
-  #isWaiting = false;
+  /** Whose answers it waits for; 0: none. */
+  #waitsAt: NodeId = 0;
   /** Rises when the fate of a write is unknown: it may yet come over a later one. */
   #keys = 0;
   #writes = 0;
@@ -33,8 +34,9 @@ export class OwnWrites {
     this.#wire = world.connect(random.chance(0.5) ? 'redis' : 'json');
   }
 
+  /** Not waited for is a node that was removed and never heard of it: it gives up one write of a pipeline after the other. */
   get isIdle(): boolean {
-    return !this.#isWaiting;
+    return !this.#world.nodeIds().includes(this.#waitsAt);
   }
 
   stop(): void {
@@ -53,7 +55,7 @@ export class OwnWrites {
     const pairs = 1 + this.#random.below(3);
     let isKnown = true;
     let left = pairs;
-    this.#isWaiting = true;
+    this.#waitsAt = node;
     for (let pair = 0; pair < pairs; pair++) {
       const value = `${++this.#writes}`;
       let written: ClientReply | null = null;
@@ -71,7 +73,7 @@ export class OwnWrites {
 
   #end(isKnown: boolean): void {
     if (!isKnown) this.#keys += 1;
-    this.#isWaiting = false;
+    this.#waitsAt = 0;
     this.start();
   }
 

@@ -49,8 +49,13 @@ class Facts {
   /** The last leader runs and has not stepped down, and no later term has begun. */
   get isLed(): boolean {
     const last = this.leaders.at(-1);
+    // A candidate that dies before its term is on disk comes back in the one before.
+    const isTakenBack = (asked: { nodeId: number; term: number; at: number }) =>
+      this.told('leaderChanged').some(
+        ({ nodeId, term, at }) => nodeId === asked.nodeId && term < asked.term && at > asked.at,
+      );
     const isGivenUp = this.told('electionStarted').some(
-      ({ term, preVote }) => !preVote && term > (last?.term ?? 0),
+      (asked) => !asked.preVote && asked.term > (last?.term ?? 0) && !isTakenBack(asked),
     );
     return (
       last !== undefined &&

@@ -161,7 +161,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'confirms a read by an answer to an older round',
-    seed: 958,
+    seed: 861,
     rule: 'R2',
     theme: 'stale',
     edits: [
@@ -340,7 +340,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a heartbeat commits in a log with a hole',
-    seed: 237,
+    seed: 112,
     rule: 'C5',
     theme: 'rot',
     edits: [
@@ -558,7 +558,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a voter that is to go never campaigns',
-    seed: 718,
+    seed: 857,
     rule: 'M7',
     theme: 'members',
     edits: [
@@ -608,7 +608,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'sends a damaged snapshot for ever',
-    seed: 3634,
+    seed: 363,
     rule: 'S3',
     theme: 'lag',
     edits: [
