@@ -65,8 +65,8 @@ export interface RaftStatus {
   currentTerm: number;
   /** 0: no vote in this term. */
   votedFor: NodeId;
-  /** False: term and vote are not on disk yet, and bind nobody. */
-  hardStateSynced: boolean;
+  /** False: term and vote are not on disk yet, and bind nobody. Null: not known, in a picture in which events have changed them. */
+  hardStateSynced: boolean | null;
   /** 0: nobody leads as far as this node knows. */
   leaderId: NodeId;
   firstIndex: number;

@@ -39,6 +39,8 @@ export class EtcdLog {
   readonly connected = new Set<NodeId>();
   /** Why the next change of role happens. */
   #reason = '';
+  /** The leader has asked it to begin its next election. */
+  #isChosen = false;
   /** The election that was told last, such as `3 true`. */
   #election = '';
   #votes: NodeId[] = [];
@@ -103,18 +105,20 @@ export class EtcdLog {
     [/^raft\.node: \w+ lost leader \w+ at term (?<term>\d+)/, ({ term }) => this.#follows(0, Number(term))],
     [
       /(?<why>stepped down to follower since quorum is not active)/,
-      () => this.#explain('it heard no majority for an election timeout'),
+      () => {
+        this.#reason = 'it heard no majority for an election timeout';
+        return [{ type: 'quorumLost', term: this.term, active: [], rule: 'E8' }];
+      },
     ],
     [
       /received MsgTimeoutNow from (?<peer>\w+) and starts an election/,
-      ({ peer = '' }) => this.#explain(`n${this.#nodeIdOf(peer)} hands leadership over`),
+      ({ peer = '' }) => {
+        this.#reason = `n${this.#nodeIdOf(peer)} hands leadership over`;
+        this.#isChosen = true;
+        return [];
+      },
     ],
   ];
-
-  #explain(reason: string): Told {
-    this.#reason = reason;
-    return [];
-  }
 
   #becomes(to: Role | undefined, term: number): Told {
     if (to === undefined) return [];
@@ -155,8 +159,10 @@ export class EtcdLog {
     this.#election = election;
     this.#votes = [];
     const reason = this.#reason || TIMEOUT;
+    const rule = this.#isChosen ? 'E10' : '';
     this.#reason = '';
-    return [{ type: 'electionStarted', term, preVote, logEnd, reason, rule: '' }, question];
+    this.#isChosen = false;
+    return [{ type: 'electionStarted', term, preVote, logEnd, reason, rule }, question];
   }
 
   #votesOn(groups: Groups, at: number): Told {

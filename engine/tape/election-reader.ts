@@ -44,6 +44,13 @@ export class ElectionReader {
     return this.all.findLast(({ candidates }) => candidates.has(candidate));
   }
 
+  /** The one in which somebody has asked for this term. */
+  forTerm(term: number): ElectionDraft | null {
+    const last = this.all.at(-1);
+    const isAsked = (nodeId: NodeId) => this.#asked.get(`${nodeId} ${term}`) === last;
+    return last !== undefined && [...last.candidates.keys()].some(isAsked) ? last : null;
+  }
+
   ask(item: FeedItem & { source: 'node' }, term: number): Draft {
     const { at, nodeId } = item;
     const isOpen = ({ isLost, candidates, from, to, cause }: ElectionDraft) => {

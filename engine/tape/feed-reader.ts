@@ -31,6 +31,8 @@ export class FeedReader {
   readonly #faults: FaultDraft[] = [];
   /** The faults that each node has now. */
   readonly #inForce = new Map<NodeId, readonly string[]>();
+  /** Nodes that start, and whether they follow a leader already: etcd may tell that before it is known to run. */
+  readonly #starting = new Map<NodeId, boolean>();
   readonly #seen = new Set<NodeId>();
   /** What nodes have told themselves. */
   readonly #said: FeedItem[] = [];
@@ -92,7 +94,7 @@ export class FeedReader {
       case 'leaderElected':
         return this.#won(item, event.term);
       case 'leaderChanged':
-        return event.leaderId === 0 ? null : this.#follows(item);
+        return event.leaderId === 0 ? this.#elections.forTerm(event.term) : this.#follows(item);
       case 'quorumLost':
       case 'transferStarted':
         return this.#elections.isLeader(nodeId) ? this.#elections.end(item.at) : null;
@@ -125,6 +127,9 @@ export class FeedReader {
     outage.nodes.add(nodeId);
     outage.missing.set(nodeId, state === 'running' ? 'runs' : 'down');
     outage.to = null;
+    if (state === 'running' && this.#starting.get(nodeId) === true) returned(outage, nodeId, at);
+    if (state === 'starting') this.#starting.set(nodeId, false);
+    else this.#starting.delete(nodeId);
     // A node that was only paused is back at once. One that was started is back when it follows a leader.
     if (state === 'running' && outage.begin === 'pause') {
       returned(outage, nodeId, at);
@@ -173,6 +178,7 @@ export class FeedReader {
   }
 
   #returned(nodeId: NodeId, at: number): OutageDraft | undefined {
+    if (this.#starting.has(nodeId)) this.#starting.set(nodeId, true);
     const outage = this.#outages.findLast(({ missing }) => missing.get(nodeId) === 'runs');
     if (outage !== undefined) returned(outage, nodeId, at);
     return outage;

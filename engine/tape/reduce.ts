@@ -259,6 +259,8 @@ function applyEvent(draft: Draft, said: NodeEvent): void {
   }
   if ('term' in event) enterTerm(draft, nodeId, event.term);
   changeNode(draft, nodeId, (node) => withEvent(node, said));
+  if (event.type === 'leaderElected')
+    for (const voter of event.votes) changeNode(draft, voter, (node) => withCountedVote(node, event.term));
   if (event.type === 'messageSent' || event.type === 'messageReceived') return;
   if (!isReplayedChange(said, { nodes: draft.nodes.done(), feed: draft.feed.items }))
     feed(draft, { at, source: 'node', nodeId, event });
@@ -366,8 +368,17 @@ function withEvent(node: NodeView, { at, sequence, event }: NodeEvent): NodeView
   return node;
 }
 
+/** A vote that was counted has left its node, and so it is on disk, whatever the last status said. [E3] */
+function withCountedVote(node: NodeView, term: number): NodeView {
+  const { status } = node;
+  if (status?.raft.currentTerm !== term || status.raft.hardStateSynced) return node;
+  return withRaft(node, status, { hardStateSynced: true });
+}
+
 function withRaft(node: NodeView, status: NodeStatus, changes: Partial<NodeStatus['raft']>): NodeView {
-  return { ...node, status: { ...status, raft: { ...status.raft, ...changes } } };
+  const raft = { ...status.raft, ...changes };
+  const isSame = raft.currentTerm === status.raft.currentTerm && raft.votedFor === status.raft.votedFor;
+  return { ...node, status: { ...status, raft: isSame ? raft : { ...raft, hardStateSynced: null } } };
 }
 
 function applyFailover(draft: Draft, failover: FailoverGap): void {

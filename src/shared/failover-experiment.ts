@@ -71,6 +71,8 @@ export function findingsWords(findings: FailoverFindings): { headline: string; d
     lost === 0
       ? 'Nothing acknowledged was lost.'
       : `${lost} of ${acknowledged} acknowledged writes are lost.`;
+  const { writesStoppedMs: ms } = findings;
+  const stopped = ms < 999.5 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(2)} s`;
   const readBack = lost === 0 ? ` All ${acknowledged} were read back.` : '';
   const open =
     unknown.count === 0
@@ -78,6 +80,6 @@ export function findingsWords(findings: FailoverFindings): { headline: string; d
       : ` ${unknown.count} more had no answer, and ${unknown.written} of them ${unknown.written === 1 ? 'is' : 'are'} there.`;
   return {
     headline: `n${successor} took over. ${outcome}`,
-    detail: `Writes stopped for ${Math.round(findings.writesStoppedMs)} ms.${readBack}${open}`,
+    detail: `Writes stopped for ${stopped}.${readBack}${open}`,
   };
 }

@@ -68,3 +68,21 @@ test('what is no line of the log tells nothing', () => {
   const { log } = read(1, []);
   expect([log.read('usage: etcd [flags]'), log.read('{"msg":"starting etcd server"}')]).toEqual([null, null]);
 });
+
+test('a leader without a majority and a chosen successor are told as those of our own nodes', () => {
+  const { events } = read(3, [
+    '4999 [term 2] received MsgTimeoutNow from bb7d and starts an election to get leadership.',
+    '4999 became candidate at term 3',
+    '4999 [logterm: 2, index: 11] sent MsgVote request to bb7d at term 3',
+    '4999 became leader at term 3',
+    '4999 stepped down to follower since quorum is not active',
+    '4999 became follower at term 3',
+    '4999 became candidate at term 4',
+    '4999 [logterm: 3, index: 12] sent MsgVote request to bb7d at term 4',
+  ]);
+  expect(events.filter(({ type }) => type === 'electionStarted' || type === 'quorumLost')).toMatchObject([
+    { type: 'electionStarted', rule: 'E10' },
+    { type: 'quorumLost', term: 3, active: [] },
+    { type: 'electionStarted', rule: '' },
+  ]);
+});

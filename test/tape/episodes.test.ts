@@ -383,3 +383,16 @@ it('a long election is shortened by whole campaigns, and says that it was', () =
   expect(new Set(answers)).toEqual(new Set([2]));
   expect(late.at(-1)?.items.some(({ isAfterGap }) => isAfterGap)).toBe(true);
 });
+
+it('a node that follows a leader before it is known to run is back when it runs', () => {
+  const feed = recordedFeed('leader-killed');
+  const at = (feed.at(-1)?.at ?? 0) + 60_000;
+  const event = { type: 'leaderChanged', term: 9, leaderId: 1, rule: '' } as const;
+  const again: FeedItem[] = [
+    { id: 9000, at, source: 'process', nodeId: 2, process: sampleProcess(2, 'crashed') },
+    { id: 9001, at: at + 4000, source: 'process', nodeId: 2, process: sampleProcess(2, 'starting') },
+    { id: 9002, at: at + 4300, source: 'node', nodeId: 2, event },
+    { id: 9003, at: at + 4360, source: 'process', nodeId: 2, process: sampleProcess(2, 'running') },
+  ];
+  expect(episodesOf([...feed, ...again]).findLast(({ kind }) => kind === 'outage')?.to).toBe(at + 4360);
+});

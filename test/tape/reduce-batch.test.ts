@@ -333,3 +333,12 @@ it('a leader is not given entries because a node has committed more under an ear
   );
   expect(leaderOf(view)?.status?.raft).toMatchObject({ lastIndex: 12, commitIndex: 12 });
 });
+
+it('a vote is not called on disk before that is known, and is when it has been counted', () => {
+  const synced = (view: ClusterView) => view.nodes[1]?.status?.raft.hardStateSynced;
+  const asks = roleEvent(2, { from: 'follower', to: 'candidate', term: 2 });
+  const asking = viewOf({ type: 'status', status: sampleStatus(2) }, { type: 'event', event: asks });
+  expect(synced(asking)).toBeNull();
+  const event = { type: 'leaderElected', term: 2, leaderId: 2, votes: [2, 3], rule: 'E4' } as const;
+  expect(synced(next(asking, { type: 'event', event: { ...asks, sequence: 9, event } }))).toBe(true);
+});

@@ -18,7 +18,7 @@ export function HardStateSection({ status }: { status: NodeStatus }) {
   const { raft } = status;
   const noVote = isForeign(status) ? UNKNOWN : 'nobody';
   return (
-    <Section title="Hard state" aside={raft.hardStateSynced ? 'on disk' : 'waits for the disk'}>
+    <Section title="Hard state" aside={hardStateWords(raft.hardStateSynced)}>
       <Facts
         facts={[
           ['Term', count(raft.currentTerm)],
@@ -152,4 +152,8 @@ function SnapshotRow({ id, sentBytes, totalBytes }: { id: number; sentBytes: num
       </td>
     </tr>
   );
+}
+
+function hardStateWords(isSynced: boolean | null): string {
+  return isSynced === null ? 'just changed' : isSynced ? 'on disk' : 'waits for the disk';
 }

@@ -49,7 +49,7 @@ export function logsOf({ nodes }: Pick<ClusterView, 'nodes'>): Logs {
   const known = nodes.flatMap((node) => logOf(node) ?? []);
   const furthest = known.reduce((best, { commitIndex }) => Math.max(best, commitIndex), 0);
   const committed = committedRuns(known);
-  const logs = known.map((own) => ({ ...own.log, ...fateOf(own, committed, furthest) }));
+  const logs = known.map((own) => ({ ...own.log, ...fateOf(own, committed) }));
   const position = known.findIndex(({ commitIndex }) => commitIndex === furthest);
   const isCommitFinal = nodes.some(({ status }) => {
     const log =
@@ -89,12 +89,9 @@ function committedRuns(known: readonly KnownLog[]): ReadonlyMap<number, TermRun>
 function fateOf(
   { log, commitIndex }: KnownLog,
   committed: ReadonlyMap<number, TermRun>,
-  furthest: number,
 ): Pick<NodeLog, 'committedUpTo' | 'replacedFrom'> {
-  // Terms that are too old to be told are of committed entries. A log that tells none may hold anything.
-  const untoldUpTo = log.runs.some(({ term }) => term !== 0) ? furthest : 0;
   const ends = log.runs.flatMap(({ first, last, term }) => {
-    const end = Math.min(last, term === 0 ? untoldUpTo : (committed.get(term)?.last ?? 0));
+    const end = Math.min(last, committed.get(term)?.last ?? 0);
     return end >= first ? end : [];
   });
   const committedUpTo = Math.max(commitIndex, log.firstIndex - 1, ...ends);

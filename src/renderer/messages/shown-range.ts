@@ -15,7 +15,7 @@ const CAUSE_MS_MAX = 500;
 /** A slow replay goes on until clients write again. So long the election stays in view, and the diagram grows with the cursor. */
 const AFTER_ELECTION_MS = 150;
 /** A longer wait for a leader is shown page by page. */
-const SILENCE_MS_MAX = 10_000;
+const SILENCE_MS_MAX = 100_000;
 const PAGE_MS = 250;
 const SPAN_MS_MIN = 0.5;
 const SPAN_MS_MAX = 120_000;

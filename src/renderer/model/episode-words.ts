@@ -13,7 +13,7 @@ import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { alarmWords } from './alarm-words.ts';
 import { nodeName } from './appearance.ts';
-import { type Sentence, sentenceOf } from './event-sentences.ts';
+import { heardWords, type Sentence, sentenceOf } from './event-sentences.ts';
 import { linkFaultWords } from './fault-words.ts';
 import { duration, listed, milliseconds } from './figures.ts';
 import { sidesWords } from './partition.ts';
@@ -57,8 +57,7 @@ export function endWords(end: LeaderEnd, cause: Episode | null): string {
       return `${end.isInVain ? 'tried to hand' : 'handed'} over to ${nodeName(end.target)}${why}`;
     }
     case 'lostQuorum': {
-      const others = end.active.slice(1).map(nodeName);
-      const heard = others.length === 0 ? 'nobody' : `only ${listed(others)}`;
+      const heard = heardWords(end.active);
       return `${cause?.kind === 'fault' ? `${troubleWords(cause)}: it ` : ''}heard ${heard} for an election timeout`;
     }
     case 'deposed':

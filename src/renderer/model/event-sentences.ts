@@ -136,9 +136,7 @@ function raftSentence(event: RaftEvent): Sentence {
       };
     }
     case 'quorumLost': {
-      // The first one is the node itself.
-      const reached = event.active.slice(1).map(nodeName);
-      const heard = reached.length === 0 ? 'nobody' : `only ${listed(reached)}`;
+      const heard = heardWords(event.active);
       return {
         text: `Lost its majority in term ${event.term}: hears ${heard}`,
         kind: 'election',
@@ -316,7 +314,16 @@ function failoverSentence(failover: FailoverGap): Sentence {
   // When no client was writing, the gap is measured from the loss of the leader, and no client had to wait.
   const what = measuredFrom === 'loss' ? 'Nothing could be written for' : 'Clients could not write for';
   const goesOn = toLeader === fromLeader && toTerm === fromTerm ? 'goes on' : 'leads';
-  const now = toLeader === null ? '' : `. Now ${nodeName(toLeader)} ${goesOn} in term ${toTerm}`;
+  const now =
+    toLeader === null
+      ? ''
+      : `. Now ${nodeName(toLeader)} ${goesOn}${toTerm === null ? '' : ` in term ${toTerm}`}`;
   const text = `${what} ${milliseconds(gapMs)} (${cause})${now}`;
   return { text, kind: 'election', tone: 'warn', rule: null };
+}
+
+/** Whom a leader without a majority still heard. `active` begins with itself, and is empty where that is not told. */
+export function heardWords(active: readonly number[]): string {
+  if (active.length === 0) return 'no majority';
+  return active.length === 1 ? 'nobody' : `only ${listed(active.slice(1).map(nodeName))}`;
 }
