@@ -236,8 +236,12 @@ export class Supervisor {
 
   async act(nodeId: NodeId, action: NodeAction): Promise<void> {
     if (action.kind === 'stepDown' && action.target !== undefined) this.#node(action.target);
-    await this.#node(nodeId).act(action);
-    this.#tell(actionWords(action, nodeId), nodeId);
+    const node = this.#node(nodeId);
+    // A snapshot is answered when it is taken, and the events would have it before it was asked for.
+    const isLong = action.kind === 'snapshot' && node.alive;
+    if (isLong) this.#tell(actionWords(action, nodeId), nodeId);
+    await node.act(action);
+    if (!isLong) this.#tell(actionWords(action, nodeId), nodeId);
   }
 
   /** A fault with the id of one in force replaces it. */
