@@ -23,7 +23,7 @@ export function addTxn(program: Command): void {
     .addHelpText(
       'after',
       `
-In words it is as in the console. As JSON, a condition is {"key":k} with "value":v, "revision":n (0: no such key) or "exists":true, and for the first two
+In words it is as in the console; a line end counts as a semicolon. As JSON, a condition is {"key":k} with "value":v, "revision":n (0: no such key) or "exists":true, and for the first two
 "op":"=", "!=", "<" or ">". An operation is {"command":c,…}, as on a line of the protocol. One that fails undoes
 all, unless "on_failure" is "continue".
 
@@ -57,11 +57,15 @@ function parseTransaction(text: string): JsonText | TransactionRequest {
     if (line.ok && line.command?.type === 'txn') return line.command.request;
     throw new UsageError(line.ok ? 'this is no transaction' : line.message);
   }
+  let members: object;
   try {
-    JSON.parse(text);
+    members = JSON.parse(text) as object;
   } catch (error) {
     throw new UsageError(`the transaction is no JSON: ${(error as Error).message}`);
   }
+  // The client would put its own in their place.
+  if ('session' in members || 'seq' in members)
+    throw new UsageError('a session is given as --session and --seq, not in the JSON');
   return new JsonText(text);
 }
 

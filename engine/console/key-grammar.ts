@@ -70,6 +70,8 @@ function parseKeyOperation(
 ): TransactionOperation[] {
   const further = argumentsOf(name);
   checkCount(help, words, 1 + further.length, further.length === 0 ? Infinity : 1 + further.length);
+  if (further.length === 0 && words.some(({ text, quoted }) => text === '#' && !quoted))
+    wrongArguments(help, 'A comment stands on a line of its own, and a key # in quotes.');
   if (further.length === 0) return words.map(({ text: key }) => ({ command: name, key }) as KeyOperation);
   const given = further.map((argument, at) => {
     const text = textOf(help, words[at + 1]);
@@ -141,6 +143,8 @@ function durationOf(help: CommandHelp, given: string): number {
 
 function pairOf(help: CommandHelp, word: Word): { key: string; value: string } {
   if (word.equals < 1) wrongArguments(help, `"${word.text}" is not key=value.`);
+  if (!word.quoted && word.text.startsWith('--'))
+    wrongArguments(help, `${help.name} has no options: a key that begins with -- needs quotes.`);
   return { key: word.text.slice(0, word.equals), value: word.text.slice(word.equals + 1) };
 }
 
@@ -197,8 +201,9 @@ function beginsClause(name: string, clauses: ReadonlyMap<string, unknown>): bool
 /** Makes each semicolon outside of quotes a word of its own. */
 function splitSemicolons(word: Word): Word[] {
   if (word.quoted) return [word];
+  const { beginsLine: _first, ...inLine } = word;
   const parts = word.text.split(/(;)/).filter((text) => text !== '');
-  return parts.map((text) => ({ ...word, text, equals: text.indexOf('=') }));
+  return parts.map((text, at) => ({ ...(at === 0 ? word : inLine), text, equals: text.indexOf('=') }));
 }
 
 /** Splits the words at those for which `isBreak` is true. Empty parts are left out. */
@@ -212,7 +217,11 @@ function splitAt(words: readonly Word[] = [], isBreak: (word: Word) => boolean):
 }
 
 function operationsOf(help: CommandHelp, words: readonly Word[] = []): TransactionOperation[] {
-  return splitAt(words, (word) => /^;+$/.test(word.text)).flatMap(([name, ...rest]) => {
+  // A line end ends an operation too: `delete` would take the next lines for its keys.
+  const ended = words.flatMap((word) =>
+    word.beginsLine ? [{ ...word, text: ';', quoted: false }, word] : word,
+  );
+  return splitAt(ended, (word) => /^;+$/.test(word.text)).flatMap(([name, ...rest]) => {
     const operation = findCommand(name?.text ?? '');
     if (operation !== null && OPERATION_COMMANDS.includes(operation)) return parseOperations(operation, rest);
     const known = OPERATION_COMMANDS.map((each) => each.name).join(', ');

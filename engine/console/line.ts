@@ -13,6 +13,8 @@ export interface Word {
   open: boolean;
   /** Position in `text` of the first `=` outside of quotes, or -1. */
   equals: number;
+  /** A line end stands before it, as in a transaction from a file. */
+  beginsLine?: true;
 }
 
 /** Plain characters are read by regular expressions, many at once, because a value may have millions of them. */
@@ -33,29 +35,46 @@ const ESCAPES: Record<string, string> = { n: '\n', r: '\r', t: '\t' };
 export function splitWords(line: string): Word[] {
   const words: Word[] = [];
   let position = runAt(line, 0, SPACE).length;
-  let command: string | null = null;
+  let place: Place = { command: null, isTransaction: false };
+  let beginsLine = false;
   while (position < line.length) {
-    const name = findCommand(command ?? '')?.name;
-    const isOption = name === 'scan' && line.startsWith('--', position);
-    const word = readWord(line, position, isOption || name === 'bulk-set');
+    if (beginsLine && place.isTransaction) place = { ...place, command: null };
+    const isOption = place.command === 'scan' && line.startsWith('--', position);
+    const word = readWord(line, position, isOption || place.command === 'bulk-set');
     // Quotes around its text do not make a text of the option.
-    words.push(isOption ? { ...word, quoted: false } : word);
-    command = commandAfter(word, command, words[0]?.text.toLowerCase() === 'txn');
-    position = word.end + runAt(line, word.end, SPACE).length;
+    if (isOption) word.quoted = false;
+    if (beginsLine) word.beginsLine = true;
+    words.push(word);
+    place = placeAfter(word, place);
+    const space = runAt(line, word.end, SPACE);
+    beginsLine = /[\n\r]/.test(space);
+    position = word.end + space.length;
   }
   return words;
+}
+
+/** Where in a line a word stands. */
+interface Place {
+  /** The name of the command to which it belongs, empty for an unknown one; null when it is one itself. */
+  command: string | null;
+  isTransaction: boolean;
 }
 
 /** No command is longer. */
 const COMMAND_CHARS_MAX = 32;
 
-/** The command to which the next word belongs; null when that word is one itself. A transaction has several. */
-function commandAfter({ text, quoted }: Word, command: string | null, isTransaction: boolean): string | null {
-  if (!isTransaction || quoted) return command ?? text.slice(0, COMMAND_CHARS_MAX);
-  if (/^(then|else)$/i.test(text)) return null;
-  const semicolon = text.lastIndexOf(';');
-  if (semicolon < 0 && command !== null) return command;
-  return text.slice(semicolon + 1).slice(0, COMMAND_CHARS_MAX) || null;
+function placeAfter({ text, quoted }: Word, place: Place): Place {
+  const { command, isTransaction } = place;
+  const named = (name: string) => findCommand(name.slice(0, COMMAND_CHARS_MAX))?.name ?? '';
+  if (!isTransaction) {
+    // Behind `at` and its node comes another command.
+    if (command !== null) return command === 'at' ? { command: null, isTransaction } : place;
+    return { command: named(text), isTransaction: named(text) === 'txn' };
+  }
+  if (!quoted && (/^(then|else)$/i.test(text) || text.endsWith(';'))) return { command: null, isTransaction };
+  const semicolon = quoted ? -1 : text.lastIndexOf(';');
+  if (semicolon < 0 && command !== null) return place;
+  return { command: named(text.slice(semicolon + 1)), isTransaction };
 }
 
 function readWord(line: string, start: number, isPair: boolean): Word {

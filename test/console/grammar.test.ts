@@ -383,3 +383,27 @@ it('quotes behind an equals sign are kept as typed, except in the pairs of bulk-
 it('a load of nothing is no load', () => {
   expect(parseConsoleLine('load 0')).toEqual({ ok: true, command: { type: 'loadStop' } });
 });
+
+it('behind at, quotes mean what they mean without it', () => {
+  for (const line of ['bulk-set a="x y=z"', 'scan --match="a*"', 'txn then bulk-set a="q"', 'set k n="b"']) {
+    const plain = parseConsoleLine(line);
+    expect(parseConsoleLine(`at n2 ${line}`)).toMatchObject({
+      command: { command: plain.ok ? plain.command : 'refused' },
+    });
+  }
+});
+
+it('a line end ends an operation of a transaction, unless it is in quotes', () => {
+  const text = 'txn if old exists\r\nthen\n delete old\n bulk-set new="5\n6";\n get keep\nelse get old\n';
+  expect(parseConsoleLine(text)).toEqual(
+    parseConsoleLine('txn if old exists then delete old; bulk-set new="5\\n6"; get keep else get old'),
+  );
+  expect(parseConsoleLine(text).ok).toBe(true);
+});
+
+it.each(['delete a # not b', 'bulk-set a=1 --ttl=30s'])(
+  '%s is refused, and does not touch such keys',
+  (line) => {
+    expect(parseConsoleLine(line).ok).toBe(false);
+  },
+);
