@@ -163,6 +163,8 @@ function transactionOperationOf(item: unknown, what: string, context: ParseConte
   if (typeof item !== 'object' || item === null || Array.isArray(item)) invalid(`${what} must be an object`);
   const body = item as Body;
   const name = body.command ?? body.type;
+  if ((body.session ?? body.seq ?? null) !== null)
+    invalid(`${what}: "session" and "seq" are those of the whole txn`);
   return (
     operationOf(name, body, context) ??
     invalid(`${what}: "command" must be an operation on keys, such as set`)

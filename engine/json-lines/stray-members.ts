@@ -14,10 +14,11 @@ const ENCODED: Readonly<Record<string, string>> = {
   expected_encoding: 'expected',
 };
 const EXPIRY = ['ttl_ms', 'expires_at', 'keep_ttl'];
+const SET_OPTIONS = [...EXPIRY, 'only_if', 'return_previous'];
 
 /** Of the writes that have a parser of their own, and of their parts. An item may be one of a scan, with its revision. */
 const MEMBERS: Readonly<Record<string, readonly string[]>> = {
-  set: ['key', 'value', ...EXPIRY, 'only_if', 'return_previous'],
+  set: ['key', 'value', ...SET_OPTIONS],
   cas: ['key', 'expected', 'value'],
   incr: ['key', 'by'],
   expire: ['key', ...EXPIRY, 'only_if'],
@@ -34,7 +35,7 @@ function membersOf(name: string): readonly string[] {
   );
 }
 
-/** Throws a Refusal. Null and false stand for no such member, except in `expected`, where null is a condition. */
+/** Throws a Refusal. Null stands for no such member, except in `expected`, where it is a condition; so does false in an option of set. */
 export function refuseStrayMembers(name: string, body: Body): void {
   const own = membersOf(name);
   const isRequest = name !== 'item' && name !== 'condition';
@@ -43,7 +44,8 @@ export function refuseStrayMembers(name: string, body: Body): void {
     // An operation of a transaction can serve as an item, if it does the same.
     if (name === 'item' && member === 'command' && body.command === 'set') continue;
     if (own.includes(ENCODED[member] ?? '')) continue;
-    if ((body[member] ?? false) === false && member !== 'expected') continue;
+    const value = body[member] ?? null;
+    if (value === null ? member !== 'expected' : value === false && SET_OPTIONS.includes(member)) continue;
     const stray = JSON.stringify(member.slice(0, NAME_CHARACTERS_MAX));
     invalid(`${name} takes no ${stray}: ${wayOut(member, own)}`);
   }
@@ -51,7 +53,7 @@ export function refuseStrayMembers(name: string, body: Body): void {
 
 function wayOut(member: string, own: readonly string[]): string {
   if (member === 'if') return 'conditions are the "compare" of a txn';
-  const isOption = [...EXPIRY, 'only_if', 'return_previous'].includes(member);
+  const isOption = SET_OPTIONS.includes(member);
   if (isOption || member === 'expected') return `${isOption ? 'set' : 'cas'} does`;
   return `it has ${own.join(', ')}`;
 }

@@ -252,6 +252,8 @@ describe('refusals', () => {
     ],
     ['{"command":"bulk_set","items":[["k","AA=="]],"encoding":"base64"}', 'INVALID_ARGUMENT'],
     ['{"command":"bulk_set","items":[{"command":"delete","key":"k","value":1}]}', 'INVALID_ARGUMENT'],
+    ['{"command":"set","key":"k","value":1,"overwrite":false}', 'INVALID_ARGUMENT'],
+    ['{"command":"txn","then":[{"command":"incr","key":"k","session":"5-1","seq":1}]}', 'INVALID_ARGUMENT'],
     ['{"command":"txn"}', 'INVALID_ARGUMENT'],
     ['{"command":"txn","then":{}}', 'INVALID_ARGUMENT'],
     ['{"command":"txn","then":[{"command":"txn","then":[]}]}', 'INVALID_ARGUMENT'],

@@ -428,6 +428,15 @@ describe('[K10] a watch', () => {
     expect(connection.lines.length).toBeLessThan(70);
   });
 
+  test('from revision 0 tells everything', () => {
+    const { watches, set, ask } = open();
+    const connection = new Connection();
+    set('k', 'v');
+    ask(connection, { command: 'watch', from_revision: 0 });
+    watches.sendChanges();
+    expect(connection.events()).toEqual([[1, 'put', 'k', 'v', 1]]);
+  });
+
   test('progress of very many watches is spread over several ticks', () => {
     const { watches, ask } = open({ watchesPerConnectionMax: 1024 });
     const connections = Array.from({ length: 12 }, () => new Connection());
