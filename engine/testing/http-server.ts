@@ -122,9 +122,14 @@ export class TestbedServer {
     }
     const act = ACTS.get(name);
     if (act === undefined) throw new Refusal(404, `there are ${[...ACTS.keys(), 'heal'].join(', ')}`);
-    const { node = 'leader', delay_ms: delay } = body;
+    const { node = 'leader', delay_ms: delay, ...others } = body;
+    // Passed over, a misspelt "node" would strike the leader.
+    const [stray] = Object.keys(others);
+    if (stray !== undefined) throw new Refusal(400, `there is no "${stray}", only "node" and "delay_ms"`);
     if (node !== 'leader' && typeof node !== 'number')
       throw new Refusal(400, '"node" must be a number or "leader"');
+    if (node !== 'leader' && !(Number.isInteger(node) && node >= 1 && node <= cluster.addresses.length))
+      throw new Refusal(400, `"node" is from 1 to ${cluster.addresses.length}`);
     const delayMs = (): number => {
       if (typeof delay === 'number' && delay >= 0) return delay;
       throw new Refusal(400, '"delay_ms" must be a number of milliseconds');
