@@ -44,7 +44,10 @@ function isLoopback(host: string): boolean {
 
 export const nodeConfigSchema = z
   .strictObject({
-    clusterId: z.string().min(1).max(64),
+    clusterId: z
+      .string()
+      .min(1)
+      .refine((id) => new TextEncoder().encode(id).length <= 64, 'has at most 64 bytes'),
     nodeId,
     /** Folder for this node's files and nothing else. Created when missing. */
     dataDir: z.string().min(1),

@@ -1,6 +1,7 @@
 // Runs lessons, each on a new cluster, and prints whether everything was as expected.
 import { randomInt } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import pc from 'picocolors';
 import { CliExitCode, UnavailableError, UsageError } from '../../engine/cli/exit-code.ts';
 import { findNodeEntry } from '../../engine/cli/node-entry.ts';
@@ -49,6 +50,8 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
   const lessons = all.filter(({ name: each, lesson }) => canBeTaken(each, lesson, flags));
   for (const file of [flags.tape, flags.report]) {
     if (file === undefined) continue;
+    if (names.some((each) => resolve(each) === resolve(file)))
+      throw new UsageError(`${file} is the lesson, and would be overwritten: choose another name`);
     // Tried before anything runs, because a wrong path would cost the verdict. Nothing is overwritten yet.
     await writeFile(file, '', { flag: 'a' }).catch((error: Error) => {
       throw new UsageError(`${file} cannot be written: ${error.message}`);
