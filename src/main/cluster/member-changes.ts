@@ -17,6 +17,7 @@ import {
   membersOf,
   NODES_MAX,
   nextNodeId,
+  outsideLeader,
 } from '../../../engine/tape/membership.ts';
 import type { ClusterView, MemberChangeView, MemberStage } from '../../../engine/tape/picture.ts';
 import { errorWords } from './error-words.ts';
@@ -276,6 +277,11 @@ export class MemberChanges {
   ): Promise<void> {
     if (this.#work !== null) {
       throw new Error(`${doing(this.#work)}. One change of the members at a time: wait until it is done.`);
+    }
+    const outside = outsideLeader(this.#options.view());
+    // Only a leader tells how far a learner is.
+    if (outside !== null && kind !== 'remove') {
+      throw new Error(`n${outside} leads, outside of this panel: change the members with quorumlab member.`);
     }
     const since = this.#options.now();
     const work: Work = { nodeId, kind, since, stage: 'starting', cancelled: null, ended: Promise.resolve() };

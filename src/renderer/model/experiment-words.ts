@@ -1,6 +1,6 @@
 // The text and the button above the topology: the next thing to do, and the result of the last experiment.
 
-import { canWrite, hasMajority } from '../../../engine/tape/membership.ts';
+import { canWrite, hasMajority, outsideLeader } from '../../../engine/tape/membership.ts';
 import type { ClusterView, FeedItem } from '../../../engine/tape/picture.ts';
 import { type FailoverStep, findingsWords, nextFailoverStep } from '../../shared/failover-experiment.ts';
 import { nodeName } from './appearance.ts';
@@ -108,6 +108,11 @@ function stepWords(
       };
     case 'wait': {
       const leader = currentLeader(view);
+      const outside = outsideLeader(view);
+      if (outside !== null) {
+        const headline = `${nodeName(outside)} leads, and was not started by this panel.`;
+        return { label: 'Kill the leader', headline, detail: 'To see all members: quorumlab attach.' };
+      }
       return {
         label: 'Kill the leader',
         headline:

@@ -3,7 +3,13 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { entriesBehind } from '../../../engine/tape/lag.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
-import { followedLeader, membershipOf, membersOf, votingSides } from '../../../engine/tape/membership.ts';
+import {
+  followedLeader,
+  membershipOf,
+  membersOf,
+  outsideLeader,
+  votingSides,
+} from '../../../engine/tape/membership.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
 import { alarmSentence } from './alarm-words.ts';
 import { isDown, isUp, nodeName } from './appearance.ts';
@@ -37,6 +43,8 @@ export function healthOf(view: ClusterView, told: readonly LastingFault[] = []):
   if (nodes.some(isUp) && nodes.filter(isUp).every(({ status }) => status === null)) {
     return { level: 'waiting', words: 'Starting…' };
   }
+  const outside = outsideLeader(view);
+  if (outside !== null) return { level: 'warn', words: `${nodeName(outside)} leads, outside of this panel` };
   if (currentLeader(view) === null && followedLeader(view) === null) {
     return { level: 'warn', words: 'Electing…' };
   }
