@@ -23,8 +23,8 @@ interface Finding {
 
 const findings: Finding[] = [];
 
-function overridesOf(bug: PlantedBug): PlanOverrides {
-  return bug.theme === undefined ? {} : { theme: bug.theme };
+function overridesOf({ theme, nodes }: PlantedBug): PlanOverrides {
+  return { ...(theme !== undefined && { theme }), ...(nodes !== undefined && { nodes }) };
 }
 
 /** All that are counted; or, to be quick, one that found it before, and then any. */

@@ -15,6 +15,8 @@ export interface PlantedBug {
   seed?: number;
   /** Of the seeds that are tried, where the right order of events is rare otherwise. */
   theme?: Theme;
+  /** Likewise: how many nodes there are at first. */
+  nodes?: number;
 }
 
 export const PLANTED_BUGS: readonly PlantedBug[] = [
@@ -595,9 +597,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'gives a learner a vote that lacks the entry that took it in',
-    seed: 533,
+    seed: 25,
     rule: 'M5',
     theme: 'members',
+    nodes: 1,
     edits: [
       {
         file: 'raft/membership.ts',
