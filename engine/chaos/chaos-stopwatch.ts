@@ -18,7 +18,7 @@ export class ChaosStopwatch {
       probe: async (deadlineMs) => {
         if (this.#client === null) throw new Error('the cluster has not started yet');
         const startedAt = now();
-        const { receipt } = await this.#client.get('probe', { deadlineMs });
+        const { receipt } = await this.#client.get(`probe at ${startedAt}`, { deadlineMs });
         return { startedAt, at: now(), nodeId: receipt.nodeId };
       },
       onFailover: (failover) => tape.add({ type: 'failover', failover }),

@@ -2,13 +2,10 @@
 // src/shared/contract.ts.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Client, createClient } from '../../../engine/client/client.ts';
+import type { Client } from '../../../engine/client/client.ts';
+import { createClient } from '../../../engine/client/client.ts';
 import type { ClusterEngine, ClusterFolder } from '../../../engine/local-cluster/cluster-folder.ts';
-import {
-  type Acknowledgement,
-  FailoverStopwatch,
-  type ProbeAnswer,
-} from '../../../engine/local-cluster/failover-stopwatch.ts';
+import { type Acknowledgement, FailoverStopwatch } from '../../../engine/local-cluster/failover-stopwatch.ts';
 import type { NodeLauncher } from '../../../engine/local-cluster/node-launcher.ts';
 import { chooseNodePorts } from '../../../engine/local-cluster/node-ports.ts';
 import { wallClockMs } from '../../../engine/local-cluster/wall-clock.ts';
@@ -23,6 +20,7 @@ import { ClusterCommands } from './cluster-commands.ts';
 import { PanelConsole } from './console.ts';
 import { ConsoleWatches } from './console-watches.ts';
 import { ExperimentRunner } from './failover-experiment.ts';
+import { FailoverProbe } from './failover-probe.ts';
 import { KeyBrowser } from './key-browser.ts';
 import { KeyTransfers } from './key-transfers.ts';
 import { LessonRunner } from './lesson-runner.ts';
@@ -135,11 +133,7 @@ async function closeAll(parts: Parts, folder: ClusterFolder): Promise<void> {
 }
 
 function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts }: OpenCluster): Parts {
-  const stopwatch = new FailoverStopwatch({
-    now: wallClockMs,
-    probe: (deadlineMs) => probe(clients.probe(), recorder, deadlineMs),
-    onFailover: (failover) => recorder.add({ type: 'failover', failover }),
-  });
+  const stopwatch = createStopwatch(folder, { client: () => clients.probe(), recorder: () => recorder });
   const onAcknowledged = (ack: Acknowledgement) => stopwatch.acknowledged(ack);
   const onRemark = (text: string, nodeId: NodeId | null) =>
     recorder.add({ type: 'userAction', at: wallClockMs(), text, nodeId });
@@ -220,6 +214,21 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
   const typed: TypedLines = new TypedLines({ panelConsole, tape, supervisor, engine: folder.engine });
   const keys = { keys: createKeys(common), transfers: new KeyTransfers(clients.client) };
   return { ...common, panelConsole, ...keys, lessons, typed, info: appInfo(options, folder) };
+}
+
+function createStopwatch(
+  { engine }: ClusterFolder,
+  { client, recorder }: { client: () => Client; recorder: () => Recorder },
+): FailoverStopwatch {
+  const probe = new FailoverProbe({
+    ...{ isEtcd: engine === 'etcd', client, view: () => recorder().view(), now: wallClockMs },
+    onRead: (nodeId) => recorder().probed(nodeId),
+  });
+  return new FailoverStopwatch({
+    now: wallClockMs,
+    probe: (deadlineMs) => probe.ask(deadlineMs),
+    onFailover: (failover) => recorder().add({ type: 'failover', failover }),
+  });
 }
 
 function tellMajority(stopwatch: FailoverStopwatch, recorder: Recorder): void {
@@ -368,14 +377,6 @@ function appInfo({ version, host, runtime }: PanelHostOptions, folder: ClusterFo
     can: folder.engine === 'etcd' ? ETCD_ABILITIES : ABILITIES,
     attached: null,
   };
-}
-
-/** Reads any key, to find out whether the cluster answers. */
-async function probe(client: Client, recorder: Recorder, deadlineMs: number): Promise<ProbeAnswer> {
-  const startedAt = wallClockMs();
-  const { receipt } = await client.get('', { deadlineMs });
-  if (receipt.nodeId !== null) recorder.probed(receipt.nodeId);
-  return { startedAt, at: wallClockMs(), nodeId: receipt.nodeId };
 }
 
 function createHandlers(parts: Parts): Handlers {
