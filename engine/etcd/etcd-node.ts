@@ -184,6 +184,7 @@ export class EtcdNode implements ServedNode {
       .reduce((most, each) => (each.matchIndex > most.matchIndex ? each : most), { id: 0, matchIndex: -1 });
     const target = action.target ?? best.id;
     if (target === 0) throw new ActionRefused('no other member is up that could lead');
+    if (target === this.config.nodeId) throw new ActionRefused(`n${target} leads already`);
     const targetID = BigInt(`0x${this.#nodeIds.memberIdOf(target)}`).toString();
     await this.#gateway.call('/v3/maintenance/transfer-leadership', { targetID }).catch((error: Error) => {
       throw new ActionRefused(error.message);

@@ -91,7 +91,7 @@ export class EtcdLog {
       (groups, at) => this.#asks(groups, at),
     ],
     [
-      /\[logterm: (?<ownTerm>\d+), index: (?<ownIndex>\d+), vote: \w+\] (?<verb>cast|rejected|ignored) Msg(?<pre>Pre)?Vote (?:for|from) (?<peer>\w+) \[logterm: (?<lastTerm>\d+), index: (?<lastIndex>\d+)\] at term (?<term>\d+)(?<why>.*)$/,
+      /\[logterm: (?<ownTerm>\d+), index: (?<ownIndex>\d+), vote: (?<vote>\w+)\] (?<verb>cast|rejected|ignored) Msg(?<pre>Pre)?Vote (?:for|from) (?<peer>\w+) \[logterm: (?<lastTerm>\d+), index: (?<lastIndex>\d+)\] at term (?<term>\d+)(?<why>.*)$/,
       (groups, at) => this.#votesOn(groups, at),
     ],
     [
@@ -125,6 +125,8 @@ export class EtcdLog {
     const from = this.role;
     this.role = to;
     this.term = Math.max(this.term, term);
+    // Pre-votes are asked for again and again for one term.
+    this.#election = '';
     if (from === to) return [];
     if (to === 'leader') this.leaderId = this.#own;
     else if (this.leaderId === this.#own) this.leaderId = 0;
@@ -168,14 +170,20 @@ export class EtcdLog {
   #votesOn(groups: Groups, at: number): Told {
     const { verb, pre, peer: asker = '', why = '' } = groups;
     const [preVote, granted] = [pre !== undefined, verb === 'cast'];
-    const term = termOf(groups.term, preVote);
     const peer = this.#nodeIdOf(asker);
     const candidateLogEnd = { index: Number(groups.lastIndex), term: Number(groups.lastTerm) };
     const logEnd = { index: Number(groups.ownIndex), term: Number(groups.ownTerm) };
-    const reason = why.includes('lease is not expired') ? HEARD_LATELY : why.replace(/^: /, '');
+    const isBehind = (candidateLogEnd.term - logEnd.term || candidateLogEnd.index - logEnd.index) < 0;
+    // Of a pre-vote the line has the voter's term. One for a later term is refused only for its log.
+    const term = termOf(groups.term, preVote && (verb !== 'rejected' || isBehind));
+    const told = why.includes('lease is not expired') ? HEARD_LATELY : why.replace(/^: /, '');
+    const { reason, rule } =
+      verb === 'rejected'
+        ? refusalOf({ isBehind, preVote, votedFor: this.#nodeIdOf(groups.vote ?? '') })
+        : { reason: told, rule: '' };
     const type = preVote ? 'PreVote' : 'RequestVote';
     const heard = this.#message({ at, direction: 'received', peer, type, term }, lastOf(candidateLogEnd));
-    const about = { term, candidate: peer, preVote, granted, logEnd, candidateLogEnd, reason, rule: '' };
+    const about = { term, candidate: peer, preVote, granted, logEnd, candidateLogEnd, reason, rule };
     const vote = { type: 'voteCast', ...about } as const;
     // Who hears a leader does not answer.
     if (verb === 'ignored') return [vote, heard];
@@ -203,6 +211,22 @@ export class EtcdLog {
   #message(message: Omit<RecordedMessage, 'body' | 'lost'>, body: RecordedMessage['body']): MessagesEvent {
     return { type: 'messages', messages: [{ ...message, body, lost: false }], dropped: 0 };
   }
+}
+
+/** etcd does not say why it refuses, but it tells all that it goes by. */
+function refusalOf({
+  isBehind,
+  preVote,
+  votedFor,
+}: {
+  isBehind: boolean;
+  preVote: boolean;
+  votedFor: NodeId;
+}) {
+  if (isBehind) return { reason: 'its log is behind the one here', rule: 'E5' };
+  if (preVote) return { reason: 'that term has begun here already', rule: 'E6' };
+  if (votedFor === 0) return { reason: 'this term has a leader, or is over', rule: '' };
+  return { reason: `already voted for n${votedFor} in this term`, rule: 'E3' };
 }
 
 /** Who asks for a pre-vote asks about the next term, and etcd's log names the present one. */

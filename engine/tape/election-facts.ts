@@ -143,7 +143,14 @@ function campaignAnswered<Asked extends Campaign>(
     ({ candidate, term, preVote }) =>
       candidate === vote.candidate && term === vote.term && preVote === vote.preVote,
   );
-  return alike.findLast(({ at }) => at <= sentAt) ?? alike[0];
+  // etcd tells the voter's term only. When that is ahead of the candidate's, the term that was asked for is an earlier one.
+  const isJustAsked = ({ candidate, term, preVote, at }: Asked) =>
+    vote.preVote &&
+    preVote &&
+    candidate === vote.candidate &&
+    term < vote.term &&
+    Math.abs(sentAt - at) < LATE_MS;
+  return alike.findLast(({ at }) => at <= sentAt) ?? alike[0] ?? campaigns.findLast(isJustAsked);
 }
 
 function lastGrantedBy(voter: NodeId, items: readonly FeedItem[], until: number): NodeId | null {

@@ -86,3 +86,24 @@ test('a leader without a majority and a chosen successor are told as those of ou
     { type: 'electionStarted', rule: '' },
   ]);
 });
+
+test('each round of pre-votes is an event, and a refusal has its reason and the term that was asked for', () => {
+  const round = [
+    '4999 became pre-candidate at term 7',
+    '4999 [logterm: 2, index: 11] sent MsgPreVote request to bb7d at term 7',
+    '4999 [logterm: 2, index: 11] sent MsgPreVote request to e285 at term 7',
+  ];
+  expect(read(3, [...round, ...round]).events.filter(({ type }) => type === 'electionStarted')).toHaveLength(
+    2,
+  );
+  const { events } = read(1, [
+    'bb7d [logterm: 2, index: 11, vote: bb7d] rejected MsgPreVote from 4999 [logterm: 2, index: 11] at term 8',
+    'bb7d [logterm: 2, index: 11, vote: bb7d] rejected MsgVote from 4999 [logterm: 2, index: 11] at term 8',
+    'bb7d [logterm: 2, index: 12, vote: 0] rejected MsgPreVote from 4999 [logterm: 2, index: 11] at term 7',
+  ]);
+  expect(events.filter(({ type }) => type === 'voteCast')).toMatchObject([
+    { term: 8, rule: 'E6' },
+    { term: 8, rule: 'E3', reason: 'already voted for n1 in this term' },
+    { term: 8, rule: 'E5' },
+  ]);
+});

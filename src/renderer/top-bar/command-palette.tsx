@@ -51,14 +51,6 @@ function PaletteList({ close }: { close: () => void }) {
   // Nobody can change the past.
   const can = isLive ? abilities : [];
   const cluster = view === null || !can.includes('processes') ? [] : clusterItems(panel, view, can);
-  // Its button works meanwhile too.
-  const heal = {
-    group: 'Cluster',
-    label: 'Heal all',
-    hint: 'the live cluster',
-    run: () => void panel.actions.healAll(),
-  };
-  if (!isLive && abilities.includes('processes')) cluster.push(heal);
   const items = view === null ? [] : [...cluster, ...nodeItems(panel, view, can), ...windowItems(panel)];
   const groups = [...new Set(items.map(({ group }) => group))];
   return (

@@ -88,7 +88,7 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
         >
           {time}
         </button>
-        {isToCome ? <span className="text-small italic">still to come</span> : null}
+        {isToCome && !step.isOlder ? <span className="text-small italic">still to come</span> : null}
       </span>
       {open === null ? null : <RuleCard rule={open} />}
     </li>
