@@ -38,6 +38,8 @@ export function parseOperations(help: CommandHelp, words: readonly Word[]): Tran
       return [parseSet(help, words)];
     case 'bulk-set':
       checkCount(help, words, 1, Infinity);
+      if (words.slice(0, -1).some(({ text, quoted }) => !quoted && text.endsWith(';')))
+        wrongArguments(help, 'Pairs stand apart by spaces: a value that ends with ; needs quotes.');
       return [{ command: 'bulk_set', items: words.map((word) => pairOf(help, word)) }];
     case 'incr': {
       checkCount(help, words, 1, 2);
@@ -70,8 +72,7 @@ function parseKeyOperation(
 ): TransactionOperation[] {
   const further = argumentsOf(name);
   checkCount(help, words, 1 + further.length, further.length === 0 ? Infinity : 1 + further.length);
-  if (further.length === 0 && words.some(({ text, quoted }) => text === '#' && !quoted))
-    wrongArguments(help, 'A comment stands on a line of its own, and a key # in quotes.');
+  if (further.length === 0) refuseWhatIsNoKey(help, words);
   if (further.length === 0) return words.map(({ text: key }) => ({ command: name, key }) as KeyOperation);
   const given = further.map((argument, at) => {
     const text = textOf(help, words[at + 1]);
@@ -84,6 +85,17 @@ function parseKeyOperation(
     return [argument.name, number];
   });
   return [{ command: name, key: textOf(help, words[0]), ...Object.fromEntries(given) }];
+}
+
+/** Behind a first key: what begins a comment, an option or another command. `delete` would take all of it for keys. */
+function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
+  const isOperation = (text: string) => OPERATION_COMMANDS.some((each) => each === findCommand(text));
+  for (const [at, { text, quoted }] of words.entries()) {
+    const goesOn = at < words.length - 1 && /[;,]$/.test(text);
+    const beginsOther = at > 0 && (/^(#|\/\/|--|;|and$|&&$)/i.test(text) || isOperation(text));
+    if (!quoted && (goesOn || beginsOther))
+      wrongArguments(help, `${help.name} takes only keys: if "${text}" is one, put it in quotes.`);
+  }
 }
 
 /** Operations, of words that a shell has cut. A string says what is wrong with them. */
@@ -187,6 +199,7 @@ export function parseTransaction(help: CommandHelp, words: readonly Word[]): Con
   const success = operationsOf(help, clauses.get('then'));
   const failure = operationsOf(help, clauses.get('else'));
   if (success.length + failure.length === 0) wrongArguments(help, 'There is nothing to do.');
+  if (clauses.has('if') && compare.length === 0) wrongArguments(help, 'There is no condition behind if.');
   if (clauses.has('else') && compare.length === 0) wrongArguments(help, 'Without if, else is never done.');
   return { type: 'txn', request: { compare, success, failure } };
 }

@@ -401,9 +401,15 @@ it('a line end ends an operation of a transaction, unless it is in quotes', () =
   expect(parseConsoleLine(text).ok).toBe(true);
 });
 
-it.each(['delete a # not b', 'bulk-set a=1 --ttl=30s'])(
-  '%s is refused, and does not touch such keys',
-  (line) => {
-    expect(parseConsoleLine(line).ok).toBe(false);
-  },
-);
+it.each([
+  'delete a # not b',
+  'delete a #the b',
+  'delete a; set b 1',
+  'delete a --ttl 1s',
+  'txn then delete a and set b 2',
+  'txn if then delete a',
+  'bulk-set a=1 --ttl=30s',
+  'bulk-set a=1; b=2',
+])('%s is refused, and does not touch such keys', (line) => {
+  expect(parseConsoleLine(line).ok).toBe(false);
+});
