@@ -26,6 +26,7 @@ import { createMembers, type Members } from './members.ts';
 import {
   asOptions,
   type ClientOptions,
+  namesSession,
   type ReadOptions,
   SCAN_MEMBERS,
   type ScanOptions,
@@ -404,6 +405,10 @@ class ClusterClient implements Client {
     const stray = strayMember(options, ['deadlineMs', 'session', 'consistency']);
     if (stray !== undefined) {
       const message = `${request.command} has no option ${stray}: set has ttlMs, expiresAt, keepTtl and onlyIf, and txn has conditions`;
+      return Promise.reject(refusedLocally('INVALID_ARGUMENT', message));
+    }
+    if (namesSession(request)) {
+      const message = 'a session is an option of the call, and not a member of its request';
       return Promise.reject(refusedLocally('INVALID_ARGUMENT', message));
     }
     const session = options.session ?? null;

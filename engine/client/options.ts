@@ -92,3 +92,15 @@ export function asOptions<Options>(given: Options, example: string, known?: read
   if (stray === undefined) return given;
   throw refusedLocally('INVALID_ARGUMENT', `there is no option ${stray}, only ${known?.join(', ')}`);
 }
+
+/** The client would send its own session in place of that, and a repetition would apply twice. */
+export function namesSession(request: object): boolean {
+  if ('session' in request || 'seq' in request) return true;
+  const text = 'json' in request ? String(request.json) : '';
+  if (!/"(session|seq)"/.test(text)) return false;
+  try {
+    return namesSession({ ...(JSON.parse(text) as object), json: '' });
+  } catch {
+    return false;
+  }
+}

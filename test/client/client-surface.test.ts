@@ -1,5 +1,6 @@
 // The client library against real nodes in this process: ends, transactions, watches, the password.
 import { afterEach, describe, expect, test } from 'vitest';
+import { JsonText } from '../../engine/bytes/json-text.ts';
 import { type Client, createClient } from '../../engine/client/client.ts';
 import { ClientError } from '../../engine/client/client-error.ts';
 import type { Watch, WatchEvent } from '../../engine/client/watch.ts';
@@ -150,6 +151,8 @@ describe('transactions', () => {
     await expect(client.scan({ pattern: 'user:*' } as never).next()).rejects.toThrow('no option pattern');
     expect(() => client.watch({ from: 1 } as never)).toThrow('no option from');
     await expect(client.get('k', { deadlineMs: '50' as never })).rejects.toThrow('not a string');
+    const repeated = new JsonText('{"then":[{"command":"incr","key":"k"}],"session":"5-1","seq":1}');
+    await expect(client.txn(repeated)).rejects.toThrow('an option of the call');
     await expect(client.delete('k', expected)).rejects.toThrow('delete has no option revision');
     expect((await client.get('k')).value).toBe(1);
   });
