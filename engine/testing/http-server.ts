@@ -87,8 +87,10 @@ export class TestbedServer {
     const { method = '', url = '', headers } = message;
     if (!/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(headers.host ?? ''))
       throw new Refusal(403, 'loopback only');
-    const [, root, id = '', act = ''] = url.split('/');
+    const [, root, id = '', act = '', more = ''] = url.split('/');
     if (root !== 'clusters') throw new Refusal(404, 'there is /clusters alone');
+    if (more !== '' || (act !== '' && method !== 'POST'))
+      throw new Refusal(404, 'a fault is POST /clusters/ID/FAULT, with the node in the body');
     if (method === 'POST') {
       const body = await bodyOf(message);
       if (id === '') return this.#start(body);
