@@ -8,7 +8,8 @@ import {
   older,
   remembered,
 } from '../../src/renderer/model/console-history.ts';
-import { pastedLines, recentKeys } from '../../src/renderer/model/recent-keys.ts';
+import { pastedCommands } from '../../src/renderer/model/pasted-commands.ts';
+import { recentKeys } from '../../src/renderer/model/recent-keys.ts';
 
 test('lines are remembered once in a row, without blanks, and bounded', () => {
   let history = historyOf([]);
@@ -50,5 +51,17 @@ test('keys of key commands are offered again, newest first', () => {
 });
 
 test('a paste runs its commands and leaves out comments and blank lines', () => {
-  expect(pastedLines('set a 1\r\n\n  # not this\n  get a  \n')).toEqual(['set a 1', 'get a']);
+  expect(pastedCommands('set a 1\r\n\n  # not this\n  get a  \n')).toEqual(['set a 1', 'get a']);
+});
+
+test('a pasted transaction of several lines is one command', () => {
+  const lines = ['txn if lock missing then', 'set lock me', 'delete job', 'else', 'get lock'];
+  expect(pastedCommands(`${lines.join('\n')}\n\nget a`)).toEqual([lines.join('\n'), 'get a']);
+  expect(pastedCommands('txn if a exists then get a;\ndelete job')).toHaveLength(1);
+  expect(pastedCommands('txn if a exists then get a\n  delete job')).toHaveLength(1);
+  expect(pastedCommands('txn if a exists then get a\nget b')).toHaveLength(2);
+});
+
+test('of a paste with a line that is no command, nothing is run', () => {
+  expect(pastedCommands('buy milk\ndelete job\n')).toMatch(/^buy milk: /);
 });

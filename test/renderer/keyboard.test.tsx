@@ -97,6 +97,14 @@ test('the prompt has the focus again when a reset is not wanted', async () => {
   await waitFor(() => expect(document.activeElement).toBe(prompt()));
 });
 
+test('lines that are pasted into a begun command are not run', async () => {
+  const { bridge } = await openPanel(<Keyboard />);
+  typeKeys('set todo "');
+  paste('get milk\ndelete job\n');
+  await act(settled);
+  expect(touched(bridge)).toEqual([]);
+});
+
 test('no key alone does anything to the cluster', async () => {
   const { bridge } = await openPanel(<Keyboard />);
   for (const key of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-+*.') {

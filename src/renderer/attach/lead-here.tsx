@@ -55,9 +55,8 @@ function LeadDialog({ nodeId, onClose }: { nodeId: number; onClose: () => void }
         details: [],
         confirm: `Let ${name} lead`,
         cancel: 'Leave it as it is',
-        onConfirm: () => void actions.lead(nodeId, isMeasured ? key : null),
+        onConfirm: () => void actions.lead(nodeId, isMeasured ? key || PROBE_KEY : null),
       }}
-      refusal={isMeasured && key === '' ? 'The key needs a name.' : null}
       onClose={onClose}
     >
       <CommandLine text={command} />
@@ -72,6 +71,7 @@ function LeadDialog({ nodeId, onClose }: { nodeId: number; onClose: () => void }
             className="field font-mono"
             aria-label="The key that is written"
             spellCheck={false}
+            placeholder={PROBE_KEY}
             value={key}
             onChange={(event) => setKey(event.target.value)}
           />

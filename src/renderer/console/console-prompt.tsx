@@ -2,7 +2,7 @@
 import { useId } from 'react';
 import { hintConsoleLine } from '../../../engine/console/completion.ts';
 import { count } from '../model/figures.ts';
-import { pastedLines } from '../model/recent-keys.ts';
+import { pastedCommands } from '../model/pasted-commands.ts';
 import { useActions, useCluster } from '../store/panel-context.tsx';
 import { CONSOLE_INPUT_ID } from './focus-console.ts';
 import { type Prompt, usePrompt } from './use-prompt.ts';
@@ -66,8 +66,10 @@ export function ConsolePrompt({ onRun }: { onRun: () => void }) {
             const isLines = pasted.trimEnd().includes('\n') || (pasted.includes('\n') && prompt.text === '');
             if (!isLines && pasted.length <= PROMPT_CHARS_MAX) return;
             event.preventDefault();
-            if (isLines) prompt.runAll(pastedLines(pasted));
-            else notify('This is too long for the prompt', tooLongWords(pasted.length));
+            if (!isLines) return notify('This is too long for the prompt', tooLongWords(pasted.length));
+            const commands = prompt.text.trim() === '' ? pastedCommands(pasted) : BEGUN;
+            if (typeof commands === 'string') notify('Nothing of the paste was run', commands);
+            else prompt.runAll(commands);
           }}
         />
         <span id={hintId} className="max-w-[55%] truncate font-sans text-small text-faint">
@@ -81,6 +83,9 @@ export function ConsolePrompt({ onRun }: { onRun: () => void }) {
     </div>
   );
 }
+
+const BEGUN =
+  'Several lines do not go into a command that is begun. Empty the prompt to run them; a value of several lines is written in Keys.';
 
 function tooLongWords(length: number): string {
   return (

@@ -116,6 +116,8 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
       <textarea
         className="key-text"
         aria-label="Value"
+        // biome-ignore lint/a11y/noAutofocus: what is typed or pasted next would go to the console.
+        autoFocus={name !== null}
         spellCheck={false}
         readOnly={isSaving}
         value={text}

@@ -8,6 +8,9 @@ import { compact } from '../../../engine/bytes/json-source.ts';
 import type { StoredBytes } from '../../shared/key-view.ts';
 import { duration } from './figures.ts';
 
+/** Deeper levels are not indented further: the text would grow with the square of the depth. */
+const INDENTS_MAX = 20;
+
 export type ValueForm = 'text' | 'json' | 'hex';
 
 const HEX_BYTES_A_LINE = 16;
@@ -87,7 +90,7 @@ function hexLines(bytes: ByteString): string {
 /** JSON with a line for each member. JSON.parse and JSON.stringify would change long numbers. */
 function indented(json: string): string {
   let depth = 0;
-  const line = () => `\n${'  '.repeat(depth)}`;
+  const line = () => `\n${'  '.repeat(Math.min(depth, INDENTS_MAX))}`;
   return json.replace(/"(?:[^"\\]|\\.)*"|\s+|\[\s*\]|\{\s*\}|[[\]{},:]/g, (token) => {
     if (token.startsWith('"')) return token;
     if (token.trim() === '') return '';

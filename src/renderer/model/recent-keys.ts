@@ -16,11 +16,3 @@ export function recentKeys(lines: readonly string[]): string[] {
   }
   return [...keys];
 }
-
-/** The lines of a paste that are commands: comments and blank lines are not. */
-export function pastedLines(text: string): string[] {
-  return text
-    .split(/\r?\n/)
-    .map((line) => line.trim())
-    .filter((line) => line !== '' && !line.startsWith('#'));
-}
