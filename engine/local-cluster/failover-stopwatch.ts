@@ -41,8 +41,8 @@ export type ProbeAnswer = Omit<Acknowledgement, 'term'>;
 export interface FailoverStopwatchOptions {
   /** Milliseconds since the epoch, with a fraction. */
   now: () => number;
-  /** One linearizable read; rejects when it was not answered in time. */
-  probe: (deadlineMs: number) => Promise<ProbeAnswer>;
+  /** One linearizable read; rejects when it was not answered in time. `lostTerm`: that of the leader who is missed. */
+  probe: (deadlineMs: number, lostTerm: number) => Promise<ProbeAnswer>;
   /** Whether clients are known to write without a pause. Otherwise their last acknowledgement tells. */
   isLoaded?: () => boolean;
   /** Called when a gap opens and again when it closes, with the same id. */
@@ -382,7 +382,7 @@ export class FailoverStopwatch {
     const deadlineMs = Math.min(PROBE_DEADLINE_MS_MAX, Math.max(PROBE_DEADLINE_MS_MIN, elapsedMs));
     const intervalMs = Math.max(PROBE_INTERVAL_MS_MIN, deadlineMs / PROBES_IN_FLIGHT_MAX);
     const probesMax = outage.certain ? PROBES_IN_FLIGHT_MAX : PROBES_SUSPECTED_MAX;
-    if (this.#probesInFlight < probesMax) this.#probe(deadlineMs);
+    if (this.#probesInFlight < probesMax) this.#probe(deadlineMs, outage.from.term);
     this.#timer = setTimeout(() => {
       if (this.#outage === outage) this.#scheduleProbe(outage);
     }, intervalMs);
@@ -401,10 +401,10 @@ export class FailoverStopwatch {
     this.#take({ ...answer, term }, { isWrite: false });
   }
 
-  #probe(deadlineMs: number): void {
+  #probe(deadlineMs: number, lostTerm: number): void {
     this.#probesInFlight += 1;
     this.#options
-      .probe(deadlineMs)
+      .probe(deadlineMs, lostTerm)
       .then(
         (answer) => this.#answered(answer),
         // During an outage no answer is expected.

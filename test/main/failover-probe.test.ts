@@ -17,11 +17,13 @@ test('by the first commit of a new leader, which is not asked before that, and b
     ...{ client: () => ({ get }), view: () => ({ nodes: [node] }) },
     ...{ isEtcd: true, now: () => now, onRead: () => {} },
   });
-  await expect(probe.ask(1)).rejects.toThrow();
-  const answer = probe.ask(60_000);
+  await expect(probe.ask(1, 4)).rejects.toThrow();
+  const answer = probe.ask(60_000, 4);
   node = leading(8, 1100);
   expect(await answer).toEqual({ startedAt: 1000, at: 1100, nodeId: 2 });
   expect(get).not.toHaveBeenCalled();
+  // A leader that was only paused is no new one.
+  expect(await probe.ask(1, 5)).toMatchObject({ nodeId: 3 });
   now = 9000;
-  expect(await probe.ask(1)).toMatchObject({ nodeId: 3 });
+  expect(await probe.ask(1, 4)).toMatchObject({ nodeId: 3 });
 });

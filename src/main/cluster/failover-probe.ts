@@ -29,14 +29,14 @@ export class FailoverProbe {
     this.#options = options;
   }
 
-  /** Rejects when nothing shows within the time that the cluster works. */
-  ask(deadlineMs: number): Promise<ProbeAnswer> {
+  /** Rejects when nothing shows within the time that the cluster works. `lostTerm`: that of the leader who is missed. */
+  ask(deadlineMs: number, lostTerm: number): Promise<ProbeAnswer> {
     const { isEtcd, view, now } = this.#options;
     if (!isEtcd) return this.#read(deadlineMs);
     // etcd 3.4 drops a read that reaches a new leader before its first commit, and holds back all others for seven seconds.
     const term = leaderOf(view())?.status?.raft.currentTerm;
     if (term !== undefined && term !== this.#seen.term) this.#seen = { term, at: now() };
-    const mayRead = term !== undefined && now() - this.#seen.at >= SETTLED_MS;
+    const mayRead = term === lostTerm || (term !== undefined && now() - this.#seen.at >= SETTLED_MS);
     return Promise.any([this.#nextCommit(deadlineMs), ...(mayRead ? [this.#read(deadlineMs)] : [])]);
   }
 

@@ -226,7 +226,7 @@ function createStopwatch(
   });
   return new FailoverStopwatch({
     now: wallClockMs,
-    probe: (deadlineMs) => probe.ask(deadlineMs),
+    probe: (deadlineMs, lostTerm) => probe.ask(deadlineMs, lostTerm),
     onFailover: (failover) => recorder().add({ type: 'failover', failover }),
   });
 }
