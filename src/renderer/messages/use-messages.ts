@@ -19,13 +19,15 @@ export interface Told {
   operations: readonly ClientOperation[];
 }
 
-export function useMessages(edges: Edges): Told {
+/** Who needs no `operations` has less of the tape read. */
+export function useMessages(edges: Edges, { operations = true } = {}): Told {
   const marks = useTape(({ outline }) => outline?.marks);
   const troubles = useMemo(() => linkTroublesIn(marks ?? []), [marks]);
   // The other end of a slow message lies outside.
   const delayMs = delayMsMax(troubles, edges.from, edges.to);
   const from = (Math.floor((edges.from - delayMs) / STEP_MS) - 1) * STEP_MS;
-  const to = (Math.ceil((edges.to + Math.max(delayMs, OPERATION_MS_MAX)) / STEP_MS) + 1) * STEP_MS;
+  const to =
+    (Math.ceil((edges.to + Math.max(delayMs, operations ? OPERATION_MS_MAX : 0)) / STEP_MS) + 1) * STEP_MS;
   const read = useReadItems(from, to);
   const recent = useRecentItems(from, to);
   return useMemo(() => {

@@ -26,7 +26,7 @@ export function PastMessages({ layout }: { layout: TopologyLayout }) {
 
 function Messages({ at, speed, layout }: { at: number; speed: number; layout: TopologyLayout }) {
   const legibleMs = LEGIBLE_MS * speed;
-  const { messages: all } = useMessages({ from: at - legibleMs, to: at });
+  const { messages: all } = useMessages({ from: at - legibleMs, to: at }, { operations: false });
   // Among many small cards they would cover what matters, and entries are seen to flow anyway.
   const isTight = layout.nodes.length > 3 && ['small', 'tiny'].includes(layout.card.density);
   const messages = isTight ? all.filter(({ type }) => !type.startsWith('AppendEntries')) : all;
