@@ -56,7 +56,11 @@ test('a paste runs its commands and leaves out comments and blank lines', () => 
 
 test('a pasted transaction of several lines is one command', () => {
   const lines = ['txn if lock missing then', 'set lock me', 'delete job', 'else', 'get lock'];
-  expect(pastedCommands(`${lines.join('\n')}\n\nget a`)).toEqual([lines.join('\n'), 'get a']);
+  expect(pastedCommands(`${lines.join('\n')}\n\nget a`)).toEqual([
+    'txn if lock missing then set lock me; delete job else get lock',
+    'get a',
+  ]);
+  expect(pastedCommands('txn then set a "1\n  2"')).toMatch(/line end in quotes/);
   expect(pastedCommands('txn if a exists then get a;\ndelete job')).toHaveLength(1);
   expect(pastedCommands('txn if a exists then get a\n  delete job')).toHaveLength(1);
   expect(pastedCommands('txn if a exists then get a\nget b')).toHaveLength(2);

@@ -1,5 +1,6 @@
 // Makes commands of pasted text. Text that is no list of commands runs none: one of its lines might be one by chance.
 import { parseConsoleLine } from '../../../engine/console/grammar.ts';
+import { splitWords } from '../../../engine/console/line.ts';
 
 const TRANSACTION = /^(?:at\s+\S+\s+)?txn\b/i;
 const SHOWN_CHARS_MAX = 60;
@@ -19,7 +20,8 @@ export function pastedCommands(text: string): string[] | string {
       open = TRANSACTION.test(line) ? command : null;
     }
   }
-  const joined = commands.map((lines) => lines.join('\n'));
+  const joined = commands.map(inOneLine);
+  if (joined.some((command) => command.includes('\n'))) return 'A line end in quotes is written as \\n.';
   // The console says what is wrong with a single one.
   for (const command of joined.length > 1 ? joined : []) {
     const parsed = parseConsoleLine(command);
@@ -32,4 +34,24 @@ export function pastedCommands(text: string): string[] | string {
 function goesOn([first = '', ...more]: readonly string[], row: string): boolean {
   if (more.length > 0 || /^(\s|(then|else|and)\b)/i.test(row)) return true;
   return /(;|\b(then|else))$/i.test(first) || !parseConsoleLine(first).ok;
+}
+
+/** As it would be typed, so that the prompt can recall it. Line ends in quotes stay. */
+function inOneLine(lines: readonly string[]): string {
+  const text = lines.join('\n');
+  if (lines.length === 1) return text;
+  let line = '';
+  let end = 0;
+  let hasOperations = false;
+  let endsPart = true;
+  for (const word of splitWords(text)) {
+    const raw = text.slice(word.start, word.end);
+    const isClause = /^(then|else)$/i.test(raw);
+    const apart = hasOperations && !endsPart && !isClause ? '; ' : ' ';
+    line += (word.beginsLine ? apart : text.slice(end, word.start)) + raw;
+    end = word.end;
+    hasOperations ||= isClause;
+    endsPart = isClause || raw.endsWith(';');
+  }
+  return line;
 }
