@@ -232,6 +232,11 @@ export function outsideLeader(view: Pick<ClusterView, 'nodes'>): NodeId | null {
   return followed.find((id) => id !== 0 && isOutside(view, id)) ?? null;
 }
 
+/** Voters that were started elsewhere, and are not heard. */
+export function silentOutsiders(view: Pick<ClusterView, 'nodes'>): NodeId[] {
+  return membersOf(view).voters.filter((id) => isOutside(view, id) && !isVoterUp(view, id));
+}
+
 function isOutside({ nodes }: Pick<ClusterView, 'nodes'>, nodeId: NodeId): boolean {
   return nodes.every(({ process }) => process.nodeId !== nodeId);
 }

@@ -164,4 +164,7 @@ test('a voter that the panel has not started counts while it is heard, and may l
   const led = viewAfter(follows(1, 4), follows(2, 4), follows(3, 4));
   expect(healthOf(led).words).toBe('n4 leads, outside of this panel');
   expect(spareVoters(led)).toBe(1);
+  const progress = [progressOf(2), progressOf(3), progressOf(4, { recentActive: false })];
+  const without = viewAfter(statusItem(1, { raft: { configuration, role: 'leader', progress } }));
+  expect(healthOf(without).words).toBe('Degraded: n4, outside of this panel, is not heard');
 });

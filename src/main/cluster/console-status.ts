@@ -9,6 +9,7 @@ import {
   majorityWords,
   membershipOf,
   membersOf,
+  outsideLeader,
   votingSides,
 } from '../../../engine/tape/membership.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
@@ -17,9 +18,11 @@ export function statusLines(view: ClusterView): ConsoleLine[] {
   const leader = leaderOf(view) ?? followedLeader(view);
   const term = leader?.status?.raft.role === 'leader' ? ` in term ${leader.status.raft.currentTerm}` : '';
   const up = view.nodes.filter((node) => node.process.state === 'running').length;
+  const outside = outsideLeader(view);
+  const who = outside === null ? 'Nobody leads' : `n${outside} leads, outside of this panel`;
   const head =
     leader === null
-      ? `Nobody leads; ${up} of ${view.nodes.length} nodes run`
+      ? `${who}; ${up} of ${view.nodes.length} nodes run`
       : `${nameOf(leader.process)} leads${term}; ${up} of ${view.nodes.length} nodes run`;
   return [{ tone: 'note', text: head }, ...view.nodes.map(statusLine)];
 }

@@ -8,6 +8,7 @@ import {
   membershipOf,
   membersOf,
   outsideLeader,
+  silentOutsiders,
   votingSides,
 } from '../../../engine/tape/membership.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
@@ -49,7 +50,14 @@ export function healthOf(view: ClusterView, told: readonly LastingFault[] = []):
     return { level: 'warn', words: 'Electing…' };
   }
   const faults = told.map(({ nodeId, text }) => (nodeId === null ? text : `${nodeName(nodeId)}: ${text}`));
-  const troubles = [...faults, ...troublesOf(settled(view)), ...catchingUp(view), ...formerLeaders(view)];
+  const silent = silentOutsiders(view).map((id) => `${nodeName(id)}, outside of this panel, is not heard`);
+  const troubles = [
+    ...faults,
+    ...silent,
+    ...troublesOf(settled(view)),
+    ...catchingUp(view),
+    ...formerLeaders(view),
+  ];
   if (troubles.length === 0) {
     const isJoint = membersOf(view).votersOutgoing.length > 0;
     return { level: 'good', words: isJoint ? 'Healthy: members are changing' : 'Healthy' };

@@ -45,7 +45,8 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
   const { tape, ui } = usePanel();
   const [open, setOpen] = useState(isOnly ? (rules.at(-1) ?? null) : null);
   const { at, nodeId, text, about } = step;
-  const isToCome = useCluster(({ pastAt }) => pastAt !== null && pastAt < at);
+  const since = step.isOlder ? (about?.from ?? at) : at;
+  const isToCome = useCluster(({ pastAt }) => pastAt !== null && pastAt < since);
   return (
     <li className={isToCome ? 'text-faint' : undefined}>
       {nodeId === null ? null : (
@@ -88,7 +89,7 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
         >
           {time}
         </button>
-        {isToCome && !step.isOlder ? <span className="text-small italic">still to come</span> : null}
+        {isToCome ? <span className="text-small italic">still to come</span> : null}
       </span>
       {open === null ? null : <RuleCard rule={open} />}
     </li>
