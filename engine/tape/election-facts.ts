@@ -191,7 +191,10 @@ function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | nu
   // Nor did what befell it when it was paused and had been missed.
   const missed = campaigns[0]?.at ?? Number.POSITIVE_INFINITY;
   const wasPaused = ends.some(({ how, at }) => how === 'paused' && at <= missed);
+  // Killed between two pauses, it may have been elected again meanwhile. Paused it was in either case.
+  const pauses = ends.flatMap(({ how, at }) => (how === 'paused' ? at : []));
   const end = ends
+    .filter(({ how, at }) => how !== 'died' || at < Math.min(...pauses) || at > Math.max(...pauses))
     .filter(({ at }) => at <= steppedDownAt && (!wasPaused || at <= missed))
     .filter(({ how }) => how !== 'handedOver' || !hasKept)
     .sort((left, right) => PRIORITY.indexOf(left.how) - PRIORITY.indexOf(right.how))[0];
