@@ -3,10 +3,13 @@ import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 
 type Event = NodeEvent['event'];
 
-/** Empty when the node has said nothing before. */
-export function changesBetween(before: NodeStatus | null, now: NodeStatus): Event[] {
+/** Empty when the node has said nothing before. `wasAway`: in between it did not answer, or its process has ended. */
+export function changesBetween(before: NodeStatus | null, now: NodeStatus, wasAway = false): Event[] {
   if (before === null) return [];
-  return [...leadership(before, now), ...members(before, now), ...alarms(before, now)];
+  // It may have been killed: to say that it has stepped down would be a guess.
+  const isReplaced = wasAway && now.raft.role !== 'leader';
+  const led = isReplaced ? { ...before, raft: { ...before.raft, role: now.raft.role, leaderId: 0 } } : before;
+  return [...leadership(led, now), ...members(before, now), ...alarms(before, now)];
 }
 
 function leadership({ raft: before }: NodeStatus, { nodeId, raft }: NodeStatus): Event[] {

@@ -18,12 +18,16 @@ export class NodeSource implements MemberSource {
   readonly #password: string | null;
   readonly #agent = new Agent({ keepAlive: true });
   readonly #named: ReadonlySet<string>;
-  #clusterId: string | null = null;
+  #clusterId: string | null;
   /** When a member of this cluster has answered last, by `performance.now()`. */
   #heardAt = 0;
 
-  /** `password`: of the client ports; null when they have none. `named`: addresses that tell which cluster is meant. */
-  constructor(password: string | null, named: readonly string[]) {
+  /**
+   * `password`: of the client ports; null when they have none. `named`: addresses that tell which cluster is meant, unless
+   * `clusterId` does.
+   */
+  constructor(password: string | null, named: readonly string[], clusterId: string | null = null) {
+    this.#clusterId = clusterId;
     this.#password = password;
     this.#named = new Set(named);
   }

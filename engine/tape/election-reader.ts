@@ -76,7 +76,11 @@ export class ElectionReader {
   }
 
   vote({ candidate, term }: RaftEvent & { type: 'voteCast' }): Draft | null {
-    return this.#asked.get(`${candidate} ${term}`) ?? this.of(candidate) ?? null;
+    const asked = this.#asked.get(`${candidate} ${term}`) ?? this.of(candidate);
+    // A member that was started by hand does not tell that it asks.
+    const isIts = ({ winner, isLost }: ElectionDraft) =>
+      winner === null ? isLost : winner.leaderId === candidate && winner.term === term;
+    return asked ?? this.all.slice(-1).find(isIts) ?? null;
   }
 
   won(winner: Leadership, at: number): Draft {

@@ -97,9 +97,8 @@ function reserves({ nodes }: Pick<ClusterView, 'nodes'>, sides: readonly VotingS
   const leader = leaderOf({ nodes });
   return sides.map(({ voters, up, needed }) => {
     const voting = nodes.filter(({ process }) => voters.includes(process.nodeId));
-    const outside = voters.filter((id) => isOutside({ nodes }, id) && isVoterUp({ nodes }, id)).length;
     const reached = (from: NodeView, among: readonly NodeView[]) =>
-      outside + among.filter((other) => !isCut(from, other)).length;
+      among.filter((other) => !isCut(from, other)).length;
     const idle = voting.filter((node) => isIdle(node, leader) || reached(node, voting) < needed);
     const reserve = up - idle.filter(({ process }) => isVoterUp({ nodes }, process.nodeId)).length - needed;
     // Without any one of them, somebody must still hear a majority.
@@ -223,24 +222,6 @@ export function followedLeader(view: Pick<ClusterView, 'nodes'>): NodeView | nul
   return possible.sort((left, right) => right.term - left.term)[0]?.node ?? null;
 }
 
-/** The member that nodes of the panel follow, when it was started elsewhere and is not in the picture; else null. */
-export function outsideLeader(view: Pick<ClusterView, 'nodes'>): NodeId | null {
-  if (leaderOf(view) !== null) return null;
-  const followed = view.nodes.map(
-    ({ process, status }) => (process.state === 'running' && status?.raft.leaderId) || 0,
-  );
-  return followed.find((id) => id !== 0 && isOutside(view, id)) ?? null;
-}
-
-/** Voters that were started elsewhere, and are not heard. */
-export function silentOutsiders(view: Pick<ClusterView, 'nodes'>): NodeId[] {
-  return membersOf(view).voters.filter((id) => isOutside(view, id) && !isVoterUp(view, id));
-}
-
-function isOutside({ nodes }: Pick<ClusterView, 'nodes'>, nodeId: NodeId): boolean {
-  return nodes.every(({ process }) => process.nodeId !== nodeId);
-}
-
 export function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
@@ -259,12 +240,6 @@ function isVoterUp(view: Pick<ClusterView, 'nodes'>, nodeId: NodeId): boolean {
   }
   if (node !== undefined && node.process.state !== 'unreachable') return node.process.state === 'running';
   if (node !== undefined && followedLeader(view) === node) return true;
-  const progress = leaderOf(view)?.status?.raft.progress;
-  if (progress !== undefined || node !== undefined)
-    return (progress ?? []).some(({ id, recentActive }) => id === nodeId && recentActive);
-  return view.nodes.some(
-    ({ process, status }) =>
-      process.state === 'running' &&
-      status?.links.some(({ peer, connected }) => peer === nodeId && connected),
-  );
+  const progress = leaderOf(view)?.status?.raft.progress ?? [];
+  return progress.some(({ id, recentActive }) => id === nodeId && recentActive);
 }

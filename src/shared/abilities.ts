@@ -20,3 +20,13 @@ export type Ability = (typeof ABILITIES)[number];
 
 /** Of members of etcd that run here. */
 export const ETCD_ABILITIES: readonly Ability[] = ['processes', 'links', 'messages'];
+
+const OF_OUTSIDER: readonly Ability[] = ['links', 'loss', 'members', 'messages'];
+
+/** What is left of `can` for one node. One that the panel has not started is reached only through the others. */
+export function abilitiesOn(
+  { isElsewhere }: { isElsewhere?: boolean | undefined },
+  can: readonly Ability[],
+): readonly Ability[] {
+  return isElsewhere ? can.filter((ability) => OF_OUTSIDER.includes(ability)) : can;
+}

@@ -3,7 +3,7 @@
 import type { Alarm } from '../../engine/control/node-status.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 import { leaderOf } from '../../engine/tape/leader.ts';
-import { isCut, membersOf, votingSides } from '../../engine/tape/membership.ts';
+import { followedLeader, isCut, membersOf, votingSides } from '../../engine/tape/membership.ts';
 import type { ClusterView, FailoverFindings } from '../../engine/tape/picture.ts';
 
 /** What has to be done before the leader can be killed without losing the majority. */
@@ -15,6 +15,8 @@ export type FailoverStep =
   | { kind: 'heal'; leader: NodeId | null }
   /** A node is starting or catching up, or an election is under way. */
   | { kind: 'wait' }
+  /** This node was not started by the panel: it leads, or is missed. */
+  | { kind: 'elsewhere'; nodeId: NodeId }
   /** There are so few voters that none may fail. */
   | { kind: 'add'; voters: number };
 
@@ -33,10 +35,6 @@ function canElectWithout(
   const sides = votingSides(view);
   return others.some((candidate) => {
     const heard = others.filter((node) => !isCut(candidate, node)).map(({ process }) => process.nodeId);
-    // Members that run outside of the panel count as far as they are heard.
-    for (const { peer, connected } of candidate.status?.links ?? []) {
-      if (connected && view.nodes.every(({ process }) => process.nodeId !== peer)) heard.push(peer);
-    }
     return sides.every(({ voters, needed }) => voters.filter((id) => heard.includes(id)).length >= needed);
   });
 }
@@ -44,6 +42,8 @@ function canElectWithout(
 const BAD_DISK: readonly Alarm[] = ['noSpace', 'diskHung'];
 
 export function nextFailoverStep(view: Pick<ClusterView, 'nodes'>): FailoverStep {
+  const leading = (leaderOf(view) ?? followedLeader(view))?.process;
+  if (leading?.isElsewhere) return { kind: 'elsewhere', nodeId: leading.nodeId };
   const members = membersOf(view);
   const canLoseOne = votingSides(view, members).every(({ up, needed }) => up > needed);
   if (canLoseOne) {
@@ -57,10 +57,12 @@ export function nextFailoverStep(view: Pick<ClusterView, 'nodes'>): FailoverStep
   const away = view.nodes
     .map(({ process }) => process)
     .filter(({ nodeId, state }) => voters.has(nodeId) && state !== 'running');
-  const fallen = away.find(({ state }) => state !== 'starting');
+  const fallen = away.find(({ state }) => state !== 'starting' && state !== 'unreachable');
   if (fallen !== undefined) {
     return { kind: fallen.state === 'paused' ? 'resume' : 'start', nodeId: fallen.nodeId };
   }
+  const missed = away.find(({ state }) => state === 'unreachable');
+  if (missed !== undefined) return { kind: 'elsewhere', nodeId: missed.nodeId };
   return away.length > 0 ? { kind: 'wait' } : { kind: 'add', voters: members.voters.length };
 }
 

@@ -1,6 +1,7 @@
 // How members that somebody else has started are asked, and what becomes of those that cannot answer yet.
 import { afterEach, expect, test, vi } from 'vitest';
 import { AttachedCluster } from '../../engine/attach/attached-cluster.ts';
+import { changesBetween } from '../../engine/attach/changes-between.ts';
 import type { MemberSource } from '../../engine/attach/member-source.ts';
 import type { NodeStatus } from '../../engine/control/node-status.ts';
 import { foreignProcess, foreignStatus } from '../../engine/tape/foreign-nodes.ts';
@@ -103,4 +104,12 @@ test('a node of ours on another machine that is cut off from the others cannot b
   const view = reduceBatch(begin, { sequence: 1, at: 0, dropped: 0, items });
   expect(spareVoters(view)).toBe(0);
   cluster.close();
+});
+
+test('a leader that was away and follows now is not said to have stepped down: it may have been killed', () => {
+  const status = foreignStatus(1, foreignProcess(1, 0), [1, 2]);
+  const leading = { ...status, raft: { ...status.raft, role: 'leader', leaderId: 1 } } as const;
+  const following = { ...status, raft: { ...status.raft, role: 'follower', leaderId: 2 } } as const;
+  expect(changesBetween(leading, following)).toMatchObject([{ type: 'roleChanged', from: 'leader' }]);
+  expect(changesBetween(leading, following, true)).toMatchObject([{ type: 'leaderChanged', leaderId: 2 }]);
 });

@@ -1,18 +1,21 @@
 // Members that come and go through the panel's host, over real engine nodes: what the console says, what the view
 // shows, what the folder remembers. No window and no Electron.
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { createClient } from '../../engine/client/client.ts';
 import { createChildProcessLauncher } from '../../engine/local-cluster/child-process-launcher.ts';
+import { chooseNodePorts, HOST, type NodePorts } from '../../engine/local-cluster/node-ports.ts';
 import { leaderOf } from '../../engine/tape/leader.ts';
 import { membersOf } from '../../engine/tape/membership.ts';
 import type { ClusterView, MemberStage } from '../../engine/tape/picture.ts';
 import { reduceBatch } from '../../engine/tape/reduce.ts';
 import { createPanelHost, type PanelHost } from '../../src/main/cluster/panel-host.ts';
+import { nextFailoverStep } from '../../src/shared/failover-experiment.ts';
 import { program } from '../cluster/harness.ts';
 import { waitUntil } from '../wait-until.ts';
 
@@ -187,6 +190,60 @@ it('the number of a member that was added from elsewhere is not given to another
   await waitUntil('it is told', () => membersOf(view).learners.includes(4), DEADLINE_MS);
   await expect(run('member add n4')).rejects.toThrow(/outside of this panel: add n5/);
   await host.call('member:add', {});
-  await waitUntil('it is shown', () => nodeIds().length === 4, DEADLINE_MS);
-  expect(nodeIds()).toEqual([1, 2, 3, 5]);
+  await waitUntil('it is shown', () => nodeIds().length === 5, DEADLINE_MS);
+  expect(view.nodes.map(({ process }) => process.state).slice(3)).toEqual(['unreachable', 'running']);
+  await run('reset');
+  await waitUntil('only the founders are left', () => nodeIds().join() === '1,2,3', DEADLINE_MS);
+});
+
+/** Starts n4 as a person would, in a terminal. Resolves to what kills it. */
+async function startByHand(ports: NodePorts): Promise<() => Promise<unknown>> {
+  const own = view.nodes
+    .slice(0, 3)
+    .map(({ process: at }) => `${at.nodeId}=${at.peerAddress}/${at.clientAddress}`);
+  const peers = [...own, `4=${HOST}:${ports.peer}/${HOST}:${ports.client}`].join();
+  const options = [
+    '--id=4',
+    `--cluster-id=${view.clusterId}`,
+    `--peers=${peers}`,
+    `--data-dir=${root}/by-hand`,
+  ];
+  const child = spawn(process.execPath, [await program('cli.js'), 'serve', '--join', ...options]);
+  const ended = once(child, 'exit');
+  const kill = () => (child.kill('SIGKILL') ? ended : Promise.resolve());
+  onTestFinished(async () => void (await kill()));
+  await once(child.stdout, 'data');
+  return kill;
+}
+
+it('a member that was started by hand is in the picture: it leads, is cut off, dies and is removed', async () => {
+  const [ports] = (await chooseNodePorts([4], { anyPorts: true })).ports;
+  if (ports === undefined) throw new Error('no ports');
+  const kill = await startByHand(ports);
+  const client = createClient({ addresses: view.nodes.map(({ process }) => process.clientAddress) });
+  await client.members
+    .add({ id: 4, client: `${HOST}:${ports.client}`, peer: `${HOST}:${ports.peer}` })
+    .finally(() => client.close());
+  const itLeads = () => leaderOf(view)?.process.nodeId === 4;
+  const letItLead = async () => {
+    await allUp();
+    if (!itLeads()) await run('step-down leader n4');
+    await waitUntil('it leads', itLeads, DEADLINE_MS);
+  };
+  await waitUntil('it is shown', () => view.nodes[3]?.process.state === 'running', DEADLINE_MS);
+  await run('member promote n4');
+  await letItLead();
+  expect(await run('status')).toMatch(/^n4 leads in term \d+; 4 of 4 nodes run/);
+  expect(nextFailoverStep(view)).toEqual({ kind: 'elsewhere', nodeId: 4 });
+  await expect(run('kill leader')).rejects.toThrow('n4 was not started by this panel.');
+  await expect(run('pace 5')).rejects.toThrow('would keep its pace');
+  await run('partition n4');
+  await waitUntil('another one leads', () => leaderOf(view) !== null && !itLeads(), DEADLINE_MS);
+  await run('heal');
+  await letItLead();
+  await kill();
+  await waitUntil('it is missed', () => view.nodes[3]?.process.state === 'unreachable', DEADLINE_MS);
+  expect(await run('set k v')).toBe('OK');
+  expect(await run('member remove n4')).toMatch(/^n4 has left; end its process where it was started/);
+  await waitUntil('it is gone', () => nodeIds().length === 3, DEADLINE_MS);
 });

@@ -1,13 +1,13 @@
 // @vitest-environment node
 // What is said about members: the majority in words, catching up, removal, and the events of a change.
 import { expect, test } from 'vitest';
-import { canWrite, nextNodeId, nodesWithoutMajority, spareVoters } from '../../engine/tape/membership.ts';
+import { canWrite, nextNodeId, nodesWithoutMajority } from '../../engine/tape/membership.ts';
 import type { ClusterItem } from '../../engine/tape/picture.ts';
 import { appearanceOf } from '../../src/renderer/model/appearance.ts';
 import { sentenceOf } from '../../src/renderer/model/event-sentences.ts';
 import { healthOf } from '../../src/renderer/model/health.ts';
 import { badgeOf, catchUpOf, quorumSentence, removalWords } from '../../src/renderer/model/member-words.ts';
-import { killed, linkOf, processOf, progressOf, statusItem, viewAfter } from './sample-view.ts';
+import { killed, processOf, progressOf, statusItem, viewAfter } from './sample-view.ts';
 
 const THREE = { voters: [1, 2, 3], votersOutgoing: [], learners: [] };
 const LEARNING = { ...THREE, learners: [4] };
@@ -152,19 +152,4 @@ test('a node that has left is gone from the picture, with what was being done ab
   );
   expect(gone.nodes.map(({ process }) => process.nodeId)).toEqual([1, 2, 3]);
   expect(gone.changes).toEqual([]);
-});
-
-test('a voter that the panel has not started counts while it is heard, and may lead', () => {
-  const configuration = { ...THREE, voters: [1, 2, 3, 4] };
-  const follows = (nodeId: number, leaderId: number) =>
-    statusItem(nodeId, { raft: { configuration, role: 'follower', leaderId }, links: [linkOf(4)] });
-  expect(canWrite(viewAfter(follows(2, 0), follows(3, 0), { type: 'process', process: killed(1) }))).toBe(
-    true,
-  );
-  const led = viewAfter(follows(1, 4), follows(2, 4), follows(3, 4));
-  expect(healthOf(led).words).toBe('n4 leads, outside of this panel');
-  expect(spareVoters(led)).toBe(1);
-  const progress = [progressOf(2), progressOf(3), progressOf(4, { recentActive: false })];
-  const without = viewAfter(statusItem(1, { raft: { configuration, role: 'leader', progress } }));
-  expect(healthOf(without).words).toBe('Degraded: n4, outside of this panel, is not heard');
 });

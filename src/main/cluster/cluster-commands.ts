@@ -11,7 +11,7 @@ import { campaign } from './campaign.ts';
 import { type ClusterCommand, done, nodeOf } from './console.ts';
 import { memberLines } from './console-status.ts';
 import { commandRefusal } from './engine-refusals.ts';
-import type { MemberChanges } from './member-changes.ts';
+import { END_IT, type MemberChanges } from './member-changes.ts';
 import type { Supervisor } from './supervisor.ts';
 
 export interface ClusterCommandsOptions {
@@ -75,7 +75,7 @@ export class ClusterCommands {
       case 'powerCut': {
         if (command.target === null) {
           await supervisor.powerCutAll(command.seed ?? undefined);
-          return done('All nodes are without power; heal starts them again');
+          return done(`All ${this.#nodesWord()} are without power; heal starts them again`);
         }
         const nodeId = this.#nodeOf(command.target);
         await supervisor.powerCut(nodeId, command.seed ?? undefined);
@@ -115,7 +115,7 @@ export class ClusterCommands {
     switch (command.type) {
       case 'heal':
         await supervisor.heal();
-        return done('All faults removed, all nodes up');
+        return done(`All faults removed, all ${this.#nodesWord()} up`);
       case 'pace':
         await setPace(command.factor);
         return done(
@@ -141,12 +141,11 @@ export class ClusterCommands {
         return [...done(`n${command.nodeId} votes now`), ...memberLines(view())];
       case 'memberRemove': {
         const nodeId = this.#nodeOf(command.target);
+        const isOutsider = this.#options.supervisor.outsiders.includes(nodeId);
         await changes.remove(nodeId, command.folder);
         const folder = command.folder === 'delete' ? 'its folder is deleted' : 'its folder is set aside';
-        return [
-          ...done(`n${nodeId} has left; its process has stopped and ${folder}`),
-          ...memberLines(view()),
-        ];
+        const rest = isOutsider ? END_IT : `its process has stopped and ${folder}`;
+        return [...done(`n${nodeId} has left; ${rest}`), ...memberLines(view())];
       }
     }
   }
@@ -188,6 +187,10 @@ export class ClusterCommands {
           },
         ];
     }
+  }
+
+  #nodesWord(): string {
+    return this.#options.supervisor.outsiders.length === 0 ? 'nodes' : 'nodes of the panel';
   }
 
   #nodeOf(target: NodeTarget): NodeId {

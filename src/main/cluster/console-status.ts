@@ -9,7 +9,6 @@ import {
   majorityWords,
   membershipOf,
   membersOf,
-  outsideLeader,
   votingSides,
 } from '../../../engine/tape/membership.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
@@ -18,11 +17,9 @@ export function statusLines(view: ClusterView): ConsoleLine[] {
   const leader = leaderOf(view) ?? followedLeader(view);
   const term = leader?.status?.raft.role === 'leader' ? ` in term ${leader.status.raft.currentTerm}` : '';
   const up = view.nodes.filter((node) => node.process.state === 'running').length;
-  const outside = outsideLeader(view);
-  const who = outside === null ? 'Nobody leads' : `n${outside} leads, outside of this panel`;
   const head =
     leader === null
-      ? `${who}; ${up} of ${view.nodes.length} nodes run`
+      ? `Nobody leads; ${up} of ${view.nodes.length} nodes run`
       : `${nameOf(leader.process)} leads${term}; ${up} of ${view.nodes.length} nodes run`;
   return [{ tone: 'note', text: head }, ...view.nodes.map(statusLine)];
 }
@@ -78,8 +75,7 @@ export function memberLines(view: ClusterView): ConsoleLine[] {
           behind === null || behind === 0
             ? ''
             : `  ${behind.toLocaleString('en-US')} ${behind === 1 ? 'entry' : 'entries'} behind`;
-        const where =
-          node === undefined ? 'not of this panel' : `${node.process.state}  ${node.process.clientAddress}`;
+        const where = node === undefined ? '' : `${node.process.state}  ${node.process.clientAddress}`;
         const words = MEMBERSHIP_WORDS[membershipOf(members, nodeId)];
         return { tone: 'table', text: `n${nodeId}  ${words.padEnd(16)}  ${where}${lag}` };
       }),

@@ -12,7 +12,6 @@ import type { Acknowledgement } from '../../../engine/local-cluster/failover-sto
 import { wallClockMs } from '../../../engine/local-cluster/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
-import { outsideLeader } from '../../../engine/tape/membership.ts';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { answerKeyCommand, isKeyCommand, type KeyCommand } from './console-keys.ts';
@@ -125,13 +124,12 @@ export function nodeOf(view: ClusterView, target: NodeTarget): NodeId {
   if (target.kind === 'node') return target.nodeId;
   const leader = leaderOf(view);
   if (target.kind === 'follower') {
-    const follower = view.nodes.find((node) => node !== leader && node.process.state === 'running');
+    const followers = view.nodes.filter((node) => node !== leader && node.process.state === 'running');
+    const follower = followers.find(({ process }) => process.isElsewhere === undefined) ?? followers[0];
     if (follower === undefined)
       throw new Error('No running node follows at the moment. Name a node, as in n1.');
     return follower.process.nodeId;
   }
-  const outside = outsideLeader(view);
-  if (outside !== null) throw new Error(`n${outside} leads, and this panel has not started it.`);
   if (leader === null) throw new Error('Nobody leads at the moment. Name a node, as in n1, or see status.');
   return leader.process.nodeId;
 }

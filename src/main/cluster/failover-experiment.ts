@@ -11,7 +11,7 @@ import type {
   FailoverFindings,
   FailoverGap,
 } from '../../../engine/tape/picture.ts';
-import { findingsWords, nextFailoverStep } from '../../shared/failover-experiment.ts';
+import { type FailoverStep, findingsWords, nextFailoverStep } from '../../shared/failover-experiment.ts';
 import { WriteChecker, type WriteCheckerClient } from './write-checker.ts';
 
 export const EXPERIMENT_PREFIX = 'quorumlab:kill-the-leader:';
@@ -61,7 +61,7 @@ export class ExperimentRunner {
   start(): void {
     if (this.#run?.isUnderWay) throw new Error('The leader is being killed already.');
     const step = nextFailoverStep(this.#options.view());
-    if (step.kind !== 'kill') throw new Error(refusal(step.kind));
+    if (step.kind !== 'kill') throw new Error(refusal(step));
     this.#run?.abandon();
     this.#run = new Run(this.#options, step.leader, this.#cleaned);
   }
@@ -79,7 +79,9 @@ export class ExperimentRunner {
   }
 }
 
-function refusal(kind: 'start' | 'resume' | 'heal' | 'wait' | 'add'): string {
+function refusal(step: FailoverStep): string {
+  const { kind } = step;
+  if (kind === 'elsewhere') return `That depends on n${step.nodeId}, which was not started by this panel.`;
   if (kind === 'wait') return 'The others cannot elect a leader at the moment. Try again when all are ready.';
   const wayOut = kind === 'add' ? 'Add a node first.' : 'Heal the cluster first.';
   return `Without the leader no majority would be left, and nothing could be written. ${wayOut}`;
@@ -157,7 +159,7 @@ class Run {
   /** Resolves to the gap once writes are acknowledged again. */
   async #killLeader(): Promise<FailoverGap> {
     const step = nextFailoverStep(this.#options.view());
-    if (step.kind !== 'kill') throw new Error(`Nobody was killed. ${refusal(step.kind)}`);
+    if (step.kind !== 'kill') throw new Error(`Nobody was killed. ${refusal(step)}`);
     this.#victim = step.leader;
     this.#stage = 'electing';
     const known = new Set(this.#options.view().failovers.map(({ id }) => id));

@@ -70,7 +70,14 @@ export class LessonRunner {
     this.#mustMakeSense(lesson);
     // The last one may have added nodes.
     await this.stop();
-    const count = this.#options.view().nodes.length;
+    const { nodes } = this.#options.view();
+    const outsider = nodes.find(({ process }) => process.isElsewhere)?.process.nodeId;
+    if (outsider !== undefined) {
+      throw new Error(
+        `A lesson breaks and slows all nodes, and this panel has not started n${outsider}. Remove it first.`,
+      );
+    }
+    const count = nodes.length;
     if (lesson.nodes !== count) {
       throw new Error(
         `This lesson is for ${lesson.nodes} nodes, and there are ${count}. Add or remove some first.`,

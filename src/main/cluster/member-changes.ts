@@ -5,7 +5,7 @@ import { relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { Members } from '../../../engine/client/members.ts';
-import type { FolderFate } from '../../../engine/control/process-view.ts';
+import type { FolderFate, ProcessView } from '../../../engine/control/process-view.ts';
 import type { ListedMember } from '../../../engine/json-lines/members.ts';
 import type { ClusterFolder } from '../../../engine/local-cluster/cluster-folder.ts';
 import { HOST, type NodePorts } from '../../../engine/local-cluster/node-ports.ts';
@@ -17,7 +17,6 @@ import {
   membersOf,
   NODES_MAX,
   nextNodeId,
-  outsideLeader,
 } from '../../../engine/tape/membership.ts';
 import type { ClusterView, MemberChangeView, MemberStage } from '../../../engine/tape/picture.ts';
 import { errorWords } from './error-words.ts';
@@ -36,6 +35,8 @@ const CHANGE_DEADLINE_MS = 10_000;
 const CHANGE_ATTEMPTS_MAX = 4;
 /** Fewer entries than a leader sends in a moment: the engine says what is few enough. */
 const NEARLY_LEVEL_ENTRIES = 5_000;
+
+export const END_IT = 'end its process where it was started';
 
 export interface MemberChangesOptions {
   supervisor: Supervisor;
@@ -101,12 +102,14 @@ export class MemberChanges {
       await this.#work.ended.catch(() => undefined);
     }
     await this.#run(nodeId, 'remove', async (work) => {
-      await this.#handOver(work);
+      const isOwn = this.#options.supervisor.nodeIds.includes(nodeId);
+      if (isOwn) await this.#handOver(work);
       this.#enter(work, 'removing', `n${nodeId} is being removed from the cluster`);
       if ((await this.#listed(nodeId)) !== null) {
         const call = () => this.#options.members().remove(nodeId, { deadlineMs: CHANGE_DEADLINE_MS });
         await this.#change(work, call, (role) => role === null);
       }
+      if (!isOwn) return this.#options.onRemark(`n${nodeId} has left the cluster; ${END_IT}`, null);
       this.#enter(work, 'stopping', `n${nodeId} is no member any more; its process stops`);
       const place = await this.#options.supervisor.removeNode(nodeId, fate);
       // Without the way to the data folder, since recordings are given to others.
@@ -278,11 +281,6 @@ export class MemberChanges {
     if (this.#work !== null) {
       throw new Error(`${doing(this.#work)}. One change of the members at a time: wait until it is done.`);
     }
-    const outside = outsideLeader(this.#options.view());
-    // Only a leader tells how far a learner is.
-    if (outside !== null && kind !== 'remove') {
-      throw new Error(`n${outside} leads, outside of this panel: change the members with quorumlab member.`);
-    }
     const since = this.#options.now();
     const work: Work = { nodeId, kind, since, stage: 'starting', cancelled: null, ended: Promise.resolve() };
     this.#work = work;
@@ -294,7 +292,7 @@ export class MemberChanges {
       this.#stage(work, 'done');
     } catch (error) {
       const failure = work.cancelled ?? errorWords(error, this.#options.view());
-      const isGone = !this.#options.supervisor.nodeIds.includes(nodeId);
+      const isGone = this.#process(nodeId) === undefined;
       if (isGone || work.cancelled !== null) this.#stage(work, 'done');
       else this.#tell(work, failure);
       this.#options.onRemark(`Could not ${kind} n${nodeId}: ${failure}`, isGone ? null : nodeId);
@@ -331,16 +329,20 @@ export class MemberChanges {
   }
 
   #mustRun(nodeId: NodeId): void {
-    const state = this.#options.supervisor.processes().find((process) => process.nodeId === nodeId)?.state;
+    const state = this.#process(nodeId)?.state;
     if (state === 'running' || state === 'starting') return;
     throw new Error(
       `n${nodeId} does not run, so it cannot catch up. It stays without a vote, which harms nobody: ` +
-        `${state === 'paused' ? 'resume' : 'restart'} n${nodeId}, then promote n${nodeId}.`,
+        `${state === 'paused' ? 'resume' : state === 'unreachable' ? 'start' : 'restart'} n${nodeId}, then promote n${nodeId}.`,
     );
   }
 
+  #process(nodeId: NodeId): ProcessView | undefined {
+    return this.#options.view().nodes.find(({ process }) => process.nodeId === nodeId)?.process;
+  }
+
   #mustExist(nodeId: NodeId): void {
-    const { nodeIds } = this.#options.supervisor;
+    const nodeIds = this.#options.view().nodes.map(({ process }) => process.nodeId);
     if (nodeIds.includes(nodeId)) return;
     throw new Error(`There is no n${nodeId}: this cluster has ${nodeIds.map((id) => `n${id}`).join(', ')}.`);
   }

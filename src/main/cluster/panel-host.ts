@@ -2,8 +2,7 @@
 // src/shared/contract.ts.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Client } from '../../../engine/client/client.ts';
-import { createClient } from '../../../engine/client/client.ts';
+import { type Client, createClient } from '../../../engine/client/client.ts';
 import type { ClusterEngine, ClusterFolder } from '../../../engine/local-cluster/cluster-folder.ts';
 import { type Acknowledgement, FailoverStopwatch } from '../../../engine/local-cluster/failover-stopwatch.ts';
 import type { NodeLauncher } from '../../../engine/local-cluster/node-launcher.ts';
@@ -11,7 +10,6 @@ import { chooseNodePorts } from '../../../engine/local-cluster/node-ports.ts';
 import { wallClockMs } from '../../../engine/local-cluster/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { Random } from '../../../engine/simulator/random.ts';
-import { nodesWithoutMajority } from '../../../engine/tape/membership.ts';
 import { ABILITIES, ETCD_ABILITIES } from '../../shared/abilities.ts';
 import type { AppInfo, CallChannel } from '../../shared/contract.ts';
 import { answerCall, type CallHandlers, type WindowHost } from '../window-host.ts';
@@ -27,11 +25,13 @@ import { LessonRunner } from './lesson-runner.ts';
 import { LiveJudge } from './live-judge.ts';
 import { MemberChanges } from './member-changes.ts';
 import { type OpenCluster, openCluster, type WantedCluster } from './open-cluster.ts';
+import { Outsiders } from './outsiders.ts';
 import { type OwnCluster, PanelClients } from './panel-clients.ts';
+import { pictureListener } from './picture-listener.ts';
 import { Recorder } from './recorder.ts';
 import { Supervisor } from './supervisor.ts';
 import { type TapeLimits, TapeRing } from './tape-ring.ts';
-import { eventWithoutPace, statusWithoutPace, type Timing } from './timing.ts';
+import type { Timing } from './timing.ts';
 import { TypedLines } from './typed-lines.ts';
 import { Workload } from './workload.ts';
 
@@ -102,6 +102,7 @@ interface Parts {
   clients: PanelClients;
   stopwatch: FailoverStopwatch;
   supervisor: Supervisor;
+  outsiders: Outsiders;
   changes: MemberChanges;
   recorder: Recorder;
   tape: TapeRing;
@@ -121,6 +122,7 @@ async function closeAll(parts: Parts, folder: ClusterFolder): Promise<void> {
   parts.experiment.abandon();
   const lessonEnds = parts.lessons.abandon();
   parts.changes.close();
+  parts.outsiders.close();
   parts.stopwatch.close();
   parts.clients.close();
   parts.judge.close();
@@ -137,39 +139,26 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
   const onAcknowledged = (ack: Acknowledgement) => stopwatch.acknowledged(ack);
   const onRemark = (text: string, nodeId: NodeId | null) =>
     recorder.add({ type: 'userAction', at: wallClockMs(), text, nodeId });
-  const supervisor = new Supervisor({
+  const picture = pictureListener(() => ({ recorder, stopwatch, clients }));
+  const outsiders = new Outsiders(picture, () => supervisor.nodeIds);
+  const supervisor: Supervisor = new Supervisor({
     ...{ folder, ports, choosePorts },
     launcher: options.launcher,
     random: randomOf(options, 'faults'),
+    outsiders: () => outsiders.nodeIds,
     listener: {
-      onProcess: (process) => {
-        // At its start the cluster may have moved to other ports, and another one may listen on its own.
-        const known = recorder.view().nodes.find(({ process: { nodeId } }) => nodeId === process.nodeId);
-        if (known !== undefined && known.process.clientAddress !== process.clientAddress) clients.renew();
-        recorder.add({ type: 'process', process });
-        stopwatch.process(process);
-        tellMajority(stopwatch, recorder);
-        if (process.state === 'running') clients.meet(process.clientAddress);
-      },
-      onStatus: (status) => recorder.add({ type: 'status', status: statusWithoutPace(status) }),
-      onEvents: (events) => {
-        for (const event of events) {
-          const shown = eventWithoutPace(event, () => recorder.view());
-          if (shown !== null) recorder.add({ type: 'event', event: shown });
-          if (event.event.type === 'faultsChanged') tellMajority(stopwatch, recorder);
-          stopwatch.event(event);
-        }
-      },
+      // The lists of etcd's members are the panel's own.
+      ...(folder.engine === 'etcd' ? picture : outsiders.ofOwnNodes),
       onRemark,
       onDisruption: (nodeId) => stopwatch.disrupted(nodeId),
       onCluster: (clusterId) => {
+        outsiders.forget();
         stopwatch.forget();
         clients.renew();
         judge.forget();
         changes.forget();
         recorder.add({ type: 'cluster', clusterId, at: wallClockMs() });
       },
-      onGone: (nodeId) => recorder.add({ type: 'nodeGone', nodeId }),
     },
   });
   const cluster = () => ownCluster(supervisor, folder);
@@ -204,7 +193,7 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
     await supervisor.setTiming(timing);
   };
   const common = {
-    ...{ judge, clients, stopwatch, supervisor, changes },
+    ...{ judge, clients, stopwatch, supervisor, outsiders, changes },
     ...{ recorder, tape, workload, experiment, reset, setTiming },
   };
   const panelConsole = createConsole({ ...common, onAcknowledged, engine: folder.engine });
@@ -229,10 +218,6 @@ function createStopwatch(
     probe: (deadlineMs, lostTerm) => probe.ask(deadlineMs, lostTerm),
     onFailover: (failover) => recorder().add({ type: 'failover', failover }),
   });
-}
-
-function tellMajority(stopwatch: FailoverStopwatch, recorder: Recorder): void {
-  stopwatch.withoutMajority(nodesWithoutMajority(recorder.view()));
 }
 
 function randomOf({ seed }: PanelHostOptions, part: string): () => number {
@@ -305,18 +290,18 @@ function createConsole(
   });
   return new PanelConsole({
     ...{ client: clients.client, watches, view, onAcknowledged },
-    clientAt: (nodeId) => judge.observe(clients.at(addressOf(parts.supervisor, nodeId))),
+    clientAt: (nodeId) => judge.observe(clients.at(addressOf(recorder, nodeId))),
     perform: (command) => commands.perform(command),
   });
 }
 
-function createKeys({ clients, supervisor }: Pick<Parts, 'clients' | 'supervisor'>): KeyBrowser {
-  const clientAt = (nodeId: NodeId) => clients.at(addressOf(supervisor, nodeId));
+function createKeys({ clients, recorder }: Pick<Parts, 'clients' | 'recorder'>): KeyBrowser {
+  const clientAt = (nodeId: NodeId) => clients.at(addressOf(recorder, nodeId));
   return new KeyBrowser({ client: clients.client, clientAt });
 }
 
-function addressOf(supervisor: Supervisor, nodeId: NodeId): string {
-  const process = supervisor.processes().find((known) => known.nodeId === nodeId);
+function addressOf(recorder: Recorder, nodeId: NodeId): string {
+  const process = recorder.view().nodes.find((node) => node.process.nodeId === nodeId)?.process;
   if (process === undefined) throw new Error(`There is no n${nodeId}.`);
   return process.clientAddress;
 }

@@ -16,6 +16,7 @@ import type { NodePorts } from '../../../engine/local-cluster/node-ports.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CorruptedRecordView } from '../../shared/contract.ts';
 import { actionWords, linkWords } from './action-words.ts';
+import { atOtherEnd, cutLink, cutsBetween } from './link-faults.ts';
 import { NodeChanges } from './node-changes.ts';
 import {
   paced,
@@ -31,6 +32,8 @@ import { WholeVoters } from './whole-voters.ts';
 export interface SupervisorOptions extends Omit<LocalClusterOptions, 'settings'> {
   /** Like Math.random: for the bits and bytes that faults hit. */
   random?: () => number;
+  /** Members that somebody has started by hand. Links to them can be broken, at the panel's end. */
+  outsiders?: () => readonly NodeId[];
   listener: ManagedNodeListener & {
     /** Called right before the user kills or pauses a node, or cuts its power. */
     onDisruption(nodeId: NodeId): void;
@@ -74,6 +77,10 @@ export class Supervisor {
 
   get nodeIds(): readonly NodeId[] {
     return this.#nodes.map((node) => node.nodeId);
+  }
+
+  get outsiders(): readonly NodeId[] {
+    return this.#options.outsiders?.() ?? [];
   }
 
   get timing(): Timing {
@@ -235,7 +242,7 @@ export class Supervisor {
   }
 
   async act(nodeId: NodeId, action: NodeAction): Promise<void> {
-    if (action.kind === 'stepDown' && action.target !== undefined) this.#node(action.target);
+    if (action.kind === 'stepDown' && action.target !== undefined) this.#mustBeKnown(action.target);
     const node = this.#node(nodeId);
     // A snapshot is answered when it is taken, and the events would have it before it was asked for.
     const isLong = action.kind === 'snapshot' && node.alive;
@@ -255,10 +262,14 @@ export class Supervisor {
 
   /** A fault with the id of one in force replaces it. In a slowed cluster, its delay is slowed too. */
   async applyLink(nodeId: NodeId, asked: LinkFault): Promise<void> {
+    if (this.outsiders.includes(nodeId)) {
+      this.#mustHaveOwnEnd(nodeId, asked.peer);
+      return this.applyLink(asked.peer, atOtherEnd(nodeId, asked));
+    }
     const node = this.#node(nodeId);
     const fault = { ...asked, effect: paced(asked.effect, this.#timing) };
     if (fault.peer === nodeId) throw new Error('A link joins two different nodes.');
-    this.#node(fault.peer);
+    this.#mustBeKnown(fault.peer);
     const links = [...node.faults.links.filter(({ id }) => id !== fault.id), fault];
     await node.setFaults({ ...node.faults, links });
     this.#tell(`Link ${linkWords(nodeId, fault)}`, nodeId);
@@ -283,15 +294,9 @@ export class Supervisor {
 
   /** Cuts every link between nodes of different groups. Nodes in no group keep all their links. */
   async partition(groups: readonly (readonly NodeId[])[]): Promise<void> {
-    const [only, ...others] = groups;
-    const rest = this.nodeIds.filter((id) => !only?.includes(id));
-    const sides = only !== undefined && others.length === 0 ? [only, rest] : groups;
-    for (const nodeId of sides.flat()) this.#node(nodeId);
-    if (new Set(sides.flat()).size < sides.flat().length) throw new Error('A node can be on one side only.');
-    const cuts = sides.flatMap((side, position) =>
-      sides.slice(position + 1).flatMap((other) => side.flatMap((from) => other.map((to) => ({ from, to })))),
-    );
-    if (cuts.length === 0) throw new Error('Nothing to cut: name the nodes of one side, as in partition n1.');
+    for (const nodeId of groups.flat()) this.#mustBeKnown(nodeId);
+    const cuts = cutsBetween(groups, [...this.nodeIds, ...this.outsiders]);
+    for (const { from, to } of cuts) this.#mustHaveOwnEnd(from, to);
     for (const { from, to } of cuts) await this.#cutFromEitherEnd(from, to);
   }
 
@@ -315,7 +320,13 @@ export class Supervisor {
   }
 
   /** Restarts all nodes: they read their timing only at the start, and one that is faster would depose every leader. */
-  setTiming(timing: Timing): Promise<void> {
+  async setTiming(timing: Timing): Promise<void> {
+    const [outsider] = this.outsiders;
+    if (outsider !== undefined && timing.pace !== 1) {
+      throw new Error(
+        `n${outsider} was not started by this panel, and would keep its pace. Remove it first.`,
+      );
+    }
     return this.#startAnew(timingWords(timing), 'to start with another timing', () => {
       this.#timing = timing;
     });
@@ -405,13 +416,23 @@ export class Supervisor {
 
   /** A dead or paused node takes no orders, and its link can as well be cut at the other end. */
   async #cutFromEitherEnd(from: NodeId, to: NodeId): Promise<void> {
-    const near = this.#node(from).view.state === 'running';
+    const near = this.#nodes.some(({ nodeId, view }) => nodeId === from && view.state === 'running');
     const [nodeId, peer] = near ? [from, to] : [to, from];
     await this.applyLink(nodeId, cutLink(peer));
   }
 
   #node(nodeId: NodeId): ManagedNode {
+    if (this.outsiders.includes(nodeId)) throw new Error(`n${nodeId} was not started by this panel.`);
     return this.#cluster.node(nodeId);
+  }
+
+  #mustBeKnown(nodeId: NodeId): void {
+    if (!this.outsiders.includes(nodeId)) this.#node(nodeId);
+  }
+
+  #mustHaveOwnEnd(from: NodeId, to: NodeId): void {
+    if (!this.outsiders.includes(from) || !this.outsiders.includes(to)) return;
+    throw new Error(`Neither n${from} nor n${to} was started by this panel, so it cannot break their link.`);
   }
 
   #tell(text: string, nodeId: NodeId | null): void {
@@ -424,9 +445,4 @@ function throwFailures(outcomes: readonly PromiseSettledResult<unknown>[]): void
     outcome.status === 'rejected' ? [String(outcome.reason?.message ?? outcome.reason)] : [],
   );
   if (failures.length > 0) throw new Error(failures.join(' '));
-}
-
-/** The fault that cuts both directions of the link to `peer`. */
-function cutLink(peer: NodeId): LinkFault {
-  return { id: `cut-n${peer}`, peer, direction: 'both', effect: { kind: 'cut' } };
 }

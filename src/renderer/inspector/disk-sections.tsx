@@ -5,7 +5,7 @@ import { alarmAdvice, alarmSentence } from '../model/alarm-words.ts';
 import { nodeName } from '../model/appearance.ts';
 import { bytes, clockTime, count, latency, milliseconds, UNKNOWN } from '../model/figures.ts';
 import { recoveryWords, refetchWords } from '../model/recovery-words.ts';
-import { useCan, useView } from '../store/panel-context.tsx';
+import { useCanOn, useView } from '../store/panel-context.tsx';
 import { Facts, Section } from './section.tsx';
 
 export function AlarmsSection({ node }: { node: NodeView }) {
@@ -94,7 +94,7 @@ export function LogSection({ disk, keyspace }: { disk: DiskStatus; keyspace: Nod
 export function SnapshotsSection({ nodeId, disk }: { nodeId: number; disk: DiskStatus }) {
   const { snapshots, snapshotWrittenBytes } = disk;
   const [newest] = snapshots;
-  const canTake = useCan('disks');
+  const canTake = useCanOn(nodeId, 'disks');
   // As text, so that the feed's growth draws this section only when a time was found in it.
   const times = useView(({ feed }) =>
     snapshots.map(({ index }) => snapshotTime(feed, nodeId, index)).join(' '),

@@ -8,12 +8,12 @@ import { nodeName } from '../model/appearance.ts';
 import { linkFaultWords } from '../model/fault-words.ts';
 import { bytes, count, duration, milliseconds, shortCount, UNKNOWN } from '../model/figures.ts';
 import { NodeTag } from '../parts/node-tag.tsx';
-import { useActions, useCan } from '../store/panel-context.tsx';
+import { useActions, useCanOn } from '../store/panel-context.tsx';
 import { Facts, Section } from './section.tsx';
 
 export function FaultsSection({ node }: { node: NodeView }) {
   const actions = useActions();
-  const canHeal = useCan('processes');
+  const canHeal = useCanOn(node.process.nodeId, 'processes');
   const { nodeId } = node.process;
   const chips = [
     ...node.disk.map((fault) => ({ id: fault.id, words: diskFaultWords(fault) })),

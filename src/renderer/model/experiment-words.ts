@@ -1,6 +1,6 @@
 // The text and the button above the topology: the next thing to do, and the result of the last experiment.
 
-import { canWrite, hasMajority, outsideLeader } from '../../../engine/tape/membership.ts';
+import { canWrite, followedLeader, hasMajority } from '../../../engine/tape/membership.ts';
 import type { ClusterView, FeedItem } from '../../../engine/tape/picture.ts';
 import { type FailoverStep, findingsWords, nextFailoverStep } from '../../shared/failover-experiment.ts';
 import { nodeName } from './appearance.ts';
@@ -106,13 +106,17 @@ function stepWords(
         headline: `${nodeName(step.leader)} leads. What is lost when it dies?`,
         detail: 'Writes go on, and each acknowledged one is read back.',
       };
+    case 'elsewhere': {
+      const name = nodeName(step.nodeId);
+      const leads = (currentLeader(view) ?? followedLeader(view))?.process.nodeId === step.nodeId;
+      return {
+        label: 'Kill the leader',
+        headline: `${name} ${leads ? 'leads' : 'does not answer'}, and was not started by this panel.`,
+        detail: leads ? 'Kill it where it runs, and see who takes over.' : 'Start it again, or remove it.',
+      };
+    }
     case 'wait': {
       const leader = currentLeader(view);
-      const outside = outsideLeader(view);
-      if (outside !== null) {
-        const headline = `${nodeName(outside)} leads, and was not started by this panel.`;
-        return { label: 'Kill the leader', headline, detail: 'To see all members: quorumlab attach.' };
-      }
       return {
         label: 'Kill the leader',
         headline:

@@ -3,14 +3,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { entriesBehind } from '../../../engine/tape/lag.ts';
 import { leaderOf } from '../../../engine/tape/leader.ts';
-import {
-  followedLeader,
-  membershipOf,
-  membersOf,
-  outsideLeader,
-  silentOutsiders,
-  votingSides,
-} from '../../../engine/tape/membership.ts';
+import { followedLeader, membershipOf, membersOf, votingSides } from '../../../engine/tape/membership.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
 import { alarmSentence } from './alarm-words.ts';
 import { isDown, isUp, nodeName } from './appearance.ts';
@@ -44,20 +37,11 @@ export function healthOf(view: ClusterView, told: readonly LastingFault[] = []):
   if (nodes.some(isUp) && nodes.filter(isUp).every(({ status }) => status === null)) {
     return { level: 'waiting', words: 'Starting…' };
   }
-  const outside = outsideLeader(view);
-  if (outside !== null) return { level: 'warn', words: `${nodeName(outside)} leads, outside of this panel` };
   if (currentLeader(view) === null && followedLeader(view) === null) {
     return { level: 'warn', words: 'Electing…' };
   }
   const faults = told.map(({ nodeId, text }) => (nodeId === null ? text : `${nodeName(nodeId)}: ${text}`));
-  const silent = silentOutsiders(view).map((id) => `${nodeName(id)}, outside of this panel, is not heard`);
-  const troubles = [
-    ...faults,
-    ...silent,
-    ...troublesOf(settled(view)),
-    ...catchingUp(view),
-    ...formerLeaders(view),
-  ];
+  const troubles = [...faults, ...troublesOf(settled(view)), ...catchingUp(view), ...formerLeaders(view)];
   if (troubles.length === 0) {
     const isJoint = membersOf(view).votersOutgoing.length > 0;
     return { level: 'good', words: isJoint ? 'Healthy: members are changing' : 'Healthy' };

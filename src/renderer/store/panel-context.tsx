@@ -3,7 +3,7 @@ import { createContext, type ReactNode, useContext } from 'react';
 import { useStore } from 'zustand';
 import type { StoreApi } from 'zustand/vanilla';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
-import { ABILITIES, type Ability } from '../../shared/abilities.ts';
+import { ABILITIES, type Ability, abilitiesOn } from '../../shared/abilities.ts';
 import type { AttachedTo } from '../../shared/contract.ts';
 import type { Actions } from './actions.ts';
 import type { ActivityState } from './activity-store.ts';
@@ -50,6 +50,14 @@ export function useView<T>(select: (view: ClusterView) => T): T {
 /** Whether the nodes that are shown allow it. */
 export function useCan(ability: Ability): boolean {
   return useAbilities().includes(ability);
+}
+
+/** Whether this node allows it. */
+export function useCanOn(nodeId: number, ability: Ability): boolean {
+  const can = useAbilities();
+  return useView(({ nodes }) =>
+    nodes.some(({ process }) => process.nodeId === nodeId && abilitiesOn(process, can).includes(ability)),
+  );
 }
 
 const NONE: readonly Ability[] = [];

@@ -3,7 +3,7 @@ import { Command } from 'cmdk';
 import { Dialog } from 'radix-ui';
 import { NODES_MAX } from '../../../engine/tape/membership.ts';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
-import type { Ability } from '../../shared/abilities.ts';
+import { type Ability, abilitiesOn } from '../../shared/abilities.ts';
 import { focusConsole } from '../console/focus-console.ts';
 import { isDown, nodeName } from '../model/appearance.ts';
 import { currentLeader } from '../model/health.ts';
@@ -89,7 +89,7 @@ function clusterItems({ actions, ui }: Panel, view: ClusterView, can: readonly A
   const group = 'Cluster';
   const leader = currentLeader(view);
   const items: PaletteItem[] = [];
-  if (leader !== null) {
+  if (leader !== null && leader.process.isElsewhere === undefined) {
     const { nodeId } = leader.process;
     items.push(
       {
@@ -164,7 +164,7 @@ function nodeItems({ actions, ui }: Panel, view: ClusterView, can: readonly Abil
       ...{ group, label: `Inspect ${name}` },
       run: () => ui.setState({ selectedNode: nodeId, why: null }),
     };
-    if (!can.includes('processes')) return [inspect];
+    if (!abilitiesOn(node.process, can).includes('processes')) return [inspect];
     const hasDisks = can.includes('disks');
     const items: PaletteItem[] = [];
     if (!isDown(node))

@@ -16,7 +16,7 @@ import {
   Wand2,
 } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { followedLeader, outsideLeader } from '../../../engine/tape/membership.ts';
+import { followedLeader } from '../../../engine/tape/membership.ts';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
 import { nodeName } from '../model/appearance.ts';
 import { count, milliseconds, shortCount, UNKNOWN } from '../model/figures.ts';
@@ -235,7 +235,7 @@ function LeaderFigure() {
     const leader = currentLeader(view);
     const term = leader?.status?.raft.currentTerm;
     // It may be out of reach from here, and lead all the same.
-    const followed = followedLeader(view)?.process.nodeId ?? outsideLeader(view);
+    const followed = followedLeader(view)?.process.nodeId ?? null;
     if (leader === null && followed !== null) return nodeName(followed);
     return leader === null || term === undefined
       ? UNKNOWN

@@ -16,7 +16,7 @@ export function KillTheLeader() {
   const successor = useView((view) =>
     view.experiment?.stage === 'done' && currentLeader(view) !== null ? view.experiment.successor : null,
   );
-  const isKill = does === 'kill' || does === 'wait' || does === 'add';
+  const isKill = does === 'kill' || does === 'wait' || does === 'add' || does === 'elsewhere';
   return (
     <div className="experiment" data-testid="experiment" data-tone={tone}>
       <Button

@@ -6,7 +6,7 @@ import { LeadHere } from '../attach/lead-here.tsx';
 import { nodeName } from '../model/appearance.ts';
 import { Button } from '../parts/button.tsx';
 import { MenuButton, type MenuEntry } from '../parts/menu.tsx';
-import { useActions, useCan } from '../store/panel-context.tsx';
+import { useActions, useCan, useCanOn } from '../store/panel-context.tsx';
 
 const SMALL = { size: 'small', kind: 'quiet' } as const;
 
@@ -19,10 +19,12 @@ export const NodeButtons = memo(function NodeButtons({ process, entries }: NodeB
   const name = nodeName(process.nodeId);
   const down = process.state === 'crashed' || process.state === 'stopped';
   const footer = useKeptFocus(down);
-  const canKill = useCan('processes');
+  const canKillSome = useCan('processes');
+  const canKill = useCanOn(process.nodeId, 'processes');
   return (
     <footer ref={footer} className="node-buttons">
       {canKill ? down ? <StartAgain process={process} /> : <Actions process={process} /> : null}
+      {canKillSome && !canKill ? <span className="truncate text-dim">started by hand</span> : null}
       <LeadHere process={process} />
       {entries.length === 0 ? null : (
         <MenuButton label={`Actions and faults of ${name}`} entries={entries} align="end">

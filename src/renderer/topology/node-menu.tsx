@@ -16,6 +16,7 @@ import {
 import { useMemo, useRef, useState } from 'react';
 import { type Membership, membershipOf } from '../../../engine/tape/membership.ts';
 import type { NodeView } from '../../../engine/tape/picture.ts';
+import { abilitiesOn } from '../../shared/abilities.ts';
 import { nodeName } from '../model/appearance.ts';
 import type { MenuEntry } from '../parts/menu.tsx';
 import type { Actions } from '../store/actions.ts';
@@ -33,7 +34,9 @@ export interface NodeMenu {
 
 export function useNodeMenu(node: NodeView, peers: readonly number[]): NodeMenu {
   const actions = useActions();
-  const can = useAbilities();
+  const all = useAbilities();
+  const { isElsewhere } = node.process;
+  const can = useMemo(() => abilitiesOn({ isElsewhere }, all), [isElsewhere, all]);
   const [question, setQuestion] = useState<Question | null>(null);
   const { process, status, disk, links } = node;
   const role = status?.raft.role ?? null;
@@ -70,7 +73,7 @@ export function useNodeMenu(node: NodeView, peers: readonly number[]): NodeMenu 
       [
         ...(hasDisks ? [powerCutEntry(actions, inMenu), diskEntry(actions, inMenu)] : []),
         ...(hasLinks ? [linkEntry(actions, state)] : []),
-        ...(hasDisks || hasLinks ? [healEntry] : []),
+        ...(hasLinks && can.includes('processes') ? [healEntry] : []),
       ],
       can.includes('members') ? memberEntries(actions, member) : [],
     ]);
