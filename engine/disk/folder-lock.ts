@@ -73,8 +73,12 @@ async function take(folder: string, realFolder: string, self: Holder): Promise<v
   const path = joinPath(realFolder, LOCK_NAME);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     if (createExclusively(path, self)) return;
-    const holder = holderIn(readText(path));
+    const text = readText(path);
+    const holder = holderIn(text);
     if (holder !== null && (await isAlive(realFolder, holder))) throw inUse(folder, holder);
+    if (!mayBeLock(text ?? '')) {
+      throw locked(folder, `${path} is a file of another program; choose another folder, or move it away`);
+    }
     // The lock belongs to a dead process, or is gone by now. Only the process that creates the claim file may remove it.
     const claim = joinPath(realFolder, CLAIM_NAME);
     if (createExclusively(claim, self)) {
@@ -154,6 +158,11 @@ function readText(path: string): string | null {
   } catch {
     return null;
   }
+}
+
+/** A power cut leaves the beginning of a lock, or zeros. */
+function mayBeLock(text: string): boolean {
+  return '{"pid":'.startsWith(text.slice(0, '{"pid":'.length).replaceAll('\0', ''));
 }
 
 /** Null when it names nobody. */

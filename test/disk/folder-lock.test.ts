@@ -112,13 +112,19 @@ it.runIf(process.platform === 'linux')('is still held when somebody has deleted 
   await (await lockFolder(folder)).release();
 });
 
-it('takes over from a lock that names nobody', async () => {
-  await writeFile(join(folder, 'lock'), 'torn');
+it.each(['', '{"p', '{"pid":12', '\0'.repeat(90)])('takes over from a torn lock: %j', async (text) => {
+  await writeFile(join(folder, 'lock'), text);
   await (await lockFolder(folder)).release();
 });
 
+it('leaves a file of that name alone that is no lock', async () => {
+  await writeFile(join(folder, 'lock'), 'the code is 4711');
+  await expect(lockFolder(folder)).rejects.toThrow('is a file of another program');
+  expect(await readFile(join(folder, 'lock'), 'utf8')).toBe('the code is 4711');
+});
+
 it('of many that find a stale lock at once, one gets it', async () => {
-  await writeFile(join(folder, 'lock'), 'torn');
+  await writeFile(join(folder, 'lock'), '');
   const attempts = await Promise.allSettled(Array.from({ length: 8 }, () => lockFolder(folder)));
   expect(attempts.filter((attempt) => attempt.status === 'fulfilled')).toHaveLength(1);
 });
