@@ -5,9 +5,13 @@ import type { Clock } from '../host/clock.ts';
 import type { Logger } from '../host/log.ts';
 import { ClientConnection, type ConnectionHost, type CutReason } from './client-connection.ts';
 import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './client-limits.ts';
-import type { ClientProtocol, ProtocolHandler } from './client-protocol.ts';
+import { type ClientProtocol, type ProtocolHandler, recognizeProtocol } from './client-protocol.ts';
 import { InputGate } from './input-gate.ts';
 import { ReadingTime } from './reading-time.ts';
+
+/** So many connections past the limit are kept open, so long, to learn their protocol. */
+const TURNED_AWAY_MAX = 32;
+const FIRST_BYTES_MS_MAX = 250;
 
 export interface ClientPortOptions {
   clock: Clock;
@@ -47,6 +51,7 @@ export class ClientPort implements ConnectionHost {
   readonly #options: ClientPortOptions;
   readonly #connections = new Set<ClientConnection>();
   readonly #httpStreams = new Set<ByteStream>();
+  readonly #turnedAway = new Set<ByteStream>();
   readonly #stopWatch: () => void;
   #toFlush: ClientConnection[] = [];
   #flushScheduled = false;
@@ -93,9 +98,7 @@ export class ClientPort implements ConnectionHost {
   /** A client has connected. */
   accept(stream: ByteStream): void {
     if (this.#connections.size + this.#httpStreams.size >= this.limits.connectionsMax) {
-      const message = `connection limit of ${this.limits.connectionsMax} reached (setting connectionsMax)`;
-      // The client's protocol is not known yet. People can read this one.
-      this.#refuse(stream, `${JSON.stringify({ status: 'error', code: 'UNAVAILABLE', message })}\n`);
+      this.#turnAway(stream);
       return;
     }
     this.#acceptedTotal++;
@@ -169,6 +172,28 @@ export class ClientPort implements ConnectionHost {
     this.clock.after(CLOSE_MS_MAX, () => {
       for (const connection of this.#connections) connection.destroy();
     });
+  }
+
+  /** Tells a client that there is no room: in its protocol when it speaks soon, else as a line of JSON, which people can read. */
+  #turnAway(stream: ByteStream): void {
+    const message = `connection limit of ${this.limits.connectionsMax} reached (setting connectionsMax)`;
+    const refusals: Record<ClientProtocol, string> = {
+      jsonLines: `${JSON.stringify({ status: 'error', code: 'UNAVAILABLE', message })}\n`,
+      // Redis's words, which its clients know.
+      resp: '-ERR max number of clients reached\r\n',
+      http: HTTP_UNAVAILABLE,
+    };
+    if (this.#turnedAway.size >= TURNED_AWAY_MAX) {
+      this.#refuse(stream, refusals.jsonLines);
+      return;
+    }
+    const tell = (protocol: ClientProtocol | null) => {
+      if (this.#turnedAway.delete(stream)) this.#refuse(stream, refusals[protocol ?? 'jsonLines']);
+    };
+    this.#turnedAway.add(stream);
+    stream.on('error', () => {});
+    stream.on('data', (bytes) => tell(recognizeProtocol(bytes)));
+    this.clock.after(FIRST_BYTES_MS_MAX, () => tell(null));
   }
 
   #refuse(stream: ByteStream, text: string): void {

@@ -1,5 +1,6 @@
 // Does the client port tell protocols apart, keep replies in order, and stay bounded whatever clients do?
 import { request as httpRequest } from 'node:http';
+import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { CLIENT_LIMITS_DEFAULT } from '../../engine/requests/client-limits.ts';
 import { recognizeProtocol } from '../../engine/requests/client-protocol.ts';
@@ -306,6 +307,9 @@ describe('bounds', () => {
     expect(refused.replies).toMatchObject([{ status: 'error', code: 'UNAVAILABLE' }]);
     expect(refused.text).toContain('connectionsMax');
     expect(server.server.status()).toMatchObject({ connections: 3, refusedTotal: 1 });
+    const redis = connect(server.server.listening.port, '127.0.0.1').setEncoding('utf8');
+    redis.write('*1\r\n$4\r\nPING\r\n');
+    expect((await redis.toArray()).join('')).toBe('-ERR max number of clients reached\r\n');
     accepted[0]?.socket.destroy();
     await waitUntil('room', () => server.server.status().connections === 2);
     const next = await client(server);
