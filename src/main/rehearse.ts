@@ -1,7 +1,6 @@
 // Runs lessons, each on a new cluster, and prints whether everything was as expected.
 import { randomInt } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import pc from 'picocolors';
 import { CliExitCode, UnavailableError, UsageError } from '../../engine/cli/exit-code.ts';
 import { findNodeEntry } from '../../engine/cli/node-entry.ts';
@@ -20,6 +19,7 @@ import { lessonRefusal } from './cluster/engine-refusals.ts';
 import { lessonNames, readLesson } from './cluster/lesson-files.ts';
 import { createPanelHost } from './cluster/panel-host.ts';
 import { RehearsalFiles } from './rehearsal-files.ts';
+import { isSameFile } from './write-output.ts';
 
 /** A recording begins so long before the first step, and ends so long after the last one. */
 const AROUND_MS = 500;
@@ -50,13 +50,15 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
   const lessons = all.filter(({ name: each, lesson }) => canBeTaken(each, lesson, flags));
   for (const file of [flags.tape, flags.report]) {
     if (file === undefined) continue;
-    if (names.some((each) => resolve(each) === resolve(file)))
+    if (await isSameFile(name ?? '', file))
       throw new UsageError(`${file} is the lesson, and would be overwritten: choose another name`);
     // Tried before anything runs, because a wrong path would cost the verdict. Nothing is overwritten yet.
     await writeFile(file, '', { flag: 'a' }).catch((error: Error) => {
       throw new UsageError(`${file} cannot be written: ${error.message}`);
     });
   }
+  if (await isSameFile(flags.tape ?? '', flags.report ?? ''))
+    throw new UsageError('--tape and --report name the same file: choose another name for one');
   const firstSeed = flags.seed ?? randomInt(1_000_000);
   const files = new RehearsalFiles(flags);
   whenNpmEnds(() => process.kill(process.pid, 'SIGTERM'));

@@ -1,5 +1,5 @@
 // Lessons on real clusters, from the command line: a short one that comes along, and a file that fails.
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -47,6 +47,15 @@ describe('quorumlab rehearse', () => {
     const { code, stdout } = await cli(['rehearse', file]);
     expect(stdout).toContain('All was as expected.');
     expect(code).toBe(0);
+  });
+
+  it('overwrites neither its lesson, also through a link, nor its tape with its report', async () => {
+    const [file, link] = [join(folder, 'mine.yaml'), join(folder, 'link')];
+    await writeFile(file, 'title: Mine\nsteps:\n  - expect: n1 is dead within 1s\n');
+    await symlink(file, link);
+    expect((await cli(['rehearse', file, '--tape', link])).stderr).toContain('is the lesson');
+    const both = join(folder, 'both');
+    expect((await cli(['rehearse', file, '--tape', both, '--report', both])).stderr).toContain('same file');
   });
 
   it('ends with 1 and says what was seen instead; its tape holds all that it reports on, and its report is that tape', async () => {
