@@ -20,12 +20,12 @@ import { parseSessionName } from '../operations/session-name.ts';
 import type { CallOptions, Effect, Receipt, Settled, Target } from './call.ts';
 import { ofRepetition, refusedLocally, type WriteSession } from './client-error.ts';
 import { ClientSession } from './client-session.ts';
-import { splitAddress } from './dial.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { createMembers, type Members } from './members.ts';
 import {
   asOptions,
   type ClientOptions,
+  checkClientOptions,
   namesSession,
   type ReadOptions,
   SCAN_MEMBERS,
@@ -168,9 +168,7 @@ class ClusterClient implements Client {
   #isClosed = false;
 
   constructor(options: ClientOptions) {
-    if (options.addresses.length === 0)
-      throw new TypeError('a client needs the address of at least one node');
-    for (const address of options.addresses) splitAddress(address);
+    checkClientOptions(options);
     const { deadlineMs = DEADLINE_MS, clusterId = null } = options;
     this.#deadlineMs = typeof deadlineMs === 'function' ? deadlineMs : () => deadlineMs;
     this.#writeEffect = options.sessions === false || options.stay === true ? 'plainWrite' : 'sessionWrite';

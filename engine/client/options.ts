@@ -4,6 +4,7 @@ import type { JsonForm } from '../json-lines/client-value.ts';
 import type { Consistency } from '../json-lines/line.ts';
 import type { CallOptions } from './call.ts';
 import { refusedLocally, type WriteSession } from './client-error.ts';
+import { splitAddress } from './dial.ts';
 
 export interface ClientOptions {
   /** Client ports of one or more nodes, as `host:port`. The client asks them for the others. */
@@ -48,6 +49,21 @@ export interface ClientOptions {
   json?: JsonForm | undefined;
   /** Random numbers from 0 to below 1, for the time between retries. `Math.random` when absent. */
   random?: (() => number) | undefined;
+}
+
+const CLIENT_MEMBERS = [
+  ...['addresses', 'clusterId', 'deadlineMs', 'pendingMax', 'pendingBytesMax', 'writesInFlightMax', 'stay'],
+  ...['forward', 'sessions', 'suspectAfterMs', 'connectTimeoutMs', 'password', 'route', 'json', 'random'],
+] as const satisfies readonly (keyof ClientOptions)[];
+
+/** Throws a TypeError: a misspelt `password` or `deadlineMs` would show much later, and as something else. */
+export function checkClientOptions(options: ClientOptions): void {
+  const stray = strayMember(options, CLIENT_MEMBERS);
+  if (stray !== undefined)
+    throw new TypeError(`there is no option ${stray}, only ${CLIENT_MEMBERS.join(', ')}`);
+  if (!Array.isArray(options.addresses) || options.addresses.length === 0)
+    throw new TypeError('a client needs the address of at least one node, in a list');
+  for (const address of options.addresses) splitAddress(address);
 }
 
 export interface ReadOptions extends CallOptions {

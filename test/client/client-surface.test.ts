@@ -135,6 +135,11 @@ describe('transactions', () => {
     expect((await client.get('a')).found).toBe(true);
   });
 
+  test('a misspelt option of the client is refused', () => {
+    const options = { addresses: ['127.0.0.1:1'], timeoutMs: 50 };
+    expect(() => createClient(options)).toThrow('there is no option timeoutMs, only addresses');
+  });
+
   test('a condition or an end under a name that the call does not have is refused, not dropped', async () => {
     const client = clientOf(await cluster(1));
     await client.set('k', 1);
