@@ -1,6 +1,8 @@
 // txn: carries out a transaction, given as in the console or as JSON as in docs/json-lines.md.
+
 import type { Command } from 'commander';
 import { JsonText } from '../bytes/json-text.ts';
+import { namesSession } from '../client/options.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { resultLine } from '../console/result-line.ts';
 import type { TransactionRequest } from '../json-lines/client-operation.ts';
@@ -23,7 +25,8 @@ export function addTxn(program: Command): void {
     .addHelpText(
       'after',
       `
-In words it is as in the console; a line end counts as a semicolon. As JSON, a condition is {"key":k} with "value":v, "revision":n (0: no such key) or "exists":true, and for the first two
+In words it is as in the console; a line end counts as a semicolon, and a line that begins with # is left out.
+As JSON, a condition is {"key":k} with "value":v, "revision":n (0: no such key) or "exists":true, and for the first two
 "op":"=", "!=", "<" or ">". An operation is {"command":c,…}, as on a line of the protocol. One that fails undoes
 all, unless "on_failure" is "continue".
 
@@ -53,7 +56,7 @@ ${EXIT_CODES_HELP}`,
 /** JSON is only checked for being that: the node checks the rest, and says what is wrong. */
 function parseTransaction(text: string): JsonText | TransactionRequest {
   if (!text.trimStart().startsWith('{')) {
-    const line = parseConsoleLine(`txn ${text}`);
+    const line = parseConsoleLine(`txn\n${text}`);
     if (line.ok && line.command?.type === 'txn') return line.command.request;
     throw new UsageError(line.ok ? 'this is no transaction' : line.message);
   }
@@ -63,8 +66,7 @@ function parseTransaction(text: string): JsonText | TransactionRequest {
   } catch (error) {
     throw new UsageError(`the transaction is no JSON: ${(error as Error).message}`);
   }
-  // The client would put its own in their place.
-  if ('session' in members || 'seq' in members)
+  if (namesSession(members))
     throw new UsageError('a session is given as --session and --seq, not in the JSON');
   return new JsonText(text);
 }

@@ -40,7 +40,10 @@ export function splitOptions<Table extends OptionTable>(
       position += 1;
       given = words[position]?.text ?? '';
     }
-    options[name] = option.read(given) ?? wrongArguments(help, `${written} takes ${option.expects}.`);
+    options[name] =
+      option.read(given) ??
+      option.read(given.replace(/^(["'])(.*)\1$/, '$2')) ??
+      wrongArguments(help, `${written} takes ${option.expects}.`);
   }
   return { plain, options: options as ValuesOf<Table> };
 }

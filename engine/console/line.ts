@@ -19,6 +19,7 @@ export interface Word {
 
 /** Plain characters are read by regular expressions, many at once, because a value may have millions of them. */
 const SPACE = /\s*/y;
+const COMMENT = /[^\n\r]*\s*/y;
 const PLAIN = /[^\s=]+/y;
 const PLAIN_AFTER_EQUALS = /\S+/y;
 const IN_DOUBLE_QUOTES = /[^"\\]+/y;
@@ -38,6 +39,10 @@ export function splitWords(line: string): Word[] {
   let place: Place = { command: null, isTransaction: false };
   let beginsLine = false;
   while (position < line.length) {
+    if (beginsLine && place.isTransaction && line[position] === '#') {
+      position += runAt(line, position, COMMENT).length;
+      continue;
+    }
     if (beginsLine && place.isTransaction) place = { ...place, command: null };
     const isOption = place.command === 'scan' && line.startsWith('--', position);
     const word = readWord(line, position, isOption || place.command === 'bulk-set');

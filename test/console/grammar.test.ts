@@ -413,3 +413,12 @@ it.each([
 ])('%s is refused, and does not touch such keys', (line) => {
   expect(parseConsoleLine(line).ok).toBe(false);
 });
+
+it('a line of a transaction that begins with # is left out', () => {
+  const commented = "txn\n# Bob's\nif a = 1\nthen delete b\n  # delete c\nset d 1\n# end";
+  expect(parsed(commented)).toEqual(parsed('txn if a = 1 then delete b; set d 1'));
+});
+
+it("an option's value may stand in quotes", () => {
+  expect(parsed('set k v --ttl="30s"')).toEqual(parsed('set k v --ttl 30s'));
+});
