@@ -1,6 +1,6 @@
 // A command of the log in words, `set "colour" = "blue"`, and as members of a JSON line. Entries are only read here.
 import { type ByteString, textFromByteString } from '../bytes/byte-string.ts';
-import { type Command, type KeyValue, type StoredValue, ValueKind } from './command.ts';
+import { type Command, type Guard, type KeyValue, type StoredValue, ValueKind } from './command.ts';
 
 /** A long value is cut here in words; JSON has all of it. */
 const SHOWN_CHARACTERS_MAX = 80;
@@ -22,10 +22,9 @@ export function describeCommand(command: Command): string {
     }
     case 'txn': {
       const [then, otherwise] = [command.success, command.failure].map((side) => side.map(describeCommand));
-      const conditions = command.compare.map((guard) => JSON.stringify(plainMembers(guard)));
-      return cut(
-        `txn if [${conditions.join(', ')}] then [${then?.join('; ')}] else [${otherwise?.join('; ')}]`,
-      );
+      const clauses = { if: command.compare.map(describeGuard).join(' and '), else: otherwise?.join('; ') };
+      const clause = (word: 'if' | 'else') => (clauses[word] ? ` ${word} ${clauses[word]}` : '');
+      return cut(`txn${clause('if')} then ${then?.join('; ') || 'nothing'}${clause('else')}`);
     }
     case 'openSession':
       return 'open a session';
@@ -34,6 +33,13 @@ export function describeCommand(command: Command): string {
       return cut(`${type} ${JSON.stringify(rest)}`);
     }
   }
+}
+
+function describeGuard(guard: Guard): string {
+  const key = quoted(guard.key);
+  if (guard.type === 'exists') return `${key} ${guard.exists ? 'exists' : 'missing'}`;
+  if (guard.type === 'revision') return `${key} revision ${guard.relation} ${guard.revision}`;
+  return `${key} ${guard.relation} ${guard.value === null ? 'nil' : shown(guard.value)}`;
 }
 
 /** As the protocol writes keys and values: what is no text is base64, and says so. */
