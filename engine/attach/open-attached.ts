@@ -10,7 +10,7 @@ import { EtcdSource } from './etcd-source.ts';
 import { NodeSource } from './node-source.ts';
 
 export interface AttachTarget {
-  /** `host:port` of our own nodes, or `https://host:port` of members of etcd; with commas between several. */
+  /** `host:port` of our own nodes, or their ports on this machine, or `https://host:port` of members of etcd; with commas between several. */
   target: string;
   /** Of etcd: paths of files in PEM. */
   ca?: string | undefined;
@@ -39,7 +39,8 @@ export async function openAttached(asked: AttachTarget): Promise<Attached> {
   const addresses = asked.target
     .split(',')
     .map((address) => address.trim())
-    .filter((address) => address !== '');
+    .filter((address) => address !== '')
+    .map((address) => (/^\d+$/.test(address) ? `127.0.0.1:${address}` : address));
   const urls = addresses.filter((address) => URL_BEGIN.test(address));
   if (addresses.length === 0) throw new Error('Write host:port, or https://host:port for etcd.');
   if (urls.length === 0) return openNodes(addresses, asked.password);

@@ -18,7 +18,9 @@ test.each(['nobody', 'another cluster'])(
       if (who !== 'nobody')
         another = await startCluster(1, { clusterId: 'other', client: { port: splitAddress(told).port } });
       await another?.elected();
-      const attached = await openAttached({ target: follower?.node.clientAddress ?? '' });
+      // A port alone is one of this machine.
+      const target = String(splitAddress(follower?.node.clientAddress ?? '').port);
+      const attached = await openAttached({ target });
       expect(attached.cluster.leader).toBeNull();
       const client = attached.connect();
       const { receipt } = await client.set('k', 'v');
