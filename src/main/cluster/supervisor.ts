@@ -190,7 +190,8 @@ export class Supervisor {
     { index, seed = this.#drawSeed() }: { index?: number | undefined; seed?: number | undefined },
   ): Promise<CorruptedRecordView> {
     const node = this.#node(nodeId);
-    const record = await node.corruptRecord({ index, seed }).catch((error: Error) => {
+    const flip = () => node.corruptRecord({ index, seed });
+    const record = await this.#changes.run(nodeId, flip).catch((error: Error) => {
       throw new Error(`Nothing was corrupted on ${node.name}: ${error.message}`);
     });
     this.#wholeVoters.damaged(nodeId);
