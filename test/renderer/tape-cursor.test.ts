@@ -66,6 +66,16 @@ test('shows any moment, and reads a stretch once', async () => {
   expect(reads()).toBe(before);
 });
 
+test('the moment under the pointer is read before the click, and once, and nothing else changes', async () => {
+  const { cursor, committed, reads } = await looking();
+  cursor.expect(START + 505);
+  cursor.expect(START + 506);
+  await settled();
+  expect([reads(), cursor.store.getState().at]).toEqual([1, null]);
+  await cursor.goTo(START + 505);
+  expect(committed()).toBe(250);
+});
+
 test('the cluster goes on meanwhile, and live shows it as it is now', async () => {
   const { cursor, committed, bridge, host, commit } = await looking();
   await cursor.goTo(START + 505);

@@ -86,6 +86,7 @@ export class TapeCursor {
   /** The moment that was asked for last and is not shown yet, in milliseconds since 1970. */
   #target: number | null = null;
   #reading: Promise<void> | null = null;
+  #expected: Promise<void> | null = null;
   #shownAt: number | null = null;
   /** The range to come back to. */
   #liveRange = LIVE_RANGE;
@@ -148,6 +149,16 @@ export class TapeCursor {
       this.#reading = null;
     });
     return this.#reading;
+  }
+
+  /** The user may go to this moment next: it is read now, unless something else is being read. */
+  expect(at: number): void {
+    if (this.#expected !== null || this.#reading !== null) return;
+    const done = () => {
+      this.#expected = null;
+    };
+    // What cannot be read is said when it is asked for.
+    this.#expected = this.#chunks.read(at).then(done, done);
   }
 
   /** Shows a recording from its first leader on, or where something went wrong; nothing live until `live`. */
@@ -269,6 +280,8 @@ export class TapeCursor {
 
   /** Reads one chunk at a time. While the user drags, only the newest target is read next. */
   async #readTarget(): Promise<void> {
+    // Most likely it is the same chunk.
+    if (this.#expected !== null) await this.#expected;
     while (this.#target !== null) {
       const at = this.#target;
       try {

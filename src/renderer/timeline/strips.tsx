@@ -123,11 +123,11 @@ function usePointer(
     const box = event.currentTarget.getBoundingClientRect();
     return { x: event.clientX - box.left, y: event.clientY - box.top };
   };
+  const momentAt = (x: number) => edges.from + shareAt(x, places.width) * (edges.to - edges.from);
   const scrub = (x: number) => {
     // A drag that began live goes back to live at the right end.
     if (drag.current?.wasLive && x > places.width - MARGIN_PX) return tape.live();
-    const at = edges.from + shareAt(x, places.width) * (edges.to - edges.from);
-    void tape.goTo(at);
+    void tape.goTo(momentAt(x));
   };
   const handlers = {
     onPointerDown: (event: PointerEvent<HTMLElement>) => {
@@ -147,6 +147,7 @@ function usePointer(
       const { x, y } = position(event);
       const { current } = drag;
       if (current === null) {
+        if (y <= places.marksEnd) tape.expect(momentAt(x));
         setOn(y > places.marksEnd ? 'axis' : 'strips');
         setMark(y > places.rowsEnd - 2 && y <= places.marksEnd ? nearestMark(placed, x) : null);
       } else if (current.does === 'scrub') {
