@@ -196,6 +196,7 @@ function refusalOf(core: Core, message: PreVote | RequestVote): TransitionReason
 function refusalToPreVote(core: Core, candidate: NodeId): TransitionReason | null {
   if (isPromised(core, candidate)) return { reason: 'it is promised to a leader', rule: 'R6' };
   if (!hasLiveLeader(core)) return null;
+  if (core.role === 'leader') return { reason: 'it still leads', rule: 'E7' };
   return { reason: `n${core.leaderId} leads and was heard from just now`, rule: 'E7' };
 }
 

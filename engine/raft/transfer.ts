@@ -2,6 +2,7 @@
 import type { Core } from './core.ts';
 import { startElection } from './elections.ts';
 import type { Progress } from './progress.ts';
+import { voteResult } from './quorum.ts';
 import { sendEntries } from './replication.ts';
 import { becomeFollower, endTransfer } from './roles.ts';
 import type { NodeId } from './types.ts';
@@ -53,14 +54,19 @@ function isBetter(one: Progress, other: Progress): boolean {
 }
 
 /**
- * Leader: the best successor has entries on disk that this node's own slow disk has not written yet. False when the
- * successor's disk stands still too: then it is behind, and has written nothing lately. [W11]
+ * Leader: a majority has entries on disk that this node's own slow disk has not written yet. With fewer, a successor would need
+ * this disk for its votes and for every write. One whose disk stands still too does not count: it is behind, and has written
+ * nothing lately. [W11]
  */
 export function isOvertaken(core: Core): boolean {
-  const successor = core.progress.get(bestSuccessor(core));
-  if (successor === undefined || successor.matchIndex <= core.log.stableIndex) return false;
-  const isLevel = successor.matchIndex === core.log.lastIndex;
-  return isLevel || core.tickCount - successor.matchedAtTick < core.options.electionTimeoutTicks[1];
+  const isAhead = (id: NodeId) => {
+    const progress = core.progress.get(id);
+    if (progress === undefined || !core.isActive(id) || progress.matchIndex <= core.log.stableIndex)
+      return false;
+    const isLevel = progress.matchIndex === core.log.lastIndex;
+    return isLevel || core.tickCount - progress.matchedAtTick < core.options.electionTimeoutTicks[1];
+  };
+  return voteResult(core.configuration, isAhead) === 'won';
 }
 
 /** Leader: a follower answered. If it is the successor, asks it to campaign once it has the whole log. */

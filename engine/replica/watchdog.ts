@@ -86,7 +86,7 @@ export class Watchdog {
     raft.setEligible(!isHung && !noSpace);
     if (raft.role !== 'leader' || raft.isTransferring) return;
     if (isOnlyVoter(raft.configuration, config.nodeId)) return;
-    // When all disks hang, they are probably the same disk or equally busy: another leader would not be faster.
+    // While no majority writes without this disk, another leader would not be faster.
     if (noSpace || (isHung && raft.isOvertaken)) raft.transferLeadership(0);
   }
 }

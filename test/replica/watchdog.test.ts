@@ -22,9 +22,9 @@ function watchFor(watchdog: Watchdog, milliseconds: number): void {
 function leaderOn(disk: { noSpace: boolean; syncInFlightMs: number }) {
   const single = new SingleNode();
   single.becomeLeader();
-  const answer = (matchIndex = 1) => {
+  const answer = (matchIndex = 1, followers = [2, 3]) => {
     const level = { success: true, matchIndex, prevLogIndex: 0, conflictIndex: 0, conflictTerm: 0 };
-    for (const from of [2, 3]) {
+    for (const from of followers) {
       single.raft.step({ type: 'AppendEntriesResponse', from, to: 1, term: 1, ...level });
     }
     single.take();
@@ -101,6 +101,17 @@ test('[W11] a leader whose disk hangs stays while nobody else writes either: the
   watchdog.watch(1);
   expect(starts(single)).toBe(0);
   answer(3);
+  watchdog.watch(1);
+  expect(starts(single)).toBe(1);
+});
+
+test('[W11] a leader whose disk hangs stays while there is no majority without that disk', () => {
+  const { single, watchdog, answer } = leaderOn({ noSpace: false, syncInFlightMs: 10_000 });
+  propose(single);
+  answer(2, [2]);
+  watchFor(watchdog, 1500);
+  expect(starts(single)).toBe(0);
+  answer(2, [3]);
   watchdog.watch(1);
   expect(starts(single)).toBe(1);
 });

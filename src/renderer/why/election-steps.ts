@@ -218,7 +218,8 @@ export function refusalWords(
   { candidate, logEnd, term }: Pick<Campaign, 'candidate' | 'logEnd' | 'term'>,
 ): string {
   if (rule === 'E6') return `term ${term} had begun there already`;
-  if (rule === 'E7') return `as far as was known there, ${reason}`;
+  // About itself a voter is not mistaken.
+  if (rule === 'E7') return reason.startsWith('it ') ? reason : `as far as was known there, ${reason}`;
   if (rule !== 'E5' || !own || !logEnd || compareLogs(own, logEnd) <= 0) return reason;
   return behindWords(candidate, logEnd, own);
 }
