@@ -104,7 +104,7 @@ export const KEY_COMMANDS: readonly CommandHelp[] = [
     group: 'keys',
     arguments: [{ name: 'if conditions then operations else operations', kind: 'text', repeated: true }],
     summary:
-      'Does one list of operations or the other, all in one log entry. Conditions are joined by and: k = v, k != v, k < v, k > v, k exists, k missing, k revision = 12; operations by a semicolon. Numbers compare as numbers, unless they are in quotes.',
+      'Does one list of operations or the other, all in one log entry. Conditions are joined by and: k = v, k != v, k < v, k > v, k exists, k missing, k revision = 12; operations by a semicolon. Numbers compare as numbers, unless they are in quotes. In a paste, indent its further lines.',
     examples: [
       'txn if lock missing then set lock me --ttl 30s; incr holders else get lock',
       'txn if a = 1 and b exists then set a 2; delete b',

@@ -87,12 +87,14 @@ function parseKeyOperation(
   return [{ command: name, key: textOf(help, words[0]), ...Object.fromEntries(given) }];
 }
 
-/** Behind a first key: what begins a comment, an option or another command. `delete` would take all of it for keys. */
+const NO_FURTHER_KEY = /^(#|\/\/|--|;|[=<>!&|]|(and|or|if|then|else|unless|when|where)$)/i;
+
+/** Behind a first key: what begins a comment, an option, a condition or another command. `delete` would take all of it for keys. */
 function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
   const isOperation = (text: string) => OPERATION_COMMANDS.some((each) => each === findCommand(text));
   for (const [at, { text, quoted }] of words.entries()) {
     const goesOn = at < words.length - 1 && /[;,]$/.test(text);
-    const beginsOther = at > 0 && (/^(#|\/\/|--|;|and$|&&$)/i.test(text) || isOperation(text));
+    const beginsOther = at > 0 && (NO_FURTHER_KEY.test(text) || isOperation(text));
     if (!quoted && (goesOn || beginsOther))
       wrongArguments(help, `${help.name} takes only keys: if "${text}" is one, put it in quotes.`);
   }

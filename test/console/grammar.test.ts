@@ -422,3 +422,8 @@ it('a line of a transaction that begins with # is left out', () => {
 it("an option's value may stand in quotes", () => {
   expect(parsed('set k v --ttl="30s"')).toEqual(parsed('set k v --ttl 30s'));
 });
+
+it.each(['delete lock if owner = you', 'delete a where b', 'delete a = 1', 'txn then delete x if a = 2'])(
+  'a condition behind delete is not taken for keys: %s',
+  (line) => expect(refused(line)).toContain('takes only keys'),
+);

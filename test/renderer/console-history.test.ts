@@ -55,7 +55,7 @@ test('a paste runs its commands and leaves out comments and blank lines', () => 
 });
 
 test('a pasted transaction of several lines is one command', () => {
-  const lines = ['txn if lock missing then', 'set lock me', 'delete job', 'else', 'get lock'];
+  const lines = ['txn if lock missing then', '  set lock me', '  delete job', 'else', '  get lock'];
   expect(pastedCommands(`${lines.join('\n')}\n\nget a`)).toEqual([
     'txn if lock missing then set lock me; delete job else get lock',
     'get a',
@@ -68,4 +68,14 @@ test('a pasted transaction of several lines is one command', () => {
 
 test('of a paste with a line that is no command, nothing is run', () => {
   expect(pastedCommands('buy milk\ndelete job\n')).toMatch(/^buy milk: /);
+});
+
+test('indentation says which pasted lines belong to a transaction, and where it does not, nothing runs', () => {
+  expect(pastedCommands('txn if a = 9 then\n  set b 1\n\n  delete a\nget a')).toEqual([
+    'txn if a = 9 then set b 1; delete a',
+    'get a',
+  ]);
+  expect(pastedCommands('  txn if a = 9 then set b 3\n  set c 1\n  clear')).toHaveLength(3);
+  expect(pastedCommands('txn if a = 9\nthen get a\nelse get b\nset c 1')).toMatch(/^set c 1: indent it/);
+  expect(pastedCommands('txn if a = 9 then\nset b 1\n\ndelete a')).toMatch(/^delete a: indent it/);
 });

@@ -3,37 +3,62 @@ import { parseConsoleLine } from '../../../engine/console/grammar.ts';
 import { splitWords } from '../../../engine/console/line.ts';
 
 const TRANSACTION = /^(?:at\s+\S+\s+)?txn\b/i;
+const CLAUSE = /^(then|else|and)\b/i;
+const UNFINISHED = /(;|^txn|\b(if|and|then|else))$/i;
 const SHOWN_CHARS_MAX = 60;
+
+/** The window's own command, which empties the console. */
+export const CLEAR = 'clear';
+
+interface Line {
+  text: string;
+  indent: number;
+  isAfterBlank: boolean;
+}
 
 /** Without comments and blank lines. A string says why nothing is to be run. */
 export function pastedCommands(text: string): string[] | string {
-  const commands: string[][] = [];
-  let open: string[] | null = null;
-  for (const row of text.split(/\r?\n/)) {
-    const line = row.trim();
-    if (line === '') open = null;
-    if (line === '' || line.startsWith('#')) continue;
-    if (open !== null && goesOn(open, row)) open.push(line);
-    else {
-      const command = [line];
-      commands.push(command);
-      open = TRANSACTION.test(line) ? command : null;
+  const commands: Line[][] = [];
+  for (const line of linesOf(text)) {
+    const last = commands.at(-1) ?? [];
+    const place = placeOf(line, last);
+    if (place === 'unclear') {
+      return `${line.text.slice(0, SHOWN_CHARS_MAX)}: indent it if it belongs to the transaction; if not, indent the lines of that.`;
     }
+    if (place === 'inside') last.push(line);
+    else commands.push([line]);
   }
-  const joined = commands.map(inOneLine);
+  const joined = commands.map((lines) => inOneLine(lines.map((line) => line.text)));
   if (joined.some((command) => command.includes('\n'))) return 'A line end in quotes is written as \\n.';
   // The console says what is wrong with a single one.
-  for (const command of joined.length > 1 ? joined : []) {
+  for (const command of joined.length > 1 ? joined.filter((each) => each !== CLEAR) : []) {
     const parsed = parseConsoleLine(command);
     if (!parsed.ok) return `${command.slice(0, SHOWN_CHARS_MAX)}: ${parsed.message}`;
   }
   return joined;
 }
 
-/** A transaction that takes more than one line goes on up to a blank one. */
-function goesOn([first = '', ...more]: readonly string[], row: string): boolean {
-  if (more.length > 0 || /^(\s|(then|else|and)\b)/i.test(row)) return true;
-  return /(;|\b(then|else))$/i.test(first) || !parseConsoleLine(first).ok;
+function linesOf(pasted: string): Line[] {
+  const rows = pasted.split(/\r?\n/);
+  return rows.flatMap((row, at) => {
+    const text = row.trim();
+    if (text === '' || text.startsWith('#')) return [];
+    return { text, indent: row.length - row.trimStart().length, isAfterBlank: rows[at - 1]?.trim() === '' };
+  });
+}
+
+/**
+ * Whether a line belongs to the transaction before it. Where it can be read both ways, it is not guessed: a write would lose its
+ * condition, or get one.
+ */
+function placeOf(line: Line, command: readonly Line[]): 'inside' | 'behind' | 'unclear' {
+  const [first] = command;
+  const last = command.at(-1);
+  if (first === undefined || last === undefined || !TRANSACTION.test(first.text)) return 'behind';
+  if (line.indent > first.indent || CLAUSE.test(line.text) || UNFINISHED.test(last.text)) return 'inside';
+  const hasEnded =
+    last === first || last.indent > first.indent || (line.isAfterBlank && CLAUSE.test(last.text));
+  return hasEnded ? 'behind' : 'unclear';
 }
 
 /** As it would be typed, so that the prompt can recall it. Line ends in quotes stay. */

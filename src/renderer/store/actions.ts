@@ -23,6 +23,7 @@ import { isLesson } from '../../shared/openable.ts';
 import { nodeName } from '../model/appearance.ts';
 import { historyOf, remembered } from '../model/console-history.ts';
 import type { LinkState } from '../model/links.ts';
+import { CLEAR } from '../model/pasted-commands.ts';
 import { saveFile } from '../parts/files.ts';
 import { CONSOLE_ENTRIES_MAX, lookForKeysAgain } from './interface-store.ts';
 import { keyActions } from './key-actions.ts';
@@ -229,7 +230,7 @@ function consoleActions({
     }));
   };
   const queue: LineQueue = new LineQueue(
-    async (line) => (line.trim() === 'clear' ? clearConsole() : await execute(line)),
+    async (line) => (line.trim() === CLEAR ? clearConsole() : await execute(line)),
     () => ui.setState({ consoleWork: { waiting: queue.waiting, busy: queue.busy } }),
   );
   return {
