@@ -166,6 +166,11 @@ function addCas(program: Command, help: CommandHelp): void {
 /** Input that is not UTF-8 is stored as bytes. */
 async function valueFromInput(flags: ValueFlags): Promise<ClientValue> {
   const bytes = await readStandardInput('the value');
+  // In a script: a variable that is not set, or a value that was taken for an option.
+  if (bytes.length === 0)
+    throw new UsageError(
+      "the value is missing, and standard input is empty: an empty value is written as ''",
+    );
   if (flags.parse) return parseValue(textOf(bytes, 'the value'), flags);
   return isUtf8(bytes) ? bytes.toString('utf8') : bytes;
 }

@@ -6,7 +6,7 @@ import { ClientError } from '../client/client-error.ts';
 import { splitAddress } from '../client/dial.ts';
 import type { MemberList } from '../client/members.ts';
 import { type CommonFlags, integer, withClient, withClientOptions } from './client-options.ts';
-import { CliExitCode, EXIT_CODES_HELP } from './exit-code.ts';
+import { CliExitCode, EXIT_CODES_HELP, UsageError } from './exit-code.ts';
 import { type Cell, plainTable } from './plain-table.ts';
 import { describeReceipt, printJson, printLine, remark } from './terminal.ts';
 
@@ -80,9 +80,17 @@ Exit code 1: it is added, and had not caught up within the deadline.
 ${EXIT_CODES_HELP}`,
     )
     .action(async (id: number, flags: AddressFlags & { wait?: true }) => {
+      if (flags.client === flags.peer) throw new UsageError('--client and --peer need a port each');
       const deadlineAt = performance.now() + flags.deadline;
       await withClient(flags, async (client) => {
-        const { receipt } = await client.members.add({ id, client: flags.client, peer: flags.peer });
+        const { receipt } = await client.members
+          .add({ id, client: flags.client, peer: flags.peer })
+          .catch((error: unknown) => {
+            // Its id or an address is taken: asking again does not help.
+            throw error instanceof ClientError && error.code === 'REFUSED'
+              ? new UsageError(error.message)
+              : error;
+          });
         const level = flags.wait ? await untilCaughtUp(client, id, deadlineAt) : null;
         if (flags.json) printJson({ id, added: true, level, index: receipt.index });
         else if (level === false) remark(`n${id} is added, and has not caught up within the deadline`);

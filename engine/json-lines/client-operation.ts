@@ -93,6 +93,8 @@ export function lineMembers(request: object): Fields {
   for (const [name, value] of Object.entries(request)) {
     // JSON would make null of it, which stands for no such option.
     if (typeof value === 'number' && !Number.isFinite(value)) throw new TypeError(`${name} is ${value}`);
+    if (typeof value?.getTime === 'function' && Number.isNaN(value.getTime()))
+      throw new TypeError(`${name} is an invalid Date`);
     if (name === 'key') Object.assign(members, keyFields(value));
     else if (name === 'value') Object.assign(members, valueFields(value));
     else if (name === 'expected') {

@@ -39,6 +39,9 @@ export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 
   if (typeof value === 'bigint' || value instanceof JsonText) {
     return { value: String(value), encoding: 'json' };
   }
+  if (value instanceof Promise || value instanceof Map || value instanceof Set) {
+    throw new TypeError(`a ${value.constructor.name} is no value: JSON would make {} of it`);
+  }
   return { value: value as JsonValue };
 }
 

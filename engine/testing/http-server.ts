@@ -103,7 +103,9 @@ export class TestbedServer {
     return {};
   }
 
-  async #start({ nodes = 3 }: Request): Promise<object> {
+  async #start({ nodes = 3, ...others }: Request): Promise<object> {
+    const [stray] = Object.keys(others);
+    if (stray !== undefined) throw new Refusal(400, `there is no "${stray}", only "nodes"`);
     if (typeof nodes !== 'number') throw new Refusal(400, '"nodes" must be a number');
     const cluster = await RunningTestCluster.start({ nodes }).catch((error: Error) => {
       throw error instanceof RangeError ? new Refusal(400, error.message) : error;

@@ -135,6 +135,13 @@ describe('transactions', () => {
     expect((await client.get('a')).found).toBe(true);
   });
 
+  test('what JSON would turn into nothing is refused', async () => {
+    const client = createClient({ addresses: ['127.0.0.1:1'] });
+    open.push(() => client.close());
+    await expect(client.set('k', Promise.resolve(1) as never)).rejects.toThrow('a Promise is no value');
+    await expect(client.set('k', 1, { expiresAt: new Date('x') as never })).rejects.toThrow('invalid Date');
+  });
+
   test('a misspelt option of the client is refused', () => {
     const options = { addresses: ['127.0.0.1:1'], timeoutMs: 50 };
     expect(() => createClient(options)).toThrow('there is no option timeoutMs, only addresses');

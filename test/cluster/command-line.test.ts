@@ -126,6 +126,7 @@ describe('keys', () => {
     await quorumlab(['set', 'bytes'], Uint8Array.of(0xff, 0x00, 0x80));
     expect(await json(['get', 'bytes'])).toMatchObject({ value: '/wCA', encoding: 'base64' });
     await quorumlab(['set', 'text'], 'grün\n');
+    expect(await quorumlab(['set', 'text'], '')).toMatchObject({ code: 2 });
     expect(await quorumlab(['get', 'text'])).toMatchObject({ stdout: 'grün\n\n' });
   });
 

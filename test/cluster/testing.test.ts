@@ -104,6 +104,8 @@ describe('quorumlab testbed', () => {
     expect(now.leader).not.toBe(killed.body.node);
     expect((await ask('POST', '/clusters/1/heal', {})).status).toBe(200);
     expect(await ask('POST', '/clusters/1/kill', { node_id: 2 })).toMatchObject({ status: 400 });
+    expect(await ask('POST', '/clusters', { size: 5 })).toMatchObject({ status: 400 });
+    expect(await ask('POST', '/clusters/1/kill/2', {})).toMatchObject({ status: 404 });
     expect(await ask('POST', '/clusters/1/kill', { node: 7 })).toMatchObject({ status: 400 });
     expect(await ask('POST', '/clusters/1/slow-disk', {})).toMatchObject({ status: 400 });
     expect(await ask('POST', '/clusters/1/explode', {})).toMatchObject({ status: 404 });
