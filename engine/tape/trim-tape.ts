@@ -20,7 +20,7 @@ export interface TapeChunk {
 
 /**
  * Put together, the texts are one tape. The folders of the nodes are not in it, since it is given to others. `chunkAt`: reads the
- * part with this moment.
+ * part with this moment. Rejects when nothing of that time is kept.
  */
 export async function excerptOf(
   chunkAt: (at: number) => Promise<TapeChunk>,
@@ -49,6 +49,7 @@ async function partsOf(
     const chunk = await chunkAt(at);
     // Nothing of the time in between is kept.
     if (chunk.from > to && texts.length > 0) break;
+    if (chunk.from > to) throw new Error('The tape does not reach back so far any more.');
     const isWhole = from <= chunk.from && chunk.to !== null && chunk.to <= to;
     texts.push(isWhole ? chunk.text : trimTape(chunk.text, { from, to }));
     at = chunk.to;

@@ -142,3 +142,8 @@ test('it names no folder, not even in an error', async () => {
   expect(saved).toContain('sync segment-1.log');
   expect(saved).not.toContain('/home');
 });
+
+test('a time that the tape has forgotten is not replaced by another one', async () => {
+  const later: TapeChunk = { from: 9000, to: null, text: '{"tape":1,"nodes":[],"startedAt":0}\n' };
+  await expect(excerptOf(async () => later, { from: 1000, to: 2000 })).rejects.toThrow('does not reach back');
+});

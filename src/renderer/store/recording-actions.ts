@@ -2,6 +2,7 @@
 import { excerptOf } from '../../../engine/tape/trim-tape.ts';
 import type { AttachedTo, Bridge } from '../../shared/contract.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
+import { clockTime } from '../model/figures.ts';
 import type { Edges } from '../model/time-range.ts';
 import { dataUrl, saveFile } from '../parts/files.ts';
 import type { InterfaceStore } from './interface-store.ts';
@@ -12,6 +13,9 @@ import { showsOwnCluster, type TapeCursor } from './tape-cursor.ts';
 
 /** Of a broken promise, so much is shown before and after its witnesses. The host keeps a little more. */
 const EVIDENCE_MS = 5000;
+
+/** Less than this is the start of the panel. */
+const FORGOTTEN_MS_MIN = 1000;
 
 export interface RecordingActionsOptions {
   bridge: Bridge;
@@ -89,6 +93,10 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
           return chunk;
         };
         const texts = await excerptOf(read, { from: Math.max(0, from), to });
+        // The window may still show what the host has forgotten since.
+        if (from >= tape.edges().from && (begin ?? from) > from + FORGOTTEN_MS_MIN) {
+          notify('Only a part is saved', `The tape begins at ${clockTime(begin ?? from)} by now.`);
+        }
         const day = new Date(to - new Date(to).getTimezoneOffset() * 60_000).toISOString();
         const name = `quorumlab-${day.slice(0, 19).replaceAll(':', '-')}`;
         if (as === 'recording') return saveFile(`${name}.tape.jsonl`, ...texts);
