@@ -8,7 +8,7 @@ import { ClusterFeed } from '../../src/renderer/store/cluster-store.ts';
 import { TapeCursor } from '../../src/renderer/store/tape-cursor.ts';
 import { HandTurnedHost, settled } from './hand-turned-host.ts';
 import { MemoryBridge } from './memory-bridge.ts';
-import { START, statusItem, viewAfter } from './sample-view.ts';
+import { killed, START, statusItem, viewAfter } from './sample-view.ts';
 
 /** A cluster whose leader commits an entry every 10 ms, from 201 on. */
 async function looking() {
@@ -218,12 +218,18 @@ async function lookingAcross() {
   const status = statusItem(1, { at: border - 60, raft: { role: 'leader', lastIndex: 200 } });
   const process = { ...(viewAfter().nodes[0] as NodeView).process, state: 'paused' } as const;
   const paused: ClusterItem = { type: 'process', process };
+  const dead: ClusterItem = { type: 'process', process: { ...killed(2), at: border - 30 } };
   const files = [
     { from: START, to: border, text: text(viewAfter(), [border - 60, status]) },
     {
       from: border,
       to: border + 5000,
-      text: text({ ...viewAfter(status), at: border }, [border + 50, told], [border + 60, paused]),
+      text: text(
+        { ...viewAfter(status), at: border },
+        [border - 30, dead],
+        [border + 50, told],
+        [border + 60, paused],
+      ),
     },
   ] as const;
   let reads = 0;
@@ -249,6 +255,15 @@ test('what a node says after the end of a file is known before it', async () => 
   await cursor.goTo(border - 20);
   expect(lastIndex()).toBe(205);
   expect(reads()).toBe(2);
+});
+
+test('a death that is told in the next file shows at its own moment', async () => {
+  const { cursor, border, feed } = await lookingAcross();
+  const state = () => feed.store.getState().view?.nodes[1]?.process.state;
+  await cursor.goTo(border - 35);
+  expect(state()).toBe('running');
+  await cursor.goTo(border - 25);
+  expect(state()).toBe('crashed');
 });
 
 test('a paused node keeps what it had', async () => {

@@ -1,6 +1,8 @@
 // Keeps the chunks of a tape that were read last, so that their moments can be shown at once.
 import type { Outline } from '../../../engine/tape/outline.ts';
+import type { ClusterView } from '../../../engine/tape/picture.ts';
 import { Playback } from '../../../engine/tape/playback.ts';
+import { reduceBatch } from '../../../engine/tape/reduce.ts';
 import type { TimedItem } from '../../../engine/tape/tape-line.ts';
 import { readTape } from '../../../engine/tape/tape-reader.ts';
 import type { TapeChunk } from '../../../engine/tape/trim-tape.ts';
@@ -50,6 +52,16 @@ export class ChunkCache {
     const chunk = this.#find(at);
     const isKnown = chunk !== undefined && neighbours(chunk, at).every((moment) => this.#find(moment));
     return isKnown ? chunk : undefined;
+  }
+
+  /** The picture at a moment of this chunk. What was told late is in the next one, such as a death that took a while. */
+  viewAt({ playback, to }: Readonly<CachedChunk>, at: number): ClusterView {
+    const view = playback.viewAt(at);
+    const next = this.#find(to)?.playback;
+    const late = next === undefined || next === playback ? [] : next.between(playback.from, at);
+    if (late.length === 0) return view;
+    const items = late.map(({ item }) => item);
+    return reduceBatch(view, { sequence: view.sequence + 1, at, dropped: 0, items });
   }
 
   /** What happened after `from` and up to `to`, as far as it was read. */

@@ -334,8 +334,8 @@ export class TapeCursor {
     return before !== null && at >= before && at - before < STEP_MS;
   }
 
-  #show({ from, playback }: Readonly<CachedChunk>, wanted: number): void {
-    const at = Math.max(from, wanted);
+  #show(chunk: Readonly<CachedChunk>, wanted: number): void {
+    const at = Math.max(chunk.from, wanted);
     if (at !== wanted) this.store.setState({ at });
     const before = this.#isStep(at) ? this.#shownAt : null;
     this.#shownAt = at;
@@ -343,7 +343,7 @@ export class TapeCursor {
     if (failure !== null) this.store.setState({ failure: null });
     // The live cluster, which is shown until now, has named its own again.
     if (recording !== null) nameNodes(recording.names);
-    const picture = playback.viewAt(at);
+    const picture = this.#chunks.viewAt(chunk, at);
     const view = {
       ...picture,
       nodes: nodesAt(picture.nodes, this.#itemsAround(picture.nodes, at), at),
