@@ -19,6 +19,8 @@ export interface ProcessView {
   dataDir: string;
   /** Somebody else has started it: its links may be cut though it answers us. Absent: it runs here. */
   isElsewhere?: true;
+  /** It was started so many times slower than it is, to be watched. Absent: 1. */
+  pace?: number;
   /** How often this node was started again in this session. */
   restarts: number;
   /** Why the last process ended, in words ("killed by SIGKILL", "disk failed: EIO on sync"); null while none has. */

@@ -140,7 +140,10 @@ it('what is broken, slowed and loaded after its end stays so when it is closed',
   const before = await state();
   await host.call('lesson:stop', undefined);
   expect(await state()).toEqual(before);
+  const pace = async () => (await host.call('cluster:view', undefined)).nodes[0]?.process.pace;
+  expect(await pace()).toBe(2);
   for (const line of ['load stop', 'pace 1']) await run(line);
+  expect(await pace()).toBeUndefined();
 });
 
 it('a load that ran before it goes on when it is closed, and so do faults that were made after its end', async () => {

@@ -58,7 +58,8 @@ export class Supervisor {
     const settings = (nodeId: NodeId) => timingSettings(this.#timing, nodeId);
     const onProcess = (process: ProcessView): void => {
       if (process.state === 'starting') this.#wholeVoters.starting(process.nodeId);
-      options.listener.onProcess(process);
+      const { pace } = this.#timing;
+      options.listener.onProcess(pace === 1 ? process : { ...process, pace });
     };
     const onStatus = (status: NodeStatus): void => {
       this.#wholeVoters.heard(status);

@@ -52,6 +52,7 @@ export function TopBar() {
         {hasNodes ? (
           <>
             <LeaderFigure />
+            <PaceFigure />
             <RateFigure />
             <GapFigure />
           </>
@@ -259,6 +260,20 @@ function RateFigure() {
   return (
     <Figure label="Operations/s" short="Ops/s" testId="operations">
       {words}
+    </Figure>
+  );
+}
+
+/** Without it, a failover of seconds would pass for what Raft needs. */
+function PaceFigure() {
+  const pace = useView(({ nodes }) => nodes[0]?.process.pace);
+  return pace === undefined ? null : (
+    <Figure
+      label="Pace"
+      testId="pace"
+      title="The cluster is slowed on purpose. In the console, pace 1 ends that"
+    >
+      {pace}× slower
     </Figure>
   );
 }
