@@ -328,7 +328,8 @@ export class ManagedNode {
     for (const request of [...this.#requests.values()]) {
       request.reject(new Error(`${this.name} ended before it answered: ${reason}.`));
     }
-    if (hadFaults)
+    // With a purpose all nodes end, and perhaps their cluster.
+    if (hadFaults && purpose === undefined)
       this.#options.listener.onRemark(`The faults of ${this.name} ended with its process`, this.nodeId);
   }
 

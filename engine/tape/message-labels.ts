@@ -49,8 +49,13 @@ export function placeLabels(
     labels.push({ kind: 'text', x, y, text, colour, size: LABEL_SIZE });
     return true;
   };
-  for (const { text, x, y } of leaderLabels(input, scale))
-    place(text, 'leader', boxesAlong(x, y, measure(text, LABEL_SIZE)));
+  for (const { text, x, xMax, y } of leaderLabels(input, scale)) {
+    // Further on it would stand where the node does not lead any more.
+    const boxes = boxesAlong(x, y, measure(text, LABEL_SIZE)).filter(
+      ({ left }) => left <= Math.max(x + 4, xMax),
+    );
+    place(text, 'leader', boxes);
+  }
   // The same message to several nodes at once gets one label.
   const said = new Set<string>();
   const ranked = [...arrows].sort((left, right) => byRank(left.message, right.message));
@@ -67,10 +72,13 @@ export function placeLabels(
 function leaderLabels(
   { outline, from, to }: SpaceTimeInput,
   scale: Scale,
-): { text: string; x: number; y: number }[] {
+): { text: string; x: number; xMax: number; y: number }[] {
   return wonElections(outline.spans)
     .filter(({ at }) => from <= at && at <= to)
-    .map(({ nodeId, term, at }) => ({ text: `leads term ${term}`, x: scale.xOf(at), y: scale.yOf(nodeId) }));
+    .map(({ nodeId, term, at }) => {
+      const end = outline.spans.find((span) => span.nodeId === nodeId && span.at > at)?.at ?? to;
+      return { text: `leads term ${term}`, x: scale.xOf(at), xMax: scale.xOf(end), y: scale.yOf(nodeId) };
+    });
 }
 
 /** Above and below a node's line, from `x` on. */

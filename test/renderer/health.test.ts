@@ -151,7 +151,7 @@ test('many troubles are counted, not listed', () => {
   const view = viewAfter(
     statusItem(2, { faults: cutFrom(1, 3), alarms: ['diskHung', 'noSpace'], at: START + 1 }),
   );
-  expect(healthOf(view).words).toBe('Degraded: n2 is cut off, and 2 more');
+  expect(healthOf(view).words).toBe('Degraded: n2 is cut off, and 2 more troubles');
 });
 
 test('a faulty link says what is wrong with it', () => {

@@ -58,10 +58,12 @@ function fieldsOf({ type, term, body, sentAt, receivedAt, lost }: TapeMessage): 
   return [
     ['message', type],
     ['term', term === 0 ? 'unknown' : count(term)],
-    ...fields.map(([name, value]): [string, string] => [
-      name,
-      typeof value === 'number' ? count(value) : value ? 'yes' : 'no',
-    ]),
+    ...fields
+      .filter(([name]) => name !== 'term')
+      .map(([name, value]): [string, string] => [
+        name,
+        typeof value === 'number' ? count(value) : value ? 'yes' : 'no',
+      ]),
     ['sent', sentAt === null ? 'unknown' : clockTime(sentAt)],
     ['received', receivedAt !== null ? clockTime(receivedAt) : lost ? 'never' : 'unknown'],
   ];

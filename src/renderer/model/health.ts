@@ -46,7 +46,7 @@ export function healthOf(view: ClusterView, told: readonly LastingFault[] = []):
     const isJoint = membersOf(view).votersOutgoing.length > 0;
     return { level: 'good', words: isJoint ? 'Healthy: members are changing' : 'Healthy' };
   }
-  const more = troubles.length > 2 ? `, and ${troubles.length - 1} more` : '';
+  const more = troubles.length > 2 ? `, and ${troubles.length - 1} more troubles` : '';
   const named = more === '' ? troubles.join(', ') : troubles[0];
   return { level: 'warn', words: `Degraded: ${named}${more}` };
 }

@@ -256,7 +256,7 @@ function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: C
   if (leadsOn && asked === '') {
     const successor = failedSuccessorIn(episode);
     return successor === null
-      ? 'It was back before anybody had missed it for an election timeout.'
+      ? 'It was back before any running node had missed it for an election timeout.'
       : `${nodeName(successor)} did not take over within an election timeout. A leader takes no writes while it waits for that, so it waits no longer.`;
   }
   const why = to === null && standstill !== null ? `: ${standstill.reason}` : '';
