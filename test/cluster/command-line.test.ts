@@ -361,7 +361,9 @@ describe('status and errors', () => {
 
   test('a member that does not catch up is added all the same, and the exit code says no', async () => {
     const nobody = `127.0.0.1:${await freeBlock([0])}`;
-    const addresses = ['--client', nobody, '--peer', nobody];
+    const twice = await quorumlab(['member', 'add', '4', '--client', nobody, '--peer', nobody]);
+    expect(twice).toMatchObject({ code: 2, stderr: expect.stringContaining('need a port each') });
+    const addresses = ['--client', '127.0.0.1:1', '--peer', nobody];
     const added = await quorumlab(['member', 'add', '4', ...addresses, '--wait', '--deadline', '4000']);
     expect(added).toMatchObject({ code: 1, stderr: expect.stringContaining('n4 is added, and has not') });
     expect(await quorumlab(['member', 'remove', '4'])).toMatchObject({ code: 0 });

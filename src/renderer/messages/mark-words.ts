@@ -54,16 +54,14 @@ function wayWords({ from, to, sentAt, receivedAt, lost, delayMs }: TapeMessage):
 }
 
 function fieldsOf({ type, term, body, sentAt, receivedAt, lost }: TapeMessage): MarkWords['fields'] {
-  const fields = Object.entries(body).filter(([name]) => name !== 'wall');
+  const fields = Object.entries(body).filter(([name]) => name !== 'wall' && name !== 'term');
   return [
     ['message', type],
     ['term', term === 0 ? 'unknown' : count(term)],
-    ...fields
-      .filter(([name]) => name !== 'term')
-      .map(([name, value]): [string, string] => [
-        name,
-        typeof value === 'number' ? count(value) : value ? 'yes' : 'no',
-      ]),
+    ...fields.map(([name, value]): [string, string] => [
+      name,
+      typeof value === 'number' ? count(value) : value ? 'yes' : 'no',
+    ]),
     ['sent', sentAt === null ? 'unknown' : clockTime(sentAt)],
     ['received', receivedAt !== null ? clockTime(receivedAt) : lost ? 'never' : 'unknown'],
   ];

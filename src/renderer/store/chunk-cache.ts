@@ -3,7 +3,7 @@ import type { Outline } from '../../../engine/tape/outline.ts';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
 import { Playback } from '../../../engine/tape/playback.ts';
 import { reduceBatch } from '../../../engine/tape/reduce.ts';
-import type { TimedItem } from '../../../engine/tape/tape-line.ts';
+import { momentOf, type TimedItem } from '../../../engine/tape/tape-line.ts';
 import { readTape } from '../../../engine/tape/tape-reader.ts';
 import type { TapeChunk } from '../../../engine/tape/trim-tape.ts';
 
@@ -58,9 +58,10 @@ export class ChunkCache {
   viewAt({ playback, to }: Readonly<CachedChunk>, at: number): ClusterView {
     const view = playback.viewAt(at);
     const next = this.#find(to)?.playback;
-    const late = next === undefined || next === playback ? [] : next.between(playback.from, at);
-    if (late.length === 0) return view;
-    const items = late.map(({ item }) => item);
+    // There it has the time of the picture with which that begins.
+    const first = next === undefined || next === playback ? [] : next.between(playback.from, next.from);
+    const items = first.flatMap((told) => (momentOf(told.item, told.at) <= at ? told.item : []));
+    if (items.length === 0) return view;
     return reduceBatch(view, { sequence: view.sequence + 1, at, dropped: 0, items });
   }
 
