@@ -303,9 +303,9 @@ export class Raft {
     return this.#core.leadTransferee !== 0;
   }
 
-  /** Leader: a possible successor has written entries that this node's own disk has not. [W11] */
-  get isOvertaken(): boolean {
-    return isOvertaken(this.#core);
+  /** Leader: a majority has written what this node's disk has not. `mayGuess`: with those that it does not hear. [W11] */
+  isOvertaken(mayGuess: boolean): boolean {
+    return isOvertaken(this.#core, mayGuess);
   }
 
   /** Entries that were lost to corruption, or with the whole folder, are not back yet: this node has no vote. [E11] [E14] */

@@ -20,6 +20,9 @@ const DISK_PATIENCE = 1.25;
 /** If more time passes between two calls, it was this process that paused, and the rest does not count. */
 const PASSED_MS_MAX = 100;
 
+/** A sync that has returned after an alarm tells for so long what to expect of this disk. */
+const SLOW_MEMORY_MS = 10_000;
+
 const DIVERGED =
   'its leader lacks entries that are committed here, so acknowledged writes were lost: keep a copy of this folder, then empty it';
 
@@ -28,6 +31,8 @@ export class Watchdog {
   #leaderlessMs = 0;
   /** For how long the disk has not moved, without the time in which this process was paused itself. */
   #stillMs = 0;
+  /** How long the last sync took that raised the alarm and returned all the same, and how long no alarm has been since. */
+  #slow = { tookMs: 0, agoMs: 0 };
 
   constructor(options: WatchdogOptions) {
     this.#options = options;
@@ -75,19 +80,25 @@ export class Watchdog {
   #watchDisk(passedMs: number): void {
     const { config, raft, store, alarms } = this.#options;
     const { syncInFlightMs, noSpace } = store.health();
+    const stillBeforeMs = this.#stillMs;
     this.#stillMs = Math.min(syncInFlightMs, this.#stillMs + passedMs);
     const hungMs = this.#stillMs;
     // On a full disk, a write waits for room, and does not hang.
     const isHung = !noSpace && hungMs > config.electionTimeoutMs[1] + config.leaderPatienceMs * DISK_PATIENCE;
     const full = 'the disk is full: nothing is acknowledged until there is room';
-    alarms.set('diskHung', isHung, () => `the disk has given no sign of life for ${Math.round(hungMs)} ms`);
+    const silent = () => `the disk has given no sign of life for ${Math.round(hungMs)} ms`;
+    const hasChanged = alarms.set('diskHung', isHung, silent);
+    if (hasChanged && !isHung) this.#slow = { tookMs: stillBeforeMs, agoMs: 0 };
+    else if (!isHung) this.#slow.agoMs += passedMs;
     alarms.set('noSpace', noSpace, () => full);
     this.#watchRefetching();
     raft.setEligible(!isHung && !noSpace);
     if (raft.role !== 'leader' || raft.isTransferring) return;
     if (isOnlyVoter(raft.configuration, config.nodeId)) return;
-    // While no majority writes without this disk, another leader would not be faster.
-    if (noSpace || (isHung && raft.isOvertaken)) raft.transferLeadership(0);
+    // While no majority writes without this disk, another leader would not be faster. A node that is not heard here may be cut
+    // off from this one alone: worth a try, unless the disk is only slow, and would be elected again and again.
+    const isOnlySlow = this.#slow.agoMs < SLOW_MEMORY_MS && hungMs < 2 * this.#slow.tookMs;
+    if (noSpace || (isHung && raft.isOvertaken(!isOnlySlow))) raft.transferLeadership(0);
   }
 }
 

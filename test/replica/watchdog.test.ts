@@ -116,6 +116,27 @@ test('[W11] a leader whose disk hangs stays while there is no majority without t
   expect(starts(single)).toBe(1);
 });
 
+test.each([
+  ['hangs hands over, for the others may hear it', false, 1],
+  ['has just shown to be slow stays', true, 0],
+])('[W11] beside a voter that it does not hear, a leader whose disk %s', (_what, wasSlow, handovers) => {
+  const disk = { noSpace: false, syncInFlightMs: wasSlow ? 1500 : 0 };
+  const { single, watchdog, answer } = leaderOn(disk);
+  watchFor(watchdog, 1500);
+  disk.syncInFlightMs = 0;
+  watchdog.watch(50);
+  propose(single);
+  for (let tick = 0; tick < 10 * MAX_TICKS; tick++) {
+    single.raft.tick();
+    answer(2, [2]);
+  }
+  disk.syncInFlightMs = 60_000;
+  watchFor(watchdog, 1600);
+  expect(starts(single)).toBe(handovers);
+  watchFor(watchdog, 1600);
+  expect(starts(single)).toBe(1);
+});
+
 test('[W11] a sync that takes as long as a leader may be silent is slow, not hung', () => {
   const disk = { noSpace: false, syncInFlightMs: 1100 };
   const { watchdog, alarms } = leaderOn(disk);

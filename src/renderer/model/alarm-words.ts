@@ -56,7 +56,7 @@ export function alarmAdvice(alarm: Alarm): string {
     case 'dataDiffers':
       return 'etcd has found a member whose data is not that of the others, and the whole cluster refuses writes. Find it with etcdctl endpoint hashkv --cluster, remove it and add it anew, then etcdctl alarm disarm.';
     case 'diskHung':
-      return 'A sync does not return. Leadership goes elsewhere until one does.';
+      return 'A sync does not return. Until one does, it hands leadership over if the others can write without it.';
     case 'refetching':
       return 'It has no vote until a leader has brought back everything that it may have acknowledged. When a majority has lost entries, nobody can lead. If another node is whole and the log of this one is damaged, stop it, let it vote without what it lost (quorumlab wal repair on its folder), and start it again. Else put back copies of the folders, or delete all data and begin anew.';
     case 'diverged':
