@@ -145,6 +145,21 @@ describe('while clients write', () => {
     });
   });
 
+  it('writes that were given up one after the other belong to the gap, however late the leader is replaced', () => {
+    const { gaps, stopwatch, acknowledge, elect } = setUp();
+    elect(1, 3);
+    acknowledge(1, 3);
+    for (let wave = 0; wave < 3; wave++) {
+      vi.advanceTimersByTime(5000);
+      stopwatch.unanswered(Date.now() - 5000);
+    }
+    vi.advanceTimersByTime(2000);
+    elect(2, 4);
+    acknowledge(2, 4, Date.now() - 2000);
+    vi.advanceTimersByTime(1000);
+    expect(gaps.at(-1)).toMatchObject({ gapMs: 17_000, writes: { done: 1, unknown: 3 } });
+  });
+
   it('a reply of the old leader that was under way moves the start, and does not end the gap', () => {
     const { gaps, stopwatch, acknowledge, elect } = setUp();
     elect(1, 3);
