@@ -195,9 +195,12 @@ export function parseTransaction(help: CommandHelp, words: readonly Word[]): Con
     else clause.push(word);
   }
   if (!clauses.has('then')) wrongArguments(help, 'then is missing, and what is to be done.');
-  const compare = splitAt(clauses.get('if'), (word) => word.text.toLowerCase() === 'and').map((condition) =>
-    conditionOf(help, condition),
-  );
+  const isAnd = (word: Word) => !word.quoted && word.text.toLowerCase() === 'and';
+  const conditions = clauses.get('if') ?? [];
+  const isDangling = (word: Word, at: number) =>
+    isAnd(word) && (at === 0 || isAnd(conditions[at + 1] ?? word));
+  if (conditions.some(isDangling)) wrongArguments(help, 'A condition is missing beside and.');
+  const compare = splitAt(conditions, isAnd).map((condition) => conditionOf(help, condition));
   const success = operationsOf(help, clauses.get('then'));
   const failure = operationsOf(help, clauses.get('else'));
   if (success.length + failure.length === 0) wrongArguments(help, 'There is nothing to do.');
@@ -260,6 +263,8 @@ function conditionOf(help: CommandHelp, words: readonly Word[]): TransactionCond
   }
   const op = relationOf(middle?.text);
   if (op !== null && last !== undefined && rest.length === 0) {
+    if (!last.quoted && last.text === 'nil' && (op === '=' || op === '!='))
+      return { key, exists: op === '!=' };
     const isNumber = !last.quoted && JSON_NUMBER.test(last.text);
     return { key, op, value: isNumber ? new JsonText(last.text) : last.text };
   }

@@ -21,7 +21,7 @@ export type ValuesOf<Table extends OptionTable> = {
 };
 
 function flag(about: string): OptionHelp<true> {
-  return { about, read: () => true };
+  return { about, expects: 'no value', read: (given) => (given === '' ? true : null) };
 }
 
 function text(takes: string, about: string): OptionHelp<string> {

@@ -427,3 +427,9 @@ it.each(['delete lock if owner = you', 'delete a where b', 'delete a = 1', 'txn 
   'a condition behind delete is not taken for keys: %s',
   (line) => expect(refused(line)).toContain('takes only keys'),
 );
+
+it('nothing that is typed stands for its opposite', () => {
+  expect(refused('set k v --keep-ttl=false')).toContain('takes no value');
+  expect(parsed('txn if a != nil then delete b')).toEqual(parsed('txn if a exists then delete b'));
+  expect(refused('txn if a = 1 and\n#b = 2\nthen delete c')).toContain('missing beside and');
+});

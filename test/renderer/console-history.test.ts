@@ -61,7 +61,7 @@ test('a pasted transaction of several lines is one command', () => {
     'get a',
   ]);
   expect(pastedCommands('txn then set a "1\n  2"')).toMatch(/line end in quotes/);
-  expect(pastedCommands('txn if a exists then get a;\ndelete job')).toHaveLength(1);
+  expect(pastedCommands('txn if a exists then get a;\ndelete job')).toMatch(/^delete job: indent it/);
   expect(pastedCommands('txn if a exists then get a\n  delete job')).toHaveLength(1);
   expect(pastedCommands('txn if a exists then get a\nget b')).toHaveLength(2);
 });

@@ -4,7 +4,7 @@ import { splitWords } from '../../../engine/console/line.ts';
 
 const TRANSACTION = /^(?:at\s+\S+\s+)?txn\b/i;
 const CLAUSE = /^(then|else|and)\b/i;
-const UNFINISHED = /(;|^txn|\b(if|and|then|else))$/i;
+const UNFINISHED = /(^txn|(^|\s)(if|and|then|else))$/i;
 const SHOWN_CHARS_MAX = 60;
 
 /** The window's own command, which empties the console. */
@@ -56,6 +56,7 @@ function placeOf(line: Line, command: readonly Line[]): 'inside' | 'behind' | 'u
   const last = command.at(-1);
   if (first === undefined || last === undefined || !TRANSACTION.test(first.text)) return 'behind';
   if (line.indent > first.indent || CLAUSE.test(line.text) || UNFINISHED.test(last.text)) return 'inside';
+  if (last.text.endsWith(';')) return 'unclear';
   const hasEnded =
     last === first || last.indent > first.indent || (line.isAfterBlank && CLAUSE.test(last.text));
   return hasEnded ? 'behind' : 'unclear';
