@@ -1,9 +1,11 @@
 // Starts, pauses, stops and kills one node's process, and talks to it. Its state is never guessed: it is `running` when the
 // process has said so, and `stopped` or `crashed` after the process's exit event.
+
 import type { NodeAction, NodeMessage, ParentMessage } from '../control/control.ts';
 import type { EntriesRead } from '../control/entry-view.ts';
 import { NO_FAULTS, type NodeFaults } from '../control/faults.ts';
 import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
+import { PACE_FAULT } from '../control/pace.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../control/process-view.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { ClusterEngine } from './cluster-folder.ts';
@@ -314,7 +316,9 @@ export class ManagedNode {
     this.#status = null;
     this.#pauseGuard?.release();
     this.#pauseGuard = null;
-    const hadFaults = this.#faults.disk.length + this.#faults.links.length > 0;
+    const hadFaults = [...this.#faults.disk, ...this.#faults.links].some(
+      ({ id }) => !id.startsWith(PACE_FAULT),
+    );
     this.#faults = NO_FAULTS;
     const asked = this.#stopping && end.code === 0;
     // On Windows, Electron tells only an exit code, even after SIGKILL.

@@ -177,6 +177,12 @@ export function forecastRemoval(view: Pick<ClusterView, 'nodes'>, nodeId: NodeId
   const left = members.voters.filter((voter) => voter !== nodeId);
   const [before, after] = [sizes(members.voters.length), sizes(left.length)];
   const forecast = (refusal: string | null) => ({ refusal, isVoter, before, after });
+  const own = view.nodes.filter(({ process }) => process.isElsewhere === undefined);
+  if (own.length === 1 && own[0]?.process.nodeId === nodeId && view.nodes.length > 1) {
+    return forecast(
+      `n${nodeId} is the last node of this panel, which would lose its cluster. Add another one first.`,
+    );
+  }
   if (!isVoter) return forecast(null);
   if (left.length === 0)
     return forecast(`n${nodeId} is the only node that votes: without it there is no cluster.`);
@@ -231,8 +237,8 @@ function sizes(voters: number): RemovalForecast['before'] {
   return { voters, needed, spare: Math.max(0, voters - needed) };
 }
 
-/** For a member that does not run in this panel, or cannot be reached from it, what the others say counts. */
-function isVoterUp(view: Pick<ClusterView, 'nodes'>, nodeId: NodeId): boolean {
+/** For a member that cannot be reached from here, what the others say counts. One elsewhere must follow the leader. */
+export function isVoterUp(view: Pick<ClusterView, 'nodes'>, nodeId: NodeId): boolean {
   const node: NodeView | undefined = view.nodes.find(({ process }) => process.nodeId === nodeId);
   if (node?.process.state === 'running' && node.process.isElsewhere === true) {
     const leader = leaderOf(view) ?? followedLeader(view);

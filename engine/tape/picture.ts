@@ -39,6 +39,8 @@ export interface FailoverGap {
   fromTerm: number;
   toLeader: NodeId | null;
   toTerm: number | null;
+  /** The cluster was so many times slower than it is. Absent: 1. */
+  pace?: number;
   /**
    * Writes of the panel's clients that waited: how many were acknowledged after the gap, and how many have an unknown outcome.
    * `failed`: their requests, reads too, that were refused or given up. Absent while they are counted, and when there were none.

@@ -153,3 +153,23 @@ test('a node that has left is gone from the picture, with what was being done ab
   expect(gone.nodes.map(({ process }) => process.nodeId)).toEqual([1, 2, 3]);
   expect(gone.changes).toEqual([]);
 });
+
+test('the last node of the panel stays, though one that was started by hand could go on', () => {
+  const outsiders = [2, 3].map(
+    (id) => ({ type: 'process', process: processOf(id, { isElsewhere: true }) }) as const,
+  );
+  expect(removalWords(viewAfter(...outsiders), 1).refusal).toContain('the last node of this panel');
+});
+
+test('a member started by hand that is cut off is missed once, and the others go on', () => {
+  const configuration = { ...THREE, voters: [1, 2, 3, 4] };
+  const cut = { id: 'cut-n4', peer: 4, direction: 'both', effect: { kind: 'cut' } } as const;
+  const faults = { disk: [], links: [cut] };
+  const view = viewAfter(
+    { type: 'process', process: processOf(4, { isElsewhere: true }) },
+    statusItem(1, { faults, raft: { configuration, role: 'leader' } }),
+    ...[2, 3].map((id) => statusItem(id, { faults, raft: { configuration, role: 'follower', leaderId: 1 } })),
+    statusItem(4, { raft: { configuration, role: 'preCandidate', leaderId: 0 } }),
+  );
+  expect(healthOf(view).words).toBe('Degraded: n4 is cut off');
+});

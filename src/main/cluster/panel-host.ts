@@ -216,7 +216,10 @@ function createStopwatch(
   return new FailoverStopwatch({
     now: wallClockMs,
     probe: (deadlineMs, lostTerm) => probe.ask(deadlineMs, lostTerm),
-    onFailover: (failover) => recorder().add({ type: 'failover', failover }),
+    onFailover: (gap) => {
+      const pace = recorder().view().nodes[0]?.process.pace;
+      recorder().add({ type: 'failover', failover: pace === undefined ? gap : { ...gap, pace } });
+    },
   });
 }
 

@@ -1,8 +1,10 @@
 // How fast a cluster is. At pace 20 everything between its nodes takes twenty times longer, so that elections can be
 // watched: the settings with which they start, and a delay on every link.
+
 import type { LinkEffect, LinkFault, NodeFaults } from '../../../engine/control/faults.ts';
 import { type NodeConfigInput, nodeConfigSchema } from '../../../engine/control/node-config.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/control/node-status.ts';
+import { PACE_FAULT } from '../../../engine/control/pace.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
 
@@ -19,7 +21,6 @@ export const USUAL_TIMING: Timing = { pace: 1, timeouts: {} };
 const MESSAGE_MS = 20;
 /** An election and the write that waited for it take at most so many messages in a row. */
 const MESSAGES_MAX = 16;
-const PACE_FAULT = 'pace-';
 const DELAY_MS_MAX = 60_000;
 
 export function timingSettings({ pace, timeouts }: Timing, nodeId: NodeId): Partial<NodeConfigInput> {

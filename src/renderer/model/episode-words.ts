@@ -15,7 +15,7 @@ import { alarmWords } from './alarm-words.ts';
 import { nodeName } from './appearance.ts';
 import { heardWords, type Sentence, sentenceOf } from './event-sentences.ts';
 import { linkFaultWords } from './fault-words.ts';
-import { duration, listed, milliseconds } from './figures.ts';
+import { atPace, duration, listed, milliseconds } from './figures.ts';
 import { sidesWords } from './partition.ts';
 
 export type Headline = Pick<Sentence, 'text' | 'tone'>;
@@ -88,7 +88,7 @@ function electionHeadline(episode: Episode): Headline {
     before === null || end === null ? '' : `. ${nodeName(before.leaderId)} ${endWords(end, cause)}${later}`;
   if (after !== null) {
     const gapMs = failover?.measuredFrom === 'acknowledgement' ? failover.gapMs : null;
-    const gap = gapMs === null ? '' : `. No writes for ${spanWords(gapMs)}`;
+    const gap = gapMs === null ? '' : `. No writes for ${spanWords(gapMs)}${atPace(failover ?? {})}`;
     return {
       text: `${nodeName(after.leaderId)} leads term ${after.term}${after.leaderId === before?.leaderId ? why.replace('. ', '. Before that, ') : why}${gap}`,
       tone: 'good',

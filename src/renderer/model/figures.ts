@@ -84,3 +84,8 @@ function threeFigures(value: number): string {
 export function toldCount(status: NodeStatus, value: number): string {
   return value === 0 && isForeign(status) ? UNKNOWN : count(value);
 }
+
+/** Behind a time that was measured in a slowed cluster; else empty. */
+export function atPace({ pace }: { pace?: number }): string {
+  return pace === undefined ? '' : ` at pace ${pace}`;
+}

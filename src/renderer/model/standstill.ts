@@ -1,7 +1,7 @@
 // Why nothing can be written, however long one waits. The top bar, the stage and every "Why?" say it from here.
 import { type DiskFault, diskFaultCost } from '../../../engine/control/faults.ts';
 import type { Alarm } from '../../../engine/control/node-status.ts';
-import { isCut, votingSides } from '../../../engine/tape/membership.ts';
+import { isCut, isVoterUp, votingSides } from '../../../engine/tape/membership.ts';
 import type { ClusterView, NodeView } from '../../../engine/tape/picture.ts';
 import { nodeName } from './appearance.ts';
 import { listed } from './figures.ts';
@@ -22,9 +22,8 @@ export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | nul
     const words = `No quorum: ${short.up} of ${short.voters.length} up`;
     return { cause: 'down', words, reason: 'no majority is up and in reach' };
   }
-  const running = view.nodes.filter(
-    (node) => node.process.state === 'running' && sides.some(({ voters }) => voters.includes(idOf(node))),
-  );
+  const isCounted = (id: number) => isVoterUp(view, id) && sides.some(({ voters }) => voters.includes(id));
+  const running = view.nodes.filter((node) => node.process.state === 'running' && isCounted(idOf(node)));
   // Of members elsewhere, all may be up and none in reach from here.
   if (running.length === 0) return null;
   const hasMajority = (leader: NodeView, without: readonly NodeView[]) => {

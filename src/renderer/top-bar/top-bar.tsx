@@ -19,7 +19,7 @@ import type { ReactNode } from 'react';
 import { followedLeader } from '../../../engine/tape/membership.ts';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
 import { nodeName } from '../model/appearance.ts';
-import { count, milliseconds, shortCount, UNKNOWN } from '../model/figures.ts';
+import { atPace, count, milliseconds, shortCount, UNKNOWN } from '../model/figures.ts';
 import { currentLeader, type Health, healthOf } from '../model/health.ts';
 import { Button, IconButton } from '../parts/button.tsx';
 import { Hint } from '../parts/hint.tsx';
@@ -281,6 +281,7 @@ function PaceFigure() {
 function GapFigure() {
   const last = useView((view) => view.failovers.at(-1) ?? null);
   const open = last !== null && last.gapMs === null;
+  const pace = useView(({ nodes }) => nodes[0]?.process.pace);
   const now = useNow(100, open);
   if (last === null) {
     return (
@@ -295,10 +296,11 @@ function GapFigure() {
     );
   }
   const gapMs = last.gapMs ?? Math.max(0, now - last.lastAcknowledgedAt);
+  const then = last.pace === pace ? null : `Gap${atPace({ pace: last.pace ?? 1 })}`;
   return (
     <Figure
-      label={open ? 'No writes for' : 'Last failover gap'}
-      short={open ? 'No writes' : 'Last gap'}
+      label={open ? 'No writes for' : (then ?? 'Last failover gap')}
+      short={open ? 'No writes' : (then ?? 'Last gap')}
       testId="failover-gap"
       title={gapTitle(last)}
     >

@@ -2,7 +2,7 @@
 import type { ElectionFacts } from '../../../engine/tape/election-facts.ts';
 import type { FailoverFindings, FailoverGap } from '../../../engine/tape/picture.ts';
 import { spanWords } from '../model/episode-words.ts';
-import { count } from '../model/figures.ts';
+import { atPace, count } from '../model/figures.ts';
 import { capital } from './election-steps.ts';
 import type { Context } from './explanation.ts';
 import { liesBefore } from './lying-disks.ts';
@@ -22,8 +22,8 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
   }
   const gap =
     measuredFrom === 'acknowledgement'
-      ? `For ${spanWords(gapMs)} no write was acknowledged.`
-      : `For at least ${spanWords(gapMs)} no write could be acknowledged.`;
+      ? `For ${spanWords(gapMs)}${atPace(failover)} no write was acknowledged.`
+      : `For at least ${spanWords(gapMs)}${atPace(failover)} no write could be acknowledged.`;
   const isIts = experiment?.stage === 'done' && experiment.failoverId === id;
   const waited = writes === undefined ? [] : waitedWords(writes);
   return [gap, ...waited, ...(isIts ? lossWords(experiment) : [])].join(' ');

@@ -42,7 +42,9 @@ export function electionSteps(episode: Episode, facts: ElectionFacts): readonly 
     );
   } else if (before !== null && end !== null && end.how !== 'silent') {
     const text = `${nodeName(before.leaderId)} led term ${before.term}, and ${endWords(end, cause)}.`;
-    steps.push({ at: end.at, nodeId: null, text, rules: [RULES_OF_ENDS[end.how] ?? []].flat() });
+    // A member elsewhere does not tell why.
+    const rule = end.how === 'deposed' && end.reason === '' ? undefined : RULES_OF_ENDS[end.how];
+    steps.push({ at: end.at, nodeId: null, text, rules: rule === undefined ? [] : [rule] });
   }
   const isShortened = episode.items.some(({ isAfterGap }) => isAfterGap);
   for (const { campaign, times } of folded(campaigns)) {

@@ -215,7 +215,8 @@ function stepsOf(episode: Episode, context: Context): readonly Step[] {
     },
   }));
   const steps = [...ownSteps(episode), ...effects].sort((left, right) => left.at - right.at);
-  return firstOfEach(steps, ({ nodeId, text }) => `${nodeId} ${text}`);
+  // A slow disk raises its alarm with every sync, each time after a few milliseconds more or less.
+  return firstOfEach(steps, ({ nodeId, text }) => `${nodeId} ${text.replace(/of life for .*/, '')}`);
 }
 
 function ownSteps({ kind, items }: Episode): readonly Step[] {
