@@ -303,9 +303,9 @@ export class Raft {
     return this.#core.leadTransferee !== 0;
   }
 
-  /** Leader: a majority has written what this node's disk has not. `mayGuess`: with those that it does not hear. [W11] */
-  isOvertaken(mayGuess: boolean): boolean {
-    return isOvertaken(this.#core, mayGuess);
+  /** Leader: a majority, or else a possible successor, has written what this node's own disk has not. [W11] */
+  isOvertaken(isOneEnough: boolean): boolean {
+    return isOvertaken(this.#core, isOneEnough);
   }
 
   /** Entries that were lost to corruption, or with the whole folder, are not back yet: this node has no vote. [E11] [E14] */

@@ -56,9 +56,9 @@ function isBetter(one: Progress, other: Progress): boolean {
 /**
  * Leader: a majority has entries on disk that this node's own slow disk has not written yet. With fewer, a successor would need
  * this disk for its votes and for every write. One whose disk stands still too does not count: it is behind, and has written
- * nothing lately. `mayGuess`: those that this node does not hear count, since the others may hear them. [W11]
+ * nothing lately. `isOneEnough`: the best successor alone counts, since it may reach others that this node cannot. [W11]
  */
-export function isOvertaken(core: Core, mayGuess: boolean): boolean {
+export function isOvertaken(core: Core, isOneEnough: boolean): boolean {
   const isAhead = (id: NodeId) => {
     const progress = core.progress.get(id);
     if (progress === undefined || !core.isActive(id) || progress.matchIndex <= core.log.stableIndex)
@@ -66,8 +66,7 @@ export function isOvertaken(core: Core, mayGuess: boolean): boolean {
     const isLevel = progress.matchIndex === core.log.lastIndex;
     return isLevel || core.tickCount - progress.matchedAtTick < core.options.electionTimeoutTicks[1];
   };
-  const counts = (id: NodeId) => isAhead(id) || (mayGuess && !core.isActive(id));
-  return isAhead(bestSuccessor(core)) && voteResult(core.configuration, counts) === 'won';
+  return isOneEnough ? isAhead(bestSuccessor(core)) : voteResult(core.configuration, isAhead) === 'won';
 }
 
 /** Leader: a follower answered. If it is the successor, asks it to campaign once it has the whole log. */

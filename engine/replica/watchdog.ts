@@ -84,7 +84,8 @@ export class Watchdog {
     this.#stillMs = Math.min(syncInFlightMs, this.#stillMs + passedMs);
     const hungMs = this.#stillMs;
     // On a full disk, a write waits for room, and does not hang.
-    const isHung = !noSpace && hungMs > config.electionTimeoutMs[1] + config.leaderPatienceMs * DISK_PATIENCE;
+    const stillMsMax = config.electionTimeoutMs[1] + config.leaderPatienceMs * DISK_PATIENCE;
+    const isHung = !noSpace && hungMs > stillMsMax;
     const full = 'the disk is full: nothing is acknowledged until there is room';
     const silent = () => `the disk has given no sign of life for ${Math.round(hungMs)} ms`;
     const hasChanged = alarms.set('diskHung', isHung, silent);
@@ -95,10 +96,11 @@ export class Watchdog {
     raft.setEligible(!isHung && !noSpace);
     if (raft.role !== 'leader' || raft.isTransferring) return;
     if (isOnlyVoter(raft.configuration, config.nodeId)) return;
-    // While no majority writes without this disk, another leader would not be faster. A node that is not heard here may be cut
-    // off from this one alone: worth a try, unless the disk is only slow, and would be elected again and again.
-    const isOnlySlow = this.#slow.agoMs < SLOW_MEMORY_MS && hungMs < 2 * this.#slow.tookMs;
-    if (noSpace || (isHung && raft.isOvertaken(!isOnlySlow))) raft.transferLeadership(0);
+    // While no majority writes without this disk, another leader may need it too, and a slow one would be elected again and
+    // again. But that may also be for a link that is cut, or a snapshot that cannot be read here: in the end it is worth a try.
+    const expectedMs = this.#slow.agoMs < SLOW_MEMORY_MS ? this.#slow.tookMs : 0;
+    const isHopeless = hungMs > 2 * Math.max(stillMsMax, expectedMs);
+    if (noSpace || (isHung && raft.isOvertaken(isHopeless))) raft.transferLeadership(0);
   }
 }
 

@@ -117,23 +117,20 @@ test('[W11] a leader whose disk hangs stays while there is no majority without t
 });
 
 test.each([
-  ['hangs hands over, for the others may hear it', false, 1],
-  ['has just shown to be slow stays', true, 0],
-])('[W11] beside a voter that it does not hear, a leader whose disk %s', (_what, wasSlow, handovers) => {
-  const disk = { noSpace: false, syncInFlightMs: wasSlow ? 1500 : 0 };
+  ['hangs hands over in the end', 0, 1],
+  ['has just shown to be so slow stays', 3000, 0],
+])('[W11] with one follower ahead, a leader whose disk %s', (_what, tookMs, handovers) => {
+  const disk = { noSpace: false, syncInFlightMs: tookMs };
   const { single, watchdog, answer } = leaderOn(disk);
-  watchFor(watchdog, 1500);
+  watchFor(watchdog, tookMs);
   disk.syncInFlightMs = 0;
   watchdog.watch(50);
   propose(single);
-  for (let tick = 0; tick < 10 * MAX_TICKS; tick++) {
-    single.raft.tick();
-    answer(2, [2]);
-  }
+  answer(2, [2]);
   disk.syncInFlightMs = 60_000;
-  watchFor(watchdog, 1600);
+  watchFor(watchdog, 3200);
   expect(starts(single)).toBe(handovers);
-  watchFor(watchdog, 1600);
+  watchFor(watchdog, 3200);
   expect(starts(single)).toBe(1);
 });
 
