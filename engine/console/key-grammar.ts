@@ -87,14 +87,15 @@ function parseKeyOperation(
   return [{ command: name, key: textOf(help, words[0]), ...Object.fromEntries(given) }];
 }
 
-const NO_FURTHER_KEY = /^(#|\/\/|--|;|[=<>!&|]|(and|or|if|then|else|unless|when|where)$)/i;
+const CONDITION = /^((only-)?if(-.*)?|unless|when|where|[!=<>]?=)$/i;
+const NO_FURTHER_KEY = /^(#|\/\/|--|;|[<>!&|]|(and|or|then|else)$)|=/i;
 
 /** Behind a first key: what begins a comment, an option, a condition or another command. `delete` would take all of it for keys. */
 function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
   const isOperation = (text: string) => OPERATION_COMMANDS.some((each) => each === findCommand(text));
   for (const [at, { text, quoted }] of words.entries()) {
     const goesOn = at < words.length - 1 && /[;,]$/.test(text);
-    const beginsOther = at > 0 && (NO_FURTHER_KEY.test(text) || isOperation(text));
+    const beginsOther = at > 0 && (NO_FURTHER_KEY.test(text) || CONDITION.test(text) || isOperation(text));
     if (!quoted && (goesOn || beginsOther))
       wrongArguments(help, `${help.name} takes only keys: if "${text}" is one, put it in quotes.`);
   }
@@ -103,6 +104,10 @@ function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
 /** Operations, of words that a shell has cut. A string says what is wrong with them. */
 export function parseArguments(help: CommandHelp, words: readonly string[]): TransactionOperation[] | string {
   const quoted = { start: 0, end: 0, quoted: true, open: false, equals: -1 };
+  // The shell has taken the quotes away that would tell a key from a condition.
+  const condition = help.arguments[0]?.repeated && words.slice(1).find((word) => CONDITION.test(word));
+  if (condition)
+    return `${help.name} takes only keys: a condition needs txn, and a key "${condition}" goes first.`;
   try {
     return parseOperations(
       help,

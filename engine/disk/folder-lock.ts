@@ -160,9 +160,12 @@ function readText(path: string): string | null {
   }
 }
 
-/** A power cut leaves the beginning of a lock, or zeros. */
+/** A power cut leaves the beginning of a lock, or zeros; a flipped bit leaves most of it. */
 function mayBeLock(text: string): boolean {
-  return '{"pid":'.startsWith(text.slice(0, '{"pid":'.length).replaceAll('\0', ''));
+  return (
+    text.includes('"startedAt":') ||
+    '{"pid":'.startsWith(text.slice(0, '{"pid":'.length).replaceAll('\0', ''))
+  );
 }
 
 /** Null when it names nobody. */

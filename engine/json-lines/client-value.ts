@@ -33,14 +33,18 @@ export function keyFields(key: ClientKey): { key: string; key_encoding?: 'base64
   return { key: base64(bytes), key_encoding: 'base64' };
 }
 
+/** Other objects, such as a Promise, a Map or a Blob, keep what they have where JSON does not look. */
+const JSON_KINDS = ['Object', 'Array', 'Null', 'Date', 'URL'];
+
 export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 'base64' | 'json' } {
   const bytes = typeof value === 'string' ? bytesIfUnwieldy(value) : asBytes(value);
   if (bytes !== null) return { value: base64(bytes), encoding: 'base64' };
   if (typeof value === 'bigint' || value instanceof JsonText) {
     return { value: String(value), encoding: 'json' };
   }
-  if (value instanceof Promise || value instanceof Map || value instanceof Set) {
-    throw new TypeError(`a ${value.constructor.name} is no value: JSON would make {} of it`);
+  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (typeof value === 'object' && !JSON_KINDS.includes(kind)) {
+    throw new TypeError(`a ${kind} is no value: JSON would make {} of it`);
   }
   return { value: value as JsonValue };
 }

@@ -127,6 +127,7 @@ describe('keys', () => {
     expect(await json(['get', 'bytes'])).toMatchObject({ value: '/wCA', encoding: 'base64' });
     await quorumlab(['set', 'text'], 'grün\n');
     expect(await quorumlab(['set', 'text'], '')).toMatchObject({ code: 2 });
+    expect(await quorumlab(['delete', 'text', 'if', 'b', '=', '2'])).toMatchObject({ code: 2 });
     expect(await quorumlab(['get', 'text'])).toMatchObject({ stdout: 'grün\n\n' });
   });
 

@@ -423,9 +423,15 @@ it("an option's value may stand in quotes", () => {
   expect(parsed('set k v --ttl="30s"')).toEqual(parsed('set k v --ttl 30s'));
 });
 
-it.each(['delete lock if owner = you', 'delete a where b', 'delete a = 1', 'txn then delete x if a = 2'])(
-  'a condition behind delete is not taken for keys: %s',
-  (line) => expect(refused(line)).toContain('takes only keys'),
+it.each([
+  'delete lock if owner = you',
+  'delete a where b',
+  'delete a = 1',
+  'delete a a=2',
+  'delete a only-if b',
+  'txn then delete x if a = 2',
+])('a condition behind delete is not taken for keys: %s', (line) =>
+  expect(refused(line)).toContain('takes only keys'),
 );
 
 it('nothing that is typed stands for its opposite', () => {

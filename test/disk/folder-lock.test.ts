@@ -112,10 +112,13 @@ it.runIf(process.platform === 'linux')('is still held when somebody has deleted 
   await (await lockFolder(folder)).release();
 });
 
-it.each(['', '{"p', '{"pid":12', '\0'.repeat(90)])('takes over from a torn lock: %j', async (text) => {
-  await writeFile(join(folder, 'lock'), text);
-  await (await lockFolder(folder)).release();
-});
+it.each(['', '{"p', '{"pid":12', 'z"pid":1,"startedAt":""}', '\0'.repeat(90)])(
+  'takes over from a torn lock: %j',
+  async (text) => {
+    await writeFile(join(folder, 'lock'), text);
+    await (await lockFolder(folder)).release();
+  },
+);
 
 it('leaves a file of that name alone that is no lock', async () => {
   await writeFile(join(folder, 'lock'), 'the code is 4711');

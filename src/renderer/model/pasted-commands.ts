@@ -55,7 +55,10 @@ function placeOf(line: Line, command: readonly Line[]): 'inside' | 'behind' | 'u
   const [first] = command;
   const last = command.at(-1);
   if (first === undefined || last === undefined || !TRANSACTION.test(first.text)) return 'behind';
-  if (line.indent > first.indent || CLAUSE.test(line.text) || UNFINISHED.test(last.text)) return 'inside';
+  if (line.indent > first.indent || CLAUSE.test(line.text)) return 'inside';
+  // Such a word may be a value too.
+  if (UNFINISHED.test(last.text))
+    return last === first && parseConsoleLine(first.text).ok ? 'unclear' : 'inside';
   if (last.text.endsWith(';')) return 'unclear';
   const hasEnded =
     last === first || last.indent > first.indent || (line.isAfterBlank && CLAUSE.test(last.text));
