@@ -2,7 +2,7 @@
 // it: the panel, the command line, chaos runs, benchmarks and tests.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeStatus } from '../control/node-status.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { MemberAddress, NodeId } from '../raft/types.ts';
 import type { ClusterFolder } from './cluster-folder.ts';
 import { ManagedNode, type ManagedNodeListener } from './managed-node.ts';
 import type { NodeLauncher } from './node-launcher.ts';
@@ -22,6 +22,8 @@ export interface LocalClusterOptions {
   launcher: NodeLauncher;
   /** Further settings of a node, such as `statusIntervalMs`. Asked for at each start. */
   settings?: (nodeId: NodeId) => object;
+  /** Members that somebody has started by hand, of which the folder knows nothing. */
+  outsiders?: () => readonly MemberAddress[];
   listener?: Partial<ManagedNodeListener>;
 }
 
@@ -139,8 +141,8 @@ export class LocalCluster {
   /** Resolves when the node accepts requests. Rejects with the reason when its process ends before. */
   async start(node: ManagedNode): Promise<void> {
     this.#isStopping = false;
-    const { folder, settings } = this.#options;
-    await node.start({ ...settingsOf(folder, node.nodeId), ...settings?.(node.nodeId) });
+    const { folder, settings, outsiders } = this.#options;
+    await node.start({ ...settingsOf(folder, node.nodeId, outsiders?.()), ...settings?.(node.nodeId) });
     this.#remember(() => folder.noteMember(node.nodeId));
   }
 

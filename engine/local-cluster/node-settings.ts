@@ -1,6 +1,6 @@
 // The settings that a node is started with: its addresses, and a list of other nodes. A node whose log has a configuration
 // takes the members from there, and needs the list only to find them. Without one, the list is where it begins.
-import type { NodeId } from '../raft/types.ts';
+import type { MemberAddress, NodeId } from '../raft/types.ts';
 import type { ClusterFolder, NodeRecord } from './cluster-folder.ts';
 import type { NodeSettings } from './node-launcher.ts';
 import { HOST } from './node-ports.ts';
@@ -12,9 +12,19 @@ export function addressesOf({
   return { client: { host: HOST, port: client }, peer: { host: HOST, port: peer } };
 }
 
-export function settingsOf(folder: ClusterFolder, nodeId: NodeId): NodeSettings {
+/** `outsiders`: members that were started by hand. A node without a log must be told of them too. */
+export function settingsOf(
+  folder: ClusterFolder,
+  nodeId: NodeId,
+  outsiders: readonly MemberAddress[] = [],
+): NodeSettings {
   const own = folder.nodes.find((node) => node.nodeId === nodeId);
   if (own === undefined) throw new Error(`n${nodeId} has no ports`);
+  const peers = peersFor(folder, own).map(({ nodeId: id, client, peer }) => ({
+    id,
+    peer: `${HOST}:${peer}`,
+    client: `${HOST}:${client}`,
+  }));
   return {
     clusterId: folder.clusterId,
     wasMember: folder.isMember(nodeId),
@@ -22,11 +32,7 @@ export function settingsOf(folder: ClusterFolder, nodeId: NodeId): NodeSettings 
     dataDir: folder.nodeDir(nodeId),
     ...addressesOf(own),
     ...(own.joined ? { join: true } : {}),
-    peers: peersFor(folder, own).map(({ nodeId: id, client, peer }) => ({
-      id,
-      peer: `${HOST}:${peer}`,
-      client: `${HOST}:${client}`,
-    })),
+    peers: folder.hasMemory(nodeId) ? peers : [...peers, ...outsiders],
     seeds: folder.nodes.flatMap((node) => (node.present && node !== own ? `${HOST}:${node.client}` : [])),
   };
 }

@@ -113,3 +113,10 @@ test('a leader that was away and follows now is not said to have stepped down: i
   expect(changesBetween(leading, following)).toMatchObject([{ type: 'roleChanged', from: 'leader' }]);
   expect(changesBetween(leading, following, true)).toMatchObject([{ type: 'leaderChanged', leaderId: 2 }]);
 });
+
+test('a member that fetches everything anew has lost its memory, which the judges must know', () => {
+  const status = foreignStatus(1, foreignProcess(1, 0), [1, 2]);
+  const emptied = { ...status, raft: { ...status.raft, refetching: { from: 1, to: 0 } } };
+  expect(changesBetween(status, emptied, true)).toMatchObject([{ type: 'recovery', rule: 'E14' }]);
+  expect(changesBetween(emptied, emptied)).toEqual([]);
+});

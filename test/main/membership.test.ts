@@ -241,6 +241,10 @@ it('a member that was started by hand is in the picture: it leads, is cut off, d
   await waitUntil('another one leads', () => leaderOf(view) !== null && !itLeads(), DEADLINE_MS);
   await run('heal');
   await letItLead();
+  for (const line of ['wipe n1', 'restart n1']) await run(line);
+  const hasVote = () => view.nodes[0]?.status?.alarms.length === 0;
+  await waitUntil('a node without memory has heard it too', hasVote, DEADLINE_MS);
+  await letItLead();
   await kill();
   await waitUntil('it is missed', () => view.nodes[3]?.process.state === 'unreachable', DEADLINE_MS);
   expect(await run('set k v')).toBe('OK');

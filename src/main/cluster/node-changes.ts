@@ -9,7 +9,8 @@ export class NodeChanges {
 
   /** Rejects at once while another change of this node is under way. `mustGoOn`: call it after each wait. */
   async run<Result>(nodeId: NodeId, steps: (mustGoOn: () => void) => Promise<Result>): Promise<Result> {
-    if (this.#running.has(nodeId)) throw new Error(`n${nodeId} is being started or stopped already.`);
+    if (this.#running.has(nodeId))
+      throw new Error(`n${nodeId} is being started, stopped or damaged already: try again in a moment.`);
     const change = steps(this.guard(nodeId));
     this.#running.set(nodeId, change);
     try {

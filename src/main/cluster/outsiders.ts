@@ -4,7 +4,7 @@ import { AskedMember } from '../../../engine/attach/asked-member.ts';
 import type { AttachedListener } from '../../../engine/attach/attached-cluster.ts';
 import { NodeSource } from '../../../engine/attach/node-source.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/control/node-status.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
+import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
 
 /** When one of the panel's nodes tells one of these, an outsider may have come, gone or been elected. */
 const TIDINGS: readonly NodeEvent['event']['type'][] = [
@@ -23,6 +23,7 @@ export class Outsiders {
   #source: NodeSource | null = null;
   /** How new the list of members is that counts. */
   #listed = { term: 0, index: 0 };
+  #addresses: readonly MemberAddress[] = [];
   #isClosed = false;
 
   /** `ownIds`: the nodes that the panel runs. */
@@ -49,8 +50,8 @@ export class Outsiders {
     },
   };
 
-  get nodeIds(): NodeId[] {
-    return [...this.#members.keys()];
+  get addresses(): MemberAddress[] {
+    return this.#addresses.filter(({ id }) => this.#members.has(id));
   }
 
   /** A node that is behind the others changes nothing. */
@@ -59,7 +60,9 @@ export class Outsiders {
     const isOlder = (told.term - this.#listed.term || told.index - this.#listed.index) < 0;
     if (this.#isClosed || isOlder || members.length === 0) return;
     this.#listed = told;
-    for (const nodeId of this.nodeIds) if (members.every(({ id }) => id !== nodeId)) this.#drop(nodeId);
+    this.#addresses = members.map(({ id, client, peer }) => ({ id, client, peer }));
+    for (const nodeId of this.#members.keys())
+      if (members.every(({ id }) => id !== nodeId)) this.#drop(nodeId);
     for (const { id, client } of members) {
       if (this.#left.has(id) || this.#ownIds().includes(id)) continue;
       const known = this.#members.get(id);
@@ -72,7 +75,7 @@ export class Outsiders {
 
   /** A new cluster begins. */
   forget(): void {
-    for (const nodeId of this.nodeIds) this.#drop(nodeId);
+    for (const nodeId of this.#members.keys()) this.#drop(nodeId);
     this.#source?.close();
     this.#source = null;
     this.#listed = { term: 0, index: 0 };
@@ -89,7 +92,7 @@ export class Outsiders {
     this.#source ??= new NodeSource(null, [], clusterId);
     const member = new AskedMember({ nodeId, address, source: this.#source, listener: this.#listener });
     this.#members.set(nodeId, member);
-    this.#listener.onProcess(member.process);
+    // It is shown with its first answer, or the lack of one: nobody here has seen it start.
     member.follow();
   }
 

@@ -145,7 +145,7 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
     ...{ folder, ports, choosePorts },
     launcher: options.launcher,
     random: randomOf(options, 'faults'),
-    outsiders: () => outsiders.nodeIds,
+    outsiders: () => outsiders.addresses,
     listener: {
       // The lists of etcd's members are the panel's own.
       ...(folder.engine === 'etcd' ? picture : outsiders.ofOwnNodes),

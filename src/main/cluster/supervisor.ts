@@ -32,8 +32,6 @@ import { WholeVoters } from './whole-voters.ts';
 export interface SupervisorOptions extends Omit<LocalClusterOptions, 'settings'> {
   /** Like Math.random: for the bits and bytes that faults hit. */
   random?: () => number;
-  /** Members that somebody has started by hand. Links to them can be broken, at the panel's end. */
-  outsiders?: () => readonly NodeId[];
   listener: ManagedNodeListener & {
     /** Called right before the user kills or pauses a node, or cuts its power. */
     onDisruption(nodeId: NodeId): void;
@@ -80,8 +78,9 @@ export class Supervisor {
     return this.#nodes.map((node) => node.nodeId);
   }
 
+  /** Members that somebody has started by hand. Links to them can be broken, at the panel's end. */
   get outsiders(): readonly NodeId[] {
-    return this.#options.outsiders?.() ?? [];
+    return (this.#options.outsiders?.() ?? []).map(({ id }) => id);
   }
 
   get timing(): Timing {
