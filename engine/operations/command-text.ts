@@ -4,6 +4,8 @@ import { type Command, type Guard, type KeyValue, type StoredValue, ValueKind } 
 
 /** A long value is cut here in words; JSON has all of it. */
 const SHOWN_CHARACTERS_MAX = 80;
+/** Its conditions come first, and must leave room for what it does. */
+const TRANSACTION_CHARACTERS_MAX = 400;
 const SHOWN_ITEMS_MAX = 4;
 
 export function describeCommand(command: Command): string {
@@ -24,7 +26,10 @@ export function describeCommand(command: Command): string {
       const [then, otherwise] = [command.success, command.failure].map((side) => side.map(describeCommand));
       const clauses = { if: command.compare.map(describeGuard).join(' and '), else: otherwise?.join('; ') };
       const clause = (word: 'if' | 'else') => (clauses[word] ? ` ${word} ${clauses[word]}` : '');
-      return cut(`txn${clause('if')} then ${then?.join('; ') || 'nothing'}${clause('else')}`);
+      return cut(
+        `txn${clause('if')} then ${then?.join('; ') || 'nothing'}${clause('else')}`,
+        TRANSACTION_CHARACTERS_MAX,
+      );
     }
     case 'openSession':
       return 'open a session';
@@ -124,8 +129,8 @@ function abridged(value: ByteString, write: (text: string) => string): string {
   return isLong ? `${words} (${value.length} bytes)` : words;
 }
 
-function cut(text: string): string {
-  return text.length <= SHOWN_CHARACTERS_MAX ? text : `${text.slice(0, SHOWN_CHARACTERS_MAX)}…`;
+function cut(text: string, charactersMax = SHOWN_CHARACTERS_MAX): string {
+  return text.length <= charactersMax ? text : `${text.slice(0, charactersMax)}…`;
 }
 
 function keyMembers(key: ByteString): Record<string, unknown> {

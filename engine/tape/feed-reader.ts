@@ -155,10 +155,13 @@ export class FeedReader {
 
   #role(item: NodeItem, event: Event<'roleChanged'>): Draft | null {
     if (event.to === 'leader') return this.#won(item, event.term);
+    const hasLed = event.from === 'leader' && this.#elections.isLeader(item.nodeId);
     if (event.to !== 'follower') {
+      // Who is only asked from time to time may have stepped down in between.
+      if (hasLed) this.#elections.end(item.at);
       return this.#elections.ask(item, event.to === 'preCandidate' ? event.term + 1 : event.term);
     }
-    if (event.from === 'leader' && this.#elections.isLeader(item.nodeId)) return this.#elections.end(item.at);
+    if (hasLed) return this.#elections.end(item.at);
     if (event.leaderId !== 0) return this.#follows(item);
     const election = this.#elections.of(item.nodeId);
     return isNear(election, item.at) ? election : null;

@@ -140,7 +140,7 @@ export function spareVoters(view: Pick<ClusterView, 'nodes'>, sides = votingSide
 }
 
 /** While one of these is raised, a node stores nothing new, or has no vote. */
-const HINDRANCES: readonly Alarm[] = ['noSpace', 'diskHung', 'refetching'];
+const HINDRANCES: readonly Alarm[] = ['noSpace', 'diskHung', 'refetching', 'diverged'];
 
 /** It runs, but could not take the place of another: it is cut off from the leader, has a bad disk, or has lost entries. */
 function isIdle({ process, status }: NodeView, leader: NodeView | null): boolean {

@@ -308,6 +308,7 @@ export class TapeReader {
       if (line.vote === undefined) raft.votedFor = raft.role === 'follower' ? 0 : nodeId;
     }
     if (raft.role === 'leader') this.#leaders.set(raft.currentTerm, nodeId);
+    else if (this.#leaders.get(raft.currentTerm) === nodeId) this.#leaders.delete(raft.currentTerm);
     raft.leaderId = raft.role === 'leader' ? nodeId : (this.#leaders.get(raft.currentTerm) ?? 0);
     const hasWon =
       raft.role === 'leader' && (before.role !== 'leader' || raft.currentTerm !== before.currentTerm);

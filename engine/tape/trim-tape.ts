@@ -67,8 +67,11 @@ export function trimTape(text: string, { from, to }: Stretch): string {
   const { startedAt } = tape.header;
   const playback = new Playback(tape);
   const begin = Math.max(from, playback.from);
-  const frame = { t: begin - startedAt, frame: playback.viewAt(begin) };
-  const isWanted = (t: number) => frame.t < t && t <= to - startedAt;
+  const [first] = tape.lines;
+  // Lines that were told late have the time of its own first picture, and stay lines: the outline is made of those.
+  const own = from <= playback.from && first?.line.frame !== undefined ? first.line : null;
+  const frame = own ?? { t: begin - startedAt, frame: playback.viewAt(begin) };
+  const isWanted = (t: number) => (own !== null || frame.t < t) && t <= to - startedAt;
   const lines = tape.lines.filter(({ line }) => isWanted(line.t) && line.frame === undefined);
   return textOf([
     tape.header,

@@ -173,3 +173,9 @@ test('a member started by hand that is cut off is missed once, and the others go
   );
   expect(healthOf(view).words).toBe('Degraded: n4 is cut off');
 });
+
+test('a node whose log has diverged stores nothing, and cannot take the place of another', () => {
+  const view = viewAfter(statusItem(2, { alarms: ['diverged'] }), { type: 'process', process: killed(3) });
+  expect(canWrite(view)).toBe(false);
+  expect(healthOf(view).words).toBe('Writes wait: n2 diverged');
+});

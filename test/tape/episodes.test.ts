@@ -3,6 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { electionFacts } from '../../engine/tape/election-facts.ts';
 import { type Episode, episodesOf } from '../../engine/tape/episodes.ts';
 import { FEED_MAX, type FeedItem } from '../../engine/tape/picture.ts';
+import { Playback } from '../../engine/tape/playback.ts';
+import { readTape } from '../../engine/tape/tape-reader.ts';
 import { trimFeed } from '../../engine/tape/trim-feed.ts';
 import { sampleProcess } from '../main/sample-values.ts';
 import { recordedFeed } from './recorded-feed.ts';
@@ -395,4 +397,15 @@ it('a node that follows a leader before it is known to run is back when it runs'
     { id: 9003, at: at + 4360, source: 'process', nodeId: 2, process: sampleProcess(2, 'running') },
   ];
   expect(episodesOf([...feed, ...again]).findLast(({ kind }) => kind === 'outage')?.to).toBe(at + 4360);
+});
+
+it('a leader that is next seen asking for votes does not lead on', () => {
+  const tape = [
+    '{"tape":1,"nodes":["1","2","3"]}',
+    '{"t":0,"n":"1","term":3,"role":"leader"}',
+    '{"t":1,"n":"2","term":3,"role":"follower"}',
+    '{"t":9000,"n":"1","role":"preCandidate"}',
+  ];
+  const { feed } = new Playback(readTape(tape.join('\n'))).viewAt(9000);
+  expect(episodesOf(feed).at(-1)).toMatchObject({ before: { leaderId: 1 }, isLost: true, to: null });
 });

@@ -147,3 +147,10 @@ test('a time that the tape has forgotten is not replaced by another one', async 
   const later: TapeChunk = { from: 9000, to: null, text: '{"tape":1,"nodes":[],"startedAt":0}\n' };
   await expect(excerptOf(async () => later, { from: 1000, to: 2000 })).rejects.toThrow('does not reach back');
 });
+
+test('a death that was told behind the first picture stays a line', () => {
+  const frame = { t: 50, frame: initialView({ clusterId: '', at: 1050, processes: [] }) };
+  const rows = [{ tape: 1, nodes: ['1'], startedAt: 1000 }, frame, { t: 40, n: '1', life: 'dead' }];
+  const part = trimTape(rows.map((row) => JSON.stringify(row)).join('\n'), { from: 1000, to: 1060 });
+  expect(readTape(part).lines.map(({ line }) => line.life)).toEqual([undefined, 'dead']);
+});

@@ -211,7 +211,7 @@ function GroupRow({ row, top, onFold }: { row: EpisodeRow; top: number; onFold: 
           className={`shrink-0 text-faint ${isOpen ? 'rotate-90' : ''}`}
           aria-hidden="true"
         />
-        <span className="w-14 shrink-0 text-dim">{EPISODE_WORDS[episode.kind]}</span>
+        <span className="w-16 shrink-0 text-dim">{EPISODE_WORDS[episode.kind]}</span>
         <span className={`truncate font-medium ${TONES[headline.tone]}`}>{headline.text}</span>
         {isOpen && episode.items.some(({ isAfterGap }) => isAfterGap) ? (
           <span className="shrink-0 text-faint">· repeats left out</span>

@@ -47,7 +47,12 @@ export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | nul
   }
   const alarmed = withAlarm(running, ['noSpace', 'diskHung']);
   const unable = running.filter((node) => alarmed.includes(node) || node.disk.some(stopsEveryWrite));
-  if (canDoWithout([...forgetful, ...unable])) return null;
+  const diverged = withAlarm(running, ['diverged']);
+  if (canDoWithout([...forgetful, ...unable, ...diverged])) return null;
+  if (canDoWithout([...forgetful, ...unable])) {
+    const reason = `the log of ${namesOf(diverged)} has diverged and takes nothing more, and the others are no majority`;
+    return { cause: 'memory', words: `Writes wait: ${namesOf(diverged)} diverged`, reason };
+  }
   const others = unable.length < running.length ? ', and the others are no majority' : '';
   const reason = `disks are full or do not answer on ${namesOf(unable)}${others}`;
   return { cause: 'disks', words: `Writes wait for disks: ${namesOf(unable)}`, reason };

@@ -94,7 +94,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
         };
         const texts = await excerptOf(read, { from: Math.max(0, from), to });
         // The window may still show what the host has forgotten since.
-        if (from >= tape.edges().from && (begin ?? from) > from + FORGOTTEN_MS_MIN) {
+        if ((begin ?? from) > Math.max(from, tape.edges().from) + FORGOTTEN_MS_MIN) {
           notify('Only a part is saved', `The tape begins at ${clockTime(begin ?? from)} by now.`);
         }
         const day = new Date(to - new Date(to).getTimezoneOffset() * 60_000).toISOString();

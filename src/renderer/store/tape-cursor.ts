@@ -291,8 +291,6 @@ export class TapeCursor {
         if (isShown) this.#show(chunk, at);
         const knowsMore = this.#target === at && (await this.#chunks.readAround(chunk, at));
         if (this.#target !== at) continue;
-        // The tape has a gap, or does not reach back so far any more.
-        if (chunk.from > at) void this.loadOutline();
         if (knowsMore || !isShown) this.#show(chunk, at);
       } catch (error) {
         if (this.#target !== at) continue;
@@ -336,7 +334,11 @@ export class TapeCursor {
 
   #show(chunk: Readonly<CachedChunk>, wanted: number): void {
     const at = Math.max(chunk.from, wanted);
-    if (at !== wanted) this.store.setState({ at });
+    if (at !== wanted) {
+      // The tape has a gap, or does not reach back so far any more.
+      this.store.setState({ at });
+      void this.loadOutline();
+    }
     const before = this.#isStep(at) ? this.#shownAt : null;
     this.#shownAt = at;
     const { failure, recording, outline } = this.store.getState();
