@@ -230,6 +230,10 @@ export class NodeLink {
       this.#awaitingHead = 0;
     }
     exchange.answered(reply, this);
+    // It may say so as the answer to the first request too, and then closes.
+    const isFull =
+      reply.status === 'error' && reply.code === 'UNAVAILABLE' && reply.message.includes('connectionsMax');
+    if (isFull && socket === this.#socket) this.abandon(reply.message);
     if (exchange.isGate === true && socket === this.#socket) {
       this.#isGated = false;
       this.#flush();

@@ -1,8 +1,11 @@
 // The client library against real nodes in this process: ends, transactions, watches, the password.
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { JsonText } from '../../engine/bytes/json-text.ts';
 import { type Client, createClient } from '../../engine/client/client.ts';
 import { ClientError } from '../../engine/client/client-error.ts';
+import { splitAddress } from '../../engine/client/dial.ts';
 import type { Watch, WatchEvent } from '../../engine/client/watch.ts';
 import type { NodeConfigInput } from '../../engine/control/node-config.ts';
 import { type InProcessCluster, startCluster } from '../node/in-process-cluster.ts';
@@ -133,6 +136,15 @@ describe('transactions', () => {
       { success: false, error: { code: 'INVALID_ARGUMENT' } },
     ]);
     expect((await client.get('a')).found).toBe(true);
+  });
+
+  test('a node without room for a connection is quoted', async () => {
+    const running = await cluster(1, { limits: { connectionsMax: 1 } });
+    const address = running.nodes[0]?.node.clientAddress ?? '';
+    const first = connect(splitAddress(address));
+    open.push(() => void first.destroy());
+    await once(first, 'connect');
+    await expect(clientOf(running).get('k', { deadlineMs: 1500 })).rejects.toThrow('connection limit of 1');
   });
 
   test('what JSON would turn into nothing is refused', async () => {
