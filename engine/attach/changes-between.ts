@@ -9,14 +9,23 @@ export function changesBetween(before: NodeStatus | null, now: NodeStatus, wasAw
   // It may have been killed: to say that it has stepped down would be a guess.
   const isReplaced = wasAway && now.raft.role !== 'leader';
   const led = isReplaced ? { ...before, raft: { ...before.raft, role: now.raft.role, leaderId: 0 } } : before;
-  return [...losses(before, now), ...leadership(led, now), ...members(before, now), ...alarms(before, now)];
+  return [
+    ...losses(before, now, wasAway),
+    ...leadership(led, now),
+    ...members(before, now),
+    ...alarms(before, now),
+  ];
 }
 
 /** Without it, the judges would hold against the member what it had said before. */
-function losses({ raft: before }: NodeStatus, { raft: { refetching } }: NodeStatus): Event[] {
-  if (refetching === null || before.refetching !== null) return [];
-  const rule = refetching.from <= 1 || refetching.to === 0 ? 'E14' : 'W8';
-  return [{ type: 'recovery', message: 'it fetches from the others what it has lost', lostBytes: 0, rule }];
+function losses({ raft: before }: NodeStatus, { nodeId, raft }: NodeStatus, wasAway: boolean): Event[] {
+  const { refetching, currentTerm, votedFor } = raft;
+  // It may have caught up before it was asked. Then this is left: it counts a vote that it has forgotten as its own. [E14]
+  const hasOtherVote = currentTerm === before.currentTerm && ![0, nodeId].includes(before.votedFor);
+  const hasRejoined = wasAway && hasOtherVote && votedFor === nodeId;
+  if (before.refetching !== null || (refetching === null && !hasRejoined)) return [];
+  const rule = refetching === null || refetching.from <= 1 || refetching.to === 0 ? 'E14' : 'W8';
+  return [{ type: 'recovery', message: 'what it has lost comes from the others', lostBytes: 0, rule }];
 }
 
 function leadership({ raft: before }: NodeStatus, { nodeId, raft }: NodeStatus): Event[] {

@@ -104,10 +104,8 @@ export class TestbedServer {
   }
 
   async #start({ nodes = 3, ...others }: Request): Promise<object> {
-    const [stray] = Object.keys(others);
-    if (stray !== undefined) throw new Refusal(400, `there is no "${stray}", only "nodes"`);
     if (typeof nodes !== 'number') throw new Refusal(400, '"nodes" must be a number');
-    const cluster = await RunningTestCluster.start({ nodes }).catch((error: Error) => {
+    const cluster = await RunningTestCluster.start({ nodes, ...others }).catch((error: Error) => {
       throw error instanceof RangeError ? new Refusal(400, error.message) : error;
     });
     if (this.#isClosed) {

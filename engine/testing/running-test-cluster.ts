@@ -37,7 +37,9 @@ export class RunningTestCluster implements TestCluster {
     this.#sentinel = sentinel;
   }
 
-  static async start({ nodes = NODES_DEFAULT }: TestClusterOptions): Promise<RunningTestCluster> {
+  static async start({ nodes = NODES_DEFAULT, ...others }: TestClusterOptions): Promise<RunningTestCluster> {
+    const [stray] = Object.keys(others);
+    if (stray !== undefined) throw new RangeError(`there is no "${stray}", only "nodes"`);
     if (!Number.isInteger(nodes) || nodes < 1 || nodes > NODES_MAX) {
       throw new RangeError(`a cluster has from 1 to ${NODES_MAX} nodes, not ${nodes}`);
     }

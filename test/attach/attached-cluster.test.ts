@@ -119,4 +119,7 @@ test('a member that fetches everything anew has lost its memory, which the judge
   const emptied = { ...status, raft: { ...status.raft, refetching: { from: 1, to: 0 } } };
   expect(changesBetween(status, emptied, true)).toMatchObject([{ type: 'recovery', rule: 'E14' }]);
   expect(changesBetween(emptied, emptied)).toEqual([]);
+  const votedFor = (nodeId: number) => ({ ...status, raft: { ...status.raft, votedFor: nodeId } });
+  expect(changesBetween(votedFor(2), votedFor(1), true)).toMatchObject([{ type: 'recovery', rule: 'E14' }]);
+  expect(changesBetween(votedFor(2), votedFor(1))).toEqual([]);
 });
