@@ -97,9 +97,10 @@ export class Watchdog {
     if (raft.role !== 'leader' || raft.isTransferring) return;
     if (isOnlyVoter(raft.configuration, config.nodeId)) return;
     // While no majority writes without this disk, another leader may need it too, and a slow one would be elected again and
-    // again. But that may also be for a link that is cut, or a snapshot that cannot be read here: in the end it is worth a try.
+    // again. But that may also be for a link that is cut, or a snapshot that cannot be read here: it is worth a try
+    // once no write is answered in time anyway.
     const expectedMs = this.#slow.agoMs < SLOW_MEMORY_MS ? this.#slow.tookMs : 0;
-    const isHopeless = hungMs > 2 * Math.max(stillMsMax, expectedMs);
+    const isHopeless = hungMs > Math.max(config.requestTimeoutMs, 2 * expectedMs);
     if (noSpace || (isHung && raft.isOvertaken(isHopeless))) raft.transferLeadership(0);
   }
 }

@@ -118,7 +118,7 @@ test('[W11] a leader whose disk hangs stays while there is no majority without t
 
 test.each([
   ['hangs hands over in the end', 0, 1],
-  ['has just shown to be so slow stays', 3000, 0],
+  ['has just shown to be so slow stays', 6000, 0],
 ])('[W11] with one follower ahead, a leader whose disk %s', (_what, tookMs, handovers) => {
   const disk = { noSpace: false, syncInFlightMs: tookMs };
   const { single, watchdog, answer } = leaderOn(disk);
@@ -128,9 +128,12 @@ test.each([
   propose(single);
   answer(2, [2]);
   disk.syncInFlightMs = 60_000;
-  watchFor(watchdog, 3200);
+  // So long a write may still be answered.
+  watchFor(watchdog, 4900);
+  expect(starts(single)).toBe(0);
+  watchFor(watchdog, 1300);
   expect(starts(single)).toBe(handovers);
-  watchFor(watchdog, 3200);
+  watchFor(watchdog, 6000);
   expect(starts(single)).toBe(1);
 });
 
