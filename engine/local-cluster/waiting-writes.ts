@@ -77,8 +77,9 @@ export class WaitingWrites {
   /** A write has an unknown outcome, or a request has failed. One that was sent to a paused leader learns that long after the gap. */
   unanswered({ startedAt, at }: { startedAt: number; at: number }, outcome: Undone): void {
     if (this.#recent.push({ at, outcome }) > 2 * RECENT_MAX) this.#recent.splice(0, RECENT_MAX);
-    if (at - startedAt >= IN_VAIN_MS) {
-      const goesOn = this.#stall !== null && startedAt <= this.#stall.until + IN_VAIN_MS;
+    const goesOn = this.#stall !== null && startedAt <= this.#stall.until + IN_VAIN_MS;
+    // Only a write begins it: a read may have failed at one node alone.
+    if (at - startedAt >= IN_VAIN_MS && (goesOn || outcome === 'unknown')) {
       this.#stall = { since: Math.min(startedAt, (goesOn && this.#stall?.since) || startedAt), until: at };
     }
     if (this.#ended !== null && startedAt >= this.#ended.at) return;

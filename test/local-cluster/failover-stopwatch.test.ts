@@ -160,6 +160,21 @@ describe('while clients write', () => {
     expect(gaps.at(-1)).toMatchObject({ gapMs: 17_000, writes: { done: 1, unknown: 3 } });
   });
 
+  it('a read that has failed before the loss does not make the gap longer', () => {
+    const { gaps, stopwatch, acknowledge, elect } = setUp();
+    elect(1, 3);
+    acknowledge(1, 3);
+    vi.advanceTimersByTime(5000);
+    stopwatch.unanswered(Date.now() - 3000, 'failed');
+    vi.advanceTimersByTime(10);
+    stopwatch.process(sampleProcess(1, 'crashed'));
+    vi.advanceTimersByTime(50);
+    elect(2, 4);
+    acknowledge(2, 4);
+    vi.advanceTimersByTime(1000);
+    expect(gaps.at(-1)).toMatchObject({ gapMs: 50, measuredFrom: 'loss' });
+  });
+
   it('a reply of the old leader that was under way moves the start, and does not end the gap', () => {
     const { gaps, stopwatch, acknowledge, elect } = setUp();
     elect(1, 3);
