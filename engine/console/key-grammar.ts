@@ -9,7 +9,7 @@ import type {
   TransactionOperation,
 } from '../json-lines/client-operation.ts';
 import type { ClientValue } from '../json-lines/client-value.ts';
-import { argumentsOf, isKeyOperation, type KeyOperationName } from '../operations/command.ts';
+import { argumentsOf, isKeyOperation, isRead, type KeyOperationName } from '../operations/command.ts';
 import { checkCount, Refusal, splitOptions, textOf, wrongArguments } from './arguments.ts';
 import type { CommandHelp, ConsoleCommand } from './command.ts';
 import { findCommand } from './commands.ts';
@@ -105,9 +105,10 @@ function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
 export function parseArguments(help: CommandHelp, words: readonly string[]): TransactionOperation[] | string {
   const quoted = { start: 0, end: 0, quoted: true, open: false, equals: -1 };
   // The shell has taken the quotes away that would tell a key from a condition.
-  const condition = help.arguments[0]?.repeated && words.slice(1).find((word) => CONDITION.test(word));
+  const condition =
+    !isRead(help.name) && help.arguments[0]?.repeated && words.slice(1).find((word) => CONDITION.test(word));
   if (condition)
-    return `${help.name} takes only keys: a condition needs txn, and a key "${condition}" goes first.`;
+    return `${help.name} takes only keys: a condition needs txn, and a key "${condition}" a command of its own.`;
   try {
     return parseOperations(
       help,

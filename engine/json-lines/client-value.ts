@@ -34,7 +34,7 @@ export function keyFields(key: ClientKey): { key: string; key_encoding?: 'base64
 }
 
 /** Other objects, such as a Promise, a Map or a Blob, keep what they have where JSON does not look. */
-const JSON_KINDS = ['Object', 'Array', 'Null', 'Date', 'URL'];
+const JSON_KINDS = ['Object', 'Array', 'Null'];
 
 export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 'base64' | 'json' } {
   const bytes = typeof value === 'string' ? bytesIfUnwieldy(value) : asBytes(value);
@@ -43,7 +43,7 @@ export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 
     return { value: String(value), encoding: 'json' };
   }
   const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
-  if (typeof value === 'object' && !JSON_KINDS.includes(kind)) {
+  if (typeof value === 'object' && !JSON_KINDS.includes(kind) && !('toJSON' in Object(value))) {
     throw new TypeError(`a ${kind} is no value: JSON would make {} of it`);
   }
   return { value: value as JsonValue };

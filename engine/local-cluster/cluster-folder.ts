@@ -186,8 +186,9 @@ export async function openClusterFolder({
     // All folders are empty, so no node could tell the others anything: they begin as a new cluster.
     if (facts.nodes.every(({ nodeId }) => isEmpty(nodeId))) {
       const nodes = founders(count, facts.nodes);
-      // Under another id, since members that were started by hand may go on with the old one.
-      facts = facts.members.length > 0 ? newCluster(root, engine, nodes) : { ...facts, nodes };
+      // If its members were ever changed, some that were started by hand may go on with the old id.
+      const mayLiveOn = facts.nodes.some(({ told }) => told);
+      facts = mayLiveOn ? newCluster(root, engine, nodes) : { ...facts, members: [], nodes };
     }
     const change = (changes: Partial<ClusterFacts>) => {
       const changed = { ...facts, ...changes };

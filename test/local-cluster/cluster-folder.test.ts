@@ -107,11 +107,15 @@ test('panel and command line find the clusters of each other, by what their node
   expect(findClusterIn(path, 'quorumlab')).toBe(join(path, 'cluster'));
 });
 
-test('a cluster that begins anew because all folders are empty has another id', async () => {
-  const first = await openClusterFolder({ path, wayOut: 'elsewhere' });
-  first.noteMember(1);
-  await first.close();
-  const second = await openClusterFolder({ path, wayOut: 'elsewhere' });
-  await second.close();
-  expect([second.clusterId === first.clusterId, second.isMember(1)]).toEqual([false, false]);
-});
+test.each([false, true])(
+  'with all folders empty, another id begins if members were changed: %s',
+  async (told) => {
+    const first = await openClusterFolder({ path, wayOut: 'elsewhere' });
+    first.noteMember(1);
+    for (const node of first.nodes) first.recordNode({ ...node, told });
+    await first.close();
+    const second = await openClusterFolder({ path, wayOut: 'elsewhere' });
+    await second.close();
+    expect([second.clusterId === first.clusterId, second.isMember(1)]).toEqual([!told, false]);
+  },
+);
