@@ -92,7 +92,9 @@ test('a follower’s syncs lied and its power is cut: it refetches what it lost'
   const node = await follower();
   const load = startLoad([cluster.client()], 8);
   await inject(node, { operations: ['sync', 'syncFolder'], effect: { kind: 'lyingSync' } });
-  await eventually('it has lied about much', () => load.times.length > 500);
+  // By its own word: the other two acknowledge writes without it.
+  const lyingFrom = ((await cluster.leader()).status?.raft.lastIndex ?? 0) + load.times.length;
+  await eventually('it has lied about much', () => (node.status?.disk.syncedIndex ?? 0) > lyingFrom + 1000);
   await node.powerCut(1);
   const said = node.lines.findLast((line) => line.startsWith('power cut'));
   expect(Number(/"bytesLost":(\d+)/.exec(said ?? '')?.[1])).toBeGreaterThan(10_000);
