@@ -92,6 +92,8 @@ export function handleAppendEntries(core: Core, message: AppendEntries): void {
   if (message.placed) core.noteProposalPlace(message.placed);
   if (prevLogIndex <= log.commitIndex && contradictsCommitted(core, message)) core.hasDiverged = true;
   if (prevLogIndex < log.commitIndex) {
+    // Its committed entries are not the leader's, who would count them towards a majority. [L4]
+    if (core.hasDiverged) return;
     // An old message. Committed entries are the same everywhere, so this much surely matches. [C1]
     acknowledge(core, message, log.commitIndex);
     return;

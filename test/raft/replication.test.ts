@@ -83,6 +83,13 @@ describe('a follower', () => {
     expect(node.raft.status()).toMatchObject({ commitIndex: 3, lastLogTerm: 1 });
   });
 
+  test('[L4] a node that has diverged does not pass its own entries off as the leader’s', () => {
+    const node = new SingleNode({ hardState: { currentTerm: 1, commitIndex: 3 }, logTerms: [1, 1, 1, 1] });
+    const sent = { ...append, term: 2, prevLogIndex: 1, prevLogTerm: 1 };
+    const said = [...node.say({ ...sent, entries: [entry(2, 2)] }), ...node.say({ ...sent, entries: [] })];
+    expect(ofType(said, 'AppendEntriesResponse')).toEqual([]);
+  });
+
   test('[L4] what was cut and handed to the disk before does not count as durable afterwards', () => {
     const node = new SingleNode();
     const say = (term: number, entries: ReturnType<typeof entry>[]) =>
