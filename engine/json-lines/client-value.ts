@@ -42,11 +42,17 @@ export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 
   if (typeof value === 'bigint' || value instanceof JsonText) {
     return { value: String(value), encoding: 'json' };
   }
-  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
-  if (typeof value === 'object' && !JSON_KINDS.includes(kind) && !('toJSON' in Object(value))) {
-    throw new TypeError(`a ${kind} is no value: JSON would make {} of it`);
-  }
+  if (typeof value === 'object') JSON.stringify(value, refuseHollow);
   return { value: value as JsonValue };
+}
+
+/** A replacer for `JSON.stringify`, which has called `toJSON` already. */
+function refuseHollow(member: string, value: unknown): unknown {
+  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (typeof value !== 'object' || (JSON_KINDS.includes(kind) && !(value instanceof JsonText))) return value;
+  if (member === '') throw new TypeError(`a ${kind} is no value: JSON would make {} of it`);
+  const name = value instanceof JsonText ? 'JsonText' : kind;
+  throw new TypeError(`"${member}" in this value is a ${name}, which JSON does not keep: convert it first`);
 }
 
 /** The key of an item or an event. */

@@ -151,6 +151,9 @@ describe('transactions', () => {
     const client = createClient({ addresses: ['127.0.0.1:1'] });
     open.push(() => client.close());
     await expect(client.set('k', Promise.resolve(1) as never)).rejects.toThrow('a Promise is no value');
+    await expect(client.set('k', { tags: [1, { all: new Set([1]) }] } as never)).rejects.toThrow(
+      '"all" in this value is a Set',
+    );
     await expect(client.set('k', 1, { expiresAt: new Date('x') as never })).rejects.toThrow('invalid Date');
   });
 
