@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { type Client, createClient } from '../client/client.ts';
-import { splitAddress } from '../client/dial.ts';
+import { listedAddresses, splitAddress } from '../client/dial.ts';
 import type { Route } from '../client/route.ts';
 import { addressIn } from '../etcd/gateway.ts';
 import { AttachedCluster } from './attached-cluster.ts';
@@ -36,11 +36,7 @@ const URL_BEGIN = /^https?:\/\//;
 
 /** Rejects with a sentence when the target cannot be understood, or when none of its addresses answers. */
 export async function openAttached(asked: AttachTarget): Promise<Attached> {
-  const addresses = asked.target
-    .split(',')
-    .map((address) => address.trim())
-    .filter((address) => address !== '')
-    .map((address) => (/^\d+$/.test(address) ? `127.0.0.1:${address}` : address));
+  const addresses = listedAddresses(asked.target);
   const urls = addresses.filter((address) => URL_BEGIN.test(address));
   if (addresses.length === 0) throw new Error('Write host:port, or https://host:port for etcd.');
   if (urls.length === 0) return openNodes(addresses, asked.password);

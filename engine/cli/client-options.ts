@@ -1,7 +1,7 @@
 // The options of all commands that talk to a cluster, such as --endpoints, --deadline and --json.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type Client, createClient } from '../client/client.ts';
-import { splitAddress } from '../client/dial.ts';
+import { listedAddresses, splitAddress } from '../client/dial.ts';
 import type { WriteOptions } from '../client/options.ts';
 import { parseSessionName } from '../operations/session-name.ts';
 import { UnavailableError, UsageError } from './exit-code.ts';
@@ -25,11 +25,7 @@ export interface ReadFlags extends CommonFlags {
 }
 
 export function parseEndpoints(text: string): string[] {
-  const endpoints = text
-    .split(',')
-    .map((each) => each.trim())
-    .filter((each) => each !== '')
-    .map((each) => (/^\d+$/.test(each) ? `127.0.0.1:${each}` : each));
+  const endpoints = listedAddresses(text);
   if (endpoints.some(isUrl)) return endpoints;
   if (endpoints.length === 0) throw new InvalidArgumentError('write host:port,host:port,…');
   for (const endpoint of endpoints) {

@@ -154,7 +154,8 @@ function summary(asked: readonly NodeRow[], leader: StatusFields | null): string
   const up = rows.filter((row) => row.status !== null).length;
   if (up === 0 && rows.some(({ error }) => error?.includes('password')))
     return pc.red('The nodes ask for their password: give it in QUORUMLAB_PASSWORD');
-  if (up === 0) return pc.red('No node answers. Start some with: quorumlab cluster --ephemeral');
+  if (up === 0)
+    return pc.red('No node answers. If none runs, start some with: quorumlab cluster --ephemeral');
   const share =
     rows.length < members.length ? `${up} of ${members.length} answered` : `${up} of ${rows.length} up`;
   const forgetful = rows.filter(

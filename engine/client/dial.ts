@@ -9,6 +9,15 @@ export function dial(address: string, route: Route): Socket {
   return connect({ ...splitAddress(place), noDelay: true });
 }
 
+/** The addresses that a person has written with commas between them. A port alone is one of this machine. */
+export function listedAddresses(text: string): string[] {
+  return text
+    .split(',')
+    .map((address) => address.trim())
+    .filter((address) => address !== '')
+    .map((address) => (/^\d+$/.test(address) ? `127.0.0.1:${address}` : address));
+}
+
 /** `host:port`, `[::1]:port`. Throws a TypeError that says what is wrong. */
 export function splitAddress(address: string): { host: string; port: number } {
   const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(address);
