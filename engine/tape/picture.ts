@@ -278,3 +278,8 @@ export interface FailoverFindings {
   /** Writes without an answer, and how many of them were applied. Either is allowed. */
   unknown: { count: number; written: number };
 }
+
+/** So many times slower than it is was the cluster started. Undefined: at its own pace. */
+export function paceOf({ nodes }: Pick<ClusterView, 'nodes'>): number | undefined {
+  return nodes[0]?.process.pace;
+}

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { NodeFaults } from '../../engine/control/faults.ts';
 import { type Episode, episodesOf } from '../../engine/tape/episodes.ts';
-import type { FeedEvent, FeedItem } from '../../engine/tape/picture.ts';
+import type { FeedItem } from '../../engine/tape/picture.ts';
 import { trimFeed } from '../../engine/tape/trim-feed.ts';
 import { headlineOf } from '../../src/renderer/model/episode-words.ts';
 import { markStyle } from '../../src/renderer/model/mark-words.ts';
@@ -12,6 +12,7 @@ import { explain } from '../../src/renderer/why/explain.ts';
 import type { Explanation } from '../../src/renderer/why/explanation.ts';
 import { recordedFeed } from '../tape/recorded-feed.ts';
 import { killed, processOf, START, statusItem, viewAfter } from './sample-view.ts';
+import { asks, CALM, cardOf, died, elected, happened } from './why-cards.ts';
 
 const RECORDED = [
   ...['first-start', 'leader-killed', 'leader-paused', 'leader-cut-off', 'follower-cut-off', 'handed-over'],
@@ -29,7 +30,6 @@ const RECORDED = [
   ],
 ];
 
-const CALM = { experiment: null, standstill: null, broken: null };
 const TWO_DOWN = standstillOf(
   viewAfter(...[1, 3].map((id) => ({ type: 'process', process: killed(id) }) as const)),
 );
@@ -153,17 +153,6 @@ test('while nobody leads it is said why, and what was acknowledged is safe', () 
     clients: expect.stringContaining('on a majority of the disks'),
   });
 });
-
-const elected = { type: 'leaderElected', term: 2, leaderId: 1, votes: [1, 2], rule: 'E4' } as const;
-
-function happened(at: number, nodeId: number, event: FeedEvent): FeedItem {
-  return { id: at, at: 10_000 + at, source: 'node', nodeId, event };
-}
-
-function died(at: number, nodeId: number): FeedItem {
-  const process = killed(nodeId, 10_000 + at);
-  return { id: at, at: process.at, source: 'process', nodeId, process };
-}
 
 test('a leader that could not hand over leads on', () => {
   const asked = { type: 'electionStarted', term: 3, preVote: true, rule: 'E2' } as const;
@@ -351,27 +340,6 @@ test.each(RECORDED)('%s: nothing is left open in a sentence', (name) => {
   }
 });
 
-function asks(at: number, nodeId: number, { term, index }: { term: number; index: number }): FeedItem {
-  const words = { reason: 'heard nobody', rule: 'E2', logEnd: { index, term: 2 } };
-  return happened(at, nodeId, { type: 'electionStarted', term, preVote: false, ...words });
-}
-
-function runs(at: number, nodeId: number): FeedItem {
-  return { id: at, at: 10_000 + at, source: 'process', nodeId, process: processOf(nodeId) };
-}
-
-/** The card of the last episode of a kind. */
-function cardOf(kind: Episode['kind'], feed: readonly FeedItem[], view = viewAfter()) {
-  const episodes = episodesOf([happened(1, 1, elected), ...feed]);
-  const episode = episodes.findLast((each) => each.kind === kind) as Episode;
-  const card = explain({ episode, item: null }, { ...CALM, episodes, standstill: standstillOf(view) });
-  return {
-    ...card,
-    headline: headlineOf(episode).text,
-    told: card?.steps.map(({ text }) => text).join('\n'),
-  };
-}
-
 test('a follower is cut off, and then the leader dies: every card names both', () => {
   const faults: NodeFaults = {
     disk: [],
@@ -387,20 +355,6 @@ test('a follower is cut off, and then the leader dies: every card names both', (
     expect(cardOf(kind, feed, view).answer).toContain('links are cut');
   expect(cardOf('fault', feed, view).answer).toContain('Nobody leads. n1 was killed');
   expect(cardOf('election', feed, view).told).toContain('n2: link with n3 cut');
-});
-
-test('after the death of all, who runs again is not called down, and the election has its cause', () => {
-  const feed = [
-    died(5000, 1),
-    died(5001, 2),
-    died(5002, 3),
-    runs(20_000, 2),
-    asks(21_000, 2, { term: 3, index: 9 }),
-  ];
-  expect(cardOf('outage', feed).headline).toBe(
-    'n1 and n3 are down: killed by SIGKILL. n2 was away, and is running again by now',
-  );
-  expect(cardOf('election', feed).headline).toBe('Nobody leads. n1 was killed by SIGKILL');
 });
 
 test('each campaign is told with the log of its time', () => {
@@ -445,30 +399,6 @@ test('[E5] a voter with a longer log of an older term is not said to have nothin
   const voted = happened(5110, 3, { ...vote, ...logs, reason: '', rule: 'E3' });
   const { told } = cardOf('election', [died(5000, 1), asks(5100, 2, { term: 3, index: 40 }), voted]);
   expect(told).toContain('its own log ends in term 1, that of n2 in term 2. The later term counts');
-});
-
-test('a dead node that is removed has not come back', () => {
-  const configuration = { voters: [1, 2], votersOutgoing: [], learners: [] };
-  const change = { type: 'configurationChanged', term: 2, index: 9, committed: true } as const;
-  const card = cardOf('outage', [
-    died(5000, 3),
-    happened(9000, 1, { ...change, configuration, reason: '', rule: 'M1' }),
-  ]);
-  expect(card.headline).toBe('n3 was down: killed by SIGKILL. n3 left the cluster');
-  expect(card.question).toBe('What became of n3?');
-  // A paused one is woken to be stopped, which is no start.
-  const paused = { ...runs(5000, 3), process: processOf(3, { state: 'paused' }) };
-  const left = happened(9000, 1, { ...change, configuration, reason: '', rule: 'M1' });
-  expect(cardOf('outage', [paused, left, runs(9100, 3)]).headline).toBe('n3 was paused. n3 left the cluster');
-});
-
-test('a node that comes back and is elected gets nothing from a leader', () => {
-  const started = recordedFeed('first-start').find(
-    (item) => item.source === 'node' && item.event.type === 'started',
-  );
-  const back = [runs(9000, 1), { ...started, id: 9001, at: 19_001, nodeId: 1 } as FeedItem];
-  const feed = [died(5000, 1), ...back, happened(9500, 1, { ...elected, term: 3 })];
-  expect(cardOf('outage', feed).answer).toMatch(/and was elected with that\.$/);
 });
 
 test('stale reads are a danger only where another led while the old leader was cut off', () => {
@@ -525,16 +455,6 @@ test('where disks lied, no card says that what is gone was never acknowledged', 
     `A promise was broken: entry 4 is gone. Raft cannot keep it when disks lie, and ${lies}.`,
   ]);
   expect(fault?.answer).toMatch(/until the power is cut.*A promise was broken afterwards: entry 4 is gone.$/);
-});
-
-test('a node was down until it ran again, however long it then waited for a leader', () => {
-  const isBack = (item: FeedItem) => item.source === 'node' && item.nodeId === 3 && 'leaderId' in item.event;
-  const feed = recordedFeed('leader-killed');
-  const headline = (items: readonly FeedItem[]) => headlineOf(episodesOf(items)[0] as Episode).text;
-  expect(headline(feed)).toMatch(/^n3 was down for /);
-  expect(headline(feed.map((item) => (isBack(item) ? { ...item, at: item.at + 20_000 } : item)))).toBe(
-    headline(feed),
-  );
 });
 
 test('a campaign that was refused is over, whatever happens to its candidate later', () => {
@@ -605,14 +525,6 @@ test('a leader that was paused is not said to have been lost by its later death'
   const paused: FeedItem = { id: 5000, at: process.at, source: 'process', nodeId: 1, process };
   const feed = [paused, asks(6200, 2, { term: 3, index: 9 }), died(8000, 1)];
   expect(cardOf('election', feed).headline).toBe('Nobody leads. n1 was paused');
-});
-
-test('a leader that hands over and then stops is not told as a follower that is gone', () => {
-  const feed = recordedFeed('handed-over');
-  const process = killed(2, (feed.at(-1)?.at ?? 0) + 10);
-  const episodes = episodesOf([...feed, { id: 9999, at: process.at, source: 'process', nodeId: 2, process }]);
-  const episode = episodes.find(({ kind }) => kind === 'outage') as Episode;
-  expect(explain({ episode, item: null }, { ...CALM, episodes })?.question).toBe('Who took over from n2?');
 });
 
 test('a fault that comes on top of another tells only of itself', () => {

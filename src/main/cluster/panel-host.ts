@@ -10,6 +10,7 @@ import { chooseNodePorts } from '../../../engine/local-cluster/node-ports.ts';
 import { wallClockMs } from '../../../engine/local-cluster/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { Random } from '../../../engine/simulator/random.ts';
+import { paceOf } from '../../../engine/tape/picture.ts';
 import { ABILITIES, ETCD_ABILITIES } from '../../shared/abilities.ts';
 import type { AppInfo, CallChannel } from '../../shared/contract.ts';
 import { answerCall, type CallHandlers, type WindowHost } from '../window-host.ts';
@@ -217,7 +218,7 @@ function createStopwatch(
     now: wallClockMs,
     probe: (deadlineMs, lostTerm) => probe.ask(deadlineMs, lostTerm),
     onFailover: (gap) => {
-      const pace = recorder().view().nodes[0]?.process.pace;
+      const pace = paceOf(recorder().view());
       recorder().add({ type: 'failover', failover: pace === undefined ? gap : { ...gap, pace } });
     },
   });

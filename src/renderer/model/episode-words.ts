@@ -237,25 +237,41 @@ function partitionWords(faults: Episode['faults']): string | null {
   return sides && `${sides}: the links between are cut`;
 }
 
-function membersHeadline({ items, to }: Episode): Headline {
-  const configurations = items.flatMap((item) =>
-    item.source === 'node' && item.event.type === 'configurationChanged' ? [item.event.configuration] : [],
+export interface MemberChange {
+  voters: readonly NodeId[];
+  joined: readonly NodeId[];
+  /** Also learners that never got their vote. */
+  left: readonly NodeId[];
+  isUndone: boolean;
+}
+
+/** What an episode of members has come to so far. */
+export function memberChangeIn({ items, to }: Episode): MemberChange {
+  const events = items.flatMap((item) =>
+    item.source === 'node' && item.event.type === 'configurationChanged' ? item.event : [],
   );
-  const voters = [...(configurations.at(-1)?.voters ?? [])].sort((left, right) => left - right);
-  const last = items.findLast((item) => item.source === 'node' && item.event.type === 'configurationChanged');
-  if (to !== null && last?.source === 'node' && isUndoing(last.event))
-    return { text: `A change of members was undone: ${listed(voters.map(nodeName))} vote`, tone: 'plain' };
-  const [joined, left] = [configurations.flatMap(joining), configurations.flatMap(leaving)];
-  const changes = [
-    ...(joined.length > 0
-      ? [`${namesOf(joined)} ${to === null ? (new Set(joined).size > 1 ? 'join' : 'joins') : 'joined'}`]
-      : []),
-    ...(left.length > 0
-      ? [`${namesOf(left)} ${to === null ? (new Set(left).size > 1 ? 'leave' : 'leaves') : 'left'}`]
-      : []),
-  ];
+  const configurations = events.map(({ configuration }) => configuration);
+  const last = events.at(-1);
+  const { voters = [], learners = [] } = last?.configuration ?? {};
+  const isMember = (id: NodeId) => voters.includes(id) || learners.includes(id);
+  const came = [...new Set(configurations.flatMap(joining))];
+  return {
+    voters,
+    joined: came.filter(isMember),
+    left: [...new Set([...configurations.flatMap(leaving), ...came.filter((id) => !isMember(id))])],
+    isUndone: to !== null && last !== undefined && isUndoing(last),
+  };
+}
+
+function membersHeadline(episode: Episode): Headline {
+  const { voters, joined, left, isUndone } = memberChangeIn(episode);
+  if (isUndone) return { text: `A change of members was undone: ${namesOf(voters)} vote`, tone: 'plain' };
+  const isOver = episode.to !== null;
+  const told = (ids: readonly NodeId[], verb: string, past: string) =>
+    ids.length === 0 ? [] : [`${namesOf(ids)} ${isOver ? past : ids.length > 1 ? verb : `${verb}s`}`];
+  const changes = [...told(joined, 'join', 'joined'), ...told(left, 'leave', 'left')];
   const what = changes.length === 0 ? 'The members changed' : changes.join(', ');
-  return { text: `${what}: ${listed(voters.map(nodeName))} vote`, tone: to === null ? 'warn' : 'good' };
+  return { text: `${what}: ${namesOf(voters)} vote`, tone: isOver ? 'good' : 'warn' };
 }
 
 function joining({ learners, voters, votersOutgoing }: Configuration): readonly NodeId[] {

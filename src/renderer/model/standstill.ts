@@ -7,7 +7,7 @@ import { nodeName } from './appearance.ts';
 import { listed } from './figures.ts';
 
 export interface Standstill {
-  cause: 'down' | 'links' | 'memory' | 'disks';
+  cause: 'down' | 'links' | 'memory' | 'diverged' | 'disks';
   /** For the top bar. */
   words: string;
   /** Goes on after a colon. */
@@ -51,7 +51,7 @@ export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | nul
   if (canDoWithout([...forgetful, ...unable, ...diverged])) return null;
   if (canDoWithout([...forgetful, ...unable])) {
     const reason = `the log of ${namesOf(diverged)} has diverged and takes nothing more, and the others are no majority`;
-    return { cause: 'memory', words: `Writes wait: ${namesOf(diverged)} diverged`, reason };
+    return { cause: 'diverged', words: `Writes wait: ${namesOf(diverged)} diverged`, reason };
   }
   const others = unable.length < running.length ? ', and the others are no majority' : '';
   const reason = `disks are full or do not answer on ${namesOf(unable)}${others}`;

@@ -17,7 +17,7 @@ import {
 } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { followedLeader } from '../../../engine/tape/membership.ts';
-import type { ClusterView } from '../../../engine/tape/picture.ts';
+import { type ClusterView, paceOf } from '../../../engine/tape/picture.ts';
 import { nodeName } from '../model/appearance.ts';
 import { atPace, count, milliseconds, shortCount, UNKNOWN } from '../model/figures.ts';
 import { currentLeader, type Health, healthOf } from '../model/health.ts';
@@ -266,7 +266,7 @@ function RateFigure() {
 
 /** Without it, a failover of seconds would pass for what Raft needs. */
 function PaceFigure() {
-  const pace = useView(({ nodes }) => nodes[0]?.process.pace);
+  const pace = useView(paceOf);
   return pace === undefined ? null : (
     <Figure
       label="Pace"
@@ -281,7 +281,7 @@ function PaceFigure() {
 function GapFigure() {
   const last = useView((view) => view.failovers.at(-1) ?? null);
   const open = last !== null && last.gapMs === null;
-  const pace = useView(({ nodes }) => nodes[0]?.process.pace);
+  const pace = useView(paceOf);
   const now = useNow(100, open);
   if (last === null) {
     return (

@@ -13,7 +13,8 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
   const { id, gapMs, measuredFrom, writes } = failover;
   if (gapMs === null) {
     const lies = liesBefore(failover.lastAcknowledgedAt, context);
-    const loss = standstill?.cause === 'memory' ? 'disks have lost entries' : lies;
+    const isLost = standstill?.cause === 'memory' || standstill?.cause === 'diverged';
+    const loss = isLost ? 'disks have lost entries' : lies;
     const before =
       loss !== null
         ? `${capital(loss)}, so a leader elected now might lack writes that were acknowledged.`

@@ -4,9 +4,16 @@ import { NEAR_MS } from '../../../engine/tape/episode-draft.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
 import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { isDown, nodeName } from '../model/appearance.ts';
-import { headlineOf, outageBegin, outageSpan, outageStates, removedIn } from '../model/episode-words.ts';
+import {
+  headlineOf,
+  memberChangeIn,
+  outageBegin,
+  outageSpan,
+  outageStates,
+  removedIn,
+} from '../model/episode-words.ts';
 import { isEcho, logWords, sentenceOf } from '../model/event-sentences.ts';
-import { listed } from '../model/figures.ts';
+import { count, listed } from '../model/figures.ts';
 import { type Context, type Explanation, episodesDuring, leadsStill, type Step } from './explanation.ts';
 import { liarsIn } from './lying-disks.ts';
 
@@ -93,11 +100,24 @@ function howItEnded(
   if (started?.source !== 'node' || started.event.type !== 'started' || nodes.length > 1)
     return { question, answer: span };
   const hasWon = episodes.some((other) => other.after?.leaderId === started.nodeId && other.to === to);
-  const then = hasWon ? 'was elected with that' : 'gets from its leader whatever it lacks';
+  const then = hasWon ? 'was elected with that' : catchUpWords(started, to, episodes);
   return {
     question,
     answer: `${span} It had ${logWords(started.event.lastIndex)} on its disk, and ${then}.`,
   };
+}
+
+/** A snapshot that a node takes over so soon after it has found its leader is one that it lacked when it started. */
+const CATCH_UP_MS = 5000;
+
+function catchUpWords(started: FeedItem, backAt: number, episodes: readonly Episode[]): string {
+  for (const item of episodes.flatMap(({ items }) => items)) {
+    if (item.source !== 'node' || item.event.type !== 'snapshotInstalled') continue;
+    if (item.nodeId !== started.nodeId || item.at < started.at || item.at > backAt + CATCH_UP_MS) continue;
+    const { from, index } = item.event;
+    return `got the snapshot of ${nodeName(from)} up to entry ${count(index)}: the entries that it lacked were in that log no more`;
+  }
+  return 'gets from its leader whatever it lacks';
 }
 
 export function explainFault(episode: Episode, context: Context): Explanation {
@@ -170,11 +190,11 @@ function deposed({ to: healedAt }: Episode, effects: readonly Episode[]): Explan
 }
 
 export function explainMembers(episode: Episode): Explanation {
-  const [what = ''] = headlineOf(episode).text.split(':');
-  const isJoining = / joine?[ds]?\b| join/.test(what);
+  const { joined, isUndone } = memberChangeIn(episode);
+  const isJoining = joined.length > 0;
   // Every node tells of every change.
   const steps = firstOfEach(ownSteps(episode), ({ text }) => text);
-  if (what.endsWith('undone')) {
+  if (isUndone) {
     const answer =
       'Its entry was not committed, and a later leader had another in its place. A node goes by the newest configuration in its log, so the one before is in force again.';
     return { question: 'Why did the members not change?', answer, steps, otherwise: null, clients: null };

@@ -1,0 +1,101 @@
+// @vitest-environment node
+// What the cards say of nodes that go, come back and join.
+import { expect, test } from 'vitest';
+import { type Episode, episodesOf } from '../../engine/tape/episodes.ts';
+import type { FeedItem } from '../../engine/tape/picture.ts';
+import { headlineOf } from '../../src/renderer/model/episode-words.ts';
+import { explain } from '../../src/renderer/why/explain.ts';
+import { recordedFeed } from '../tape/recorded-feed.ts';
+import { killed, processOf } from './sample-view.ts';
+import { asks, CALM, cardOf, died, elected, happened, runs } from './why-cards.ts';
+
+test('after the death of all, who runs again is not called down, and the election has its cause', () => {
+  const feed = [
+    died(5000, 1),
+    died(5001, 2),
+    died(5002, 3),
+    runs(20_000, 2),
+    asks(21_000, 2, { term: 3, index: 9 }),
+  ];
+  expect(cardOf('outage', feed).headline).toBe(
+    'n1 and n3 are down: killed by SIGKILL. n2 was away, and is running again by now',
+  );
+  expect(cardOf('election', feed).headline).toBe('Nobody leads. n1 was killed by SIGKILL');
+});
+
+test('a dead node that is removed has not come back', () => {
+  const configuration = { voters: [1, 2], votersOutgoing: [], learners: [] };
+  const change = { type: 'configurationChanged', term: 2, index: 9, committed: true } as const;
+  const card = cardOf('outage', [
+    died(5000, 3),
+    happened(9000, 1, { ...change, configuration, reason: '', rule: 'M1' }),
+  ]);
+  expect(card.headline).toBe('n3 was down: killed by SIGKILL. n3 left the cluster');
+  expect(card.question).toBe('What became of n3?');
+  // A paused one is woken to be stopped, which is no start.
+  const paused = { ...runs(5000, 3), process: processOf(3, { state: 'paused' }) };
+  const left = happened(9000, 1, { ...change, configuration, reason: '', rule: 'M1' });
+  expect(cardOf('outage', [paused, left, runs(9100, 3)]).headline).toBe('n3 was paused. n3 left the cluster');
+});
+
+test('a node that comes back and is elected gets nothing from a leader', () => {
+  const started = recordedFeed('first-start').find(
+    (item) => item.source === 'node' && item.event.type === 'started',
+  );
+  const back = [runs(9000, 1), { ...started, id: 9001, at: 19_001, nodeId: 1 } as FeedItem];
+  const feed = [died(5000, 1), ...back, happened(9500, 1, { ...elected, term: 3 })];
+  expect(cardOf('outage', feed).answer).toMatch(/and was elected with that\.$/);
+});
+
+test('a node was down until it ran again, however long it then waited for a leader', () => {
+  const isBack = (item: FeedItem) => item.source === 'node' && item.nodeId === 3 && 'leaderId' in item.event;
+  const feed = recordedFeed('leader-killed');
+  const headline = (items: readonly FeedItem[]) => headlineOf(episodesOf(items)[0] as Episode).text;
+  expect(headline(feed)).toMatch(/^n3 was down for /);
+  expect(headline(feed.map((item) => (isBack(item) ? { ...item, at: item.at + 20_000 } : item)))).toBe(
+    headline(feed),
+  );
+});
+
+test('a leader that hands over and then stops is not told as a follower that is gone', () => {
+  const feed = recordedFeed('handed-over');
+  const process = killed(2, (feed.at(-1)?.at ?? 0) + 10);
+  const episodes = episodesOf([...feed, { id: 9999, at: process.at, source: 'process', nodeId: 2, process }]);
+  const episode = episodes.find(({ kind }) => kind === 'outage') as Episode;
+  expect(explain({ episode, item: null }, { ...CALM, episodes })?.question).toBe('Who took over from n2?');
+});
+
+test('a node that came back by a snapshot is not said to have got entries', () => {
+  const started = {
+    type: 'started',
+    clientAddress: '',
+    peerAddress: '',
+    lastIndex: 12,
+    recoveryMs: 1,
+  } as const;
+  const follows = { type: 'leaderChanged', term: 2, leaderId: 1, rule: 'E4' } as const;
+  const back = [died(5000, 3), happened(9000, 3, started), runs(9001, 3), happened(9100, 3, follows)];
+  const installed = { type: 'snapshotInstalled', index: 9000, sizeBytes: 1, from: 1, rule: 'S5' } as const;
+  expect(cardOf('outage', [...back, happened(9500, 3, installed)]).answer).toContain(
+    'got the snapshot of n1 up to entry 9,000',
+  );
+  expect(cardOf('outage', [...back, happened(60_000, 3, installed)]).answer).not.toContain('snapshot');
+});
+
+test('a learner that is removed before it has a vote has not joined', () => {
+  const change = (at: number, learners: number[]) => {
+    const configuration = { voters: [1, 2, 3], votersOutgoing: [], learners };
+    return happened(at, 1, {
+      type: 'configurationChanged',
+      term: 2,
+      index: at,
+      committed: true,
+      configuration,
+      reason: '',
+      rule: 'M1',
+    });
+  };
+  expect(cardOf('members', [change(5000, [7]), change(5100, [])]).headline).toBe(
+    'n7 left: n1, n2 and n3 vote',
+  );
+});
