@@ -74,9 +74,8 @@ function withSubcommands(command: Command): Command[] {
 }
 
 /** Runs one command line, and sets `process.exitCode`. Never rejects. */
-export async function run(argv: readonly string[], more: Parameters<typeof createProgram>[0]): Promise<void> {
+export async function run(program: Command, argv: readonly string[]): Promise<void> {
   const json = argv.includes('--json');
-  const program = createProgram(more);
   const silence = { writeErr: () => {} };
   for (const command of withSubcommands(program)) {
     if (json) command.configureOutput(silence);

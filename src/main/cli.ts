@@ -1,5 +1,5 @@
 // The program `quorumlab`: the engine's command line, and the commands that need the panel.
-import { run } from '../../engine/cli/program.ts';
+import { createProgram, run } from '../../engine/cli/program.ts';
 import { tolerateClosedPipes } from '../../engine/cli/terminal.ts';
 import { addAttach } from './attach-command.ts';
 import { withCommand } from './implied-command.ts';
@@ -8,4 +8,6 @@ import { addRehearse } from './rehearse-command.ts';
 import { addTapePages } from './tape-page-command.ts';
 
 tolerateClosedPipes();
-await run(withCommand(process.argv.slice(2)), [addPanel, addAttach, addRehearse, addTapePages]);
+const program = createProgram([addPanel, addAttach, addRehearse, addTapePages]);
+const commands = program.commands.map((command) => command.name());
+await run(program, withCommand(process.argv.slice(2), commands));

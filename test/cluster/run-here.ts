@@ -5,7 +5,7 @@ import type { Finished } from './run-cli.ts';
 
 // Colours are chosen when the program is loaded.
 process.env.NO_COLOR = '1';
-const { run } = await import('../../engine/cli/program.ts');
+const { createProgram, run } = await import('../../engine/cli/program.ts');
 
 class Kept extends Writable {
   readonly #chunks: Buffer[] = [];
@@ -39,7 +39,7 @@ export async function runHere(
   Object.assign(process.env, env);
   process.exitCode = 0;
   try {
-    await run(args, []);
+    await run(createProgram(), args);
     return { code: process.exitCode, stdout: streams.stdout.text, stderr: streams.stderr.text };
   } finally {
     process.exitCode = undefined;

@@ -4,11 +4,15 @@ import { withCommand } from '../../src/main/implied-command.ts';
 test.each([
   ['', 'panel'],
   ['--ephemeral --port 0', 'panel --ephemeral --port 0'],
+  ['--endpoints 7001 --json member list', 'member list --endpoints 7001 --json'],
+  ['--json set -- k -h', 'set --json -- k -h'],
+  ['--data-dir set', 'panel --data-dir set'],
   ['--help', '--help'],
   ['-V', '-V'],
   ['set k --json', 'set k --json'],
   ['lessons/leader-dies.lesson.yaml --json', 'rehearse lessons/leader-dies.lesson.yaml --json'],
   ['not-there.yaml', 'not-there.yaml'],
 ])('quorumlab %s', (given, done) => {
-  expect(withCommand(given.split(' ').filter((word) => word !== '')).join(' ')).toBe(done);
+  const words = given.split(' ').filter((word) => word !== '');
+  expect(withCommand(words, ['member', 'set']).join(' ')).toBe(done);
 });
