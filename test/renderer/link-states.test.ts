@@ -2,9 +2,9 @@
 // A link's state from the faults that both of its ends have, each seen from its own side.
 import { expect, test } from 'vitest';
 import type { LinkFault } from '../../engine/control/faults.ts';
-import type { NodeView } from '../../engine/tape/picture.ts';
+import type { ClusterItem, NodeView } from '../../engine/tape/picture.ts';
 import { linkCondition, linkFaultsInWords, linkStates, reuseLinks } from '../../src/renderer/model/links.ts';
-import { killed, linkOf, START, statusItem, viewAfter } from './sample-view.ts';
+import { killed, linkOf, processOf, START, statusItem, viewAfter } from './sample-view.ts';
 
 function linkWith(faultsOf1: readonly LinkFault[], faultsOf2: readonly LinkFault[] = []) {
   const view = viewAfter(
@@ -89,15 +89,19 @@ test('delays of both ends add up; losses multiply what gets through', () => {
   ]);
 });
 
-test('a round trip counts only while its connection stands', () => {
-  const measured = [linkOf(2, { roundTripMs: 0.4 }), linkOf(3, { roundTripMs: 0.5, connected: false })];
-  const view = viewAfter(statusItem(1, { links: measured, at: START + 1 }));
-  expect(linkStates(view.nodes).map(({ roundTripMs }) => roundTripMs)).toEqual([0.4, null, null]);
-  const dead = viewAfter(statusItem(1, { links: measured, at: START + 1 }), {
-    type: 'process',
-    process: killed(1),
-  });
-  expect(linkStates(dead.nodes).map(({ roundTripMs }) => roundTripMs)).toEqual([null, null, null]);
+test('a round trip counts only while a leader measures it', () => {
+  const links = [linkOf(2, { roundTripMs: 0.4 }), linkOf(3, { roundTripMs: 0.5, connected: false })];
+  const leads = statusItem(1, { links, raft: { role: 'leader' }, at: START + 1 });
+  const trips = (...items: ClusterItem[]) =>
+    linkStates(viewAfter(...items).nodes).map(({ roundTripMs }) => roundTripMs);
+  expect(trips(leads)).toEqual([0.4, null, null]);
+  expect(trips(leads, { type: 'process', process: killed(1) })).toEqual([null, null, null]);
+  expect(trips(leads, { type: 'process', process: processOf(2, { state: 'paused' }) })).toEqual([
+    null,
+    null,
+    null,
+  ]);
+  expect(trips(statusItem(1, { links, at: START + 1 }))).toEqual([null, null, null]);
 });
 
 test('a link whose round trip only trembles is the same link', () => {

@@ -62,7 +62,7 @@ function linkState(left: NodeView, right: NodeView): LinkState {
     ...left.links.filter(({ peer }) => peer === b).map((fault) => ({ nodeId: a, fault })),
     ...right.links.filter(({ peer }) => peer === a).map((fault) => ({ nodeId: b, fault })),
   ];
-  const trips = [roundTrip(left, b), roundTrip(right, a)].filter((trip) => trip !== null);
+  const trips = [roundTrip(left, right), roundTrip(right, left)].filter((trip) => trip !== null);
   return {
     a,
     b,
@@ -119,10 +119,11 @@ function isConnected(node: NodeView, peer: NodeId): boolean {
   return node.status?.links.some((link) => link.peer === peer && link.connected) === true;
 }
 
-/** Only a leader's heartbeats make round trips, so an old figure outlives the connection it was taken on. */
-function roundTrip(node: NodeView, peer: NodeId): number | null {
-  if (node.process.state !== 'running') return null;
-  const link = node.status?.links.find((candidate) => candidate.peer === peer);
+/** Only a leader's heartbeats make round trips, so an old figure outlives its leadership and its connection. etcd probes all. */
+function roundTrip({ process, status }: NodeView, peer: NodeView): number | null {
+  if (process.state !== 'running' || peer.process.state === 'paused' || status === null) return null;
+  if (status.raft.role !== 'leader' && status.etcd === undefined) return null;
+  const link = status.links.find((candidate) => candidate.peer === peer.process.nodeId);
   return link?.connected === true ? link.roundTripMs : null;
 }
 

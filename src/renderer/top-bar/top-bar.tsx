@@ -257,10 +257,14 @@ function RateFigure() {
     if (view.at - sample.at > 3000) return '0';
     return shortCount(Math.round(sample.writesPerSecond + sample.readsPerSecond));
   });
+  // A narrow window has no room for this figure beside that of the pace.
+  const isSlowed = useView(paceOf) !== undefined;
   return (
-    <Figure label="Operations/s" short="Ops/s" testId="operations">
-      {words}
-    </Figure>
+    <div className={isSlowed ? 'narrow:hidden' : undefined}>
+      <Figure label="Operations/s" short="Ops/s" testId="operations">
+        {words}
+      </Figure>
+    </div>
   );
 }
 
