@@ -25,8 +25,8 @@ import { describeEvent } from './event-text.ts';
 import { CliExitCode, UnavailableError, UsageError } from './exit-code.ts';
 import { findNodeEntry } from './node-entry.ts';
 import { plainTable } from './plain-table.ts';
+import { stopSignals, whenNpmEnds } from './stop-signals.ts';
 import { goOnWithoutOutput, printJson, printLine, remark } from './terminal.ts';
-import { whenNpmEnds } from './when-npm-ends.ts';
 
 interface ClusterFlags {
   nodes?: number;
@@ -333,7 +333,7 @@ function stopRequest(): StopRequest {
     process.exitCode = exitCode;
     resolve();
   };
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+  for (const signal of stopSignals()) {
     process.on(signal, () => request(CliExitCode.ok));
   }
   whenNpmEnds(() => request(CliExitCode.ok));

@@ -3,8 +3,8 @@ import type { Command } from 'commander';
 import { TestbedServer } from '../testing/http-server.ts';
 import { integer } from './client-options.ts';
 import { UsageError } from './exit-code.ts';
+import { whenNpmEnds } from './stop-signals.ts';
 import { printJson, remark } from './terminal.ts';
-import { whenNpmEnds } from './when-npm-ends.ts';
 
 export function addTestbed(program: Command): void {
   program

@@ -63,6 +63,8 @@ export function serveNode(node: ServedNode, channel: ControlChannel | null, end:
   };
   process.once('SIGTERM', stop);
   process.once('SIGINT', stop);
+  // It reaches the parent too, which decides what it means.
+  if (channel !== null) process.on('SIGHUP', () => {});
   return tellStatus;
 }
 

@@ -2,8 +2,8 @@
 // started. For machines without a display or without Electron.
 import { resolve } from 'node:path';
 import { UnavailableError } from '../../engine/cli/exit-code.ts';
+import { stopSignals, whenNpmEnds } from '../../engine/cli/stop-signals.ts';
 import { printJson, printLine } from '../../engine/cli/terminal.ts';
-import { whenNpmEnds } from '../../engine/cli/when-npm-ends.ts';
 import { createChildProcessLauncher } from '../../engine/local-cluster/child-process-launcher.ts';
 import type { ClusterEngine } from '../../engine/local-cluster/cluster-folder.ts';
 import type { AppInfo, AttachRequest } from '../shared/contract.ts';
@@ -53,7 +53,7 @@ function stopOnSignals(starting: Promise<WindowHost>, serving: { server: PanelSe
     await starting.then((started) => started.close()).catch(() => {});
     process.exit(0);
   };
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => void stop(signal));
+  for (const signal of stopSignals()) process.on(signal, () => void stop(signal));
   whenNpmEnds(() => asked === 0 && void stop('SIGTERM'));
   // The nodes must end with this process. They also watch for its end themselves.
   process.on('exit', () => host?.killNow());

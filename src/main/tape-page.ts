@@ -9,8 +9,8 @@ import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { createGzip } from 'node:zlib';
 import { UsageError } from '../../engine/cli/exit-code.ts';
+import { stopSignals, whenNpmEnds } from '../../engine/cli/stop-signals.ts';
 import { printLine, remark } from '../../engine/cli/terminal.ts';
-import { whenNpmEnds } from '../../engine/cli/when-npm-ends.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../shared/tape-page.ts';
 import { findTape, type TapeName } from './find-tape.ts';
 import { writeOutput } from './write-output.ts';
@@ -69,7 +69,7 @@ export async function servePage({ port, ...options }: TapeName & { port: number 
   printLine(`http://${LOOPBACK}:${(server.address() as AddressInfo).port}${place}`);
   remark('Ctrl-C stops');
   await new Promise<void>((resolve) => {
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => resolve());
+    for (const signal of stopSignals()) process.once(signal, () => resolve());
     whenNpmEnds(resolve);
   });
   server.close();

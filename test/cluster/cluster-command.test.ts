@@ -90,6 +90,19 @@ describe('cluster', () => {
     expect(await readdir(temp)).toEqual([]);
   });
 
+  test('without a terminal, as under nohup, it and its nodes outlive a hang-up', async () => {
+    const { command, line } = await startCluster([
+      '--ephemeral',
+      '--base-port',
+      String(await freeBlock(OFFSETS)),
+      ...ONE,
+    ]);
+    command.signal('SIGHUP');
+    for (const { pid } of line.nodes) process.kill(pid, 'SIGHUP');
+    await clientOf(line).set('k', 'v');
+    expect(line.nodes.map(({ pid }) => isAlive(pid))).toEqual([true]);
+  });
+
   test('Ctrl-C while it starts ends it as ever, and nothing is left', async () => {
     const temp = await temporaryFolder();
     const args = ['cluster', '--ephemeral', '--base-port', String(await freeBlock(OFFSETS))];

@@ -1,0 +1,30 @@
+// What tells a program that serves that it shall end.
+import { isatty } from 'node:tty';
+
+const LOOK_MS = 500;
+
+/**
+ * The signals on which to stop. A hang-up is one only for a program with a terminal, and is ignored from now on by any other:
+ * `nohup` asks for that, but Node.js forgets it when it starts.
+ */
+export function stopSignals(): NodeJS.Signals[] {
+  if ([0, 1, 2].some((descriptor) => isatty(descriptor))) return ['SIGINT', 'SIGTERM', 'SIGHUP'];
+  process.on('SIGHUP', () => {});
+  return ['SIGINT', 'SIGTERM'];
+}
+
+/**
+ * Calls `stop` at most once, for a program that `npx quorumlab` has started: npm passes a signal only to its shell, which dies
+ * without passing it on. A script of npm that does more than this may mean to leave it running.
+ */
+export function whenNpmEnds(stop: () => void): void {
+  const shell = process.ppid;
+  // Some versions of npm quote the name, in one way or the other.
+  if (!/^['"]?quorumlab\b[^&;]*$/.test(process.env.npm_lifecycle_script ?? '')) return;
+  const timer = setInterval(() => {
+    if (process.ppid === shell) return;
+    clearInterval(timer);
+    stop();
+  }, LOOK_MS);
+  timer.unref();
+}
