@@ -128,7 +128,8 @@ function watchOf(id: RequestId, body: Body, { limits }: ParseContext): WatchRequ
     watch: watchIdOf(body),
     bytes,
     isPrefix: name === 'prefix',
-    fromRevision: from,
+    // The first revision is 1. To etcd, 0 would mean from now on.
+    fromRevision: from === 0 ? 1 : from,
   };
 }
 

@@ -140,7 +140,7 @@ export class Watches {
     const position = fromRevision === null ? history.end : history.positionOf(from);
     if (position === null) return compactedReply(id, history.lowestRevision);
     const key = bytesFromByteString(request.bytes);
-    const place = { position, nextRevision: Math.max(1, from), toldAtBytes: history.addedBytes };
+    const place = { position, nextRevision: from, toldAtBytes: history.addedBytes };
     connected.watchers.set(watch, { watch, key, isPrefix: request.isPrefix, ...place });
     connected.bytes += WATCHER_BYTES + key.length;
     this.#connected.set(connection, connected);
