@@ -278,7 +278,9 @@ export class Raft {
   }
 
   /** The leader's records of the other members; empty on any other node. */
-  get followers(): Iterable<Readonly<Pick<Progress, 'id' | 'state' | 'matchIndex' | 'nextIndex'>>> {
+  get followers(): Iterable<
+    Readonly<Pick<Progress, 'id' | 'state' | 'matchIndex' | 'nextIndex' | 'pendingSnapshotIndex'>>
+  > {
     return this.#core.progress.values();
   }
 

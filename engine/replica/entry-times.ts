@@ -169,7 +169,7 @@ export class EntryTimes {
     if (role !== 'leader') return;
     if (currentTerm !== this.#leaderTerm) this.#followers.clear();
     this.#leaderTerm = currentTerm;
-    for (const { id, state, nextIndex, matchIndex } of followers) {
+    for (const { id, state, nextIndex, matchIndex, pendingSnapshotIndex } of followers) {
       let times = this.#followers.get(id);
       if (times === undefined) {
         // What was committed before reached the followers under another leader, and perhaps what this node had at its start.
@@ -177,6 +177,9 @@ export class EntryTimes {
         times = { sent: series(), acknowledged: series() };
         this.#followers.set(id, times);
       }
+      // What a snapshot stands for is never sent as entries.
+      if (state === 'snapshot' && pendingSnapshotIndex > times.sent.unknownTo)
+        times.sent = new RisingIndex(pendingSnapshotIndex);
       // In other states it is a guess.
       if (state === 'replicate') times.sent.note(nextIndex - 1, now);
       times.acknowledged.note(matchIndex, now);

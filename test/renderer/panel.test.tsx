@@ -223,6 +223,22 @@ test('pasted lines that wait can still be forgotten after a look at another tab'
   expect(bridge.asked('console:execute')).toEqual([{ line: 'set a 1' }]);
 });
 
+test('lines that wait are not run on the cluster that follows a reset', async () => {
+  const { bridge } = await openWindow();
+  let resolve = () => {};
+  const promise = new Promise<void>((settle) => {
+    resolve = settle;
+  });
+  bridge.answers['console:execute'] = () => promise.then(() => ({ ok: true, lines: [], receipt: null }));
+  await typeLine('set a 1');
+  await typeLine('set b 2');
+  fireEvent.click(screen.getByRole('button', { name: 'Delete all data…' }));
+  fireEvent.click(within(screen.getByRole('alertdialog')).getByRole('button', { name: 'Delete all data' }));
+  resolve();
+  await act(settled);
+  expect(bridge.asked('console:execute')).toEqual([{ line: 'set a 1' }]);
+});
+
 test('the command palette opens with Ctrl K and carries out what is chosen', async () => {
   const { bridge } = await openWindow();
   fireEvent.keyDown(document.body, { key: 'k', ctrlKey: true });

@@ -154,6 +154,14 @@ test('what the tape has forgotten is not shown as if it were there', async () =>
   expect(cursor.store.getState()).toMatchObject({ at: START + 300, outline: { from: START + 300 } });
 });
 
+test('the timeline follows to the oldest moment that is kept', async () => {
+  const { cursor, lose } = await looking();
+  lose(START + 300);
+  cursor.showRange({ spanMs: 50, to: START + 120 });
+  await cursor.goTo(START + 100);
+  expect(cursor.store.getState().range.to).toBeGreaterThan(START + 300);
+});
+
 test('a gap in the tape hides nothing before it', async () => {
   const { cursor, feed, lose } = await looking();
   lose(START + 300);

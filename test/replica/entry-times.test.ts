@@ -127,6 +127,23 @@ describe('reading entries', () => {
     });
   });
 
+  test('what a follower gets in a snapshot was not sent to it at any time', () => {
+    const node = new SingleNode();
+    const times = new EntryTimes(new FakeClock(1000), node.raft);
+    node.becomeLeader();
+    times.note();
+    node.raft.propose([proposed(set), proposed(set)]);
+    node.settle();
+    answer(node, 2, 3);
+    node.raft.compact(3);
+    const refusal = { success: false, matchIndex: 0, prevLogIndex: 0, conflictIndex: 0, conflictTerm: 0 };
+    node.say({ type: 'AppendEntriesResponse', from: 3, term: 1, ...refusal });
+    times.note();
+    answer(node, 3, 3);
+    times.note();
+    expect(times.lifeOf(2).followers).toMatchObject([{ sent: 1000 }, { id: 3, sent: null }]);
+  });
+
   test('an entry that took the place of another has its own time', () => {
     const clock = new FakeClock(1000);
     const node = new SingleNode();

@@ -91,13 +91,15 @@ function Member({ view, node }: { view: ClusterView; node: NodeView }) {
   );
 }
 
-function followsWords({ status }: NodeView): string {
+function followsWords({ process, status }: NodeView): string {
+  if (process.state === 'paused') return 'is paused';
   if (status?.raft.role === 'leader') return 'leads';
   return status?.raft.leaderId ? nodeName(status.raft.leaderId) : 'nobody';
 }
 
 /** To the other members, from the quickest to the slowest. */
-function tripWords({ status }: NodeView): string {
+function tripWords({ process, status }: NodeView): string {
+  if (process.state === 'paused') return UNKNOWN;
   const trips = (status?.links ?? []).flatMap(({ connected, roundTripMs }) =>
     connected && roundTripMs !== null ? roundTripMs : [],
   );

@@ -66,7 +66,7 @@ function eventWords(name: string, event: NodeEvent['event']): string {
     case 'logTruncated':
       return `${name} removed entries`;
     case 'recovery':
-      return `${name} recovered its log`;
+      return event.rule === 'W1' ? `${name} began with an empty folder` : `${name} recovered its log`;
     case 'snapshotInstalled':
       return `${name} took over a snapshot`;
     case 'configurationChanged':

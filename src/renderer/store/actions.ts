@@ -67,6 +67,7 @@ export function createActions(options: RecordingActionsOptions) {
   };
   const recordings = recordingActions({ bridge, ui, tape, notify });
   const lessons = lessonActions(ask, bridge, notify);
+  const lines = consoleActions({ bridge, ui, permit, attached });
   return {
     /** Tells a person what could not be done, and why. */
     notify,
@@ -84,7 +85,7 @@ export function createActions(options: RecordingActionsOptions) {
     },
     ...nodeActions(ask),
     ...faultActions(ask),
-    ...consoleActions({ bridge, ui, permit, attached }),
+    ...lines,
     ...keyActions({ bridge, ui, messageOf, permit, attached, clusterId }),
     ...attachActions(ask, bridge, attached),
     ...memberActions(ask),
@@ -94,6 +95,8 @@ export function createActions(options: RecordingActionsOptions) {
     /** From the past too: it was confirmed, and ends the past as well. */
     resetCluster: () => {
       tape.live();
+      // They were meant for the cluster that ends now.
+      lines.forgetLines();
       return ask('reset the cluster', 'cluster:reset', undefined);
     },
     killTheLeader: () => ask('kill the leader', 'experiment:start', undefined),

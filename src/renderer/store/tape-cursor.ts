@@ -336,7 +336,7 @@ export class TapeCursor {
     const at = Math.max(chunk.from, wanted);
     if (at !== wanted) {
       // The tape has a gap, or does not reach back so far any more.
-      this.store.setState({ at });
+      this.store.setState(({ range }) => ({ at, range: revealing(range, at, this.edges()) }));
       void this.loadOutline();
     }
     const before = this.#isStep(at) ? this.#shownAt : null;

@@ -171,7 +171,7 @@ function faultOutcome(episode: Episode, context: Context): string {
   const elections = episodesDuring(episode, context).filter(({ kind }) => kind === 'election');
   if (elections.length > 0) return `It came together with something else. ${told(elections.slice(-1))}`;
   if (episode.to === null && context.standstill !== null) return 'No other leader has been elected.';
-  const so = episode.to === null ? 'So far no other leader is needed' : 'No other leader was needed';
+  const so = episode.to === null ? 'So far it has brought no election' : 'It brought no election';
   return `${so}: for that, a majority must miss its leader for a whole election timeout.`;
 }
 
