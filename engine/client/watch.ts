@@ -283,7 +283,8 @@ export class WatchStream implements Watch {
         this.#progress(fields);
         return;
       case 'end':
-        this.#isForgotten(fields.message);
+        if (fields.code === 'TOO_LARGE') this.#finish(refusedLocally(fields.code, String(fields.message)));
+        else this.#isForgotten(fields.message);
         return;
       default:
         if (fields.id !== 'status') this.#reply(fields);

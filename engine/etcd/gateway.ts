@@ -48,6 +48,11 @@ export class EtcdError extends Error {
 /** The caller may ask again for fewer keys at a time. */
 export class AnswerTooLarge extends EtcdError {}
 
+/** By etcd's own limit, or that of the protocol beneath it. */
+export function isTooLarge(error: EtcdError): boolean {
+  return /too large|larger than max/.test(error.message);
+}
+
 export interface StreamListener {
   /** Each message of the stream: the member `result` of its line. */
   onMessage(message: unknown): void;
@@ -58,6 +63,8 @@ export interface StreamListener {
 export interface EtcdStream {
   /** Sends a further request on the same stream. Does nothing when the first one had to be ended for a proxy. */
   send(message: object): void;
+  /** While held, nothing more is read, and etcd waits. Messages that were read already may still come. */
+  hold(isHeld: boolean): void;
   close(): void;
 }
 
@@ -140,6 +147,7 @@ export class EtcdGateway {
   /** Begins a stream, such as `/v3/watch`. */
   stream(path: `/v3/${string}`, body: object, { onMessage, onEnd }: StreamListener): EtcdStream {
     let isOver = false;
+    let answer: IncomingMessage | null = null;
     const close = () => {
       isOver = true;
       clearTimeout(timer);
@@ -153,10 +161,12 @@ export class EtcdGateway {
     const sent = { path, body: JSON.stringify(body), agent: this.#streamAgent, isOpen: true };
     const request = this.#send(sent, (response) => {
       clearTimeout(timer);
+      answer = response;
       const text = new StringDecoder('utf8');
       let rest = '';
       response.on('data', (chunk: Buffer) => {
         rest += text.write(chunk);
+        if (rest.length > ANSWER_BYTES_MAX) return end(this.#tooLarge());
         // A value of megabytes comes in many pieces.
         if (!chunk.includes(NEWLINE)) return;
         const lines = rest.split('\n');
@@ -177,6 +187,7 @@ export class EtcdGateway {
       send: (message) => {
         if (!isOver && !request.writableEnded) request.write(JSON.stringify(message));
       },
+      hold: (isHeld) => void (isHeld ? answer?.pause() : answer?.resume()),
       close,
     };
   }

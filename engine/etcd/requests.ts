@@ -32,7 +32,7 @@ import { decodeCursor, encodeCursor } from '../json-lines/scan-cursor.ts';
 import type { Command, Operation } from '../operations/command.ts';
 import type { ClientConnection } from '../requests/client-connection.ts';
 import { LatencyWindow } from '../requests/latency-window.ts';
-import { EtcdError, type EtcdGateway } from './gateway.ts';
+import { EtcdError, type EtcdGateway, isTooLarge } from './gateway.ts';
 import { NotInEtcd } from './operations.ts';
 import { ETCD_REFUSALS } from './refusals.ts';
 import { RequestOrder } from './request-order.ts';
@@ -279,9 +279,9 @@ function keysIn(command: Command | Operation): readonly ByteString[] | null {
   return 'key' in command ? [command.key] : null;
 }
 
-function refusal(id: RequestId, { code, message, wasSent }: EtcdError, isWrite: boolean): string {
-  // etcd's own limit, and that of the protocol beneath it.
-  if (/too large|larger than max/.test(message)) return errorReply(id, 'TOO_LARGE', message);
+function refusal(id: RequestId, error: EtcdError, isWrite: boolean): string {
+  const { code, message, wasSent } = error;
+  if (isTooLarge(error)) return errorReply(id, 'TOO_LARGE', message);
   if (code === PERMISSION_DENIED || code === UNAUTHENTICATED || NO_LOGIN.test(message)) {
     return errorReply(id, 'REFUSED', message);
   }

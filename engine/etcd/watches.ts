@@ -10,10 +10,11 @@ import {
   type WatchId,
   watchEndLine,
   watchReply,
+  watchTooLargeLine,
 } from '../json-lines/watch.ts';
 import type { ClientConnection } from '../requests/client-connection.ts';
 import type { AnswerHeader } from './answers.ts';
-import type { EtcdError, EtcdGateway, EtcdStream } from './gateway.ts';
+import { AnswerTooLarge, type EtcdGateway, type EtcdStream, isTooLarge } from './gateway.ts';
 import { type EtcdKeyValue, storedOf } from './operations.ts';
 import { prefixEnd } from './store.ts';
 
@@ -24,7 +25,14 @@ interface WatchMessage {
   cancel_reason?: string;
   /** The changes before it are forgotten. */
   compact_revision?: string;
-  events?: readonly { type?: 'PUT' | 'DELETE'; kv: EtcdKeyValue }[];
+  events?: readonly EtcdEvent[];
+  /** More events follow at once, perhaps of the same revision as the last of these. */
+  fragment?: boolean;
+}
+
+interface EtcdEvent {
+  type?: 'PUT' | 'DELETE';
+  kv: EtcdKeyValue;
 }
 
 interface Running {
@@ -38,9 +46,17 @@ interface Running {
    * changes. So it counts only when the next report comes, and no older change has come in between.
    */
   reported: number;
+  /** So many more intervals pass before a report counts. */
+  doubtedIntervals: number;
+  /** The last event of a fragment: only the next one shows whether its revision has more. */
+  pending: EtcdEvent | null;
 }
 
 const PROGRESS_INTERVAL_MS = 5_000;
+/** etcd reads up to a thousand revisions of history before it sends the first, and may report meanwhile. */
+const HISTORY_INTERVALS = 12;
+const TOO_LARGE =
+  'Old versions of etcd pass on no more than 4 MiB of changes at once: watch from a later revision, or use a newer one';
 const WATCHES_PER_CONNECTION_MAX = 256;
 
 export class EtcdWatches {
@@ -57,9 +73,12 @@ export class EtcdWatches {
 
   /** `reply` is called once, when etcd has taken the watch or refused it. */
   begin(request: WatchRequest, connection: ClientConnection, reply: (line: string) => void): void {
-    const { id, bytes, isPrefix, fromRevision } = request;
+    const { id, fromRevision } = request;
     const watches = this.#connected.get(connection) ?? new Map<WatchId, Running>();
     this.#connected.set(connection, watches);
+    connection.onDrained = () => {
+      for (const { stream } of watches.values()) stream?.hold(false);
+    };
     const watch = request.watch ?? unusedName(watches);
     if (watches.has(watch) || watches.size >= WATCHES_PER_CONNECTION_MAX) {
       const why = watches.has(watch)
@@ -69,7 +88,7 @@ export class EtcdWatches {
       return;
     }
     const running: Running = {
-      ...{ stream: null, revision: 0, reported: 0 },
+      ...{ stream: null, revision: 0, reported: 0, doubtedIntervals: 0, pending: null },
       refuse(code, why) {
         // It may have been ended, and answered, meanwhile.
         if (watches.get(watch) !== running) return;
@@ -98,27 +117,24 @@ export class EtcdWatches {
       if (running.refuse !== null) {
         running.refuse = null;
         running.revision = (fromRevision ?? revision + 1) - 1;
+        if (running.revision < revision) running.doubtedIntervals = HISTORY_INTERVALS;
         reply(watchReply(id, watch, running.revision + 1));
       }
-      if (message.events !== undefined) this.#sendEvents(message.events, { watch, connection, running });
+      if (message.events !== undefined) this.#sendEvents(message, { watch, connection, running });
       else if (message.created !== true) running.reported = revision;
-    };
-    const range = isPrefix ? { range_end: btoa(prefixEnd(bytes) ?? '\0') } : {};
-    const create = {
-      key: btoa(bytes === '' ? '\0' : bytes),
-      ...range,
-      start_revision: String(fromRevision ?? 0),
     };
     watches.set(watch, running);
     running.stream = this.#gateway.stream(
       '/v3/watch',
-      { create_request: create },
+      { create_request: createRequest(request) },
       {
         onMessage: (message) => onMessage(message as WatchMessage),
-        // The client goes on at another node, from where it was.
-        onEnd: (error: EtcdError) => {
-          if (running.refuse === null) connection.destroy();
-          else running.refuse('UNAVAILABLE', error.message);
+        onEnd: (error) => {
+          if (running.refuse !== null) return running.refuse('UNAVAILABLE', error.message);
+          // The client goes on at another node, from where it was.
+          if (!isTooLarge(error) && !(error instanceof AnswerTooLarge)) return connection.destroy();
+          watches.delete(watch);
+          send(connection, watchTooLargeLine(watch, `${error.message}. ${TOO_LARGE}`));
         },
       },
     );
@@ -150,31 +166,50 @@ export class EtcdWatches {
   }
 
   #sendEvents(
-    events: NonNullable<WatchMessage['events']>,
+    { events: told = [], fragment = false }: WatchMessage,
     { watch, connection, running }: { watch: WatchId; connection: ClientConnection; running: Running },
   ): void {
-    for (const [at, { type, kv }] of events.entries()) {
+    const events = running.pending === null ? told : [running.pending, ...told];
+    running.pending = fragment ? (events.at(-1) ?? null) : null;
+    for (const [at, { type, kv }] of (fragment ? events.slice(0, -1) : events).entries()) {
       const revision = Number(kv.mod_revision);
       const more = Number(events[at + 1]?.kv.mod_revision) === revision;
       const change = { type: type === 'DELETE' ? 'delete' : 'put', revision, key: atob(kv.key) } as const;
       const members = changeMembers({ ...change, ...storedOf(kv), expiresAt: 0, expired: false }, 0);
       send(connection, eventLine(watch, members, more));
-      running.revision = revision;
+      running.revision = more ? revision - 1 : revision;
       if (revision <= running.reported) running.reported = 0;
     }
+    if (connection.isFull) running.stream?.hold(true);
   }
 
   #tellProgress(): void {
     const node = this.#node();
     for (const [connection, watches] of this.#connected) {
       for (const [watch, running] of watches) {
-        running.revision = Math.max(running.revision, running.reported);
+        // Changes are under way, and a report would come between them.
+        if (running.pending !== null || connection.isFull) {
+          running.reported = 0;
+          continue;
+        }
+        if (running.doubtedIntervals > 0) running.doubtedIntervals -= 1;
+        else running.revision = Math.max(running.revision, running.reported);
         send(connection, progressLine(watch, running.revision, node));
         // Otherwise a watch without changes would go on, after a reconnect, from a revision that is compacted by then.
         running.stream?.send({ progress_request: {} });
       }
     }
   }
+}
+
+function createRequest({ bytes, isPrefix, fromRevision }: WatchRequest): object {
+  return {
+    key: btoa(bytes === '' ? '\0' : bytes),
+    ...(isPrefix && { range_end: btoa(prefixEnd(bytes) ?? '\0') }),
+    start_revision: String(fromRevision ?? 0),
+    // Or a thousand revisions come as one message, whatever their size.
+    fragment: true,
+  };
 }
 
 function send(connection: ClientConnection, line: string): void {

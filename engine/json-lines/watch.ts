@@ -59,6 +59,11 @@ export function progressLine(watch: WatchId, revision: number, { nodeId, leaderI
   return `{"watch":${JSON.stringify(watch)},"event":"progress","revision":${revision},"node_id":${nodeId},"leader_id":${leaderId || null}}\n`;
 }
 
+/** The last line of a watch whose next changes cannot be had from any node. */
+export function watchTooLargeLine(watch: WatchId, message: string): string {
+  return `${JSON.stringify({ watch, event: 'end', code: 'TOO_LARGE', message })}\n`;
+}
+
 /** The last line of a watch that could not keep up. */
 export function watchEndLine(watch: WatchId, lowestRevision: number): string {
   const message = `this watch fell too far behind: changes before revision ${lowestRevision} are forgotten (setting watchHistoryBytesMax)`;

@@ -97,6 +97,20 @@ describe('three members of etcd', () => {
     watch.close();
   });
 
+  test('a long history is told whole, or by an old etcd not at all, and then with a reason', async () => {
+    const revision = (await client.set('doc', 'first')).revision ?? 0;
+    for (let count = 0; count < 60; count++) await client.set('doc', 'x'.repeat(1_000_000));
+    const revisions: number[] = [];
+    try {
+      for await (const event of client.watch({ key: 'doc', fromRevision: revision }))
+        if (revisions.push(event.revision) === 61) break;
+    } catch (error) {
+      expect(error).toMatchObject({ code: 'TOO_LARGE', message: expect.stringContaining('vs. 4194304') });
+      return;
+    }
+    expect(revisions).toEqual(Array.from({ length: 61 }, (_, at) => revision + at));
+  });
+
   test('a leader that is cut off is replaced, and follows when it is back', async () => {
     const former = cluster.leader?.nodeId ?? 0;
     const others = cluster.nodes.filter(({ nodeId }) => nodeId !== former);
