@@ -3,6 +3,9 @@
 /** `[index, term]`: the entries from `index` up to the next run, or the log's end. A hash is of the one entry. */
 export type LogRun = readonly [index: number, term: number, hash?: string | number];
 
+/** In place of a term: that of these entries is not told. */
+export const TERM_UNTOLD = 0;
+
 /** So many runs, the last ones, are in a status. */
 export const TERM_RUNS_MAX = 32;
 

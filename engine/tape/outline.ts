@@ -101,6 +101,16 @@ export class OutlineBuilder {
     return builder;
   }
 
+  /** The tape goes on with this picture, after a time that is not on it. */
+  afterCut(view: ClusterView, at: number): void {
+    const now = OutlineBuilder.from(view, at).#now;
+    for (const [nodeId, { role }] of this.#now)
+      if (!now.has(nodeId) && role !== 'gone') this.#gone(nodeId, at);
+    for (const span of now.values()) this.#span(span);
+    this.#gaps = this.#gaps.map((gap) => ({ ...gap, to: gap.to ?? this.#to }));
+    this.add({ type: 'userAction', at, nodeId: null, text: 'The time before is not recorded' }, at);
+  }
+
   /** A copy of everything so far. */
   outline(): Outline {
     const [from, to] = [this.#from, this.#to];
@@ -201,7 +211,10 @@ export class OutlineBuilder {
     this.#version += 1;
     this.#now.set(span.nodeId, span);
     this.#spans.push(span);
-    if (this.#spans.length > ENTRIES_MAX) this.#spans.shift();
+    if (this.#spans.length <= ENTRIES_MAX) return;
+    // A node whose role has not changed for all that time still has it.
+    const oldest = this.#spans.findIndex((other) => this.#now.get(other.nodeId) !== other);
+    this.#spans.splice(oldest, 1);
   }
 
   #mark(mark: OutlineMark): void {

@@ -70,6 +70,7 @@ export class TapeIndex {
     this.#latest = Math.max(this.#latest, at);
     this.#rows += 1;
     this.#characters += row.length;
+    if (line.isCut === true && line.frame !== undefined) this.#outline?.afterCut(line.frame, at);
     const place = this.#placeAt(at, line.frame ?? null, reader);
     const operation = line.process === undefined ? null : this.#clients.add(line, time);
     if (operation !== null) this.#operations.add(operation);

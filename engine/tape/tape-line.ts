@@ -75,6 +75,8 @@ export interface TapeLine extends NodeState {
   n?: string;
   /** The whole picture at this moment: a reader can begin here. */
   frame?: ClusterView;
+  /** With a `frame`: what happened just before it is not on the tape, whatever stands there. */
+  isCut?: boolean;
   /** With a `frame`: messages that were sent before it, and may arrive after it. */
   underWay?: readonly UnderWay[];
   /** What a status holds beyond NodeState, as far as it has changed. */

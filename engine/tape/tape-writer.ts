@@ -4,7 +4,7 @@ import type { NodeStatus } from '../control/node-status.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../control/process-view.ts';
 import type { NodeId } from '../raft/types.ts';
 import { isForeign } from './foreign-nodes.ts';
-import { logChanges } from './log-runs.ts';
+import { logChanges, TERM_RUNS_MAX, TERM_UNTOLD } from './log-runs.ts';
 import type { ClusterItem, ClusterView } from './picture.ts';
 import { sameJson } from './reduce.ts';
 import {
@@ -155,8 +155,13 @@ function stateOf({ raft, etcd }: NodeStatus): NodeState {
 function stateChanges(before: NodeStatus | undefined, status: NodeStatus): NodeState {
   const state = stateOf(status);
   const changes = before === undefined ? state : (changed(stateOf(before), state) ?? {});
-  const log = logChanges(before?.raft.logTerms ?? [], status.raft.logTerms);
-  return log.length === 0 ? changes : { ...changes, last: status.raft.lastIndex, log };
+  const { logTerms, firstIndex, lastIndex } = status.raft;
+  const log = logChanges(before?.raft.logTerms ?? [], logTerms);
+  const [first] = log;
+  if (first === undefined) return changes;
+  // A status has only the last terms. What was told earlier need not reach up to them.
+  const isTail = logTerms.length === TERM_RUNS_MAX && first === logTerms[0] && first[0] > firstIndex;
+  return { ...changes, last: lastIndex, log: isTail ? [[firstIndex, TERM_UNTOLD], ...log] : log };
 }
 
 /** Members that NodeState has already. */

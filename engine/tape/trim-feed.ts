@@ -8,6 +8,7 @@ const KEPT = 0.8;
 /** Of a longer episode, so many of its first items are kept, and the newest: who is cut off asks for votes without end. */
 const BEGINNING_ITEMS = 20;
 const EPISODE_ITEMS_MAX = 120;
+const LASTING_MAX = 7;
 
 export function trimFeed(feed: readonly FeedItem[], countMax: number): readonly FeedItem[] {
   const room = Math.floor(countMax * KEPT);
@@ -17,12 +18,19 @@ export function trimFeed(feed: readonly FeedItem[], countMax: number): readonly 
   const newestFirst = [...episodesOf(feed)].sort((left, right) => lastAt(right) - lastAt(left));
   // However old it is, the last election tells who leads.
   const lastWon = newestFirst.filter(({ after }) => after !== null).slice(0, 1);
+  // And a fault that is in force, or a node that is down, has not been told to its end.
+  const lasting = newestFirst.filter(
+    ({ kind, to }) => to === null && (kind === 'fault' || kind === 'outage'),
+  );
+  for (const { items } of lasting.slice(0, LASTING_MAX))
+    for (const item of shortened(items, 2 * BEGINNING_ITEMS, null)) kept.add(item);
+  const always = kept.size;
   for (const episode of [...lastWon, ...newestFirst]) {
     const related = newestFirst.filter((other) => rootOf(other) === rootOf(episode)).reverse();
     const own = related.flatMap(({ items, after }) => shortened(items, EPISODE_ITEMS_MAX, after));
     const wanted = own.filter((item) => !kept.has(item));
     const isTooLong = kept.size + wanted.length > room;
-    if (isTooLong && kept.size > 1) break;
+    if (isTooLong && kept.size > always) break;
     for (const item of isTooLong ? shortened(wanted, room / 2, episode.after) : wanted) kept.add(item);
   }
   // A question without its answers would pass for one that nobody answered.

@@ -51,7 +51,8 @@ async function partsOf(
     if (chunk.from > to && texts.length > 0) break;
     if (chunk.from > to) throw new Error('The tape does not reach back so far any more.');
     const isWhole = from <= chunk.from && chunk.to !== null && chunk.to <= to;
-    texts.push(isWhole ? chunk.text : trimTape(chunk.text, { from, to }));
+    const text = isWhole ? chunk.text : trimTape(chunk.text, { from, to });
+    texts.push(texts.length === 0 || chunk.from > at ? withCut(text) : text);
     at = chunk.to;
   }
   const last = texts.at(-1);
@@ -59,6 +60,11 @@ async function partsOf(
   const { startedAt } = readTape(last.slice(0, last.indexOf('\n'))).header;
   const told = toldAfter(readTape((await chunkAt(at)).text), { to, startedAt });
   return told.length === 0 ? texts : [...texts, textOf(told)];
+}
+
+/** Says in the picture behind its header that it does not follow from lines before it, such as those of another saved part. */
+function withCut(text: string): string {
+  return text.replace(/\n\{("isCut":true,)?/, '\n{"isCut":true,');
 }
 
 /** The text that comes out begins with the picture at `from`. */

@@ -33,3 +33,12 @@ test('a gap that was open when all data was deleted is not one of the new cluste
   builder.forgetBefore(START + 5000);
   expect(builder.outline().gaps).toEqual([]);
 });
+
+test('a node keeps its lane, however often another changes its role', () => {
+  const builder = OutlineBuilder.from(viewAfter(), START);
+  const changes = [statusItem(3, { raft: { role: 'preCandidate' } }), statusItem(3)];
+  for (let at = 0; at < 21_000; at++) builder.add(changes[at % 2] as (typeof changes)[0], START + at);
+  const { spans } = builder.outline();
+  expect(spans).toHaveLength(20_000);
+  expect(spans.filter(({ nodeId }) => nodeId !== 3).map(({ role }) => role)).toEqual(['leader', 'follower']);
+});

@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { type Episode, episodesOf } from '../../engine/tape/episodes.ts';
 import type { FeedItem } from '../../engine/tape/picture.ts';
+import { trimFeed } from '../../engine/tape/trim-feed.ts';
 import { headlineOf } from '../../src/renderer/model/episode-words.ts';
 import { explain } from '../../src/renderer/why/explain.ts';
 import { recordedFeed } from '../tape/recorded-feed.ts';
@@ -98,4 +99,14 @@ test('a learner that is removed before it has a vote has not joined', () => {
   expect(cardOf('members', [change(5000, [7]), change(5100, [])]).headline).toBe(
     'n7 left: n1, n2 and n3 vote',
   );
+});
+
+test('a node that is still down stays in the feed, however much happens meanwhile', () => {
+  const elections = Array.from({ length: 200 }, (_, at) =>
+    happened(10_000 + 5000 * at, 1 + (at % 2), { ...elected, term: 3 + at, leaderId: 1 + (at % 2) }),
+  );
+  const death = died(5000, 3);
+  const feed = trimFeed([death, ...elections], 100);
+  expect(feed.length).toBeLessThanOrEqual(100);
+  expect(feed).toContain(death);
 });

@@ -5,6 +5,7 @@ import { judgeTape } from '../../engine/tape/judges/judge-tape.ts';
 import type { ClusterItem } from '../../engine/tape/picture.ts';
 import { Playback } from '../../engine/tape/playback.ts';
 import { initialView } from '../../engine/tape/reduce.ts';
+import { TapeIndex } from '../../engine/tape/tape-index.ts';
 import { readTape } from '../../engine/tape/tape-reader.ts';
 import { TapeWriter } from '../../engine/tape/tape-writer.ts';
 import { excerptOf, type TapeChunk, trimTape } from '../../engine/tape/trim-tape.ts';
@@ -124,6 +125,24 @@ test('it is judged with what its first picture tells', async () => {
   const ruleWith = async (last: number) =>
     judgeTape(readTape(await savedWith({ t: 20, n: '2', role: 'leader', term: 2, last }))).findings[0]?.rule;
   expect([await ruleWith(5), await ruleWith(4)]).toEqual([undefined, 'committedEntryLost']);
+});
+
+test('two parts that are put together are not taken for one time', async () => {
+  const text = [
+    '{"tape":1,"nodes":["1","2"],"startedAt":1000}',
+    '{"t":0,"n":"1","role":"leader","term":1,"commit":5,"last":5}',
+    '{"t":0,"n":"2","life":"dead"}',
+    '{"t":9000,"n":"1","last":300}',
+    '{"t":9000,"n":"2","life":"up","role":"follower","term":1}',
+    '{"t":20010,"n":"1","commit":300}',
+  ].join('\n');
+  const saved = (from: number) =>
+    excerptOf(async () => ({ from: 1000, to: null, text }), { from, to: from + 50 });
+  const joined = [...(await saved(1000)), ...(await saved(21_000))].join('');
+  expect(judgeTape(readTape(joined)).findings).toEqual([]);
+  const index = new TapeIndex();
+  for (const row of joined.split('\n')) index.add(row);
+  expect(index.outline().spans.findLast(({ nodeId }) => nodeId === 2)).toMatchObject({ role: 'follower' });
 });
 
 test.each([10, 20])('what the panel found at %i ms is a violation, though no line shows it', async (t) => {

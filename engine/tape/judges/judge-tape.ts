@@ -43,11 +43,19 @@ export class NodeJudges {
 
   /** Takes the lines in order of time. Returns null unless this line is the first to break a rule. */
   check(numbered: NumberedLine): Finding | null {
-    const { frame, t } = numbered.line;
+    const { frame, t, isCut = false } = numbered.line;
     // A saved part begins with a picture, and its lines tell only what changes from there.
-    const lines = this.#isFirst && frame !== undefined ? linesOfFrame(frame, t) : null;
+    const isBeginning = frame !== undefined && (this.#isFirst || isCut);
     this.#isFirst = false;
-    if (lines !== null) return lines.map((line) => this.check({ ...numbered, line })).find(Boolean) ?? null;
+    if (isBeginning) {
+      // Before it, disks may have been emptied, or the whole cluster.
+      this.#beginAnew();
+      return (
+        linesOfFrame(frame, t)
+          .map((line) => this.check({ ...numbered, line }))
+          .find(Boolean) ?? null
+      );
+    }
     // Another cluster in the same folders: its terms and entries begin anew.
     if (plainItemOf(numbered.line)?.type === 'cluster') this.#beginAnew();
     const vote = this.#votes.checkMessage(numbered);

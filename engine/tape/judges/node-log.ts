@@ -1,5 +1,5 @@
 // The terms of one node's log, as its lines tell them. Changed in place: a log may have hundreds of thousands of terms.
-import type { LogRun } from '../log-runs.ts';
+import { type LogRun, TERM_UNTOLD } from '../log-runs.ts';
 
 /** The entries from `from` to `end` of a node's log, all of one term. `before`: the term of the entry before, if known. */
 export interface Stretch {
@@ -37,7 +37,9 @@ export class NodeLog {
     for (let at = Math.max(0, place); at < this.#runs.length; at++) {
       const { from, term } = this.#runs[at] as { from: number; term: number };
       const end = (this.#runs[at + 1]?.from ?? this.#last + 1) - 1;
-      const known = from > this.#first ? (this.#runs[at - 1]?.term ?? null) : null;
+      if (term === TERM_UNTOLD) continue;
+      const former = from > this.#first ? this.#runs[at - 1]?.term : undefined;
+      const known = former === TERM_UNTOLD ? null : (former ?? null);
       const start = Math.max(from, this.#first);
       yield { from: start, end, term, before: start === 1 ? 0 : known };
     }
