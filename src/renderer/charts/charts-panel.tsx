@@ -82,7 +82,7 @@ export function ChartsPanel() {
       empty: none,
     },
     {
-      title: 'Write latency in the leader',
+      title: 'Write latency, leader',
       series: LATENCY,
       format: milliseconds,
       axisFormat: axisMs,

@@ -44,7 +44,9 @@ export function MessagesPanel() {
   const pointer = usePointer({ marks, range, width: size.width, onPick: setOpen });
   useWheel(ref, (event, element) => onWheel(event, element, range));
   const step = (by: number) => {
-    const position = chosen === null ? -1 : marks.indexOf(chosen);
+    // Two marks may be alike in everything, and count as one.
+    const isChosen = (mark: Mark) => chosen !== null && isSame(mark, chosen);
+    const position = by > 0 ? marks.findLastIndex(isChosen) : marks.findIndex(isChosen);
     setOpen(marks[Math.min(marks.length - 1, Math.max(0, position + by))] ?? null);
   };
   return (

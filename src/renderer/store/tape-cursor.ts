@@ -65,6 +65,7 @@ const LATELY_MS = 1000;
 export const showsOwnCluster = ({ hasLive, recording }: TapeState) => hasLive && recording === null;
 
 export const SPEEDS = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10] as const;
+const SPEED_START = 0.1;
 /** So long before its first failover a recording opens. */
 const BEFORE_INCIDENT_MS = 1000;
 /** A slow replay takes about so long. */
@@ -72,7 +73,7 @@ const REPLAY_MS = 20_000;
 
 export class TapeCursor {
   readonly store: StoreApi<TapeState> = createStore<TapeState>(() => ({
-    ...{ outline: null, at: null, speed: 0.1, plays: false, replays: 0, failure: null },
+    ...{ outline: null, at: null, speed: SPEED_START, plays: false, replays: 0, failure: null },
     ...{ range: LIVE_RANGE, recording: null, hasLive: true },
   }));
   readonly #recorded: ChunkCache;
@@ -184,7 +185,7 @@ export class TapeCursor {
       incident ??
       firstLedAt(spans) ??
       from;
-    this.store.setState({ recording, at: begin, outline: recording.all, range: whole });
+    this.store.setState({ recording, at: begin, outline: recording.all, range: whole, speed: SPEED_START });
     await this.goTo(begin);
   }
 

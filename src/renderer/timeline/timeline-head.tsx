@@ -162,6 +162,8 @@ function Filter({ marks }: { marks: Marks }) {
         spellCheck={false}
         value={condition}
         onChange={(event) => marks.setCondition(event.target.value)}
+        data-takes-escape={condition !== ''}
+        onKeyDown={(event) => event.key === 'Escape' && marks.setCondition('')}
       />
     </div>
   );

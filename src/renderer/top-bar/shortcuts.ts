@@ -67,7 +67,7 @@ function isOpen(): boolean {
   return document.querySelector('[role="menu"], [role="dialog"], [role="alertdialog"]') !== null;
 }
 
-/** A line of the console is emptied first, and the editor of a key closed. */
+/** A line of the console or a filter is emptied first, and the editor of a key closed. */
 function takesEscape(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest('[data-takes-escape="true"]') !== null;
 }
