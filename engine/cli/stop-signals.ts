@@ -1,4 +1,4 @@
-// What tells a program that serves that it shall end.
+// What tells a program that runs for long that it shall end.
 import { isatty } from 'node:tty';
 
 const LOOK_MS = 500;

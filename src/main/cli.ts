@@ -9,5 +9,4 @@ import { addTapePages } from './tape-page-command.ts';
 
 tolerateClosedPipes();
 const program = createProgram([addPanel, addAttach, addRehearse, addTapePages]);
-const commands = program.commands.map((command) => command.name());
-await run(program, withCommand(process.argv.slice(2), commands));
+await run(program, withCommand(process.argv.slice(2)));

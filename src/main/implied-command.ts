@@ -4,18 +4,29 @@ import { isLesson, isOpenable } from '../shared/openable.ts';
 
 const OF_THE_PROGRAM = ['-h', '--help', '-V', '--version'];
 
+/** The options of every client. */
+const WITH_VALUE = /^(-e|--endpoints|-d|--deadline)$/;
+const ALONE = /^(--json$|--endpoints=|--deadline=)/;
+
 /**
- * Alone, or with options, it opens the panel; with a file it plays the recording or takes the lesson. Options before one of
- * the `commands` are that command's, as etcdctl and redis-cli take them.
+ * Alone, or with options, it opens the panel; with a file it plays the recording or takes the lesson. Those of a client may
+ * stand before its command, as etcdctl and redis-cli take them.
  */
-export function withCommand(args: readonly string[], commands: readonly string[]): string[] {
-  const [first] = args;
-  if (first === undefined || (first.startsWith('-') && !OF_THE_PROGRAM.includes(first))) {
-    const at = args.findIndex((word, place) => commands.includes(word) && args[place - 1] !== '--data-dir');
-    if (at === -1) return ['panel', ...args];
+export function withCommand(args: readonly string[]): string[] {
+  const at = behindClientOptions(args);
+  if (at > 0 && args[at]?.startsWith('-') === false) {
     const end = args.includes('--', at) ? args.indexOf('--', at) : args.length;
-    return [...args.slice(at, end), ...args.slice(0, at), ...args.slice(end)];
+    return withCommand([...args.slice(at, end), ...args.slice(0, at), ...args.slice(end)]);
   }
+  const [first] = args;
+  if (first === undefined || (first.startsWith('-') && !OF_THE_PROGRAM.includes(first)))
+    return ['panel', ...args];
   if (!isOpenable(first) || !existsSync(first)) return [...args];
   return [...(isLesson(first) ? ['rehearse'] : ['tape', 'open']), ...args];
+}
+
+function behindClientOptions(args: readonly string[], at = 0): number {
+  const word = args[at] ?? '';
+  if (WITH_VALUE.test(word)) return behindClientOptions(args, at + 2);
+  return ALONE.test(word) ? behindClientOptions(args, at + 1) : at;
 }

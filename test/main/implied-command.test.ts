@@ -6,6 +6,9 @@ test.each([
   ['--ephemeral --port 0', 'panel --ephemeral --port 0'],
   ['--endpoints 7001 --json member list', 'member list --endpoints 7001 --json'],
   ['--json set -- k -h', 'set --json -- k -h'],
+  ['-e 7001 del backup', 'del backup -e 7001'],
+  ['--endpoints=7001 help delete', 'help delete --endpoints=7001'],
+  ['--json --ephemeral', 'panel --json --ephemeral'],
   ['--data-dir set', 'panel --data-dir set'],
   ['--help', '--help'],
   ['-V', '-V'],
@@ -14,5 +17,5 @@ test.each([
   ['not-there.yaml', 'not-there.yaml'],
 ])('quorumlab %s', (given, done) => {
   const words = given.split(' ').filter((word) => word !== '');
-  expect(withCommand(words, ['member', 'set']).join(' ')).toBe(done);
+  expect(withCommand(words).join(' ')).toBe(done);
 });
