@@ -117,6 +117,7 @@ export class ClusterCommands {
         await supervisor.heal();
         return done(`All faults removed, all ${this.#nodesWord()} up`);
       case 'pace':
+        this.#options.changes.mustBeIdle('Another pace starts all nodes anew');
         await setPace(command.factor);
         return done(
           command.factor === 1

@@ -136,6 +136,11 @@ export class MemberChanges {
     }
   }
 
+  /** Throws while a change is under way. `why`: it is in the way, in a sentence without a full stop. */
+  mustBeIdle(why: string): void {
+    if (this.#work !== null) throw new Error(`${doing(this.#work)}. ${why}: wait until it is done.`);
+  }
+
   /** The cluster was reset: what is under way is not for the next one. */
   forget(): void {
     if (this.#work !== null) this.#work.cancelled = 'The cluster was reset.';
@@ -278,9 +283,7 @@ export class MemberChanges {
     kind: MemberChangeView['kind'],
     steps: (work: Work) => Promise<void>,
   ): Promise<void> {
-    if (this.#work !== null) {
-      throw new Error(`${doing(this.#work)}. One change of the members at a time: wait until it is done.`);
-    }
+    this.mustBeIdle('One change of the members at a time');
     const since = this.#options.now();
     const work: Work = { nodeId, kind, since, stage: 'starting', cancelled: null, ended: Promise.resolve() };
     this.#work = work;
