@@ -7,6 +7,7 @@ import type { EventKind, Sentence } from '../model/event-sentences.ts';
 import { episodesIn } from '../model/feed-episodes.ts';
 import { count } from '../model/figures.ts';
 import { Button } from '../parts/button.tsx';
+import { emptiedByEscape } from '../parts/emptied-by-escape.ts';
 import { EmptyState } from '../parts/empty-state.tsx';
 import { Moment } from '../parts/moment.tsx';
 import { NodeTag } from '../parts/node-tag.tsx';
@@ -96,6 +97,7 @@ function Filters(props: { search: string; onSearch: (search: string) => void; dr
           maxLength={1000}
           value={props.search}
           onChange={(event) => props.onSearch(event.target.value)}
+          {...emptiedByEscape(props.search, props.onSearch)}
         />
       </label>
       {KINDS.map(({ kind, label }) => {

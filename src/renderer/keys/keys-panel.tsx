@@ -5,6 +5,7 @@ import { PATTERN_CHARACTERS } from '../../shared/key-view.ts';
 import { count } from '../model/figures.ts';
 import { Button, IconButton } from '../parts/button.tsx';
 import { Confirm } from '../parts/confirm.tsx';
+import { emptiedByEscape } from '../parts/emptied-by-escape.ts';
 import { EmptyState } from '../parts/empty-state.tsx';
 import { pickFile } from '../parts/files.ts';
 import { MenuButton, type MenuEntry } from '../parts/menu.tsx';
@@ -152,6 +153,7 @@ function Head(props: HeadProps) {
         spellCheck={false}
         value={props.filter}
         onChange={(event) => ui.setState({ keyFilter: event.target.value })}
+        {...emptiedByEscape(props.filter, (keyFilter) => ui.setState({ keyFilter }))}
       />
       <span className="shrink-0 px-1.5 text-small text-faint" data-testid="keys-total">
         {isCounted ? `${count(total)} ${total === 1 ? 'key' : 'keys'}` : ''}

@@ -1,5 +1,6 @@
 // A field for the index of an entry, written with or without commas.
 import { type FormEvent, useState } from 'react';
+import { emptiedByEscape } from '../parts/emptied-by-escape.ts';
 
 export function IndexField({ label, onIndex }: { label: string; onIndex: (index: number) => void }) {
   const [text, setText] = useState('');
@@ -20,6 +21,7 @@ export function IndexField({ label, onIndex }: { label: string; onIndex: (index:
         aria-label={label}
         value={text}
         onChange={(event) => setText(event.target.value)}
+        {...emptiedByEscape(text, setText)}
       />
     </form>
   );

@@ -8,9 +8,11 @@ export interface MarkPopoverProps {
   /** To the next one (1) or the one before (-1). */
   step: (by: 1 | -1) => void;
   onClose: () => void;
+  /** Gives the focus back, for the next key. */
+  onEscape: () => void;
 }
 
-export function MarkPopover({ mark, words, step, onClose }: MarkPopoverProps) {
+export function MarkPopover({ mark, words, step, onClose, onEscape }: MarkPopoverProps) {
   const { x1, y1, x2, y2 } = mark;
   const { title, fate, fields } = words;
   return (
@@ -27,6 +29,7 @@ export function MarkPopover({ mark, words, step, onClose }: MarkPopoverProps) {
           collisionPadding={8}
           aria-label={title}
           data-testid="message"
+          onEscapeKeyDown={onEscape}
           onKeyDown={({ key }) => {
             if (key === 'ArrowLeft') step(-1);
             if (key === 'ArrowRight') step(1);

@@ -75,7 +75,13 @@ export function MessagesPanel() {
             <Tip mark={pointer.over} isTimed={isTimed} width={size.width} />
           )}
           {chosen === null || words === null ? null : (
-            <MarkPopover mark={chosen} words={words} step={step} onClose={() => setOpen(null)} />
+            <MarkPopover
+              mark={chosen}
+              words={words}
+              step={step}
+              onClose={() => setOpen(null)}
+              onEscape={() => ref.current?.focus()}
+            />
           )}
         </div>
         <div className="messages-tools">

@@ -3,6 +3,7 @@ import { ChevronLeft, ChevronRight, History, Pause, Play, RotateCcw } from 'luci
 import { useId } from 'react';
 import { milliseconds } from '../model/figures.ts';
 import { Button, IconButton } from '../parts/button.tsx';
+import { emptiedByEscape } from '../parts/emptied-by-escape.ts';
 import { Hint } from '../parts/hint.tsx';
 import { MenuButton } from '../parts/menu.tsx';
 import { usePast } from '../parts/use-past.ts';
@@ -162,8 +163,7 @@ function Filter({ marks }: { marks: Marks }) {
         spellCheck={false}
         value={condition}
         onChange={(event) => marks.setCondition(event.target.value)}
-        data-takes-escape={condition !== ''}
-        onKeyDown={(event) => event.key === 'Escape' && marks.setCondition('')}
+        {...emptiedByEscape(condition, marks.setCondition)}
       />
     </div>
   );
