@@ -4,6 +4,7 @@ import type { NodeEvent } from '../control/node-status.ts';
 import type { ProcessView } from '../control/process-view.ts';
 import type { NodeId, Role } from '../raft/types.ts';
 import type { ClientOperation, ClusterItem, ClusterView, FailoverGap } from './picture.ts';
+import { CLOCKS_APART_MS } from './tape-line.ts';
 
 /** One node's role until its next span begins. */
 export interface OutlineSpan {
@@ -73,6 +74,9 @@ export function firstLedAt(spans: readonly OutlineSpan[]): number | null {
 /** The most entries of each list. The oldest are removed first. */
 const ENTRIES_MAX = 20_000;
 
+/** So long can a whole tape be without a line. */
+const UNRECORDED_MS_MIN = 1000;
+
 export class OutlineBuilder {
   #from: number;
   #to: number;
@@ -101,13 +105,16 @@ export class OutlineBuilder {
     return builder;
   }
 
-  /** The tape goes on with this picture, after a time that is not on it. */
-  afterCut(view: ClusterView, at: number): void {
-    const now = OutlineBuilder.from(view, at).#now;
-    for (const [nodeId, { role }] of this.#now)
-      if (!now.has(nodeId) && role !== 'gone') this.#gone(nodeId, at);
-    for (const span of now.values()) this.#span(span);
-    this.#gaps = this.#gaps.map((gap) => ({ ...gap, to: gap.to ?? this.#to }));
+  /** The tape goes on with this picture. Nothing is known of the time from `endedAt` to it. */
+  afterCut(view: ClusterView, { endedAt, at }: { endedAt: number; at: number }): void {
+    for (const [nodeId, { role }] of this.#now) if (role !== 'gone') this.#gone(nodeId, endedAt);
+    for (const span of OutlineBuilder.from(view, at).#now.values()) this.#span(span);
+    this.#gaps = this.#gaps.map((gap) => {
+      if (gap.to !== null) return gap;
+      const failover = view.failovers.find((other) => isSameFailover(other, gap.failover));
+      return failover === undefined ? { ...gap, to: endedAt } : gapOf(failover);
+    });
+    if (at - endedAt < UNRECORDED_MS_MIN) return;
     this.add({ type: 'userAction', at, nodeId: null, text: 'The time before is not recorded' }, at);
   }
 
@@ -225,11 +232,23 @@ export class OutlineBuilder {
 
   #gap(failover: FailoverGap): void {
     this.#version += 1;
-    const gap = { from: failover.lastAcknowledgedAt, to: failover.firstAcknowledgedAt, failover };
-    const position = this.#gaps.findLastIndex((known) => known.failover.id === failover.id);
+    const gap = gapOf(failover);
+    const position = this.#gaps.findLastIndex((known) => isSameFailover(known.failover, failover));
     if (position < 0) this.#gaps.push(gap);
     else this.#gaps[position] = gap;
   }
+}
+
+/** Each run of the panel numbers its own, and parts of several may stand on one tape. */
+export function isSameFailover(one: FailoverGap, other: FailoverGap | undefined): boolean {
+  if (one.id !== other?.id || one.fromTerm !== other.fromTerm) return false;
+  const isOverBefore = (first: FailoverGap, second: FailoverGap) =>
+    (first.firstAcknowledgedAt ?? Number.POSITIVE_INFINITY) + CLOCKS_APART_MS < second.lastAcknowledgedAt;
+  return !isOverBefore(one, other) && !isOverBefore(other, one);
+}
+
+function gapOf(failover: FailoverGap): OutlineGap {
+  return { from: failover.lastAcknowledgedAt, to: failover.firstAcknowledgedAt, failover };
 }
 
 function isEnded({ role }: OutlineSpan): boolean {

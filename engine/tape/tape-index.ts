@@ -19,6 +19,8 @@ export interface TapePlace {
   frame: ClusterView | null;
   /** Belongs to the `frame`. */
   underWay: readonly UnderWay[];
+  /** Of the last line before it, where the time in between is not on the tape. */
+  endedAt?: number;
 }
 
 /** So much without a picture of its own lies between two places: some 10 ms to read. */
@@ -67,10 +69,12 @@ export class TapeIndex {
     // What clients did is no part of the picture. It may be told late, and counts from where it stands.
     const at = line.process === undefined ? time : Math.max(time, this.#latest);
     this.isOrdered = at > this.#latest - CLOCKS_APART_MS;
+    const endedAt = this.#latest;
     this.#latest = Math.max(this.#latest, at);
     this.#rows += 1;
     this.#characters += row.length;
-    if (line.isCut === true && line.frame !== undefined) this.#outline?.afterCut(line.frame, at);
+    const cut = line.isCut === true && endedAt < at && this.#outline !== null ? line.frame : undefined;
+    if (cut !== undefined) this.#outline?.afterCut(cut, { endedAt, at });
     const place = this.#placeAt(at, line.frame ?? null, reader);
     const operation = line.process === undefined ? null : this.#clients.add(line, time);
     if (operation !== null) this.#operations.add(operation);
@@ -83,7 +87,7 @@ export class TapeIndex {
     this.#recordedClients.add(parsed);
     if (line.process === undefined) this.#judges.add(line, at);
     if (this.#waiting.length >= ITEMS_MAX) this.#picture();
-    return place;
+    return place !== null && cut !== undefined ? { ...place, endedAt } : place;
   }
 
   /** Throws a TapeError for a tape without one, and, after the last row, for a line that was not understood. */

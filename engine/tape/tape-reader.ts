@@ -8,6 +8,7 @@ import { ForeignVotes, type ToldEvent } from './foreign-votes.ts';
 import { MessageLines } from './message-lines.ts';
 import type { ClusterItem, ClusterView } from './picture.ts';
 import { initialView } from './reduce.ts';
+import { SavedParts } from './saved-parts.ts';
 import { statusAfter } from './state-lines.ts';
 import { isHeader, parseHeader, parseLine, TapeError } from './tape-format.ts';
 import { type Life, plainItemOf, type TapeHeader, type TapeLine, type UnderWay } from './tape-line.ts';
@@ -51,6 +52,7 @@ function headerIn(row: string): number {
 /** Takes a tape row by row, however long it is. */
 export class TapeParser {
   #header: TapeHeader | null = null;
+  readonly #parts = new SavedParts();
   #number = 0;
   #lastTime = 0;
   /** Of the last whole picture. */
@@ -58,7 +60,9 @@ export class TapeParser {
   #isOrdered = true;
   /** A file may have several tapes. How much later than the first one the present one began. */
   #startMs = 0;
-  /** False when the file has several tapes that began at different times, or have different nodes. */
+  /** The last row was the header of a tape that began at another time than the one before. */
+  #isOtherRun = false;
+  /** False when the file has several tapes that began at different times, have different nodes, or overlap. */
   isOne = true;
   /** The error of the row before. Ignored when that was a tape's last row, which is cut off when its writer was killed. */
   #cutOff: TapeError | null = null;
@@ -101,7 +105,14 @@ export class TapeParser {
       this.#join(header, parseHeader(row, this.#number));
       return null;
     }
-    const line = this.#startMs === 0 ? parsed : { ...parsed, t: parsed.t + this.#startMs };
+    const moved = this.#startMs === 0 ? parsed : { ...parsed, t: parsed.t + this.#startMs };
+    // The picture with which another run begins does not follow from this one.
+    const line = this.#isOtherRun && moved.frame !== undefined ? { ...moved, isCut: true } : moved;
+    this.#isOtherRun = false;
+    if (this.#parts.repeats(line)) {
+      this.isOne = false;
+      return null;
+    }
     if (line.frame !== undefined) this.#frameTime = line.t;
     // A line that follows a picture is not part of it, even when its time is earlier. So it counts from the picture on.
     const t = Math.max(line.t, this.#frameTime);
@@ -114,7 +125,9 @@ export class TapeParser {
   #join(first: TapeHeader, next: TapeHeader): void {
     // If one of them does not say when it began, both count from the same time.
     this.#frameTime = Number.NEGATIVE_INFINITY;
-    this.#startMs = first.startedAt === 0 || next.startedAt === 0 ? 0 : next.startedAt - first.startedAt;
+    const startMs = first.startedAt === 0 || next.startedAt === 0 ? 0 : next.startedAt - first.startedAt;
+    this.#isOtherRun = startMs !== this.#startMs;
+    this.#startMs = startMs;
     this.#isOrdered &&= this.#startMs >= this.#lastTime;
     this.#lastTime = this.#startMs;
     const nodes = [...new Set([...first.nodes, ...next.nodes])];

@@ -22,8 +22,11 @@ export function trimFeed(feed: readonly FeedItem[], countMax: number): readonly 
   const lasting = newestFirst.filter(
     ({ kind, to }) => to === null && (kind === 'fault' || kind === 'outage'),
   );
-  for (const { items } of lasting.slice(0, LASTING_MAX))
-    for (const item of shortened(items, 2 * BEGINNING_ITEMS, null)) kept.add(item);
+  for (const episode of lasting.slice(0, LASTING_MAX)) {
+    const effect = newestFirst.findLast(({ cause, after }) => cause?.id === episode.id && after !== null);
+    for (const { items, after } of effect === undefined ? [episode] : [episode, effect])
+      for (const item of shortened(items, BEGINNING_ITEMS + 5, after)) kept.add(item);
+  }
   const always = kept.size;
   for (const episode of [...lastWon, ...newestFirst]) {
     const related = newestFirst.filter((other) => rootOf(other) === rootOf(episode)).reverse();

@@ -318,3 +318,51 @@ test('a tape whose writer has found a violation opens there', async () => {
   expect(feed.shownTime()).toBe(14_000);
   expect(recording.broken).toMatchObject({ rule: 'violationTold', message: 'a key is gone' });
 });
+
+/** A part as the window saves it: a picture at `t` with these failovers, and lines behind it. */
+function savedPart(t: number, failovers: FailoverGap[], ...lines: object[]): string[] {
+  const frame = { ...viewAfter(), at: START + t, failovers };
+  const header = { tape: 1, nodes: ['1', '2', '3'], startedAt: START };
+  return [header, { isCut: true, t, frame }, ...lines].map((row) => JSON.stringify(row));
+}
+
+test('the time between two saved parts is skipped, and a gap that ended in it has ended', async () => {
+  const ended = failoverOf({
+    lastAcknowledgedAt: START + 100,
+    firstAcknowledgedAt: START + 5100,
+    gapMs: 5000,
+  });
+  const open = { ...ended, firstAcknowledgedAt: null, gapMs: null };
+  const first = savedPart(0, [], { t: 200, failover: { failover: open } });
+  const second = savedPart(60_000, [ended], { t: 61_000, action: 'healed' });
+  const { tape, feed, recording } = await shown(fileOf(...first, ...second));
+  await tape.goTo(START + 30_000);
+  expect(feed.shownTime()).toBe(START + 60_000);
+  expect(feed.store.getState().view?.failovers).toEqual([ended]);
+  const lane = recording.all.spans.filter(({ nodeId }) => nodeId === 1);
+  expect(lane.slice(-2).map(({ at, role }) => [at - START, role])).toEqual([
+    [200, 'gone'],
+    [60_000, 'leader'],
+  ]);
+});
+
+test('what two saved parts both have is told once, whichever stands first', async () => {
+  const did = (t: number) => ({ t, action: `at ${t}` });
+  const parts = [savedPart(0, [], did(10), did(30)), savedPart(20, [], did(30), did(40))];
+  for (const rows of [parts.flat(), parts.toReversed().flat()]) {
+    const { recording } = await shown(fileOf(...rows));
+    expect(recording.all.marks.map(({ at }) => at - START)).toEqual([10, 30, 40]);
+  }
+});
+
+test('parts of two runs keep a failover each, though both are the first of their run', async () => {
+  const failedAt = (t: number) =>
+    failoverOf({ lastAcknowledgedAt: START + t, firstAcknowledgedAt: START + t + 100 });
+  const parts = [100, 90_000].map((t) =>
+    savedPart(t - 100, [], { t: t + 100, failover: { failover: failedAt(t) } }),
+  );
+  const { recording, feed, tape } = await shown(fileOf(...parts.flat()));
+  expect(recording.all.gaps).toHaveLength(2);
+  await tape.goTo(START + 200);
+  expect(feed.store.getState().view?.failovers).toEqual([failedAt(100)]);
+});

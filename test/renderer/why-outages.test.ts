@@ -101,12 +101,16 @@ test('a learner that is removed before it has a vote has not joined', () => {
   );
 });
 
-test('a node that is still down stays in the feed, however much happens meanwhile', () => {
-  const elections = Array.from({ length: 200 }, (_, at) =>
-    happened(10_000 + 5000 * at, 1 + (at % 2), { ...elected, term: 3 + at, leaderId: 1 + (at % 2) }),
-  );
-  const death = died(5000, 3);
-  const feed = trimFeed([death, ...elections], 100);
-  expect(feed.length).toBeLessThanOrEqual(100);
-  expect(feed).toContain(death);
+test('a node that is still down stays in the feed with its successor, however much happens meanwhile', () => {
+  const begin = recordedFeed('leader-killed');
+  const wonAt = episodesOf(begin).find(({ kind }) => kind === 'election')?.to ?? 0;
+  const elections = Array.from({ length: 400 }, (_, at): FeedItem => {
+    const item = happened(0, 1 + (at % 2), { ...elected, term: 10 + at, leaderId: 1 + (at % 2) });
+    return { ...item, id: 10_000 + at, at: wonAt + 5000 * (at + 1) };
+  });
+  const feed = trimFeed([...begin.filter(({ at }) => at <= wonAt), ...elections], 200);
+  expect(feed.length).toBeLessThanOrEqual(200);
+  const episodes = episodesOf(feed);
+  const episode = episodes.findLast(({ kind }) => kind === 'outage') as Episode;
+  expect(explain({ episode, item: null }, { ...CALM, episodes })?.question).toBe('Who took over from n3?');
 });

@@ -1,5 +1,5 @@
 // How long clients could not write, at a moment of the past: it is reported later than it happened.
-import type { OutlineGap, OutlineSpan } from '../../../engine/tape/outline.ts';
+import { isSameFailover, type OutlineGap, type OutlineSpan } from '../../../engine/tape/outline.ts';
 import type { FailoverGap } from '../../../engine/tape/picture.ts';
 
 const UNFINISHED = { firstAcknowledgedAt: null, gapMs: null, toLeader: null, toTerm: null };
@@ -13,7 +13,7 @@ export function failoversAt(
   const failovers = new Map(told.map((failover) => [failover.id, failover]));
   for (const { from, to, failover } of gaps) {
     if (from <= at && (to === null || at < to)) failovers.set(failover.id, { ...failover, ...UNFINISHED });
-    else if (failovers.has(failover.id)) failovers.set(failover.id, failover);
+    else if (isSameFailover(failover, failovers.get(failover.id))) failovers.set(failover.id, failover);
   }
   return [...failovers.values()];
 }

@@ -162,7 +162,7 @@ function sorted(text: string): Blob {
 async function chunkOf({ file, header, places }: FileTape, at: number): Promise<TapeChunk> {
   const position = Math.max(
     0,
-    places.findLastIndex((place) => place.at <= at),
+    places.findLastIndex((place) => sinceOf(place) <= at),
   );
   const [place, next] = [places[position], places[position + 1]];
   if (place === undefined)
@@ -172,5 +172,14 @@ async function chunkOf({ file, header, places }: FileTape, at: number): Promise<
   const beginning = [header, ...(frame === null ? [] : [frame])].map((line) => `${JSON.stringify(line)}\n`);
   const rows = await file.slice(place.offset, next?.offset ?? file.size).text();
   const from = position === 0 ? Number.NEGATIVE_INFINITY : place.at;
-  return { from, to: next?.at ?? Number.POSITIVE_INFINITY, text: beginning.join('') + rows };
+  return {
+    from,
+    to: next === undefined ? Number.POSITIVE_INFINITY : sinceOf(next),
+    text: beginning.join('') + rows,
+  };
+}
+
+/** Whoever asks for a time that is not on the tape gets the place behind it. */
+function sinceOf({ at, endedAt = at }: TapePlace): number {
+  return Math.min(at, endedAt + 1);
 }

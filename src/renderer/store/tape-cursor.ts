@@ -338,7 +338,7 @@ export class TapeCursor {
     if (at !== wanted) {
       // The tape has a gap, or does not reach back so far any more.
       this.store.setState(({ range }) => ({ at, range: revealing(range, at, this.edges()) }));
-      void this.loadOutline();
+      if (this.#chunks === this.#recorded) void this.loadOutline();
     }
     const before = this.#isStep(at) ? this.#shownAt : null;
     this.#shownAt = at;
