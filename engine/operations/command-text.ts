@@ -1,6 +1,13 @@
 // A command of the log in words, `set "colour" = "blue"`, and as members of a JSON line. Entries are only read here.
 import { type ByteString, textFromByteString } from '../bytes/byte-string.ts';
-import { type Command, type Guard, type KeyValue, type StoredValue, ValueKind } from './command.ts';
+import {
+  type Command,
+  type Expiry,
+  type Guard,
+  type KeyValue,
+  type StoredValue,
+  ValueKind,
+} from './command.ts';
 
 /** A long value is cut here in words; JSON has all of it. */
 const SHOWN_CHARACTERS_MAX = 80;
@@ -12,6 +19,10 @@ export function describeCommand(command: Command): string {
   switch (command.type) {
     case 'set':
       return `set ${assignment(command)}`;
+    case 'setWith': {
+      const when = command.when === 'always' ? '' : ` if ${command.when}`;
+      return `set ${assignment(command)}${when}${describeExpiry(command.expiry)}`;
+    }
     case 'delete':
       return `delete ${quoted(command.key)}`;
     case 'bulkSet':
@@ -33,11 +44,19 @@ export function describeCommand(command: Command): string {
     }
     case 'openSession':
       return 'open a session';
+    case 'advanceTime':
+      return 'tell the time: keys whose end has come are removed';
     default: {
       const { type, ...rest } = plainMembers(command);
       return cut(`${type} ${JSON.stringify(rest)}`);
     }
   }
+}
+
+function describeExpiry(expiry: Expiry): string {
+  if (expiry.type === 'after') return `, ending after ${expiry.ms} ms`;
+  if (expiry.type === 'at') return `, ending at ${expiry.ms} ms since 1970`;
+  return expiry.type === 'keep' ? ', ending as before' : '';
 }
 
 function describeGuard(guard: Guard): string {

@@ -1,5 +1,6 @@
 // Entries of the log in words.
 import { expect, test } from 'vitest';
+import { ValueKind } from '../../engine/operations/command.ts';
 import { describeCommand } from '../../engine/operations/command-text.ts';
 
 test('a transaction reads as it is typed', () => {
@@ -17,4 +18,13 @@ test('a transaction reads as it is typed', () => {
     'txn if "a" missing and "b" revision < 7 then delete "c"',
   );
   expect(describeCommand({ ...txn, compare: [] })).toBe('txn then delete "c"');
+});
+
+test('a key with an end, and the entry that brings it about, are told in words', () => {
+  const item = { key: 'b', value: '2', kind: ValueKind.json, returnsPrevious: false };
+  const expiry = { type: 'after', ms: 3000 } as const;
+  expect(describeCommand({ type: 'setWith', ...item, when: 'absent', expiry })).toBe(
+    'set "b" = 2 if absent, ending after 3000 ms',
+  );
+  expect(describeCommand({ type: 'advanceTime' })).toContain('keys whose end has come');
 });
