@@ -83,6 +83,8 @@ export class Core {
    * back. [E11]
    */
   refetchIndex: number;
+  /** Nothing that was lost is of a later term. */
+  readonly #termAtStart: number;
   /** Set while this member, whose folder was lost, is still catching up. [E14] */
   rejoin: Rejoin | null;
   /** Follower: up to here this log is known to match that of the leader of `comparedTerm`. [C5] */
@@ -164,6 +166,7 @@ export class Core {
     this.options = options;
     this.currentTerm = hardState.currentTerm;
     this.stableTerm = hardState.currentTerm;
+    this.#termAtStart = hardState.currentTerm;
     this.votedFor = hardState.votedFor;
     this.stableVotedFor = hardState.votedFor;
     const lastIndex = start.lastIncludedIndex + start.entries.length;
@@ -213,12 +216,17 @@ export class Core {
     return this.refetchIndex !== 0 || this.rejoin !== null;
   }
 
-  /** Ends refetching when all entries are back. If a leader replaces some later, they were never committed. [E11] */
+  /**
+   * Ends refetching when all entries are back, or an entry of a later term is here: whatever can be committed of the terms
+   * before stands in front of it. What a leader replaces later was never committed. [E11]
+   */
   checkRefetched(): void {
-    if (this.refetchIndex === 0 || this.log.stableIndex < this.refetchIndex) return;
+    if (this.refetchIndex === 0) return;
+    const { stableIndex } = this.log;
+    if (stableIndex < this.refetchIndex && (this.log.termAt(stableIndex) ?? 0) <= this.#termAtStart) return;
     this.refetchIndex = 0;
     // These entries came from a leader, and a leader has everything that was committed before it. [C7]
-    this.log.commitTo(Math.min(this.commitIndexBeforeLoss, this.log.stableIndex));
+    this.log.commitTo(Math.min(this.commitIndexBeforeLoss, stableIndex));
     this.commitIndexBeforeLoss = 0;
   }
 

@@ -104,6 +104,23 @@ describe('a log that lost entries', () => {
     expect(node.raft.isRefetching).toBe(false);
   });
 
+  test('[E11] what a later leader does not have is not waited for', () => {
+    const node = new SingleNode({ hardState: { currentTerm: 1 }, logTerms: [1], refetchIndex: 16 });
+    node.say({ ...append, term: 2, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, 1), entry(3, 1)] });
+    expect(node.raft.isRefetching).toBe(true);
+    node.raft.step({ ...append, to: 1, term: 2, prevLogIndex: 3, prevLogTerm: 1, entries: [entry(4, 2)] });
+    node.take();
+    expect(node.raft.isRefetching).toBe(true);
+    node.sync();
+    expect(node.raft.isRefetching).toBe(false);
+  });
+
+  test('[E11] an entry of the term in which it lost others ends nothing', () => {
+    const node = new SingleNode({ hardState: { currentTerm: 2 }, logTerms: [1], refetchIndex: 16 });
+    node.say({ ...append, term: 2, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, 2)] });
+    expect(node.raft.isRefetching).toBe(true);
+  });
+
   test('[E11] an entry that is not yet on disk is not back', () => {
     const node = new SingleNode({ hardState: { currentTerm: 1 }, logTerms: [1], refetchIndex: 2 });
     node.raft.step({ ...append, to: 1, term: 1, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, 1)] });

@@ -63,7 +63,7 @@ const ELECTIONS = {
     source: of('thesis', '§3.10', 'Leadership transfer extension'),
   },
   E11: {
-    says: 'A node whose disk lost entries might help a leader into office that lacks them too. So it neither votes nor asks for votes until everything that it may have acknowledged is back.',
+    says: 'A node whose disk lost entries might help a leader into office that lacks them too. So it neither votes nor asks for votes until everything that it may have acknowledged is back, or it has caught up with the leader of a later term.',
     source: of('recovery', '', 'Protocol-aware recovery'),
   },
   E12: {
