@@ -2,6 +2,8 @@
 import { isatty } from 'node:tty';
 
 const LOOK_MS = 500;
+/** Then npm has ended by the same signal, and that asks for nothing. */
+let wasHungUp = false;
 
 /**
  * The signals on which to stop. A hang-up is one only for a program with a terminal, and is ignored from now on by any other:
@@ -9,7 +11,9 @@ const LOOK_MS = 500;
  */
 export function stopSignals(): NodeJS.Signals[] {
   if ([0, 1, 2].some((descriptor) => isatty(descriptor))) return ['SIGINT', 'SIGTERM', 'SIGHUP'];
-  process.on('SIGHUP', () => {});
+  process.on('SIGHUP', () => {
+    wasHungUp = true;
+  });
   return ['SIGINT', 'SIGTERM'];
 }
 
@@ -24,7 +28,8 @@ export function whenNpmEnds(stop: () => void): void {
   const timer = setInterval(() => {
     if (process.ppid === shell) return;
     clearInterval(timer);
-    stop();
+    // Signals that have come meanwhile are handled first.
+    setImmediate(() => wasHungUp || stop());
   }, LOOK_MS);
   timer.unref();
 }

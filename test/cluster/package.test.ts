@@ -78,6 +78,21 @@ test('the end of npx is the end of its panel', async () => {
   }
 });
 
+test('a hang-up that ends npx leaves its panel, which has no terminal, as under nohup', async () => {
+  const env = { ...process.env, QUORUMLAB_PORTS: 'any' };
+  const args = ['quorumlab', 'panel', '--ephemeral', '--no-open', '--json'];
+  const npx = spawn('npx', args, { cwd: project, env, stdio: ['ignore', 'pipe', 'ignore'], detached: true });
+  const [line] = (await once(npx.stdout.setEncoding('utf8'), 'data')) as [string];
+  const { pid } = JSON.parse(line) as { pid: number };
+  const closed = once(npx, 'close');
+  process.kill(-(npx.pid as number), 'SIGHUP');
+  // That nothing happens shows only with time: the end of npm is looked for twice a second.
+  const hasEnded = await Promise.race([closed, once(AbortSignal.timeout(2000), 'abort').then(() => false)]);
+  expect(hasEnded).toBe(false);
+  process.kill(pid);
+  await closed;
+});
+
 test('`import` gives the client, and nothing of the engine', async () => {
   const code = "import('quorumlab').then((names) => console.log(Object.keys(names).sort().join()))";
   const { stdout } = await run(process.execPath, ['-e', code], { cwd: project });
