@@ -48,6 +48,8 @@ export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 
 
 /** A replacer for `JSON.stringify`, which has called `toJSON` already. */
 function refuseHollow(member: string, value: unknown): unknown {
+  if (typeof value === 'number' && !Number.isFinite(value))
+    throw new TypeError(`"${member}" in this value is ${value}, of which JSON would make null`);
   const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (typeof value !== 'object' || (JSON_KINDS.includes(kind) && !(value instanceof JsonText))) return value;
   if (member === '') throw new TypeError(`a ${kind} is no value: JSON would make {} of it`);

@@ -154,6 +154,7 @@ describe('transactions', () => {
     await expect(client.set('k', { tags: [1, { all: new Set([1]) }] } as never)).rejects.toThrow(
       '"all" in this value is a Set',
     );
+    await expect(client.set('k', { mean: Number.NaN })).rejects.toThrow('"mean" in this value is NaN');
     await expect(client.set('k', 1, { expiresAt: new Date('x') as never })).rejects.toThrow('invalid Date');
   });
 
