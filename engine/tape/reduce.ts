@@ -228,6 +228,7 @@ function applyItem(draft: Draft, item: ClusterItem): void {
     case 'cluster':
       draft.clusterId = item.clusterId;
       draft.changes = [];
+      draft.workload = IDLE_WORKLOAD;
       draft.failovers = [];
       draft.experiment = null;
       draft.lesson = null;

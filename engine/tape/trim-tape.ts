@@ -32,11 +32,13 @@ export async function excerptOf(
 
 const DATA_DIR = /"dataDir":"((?:[^"\\]|\\.)+)"/g;
 
-/** Errors of a disk name the folder too. */
+/** Errors of a disk name the folder too, also that of a node which has left since: it stood beside the others. */
 function withoutFolders(text: string): string {
   const folders = new Set(Array.from(text.matchAll(DATA_DIR), ([, folder = '']) => folder));
+  const parents = new Set([...folders].flatMap((folder) => /^(.{2,}\/)n\d+$/.exec(folder)?.[1] ?? []));
   const emptied = text.replaceAll(DATA_DIR, '"dataDir":""');
-  return [...folders].reduce((rest, folder) => rest.replaceAll(`${folder}/`, ''), emptied);
+  const paths = [...[...folders].map((folder) => `${folder}/`), ...parents];
+  return paths.reduce((rest, path) => rest.replaceAll(path, ''), emptied);
 }
 
 async function partsOf(

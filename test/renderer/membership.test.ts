@@ -132,7 +132,7 @@ test('changes of the members are told in words, with their rule', () => {
       },
     });
   expect(told(JOINT, false, 'M2')).toMatchObject({
-    text: 'The members change: a majority of n1, n2 and n3 and one of n1, n2, n3 and n4 must agree (entry 119)',
+    text: 'The members change: a majority of n1, n2 and n3 and a majority of n1, n2, n3 and n4 must agree (entry 119)',
     kind: 'members',
     rule: 'M2',
   });

@@ -156,7 +156,7 @@ test('it names no folder, not even in an error', async () => {
     t: 20,
     n: '1',
     life: 'dead',
-    reason: 'sync /home/me/n1/segment-1.log: EIO',
+    reason: 'sync /home/me/n1/segment-1.log: EIO, as in /home/me/n7/segment-1.log',
   });
   expect(saved).toContain('sync segment-1.log');
   expect(saved).not.toContain('/home');

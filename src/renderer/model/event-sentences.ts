@@ -175,7 +175,7 @@ function membersWords({ voters, votersOutgoing, learners }: Configuration): stri
   const one = voters.length === 1;
   const votes =
     votersOutgoing.length > 0
-      ? `a majority of ${names(votersOutgoing)} and one of ${names(voters)} must agree`
+      ? `a majority of ${names(votersOutgoing)} and a majority of ${names(voters)} must agree`
       : voters.length === 0
         ? 'nobody is known yet'
         : `${names(voters)} ${one ? 'votes' : 'vote'}`;

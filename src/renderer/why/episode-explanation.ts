@@ -213,7 +213,7 @@ export function explainMembers(episode: Episode): Explanation {
         }
       : {
           title: 'Had they changed in one step',
-          text: 'For a moment, a majority of the old members and one of the new ones could have decided apart from each other.',
+          text: 'For a moment, a majority of the old members and a majority of the new ones could have decided apart from each other.',
         },
     clients: null,
   };
