@@ -15,7 +15,9 @@ const ALONE = /^(--json$|--endpoints=|--deadline=)/;
 export function withCommand(args: readonly string[]): string[] {
   const at = behindClientOptions(args);
   if (at > 0 && args[at]?.startsWith('-') === false) {
-    const end = args.includes('--', at) ? args.indexOf('--', at) : args.length;
+    // Before its own options, since the last one of a kind counts.
+    const own = args.findIndex((word, place) => place > at && word.startsWith('-'));
+    const end = own === -1 ? args.length : own;
     return withCommand([...args.slice(at, end), ...args.slice(0, at), ...args.slice(end)]);
   }
   const [first] = args;

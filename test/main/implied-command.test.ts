@@ -9,6 +9,7 @@ test.each([
   ['-e 7001 del backup', 'del backup -e 7001'],
   ['--endpoints=7001 help delete', 'help delete --endpoints=7001'],
   ['--json --ephemeral', 'panel --json --ephemeral'],
+  ['-e 1 set k v -e 2', 'set k v -e 1 -e 2'],
   ['--data-dir set', 'panel --data-dir set'],
   ['--help', '--help'],
   ['-V', '-V'],
