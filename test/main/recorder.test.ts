@@ -67,6 +67,16 @@ it('a flood of events is cut and counted; deaths are never dropped', () => {
   expect(recorder.view()).toMatchObject({ dropped: 100, nodes: [{ process: { state: 'crashed' } }, {}, {}] });
 });
 
+it('a flood of pre-votes makes room for the election behind it', () => {
+  const asked = { type: 'messageReceived', message: 'PreVote', peer: 2, term: 2, granted: null } as const;
+  for (let sequence = 1; sequence <= BATCH_EVENTS_MAX; sequence += 1)
+    recorder.add({ type: 'event', event: { nodeId: 3, sequence, at: 1000, event: asked } });
+  recorder.add(event());
+  vi.advanceTimersByTime(17);
+  expect(batches[0]).toMatchObject({ dropped: 1 });
+  expect(batches[0]?.items.at(-1)).toMatchObject({ event: { event: { to: 'candidate' } } });
+});
+
 it("rates are differences of the nodes' own counters over their own time", () => {
   recorder.add(status(1, { role: 'leader', writesTotal: 1000, readsTotal: 0 }));
   recorder.add(status(2, { readsTotal: 50 }));

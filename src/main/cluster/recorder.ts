@@ -69,15 +69,20 @@ export class Recorder {
     const item = said.type === 'event' ? { ...said, event: inTime(said.event, this.#now()) } : said;
     if (item.type === 'status') this.#sampler.status(item.status);
     if (item.type === 'event' || item.type === 'sample') {
-      if (this.#eventsCount >= BATCH_EVENTS_MAX) {
-        this.#dropped += 1;
-        return;
-      }
-      this.#eventsCount += 1;
+      if (this.#eventsCount < BATCH_EVENTS_MAX) this.#eventsCount += 1;
+      else if (!this.#makeRoom()) return;
     }
     if (item.type === 'status') this.#replaceStatus(item.status);
     else this.#items.push(item);
     this.#flushWithin(this.#delayMsOf(item));
+  }
+
+  /** Drops one event: the oldest of a pre-vote, or else (false) the one that was to be added. */
+  #makeRoom(): boolean {
+    this.#dropped += 1;
+    const oldest = this.#items.findIndex(isOfPreVote);
+    if (oldest !== -1) this.#items.splice(oldest, 1);
+    return oldest !== -1;
   }
 
   #delayMsOf(item: ClusterItem): number {
@@ -138,6 +143,16 @@ export class Recorder {
     const sample = this.#sampler.sample(this.#view, this.#now());
     if (sample !== null) this.add({ type: 'sample', sample });
   }
+}
+
+/** A node that was paused answers hundreds at once, and only the last of them brings an election. */
+function isOfPreVote(item: ClusterItem): boolean {
+  if (item.type !== 'event') return false;
+  const { event } = item.event;
+  if (event.type === 'voteCast') return event.preVote;
+  return (
+    (event.type === 'messageSent' || event.type === 'messageReceived') && event.message.startsWith('PreVote')
+  );
 }
 
 function withLastStatuses(batch: ClusterBatch): ClusterBatch {
