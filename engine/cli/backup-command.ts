@@ -16,7 +16,7 @@ import { type CommonFlags, withClient, withClientOptions } from './client-option
 import { CliExitCode, EXIT_CODES_HELP, UsageError, WRONG_REQUESTS } from './exit-code.ts';
 import { readLines } from './read-lines.ts';
 import { removeAtEnd } from './remove-at-end.ts';
-import { stopSignals } from './stop-signals.ts';
+import { whenAskedToStop } from './stop-signals.ts';
 import { printJson, printLine, remark, showProgress, writeOut } from './terminal.ts';
 import { shownInline } from './values.ts';
 
@@ -170,7 +170,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   }
   const progress = showProgress();
   const stop = new AbortController();
-  for (const signal of stopSignals()) process.once(signal, () => stop.abort());
+  whenAskedToStop(() => stop.abort());
   let reached: RestoreProgress | null = null;
   const done = await withClient(flags, (client) =>
     restoreItems(client, itemsOf(lines()), {

@@ -15,7 +15,7 @@ import type { MemberAddress } from '../raft/types.ts';
 import { FILES_OF_A_NODE } from '../storage/log/memory-mark.ts';
 import { describeEvent } from './event-text.ts';
 import { CliExitCode, UsageError } from './exit-code.ts';
-import { stopSignals, whenNpmEnds } from './stop-signals.ts';
+import { whenAskedToStop, whenNpmEnds } from './stop-signals.ts';
 import { goOnWithoutOutput, printJson, printLine, remark } from './terminal.ts';
 
 const ASK_MS_MAX = 2000;
@@ -115,7 +115,7 @@ function holdsNode(folder: string): boolean {
 
 function stopSignal(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
-    for (const signal of stopSignals()) process.once(signal, resolve);
+    whenAskedToStop(resolve);
     whenNpmEnds(() => resolve('SIGTERM'));
   });
 }

@@ -2,6 +2,8 @@
 import { isatty } from 'node:tty';
 
 const LOOK_MS = 500;
+/** One Ctrl-C may come twice: from the terminal, and passed on by npm. */
+const ECHO_MS = 500;
 /** Then npm has ended by the same signal, and that asks for nothing. */
 let wasHungUp = false;
 
@@ -15,6 +17,22 @@ export function stopSignals(): NodeJS.Signals[] {
     wasHungUp = true;
   });
   return ['SIGINT', 'SIGTERM'];
+}
+
+/** Calls `stop` at the first of those signals, and `insist` at a later one: by default that ends the process at once. */
+export function whenAskedToStop(stop: (signal: NodeJS.Signals) => void, insist = endBy): void {
+  let firstAt: number | null = null;
+  const listener = (signal: NodeJS.Signals) => {
+    if (firstAt === null) {
+      firstAt = performance.now();
+      stop(signal);
+    } else if (performance.now() - firstAt > ECHO_MS) insist(signal);
+  };
+  for (const signal of stopSignals()) process.on(signal, listener);
+}
+
+function endBy(signal: NodeJS.Signals): void {
+  process.removeAllListeners(signal).kill(process.pid, signal);
 }
 
 /**

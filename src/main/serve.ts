@@ -2,7 +2,7 @@
 // started. For machines without a display or without Electron.
 import { resolve } from 'node:path';
 import { UnavailableError } from '../../engine/cli/exit-code.ts';
-import { stopSignals, whenNpmEnds } from '../../engine/cli/stop-signals.ts';
+import { whenAskedToStop, whenNpmEnds } from '../../engine/cli/stop-signals.ts';
 import { printJson, printLine } from '../../engine/cli/terminal.ts';
 import { createChildProcessLauncher } from '../../engine/local-cluster/child-process-launcher.ts';
 import type { ClusterEngine } from '../../engine/local-cluster/cluster-folder.ts';
@@ -36,7 +36,7 @@ type ProgramFiles = ReturnType<typeof programFiles>;
 
 /** Called before the start has finished, so that Ctrl-C during the start also stops the nodes and deletes temporary data. */
 function stopOnSignals(starting: Promise<WindowHost>, serving: { server: PanelServer | null }): void {
-  let asked = 0;
+  let isAsked = false;
   let host: WindowHost | null = null;
   starting.then(
     (started) => {
@@ -45,16 +45,19 @@ function stopOnSignals(starting: Promise<WindowHost>, serving: { server: PanelSe
     () => {},
   );
   const stop = async (signal: string) => {
-    asked += 1;
-    if (asked > 1) process.exit(EXIT_FAILED);
+    if (isAsked) return;
+    isAsked = true;
     if (signal === 'SIGINT' && host?.info.attached == null) process.stderr.write('\nStopping the nodes …\n');
     serving.server?.close();
     // If the host could not start, `main` reports that.
     await starting.then((started) => started.close()).catch(() => {});
     process.exit(0);
   };
-  for (const signal of stopSignals()) process.on(signal, () => void stop(signal));
-  whenNpmEnds(() => asked === 0 && void stop('SIGTERM'));
+  whenAskedToStop(
+    (signal) => void stop(signal),
+    () => process.exit(EXIT_FAILED),
+  );
+  whenNpmEnds(() => void stop('SIGTERM'));
   // The nodes must end with this process. They also watch for its end themselves.
   process.on('exit', () => host?.killNow());
 }
