@@ -49,7 +49,11 @@ async function openNodes(addresses: readonly string[], password: string | undefi
   const source = new NodeSource(password ?? null, addresses);
   const cluster = await AttachedCluster.open(source, addresses).catch(({ message }: Error) => {
     const isOther = /no node of Quorumlab|connection reset/.test(message);
-    throw new Error(isOther ? `${message} An etcd is written as https://host:port.` : message);
+    throw new Error(
+      isOther
+        ? `${message} An etcd is written as https://host:port, or with http:// if it speaks no TLS.`
+        : message,
+    );
   });
   return attached('quorumlab', cluster, {
     password,

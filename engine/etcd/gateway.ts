@@ -45,12 +45,9 @@ export class EtcdError extends Error {
   }
 }
 
-/** The caller may ask again for fewer keys at a time. */
-export class AnswerTooLarge extends EtcdError {}
-
-/** By etcd's own limit, or that of the protocol beneath it. */
-export function isTooLarge(error: EtcdError): boolean {
-  return /too large|larger than max/.test(error.message);
+/** By the limit of this program, of etcd, or of the protocol beneath it. The caller may ask again for less. */
+export function isTooLarge(error: unknown): boolean {
+  return error instanceof EtcdError && /too large|larger than/.test(error.message);
 }
 
 export interface StreamListener {
@@ -248,9 +245,9 @@ export class EtcdGateway {
     return new EtcdError(`${this.#address}: ${what}`, { wasSent: true });
   }
 
-  #tooLarge(): AnswerTooLarge {
+  #tooLarge(): EtcdError {
     const most = `${ANSWER_BYTES_MAX / 1024 / 1024} MiB`;
-    return new AnswerTooLarge(`${this.#address}: the answer is larger than ${most}`, { wasSent: true });
+    return new EtcdError(`${this.#address}: the answer is larger than ${most}`, { wasSent: true });
   }
 
   #failure(error: NodeJS.ErrnoException): EtcdError {

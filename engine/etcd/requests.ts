@@ -281,7 +281,8 @@ function keysIn(command: Command | Operation): readonly ByteString[] | null {
 
 function refusal(id: RequestId, error: EtcdError, isWrite: boolean): string {
   const { code, message, wasSent } = error;
-  if (isTooLarge(error)) return errorReply(id, 'TOO_LARGE', message);
+  // Without a code it is etcd's answer that was too large here, and a write may have been done.
+  if (isTooLarge(error) && (code !== null || !isWrite)) return errorReply(id, 'TOO_LARGE', message);
   if (code === PERMISSION_DENIED || code === UNAUTHENTICATED || NO_LOGIN.test(message)) {
     return errorReply(id, 'REFUSED', message);
   }

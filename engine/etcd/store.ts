@@ -12,7 +12,7 @@ import type {
   Transaction,
 } from '../operations/command.ts';
 import type { AnswerHeader } from './answers.ts';
-import { AnswerTooLarge, type EtcdGateway } from './gateway.ts';
+import { type EtcdGateway, isTooLarge } from './gateway.ts';
 import { Leases } from './leases.ts';
 import {
   compareOf,
@@ -174,7 +174,7 @@ export class EtcdStore {
       } catch (error) {
         // Also when it did not come in time: the client may ask again.
         this.#pageKeysMax = Math.ceil(limit / 8);
-        if (!(error instanceof AnswerTooLarge) || limit === 1) throw error;
+        if (!isTooLarge(error) || limit === 1) throw error;
       }
     }
   }

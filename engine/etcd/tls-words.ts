@@ -4,7 +4,7 @@ const SIGNED_BY_A_STRANGER = /UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|SELF_SIGNED/
 const WANTS_A_CERTIFICATE =
   /alert (bad certificate|certificate required|unknown ca|certificate unknown|handshake failure)/;
 
-const SPEAKS_NO_TLS = /wrong version number|packet length too long/;
+const SPEAKS_NO_TLS = /wrong.version.number|packet.length.too.long/i;
 /** Of Node.js, and how etcd answers to TLS where it speaks none. */
 export const CLOSED_EARLY = 'before secure TLS connection was established';
 

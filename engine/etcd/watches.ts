@@ -14,7 +14,7 @@ import {
 } from '../json-lines/watch.ts';
 import type { ClientConnection } from '../requests/client-connection.ts';
 import type { AnswerHeader } from './answers.ts';
-import { AnswerTooLarge, type EtcdGateway, type EtcdStream, isTooLarge } from './gateway.ts';
+import { type EtcdGateway, type EtcdStream, isTooLarge } from './gateway.ts';
 import { type EtcdKeyValue, storedOf } from './operations.ts';
 import { prefixEnd } from './store.ts';
 
@@ -132,7 +132,7 @@ export class EtcdWatches {
         onEnd: (error) => {
           if (running.refuse !== null) return running.refuse('UNAVAILABLE', error.message);
           // The client goes on at another node, from where it was.
-          if (!isTooLarge(error) && !(error instanceof AnswerTooLarge)) return connection.destroy();
+          if (!isTooLarge(error)) return connection.destroy();
           watches.delete(watch);
           send(connection, watchTooLargeLine(watch, `${error.message}. ${TOO_LARGE}`));
         },

@@ -111,6 +111,13 @@ describe('three members of etcd', () => {
     expect(revisions).toEqual(Array.from({ length: 61 }, (_, at) => revision + at));
   });
 
+  test('large values are all listed, also where etcd passes on no more than 4 MiB at once', async () => {
+    for (let count = 0; count < 60; count++) await client.set(`page:${count}`, 'x'.repeat(100_000));
+    let count = 0;
+    for await (const _ of client.scan({ prefix: 'page:' })) count += 1;
+    expect(count).toBe(60);
+  });
+
   test('a leader that is cut off is replaced, and follows when it is back', async () => {
     const former = cluster.leader?.nodeId ?? 0;
     const others = cluster.nodes.filter(({ nodeId }) => nodeId !== former);
