@@ -45,13 +45,13 @@ export interface Outline {
   operations?: readonly ClientOperation[];
 }
 
-/** Where leaders were elected. One that wakes from a pause leads on for a while, by itself. */
+/** Where leaders were elected. One that wakes from a pause leads on for a while, and one behind a cut of the tape led before. */
 export function wonElections(spans: readonly OutlineSpan[]): OutlineSpan[] {
   const before = new Map<NodeId, OutlineSpan>();
   return spans.filter((span) => {
-    const wasPaused = before.get(span.nodeId)?.role === 'paused';
+    const was = before.get(span.nodeId)?.role;
     before.set(span.nodeId, span);
-    return span.role === 'leader' && !wasPaused;
+    return span.role === 'leader' && was !== 'paused' && was !== 'gone';
   });
 }
 
