@@ -148,10 +148,18 @@ export class LogWriter implements LogStore {
   }
 
   markRefetched(): void {
+    const isNews = this.#log.refetchIndex !== 0;
     this.#log.refetchIndex = 0;
     // Written with the next batch. If the node is restarted before that, it fetches the entries once more.
     this.#marked = false;
-    this.#scheduleMark();
+    if (isNews && this.#isResting && this.#fitsActive(0)) this.#write(emptyGroup(), 0);
+    else this.#scheduleMark();
+  }
+
+  get #isResting(): boolean {
+    return (
+      this.#state === 'open' && this.#inFlight === null && this.#queue.batches === 0 && this.#restart === null
+    );
   }
 
   health(): LogHealth {
@@ -412,8 +420,7 @@ export class LogWriter implements LogStore {
     void wait(idleMarkMs).then(() => {
       this.#markScheduled = false;
       if (this.#state !== 'open' || this.#marked) return;
-      const resting = this.#inFlight === null && this.#queue.batches === 0 && this.#restart === null;
-      if (resting && this.#options.now() - this.#lastWriteAt >= idleMarkMs && this.#fitsActive(0)) {
+      if (this.#isResting && this.#options.now() - this.#lastWriteAt >= idleMarkMs && this.#fitsActive(0)) {
         this.#write(emptyGroup(), 0);
       } else {
         this.#scheduleMark();
