@@ -138,6 +138,10 @@ export class TapeParser {
   /** `lines`: all that were parsed, or what was kept of them. Throws a TapeError for a file without a header. */
   tapeOf(lines: NumberedLine[]): Tape {
     const header = this.#header ?? parseHeader('');
+    const [first] = lines;
+    // The run that stands first may have been the later one.
+    if (!this.isOne && first?.line.frame !== undefined)
+      lines[0] = { ...first, line: { ...first.line, isCut: true } };
     if (!this.#isOrdered) lines.sort((left, right) => left.line.t - right.line.t);
     return { header, lines };
   }

@@ -173,3 +173,14 @@ test('a death that was told behind the first picture stays a line', () => {
   const part = trimTape(rows.map((row) => JSON.stringify(row)).join('\n'), { from: 1000, to: 1060 });
   expect(readTape(part).lines.map(({ line }) => line.life)).toEqual([undefined, 'dead']);
 });
+
+test('two runs are judged apart, whichever stands first', () => {
+  const run = (startedAt: number, leader: string) => [
+    { tape: 1, nodes: ['1', '2'], startedAt },
+    new TapeWriter(startedAt).frame(initialView({ clusterId: 'c', at: startedAt, processes: [] })),
+    { t: 10, n: leader, role: 'leader', term: 1 },
+  ];
+  const runs = [run(1000, '1'), run(9000, '2')];
+  for (const rows of [runs.flat(), runs.toReversed().flat()])
+    expect(judgeTape(readTape(rows.map((row) => JSON.stringify(row)).join('\n'))).findings).toEqual([]);
+});
