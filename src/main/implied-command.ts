@@ -4,9 +4,9 @@ import { isLesson, isOpenable } from '../shared/openable.ts';
 
 const OF_THE_PROGRAM = ['-h', '--help', '-V', '--version'];
 
-/** The options of every client. */
+/** The options of clients. */
 const WITH_VALUE = /^(-e|--endpoints|-d|--deadline)$/;
-const ALONE = /^(--json$|--endpoints=|--deadline=)/;
+const ALONE = /^(--json$|--stale$|--endpoints=|--deadline=|-[ed].)/;
 
 /**
  * Alone, or with options, it opens the panel; with a file it plays the recording or takes the lesson. Those of a client may
