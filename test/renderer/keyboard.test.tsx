@@ -144,7 +144,7 @@ test.each([
   expect(touched(bridge)).toEqual([]);
 });
 
-test('Escape leads back to live, also from a field that filters, and empties the line of the console first', async () => {
+test('Escape leads back to live from any field, and empties that first', async () => {
   const { tape } = await openPanel(<Keyboard />);
   const pressEscape = (field: HTMLInputElement, text: string) => {
     act(() => tape.store.setState({ at: START }));
@@ -157,8 +157,9 @@ test('Escape leads back to live, also from a field that filters, and empties the
   expect(pressEscape(prompt(), '')).toBe('live');
   fireEvent.mouseDown(tab('Events'));
   const filter = screen.getByLabelText<HTMLInputElement>('Filter events');
-  expect(pressEscape(filter, 'vote')).toBe('live');
-  expect(filter.value).toBe('vote');
+  expect(pressEscape(filter, 'vote')).toBe('past');
+  expect(filter.value).toBe('');
+  expect(pressEscape(filter, '')).toBe('live');
 });
 
 test('an input method and a waiting accent begin in the console; shortcuts of the system do not', async () => {
