@@ -30,7 +30,8 @@ export function handleInstallSnapshot(core: Core, message: InstallSnapshot): voi
     log.commitTo(lastIncludedIndex);
   }
   if (lastIncludedIndex <= log.commitIndex) {
-    acknowledgeSnapshot(core, message.from);
+    // The leader would count committed entries that are not its own. [L4]
+    if (!core.hasDiverged) acknowledgeSnapshot(core, message.from);
     return;
   }
   core.snapshotChunks.push(message);

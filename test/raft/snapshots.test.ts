@@ -89,6 +89,19 @@ describe('a follower', () => {
     expect(node.raft.status()).toMatchObject({ commitIndex: 9, lastIndex: 12, lastIncludedIndex: 0 });
   });
 
+  test('[L4] a node that has diverged does not claim to have what a snapshot covers', () => {
+    const node = new SingleNode({
+      hardState: { currentTerm: 1, commitIndex: 10 },
+      logTerms: Array.from({ length: 10 }, () => 1),
+    });
+    const leader = { from: 2, term: 2 };
+    const sent = { prevLogIndex: 9, prevLogTerm: 2, entries: [], leaderCommit: 9, round: 0 };
+    node.say({ type: 'AppendEntries', ...leader, ...sent });
+    const snapshot = { configuration, data, ...chunk, lastIncludedTerm: 2 };
+    const said = node.say({ type: 'InstallSnapshot', ...leader, ...snapshot });
+    expect(ofType(said, 'AppendEntriesResponse')).toEqual([]);
+  });
+
   test('what is compacted counts as durable: the snapshot is', () => {
     const node = new SingleNode();
     const entries = [entry(1, 1), entry(2, 1)];
