@@ -53,6 +53,14 @@ it('what is typed is judged, also when one node alone is asked', async () => {
   await eventually('three answers', async () => (await judged()) === 3);
 });
 
+it('the pace that the cluster has already starts no node anew', async () => {
+  const pids = async () =>
+    (await host.call('cluster:view', undefined)).nodes.map(({ process }) => process.pid);
+  const before = await pids();
+  expect(await run('pace 1')).toBe('The pace is 1 already');
+  expect(await pids()).toEqual(before);
+});
+
 it('a file says what it will do, and does nothing before its reader agrees', async () => {
   await run('slow n1 n2 5');
   await host.call('lesson:start', { text: 'title: x\nsteps:\n  - do: [wipe n1, wipe $former]' });

@@ -117,6 +117,8 @@ export class ClusterCommands {
         await supervisor.heal();
         return done(`All faults removed, all ${this.#nodesWord()} up`);
       case 'pace':
+        supervisor.mustNotReset();
+        if (command.factor === supervisor.timing.pace) return done(`The pace is ${command.factor} already`);
         this.#options.changes.mustBeIdle('Another pace starts all nodes anew');
         await setPace(command.factor);
         return done(
