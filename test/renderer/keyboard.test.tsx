@@ -11,6 +11,7 @@ import { ResetDialog, ShortcutsDialog } from '../../src/renderer/top-bar/dialogs
 import { LoadPopover } from '../../src/renderer/top-bar/load-popover.tsx';
 import { useShortcuts } from '../../src/renderer/top-bar/shortcuts.ts';
 import { TopologyHead } from '../../src/renderer/topology/topology-head.tsx';
+import type { Question } from '../../src/renderer/why/explanation.ts';
 import { settled } from './hand-turned-host.ts';
 import type { MemoryBridge } from './memory-bridge.ts';
 import { openPanel } from './open-panel.tsx';
@@ -160,6 +161,19 @@ test('Escape leads back to live from any field, and empties that first', async (
   expect(pressEscape(filter, 'vote')).toBe('past');
   expect(filter.value).toBe('');
   expect(pressEscape(filter, '')).toBe('live');
+});
+
+test('once the window is live, Escape closes a card of Why?', async () => {
+  const { tape, ui } = await openPanel(<Keyboard />);
+  const why = {} as Question;
+  act(() => {
+    ui.setState({ why });
+    tape.store.setState({ at: START });
+  });
+  fireEvent.keyDown(document.body, { key: 'Escape' });
+  expect(ui.getState().why).toBe(why);
+  fireEvent.keyDown(document.body, { key: 'Escape' });
+  expect(ui.getState().why).toBeNull();
 });
 
 test('an input method and a waiting accent begin in the console; shortcuts of the system do not', async () => {

@@ -110,7 +110,7 @@ export class MemberChanges {
         await this.#change(work, call, (role) => role === null);
       }
       if (!isOwn) return this.#options.onRemark(`n${nodeId} has left the cluster; ${END_IT}`, null);
-      this.#enter(work, 'stopping', `n${nodeId} is no member any more; its process stops`);
+      this.#enter(work, 'stopping', `n${nodeId} is no member any more`);
       const place = await this.#options.supervisor.removeNode(nodeId, fate);
       // Without the way to the data folder, since recordings are given to others.
       const kept = place === null ? null : relative(this.#options.folder.path, place);

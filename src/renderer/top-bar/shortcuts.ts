@@ -35,8 +35,9 @@ export function useShortcuts(): void {
     };
     /** Before anything else, so that a tooltip under the pointer does not take the key for itself. */
     const onEscape = (event: KeyboardEvent) => {
-      if (event.key !== 'Escape' || event.isComposing || panel.tape.store.getState().at === null) return;
-      if (!isOpen() && !takesEscape(event.target)) panel.tape.live();
+      if (event.key !== 'Escape' || event.isComposing || isOpen() || takesEscape(event.target)) return;
+      if (panel.tape.store.getState().at === null) panel.ui.setState({ why: null });
+      else panel.tape.live();
     };
     window.addEventListener('keydown', onEscape, { capture: true });
     document.addEventListener('keydown', onKey);

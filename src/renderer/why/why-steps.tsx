@@ -45,6 +45,8 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
   const { tape, ui } = usePanel();
   const [open, setOpen] = useState(isOnly ? (rules.at(-1) ?? null) : null);
   const { at, nodeId, text, about } = step;
+  // A remark of the panel names its node itself.
+  const words = text.replace(new RegExp(`^n${nodeId} `), '');
   const since = step.isOlder ? (about?.from ?? at) : at;
   const isToCome = useCluster(({ pastAt }) => pastAt !== null && pastAt < since);
   return (
@@ -55,14 +57,14 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
         </span>
       )}
       {about === undefined ? (
-        text
+        words
       ) : (
         <button
           type="button"
           className="text-left align-top text-accent hover:underline"
           onClick={() => ui.setState({ why: { episode: about, item: null } })}
         >
-          {text}
+          {words}
         </button>
       )}
       <span className="mt-0.5 flex flex-wrap items-center gap-1">
