@@ -145,6 +145,21 @@ test.each([
   expect(touched(bridge)).toEqual([]);
 });
 
+test.each([
+  ['log', 'Show the whole log'],
+  ['record', 'Open a recording…'],
+  ['reset', 'Delete all data…'],
+  ['n1', 'Inspect n1'],
+  ['corr n2', 'Corrupt a log record of n2'],
+  ['close', undefined],
+])('in the palette, Enter after %s would run %s', async (value, label) => {
+  const { ui } = await openPanel(<Keyboard />);
+  act(() => ui.setState({ overlay: 'palette' }));
+  fireEvent.change(screen.getByPlaceholderText('What shall happen?'), { target: { value } });
+  const chosen = () => document.querySelector('[role="option"][aria-selected="true"]');
+  await waitFor(() => expect(chosen()?.firstChild?.textContent).toBe(label));
+});
+
 test('Escape leads back to live from any field, and empties that first', async () => {
   const { tape } = await openPanel(<Keyboard />);
   const pressEscape = (field: HTMLInputElement, text: string) => {

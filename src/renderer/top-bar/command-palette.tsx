@@ -1,6 +1,7 @@
 // Ctrl/⌘ K: every action of the window by name.
 import { Command } from 'cmdk';
 import { Dialog } from 'radix-ui';
+import { useState } from 'react';
 import { NODES_MAX } from '../../../engine/tape/membership.ts';
 import type { ClusterView } from '../../../engine/tape/picture.ts';
 import { type Ability, abilitiesOn } from '../../shared/abilities.ts';
@@ -51,11 +52,13 @@ function PaletteList({ close }: { close: () => void }) {
   // Nobody can change the past.
   const can = isLive ? abilities : [];
   const cluster = view === null || !can.includes('processes') ? [] : clusterItems(panel, view, can);
-  const items = view === null ? [] : [...cluster, ...nodeItems(panel, view, can), ...windowItems(panel)];
+  const all = view === null ? [] : [...cluster, ...nodeItems(panel, view, can), ...windowItems(panel)];
+  const [typed, setTyped] = useState('');
+  const items = found(all, typed);
   const groups = [...new Set(items.map(({ group }) => group))];
   return (
-    <Command label="Command palette" loop>
-      <Command.Input placeholder="What shall happen?" autoFocus />
+    <Command label="Command palette" loop shouldFilter={false}>
+      <Command.Input placeholder="What shall happen?" value={typed} onValueChange={setTyped} autoFocus />
       <Command.List>
         <Command.Empty>
           Nothing is called that. The console knows more commands: type help there.
@@ -83,6 +86,22 @@ function PaletteList({ close }: { close: () => void }) {
       </Command.List>
     </Command>
   );
+}
+
+/**
+ * Each typed word must begin a word of the item. Enter runs the first, so what only changes the window stands before what
+ * changes the cluster: `log` shows the log, and does not corrupt it.
+ */
+function found(items: readonly PaletteItem[], typed: string): readonly PaletteItem[] {
+  const wordsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\d?]+/gu) ?? [];
+  if (typed.trim() === '') return items;
+  const wanted = wordsOf(typed);
+  const fits = (text: string) =>
+    wanted.length > 0 && wanted.every((begin) => wordsOf(text).some((word) => word.startsWith(begin)));
+  const rank = ({ group, label }: PaletteItem) => (group === 'Window' ? 0 : fits(label) ? 1 : 2);
+  return items
+    .filter(({ label, hint = '' }) => fits(`${label} ${hint}`))
+    .toSorted((left, right) => rank(left) - rank(right));
 }
 
 function clusterItems({ actions, ui }: Panel, view: ClusterView, can: readonly Ability[]): PaletteItem[] {
@@ -166,7 +185,7 @@ function nodeItems({ actions, ui }: Panel, view: ClusterView, can: readonly Abil
     };
     if (!abilitiesOn(node.process, can).includes('processes')) return [inspect];
     const hasDisks = can.includes('disks');
-    const items: PaletteItem[] = [];
+    const items: PaletteItem[] = [inspect];
     if (!isDown(node))
       items.push({ group, label: `Kill ${name}`, hint: 'SIGKILL', run: () => void actions.kill(nodeId) });
     if (state === 'running' && hasDisks) {
@@ -186,14 +205,11 @@ function nodeItems({ actions, ui }: Panel, view: ClusterView, can: readonly Abil
       items.push({ group, label: `Pause ${name}`, run: () => void actions.pause(nodeId) });
     if (state === 'paused')
       items.push({ group, label: `Resume ${name}`, run: () => void actions.resume(nodeId) });
-    items.push(
-      {
-        group,
-        label: `${isDown(node) ? 'Start' : 'Restart'} ${name}`,
-        run: () => void actions.restart(nodeId),
-      },
-      inspect,
-    );
+    items.push({
+      group,
+      label: `${isDown(node) ? 'Start' : 'Restart'} ${name}`,
+      run: () => void actions.restart(nodeId),
+    });
     if (can.includes('elections')) {
       items.push({
         group,
