@@ -62,6 +62,11 @@ async function takeLock(
     if (!(error instanceof FileSystemError)) throw error;
     // No lock is needed on a read-only disk, because no node can run on it.
     if (error.code === 'EROFS') return { release: () => Promise.resolve() };
+    if (error.code === 'ENOSPC') {
+      throw new UnavailableError(
+        `the disk of ${shown} is too full for a lock: free some bytes, or give a copy`,
+      );
+    }
     if (error.code !== 'ELOCKED') throw error;
     // The folder of a running cluster is locked too.
     requireLog({ names: await fs.readdir(path), shown });
