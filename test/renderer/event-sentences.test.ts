@@ -109,10 +109,10 @@ test('every event of the contract has a sentence', () => {
   }
 });
 
-test('a node that hears only itself hears nobody', () => {
+test('a leader that counts only itself is answered by nobody', () => {
   const lost = { type: 'quorumLost', term: 2, rule: 'E8' } as const;
-  expect(sentenceOf(said({ ...lost, active: [2] })).text).toMatch(/: hears nobody$/);
-  expect(sentenceOf(said({ ...lost, active: [2, 1] })).text).toMatch(/: hears only n1$/);
+  expect(sentenceOf(said({ ...lost, active: [2] })).text).toMatch(/: answered by nobody$/);
+  expect(sentenceOf(said({ ...lost, active: [2, 1] })).text).toMatch(/: answered by only n1$/);
 });
 
 test('a role that another event announces is an echo; falling back to follower is news', () => {

@@ -53,7 +53,7 @@ test('what belongs together is one row, which unfolds; what is said again stands
   const { rows, list } = await openEvents('leader-cut-off');
   const folded = [
     'n3: link with n1 cut, link with n2 cut. Over after 3.21 s',
-    'n2 leads term 4. n3 was cut off: it heard nobody for an election timeout',
+    'n2 leads term 4. n3 was cut off: it was answered by nobody for an election timeout',
   ];
   expect(rows()).toEqual(folded);
   fireEvent.click(within(list).getByRole('button', { name: /n2 leads term 4/ }));
@@ -67,7 +67,7 @@ test('a search shows the events that it finds, and a kind that is hidden is gone
   const { rows } = await openEvents('leader-cut-off');
   fireEvent.change(screen.getByLabelText('Filter events'), { target: { value: 'granted its vote' } });
   expect(rows()).toEqual([
-    'n2 leads term 4. n3 was cut off: it heard nobody for an election timeout',
+    'n2 leads term 4. n3 was cut off: it was answered by nobody for an election timeout',
     'Granted its vote to n2 for term 4: first to ask in this term, with an up-to-date log',
   ]);
   fireEvent.click(screen.getByRole('button', { name: 'Votes' }));

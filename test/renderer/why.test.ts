@@ -55,7 +55,7 @@ test('a leader that was cut off: the longer log decided, and what its entry is w
   expect(steps[0]).toMatchObject({ text: 'n3 led term 3, and was cut off.' });
   expect(steps).toContainEqual(
     expect.objectContaining({
-      text: 'n3 heard nobody for an election timeout, and stepped down.',
+      text: 'n3 was answered by nobody for an election timeout, and stepped down.',
       rules: ['E8'],
     }),
   );
@@ -415,7 +415,7 @@ test('stale reads are a danger only where another led while the old leader was c
     cardOf('fault', [...cutOff, faults(9000, []), happened(at, 2, { ...elected, term: 3, leaderId: 2 })]);
   expect(wonAt(6500).otherwise?.title).toBe('Had n1 gone on answering');
   expect(wonAt(9500).otherwise).toBeNull();
-  expect(cardOf('election', [...cutOff, died(7000, 1)]).headline).toContain('heard nobody');
+  expect(cardOf('election', [...cutOff, died(7000, 1)]).headline).toContain('answered by nobody');
 });
 
 test('[E12] who was told yes by a majority and did not stand says why', () => {

@@ -83,7 +83,9 @@ function LogTable() {
           ))}
         </tbody>
       </table>
-      {rows > 0 ? null : <p className="py-4 text-center text-dim">No log has an entry at this moment.</p>}
+      {rows > 0 ? null : (
+        <p className="py-4 text-center text-dim">No node tells of an entry at this moment.</p>
+      )}
     </div>
   );
 }

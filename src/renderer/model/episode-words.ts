@@ -58,7 +58,7 @@ export function endWords(end: LeaderEnd, cause: Episode | null): string {
     }
     case 'lostQuorum': {
       const heard = heardWords(end.active);
-      return `${cause?.kind === 'fault' ? `${troubleWords(cause)}: it ` : ''}heard ${heard} for an election timeout`;
+      return `${cause?.kind === 'fault' ? `${troubleWords(cause)}: it ` : ''}was answered by ${heard} for an election timeout`;
     }
     case 'deposed':
       // Other programs do not tell why.

@@ -138,7 +138,7 @@ function raftSentence(event: RaftEvent): Sentence {
     case 'quorumLost': {
       const heard = heardWords(event.active);
       return {
-        text: `Lost its majority in term ${event.term}: hears ${heard}`,
+        text: `Lost its majority in term ${event.term}: answered by ${heard}`,
         kind: 'election',
         tone: 'bad',
         rule,
@@ -322,7 +322,7 @@ function failoverSentence(failover: FailoverGap): Sentence {
   return { text, kind: 'election', tone: 'warn', rule: null };
 }
 
-/** Whom a leader without a majority still heard. `active` begins with itself, and is empty where that is not told. */
+/** Who still answered a leader without a majority. `active` begins with itself, and is empty where that is not told. */
 export function heardWords(active: readonly number[]): string {
   if (active.length === 0) return 'no majority';
   return active.length === 1 ? 'nobody' : `only ${listed(active.slice(1).map(nodeName))}`;

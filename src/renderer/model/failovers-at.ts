@@ -12,7 +12,8 @@ export function failoversAt(
 ): readonly FailoverGap[] {
   const failovers = new Map(told.map((failover) => [failover.id, failover]));
   for (const { from, to, failover } of gaps) {
-    if (from <= at && (to === null || at < to)) failovers.set(failover.id, { ...failover, ...UNFINISHED });
+    if (at < from) continue;
+    if (to === null || at < to) failovers.set(failover.id, { ...failover, ...UNFINISHED });
     else if (isSameFailover(failover, failovers.get(failover.id))) failovers.set(failover.id, failover);
   }
   return [...failovers.values()];

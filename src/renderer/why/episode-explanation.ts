@@ -132,7 +132,7 @@ export function explainFault(episode: Episode, context: Context): Explanation {
   const rule =
     disks.length === 0 || isAlone || during.some(({ cause }) => cause?.id === episode.id)
       ? ''
-      : ' Other nodes were in trouble too, and a write waits until a majority has it on disk.';
+      : ' More than one node was in trouble, and a write waits until a majority has it on disk.';
   const { standstill } = context;
   const now = episode.to === null && standstill !== null ? ` Writes wait now: ${standstill.reason}.` : '';
   return {
