@@ -129,6 +129,8 @@ export class Core {
 
   /** Bytes proposed by this leader and not yet committed. [L7] */
   uncommittedBytes = 0;
+  /** Of entries that the host has been handed and has not made durable yet. [L7] */
+  unsyncedBytes = 0;
 
   /** Reads of this turn that wait for a round to begin. */
   readsWaiting: ReadOrigin[] = [];

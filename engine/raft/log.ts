@@ -13,7 +13,7 @@ export function entryBytes(entry: Entry): number {
   return entry.frameBytes ?? entry.data.length + HEADER_BYTES;
 }
 
-function bytesOf(entries: readonly Entry[]): number {
+export function bytesOf(entries: readonly Entry[]): number {
   let bytes = 0;
   for (const entry of entries) bytes += entryBytes(entry);
   return bytes;

@@ -13,6 +13,7 @@ import {
 } from './elections.ts';
 import { sendHeartbeats } from './heartbeats.ts';
 import type { LogView } from './log.ts';
+import { bytesOf } from './log.ts';
 import {
   type ChangeResult,
   type ConfigurationChange,
@@ -24,7 +25,7 @@ import {
 import { checkOptions, type RaftOptions } from './options.ts';
 import type { Progress } from './progress.ts';
 import { type ProposeResult, passOn, refusalOf, tickPassedOn } from './proposals.ts';
-import { canStartReadRound, expireForwardedReads, readIndex, startReadRound } from './reads.ts';
+import { canStartReadRound, readIndex, repeatForwardedReads, startReadRound } from './reads.ts';
 import type { Ready, SoftState } from './ready.ts';
 import { askWhenReachable, checkRejoined, tickRejoin } from './rejoin.ts';
 import { advanceCommit, appendAsLeader, sendAppend } from './replication.ts';
@@ -48,7 +49,7 @@ export class Raft {
   tick(): void {
     const core = this.#core;
     core.tickCount += 1;
-    expireForwardedReads(core);
+    repeatForwardedReads(core);
     tickRejoin(core);
     tickPassedOn(core);
     if (core.role !== 'leader') {
@@ -218,6 +219,7 @@ export class Raft {
     startReadRound(core);
     reportCommittedConfiguration(core);
     const entries = core.log.takeUnhanded();
+    core.unsyncedBytes += bytesOf(entries);
     const ready: Ready = {
       hardState: this.#takeHardState(entries.length > 0),
       entries,
@@ -257,6 +259,7 @@ export class Raft {
       // While entries are missing, the commit index on disk is ahead of what is known of this log. [C7]
       core.stableCommitIndex = Math.min(ready.hardState.commitIndex, core.log.commitIndex);
     }
+    core.unsyncedBytes -= bytesOf(ready.entries);
     const last = ready.entries[ready.entries.length - 1];
     if (last !== undefined) core.log.markStable(last.index, last.term);
     checkRejoined(core);
@@ -326,6 +329,11 @@ export class Raft {
     let sum = log.stableIndex;
     for (const { matchIndex } of progress.values()) sum += matchIndex;
     return sum;
+  }
+
+  /** Leader: of the entries that it has proposed. */
+  get uncommittedBytes(): number {
+    return this.#core.uncommittedBytes;
   }
 
   /** Leader: all followers that are there have everything up to this index, or will have it from the snapshot that they are sent. */

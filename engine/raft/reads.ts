@@ -9,6 +9,8 @@ import type { HeartbeatResponse, ReadIndex, ReadIndexResponse } from './types.ts
 
 /** Reads that wait for a new leader's first commit. Further ones fail at once. */
 const READS_WAITING_MAX = 10_000;
+/** For one read of a follower. Its host has given it up long before, unless entries keep arriving. */
+const QUESTIONS_MAX = 60;
 
 /** A read of this node's host. It is answered in `Ready.reads`, with index 0 if it failed. */
 export function readIndex(core: Core, token: number): void {
@@ -103,13 +105,19 @@ export function handleReadIndexResponse(core: Core, message: ReadIndexResponse):
   for (const token of forwarded.tokens) core.reads.push({ token, index: message.readIndex });
 }
 
-/** Follower: fails reads that the leader has not answered for so long that it would count as gone. */
-export function expireForwardedReads(core: Core): void {
+/**
+ * Follower: asks again what the leader has not answered. A message may be lost, or only wait behind entries, so an answer to any
+ * of the questions will do: all were sent after the reads had come. [R4]
+ */
+export function repeatForwardedReads(core: Core): void {
   for (const [requestId, { tokens, sentAtTick }] of core.readsForwarded) {
+    const asked = (core.tickCount - sentAtTick) / core.silenceTicksMax;
     // The oldest comes first.
-    if (core.tickCount - sentAtTick < core.silenceTicksMax) return;
-    core.readsForwarded.delete(requestId);
-    for (const token of tokens) core.reads.push({ token, index: 0 });
+    if (asked < 1) return;
+    if (asked >= QUESTIONS_MAX || core.leaderId === 0) {
+      core.readsForwarded.delete(requestId);
+      for (const token of tokens) core.reads.push({ token, index: 0 });
+    } else if (Number.isInteger(asked)) core.send({ type: 'ReadIndex', to: core.leaderId, requestId });
   }
 }
 

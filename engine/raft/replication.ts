@@ -21,6 +21,12 @@ import type {
 } from './types.ts';
 import { EntryKind } from './types.ts';
 
+/**
+ * A leader's disk may be so far behind what is committed. Beyond that, clients wait for it: what it has not written fills
+ * memory, and every write would wait behind it once a follower is gone. [L7]
+ */
+const UNSYNCED_BYTES_MAX = 8 * 1024 * 1024;
+
 /** Leader: gives the entries index and term, appends them and sends them, in parallel with its own disk. [L1] */
 export function appendAsLeader(core: Core, entries: readonly Entry[]): void {
   assert(core.role === 'leader', 'only a leader appends');
@@ -281,10 +287,12 @@ function askForPosition(core: Core, progress: Progress): void {
  */
 export function advanceCommit(core: Core): void {
   const { log } = core;
-  const reached = quorumValue(core.configuration, (id) =>
+  const onMajority = quorumValue(core.configuration, (id) =>
     // The leader's own log counts only up to its own synced index. [L8]
     id === core.id ? log.stableIndex : (core.progress.get(id)?.matchIndex ?? 0),
   );
+  const reached =
+    core.unsyncedBytes > UNSYNCED_BYTES_MAX ? Math.min(onMajority, log.stableIndex) : onMajority;
   if (reached <= log.commitIndex || log.termAt(reached) !== core.currentTerm) return;
   let bytes = 0;
   for (let index = log.commitIndex + 1; index <= reached; index++) {

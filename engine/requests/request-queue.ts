@@ -198,11 +198,13 @@ export class RequestQueue {
       if (raft.passOn(entries)) this.#passedOn = batch;
       else this.#failWrites(batch, 'notLeader');
     } else {
+      // Whoever was told that time is up sends the write again, and each copy would make the next wait longer. [L7]
+      const isClogged = this.#stalledAt === raft.lastApplied && raft.uncommittedBytes >= BATCH_BYTES_WANTED;
       // The translated entries are not kept: if they are refused now, they are translated anew later.
       const isReady = batch.isStamped && time.datesAhead === 0;
-      const result = raft.propose(isReady ? entries : time.admit(entries));
+      const result = isClogged ? null : raft.propose(isReady ? entries : time.admit(entries));
       // Too much is uncommitted, or leadership is being handed over. Both end soon, so the writes wait. [L7] [E10]
-      if (!result.accepted) {
+      if (!result?.accepted) {
         // The time that they were encoded with is over when they are proposed. [K8]
         for (const waiting of this.#pending) waiting.isStamped = false;
         return false;
@@ -378,10 +380,18 @@ export class RequestQueue {
     return now() - passedOnAt > requestTimeoutMs + bytes / BYTES_PER_MS_MIN;
   }
 
+  /** Long writes cross a link to each of two followers, and their disks take many at once, before anything is seen to move. */
+  get #travelMs(): number {
+    const msOf = (bytes: number) => (2 * Math.max(0, bytes - BATCH_BYTES_WANTED)) / BYTES_PER_MS_MIN;
+    const all = this.#writes.reduce((sum, { bytes }) => sum + bytes, 0);
+    const oldest = (this.#writes[0] ?? this.#passedOn)?.bytes ?? 0;
+    return Math.max(msOf(oldest), Math.min(msOf(all), 3 * this.#options.requestTimeoutMs));
+  }
+
   /** Fails requests that have waited too long, but not while the cluster works and they only wait for their turn. [L7] */
   expire(): void {
     const { raft, requestTimeoutMs, now, isInputHeld } = this.#options;
-    const patienceMs = this.#stallDetector.patienceMs(requestTimeoutMs, now());
+    const patienceMs = this.#stallDetector.patienceMs(requestTimeoutMs + this.#travelMs, now());
     const arrivedBefore = now() - (this.#isLeaderSilent ? requestTimeoutMs : patienceMs);
     // Who was not read meanwhile has waited as long, and with a time of its own each would keep the next ones waiting.
     const isBackedUp = this.#stalledAt === raft.lastApplied && isInputHeld();

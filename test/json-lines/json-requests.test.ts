@@ -267,6 +267,29 @@ describe('writes', () => {
     expect(repliesAfter(3, 1)).toEqual([]);
   });
 
+  test('[L7] a write of many MB has time to travel, and when that is up no copies pile up behind it', () => {
+    const opened = openLeader();
+    const repliesAfter = (ms: number) => {
+      opened.turn();
+      opened.queue.expire();
+      opened.clock.ms += ms;
+      opened.queue.expire();
+      return opened.said();
+    };
+    const long = 'x'.repeat(4_000_000);
+    opened.ask(set(1, 'a', long));
+    expect(repliesAfter(2 * REQUEST_TIMEOUT_MS)).toEqual([]);
+    expect(repliesAfter(REQUEST_TIMEOUT_MS)).toMatchObject([{ id: 1, code: 'TIMEOUT' }]);
+    opened.ask(set(2, 'a', long));
+    expect(repliesAfter(REQUEST_TIMEOUT_MS + 1)).toMatchObject([{ id: 2, code: 'UNAVAILABLE' }]);
+    opened.ask(set(3, 'a', 'short'));
+    opened.turn();
+    acknowledge(opened, 2);
+    opened.turn();
+    acknowledge(opened, 3);
+    expect(opened.said()).toMatchObject([{ id: 3, status: 'ok' }]);
+  });
+
   test('[L7] nor does it end while a long write reaches the disk in pieces', () => {
     const opened = openLeader();
     opened.ask(set(1, 'a', 'long'));

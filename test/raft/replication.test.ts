@@ -270,6 +270,24 @@ describe('a leader', () => {
     expect(node.raft.propose([command('b'.repeat(450))])).toMatchObject({ accepted: true, firstIndex: 3 });
   });
 
+  test.each([
+    [7, 2],
+    [9, 1],
+  ])(
+    '[L7] with %i MiB that wait for the leader’s own disk, followers commit up to entry %i',
+    (mib, index) => {
+      const node = new SingleNode();
+      node.becomeLeader();
+      node.say({ ...ok(2), matchIndex: 1 });
+      node.raft.propose([{ ...command(''), data: new Uint8Array(mib * 1024 * 1024) }]);
+      node.take();
+      for (const from of [2, 3]) node.raft.step({ ...ok(from), to: 1, matchIndex: 2 });
+      expect(node.raft.commitIndex).toBe(index);
+      node.sync();
+      expect(node.raft.commitIndex).toBe(2);
+    },
+  );
+
   test('[L9] a lost message is made up for by the next heartbeat', () => {
     const cluster = new CoreCluster({ seed: 7 });
     const leader = cluster.elect();
@@ -394,14 +412,30 @@ describe('reads', () => {
     ]);
   });
 
-  test('[R4] without a leader, or without an answer, a follower fails its reads', () => {
+  test('[R4] a follower that hears its leader asks again, and takes the answer however late', () => {
+    const node = new SingleNode();
+    const beat = () => node.say({ type: 'Heartbeat', from: 2, term: 1, leaderCommit: 0, readRound: 0 });
+    beat();
+    node.raft.readIndex(1);
+    const said = node.settle();
+    for (let tick = 0; tick < 3 * DEFAULT_RAFT_OPTIONS.electionTimeoutTicks[0]; tick++) {
+      node.raft.tick();
+      said.push(...beat());
+    }
+    const [first, ...again] = ofType(said, 'ReadIndex');
+    expect(again).toEqual([first, first, first]);
+    node.say({ type: 'ReadIndexResponse', from: 2, term: 1, requestId: first?.requestId ?? 0, readIndex: 4 });
+    expect(node.reads).toEqual([{ token: 1, index: 4 }]);
+  });
+
+  test('[R4] without a leader, or when it falls silent, a follower fails its reads', () => {
     const node = new SingleNode();
     node.raft.readIndex(1);
     node.settle();
     node.say({ type: 'Heartbeat', from: 2, term: 1, leaderCommit: 0, readRound: 0 });
     node.raft.readIndex(2);
     expect(ofType(node.settle(), 'ReadIndex')).toMatchObject([{ to: 2 }]);
-    node.tick(DEFAULT_RAFT_OPTIONS.electionTimeoutTicks[0]);
+    node.tick(DEFAULT_RAFT_OPTIONS.electionTimeoutTicks[1]);
     expect(node.reads).toEqual([
       { token: 1, index: 0 },
       { token: 2, index: 0 },

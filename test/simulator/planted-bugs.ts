@@ -476,7 +476,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'takes a folder without its log for a whole one',
-    seed: 878,
+    seed: 35,
     rule: 'E14',
     edits: [
       {
