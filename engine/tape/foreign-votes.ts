@@ -19,7 +19,8 @@ interface Round {
   preVote: boolean;
   /** Of the candidate. */
   logEnd: LogEnd | undefined;
-  asked: Set<NodeId>;
+  /** With the state of each when the question was sent, or when it arrived, if the tape tells that. */
+  asked: Map<NodeId, { raft: Raft | undefined; hasArrived: boolean }>;
   /** Who has answered, and whether with yes. */
   answers: Map<NodeId, boolean>;
   /** Whose yes has reached the candidate. */
@@ -49,8 +50,15 @@ export class ForeignVotes {
   message(nodeId: NodeId, message: RecordedMessage): ToldEvent[] {
     const { type, direction } = message;
     if (type === 'RequestVoteResponse' || type === 'PreVoteResponse') return this.#answer(nodeId, message);
-    if ((type !== 'RequestVote' && type !== 'PreVote') || direction !== 'sent') return [];
+    if (type !== 'RequestVote' && type !== 'PreVote') return [];
     const { peer, term, body } = message;
+    if (direction === 'received') {
+      const round = this.#rounds.get(peer);
+      const isOfRound = round?.preVote === isPreVote(message) && (term === 0 || term === round.term);
+      if (isOfRound && !message.lost)
+        round.asked.set(nodeId, { raft: this.#raftOf(nodeId), hasArrived: true });
+      return [];
+    }
     const { lastLogIndex: index, lastLogTerm } = body;
     const preVote = isPreVote(message);
     // Only a pre-vote can be asked for twice in a term.
@@ -58,7 +66,7 @@ export class ForeignVotes {
     const logEnd =
       typeof index === 'number' && typeof lastLogTerm === 'number' ? { index, term: lastLogTerm } : undefined;
     const [round, told] = this.#round(nodeId, { term: term || this.#termOf(nodeId), preVote, logEnd });
-    round.asked.add(peer);
+    if (!round.asked.has(peer)) round.asked.set(peer, { raft: this.#raftOf(peer), hasArrived: false });
     return told;
   }
 
@@ -66,7 +74,10 @@ export class ForeignVotes {
   voted(voter: NodeId, { votedFor: candidate, currentTerm: term }: Raft): ToldEvent[] {
     if (candidate === 0 || candidate === voter || term < (this.#rounds.get(candidate)?.term ?? 0)) return [];
     const [round, told] = this.#round(candidate, { term, preVote: false, logEnd: undefined });
-    return [...told, ...this.#cast(round, { voter, candidate, granted: true, voterTerm: term })];
+    return [
+      ...told,
+      ...this.#cast(round, { voter, candidate, granted: true, voterTerm: term }, this.#raftOf(voter)),
+    ];
   }
 
   /** The nodes that made it leader, with itself. Empty unless the tape shows a majority of `voters`. */
@@ -83,7 +94,7 @@ export class ForeignVotes {
     const known = this.#rounds.get(candidate);
     if (known?.term === term && known.preVote === preVote) return [known, []];
     const logEnd = asked.logEnd ?? logEndOf(this.#raftOf(candidate));
-    const round: Round = { term, preVote, logEnd, asked: new Set(), answers: new Map(), heard: new Set() };
+    const round: Round = { term, preVote, logEnd, asked: new Map(), answers: new Map(), heard: new Set() };
     this.#rounds.set(candidate, round);
     const event = { type: 'electionStarted', term, preVote, logEnd, reason: '', rule: '' } as const;
     return [round, [{ nodeId: candidate, event }]];
@@ -98,15 +109,25 @@ export class ForeignVotes {
     // It answers an earlier question.
     if (!round.preVote && (isPreVote(message) || (term !== 0 && term < round.term))) return [];
     if (granted && direction === 'received' && !lost) round.heard.add(voter);
-    return this.#cast(round, { voter, candidate, granted, voterTerm: term });
+    const raft = direction === 'sent' ? this.#raftOf(voter) : this.#whenItVoted(round, voter);
+    return this.#cast(round, { voter, candidate, granted, voterTerm: term }, raft);
   }
 
-  #cast(round: Round, vote: Vote): ToldEvent[] {
+  /** Its answer arrives only now, and its log may have changed since it voted. Then it is unknown which one it compared. */
+  #whenItVoted(round: Round, voter: NodeId): Raft | undefined {
+    const now = this.#raftOf(voter);
+    const { raft: then = now, hasArrived = false } = round.asked.get(voter) ?? {};
+    if (hasArrived || then === undefined) return then;
+    if (then.lastIndex !== now?.lastIndex || logEndOf(then)?.term !== logEndOf(now)?.term)
+      return { ...then, logTerms: [] };
+    return isAhead(then, round) ? then : now;
+  }
+
+  #cast(round: Round, vote: Vote, raft: Raft | undefined): ToldEvent[] {
     const { voter, candidate, granted } = vote;
     if (round.answers.get(voter) === granted) return [];
     round.answers.set(voter, granted);
     const { term, preVote, logEnd: candidateLogEnd } = round;
-    const raft = this.#raftOf(voter);
     const why = granted ? { reason: '', rule: '' } : whyRefused(round, vote, raft);
     const about = { term, candidate, preVote, granted, logEnd: logEndOf(raft), candidateLogEnd };
     return [{ nodeId: voter, event: { type: 'voteCast', ...about, ...why } }];
@@ -135,14 +156,20 @@ function logEndOf(raft: Raft | undefined): LogEnd | undefined {
   return raft === undefined || term === undefined ? undefined : { index: raft.lastIndex, term };
 }
 
+function isAhead(voter: Raft | undefined, { logEnd }: Round): boolean {
+  const own = logEndOf(voter);
+  return (
+    own !== undefined && logEnd !== undefined && (own.term - logEnd.term || own.index - logEnd.index) > 0
+  );
+}
+
 /** The rule by which the voter had to refuse, as far as the tape shows one. */
-function whyRefused({ term, logEnd }: Round, { candidate, voterTerm }: Vote, voter: Raft | undefined) {
+function whyRefused(round: Round, { candidate, voterTerm }: Vote, voter: Raft | undefined) {
+  const { term } = round;
   if (voterTerm > term) return { reason: `term ${voterTerm} had begun there already`, rule: 'E1' };
   if (voter?.currentTerm === term && voter.votedFor !== 0 && voter.votedFor !== candidate)
     return { reason: 'it had given its vote of this term to another', rule: 'E3' };
-  const own = logEndOf(voter);
-  const isAhead = own && logEnd && (own.term - logEnd.term || own.index - logEnd.index) > 0;
-  return isAhead
+  return isAhead(voter, round)
     ? { reason: 'its own log is more up to date', rule: 'E5' }
     : { reason: 'the recording does not tell why', rule: '' };
 }

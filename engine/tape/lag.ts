@@ -8,11 +8,11 @@ import type { ClusterView } from './picture.ts';
  * has not answered it yet, perhaps because it is dead. Then the follower's own last status counts.
  */
 export function entriesBehind(view: Pick<ClusterView, 'nodes'>, follower: FollowerProgress): number | null {
-  if (follower.matchIndex > 0 || follower.state === 'snapshot') return follower.lagEntries;
+  if (follower.matchIndex > 0) return follower.lagEntries;
   const node = view.nodes.find(({ process }) => process.nodeId === follower.id);
   const said = node?.status ?? node?.lastWords ?? null;
   const leader = leaderOf(view)?.status ?? null;
-  if (said === null || leader === null) return null;
+  if (said === null || leader === null) return follower.state === 'snapshot' ? follower.lagEntries : null;
   // What it has beyond the leader's entries of its last term will be replaced.
   const nextTermAt = leader.raft.logTerms.find(([, term]) => term > said.raft.lastLogTerm)?.[0];
   const shared =

@@ -133,6 +133,8 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
   if (borrowed) {
     throw new TapeError(number, `"${borrowed}" is a field of Quorumlab’s own nodes: give yours another name`);
   }
+  // Go's `Leader`.
+  if (typeof line.role === 'string') line.role = line.role.charAt(0).toLowerCase() + line.role.slice(1);
   if (vote === '') throw new TapeError(number, 'a "vote" for nobody is null');
   if (life !== undefined && !(LIVES as readonly unknown[]).includes(life)) {
     throw new TapeError(number, `"life" must be one of ${LIVES.join(', ')}`);

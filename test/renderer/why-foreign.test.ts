@@ -85,6 +85,21 @@ test('a vote for a log that is behind is told as what it is', () => {
   expect(card.otherwise).toBeNull();
 });
 
+test.each([
+  ['is told', { recv: 8000 }],
+  ['is not told', {}],
+])('a vote is not judged by a log that came after it, where the arrival of the question %s', (_, arrival) => {
+  const card = cardOf([
+    ...BEGIN,
+    { ...asks(8000, '2', '3', 4, 12), term: 4, role: 'candidate', last: 12 },
+    { t: 8001, n: '3', ...arrival, term: 4 },
+    { t: 8003, n: '3', last: 13 },
+    { t: 8004, n: '2', reply: 8000, body: { term: 4, voteGranted: true }, role: 'leader' },
+  ]);
+  expect(card.steps?.join()).toContain('n3 voted for it');
+  expect(card.steps?.join()).not.toContain('forbids');
+});
+
 test('so is a leader that was refused', () => {
   const card = cardOf([
     ...BEGIN,

@@ -433,3 +433,8 @@ it('a tape on which nothing can be judged is undecided', () => {
     reason: 'nothing on it can be judged',
   });
 });
+
+it('a role with a capital and a hash that is a list, as Go writes them, are understood', () => {
+  const state = { term: 2, role: 'Leader', log: [[1, 2, [7, 7]]] };
+  expect(broken(['1', '2'].map((n) => ({ n, ...state })))).toEqual([['oneLeaderATerm', 2, 3]]);
+});

@@ -70,7 +70,7 @@ export class LogsMatch implements Judge {
       const key = `${index} ${term}`;
       const other = this.#hashes.get(key);
       if (other === undefined) this.#hashes.set(key, { hash, node, line });
-      else if (other.hash !== hash) {
+      else if (JSON.stringify(other.hash) !== JSON.stringify(hash)) {
         const message = `entry ${index} of term ${term} is one on ${nameOf(other.node)} and another on ${nameOf(node)}`;
         return { witnesses: [other.line, line], message };
       }
