@@ -7,7 +7,7 @@ import type { Edges } from '../model/time-range.ts';
 import { dataUrl, saveFile } from '../parts/files.ts';
 import type { InterfaceStore } from './interface-store.ts';
 import type { Notify } from './notify.ts';
-import { openRecording, unpacked } from './recording.ts';
+import { copyOf, openRecording, unpacked } from './recording.ts';
 import { fetchShipped, type Shipped } from './shipped-recordings.ts';
 import { showsOwnCluster, type TapeCursor } from './tape-cursor.ts';
 
@@ -61,7 +61,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
     });
   return {
     /** Shows what is in the file in place of the live cluster, or says why it cannot be shown. */
-    openRecording: (file: File) => open(file.name, async () => file),
+    openRecording: (file: File) => open(file.name, () => copyOf(file)),
     /** Opens a built-in recording. */
     openShipped: (shipped: Shipped) => open(shipped.title, () => fetchShipped(shipped)),
     /** Shows how a promise was broken as a recording, if the tape does not reach back to it any more. */

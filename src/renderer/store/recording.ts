@@ -1,4 +1,4 @@
-// A tape in a file that somebody opened. The file stays where it is: what is looked at is read from it.
+// A tape in a file that somebody opened. What is looked at is read from the file when it is wanted.
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { operationsOfLines } from '../../../engine/tape/client-operations.ts';
 import type { ClientsVerdict } from '../../../engine/tape/judges/recorded-clients.ts';
@@ -39,6 +39,18 @@ export interface Recording extends TapeSource {
 }
 
 const PAGE_BEGIN = '<'.charCodeAt(0);
+
+/** Larger files are not copied, and must stay as they are while they are open. */
+const COPY_BYTES_MAX = 256 * 1024 * 1024;
+
+/** A browser reads nothing more of a file that has changed, as one does that a cluster still writes to. */
+export async function copyOf(file: Blob): Promise<Blob> {
+  if (file.size > COPY_BYTES_MAX) return file;
+  const bytes = await file.arrayBuffer().catch(() => {
+    throw new Error('It cannot be read. If it is still being written, try again or open a copy.');
+  });
+  return new Blob([bytes]);
+}
 
 /** The tape that a file holds, also where it is compressed, or a page that plays it. */
 export async function unpacked(file: Blob): Promise<Blob> {

@@ -1,5 +1,5 @@
 // A teacher kills the leader and shows it again.
-import { copyFile, readFile } from 'node:fs/promises';
+import { appendFile, copyFile, readFile, utimes, writeFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import { expect, type Locator } from '@playwright/test';
 import { test } from '../fixtures.ts';
@@ -103,4 +103,27 @@ test('what was saved is opened again, in place of the live cluster', async ({ pa
   await page.goto(pathToFileURL(copy).href);
   await page.getByTestId('timeline').press('End');
   await expect(panel.node(nodeId)).toHaveAttribute('data-role', 'leader');
+});
+
+test('a tape that is still written is shown as it was when it was opened', async ({
+  page,
+  panelUrl,
+}, testInfo) => {
+  const path = testInfo.outputPath('growing.tape.jsonl');
+  const beats = Array.from({ length: 60_000 }, (_, t) => ({ t, n: '1', term: 1, commit: t }));
+  const lines = [{ tape: 1, nodes: ['1'] }, ...beats, { t: 60_000, n: '1', term: 2, role: 'candidate' }];
+  await writeFile(path, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+  await utimes(path, 1, 1);
+  await page.goto(panelUrl);
+  const panel = new PanelPage(page);
+  await panel.ready();
+  const [chooser] = await Promise.all([
+    page.waitForEvent('filechooser'),
+    panel.recordings('Open a recording'),
+  ]);
+  await chooser.setFiles(path);
+  await expect(page.getByTestId('past')).toBeVisible();
+  await appendFile(path, '{"t":60001,"n":"1","role":"leader"}\n');
+  await page.getByTestId('timeline').press('End');
+  await expect(panel.node(1)).toHaveAttribute('data-role', 'candidate');
 });
