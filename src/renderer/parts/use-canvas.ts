@@ -26,7 +26,7 @@ export function useCanvas({ width, height }: Size, paint: Paint) {
     if (element === null || width <= 0 || height <= 0) return;
     const brush = element.getContext('2d');
     if (brush === null) return;
-    const ratio = window.devicePixelRatio || 1;
+    const ratio = (window.devicePixelRatio || 1) * (element.currentCSSZoom || 1);
     const [across, down] = [Math.round(width * ratio), Math.round(height * ratio)];
     if (element.width !== across) element.width = across;
     if (element.height !== down) element.height = down;

@@ -119,10 +119,6 @@ function usePointer(
   const drag = useRef<Drag | null>(null);
   const [mark, setMark] = useState<PlacedMark | null>(null);
   const [on, setOn] = useState<'strips' | 'axis'>('strips');
-  const position = (event: PointerEvent<HTMLElement>) => {
-    const box = event.currentTarget.getBoundingClientRect();
-    return { x: event.clientX - box.left, y: event.clientY - box.top };
-  };
   const momentAt = (x: number) => edges.from + shareAt(x, places.width) * (edges.to - edges.from);
   const scrub = (x: number) => {
     // A drag that began live goes back to live at the right end.
@@ -132,7 +128,7 @@ function usePointer(
   const handlers = {
     onPointerDown: (event: PointerEvent<HTMLElement>) => {
       if (event.button !== 0) return;
-      const { x, y } = position(event);
+      const { x, y } = positionIn(event.currentTarget, event);
       const { range, at } = tape.store.getState();
       const does = y > places.marksEnd ? 'move' : 'scrub';
       drag.current = { does, x, range, wasLive: at === null };
@@ -144,7 +140,7 @@ function usePointer(
       else void tape.goTo(hit.facts.mark.at);
     },
     onPointerMove: (event: PointerEvent<HTMLElement>) => {
-      const { x, y } = position(event);
+      const { x, y } = positionIn(event.currentTarget, event);
       const { current } = drag;
       if (current === null) {
         if (y <= places.marksEnd) tape.expect(momentAt(x));
@@ -165,6 +161,13 @@ function usePointer(
   return { handlers, mark, on };
 }
 
+/** In the element's own pixels, which are larger in presenter mode. */
+function positionIn(element: HTMLElement, { clientX, clientY }: { clientX: number; clientY: number }) {
+  const { left, top } = element.getBoundingClientRect();
+  const zoom = element.currentCSSZoom || 1;
+  return { x: (clientX - left) / zoom, y: (clientY - top) / zoom };
+}
+
 function onWheel(event: WheelEvent, element: HTMLElement, tape: TapeCursor): void {
   const { range } = tape.store.getState();
   const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey;
@@ -173,7 +176,7 @@ function onWheel(event: WheelEvent, element: HTMLElement, tape: TapeCursor): voi
     tape.showRange(moved(range, share * range.spanMs, tape.edges()));
     return;
   }
-  const share = shareAt(event.clientX - element.getBoundingClientRect().left, element.clientWidth);
+  const share = shareAt(positionIn(element, event).x, element.clientWidth);
   // A pinch arrives as a wheel with Ctrl, in smaller steps.
   const factor = Math.exp(event.deltaY * (event.ctrlKey ? 0.01 : 0.002));
   tape.showRange(zoomed(range, factor, share, tape.edges()));

@@ -37,3 +37,31 @@ test('foresee what becomes of a write when the leader dies, and look at it again
   await expect(lesson).toContainText('You foresaw 1 of 1.');
   await expect(panel.node(nodeId)).toHaveAttribute('data-role', 'follower');
 });
+
+test('in presenter mode the pointer, the menus and the words above the stage keep their places', async ({
+  page,
+  panelUrl,
+}) => {
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await page.goto(panelUrl);
+  const panel = new PanelPage(page);
+  await panel.ready();
+  await panel.button('Lessons').click();
+  await page.getByTestId('lessons').getByText('The leader dies').click();
+  await panel.button('Presenter mode').click();
+  const boxOf = async (selector: string) =>
+    (await page.locator(selector).boundingBox()) ?? { x: 0, y: 0, width: 0 };
+
+  await panel.button('Recordings').click();
+  await expect(page.getByRole('menu')).toBeInViewport({ ratio: 1 });
+  await page.keyboard.press('Escape');
+  await expect(page.getByRole('menu')).toBeHidden();
+
+  // The range stands still from here on.
+  await page.getByTestId('timeline').press('Home');
+  await expect(page.getByTestId('past')).toBeVisible();
+  const { x, y } = await boxOf('.strips-cursor');
+  await page.mouse.click(x + 20, y + 12);
+  await expect.poll(async () => Math.abs((await boxOf('.strips-cursor')).x - (x + 20))).toBeLessThan(4);
+  expect((await boxOf('[data-testid="past"]')).width).toBeGreaterThan(400);
+});
