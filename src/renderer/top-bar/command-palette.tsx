@@ -89,8 +89,8 @@ function PaletteList({ close }: { close: () => void }) {
 }
 
 /**
- * Each typed word must begin a word of the item. Enter runs the first, so what only changes the window stands before what
- * changes the cluster: `log` shows the log, and does not corrupt it.
+ * Each typed word must begin a word of the item. Enter runs the first, so what changes the cluster leads only when its own verb
+ * is typed: `log` shows the log, and does not corrupt it.
  */
 function found(items: readonly PaletteItem[], typed: string): readonly PaletteItem[] {
   const wordsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\d?]+/gu) ?? [];
@@ -98,7 +98,10 @@ function found(items: readonly PaletteItem[], typed: string): readonly PaletteIt
   const wanted = wordsOf(typed);
   const fits = (text: string) =>
     wanted.length > 0 && wanted.every((begin) => wordsOf(text).some((word) => word.startsWith(begin)));
-  const rank = ({ group, label }: PaletteItem) => (group === 'Window' ? 0 : fits(label) ? 1 : 2);
+  const rank = ({ group, label }: PaletteItem) => {
+    if (wordsOf(label)[0] === wanted[0]) return 0;
+    return group === 'Window' ? 1 : fits(label) ? 2 : 3;
+  };
   return items
     .filter(({ label, hint = '' }) => fits(`${label} ${hint}`))
     .toSorted((left, right) => rank(left) - rank(right));
