@@ -67,8 +67,8 @@ export class RequestQueue {
   #writes: WriteBatch[] = [];
   readonly #rounds: ReadRounds;
   readonly #stallDetector: StallDetector;
-  /** `lastApplied` when the time of a write last ran out. */
-  #stalledAt = -1;
+  /** When the time of a write last ran out, by `now`, and what was applied then. */
+  #stalled = { at: 0, lastApplied: -1 };
   /** The term at the end of the last turn. */
   #term = 0;
   /** This node led at the end of the last turn. */
@@ -199,7 +199,8 @@ export class RequestQueue {
       else this.#failWrites(batch, 'notLeader');
     } else {
       // Whoever was told that time is up sends the write again, and each copy would make the next wait longer. [L7]
-      const isClogged = this.#stalledAt === raft.lastApplied && raft.uncommittedBytes >= BATCH_BYTES_WANTED;
+      const isClogged =
+        this.#stalled.lastApplied === raft.lastApplied && raft.uncommittedBytes >= BATCH_BYTES_WANTED;
       // The translated entries are not kept: if they are refused now, they are translated anew later.
       const isReady = batch.isStamped && time.datesAhead === 0;
       const result = isClogged ? null : raft.propose(isReady ? entries : time.admit(entries));
@@ -394,7 +395,8 @@ export class RequestQueue {
     const patienceMs = this.#stallDetector.patienceMs(requestTimeoutMs + this.#travelMs, now());
     const arrivedBefore = now() - (this.#isLeaderSilent ? requestTimeoutMs : patienceMs);
     // Who was not read meanwhile has waited as long, and with a time of its own each would keep the next ones waiting.
-    const isBackedUp = this.#stalledAt === raft.lastApplied && isInputHeld();
+    const { at, lastApplied } = this.#stalled;
+    const isBackedUp = lastApplied === raft.lastApplied && now() - at < requestTimeoutMs && isInputHeld();
     this.#expireWrites(isBackedUp ? Number.POSITIVE_INFINITY : arrivedBefore);
     this.#rounds.failWhere(({ arrivedAt }) => arrivedAt < arrivedBefore, 'readLate');
     this.reads.expire();
@@ -417,7 +419,8 @@ export class RequestQueue {
 
   /** Fails the writes of the batch that were not applied yet, and the reads that wait for them. */
   #failWrites(batch: WriteBatch, failure: RequestFailure): void {
-    if (failure === 'writeLate' || failure === 'notBegun') this.#stalledAt = this.#options.raft.lastApplied;
+    if (failure === 'writeLate' || failure === 'notBegun')
+      this.#stalled = { at: this.#options.now(), lastApplied: this.#options.raft.lastApplied };
     if (failure === 'writeLost' || failure === 'writeLate') this.#failReadsBefore(batch);
     for (let offset = batch.applied; offset < batch.clients.length; offset++) {
       this.#options.counters.proposalsFailedTotal++;

@@ -265,6 +265,12 @@ describe('writes', () => {
     expect(repliesAfter(2, 1)).toMatchObject([{ id: 2, code: 'TIMEOUT' }]);
     acknowledge(opened, 3);
     expect(repliesAfter(3, 1)).toEqual([]);
+    // Nor does a write that comes long after that pay for it.
+    opened.clock.ms += REQUEST_TIMEOUT_MS;
+    opened.queue.expire();
+    expect(opened.said()).toMatchObject([{ id: 3, code: 'TIMEOUT' }]);
+    opened.clock.ms += REQUEST_TIMEOUT_MS;
+    expect(repliesAfter(4, 1)).toEqual([]);
   });
 
   test('[L7] a write of many MB has time to travel, and when that is up no copies pile up behind it', () => {
