@@ -154,7 +154,9 @@ function withHeard(
 }
 
 function withAcknowledged(node: NodeView, leader: NodeStatus): NodeView {
-  const { process, status } = node;
+  const { process } = node;
+  // Its last acknowledgement may be heard of only after its death.
+  const status = node.status ?? node.lastWords;
   const { progress, logTerms, currentTerm } = leader.raft;
   const acknowledged = progress.find(({ id }) => id === process.nodeId)?.matchIndex ?? 0;
   // One that has lost entries says so; its leader may not have heard yet.

@@ -2,7 +2,7 @@
 // React can memo by reference. Live view, reconnection and replays all go through here.
 import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 import { type ProcessView, WIPED } from '../control/process-view.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { NodeId, Role } from '../raft/types.ts';
 import { reconciled, withEntries, withTold } from './log-progress.ts';
 import type {
   ClusterBatch,
@@ -165,7 +165,7 @@ class NodeList {
     else this.#changed.set(nodeId, node);
   }
 
-  /** To be called before a node enters a new term or dies: what others say of it is about the one before. */
+  /** To be called before a node enters a new term, ceases to lead or dies: what nodes say of each other is about the time before. */
   reconcile(): void {
     for (const node of reconciled(this.done())) {
       if (this.get(node.process.nodeId) !== node) this.set(node.process.nodeId, node);
@@ -188,7 +188,7 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       applyProcess(draft, item.process);
       break;
     case 'status':
-      enterTerm(draft, item.status.nodeId, item.status.raft.currentTerm);
+      beforeChange(draft, item.status.nodeId, item.status.raft.currentTerm, item.status.raft.role);
       changeNode(draft, item.status.nodeId, (node) => withStatus(node, item.status));
       break;
     case 'event':
@@ -258,7 +258,8 @@ function applyEvent(draft: Draft, said: NodeEvent): void {
     changeNode(draft, nodeId, (node) => withTold(node, told, when));
     return;
   }
-  if ('term' in event) enterTerm(draft, nodeId, event.term);
+  if ('term' in event)
+    beforeChange(draft, nodeId, event.term, event.type === 'roleChanged' ? event.to : undefined);
   changeNode(draft, nodeId, (node) => withEvent(node, said));
   if (event.type === 'leaderElected')
     for (const voter of event.votes) changeNode(draft, voter, (node) => withCountedVote(node, event.term));
@@ -267,9 +268,11 @@ function applyEvent(draft: Draft, said: NodeEvent): void {
     feed(draft, { at, source: 'node', nodeId, event });
 }
 
-function enterTerm(draft: Draft, nodeId: NodeId, term: number): void {
-  const { status } = draft.nodes.get(nodeId) ?? {};
-  if (status != null && status.raft.currentTerm < term) draft.nodes.reconcile();
+function beforeChange(draft: Draft, nodeId: NodeId, term: number, role: Role | undefined): void {
+  const raft = draft.nodes.get(nodeId)?.status?.raft;
+  if (raft === undefined) return;
+  const stepsDown = raft.role === 'leader' && role !== undefined && role !== 'leader';
+  if (raft.currentTerm < term || stepsDown) draft.nodes.reconcile();
 }
 
 type Unnumbered<T> = T extends { id: number } ? Omit<T, 'id'> : never;

@@ -186,6 +186,16 @@ describe('figures of one process', () => {
     const raft = { ...status.raft, refetching: { from: 1, to: 0 } };
     expect(lastOf(viewOf({ type: 'status', status: { ...status, raft } }, leader))).toBe(5);
   });
+
+  it('nor are those of a dead one, also when that leader has stepped down since', () => {
+    const view = viewOf(
+      { type: 'status', status: sampleStatus(2, { term: 3 }) },
+      { type: 'process', process: { ...sampleProcess(2), state: 'crashed' } },
+      leads(1, 3, { progress: [{ id: 2, matchIndex: 9 } as FollowerProgress] }),
+      { type: 'status', status: sampleStatus(1, { term: 3, leaderId: 0 }) },
+    );
+    expect(view.nodes[1]?.lastWords?.raft.lastIndex).toBe(9);
+  });
 });
 
 describe('faults', () => {

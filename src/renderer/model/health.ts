@@ -165,7 +165,8 @@ function troublesOf(nodes: readonly NodeView[]): string[] {
     for (const alarm of status?.alarms ?? []) {
       // A node that is cut off hears no leader anyway.
       const isPlain = sides !== null || isolated.has(process.nodeId);
-      if (alarm === 'noQuorum' && isPlain) continue;
+      // The alarm ends a moment after the election.
+      if (alarm === 'noQuorum' && (isPlain || status?.raft.leaderId !== 0)) continue;
       troubles.push(alarmSentence(alarm, nodeName(process.nodeId)));
     }
   }

@@ -168,7 +168,7 @@ function Note({ node, badge, change, otherLeader }: NoteProps) {
   const { process, status, disk, links } = node;
   const name = nodeName(process.nodeId);
   const told = useToldFaults().flatMap(({ nodeId, text }) => (nodeId === process.nodeId ? text : []));
-  const alarms = status?.alarms ?? [];
+  const alarms = status?.alarms.filter((each) => each !== 'noQuorum' || status.raft.leaderId === 0) ?? [];
   // `noQuorum` comes last, because the line above the topology says it as well.
   const alarm = alarms.find((each) => each !== 'noQuorum') ?? alarms[0];
   if (alarm !== undefined) {
