@@ -145,6 +145,16 @@ test.each([
   expect(touched(bridge)).toEqual([]);
 });
 
+test('a line that is typed into an open menu chooses nothing; after an arrow, Enter does', async () => {
+  await openPanel(<Keyboard />);
+  fireEvent.keyDown(screen.getByText('Menu'), { key: 'Enter' });
+  act(() => screen.getByRole('menuitem').focus());
+  typeKeys('set colour blue\n');
+  fireEvent.keyDown(screen.getByRole('menuitem'), { key: 'ArrowDown' });
+  typeKeys('\n');
+  expect(screen.queryByRole('menu')).toBeNull();
+});
+
 test.each([
   ['log', 'Show the whole log'],
   ['record', 'Open a recording…'],

@@ -23,12 +23,19 @@ function keyOf(entry: MenuEntry): string {
   return entry.kind === 'separator' ? `separator ${entry.id}` : `${entry.kind} ${entry.label}`;
 }
 
+const typedIn = new WeakSet<Element>();
+
 const CONTENT = {
   className: 'floating menu',
-  /** Letters choose nothing: a line that was meant for the console would stop a node with its first space. */
-  onKeyDown: (event: KeyboardEvent) => {
-    if (event.key.length === 1 && event.key !== ' ' && !event.ctrlKey && !event.metaKey)
-      event.preventDefault();
+  /** A line that was meant for the console chooses nothing: neither do its spaces and its Enter, until an arrow is pressed. */
+  onKeyDownCapture: (event: KeyboardEvent<HTMLElement>) => {
+    const { key, currentTarget: menu } = event;
+    const isLetter = key.length === 1 && key !== ' ' && !event.ctrlKey && !event.metaKey;
+    if (isLetter) typedIn.add(menu);
+    else if (key.startsWith('Arrow')) typedIn.delete(menu);
+    if (!typedIn.has(menu) || !(isLetter || key === ' ' || key === 'Enter')) return;
+    event.preventDefault();
+    event.stopPropagation();
   },
 };
 
