@@ -158,7 +158,7 @@ function fallenWords(view: ClusterView): Pick<ExperimentWords, 'headline' | 'det
   if (!canWrite(view)) {
     return {
       headline: `${away}: nothing can be written.`,
-      detail: 'What was acknowledged is still on the disks. It goes on once a majority is up and connected.',
+      detail: 'It goes on once a majority is up and connected.',
     };
   }
   if (currentLeader(view) === null) {

@@ -29,7 +29,7 @@ export function WhyCard({ asked }: { asked: Question }) {
     <article aria-label={question} data-testid="why" className="selectable flex flex-col gap-4 px-4 py-3">
       <header>
         <div className="flex items-start gap-2">
-          <h2 className="flex-1 text-figure font-semibold text-balance">{question}</h2>
+          <h2 className="min-w-0 flex-1 text-figure font-semibold text-balance break-words">{question}</h2>
           <IconButton
             name="Close"
             hint="Back to the node"
