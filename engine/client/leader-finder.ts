@@ -15,6 +15,9 @@ const SLOW_ROUND_MS_MAX = 200;
 /** Nodes tell the addresses of others. No more than this many are kept. */
 const ADDRESSES_MAX = 64;
 
+/** So often one node is asked who the members are now: when the leader dies, it may have been the last one that was known. */
+const MEMBERS_EVERY_MS = 3_000;
+
 const PROBE_QUIET_MS_MAX = 2_000;
 const PROBE_LINE = '{"command":"status"}';
 
@@ -47,6 +50,7 @@ export class LeaderFinder implements NodeLinkListener {
   readonly #ours: Set<NodeLink>;
   /** What each node has last said about its state, for error messages. */
   readonly #lastStates = new Map<NodeLink, string>();
+  readonly #membersTimer = setInterval(() => this.#askForMembers(), MEMBERS_EVERY_MS).unref();
   #leader: NodeLink | null = null;
   #leaderTerm = 0;
   #roundTimer: NodeJS.Timeout | null = null;
@@ -171,6 +175,7 @@ export class LeaderFinder implements NodeLinkListener {
 
   close(reason: string): void {
     this.#closed = true;
+    clearInterval(this.#membersTimer);
     this.#stopSearch();
     for (const link of this.#links.values()) link.abandon(reason);
   }
@@ -209,6 +214,11 @@ export class LeaderFinder implements NodeLinkListener {
     // Set before the nodes are asked, because that may call `search` again, which must see that one is under way.
     this.#roundTimer = setTimeout(() => this.#round(), delayMs);
     for (const link of this.#links.values()) this.#approach(link);
+  }
+
+  #askForMembers(): void {
+    const link = this.leader ?? this.anyOpenLink();
+    if (link?.state === 'open') this.#probe(link);
   }
 
   #approach(link: NodeLink): void {

@@ -187,6 +187,22 @@ describe('finding the leader', () => {
     expect(receipt.node).toBe(leader.address);
   });
 
+  test('learns of a member that was added later, while the leader answers well', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    open.push(() => void vi.useRealTimers());
+    const first = await node(leads(1, ok));
+    const client = clientOf([first]);
+    await client.set('k', 'v');
+    const added = await node(leads(2, ok, 2));
+    const members = [{ client: added.address }];
+    first.script = (request, connection) =>
+      request.command === 'status' ? { ...leaderStatus(1), members } : ok(request, connection);
+    vi.advanceTimersByTime(3000);
+    await client.set('k', 'v');
+    await first.kill();
+    expect((await client.set('k', 'v')).receipt.node).toBe(added.address);
+  });
+
   test('a redirect sends the same request to the node it names', async () => {
     const leader = await node(ok);
     const former = await node(leads(1, () => ({ status: 'redirect', leader_id: 2, leader: leader.address })));

@@ -63,8 +63,15 @@ export class ScriptedNode {
     socket.on('close', () => this.#sockets.delete(socket));
     socket.on('error', () => {});
     socket.setEncoding('utf8');
+    /** In the order of the requests: null for one that has no reply yet, or the reply to a probe that came behind it. */
+    const owed: (object | null)[] = [];
+    const write = (value: object) => void socket.write(`${JSON.stringify(value)}\n`);
     const connection: ScriptedConnection = {
-      reply: (value) => void socket.write(`${JSON.stringify(value)}\n`),
+      reply: (value) => {
+        write(value);
+        owed.shift();
+        while (owed[0]) write(owed.shift() as object);
+      },
       raw: (bytes) => void socket.write(bytes),
       break: () => void socket.resetAndDestroy(),
     };
@@ -82,7 +89,9 @@ export class ScriptedNode {
           counted = true;
         }
         const reply = this.script(request, connection);
-        if (reply !== undefined) connection.reply(reply);
+        if (reply === undefined) owed.push(null);
+        else if (request.command === 'status' && owed.length > 0) owed.push(reply);
+        else connection.reply(reply);
         if (socket.destroyed) return;
       }
     });
