@@ -17,7 +17,9 @@ export interface EntryPopoverProps {
 
 export function EntryPopover({ logs, chosen, window, grid, isOpen, onClose }: EntryPopoverProps) {
   // It stands above all rows, which are what its entry is compared with.
-  const place = { left: xOfEntry(chosen.index, window, grid), width: grid.pitch };
+  const x = xOfEntry(chosen.index, window, grid);
+  // An entry far outside would make the stage wider.
+  const place = { left: `clamp(0px, ${x}px, 100% - ${grid.pitch}px)`, width: grid.pitch };
   return (
     <Popover.Root open={isOpen} onOpenChange={(open) => (open ? undefined : onClose())}>
       <Popover.Anchor className="pointer-events-none absolute inset-y-0" style={place} />
