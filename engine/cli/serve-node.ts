@@ -1,5 +1,6 @@
 // Runs one node in this process until a signal stops it.
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
+import { resolve } from 'node:path';
 import pc from 'picocolors';
 import { createClient } from '../client/client.ts';
 import {
@@ -74,8 +75,14 @@ export async function serveNode(
 /** Only people know whether a node with an empty folder is new, or a member that has lost its votes and entries. [E14] */
 function hasLostFiles({ dataDir, join, wasMember }: NodeConfig, isNewCluster: boolean): boolean {
   if (holdsNode(dataDir)) {
+    if (!isNewCluster) return false;
+    if (readNodeOwner(dataDir) === null) {
+      if (!existsSync(resolve(dataDir, 'node.json'))) return false;
+      throw new UsageError(
+        `${dataDir} has a node.json that is damaged or another program's: give an empty folder`,
+      );
+    }
     // Beside new nodes, its entries would pass for theirs.
-    if (!isNewCluster || readNodeOwner(dataDir) === null) return false;
     throw new UsageError(
       `${dataDir} has been used: leave --new-cluster out to go on with it. For a new cluster, every node needs an empty folder`,
     );

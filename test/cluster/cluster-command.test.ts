@@ -282,6 +282,9 @@ describe('serve', () => {
 
     const used = await runHere([...serve(1), '--new-cluster']);
     expect(used).toMatchObject({ code: 2, stdout: expect.stringContaining('leave --new-cluster out') });
+    await writeFile(join(folder, 'n3', 'node.json'), '{"name":"mine"}');
+    const foreign = await runHere([...serve(3), '--new-cluster']);
+    expect(foreign).toMatchObject({ code: 2, stdout: expect.stringContaining("another program's") });
 
     // An empty folder: nobody knows whether it is new or has lost its votes.
     const dataDir = join(folder, 'n3');

@@ -12,7 +12,7 @@ import {
 } from '../files/file-system.ts';
 import { type LogStore, LogStoreError, type Recovered, type RecoveryVerdict } from '../types.ts';
 import { LogWriter, type OpenedLog } from './log-writer.ts';
-import { markMemoryLoss } from './memory-mark.ts';
+import { FILES_OF_A_NODE, markMemoryLoss } from './memory-mark.ts';
 import { noteNewest } from './newest-segments.ts';
 import { type FoundLog, recoverLog } from './recovery.ts';
 import {
@@ -247,5 +247,7 @@ async function putInOrder({ fs, folder }: FileLogOptions, found: FoundLog): Prom
     await fs.rename(joinPath(folder, name), joinPath(folder, `${name}${SET_ASIDE_SUFFIX}`));
   }
   if (found.discard.length + found.setAside.length > 0) await fs.syncFolder(folder);
-  return (await fs.readdir(folder)).filter((name) => name.endsWith(SET_ASIDE_SUFFIX));
+  return (await fs.readdir(folder)).filter(
+    (name) => name.endsWith(SET_ASIDE_SUFFIX) && FILES_OF_A_NODE.test(name),
+  );
 }
