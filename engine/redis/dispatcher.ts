@@ -125,9 +125,16 @@ export class RespDispatcher implements RespSink {
       transaction.hasError = true;
       return error(TOO_MANY_ARGUMENTS);
     }
+    const argv = argvOf(args);
+    // Redis has no such limits, so no program expects that the other commands run without this one.
+    const refusal = bound.body.kind === 'local' ? null : sizeRefusal(bound, argv, session.node.limits);
+    if (refusal !== null) {
+      transaction.hasError = true;
+      return refusal;
+    }
     transaction.bytes += args.requestBytes;
     if (bound.hasPatterns) transaction.patternBytes += argumentBytes(args);
-    transaction.add(bound, argvOf(args));
+    transaction.add(bound, argv);
     return QUEUED;
   }
 

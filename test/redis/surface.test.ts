@@ -287,6 +287,8 @@ describe('three nodes', () => {
     expect(await leader.ask('PING')).toBe('+PONG\r\n');
     expect(await leader.ask('SET', 'large', value.slice(1))).toBe('+OK\r\n');
     expect((await follower.ask('GET', 'large')).length).toBe(8 * 1024 * 1024 + 12);
+    const moved = await leader.pipeline([['MULTI'], ['SET', 'new', value], ['DEL', 'large'], ['EXEC']]);
+    expect(moved.join('')).toMatch(/^\+OK\r\n-ERR .*valueBytesMax.*\r\n\+QUEUED\r\n-EXECABORT/);
     const many = ['MGET', ...Array<string>(100).fill('large')];
     expect(await leader.ask(...many)).toMatch(/^-ERR the reply is over the limit of 33554432 bytes/);
     expect(await follower.ask(...many)).toMatch(/^-ERR the reply is over the limit of 33554432 bytes/);

@@ -13,7 +13,7 @@ import {
 } from '../../operations/command.ts';
 import { refusalOfWrite } from '../../operations/write-limits.ts';
 import { ANY_REPLY_BYTES, replyBytesOf } from '../../requests/reply-size.ts';
-import { replyOf, sizeRefusal } from '../key-command.ts';
+import { replyOf } from '../key-command.ts';
 import { array, error, nullArray, OK } from '../reply.ts';
 import {
   type DataCommand,
@@ -43,7 +43,7 @@ function stepsOf(
   const operations: Operation[] = [];
   const steps = queued.map(({ bound, argv }): Step => {
     if (bound.body.kind === 'local') return { local: bound.body };
-    const operation = sizeRefusal(bound, argv, session.node.limits) ?? bound.body.operation(argv, session);
+    const operation = bound.body.operation(argv, session);
     if (typeof operation === 'string') return { refusal: operation };
     operations.push(operation);
     return { operation, at: operations.length - 1 };
