@@ -219,6 +219,8 @@ export class LeaderFinder implements NodeLinkListener {
   #askForMembers(): void {
     const link = this.leader ?? this.anyOpenLink();
     if (link?.state === 'open') this.#probe(link);
+    // A client that is rarely used would not notice that its node is back.
+    else if (this.cluster.isMade) for (const each of this.#links.values()) this.#approach(each);
   }
 
   #approach(link: NodeLink): void {

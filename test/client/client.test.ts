@@ -203,6 +203,19 @@ describe('finding the leader', () => {
     expect((await client.set('k', 'v')).receipt.node).toBe(added.address);
   });
 
+  test('an idle one asks again when its node has been away', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    open.push(() => void vi.useRealTimers());
+    const only = await node((request, connection) => ({
+      ...leads(1, ok)(request, connection),
+      cluster_id: 'c',
+    }));
+    await clientOf([only]).set('k', 'v');
+    await only.kill();
+    await only.start(only.port);
+    await eventually('it is back', () => vi.advanceTimersByTime(3000) && only.connectionsTotal > 1);
+  });
+
   test('a redirect sends the same request to the node it names', async () => {
     const leader = await node(ok);
     const former = await node(leads(1, () => ({ status: 'redirect', leader_id: 2, leader: leader.address })));
