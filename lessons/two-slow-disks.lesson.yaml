@@ -1,7 +1,7 @@
 title: Two of three disks are slow
 about: What the pager sees, and what it does not mean.
 steps:
-  - say: One slow disk is not noticed, since the other two are a majority. Now the disks of n1 and n2 take 100 ms longer for every sync.
+  - say: Under a light load one slow disk is not noticed, since the other two are a majority. Now the disks of n1 and n2 take 100 ms longer for every sync.
     do: [fault n1 sync-delay 100, fault n2 sync-delay 100]
   - ask: What happens to the writes?
     options: [They stop, They take as long as the second fastest disk, A new leader is elected again and again]

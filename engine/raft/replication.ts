@@ -25,7 +25,7 @@ import { EntryKind } from './types.ts';
  * A leader's disk may be so far behind what is committed. Beyond that, clients wait for it: what it has not written fills
  * memory, and every write would wait behind it once a follower is gone. [L7]
  */
-const UNSYNCED_BYTES_MAX = 8 * 1024 * 1024;
+const UNSYNCED_BYTES_MAX = 2 * 1024 * 1024;
 
 /** Leader: gives the entries index and term, appends them and sends them, in parallel with its own disk. [L1] */
 export function appendAsLeader(core: Core, entries: readonly Entry[]): void {

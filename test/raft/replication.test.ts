@@ -271,8 +271,8 @@ describe('a leader', () => {
   });
 
   test.each([
-    [7, 2],
-    [9, 1],
+    [1, 2],
+    [3, 1],
   ])(
     '[L7] with %i MiB that wait for the leader’s own disk, followers commit up to entry %i',
     (mib, index) => {
