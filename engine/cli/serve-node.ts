@@ -75,13 +75,14 @@ export async function serveNode(
 /** Only people know whether a node with an empty folder is new, or a member that has lost its votes and entries. [E14] */
 function hasLostFiles({ dataDir, join, wasMember }: NodeConfig, isNewCluster: boolean): boolean {
   if (holdsNode(dataDir)) {
-    if (!isNewCluster) return false;
-    if (readNodeOwner(dataDir) === null) {
-      if (!existsSync(resolve(dataDir, 'node.json'))) return false;
+    const isOwned = readNodeOwner(dataDir) !== null;
+    const isLone = isNewCluster || !holdsNode(dataDir, 'node.json');
+    if (!isOwned && isLone && existsSync(resolve(dataDir, 'node.json'))) {
       throw new UsageError(
         `${dataDir} has a node.json that is damaged or another program's: give an empty folder`,
       );
     }
+    if (!isNewCluster || !isOwned) return false;
     // Beside new nodes, its entries would pass for theirs.
     throw new UsageError(
       `${dataDir} has been used: leave --new-cluster out to go on with it. For a new cluster, every node needs an empty folder`,
@@ -112,9 +113,9 @@ async function refuseVoter({ nodeId, peers, password, dataDir }: NodeConfig): Pr
 }
 
 /** True, too, for a folder that cannot be read: the start says why. */
-function holdsNode(folder: string): boolean {
+function holdsNode(folder: string, beside = ''): boolean {
   try {
-    return readdirSync(folder).some((name) => FILES_OF_A_NODE.test(name));
+    return readdirSync(folder).some((name) => name !== beside && FILES_OF_A_NODE.test(name));
   } catch (error) {
     return (error as NodeJS.ErrnoException).code !== 'ENOENT';
   }

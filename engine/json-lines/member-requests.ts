@@ -119,10 +119,12 @@ export class MemberRequests {
       joint: configuration.votersOutgoing.length > 0,
       members: addresses.list().map((member) => {
         const known = progress.find(({ id }) => id === member.id);
+        // A new leader knows nothing of the log of one that has never answered it.
+        const isKnown = known !== undefined && (known.matchIndex > 0 || known.state !== 'probe');
         return {
           ...member,
           matchIndex: known?.matchIndex ?? null,
-          behind: known === undefined ? null : Math.max(0, lastIndex - known.matchIndex),
+          behind: !isKnown ? null : Math.max(0, lastIndex - known.matchIndex),
           active: known?.recentActive ?? null,
         };
       }),

@@ -102,7 +102,7 @@ export interface MemberListReply {
   members: readonly ListedMember[];
 }
 
-/** Only a leader knows `matchIndex`, `behind` and `active`, and only for the others. They are null otherwise. */
+/** Only a leader knows `matchIndex`, `behind` and `active`, and only for the others. They are null otherwise, and `behind` until the member has answered. */
 export interface ListedMember extends MemberStatus {
   matchIndex: number | null;
   /** Number of log entries that it does not have yet. */
