@@ -31,16 +31,18 @@ export interface RecordingActionsOptions {
 type RecordingOptions = Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'tape' | 'notify'>;
 
 export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions) {
+  let worksBegun = 0;
   /** Shows how far it is while it lasts. `goOn` hears that, from 0 to 1, and says whether the rest is wanted. */
   const shown = async (
     words: string,
     failure: string,
     work: (goOn: (share: number) => boolean) => Promise<void>,
   ): Promise<void> => {
-    const former = ui.getState().fileWork?.words ?? words;
-    if (former !== words) notify(`${former} was given up`, 'The window does one such thing at a time.');
+    const number = ++worksBegun;
+    const former = ui.getState().fileWork?.words;
+    if (former !== undefined) notify(`${former} was given up`, 'The window does one such thing at a time.');
     ui.setState({ fileWork: { words, share: 0 } });
-    const isWanted = () => ui.getState().fileWork?.words === words;
+    const isWanted = () => number === worksBegun && ui.getState().fileWork !== null;
     try {
       await work((share) => {
         if (isWanted()) ui.setState({ fileWork: { words, share } });
