@@ -2,7 +2,7 @@
 // What the nodes say of one entry, put together.
 import { expect, test } from 'vitest';
 import type { EntriesRead, EntryLife } from '../../engine/control/entry-view.ts';
-import { commitMs, historyOf, knownEntry } from '../../src/renderer/log/entry-life.ts';
+import { commitMs, historyOf, knownEntry, withoutGuesses } from '../../src/renderer/log/entry-life.ts';
 
 function answer(nodeId: number, life: Partial<EntryLife>, term = 5) {
   const entry = { index: 9, term, kind: 'command', sizeBytes: 52, words: 'set "colour" = "black"' } as const;
@@ -137,4 +137,13 @@ test('a node that was away has it when it got it, though nobody tells when it wa
 test('an author that got it back as committed did not propose it then', () => {
   const life = { received: 1000, committed: 1000, synced: 1050, followers: [] };
   expect(commitMs(historyOf([{ nodeId: 1, life }]), 1)).toBeNull();
+});
+
+test('a node whose log lacks the entry has not acknowledged it, whatever a later leader supposes', () => {
+  const author = answer(1, { received: 1000, followers: [{ id: 3, sent: 1000.2 }] });
+  const later = answer(2, { received: 1001, followers: [{ id: 3, sent: null, acknowledged: null }] });
+  const known = knownEntry([author, later], { index: 9, term: 5 });
+  const rowOf = (keepers: number[]) => known && withoutGuesses(known, keepers).rows[2];
+  expect(rowOf([1, 2])).toEqual({ nodeId: 3, sent: 1000.2 });
+  expect(rowOf([1, 2, 3])).toEqual({ nodeId: 3, sent: 1000.2, acknowledged: null });
 });

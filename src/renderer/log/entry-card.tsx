@@ -5,7 +5,14 @@ import { bytes, count, listed, milliseconds } from '../model/figures.ts';
 import { NodeTag } from '../parts/node-tag.tsx';
 import { useAttached, useCluster, useTape } from '../store/panel-context.tsx';
 import { showsOwnCluster } from '../store/tape-cursor.ts';
-import { commitMs, type EntryHistory, historyAt, isFromBeginning, type LifeRow } from './entry-life.ts';
+import {
+  commitMs,
+  type EntryHistory,
+  historyAt,
+  isFromBeginning,
+  type LifeRow,
+  withoutGuesses,
+} from './entry-life.ts';
 import { committedWords, isCommitted, type Logs, termAt } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
 import { useEntry, usePastHistory } from './use-entry.ts';
@@ -31,6 +38,7 @@ export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; cho
       <Title index={index} term={term} />
       <Facts
         {...{ index, term, holders }}
+        keepers={[...holders, ...logs.nodes.flatMap((each) => (index < each.firstIndex ? each.nodeId : []))]}
         nodeIds={logs.nodes.map((each) => each.nodeId)}
         isCommitted={isCommitted(logs, log, index)}
       />
@@ -51,18 +59,20 @@ interface FactsProps {
   index: number;
   term: number;
   holders: readonly number[];
+  /** With those that have it in a snapshot. */
+  keepers: readonly number[];
   /** All are asked: in the past, those that held it then may have it only in their snapshots by now. */
   nodeIds: readonly number[];
   isCommitted: boolean | null;
 }
 
-function Facts({ index, term, holders, nodeIds, isCommitted }: FactsProps) {
+function Facts({ index, term, holders, keepers, nodeIds, isCommitted }: FactsProps) {
   const at = useCluster(({ pastAt }) => pastAt);
   const entry = useEntry((at === null ? holders : nodeIds).join(' '), index, term);
   const past = usePastHistory(holders, index);
   const silence = useSilence();
   // The nodes say what they know now.
-  const said = entry && at !== null ? historyAt(entry, at) : entry;
+  const said = entry && withoutGuesses(at === null ? entry : historyAt(entry, at), keepers);
   const history = past === null || past.firstAt === null ? (said ?? past) : past;
   const firstAt = history?.firstAt ?? null;
   const author = useTape(
@@ -88,7 +98,11 @@ function Facts({ index, term, holders, nodeIds, isCommitted }: FactsProps) {
       {silence === NOT_TOLD || entry === undefined || history === null ? null : firstAt === null ? (
         <p className="mt-2 text-dim">{SUMMED_UP}</p>
       ) : (
-        <Life history={history} firstAt={firstAt} isWhole={isFromBeginning(history, author)} />
+        <Life
+          history={{ ...history, rows: history.rows.filter(({ nodeId }) => nodeIds.includes(nodeId)) }}
+          firstAt={firstAt}
+          isWhole={isFromBeginning(history, author)}
+        />
       )}
     </>
   );

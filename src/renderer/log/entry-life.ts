@@ -125,6 +125,22 @@ export function historyAt(history: EntryHistory, at: number): EntryHistory {
   return { ...history, rows, committed: by(history.committed) };
 }
 
+/**
+ * A step without a time is only a guess for a node that is none of `keepers`: a new leader supposes that all have what was
+ * committed before it, and a node that got the entry later may have forgotten when.
+ */
+export function withoutGuesses<History extends EntryHistory>(
+  history: History,
+  keepers: readonly NodeId[],
+): History {
+  const rows = history.rows.map((row) =>
+    keepers.includes(row.nodeId)
+      ? row
+      : (Object.fromEntries(Object.entries(row).filter(([, moment]) => moment !== null)) as LifeRow),
+  );
+  return { ...history, rows };
+}
+
 /** Longer than a turn of a node. */
 const TURN_MS_MAX = 250;
 const UNTIMED = { received: null, synced: null, applied: null };
