@@ -201,6 +201,13 @@ test('once the window is live, Escape closes a card of Why?', async () => {
   expect(ui.getState().why).toBeNull();
 });
 
+test('Escape brings a timeline that was moved back to now', async () => {
+  const { tape } = await openPanel(<Keyboard />);
+  act(() => tape.showRange({ spanMs: 1000, to: START }));
+  fireEvent.keyDown(document.body, { key: 'Escape' });
+  expect(tape.store.getState().range.to).toBeNull();
+});
+
 test('an input method and a waiting accent begin in the console; shortcuts of the system do not', async () => {
   await openPanel(<Keyboard />);
   const input = prompt();

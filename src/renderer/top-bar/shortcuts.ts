@@ -36,7 +36,8 @@ export function useShortcuts(): void {
     /** Before anything else, so that a tooltip under the pointer does not take the key for itself. */
     const onEscape = (event: KeyboardEvent) => {
       if (event.key !== 'Escape' || event.isComposing || isOpen() || takesEscape(event.target)) return;
-      if (panel.tape.store.getState().at === null) panel.ui.setState({ why: null });
+      const { at, range } = panel.tape.store.getState();
+      if (at === null && range.to === null) panel.ui.setState({ why: null });
       else panel.tape.live();
     };
     window.addEventListener('keydown', onEscape, { capture: true });
