@@ -88,6 +88,12 @@ describe.each([
   );
 });
 
+/**
+ * Each unsynced range draws its fate in turn, and the log's may come after those of a segment that is being prepared: the
+ * first five draws of this seed all lose everything.
+ */
+const SEED_THAT_LOSES_ALL = 1743;
+
 test('a follower’s syncs lied and its power is cut: it refetches what it lost', async () => {
   const node = await follower();
   const load = startLoad([cluster.client()], 8);
@@ -95,11 +101,11 @@ test('a follower’s syncs lied and its power is cut: it refetches what it lost'
   // By its own word: the other two acknowledge writes without it.
   const lyingFrom = ((await cluster.leader()).status?.raft.lastIndex ?? 0) + load.times.length;
   await eventually('it has lied about much', () => (node.status?.disk.syncedIndex ?? 0) > lyingFrom + 1000);
-  await node.powerCut(1);
-  const said = node.lines.findLast((line) => line.startsWith('power cut'));
-  expect(Number(/"bytesLost":(\d+)/.exec(said ?? '')?.[1])).toBeGreaterThan(10_000);
+  await node.powerCut(SEED_THAT_LOSES_ALL);
   await writesGoOn(load);
   await node.start();
+  const [recovered] = node.events.flatMap(({ event }) => (event.type === 'started' ? event.lastIndex : []));
+  expect(recovered).toBeLessThan(lyingFrom + 500);
   await expectNothingLost(cluster, load, node);
 });
 
