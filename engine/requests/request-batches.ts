@@ -3,6 +3,9 @@
 import type { Entry } from '../raft/types.ts';
 import type { AnyReply, AnyServe, Requester } from './requester.ts';
 
+/** A batch of this size gets no further writes, because it travels in one message. */
+export const BATCH_BYTES_WANTED = 1024 * 1024;
+
 export interface ReadColumns {
   clients: Requester[];
   slots: number[];

@@ -21,7 +21,15 @@ import type { ClientCounters } from './client-counters.ts';
 import type { ClusterTime } from './cluster-time.ts';
 import { ReadRounds, serveAt } from './read-rounds.ts';
 import { ReadServer } from './read-server.ts';
-import { newReads, newWrites, push, pushBehind, type ReadBatch, type WriteBatch } from './request-batches.ts';
+import {
+  BATCH_BYTES_WANTED,
+  newReads,
+  newWrites,
+  push,
+  pushBehind,
+  type ReadBatch,
+  type WriteBatch,
+} from './request-batches.ts';
 import type { AnyReply, AnyServe, ReadServe, Requester, RequestFailure, WriteReply } from './requester.ts';
 import { StallDetector } from './stall-detector.ts';
 
@@ -43,15 +51,11 @@ export interface RequestQueueOptions {
   wake(): void;
 }
 
-/** A batch of this size gets no further writes, because it travels in one message. */
-const BATCH_BYTES_WANTED = 1024 * 1024;
 /**
  * Of writes that are not proposed yet. Clients are held back in their sockets long before; but each of thousands may bring one
  * request of up to 64 KiB, and the writes of one that has reset its connection count for no connection any more. [L7]
  */
 const PENDING_BYTES_MAX = 128 * 1024 * 1024;
-/** The slowest link between nodes that is waited for. */
-const BYTES_PER_MS_MIN = 1000;
 
 export class RequestQueue {
   readonly reads: ReadServer;
@@ -67,8 +71,6 @@ export class RequestQueue {
   #writes: WriteBatch[] = [];
   readonly #rounds: ReadRounds;
   readonly #stallDetector: StallDetector;
-  /** When the time of a write last ran out, by `now`, and what was applied then. */
-  #stalled = { at: 0, lastApplied: -1 };
   /** The term at the end of the last turn. */
   #term = 0;
   /** This node led at the end of the last turn. */
@@ -198,9 +200,7 @@ export class RequestQueue {
       if (raft.passOn(entries)) this.#passedOn = batch;
       else this.#failWrites(batch, 'notLeader');
     } else {
-      // Whoever was told that time is up sends the write again, and each copy would make the next wait longer. [L7]
-      const isClogged =
-        this.#stalled.lastApplied === raft.lastApplied && raft.uncommittedBytes >= BATCH_BYTES_WANTED;
+      const isClogged = this.#stallDetector.isStuck && raft.uncommittedBytes >= BATCH_BYTES_WANTED;
       // The translated entries are not kept: if they are refused now, they are translated anew later.
       const isReady = batch.isStamped && time.datesAhead === 0;
       const result = isClogged ? null : raft.propose(isReady ? entries : time.admit(entries));
@@ -373,31 +373,11 @@ export class RequestQueue {
     for (const batch of lost) this.#failWrites(batch, 'writeLost');
   }
 
-  /** The leader has not answered what was passed on, for longer than even a slow link would take. */
-  get #isLeaderSilent(): boolean {
-    const { requestTimeoutMs, now } = this.#options;
-    if (this.#passedOn === null) return false;
-    const { passedOnAt, bytes } = this.#passedOn;
-    return now() - passedOnAt > requestTimeoutMs + bytes / BYTES_PER_MS_MIN;
-  }
-
-  /** Long writes cross a link to each of two followers, and their disks take many at once, before anything is seen to move. */
-  get #travelMs(): number {
-    const msOf = (bytes: number) => (2 * Math.max(0, bytes - BATCH_BYTES_WANTED)) / BYTES_PER_MS_MIN;
-    const all = this.#writes.reduce((sum, { bytes }) => sum + bytes, 0);
-    const oldest = (this.#writes[0] ?? this.#passedOn)?.bytes ?? 0;
-    return Math.max(msOf(oldest), Math.min(msOf(all), 3 * this.#options.requestTimeoutMs));
-  }
-
   /** Fails requests that have waited too long, but not while the cluster works and they only wait for their turn. [L7] */
   expire(): void {
-    const { raft, requestTimeoutMs, now, isInputHeld } = this.#options;
-    const patienceMs = this.#stallDetector.patienceMs(requestTimeoutMs + this.#travelMs, now());
-    const arrivedBefore = now() - (this.#isLeaderSilent ? requestTimeoutMs : patienceMs);
-    // Who was not read meanwhile has waited as long, and with a time of its own each would keep the next ones waiting.
-    const { at, lastApplied } = this.#stalled;
-    const isBackedUp = lastApplied === raft.lastApplied && now() - at < requestTimeoutMs && isInputHeld();
-    this.#expireWrites(isBackedUp ? Number.POSITIVE_INFINITY : arrivedBefore);
+    const now = this.#options.now();
+    const arrivedBefore = now - this.#stallDetector.patienceMs(this.#writes, this.#passedOn, now);
+    this.#expireWrites(this.#stallDetector.isBackedUp(now) ? Number.POSITIVE_INFINITY : arrivedBefore);
     this.#rounds.failWhere(({ arrivedAt }) => arrivedAt < arrivedBefore, 'readLate');
     this.reads.expire();
   }
@@ -419,8 +399,7 @@ export class RequestQueue {
 
   /** Fails the writes of the batch that were not applied yet, and the reads that wait for them. */
   #failWrites(batch: WriteBatch, failure: RequestFailure): void {
-    if (failure === 'writeLate' || failure === 'notBegun')
-      this.#stalled = { at: this.#options.now(), lastApplied: this.#options.raft.lastApplied };
+    if (failure === 'writeLate' || failure === 'notBegun') this.#stallDetector.timedOut(this.#options.now());
     if (failure === 'writeLost' || failure === 'writeLate') this.#failReadsBefore(batch);
     for (let offset = batch.applied; offset < batch.clients.length; offset++) {
       this.#options.counters.proposalsFailedTotal++;

@@ -6,11 +6,16 @@ const LIMIT_MS = 5000;
 test('[L7] waiting has no end while entries are applied, a late one while they reach disks, an early one otherwise', () => {
   const raft = { entriesOnDisks: 0, lastApplied: 0 };
   let syncInFlightMs = 0;
-  const detector = new StallDetector({ raft, syncInFlightMs: () => syncInFlightMs });
+  const detector = new StallDetector({
+    raft,
+    syncInFlightMs: () => syncInFlightMs,
+    requestTimeoutMs: LIMIT_MS,
+    isInputHeld: () => false,
+  });
   let now = 0;
   const patienceAfter = (ms: number): number => {
     now += ms;
-    return detector.patienceMs(LIMIT_MS, now);
+    return detector.patienceMs([], null, now);
   };
   raft.lastApplied++;
   expect(patienceAfter(LIMIT_MS)).toBe(Number.POSITIVE_INFINITY);
