@@ -1,0 +1,67 @@
+// JSON requests in front of a real core and a real keyspace; only the connection is the test's.
+import { expect } from 'vitest';
+import { parseRequest } from '../../engine/json-lines/request.ts';
+import { JsonRequests } from '../../engine/json-lines/requests.ts';
+import { FakeClock } from '../fake-clock.ts';
+import type { SingleStart } from '../raft/single-node.ts';
+import { elect, hostedQueue, REQUEST_TIMEOUT_MS } from '../requests/hosted-queue.ts';
+
+const HISTORY_BYTES = 10_000;
+
+export interface Answer {
+  id: number;
+  status: string;
+  code?: string;
+  outcome?: string;
+  [field: string]: unknown;
+}
+
+export function open(start: SingleStart = {}) {
+  let slot = 0;
+  const replies: Answer[] = [];
+  const clock = new FakeClock();
+  const connection = {
+    closed: false,
+    unreadBytes: 0,
+    isFull: false,
+    hasRoomFor(): boolean {
+      return !this.isFull;
+    },
+    onDrained: null as (() => void) | null,
+    reserve: () => slot++,
+    reply: (_slot: number, line: string) => void replies.push(JSON.parse(line) as Answer),
+  };
+  const hosted = hostedQueue(start, { clock, historyBytesMax: HISTORY_BYTES, goOn: () => requests.goOn() });
+  const { raft, keyspace, counters, queue, time } = hosted;
+  const requests: JsonRequests = new JsonRequests({
+    ...{ clock, raft, keyspace, counters, queue, time },
+    requestTimeoutMs: REQUEST_TIMEOUT_MS,
+    clientAddressOf: (id) => `127.0.0.1:${7100 + id}`,
+    statusReply: (id) => `{"id":${id},"status":"ok"}\n`,
+    wake: () => {},
+    members: { take: () => expect.unreachable() },
+    password: null,
+    replyBytesOwedMax: 1024 * 1024,
+  });
+  const ask = (request: object): void => {
+    const parsed = parseRequest(JSON.stringify(request));
+    if (parsed.type === 'refused') throw new Error(parsed.reply);
+    requests.take(connection, [{ slot: slot++, request: parsed }]);
+  };
+  return { ...hosted, requests, connection, clock, ask, said: () => replies.splice(0) };
+}
+
+/** Leader of term 1 of three, its first entry committed. */
+export function openLeader(start: SingleStart = {}) {
+  const opened = open(start);
+  elect(opened);
+  expect(opened.raft.commitIndex).toBe(1);
+  return opened;
+}
+
+/** Node 2 leads. */
+export function openFollower() {
+  const opened = open();
+  opened.hear({ type: 'Heartbeat', from: 2, term: 1, leaderCommit: 0, readRound: 0 });
+  return opened;
+}
