@@ -1,6 +1,5 @@
 // Runs one node in this process until a signal stops it.
-import { existsSync, readdirSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { readdirSync } from 'node:fs';
 import pc from 'picocolors';
 import { createClient } from '../client/client.ts';
 import {
@@ -28,7 +27,8 @@ export async function serveNode(
 ): Promise<void> {
   const settings = checked(input);
   const config = { ...settings, wasMember: hasLostFiles(settings, flags.isNewCluster) };
-  if (config.join && !config.wasMember && !holdsNode(config.dataDir)) await refuseVoter(config);
+  if (config.join && !config.wasMember && filesOfNode(config.dataDir)?.length === 0)
+    await refuseVoter(config);
   installHostCodecs(config);
   goOnWithoutOutput();
   process.on('uncaughtException', (error) => {
@@ -74,10 +74,13 @@ export async function serveNode(
 
 /** Only people know whether a node with an empty folder is new, or a member that has lost its votes and entries. [E14] */
 function hasLostFiles({ dataDir, join, wasMember }: NodeConfig, isNewCluster: boolean): boolean {
-  if (holdsNode(dataDir)) {
+  const files = filesOfNode(dataDir);
+  // Of a folder that cannot be read, the start says why.
+  if (files === null) return false;
+  if (files.length > 0) {
     const isOwned = readNodeOwner(dataDir) !== null;
-    const isLone = isNewCluster || !holdsNode(dataDir, 'node.json');
-    if (!isOwned && isLone && existsSync(resolve(dataDir, 'node.json'))) {
+    const isLone = isNewCluster || files.length === 1;
+    if (!isOwned && isLone && files.includes('node.json')) {
       throw new UsageError(
         `${dataDir} has a node.json that is damaged or another program's: give an empty folder`,
       );
@@ -112,12 +115,12 @@ async function refuseVoter({ nodeId, peers, password, dataDir }: NodeConfig): Pr
   );
 }
 
-/** True, too, for a folder that cannot be read: the start says why. */
-function holdsNode(folder: string, beside = ''): boolean {
+/** Null for a folder that cannot be read. */
+function filesOfNode(folder: string): string[] | null {
   try {
-    return readdirSync(folder).some((name) => name !== beside && FILES_OF_A_NODE.test(name));
+    return readdirSync(folder).filter((name) => FILES_OF_A_NODE.test(name));
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code !== 'ENOENT';
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? [] : null;
   }
 }
 
