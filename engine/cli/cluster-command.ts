@@ -25,6 +25,7 @@ import { describeEvent } from './event-text.ts';
 import { CliExitCode, UnavailableError, UsageError } from './exit-code.ts';
 import { findNodeEntry } from './node-entry.ts';
 import { plainTable } from './plain-table.ts';
+import { Restarts } from './restarts.ts';
 import { stopSignals, whenNpmEnds } from './stop-signals.ts';
 import { goOnWithoutOutput, printJson, printLine, remark } from './terminal.ts';
 
@@ -48,10 +49,6 @@ const DATA_DIRS: Readonly<Record<ClusterEngine, string>> = {
 };
 const LEADER_DEADLINE_MS = 30_000;
 const STATUS_INTERVAL_MS = 200;
-const RESTART_MS_MIN = 200;
-const RESTART_MS_MAX = 5_000;
-/** After a node has run for so long, its next restart comes quickly again. */
-const STABLE_AFTER_MS = 10_000;
 
 export function addCluster(program: Command): void {
   program
@@ -274,44 +271,25 @@ async function startUp(cluster: LocalCluster): Promise<void> {
       const running = cluster.nodes.filter(({ alive }) => alive);
       if (running.length * 2 <= cluster.nodes.length || /EADDRINUSE/.test(error.message)) throw error;
     });
-    await cluster.until('a leader', () => cluster.leaderId !== 0, LEADER_DEADLINE_MS);
+    const isLed = () => cluster.leaderId !== 0;
+    await cluster.until('a leader', () => isLed() || memoryLoss(cluster) !== null, LEADER_DEADLINE_MS);
+    // A member that runs elsewhere may still lead them.
+    if (!isLed()) process.stderr.write(`${memoryLoss(cluster)}\n`);
+    await cluster.until('a leader', isLed, LEADER_DEADLINE_MS);
   } catch (error) {
     throw error instanceof UsageError ? error : new UnavailableError((error as Error).message);
   }
 }
 
-/** Restarts nodes that have died. The time before a restart grows while a node dies soon after its start. */
-class Restarts {
-  readonly #start: (node: ManagedNode) => Promise<void>;
-  readonly #timers = new Set<NodeJS.Timeout>();
-  /** For each node, how often in a row it has died soon after its start. */
-  readonly #failures = new Map<NodeId, number>();
-  readonly #startedAt = new Map<NodeId, number>();
-
-  constructor(start: (node: ManagedNode) => Promise<void>) {
-    this.#start = start;
-  }
-
-  schedule(node: ManagedNode): void {
-    const { nodeId } = node;
-    const ranMs = performance.now() - (this.#startedAt.get(nodeId) ?? 0);
-    const failures = ranMs > STABLE_AFTER_MS ? 0 : (this.#failures.get(nodeId) ?? 0) + 1;
-    this.#failures.set(nodeId, failures);
-    const timer = setTimeout(
-      () => {
-        this.#timers.delete(timer);
-        this.#startedAt.set(nodeId, performance.now());
-        // If it fails, the listener of the process reports it.
-        this.#start(node).catch(() => {});
-      },
-      Math.min(RESTART_MS_MAX, RESTART_MS_MIN * 2 ** failures),
-    );
-    this.#timers.add(timer);
-  }
-
-  end(): void {
-    for (const timer of this.#timers) clearTimeout(timer);
-  }
+/** In words, when the nodes that may vote are no majority [E14]; else null. */
+function memoryLoss({ nodes }: LocalCluster): string | null {
+  const lost = nodes.filter(({ status }) => status?.alarms.includes('refetching'));
+  if (lost.length === 0 || (nodes.length - lost.length) * 2 > nodes.length) return null;
+  return (
+    `${lost.map(({ nodeId }) => `n${nodeId}`).join(', ')} lost entries and cannot vote: no majority has its memory. ` +
+    'Put back copies of their folders; where a log is only damaged, quorumlab wal repair lets its node vote all the same. ' +
+    'quorumlab scan --stale shows what a node still has.'
+  );
 }
 
 interface StopRequest {

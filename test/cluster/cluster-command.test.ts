@@ -70,6 +70,21 @@ describe('cluster', () => {
     expect(command.stderr).toMatch(/n1 ended: .*segment-000000000001/);
   });
 
+  test('says so when no majority has its memory, and what the ways out are', async () => {
+    const dataDir = await temporaryFolder();
+    const first = await startCluster(['--data-dir', dataDir]);
+    await clientOf(first.line).set('k', 'v');
+    first.command.signal('SIGTERM');
+    await first.command.exited();
+    for (const name of ['n1', 'n2']) await rm(join(dataDir, name), { recursive: true });
+    const second = await startCli(['cluster', '--json', '--data-dir', dataDir]);
+    open.push(() => {
+      second.signal('SIGTERM');
+      return second.exited();
+    });
+    await eventually('it says why nobody leads', () => /n1, n2 lost entries.*Put back/.test(second.stderr));
+  });
+
   test('--json prints exactly one line once there is a leader; SIGTERM stops all and removes the folder', async () => {
     const base = await freeBlock(OFFSETS);
     const { command, line, temp } = await startCluster(['--ephemeral', '--base-port', String(base)]);
