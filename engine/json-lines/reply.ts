@@ -31,7 +31,8 @@ export function errorReply(
   return `${opening(id)}"status":"error","code":"${code}","message":${JSON.stringify(message)}${doubt}}\n`;
 }
 
-export const PASSWORD_MISSING = 'this node asks for a password: send {"command":"auth","password":…} first';
+export const PASSWORD_MISSING =
+  'this node asks for a password, and got none or a wrong one: send {"command":"auth","password":…} first';
 
 /**
  * The reply to a line that could not be read. After LINE_TOO_LONG the caller closes the connection. `lineBytesMax` null: the
