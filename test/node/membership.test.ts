@@ -252,7 +252,9 @@ describe('the member commands', () => {
     });
     const list = await ask({ command: 'member_list' });
     expect(list).toMatchObject({ status: 'ok', committed: true, joint: false });
-    expect(list.members).toContainEqual(expect.objectContaining({ ...four, role: 'learner', matchIndex: 0 }));
+    expect(list.members).toContainEqual(
+      expect.objectContaining({ ...four, role: 'learner', matchIndex: 0, behind: null }),
+    );
     const led = await leader();
     const follower = [...running.values()].find((node) => node !== led) as RunningNode;
     const client = new JsonClient(follower.clientAddress);
