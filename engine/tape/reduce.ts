@@ -83,7 +83,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     experiment: draft.experiment,
     lesson: draft.lesson,
     ...(draft.judgement !== undefined && { judgement: draft.judgement }),
-    dropped: view.dropped + batch.dropped,
+    dropped: (draft.clusterId === view.clusterId ? view.dropped : 0) + batch.dropped,
   };
 }
 

@@ -81,7 +81,8 @@ export class TapeIndex {
     for (const item of this.#itemsOf(reader, parsed)) {
       this.#told({ at, item });
       this.#outline?.add(item, at);
-      if (item.type === 'lesson' && item.lesson !== null) this.lesson = item.lesson;
+      // One that was closed before its end has nothing to report.
+      if (item.type === 'lesson') this.lesson = item.lesson ?? (this.lesson?.ended ? this.lesson : null);
       this.#waiting.push(item);
     }
     this.#recordedClients.add(parsed);

@@ -296,8 +296,8 @@ it('a process is fed once a state, however often its other fields change', () =>
 it('a new cluster begins with nothing of the old one but the word that ended it', () => {
   const dies: ClusterItem = { type: 'process', process: sampleProcess(1, 'crashed') };
   const old = viewOf(sampleAt(1), gap(1), remark('a'), remark('Reset'), dies);
-  const view = next(old, { type: 'cluster', clusterId: 'd', at: 1 });
-  expect(view).toMatchObject({ clusterId: 'd', samples: [], failovers: [] });
+  const view = next({ ...old, dropped: 7 }, { type: 'cluster', clusterId: 'd', at: 1 });
+  expect(view).toMatchObject({ clusterId: 'd', samples: [], failovers: [], dropped: 0 });
   expect(view.feed).toMatchObject([{ text: 'Reset' }]);
 });
 

@@ -144,3 +144,14 @@ test('fields of another program that have the names of ours are passed over', ()
   const { nodes, failovers } = new Playback(readTape([...longTape(1), ...more].join('\n'))).viewAt(2001);
   expect([nodes[1]?.process.state, failovers]).toEqual(['crashed', []]);
 });
+
+test('a lesson that was closed before its end is not the one that the tape reports', () => {
+  const lessonOf = (ended: object | null) => {
+    const lesson = { at: 1001, title: 'A', about: '', step: 1, steps: 2, lines: [], waitsFor: null, ended };
+    const index = new TapeIndex();
+    const rows = [lesson, null].map((shown, t) => JSON.stringify({ t, lesson: { lesson: shown } }));
+    for (const row of [...longTape(0), ...rows]) index.add(row);
+    return index.lesson?.title;
+  };
+  expect([lessonOf({ held: true }), lessonOf(null)]).toEqual(['A', undefined]);
+});

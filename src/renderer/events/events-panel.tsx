@@ -39,6 +39,9 @@ export function EventsPanel() {
   const { cluster } = usePanel();
   // The moment that is shown is the last one of the list.
   useEffect(() => cluster.onJump(() => setHeld(null)), [cluster]);
+  const clusterId = useView((view) => view.clusterId);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: what was held was of a cluster that is deleted.
+  useEffect(() => setHeld(null), [clusterId]);
   const feed = held ?? live;
   const [unfolded, setUnfolded] = useState<ReadonlySet<number>>(new Set());
   const rows = useMemo(
