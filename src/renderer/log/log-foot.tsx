@@ -42,13 +42,15 @@ export function LogFoot({ logs, view, grid, colours, onGoTo }: LogFootProps) {
   const alone = useView((state) => loneWords(state, logs).join(' · '));
   return (
     <div className="log-foot">
-      {hasSnapshot ? <span className="log-snapshot">snapshot</span> : null}
-      {hasEdge ? <span className="log-snapshot-edge">snapshot up to here</span> : null}
-      {legend.map(({ colour, alike }) => (
-        <span key={colour} className="log-term" style={{ ['--term' as string]: `var(${colour})` }}>
-          {alike[0] !== 0 ? termsWords(alike) : hasTerms ? 'older terms' : 'terms not told'}
-        </span>
-      ))}
+      <span className="log-legend">
+        {hasSnapshot ? <span className="log-snapshot">snapshot</span> : null}
+        {hasEdge ? <span className="log-snapshot-edge">snapshot up to here</span> : null}
+        {legend.map(({ colour, alike }) => (
+          <span key={colour} className="log-term" style={{ ['--term' as string]: `var(${colour})` }}>
+            {alike[0] !== 0 ? termsWords(alike) : hasTerms ? 'older terms' : 'terms not told'}
+          </span>
+        ))}
+      </span>
       {entriesPerCell === 1 ? null : <span>{count(entriesPerCell)} entries a cell</span>}
       <span className="log-committed ml-auto text-text">
         {logs.commitIndex === 0 ? 'no commit known' : `committed up to ${count(logs.commitIndex)}`}
@@ -72,7 +74,10 @@ function termsWords(terms: readonly number[]): string {
 
 function GoTo({ logs, view, onGoTo }: Pick<LogFootProps, 'logs' | 'view' | 'onGoTo'>) {
   const goTo = (index: number) => {
-    const holder = logs.nodes.find(({ firstIndex, lastIndex }) => firstIndex <= index && index <= lastIndex);
+    const holders = logs.nodes.filter(
+      ({ firstIndex, lastIndex }) => firstIndex <= index && index <= lastIndex,
+    );
+    const holder = holders.find((log) => isCommitted(logs, log, index)) ?? holders[0];
     const nodeId = (holder ?? logs.nodes[0])?.nodeId;
     if (nodeId === undefined) return;
     view.goTo({ nodeId, index });
