@@ -68,12 +68,14 @@ function useEnd(tape: TapeCursor, { spanMs, to }: TimeRange): number {
   const follows = to === null;
   // biome-ignore lint/correctness/useExhaustiveDependencies: what has just happened is shown at once.
   useLayoutEffect(() => setEnd(tape.edges().to), [tape, outline, to]);
+  const hasMarks = (outline?.marks.at(-1)?.at ?? 0) > end - spanMs;
+  // Without a mark in sight, nothing moves but the axis.
+  const everyMs = hasMarks ? Math.min(1000, Math.max(100, spanMs / 120)) : 1000;
   useEffect(() => {
     if (!follows) return;
-    const everyMs = Math.min(1000, Math.max(100, spanMs / 120));
     const timer = setInterval(() => setEnd(tape.edges().to), everyMs);
     return () => clearInterval(timer);
-  }, [tape, follows, spanMs]);
+  }, [tape, follows, everyMs]);
   return end;
 }
 
