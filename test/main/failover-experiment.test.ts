@@ -162,7 +162,7 @@ test('it ends when a person stops it, when the majority goes, and without a word
   anew.runner.abandon();
   await Promise.all([stopped.ended(), short.ended()]);
   expect(stopped.view().experiment).toEqual({ stage: 'stopped', why: 'You stopped it before it was done.' });
-  expect(short.view().experiment).toMatchObject({ why: 'Only 1 of 3 are up, which is no majority.' });
+  expect(short.view().experiment).toMatchObject({ why: 'Only 1 of 3 were up, which is no majority.' });
   expect(anew.view().experiment).toMatchObject({ stage: 'writing' });
   await waitUntil('the keys are gone', () => stopped.keys.size + short.keys.size === 0);
 });

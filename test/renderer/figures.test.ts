@@ -24,6 +24,7 @@ test('counts are grouped; short counts have three figures', () => {
 });
 
 test('milliseconds keep the figures that matter', () => {
+  expect([9999, 99_990].map(figures.milliseconds)).toEqual(['10.0 s', '100 s']);
   expect([0.421, 12.34, 183.6, 1250].map(figures.milliseconds)).toEqual([
     '0.42 ms',
     '12.3 ms',

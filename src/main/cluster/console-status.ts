@@ -40,7 +40,8 @@ function statusLine({ process, status }: NodeView): ConsoleLine {
   const { role, currentTerm, commitIndex, lastApplied, lastIndex } = status.raft;
   const last = status.etcd === undefined ? `last ${lastIndex}  ` : '';
   const hasVote = !status.alarms.includes('refetching');
-  const shown = process.state === 'running' ? (hasVote ? role : 'no vote yet') : process.state;
+  const part = status.raft.configuration.learners.includes(process.nodeId) ? 'learner' : role;
+  const shown = process.state === 'running' ? (hasVote ? part : 'no vote yet') : process.state;
   const text =
     `${name}  ${shown.padEnd(12)} term ${currentTerm}  ${last}commit ${commitIndex}  ` +
     `applied ${lastApplied}  pid ${process.pid || '–'}  ${process.clientAddress}`;

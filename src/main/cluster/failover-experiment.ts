@@ -190,7 +190,7 @@ class Run {
       if (found !== undefined) return found;
       const short = votingSides(this.#options.view()).find(({ up, needed }) => up < needed);
       if (short !== undefined) {
-        throw new Error(`Only ${short.up} of ${short.voters.length} are up, which is no majority.`);
+        throw new Error(`Only ${short.up} of ${short.voters.length} were up, which is no majority.`);
       }
       if (performance.now() > endsAt) throw new Error(tooLate);
       await sleep(LOOK_INTERVAL_MS);

@@ -335,7 +335,7 @@ export class MemberChanges {
     const state = this.#process(nodeId)?.state;
     if (state === 'running' || state === 'starting') return;
     throw new Error(
-      `n${nodeId} does not run, so it cannot catch up. It stays without a vote, which harms nobody: ` +
+      `n${nodeId} stopped before it had caught up. It stays without a vote, which harms nobody: ` +
         `${state === 'paused' ? 'resume' : state === 'unreachable' ? 'start' : 'restart'} n${nodeId}, then promote n${nodeId}.`,
     );
   }

@@ -76,8 +76,8 @@ export function listed(words: readonly string[]): string {
 }
 
 function threeFigures(value: number): string {
-  if (value >= 100) return value.toFixed(0);
-  return value >= 10 ? value.toFixed(1) : value.toFixed(2);
+  if (value >= 99.95) return value.toFixed(0);
+  return value >= 9.995 ? value.toFixed(1) : value.toFixed(2);
 }
 
 /** A figure of a node's status. What the tape of another program does not tell is 0 there. */
