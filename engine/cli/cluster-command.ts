@@ -287,8 +287,7 @@ function memoryLoss({ nodes }: LocalCluster): string | null {
   if (lost.length === 0 || (nodes.length - lost.length) * 2 > nodes.length) return null;
   return (
     `${lost.map(({ nodeId }) => `n${nodeId}`).join(', ')} lost entries and cannot vote: no majority has its memory. ` +
-    'Put back copies of their folders; where a log is only damaged, quorumlab wal repair lets its node vote all the same. ' +
-    'quorumlab scan --stale shows what a node still has.'
+    'Put back copies of their folders; where a log is only damaged, quorumlab wal repair lets its node vote all the same.'
   );
 }
 
