@@ -135,7 +135,7 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
   }
   // Go's `Leader`.
   if (typeof line.role === 'string') line.role = line.role.charAt(0).toLowerCase() + line.role.slice(1);
-  if (vote === '') throw new TapeError(number, 'a "vote" for nobody is null');
+  if (vote === '' || vote === '-1') throw new TapeError(number, 'a "vote" for nobody is null');
   if (life !== undefined && !(LIVES as readonly unknown[]).includes(life)) {
     throw new TapeError(number, `"life" must be one of ${LIVES.join(', ')}`);
   }

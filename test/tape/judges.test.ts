@@ -250,6 +250,15 @@ describe('what breaks a promise is found, with its witnesses', () => {
       ['statesDiffer', 2, 3],
     ],
     [
+      'two states of one node',
+      [
+        { n: '1', applied: 7, state: 'a' },
+        { n: '1', state: 'ahead of its entry' },
+        { n: '1', life: 'up', applied: 7, state: 'b' },
+      ],
+      ['statesDiffer', 2, 4],
+    ],
+    [
       'a stale read',
       [call('a', 'write', 1), ok('a'), call('b', 'read'), ok('b', null)],
       ['linearizable', 2, 3, 4, 5],

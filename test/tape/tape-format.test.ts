@@ -247,6 +247,7 @@ describe('what is no tape is refused with its line and the way out', () => {
 it.each([
   [{ event: { type: 'messages' } }, 'line 2: "event" is a field of Quorumlab’s own nodes'],
   [{ frame: { a: 1 } }, 'line 2: "frame" is a field of Quorumlab’s own nodes'],
+  [{ vote: '-1' }, 'line 2: a "vote" for nobody is null'],
   [{ vote: '' }, 'line 2: a "vote" for nobody is null'],
 ])('%j is refused with the way out', (fields, words) => {
   expect(() => readTape(lines({ tape: 1, nodes: ['1'] }, { n: '1', ...fields }))).toThrow(words);

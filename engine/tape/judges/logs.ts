@@ -210,10 +210,14 @@ export class StatesDiffer implements Judge {
     if (state === undefined || applied === undefined) return null;
     const other = this.#states.get(applied);
     if (other === undefined) this.#states.set(applied, { state, node, line });
-    if (other === undefined || other.node === node) return null;
-    this.hasSeen = true;
+    // A node may tell its next state before the entry that led to it.
+    if (other === undefined || (other.node === node && stated.applied === undefined)) return null;
+    this.hasSeen ||= other.node !== node;
     if (other.state === state) return null;
-    const message = `after entry ${applied} ${nameOf(other.node)} and ${nameOf(node)} hold different things`;
+    const message =
+      other.node === node
+        ? `after entry ${applied} ${nameOf(node)} holds one thing, and later another`
+        : `after entry ${applied} ${nameOf(other.node)} and ${nameOf(node)} hold different things`;
     return { witnesses: [other.line, line], message };
   }
 }
