@@ -52,6 +52,17 @@ test('shows the last election as it happens, message by message', async () => {
   expect(screen.getByTestId('message').textContent).toBe(facts);
 });
 
+test('a range that was chosen while live gives way to the next election', async () => {
+  const { happen } = await openPanel(<Messages />);
+  const back = screen.getByRole<HTMLButtonElement>('button', { name: 'Back to the election' });
+  happen(turned(2, 'candidate', 1), turned(2, 'leader', 20));
+  fireEvent.click(screen.getByRole('button', { name: 'See more time' }));
+  happen(told(2, 'sent', 3, 21));
+  expect(back.disabled).toBe(false);
+  happen(turned(3, 'candidate', 900), turned(3, 'leader', 920));
+  expect(back.disabled).toBe(true);
+});
+
 test('shows what clients asked for below the nodes, with what came of it', async () => {
   const { happen } = await openPanel(<Messages />);
   const asked = {

@@ -66,3 +66,10 @@ test('while nobody has missed a silent leader yet, it is all of the wait for the
   expect(automaticRange(paused, START + 20_500)).toEqual(range);
   expect(automaticRange(paused, START + 21_220).origin).toBe(START + 21_200);
 });
+
+test('an election stays in view until clients write again', () => {
+  const gap = { from: START + 10_000, to: START + 12_000 } as Outline['gaps'][number];
+  const slow = { ...outline, gaps: [gap] };
+  expect(automaticRange(slow, START + 12_300).origin).toBe(START + 10_000);
+  expect(automaticRange(slow, START + 12_600).origin).toBe(START + 12_500);
+});

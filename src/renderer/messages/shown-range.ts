@@ -27,10 +27,15 @@ export function electionAround(outline: Outline, at: number | null): ShownRange 
     at === null ? won.slice(-1) : won.filter((span) => Math.abs(span.at - at) < 2 * ELECTION_MS_MAX);
   const elections = near.map((span) => electionOf(outline, span));
   if (at === null) return elections.at(-1) ?? null;
-  const election = elections.findLast(({ from, to }) => from <= at && at <= to + AFTER_ELECTION_MS);
-  if (election === undefined) return silenceAround(outline, at);
-  if (at <= election.to) return election;
-  return { ...election, to: at + (at - election.from) * 0.03 };
+  const last = elections.findLast(({ from }) => from <= at);
+  if (last !== undefined && at <= last.to) return last;
+  const grown = last === undefined ? null : { ...last, to: at + (at - last.from) * 0.03 };
+  if (last !== undefined && at <= last.to + AFTER_ELECTION_MS) return grown;
+  // Over slow links the first write after an election takes longer, and a replay ends a little after that.
+  const isAwaited = outline.gaps.some(
+    ({ from, to }) => from <= (last?.to ?? 0) && to !== null && at <= to + (to - from) * 0.2,
+  );
+  return silenceAround(outline, at) ?? (isAwaited ? grown : null);
 }
 
 /** From the last write under a leader that fell silent to the election of the next: nobody asks before a timeout has passed. */
