@@ -29,6 +29,14 @@ export function describeCommand(command: Command): string {
       return `bulk-set of ${command.items.length}: ${listOf(command.items)}`;
     case 'incr':
       return `incr ${quoted(command.key)} by ${command.by}`;
+    case 'append':
+      return `append ${quoted(command.value)} to ${quoted(command.key)}`;
+    case 'expire': {
+      const when = command.when === 'always' ? '' : ` (${command.when})`;
+      return `expire ${quoted(command.key)}${describeExpiry(command.expiry)}${when}`;
+    }
+    case 'persist':
+      return `persist ${quoted(command.key)}`;
     case 'cas': {
       const expected = command.expected === null ? 'absent' : shown(command.expected);
       return `cas ${quoted(command.key)} from ${expected} to ${shown(command)}`;

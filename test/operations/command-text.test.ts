@@ -26,5 +26,9 @@ test('a key with an end, and the entry that brings it about, are told in words',
   expect(describeCommand({ type: 'setWith', ...item, when: 'absent', expiry })).toBe(
     'set "b" = 2 if absent, ending after 3000 ms',
   );
+  expect(describeCommand({ type: 'expire', key: 'b', expiry, when: 'always' })).toBe(
+    'expire "b", ending after 3000 ms',
+  );
+  expect(describeCommand({ type: 'append', key: 'b', value: 'x' })).toBe('append "x" to "b"');
   expect(describeCommand({ type: 'advanceTime' })).toContain('keys whose end has come');
 });
