@@ -8,8 +8,11 @@ export const PATTERN_CHARACTERS = /[*?[\\]/;
 /** Items of one page of `keys:list`. */
 export const KEYS_PAGE_MAX = 1000;
 
-/** The window gets no more than this of a value, and edits none that is longer. */
-export const SHOWN_BYTES_MAX = 256 * 1024;
+/**
+ * The window gets no more than this of a value, and edits none that is longer: at 256 KiB, one line that often changes its
+ * script takes seconds to lay out.
+ */
+export const SHOWN_BYTES_MAX = 32 * 1024;
 
 /** The same of what one node alone has. */
 export const PREVIEW_BYTES_MAX = 200;
