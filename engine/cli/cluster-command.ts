@@ -277,7 +277,8 @@ async function startUp(cluster: LocalCluster): Promise<void> {
     if (!isLed()) process.stderr.write(`${memoryLoss(cluster)}\n`);
     await cluster.until('a leader', isLed, LEADER_DEADLINE_MS);
   } catch (error) {
-    throw error instanceof UsageError ? error : new UnavailableError((error as Error).message);
+    if (error instanceof UsageError) throw error;
+    throw new UnavailableError(memoryLoss(cluster) ?? (error as Error).message);
   }
 }
 
@@ -287,7 +288,7 @@ function memoryLoss({ nodes }: LocalCluster): string | null {
   if (lost.length === 0 || (nodes.length - lost.length) * 2 > nodes.length) return null;
   return (
     `${lost.map(({ nodeId }) => `n${nodeId}`).join(', ')} lost entries and cannot vote: no majority has its memory. ` +
-    'Put back copies of their folders; where a log is only damaged, quorumlab wal repair lets its node vote all the same.'
+    'Put back copies of their folders; where a log is only damaged, quorumlab wal repair lets its node vote: repair one at a time, no more than it takes.'
   );
 }
 

@@ -104,6 +104,9 @@ function asJson(folder: string, repair: Repair): object {
   };
 }
 
+const NO_MORE_THAN_NEEDED = `Repair one node, start all, and repair another only if nobody is elected: repaired nodes that are a
+majority can outvote the one that still has those entries, and then they are lost.`;
+
 function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undefined): string[] {
   if (repair.outcome === 'sound') return [`${folder}: ${pc.green('sound')}, nothing to repair`];
   const said = repair.verdicts.map(({ message }) => `  ${message}`);
@@ -136,6 +139,7 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
       'Start the node as it is: it does not vote before it has refetched them from the others. Only if no other',
       'node has them any more, or none can be elected without this one, give them up by name:',
       `  ${repairCommand(folder, lost)}`,
+      pc.yellow(NO_MORE_THAN_NEEDED),
     ];
   }
   const lines = [`${folder}: ${pc.green('repaired')}`, ...said];
@@ -144,6 +148,7 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
       pc.yellow(
         `Entries ${indexRange(lost)} are given up: the log ends at ${lost.from - 1}, and this node votes without them.`,
       ),
+      pc.yellow(NO_MORE_THAN_NEEDED),
     );
   }
   return lines;

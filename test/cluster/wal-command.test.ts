@@ -219,6 +219,7 @@ describe('a damaged record', () => {
     expect(refused.stdout).toContain(
       `quorumlab wal repair ${node.dataDir} --accept-loss-of ${first}..${last}`,
     );
+    expect(refused.stdout).toContain('repair another only if nobody is elected');
     const wrong = ['wal', 'repair', node.dataDir, '--accept-loss-of', `${first}..${Number(last) - 1}`];
     expect(await runHere(wrong)).toMatchObject({ code: 1, stdout: expect.stringContaining('You accepted') });
     expect(await readdir(node.dataDir)).toEqual(before);

@@ -91,7 +91,7 @@ function lossWords({ names, isFinal }: { names: string; isFinal: boolean }) {
   return {
     headline,
     detail:
-      'No majority has its memory. Where a log is damaged, quorumlab wal repair lets its node vote all the same. Else put back copies of the folders, or delete all data.',
+      'No majority has its memory. quorumlab wal repair lets a damaged node vote: repair one at a time, no more than it takes. Else put back copies of the folders, or delete all data.',
   };
 }
 
