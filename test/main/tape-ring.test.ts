@@ -148,12 +148,13 @@ it('a picture that is longer than a file begins no more files', async () => {
 it('tapes of former sessions and of deleted data go', async () => {
   await ring.close();
   await writeFile(join(folder, '000099.tape.jsonl'), 'old');
+  await writeFile(join(folder, 'monday.tape.jsonl'), 'somebody’s');
   begin(folder);
   pass(2);
   ring.clear();
   await ring.close();
   expect(ring.outline()).toMatchObject({ from: now, marks: [] });
-  expect(await readdir(folder)).toHaveLength(1);
+  expect((await readdir(folder)).sort()).toEqual([expect.stringMatching(/\.gz$/), 'monday.tape.jsonl']);
 });
 
 it('what was thrown away is on the tape, and whoever judges it hears of it', async () => {

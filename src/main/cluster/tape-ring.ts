@@ -214,7 +214,7 @@ export class TapeRing {
     const { folder } = this.#options;
     try {
       await mkdir(folder, { recursive: true, mode: 0o700 });
-      const old = (await readdir(folder)).filter((name) => name.includes('.tape.jsonl'));
+      const old = (await readdir(folder)).filter((name) => /^\d{6,}\.tape\.jsonl(\.gz)?$/.test(name));
       await Promise.all(old.map((name) => rm(join(folder, name), { force: true })));
     } catch (error) {
       this.#trouble(error);
