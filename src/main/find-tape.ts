@@ -1,6 +1,6 @@
 // Finds a tape by its path or the name of a built-in recording, and checks that the window can play it.
 import { createReadStream, existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../engine/cli/exit-code.ts';
 import { readLines } from '../../engine/cli/read-lines.ts';
@@ -28,6 +28,10 @@ export function pathOfTape({ file, rendererDir }: TapeName): string {
 
 /** Returns the path of the tape, which may be compressed. Throws a UsageError when there is no such file, or it is no tape. */
 export async function findTape(name: TapeName): Promise<string> {
+  const found = await stat(pathOfTape(name)).catch(() => null);
+  if (found !== null && !found.isFile() && !found.isDirectory()) {
+    throw new UsageError(`cannot play ${name.file}: a pipe can be read only once. Write it to a file first`);
+  }
   const { path } = await readTapeFile(name, () => new TapeIndex());
   return path;
 }

@@ -20,7 +20,7 @@ const LOOPBACK = '127.0.0.1';
 /** Throws a UsageError for what is no tape, and where the page cannot be written. */
 export async function writePage({ output, ...options }: TapeName & { output: string }): Promise<void> {
   const path = await findTape(options);
-  await writePacked(readPacked(path), { path, output, ...options });
+  await writePacked(readPacked(path, await isPacked(path)), { path, output, ...options });
 }
 
 /** The same for a tape that is not in a file. `file`: its name, and what must not be written over. */
@@ -52,13 +52,14 @@ async function writePacked(
 /** Resolves when it is stopped by a signal. */
 export async function servePage({ port, ...options }: TapeName & { port: number }): Promise<void> {
   const path = await findTape(options);
+  const isPackedAlready = await isPacked(path);
   const page = await makePage(options, 'tape');
   // Other websites can send requests to this server, but cannot guess this path.
   const place = `/${randomBytes(16).toString('base64url')}/`;
   const answer: RequestListener = ({ url }, response) => {
     if (url === place) response.setHeader('Content-Type', 'text/html; charset=utf-8').end(page);
     // An error, as when the browser hangs up or the file is gone, must end only this answer.
-    else if (url === `${place}tape`) pipeline(readPacked(path), response, () => {});
+    else if (url === `${place}tape`) pipeline(readPacked(path, isPackedAlready), response, () => {});
     else response.writeHead(404).end();
   };
   const server = createServer(answer);
@@ -76,13 +77,15 @@ export async function servePage({ port, ...options }: TapeName & { port: number 
   server.closeAllConnections();
 }
 
-function isPacked(path: string): boolean {
-  return path.endsWith('.gz');
+/** By what it holds, whatever its name says. */
+async function isPacked(path: string): Promise<boolean> {
+  const [first, second] = await buffer(createReadStream(path, { end: 1 }));
+  return first === 0x1f && second === 0x8b;
 }
 
-function readPacked(path: string): NodeJS.ReadableStream {
+function readPacked(path: string, isPackedAlready: boolean): NodeJS.ReadableStream {
   const stream = createReadStream(path);
-  return isPacked(path) ? stream : pipeline(stream, createGzip(), () => {});
+  return isPackedAlready ? stream : pipeline(stream, createGzip(), () => {});
 }
 
 /** `href`: the address of the compressed tape. */

@@ -58,6 +58,18 @@ test('a compressed tape is in the page as what it is once the window has unpacke
   expect(gunzipSync(Buffer.from(data, 'base64')).toString()).toBe(TAPE);
 });
 
+test('and so it is under any name', async () => {
+  const output = join(rendererDir, 'page.html');
+  await writeFile(file, gzipSync(TAPE));
+  await writePage({ file, rendererDir, output });
+  expect(await readFile(output, 'utf8')).toContain(gzipSync(TAPE).toString('base64'));
+});
+
+test('no page is made of what can be read only once', async () => {
+  const output = join(rendererDir, 'page.html');
+  await expect(writePage({ file: '/dev/null', rendererDir, output })).rejects.toThrow('Write it to a file');
+});
+
 test('a tape that was deleted while it is served ends one answer, and not the server', async () => {
   const printed = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   const served = servePage({ file, rendererDir, port: 0 });
