@@ -22,7 +22,8 @@ export function KillTheLeader() {
       <Button
         kind={isKill ? 'primary' : 'plain'}
         disabled={isKill && does !== 'kill'}
-        onClick={() => press(actions, words)}
+        // The second click of a double click would meet the button that has taken this one's place.
+        onClick={({ detail: clicks }) => clicks < 2 && press(actions, words)}
       >
         {isKill ? <Skull size={14} /> : does === 'stop' ? <Square size={12} /> : <Play size={13} />}
         {label}
