@@ -126,3 +126,8 @@ test('nothing is said of logs, answers and majorities that the tape does not sho
     'n2 asked for votes in term 4. No answer is recorded.',
   );
 });
+
+test('a term that was lost by a refusal is not blamed on time, though the logs are not told', () => {
+  const lines = REFUSED_THEN_ELECTED.map((line) => ({ ...line, log: undefined, last: undefined }));
+  expect(cardOf(lines).answer).toContain('In term 4 n2 got no majority, and was refused by n3.');
+});

@@ -351,13 +351,20 @@ function failedTerm(campaigns: readonly Campaign[]): string | null {
   const terms = [...new Set(elections.map(({ term }) => term))].sort((left, right) => left - right);
   const [term] = terms;
   if (terms.length < 2) return null;
-  const names = elections.filter((other) => other.term === term).map(({ candidate }) => nodeName(candidate));
-  const first =
-    names.length > 1
-      ? `In term ${term} the votes were split between ${listed(names)}`
-      : `In term ${term} too few votes reached ${names[0]} in time`;
+  const failed = elections.filter((other) => other.term === term);
+  const first = `In term ${term} ${whyNobodyWon(failed)}`;
   const more = terms.length - 2;
   return `${first}${more === 0 ? '' : `, and ${many(more, 'further term')} brought no leader either`}.`;
+}
+
+function whyNobodyWon(ofOneTerm: readonly Campaign[]): string {
+  const names = ofOneTerm.map(({ candidate }) => nodeName(candidate));
+  const [only] = ofOneTerm;
+  if (only === undefined || names.length > 1) return `the votes were split between ${listed(names)}`;
+  const refusers = only.answers.flatMap(({ voter, granted }) => (granted ? [] : nodeName(voter)));
+  if (refusers.length > 0) return `${names[0]} got no majority, and was refused by ${listed(refusers)}`;
+  // Another program need not record the answers.
+  return only.isForeign ? `${names[0]} got no majority` : `too few votes reached ${names[0]} in time`;
 }
 
 /** Of those that somebody answered: who was cut off asked in vain. */
