@@ -135,7 +135,11 @@ describe('[K8] the end of a key', () => {
     expect(time.waitIndex).toBe(0); // it does not lead
     elect();
     // As long as it has not come, there is nothing to propose.
-    const early = new ClusterTime({ raft, keyspace, clock: { ...PROCESS_CLOCK, wallTime: () => T + 99 } });
+    const early = new ClusterTime({
+      raft,
+      keyspace,
+      clock: { ...PROCESS_CLOCK, wallTime: () => T + 99, elapsed: () => 0 },
+    });
     early.turnBegins();
     expect(early.waitIndex).toBe(0);
     time.turnBegins();
