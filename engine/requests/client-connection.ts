@@ -213,7 +213,8 @@ export class ClientConnection implements GatedConnection {
 
   /** Reads no further request, sends the replies to those before, then closes. */
   endInput(): void {
-    if (this.#inputEnded || this.#closed) return;
+    // Also after the client has ended its side: what the protocol still holds is not waited for.
+    if (this.#discarding || this.#closed) return;
     this.#inputEnded = true;
     this.#discarding = true;
     this.#host.gate.forget(this);

@@ -249,6 +249,23 @@ describe('three nodes', () => {
     expect(await leader.ask('EXISTS', 'after')).toBe(':0\r\n');
   });
 
+  test('QUIT behind a command that waits closes a connection whose client has ended its side', async () => {
+    const client = connectTo(cluster.leader());
+    client.send(['SET', 'half', '1'], ['WAIT', '1', '0'], ['QUIT']);
+    client.end();
+    expect((await client.take(3)).at(-1)).toBe('+OK\r\n');
+    await waitUntil('the connection is closed', () => client.closed);
+  });
+
+  test('an UNWATCH in a transaction leaves the WATCH behind it alone', async () => {
+    const client = connectTo(cluster.leader());
+    client.send(['MULTI'], ['SET', 'other', '1'], ['UNWATCH'], ['EXEC'], ['WATCH', 'mine']);
+    await client.take(5);
+    await leader.ask('SET', 'mine', 'theirs');
+    client.send(['MULTI'], ['SET', 'mine', 'mine'], ['EXEC']);
+    expect((await client.take(3)).at(-1)).toBe('*-1\r\n');
+  });
+
   test('INFO has its sections, and RAFT STATUS says the same', async () => {
     await leader.ask('SET', 'ends', 'some day', 'EX', '1000');
     const info = textOf(await leader.ask('INFO'));

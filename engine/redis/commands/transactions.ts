@@ -225,7 +225,8 @@ export const TRANSACTION_COMMANDS: Readonly<Record<string, LocalCommand>> = {
   unwatch: {
     kind: 'local',
     run(_argv, session) {
-      session.watched = null;
+      // EXEC has let go of its keys long before: those that are watched now are the next transaction's.
+      if (!session.isExecuting) session.watched = null;
       return OK;
     },
   },
