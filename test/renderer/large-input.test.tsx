@@ -34,6 +34,16 @@ test('of a long answer the beginning is drawn, and how much more there is', asyn
   expect(screen.getByTestId('console-output').textContent?.length).toBeLessThan(6_000);
 });
 
+test('of an answer of many lines the first thousand are drawn, and the last', async () => {
+  const { ui } = await openPanel(<ConsolePanel />);
+  const lines = Array.from({ length: 5001 }, (_, at) => ({ tone: 'table', text: `line ${at}` }) as const);
+  const reply = { ok: true, lines, receipt: null };
+  ui.setState({ consoleEntries: [{ id: 1, line: 'scan', reply, watched: [], forgotten: 0 }] });
+  expect(await screen.findByText('… 4,000 more')).toBeDefined();
+  const drawn = [...screen.getByTestId('console-output').querySelectorAll('[data-tone]')];
+  expect(drawn.slice(-2).map(({ textContent }) => textContent)).toEqual(['line 999', 'line 5000']);
+});
+
 test('a word too long for the prompt is refused with its limit and the way out', async () => {
   await openPanel(<ConsolePanel />);
   const input = screen.getByTestId('console-input');

@@ -20,6 +20,8 @@ const TONES: Record<ConsoleLine['tone'], string> = {
 
 /** More of one line is not drawn: the browser would lay all of it out again with every answer. */
 const SHOWN_CHARS_MAX = 5_000;
+/** Nor more lines of one answer, beside its last one, which sums it up. */
+const SHOWN_LINES_MAX = 1_000;
 /** A column further right than this would leave too little room. */
 const HANGING_CHARS_MAX = 64;
 
@@ -36,7 +38,7 @@ export const ConsoleEntryView = memo(function ConsoleEntryView({ entry }: { entr
         </span>
         {reply?.receipt == null ? null : <Receipt receipt={reply.receipt} />}
       </div>
-      {reply === null ? <p className="pl-4 text-faint">…</p> : <Lines lines={reply.lines} />}
+      {reply === null ? <p className="pl-4 text-faint">…</p> : <Answer lines={reply.lines} />}
       {entry.forgotten > 0 ? (
         <p className="pl-4 text-faint">{count(entry.forgotten)} older lines are not kept</p>
       ) : null}
@@ -44,6 +46,24 @@ export const ConsoleEntryView = memo(function ConsoleEntryView({ entry }: { entr
     </div>
   );
 });
+
+function Answer({ lines }: { lines: readonly ConsoleLine[] }) {
+  const hidden = lines.length - SHOWN_LINES_MAX - 1;
+  if (hidden <= 0) return <Lines lines={lines} />;
+  const copy = () => void navigator.clipboard.writeText(lines.map(({ text }) => text).join('\n'));
+  return (
+    <>
+      <Lines lines={lines.slice(0, SHOWN_LINES_MAX)} />
+      <p className="pl-4 font-sans text-faint">
+        … {count(hidden)} more{' '}
+        <Button size="small" onClick={copy}>
+          Copy all
+        </Button>
+      </p>
+      <Lines lines={lines.slice(-1)} />
+    </>
+  );
+}
 
 function Lines({ lines }: { lines: readonly ConsoleLine[] }) {
   return lines.map((line, position) => (
