@@ -50,6 +50,7 @@ export function EntryPopoverContent({
           if (staysFor && event.target instanceof Element && event.target.closest(staysFor))
             event.preventDefault();
         }}
+        data-only-tells
         data-testid="entry"
       >
         <EntryCard logs={logs} chosen={chosen} />

@@ -28,6 +28,7 @@ export function MarkPopover({ mark, words, step, onClose, onEscape }: MarkPopove
           sideOffset={10}
           collisionPadding={8}
           aria-label={title}
+          data-only-tells
           data-testid="message"
           onEscapeKeyDown={onEscape}
           onKeyDown={({ key }) => {

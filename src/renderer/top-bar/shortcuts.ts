@@ -17,8 +17,10 @@ export const SHORTCUTS: readonly { keys: readonly string[]; does: string; live?:
   { keys: ['Shift', 'F10'], does: 'Actions and faults of the node in focus', live: true },
 ];
 
-const TAKES_KEYS =
-  'input, textarea, select, [contenteditable], [role="menu"], [role="dialog"], [role="alertdialog"]';
+const FIELDS = 'input, textarea, select, [contenteditable]';
+const OPEN = '[role="menu"], [role="dialog"], [role="alertdialog"]';
+/** A card that asks nothing lets typed text pass, and closes when the focus has left it. */
+const ASKING = `:is(${OPEN}):not([data-only-tells])`;
 
 export function useShortcuts(): void {
   const panel = usePanel();
@@ -31,7 +33,7 @@ export function useShortcuts(): void {
         panel.ui.setState({ overlay: overlay === 'palette' ? null : 'palette' });
         return;
       }
-      if (isWriting(event) && !isTaken(event.target)) write(panel, event);
+      if (isWriting(event) && !isTaken(event.target, ASKING)) write(panel, event);
     };
     /** Before anything else, so that a tooltip under the pointer does not take the key for itself. */
     const onEscape = (event: KeyboardEvent) => {
@@ -60,13 +62,12 @@ function isWriting(event: KeyboardEvent): boolean {
 }
 
 /** Someone writes elsewhere, or something is open that must be answered first. */
-export function isTaken(target: EventTarget | null): boolean {
-  if (target instanceof Element && target.closest(TAKES_KEYS) !== null) return true;
-  return isOpen();
+export function isTaken(target: EventTarget | null, overlays = OPEN): boolean {
+  return (target instanceof Element && target.closest(FIELDS) !== null) || isOpen(overlays);
 }
 
-function isOpen(): boolean {
-  return document.querySelector('[role="menu"], [role="dialog"], [role="alertdialog"]') !== null;
+function isOpen(overlays = OPEN): boolean {
+  return document.querySelector(overlays) !== null;
 }
 
 /** A line of the console or a filter is emptied first, and the editor of a key closed. */

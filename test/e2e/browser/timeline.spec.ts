@@ -64,6 +64,10 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   await expect(page.getByTestId('entry')).toContainText(
     'Milliseconds since the first step that is still known',
   );
+  // The card asks nothing, so typed text is the console's.
+  await page.keyboard.type('get colour');
+  await expect(page.getByTestId('console-input')).toHaveValue('get colour');
+  await expect(page.getByTestId('entry')).toBeHidden();
 
   await page.getByRole('tab', { name: 'Log' }).click();
   await page.getByRole('slider', { name: 'Place in the whole log' }).press('Home');
