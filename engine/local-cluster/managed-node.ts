@@ -295,6 +295,7 @@ export class ManagedNode {
         if (this.#view.state === 'starting') this.#change('running', { pid: message.pid });
         break;
       case 'status':
+        if (this.#isWokenFromOutside(message.status.at)) this.resume();
         this.#status = message.status;
         this.#options.listener.onStatus(message.status);
         break;
@@ -335,6 +336,11 @@ export class ManagedNode {
     // With a purpose all nodes end, and perhaps their cluster.
     if (hadFaults && purpose === undefined)
       this.#options.listener.onRemark(`The faults of ${this.name} ended with its process`, this.nodeId);
+  }
+
+  /** As by `fg`, which sends SIGCONT to a whole process group. What it said just before its pause may still be on its way. */
+  #isWokenFromOutside(saidAt: number): boolean {
+    return this.#view.state === 'paused' && Math.min(saidAt, wallClockMs()) > this.#view.at + 1000;
   }
 
   #change(state: ProcessState, changes: Partial<ProcessView> = {}): void {

@@ -77,6 +77,14 @@ test('a write repeated with its session and sequence applies once, across a fail
   expect(await ask(await cluster.leader(), { ...incr, seq: 8 })).toMatchObject({ value: 10 });
 });
 
+test('a paused node that somebody else wakes is known to run', async () => {
+  const [node] = await cluster.followers();
+  if (node === undefined) throw new Error('no follower');
+  node.pause();
+  process.kill(node.pid, 'SIGCONT');
+  await eventually('it is no longer taken for paused', () => !node.paused);
+});
+
 test('a paused leader is replaced, and answers no stale linearizable read when it wakes', async () => {
   const stale = await cluster.leader();
   const term = stale.status?.raft.currentTerm ?? 0;
