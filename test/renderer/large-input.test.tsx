@@ -64,7 +64,7 @@ async function watching() {
   ui.setState({ consoleEntries: [{ id: 1, line: 'watch', reply, watched: [], forgotten: 0 }] });
   await settled();
   const shown = () => ui.getState().consoleEntries[0]?.watched.map(({ text }) => text);
-  return { bridge, host, shown };
+  return { bridge, host, ui, shown };
 }
 
 const change = (number: number): ClusterItem => {
@@ -81,6 +81,14 @@ test('a watch keeps every line while the window is in the background', async () 
   await settled();
   host.frame();
   expect(shown()).toEqual(Array.from({ length: 25 }, (_, position) => `change ${position * 10}`));
+});
+
+test('a watch whose entry is gone goes on in a new one', async () => {
+  const { bridge, ui, shown } = await watching();
+  ui.setState({ consoleEntries: [] });
+  bridge.push(change(1));
+  bridge.push(change(2));
+  expect(shown()).toEqual(['change 1', 'change 2']);
 });
 
 test('where batches never came, the watch says that changes are missing', async () => {

@@ -21,8 +21,7 @@ export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => v
     if (missed) for (const watchId of running) add(watchId, [MISSED]);
     for (const { watchId, lines, ended: isLast } of watched) {
       if (isLast) ended.add(watchId);
-      const isKnown = entries.some(({ reply }) => reply?.watchId === watchId);
-      if (isKnown || early.has(watchId) || entries.some(({ reply }) => reply === null)) add(watchId, lines);
+      if (lines.length > 0) add(watchId, lines);
     }
     hand(ui, early);
   });
@@ -35,18 +34,33 @@ export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => v
   };
 }
 
+/** For a watch whose entry is gone: cleared, pushed out by later ones, or left behind by a reload. */
+function goingOn(watchId: number): ConsoleEntry {
+  const lines = [
+    { tone: 'note', text: `Watch ${watchId}, begun earlier; unwatch ${watchId} ends it` },
+  ] as const;
+  const reply = { ok: true, lines, receipt: null, watchId };
+  return { id: -watchId, line: 'watch', reply, watched: [], forgotten: 0 };
+}
+
 function hand(ui: InterfaceStore, early: Map<number, readonly ConsoleLine[]>): void {
+  const known = ui.getState().consoleEntries;
+  // A reply that is under way may be theirs.
+  const unclaimed = [...early.keys()].filter((id) =>
+    known.every(({ reply }) => reply !== null && reply.watchId !== id),
+  );
+  const entries = [...known, ...unclaimed.map(goingOn)];
   const ready = new Map<number, readonly ConsoleLine[]>();
-  for (const { reply } of ui.getState().consoleEntries) {
+  for (const { reply } of entries) {
     const lines = reply?.watchId === undefined ? undefined : early.get(reply.watchId);
     if (reply?.watchId === undefined || lines === undefined) continue;
     ready.set(reply.watchId, lines);
     early.delete(reply.watchId);
   }
   if (ready.size === 0) return;
-  ui.setState(({ consoleEntries }) => ({
-    consoleEntries: consoleEntries.map((entry) => withLines(entry, ready.get(entry.reply?.watchId ?? 0))),
-  }));
+  ui.setState({
+    consoleEntries: entries.map((entry) => withLines(entry, ready.get(entry.reply?.watchId ?? 0))),
+  });
 }
 
 function withLines(entry: ConsoleEntry, lines: readonly ConsoleLine[] | undefined): ConsoleEntry {
