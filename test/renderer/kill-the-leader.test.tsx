@@ -59,6 +59,18 @@ test('a result is gone once somebody else leads, or after another failover', asy
   expect(says()).toContain('n2 leads. What is lost when it dies?');
 });
 
+test('a result is gone once its victim has died again', async () => {
+  const { happen } = await openPanel(<Part />);
+  const experiment = { stage: 'done', ...findings, unknown: { count: 0, written: 0 } } as const;
+  const dead = killed(1);
+  const failover = { id: 1, fromLeader: 1, fromTerm: 4, firstAcknowledgedAt: dead.at + 71 } as FailoverGap;
+  happen({ type: 'process', process: dead }, leads(2, 5), { type: 'failover', failover });
+  happen({ type: 'experiment', experiment });
+  expect(says()).toContain('n2 took over.');
+  happen({ type: 'process', process: { ...dead, at: dead.at + 60_000 } });
+  expect(says()).toMatch(/^n1 is down/);
+});
+
 test('without a majority it says that nothing is lost and whom to bring back', async () => {
   const { happen } = await openPanel(<Part />);
   happen({ type: 'process', process: killed(2) });

@@ -8,6 +8,9 @@ import { count, listed } from './figures.ts';
 import { currentLeader, memoryLoss } from './health.ts';
 import { standstillOf } from './standstill.ts';
 
+/** The end of a process may be heard of after the first write under its successor. */
+const DEATH_NOTICED_MS_MAX = 1000;
+
 /** Flat, so that two of them can be compared. */
 export interface ExperimentWords {
   headline: string;
@@ -57,11 +60,15 @@ function isPast(
   const isDone = experiment.stage === 'done';
   if (isDone && currentLeader(view)?.process.nodeId !== experiment.successor) return true;
   if (isDone && (view.failovers.at(-1)?.id ?? experiment.failoverId) !== experiment.failoverId) return true;
-  if (step.kind === 'start') return isDone && experiment.victim !== step.nodeId;
-  if (step.kind !== 'heal' && step.kind !== 'resume') return false;
-  // What was broken before it does not touch the result.
   const gap = isDone ? view.failovers.find(({ id }) => id === experiment.failoverId) : undefined;
   const endedAt = gap?.firstAcknowledgedAt ?? 0;
+  if (step.kind === 'start') {
+    const downSince = view.nodes.find(({ process }) => process.nodeId === step.nodeId)?.process.at ?? 0;
+    const diedAgain = endedAt > 0 && downSince > endedAt + DEATH_NOTICED_MS_MAX;
+    return isDone && (experiment.victim !== step.nodeId || diedAgain);
+  }
+  if (step.kind !== 'heal' && step.kind !== 'resume') return false;
+  // What was broken before it does not touch the result.
   return view.feed.some((item) => item.at > endedAt && isTrouble(item));
 }
 
