@@ -130,7 +130,9 @@ it('of two nodes that are wiped at once one keeps its data; the other has no vot
   await run(`restart n${nodeId}`);
   await waitUntil('it says that it has no vote', () => said(nodeId, /its folder was emptied/));
   await whole();
-  expect(readdirSync(node(nodeId).process.dataDir)).not.toContain('memory-lost');
+  // The mark is removed after the alarm has ended, and nothing waits for that.
+  const hasMark = () => readdirSync(node(nodeId).process.dataDir).includes('memory-lost');
+  await waitUntil('its mark is gone', () => !hasMark());
   expect(await run('get key:29')).toBe('"v29"');
 });
 
