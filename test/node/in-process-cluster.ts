@@ -91,7 +91,8 @@ export async function startCluster(
     },
     close: async () => {
       for (const { node } of nodes) {
-        node.setFaults({ disk: [], links: [] });
+        // One that was stopped with a hung disk has ended its process by now. Healed, it would write beside the removal.
+        if (!node.diskHangs) node.setFaults({ disk: [], links: [] });
         await node.stop('the test is over');
       }
       await rm(folder, { recursive: true, force: true });
