@@ -1,11 +1,12 @@
 // The diagram of the messages in the window: what it says without being looked at.
-import { fireEvent, screen } from '@testing-library/react';
+import { act, fireEvent, screen } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
 import type { RecordedMessage } from '../../engine/control/recorded-message.ts';
 import type { ClusterItem } from '../../engine/tape/picture.ts';
 import { MessagesPanel } from '../../src/renderer/messages/messages-panel.tsx';
 import { useCluster } from '../../src/renderer/store/panel-context.tsx';
+import { openRecording } from '../../src/renderer/store/recording.ts';
 import { openPanel } from './open-panel.tsx';
 import { START } from './sample-view.ts';
 
@@ -50,6 +51,23 @@ test('shows the last election as it happens, message by message', async () => {
   happen(told(2, 'sent', 1, 5), turned(2, 'leader', 21));
   expect(diagram.dataset.count).toBe('2');
   expect(screen.getByTestId('message').textContent).toBe(facts);
+});
+
+test('a recording of the same time has none of the messages of the live cluster', async () => {
+  const { happen, tape } = await openPanel(<Messages />);
+  const drawn = () => screen.getByRole('slider', { name: 'Message' }).dataset.count;
+  happen(turned(2, 'candidate', 1), told(2, 'sent', 3, 2), turned(2, 'leader', 20));
+  expect(drawn()).toBe('1');
+  const rows = [
+    { tape: 1, nodes: ['a', 'b', 'c'], startedAt: START },
+    { t: 0, n: 'a', role: 'leader', term: 1 },
+    { t: 30, n: 'b', role: 'follower', term: 1 },
+  ].map((row) => JSON.stringify(row));
+  const recording = await openRecording(new Blob([rows.join('\n')]), 'other.jsonl');
+  await act(async () => recording && (await tape.open(recording)));
+  expect(drawn()).toBe('0');
+  act(() => tape.live());
+  expect(drawn()).toBe('1');
 });
 
 test('a range that was chosen while live gives way to the next election', async () => {

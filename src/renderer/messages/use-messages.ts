@@ -7,6 +7,7 @@ import type { ClientOperation, ClusterItem } from '../../../engine/tape/picture.
 import { momentOf, type TimedItem } from '../../../engine/tape/tape-line.ts';
 import type { Edges } from '../model/time-range.ts';
 import { usePanel, useTape } from '../store/panel-context.tsx';
+import { showsOwnCluster } from '../store/tape-cursor.ts';
 
 const RECENT_MAX = 3000;
 /** Nodes report a message up to so much later. And while the range moves by less, nothing is read again. */
@@ -43,9 +44,10 @@ function isTelling(item: ClusterItem): boolean {
   return type === 'messages' || type === 'logTruncated' || type === 'leaderElected';
 }
 
-/** What has arrived since the diagram was opened. */
+/** What has arrived from the live cluster since the diagram was opened; nothing while a recording is shown. */
 function useRecentItems(from: number, to: number): readonly TimedItem[] {
   const { cluster, tape } = usePanel();
+  const isOwn = useTape(showsOwnCluster);
   const kept = useRef<readonly TimedItem[]>([]);
   const [version, more] = useReducer((count: number) => count + 1, 0);
   const isInside = useRef(({ at }: TimedItem) => from <= at && at <= to);
@@ -62,7 +64,7 @@ function useRecentItems(from: number, to: number): readonly TimedItem[] {
     [cluster, tape],
   );
   // biome-ignore lint/correctness/useExhaustiveDependencies: the version stands for what is kept.
-  return useMemo(() => kept.current.filter(isInside.current), [from, to, version]);
+  return useMemo(() => (isOwn ? kept.current.filter(isInside.current) : []), [isOwn, from, to, version]);
 }
 
 interface ReadPart extends Edges {
@@ -92,7 +94,7 @@ export function useReadItems(from: number, to: number): readonly TimedItem[] {
       isWanted = false;
     };
   }, [tape, from, to, recording, isMissing]);
-  return part.items;
+  return part.recording === recording ? part.items : NOTHING.items;
 }
 
 /** Both lists without duplicates. */
