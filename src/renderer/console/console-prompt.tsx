@@ -90,7 +90,7 @@ const BEGUN =
 function tooLongWords(length: number): string {
   return (
     `It takes ${count(PROMPT_CHARS_MAX)} characters, and these are ${count(length)}. ` +
-    'In a terminal, quorumlab set KEY < FILE takes a value of any size.'
+    'In a terminal, quorumlab set KEY < FILE takes a longer value.'
   );
 }
 

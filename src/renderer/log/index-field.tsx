@@ -19,6 +19,7 @@ export function IndexField({ label, onIndex }: { label: string; onIndex: (index:
         title="The index of an entry: a whole number from 1 up"
         placeholder={label}
         aria-label={label}
+        maxLength={100}
         value={text}
         onChange={(event) => setText(event.target.value)}
         {...emptiedByEscape(text, setText)}

@@ -58,7 +58,13 @@ function PaletteList({ close }: { close: () => void }) {
   const groups = [...new Set(items.map(({ group }) => group))];
   return (
     <Command label="Command palette" loop shouldFilter={false}>
-      <Command.Input placeholder="What shall happen?" value={typed} onValueChange={setTyped} autoFocus />
+      <Command.Input
+        placeholder="What shall happen?"
+        value={typed}
+        onValueChange={setTyped}
+        maxLength={1000}
+        autoFocus
+      />
       <Command.List>
         <Command.Empty>
           Nothing is called that. The console knows more commands: type help there.
