@@ -1,6 +1,7 @@
 // Reads a file of any size line by line, compressed or not.
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { isGzip } from '../bytes/gzip.ts';
 import { UsageError } from './exit-code.ts';
 
 /** Longer than any line of our files, and shorter than the longest string. */
@@ -53,6 +54,5 @@ async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
     yield first;
     yield* { [Symbol.asyncIterator]: () => source };
   })();
-  const isPacked = first[0] === 0x1f && first[1] === 0x8b;
-  yield* isPacked ? pipeline(Readable.from(all), createGunzip(), () => {}) : all;
+  yield* isGzip(first) ? pipeline(Readable.from(all), createGunzip(), () => {}) : all;
 }

@@ -8,6 +8,7 @@ import { basename, join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { createGzip } from 'node:zlib';
+import { isGzip } from '../../engine/bytes/gzip.ts';
 import { UsageError } from '../../engine/cli/exit-code.ts';
 import { stopSignals, whenNpmEnds } from '../../engine/cli/stop-signals.ts';
 import { printLine, remark } from '../../engine/cli/terminal.ts';
@@ -79,8 +80,7 @@ export async function servePage({ port, ...options }: TapeName & { port: number 
 
 /** By what it holds, whatever its name says. */
 async function isPacked(path: string): Promise<boolean> {
-  const [first, second] = await buffer(createReadStream(path, { end: 1 }));
-  return first === 0x1f && second === 0x8b;
+  return isGzip(await buffer(createReadStream(path, { end: 1 })));
 }
 
 function readPacked(path: string, isPackedAlready: boolean): NodeJS.ReadableStream {

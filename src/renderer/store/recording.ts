@@ -1,4 +1,5 @@
 // A tape in a file that somebody opened. What is looked at is read from the file when it is wanted.
+import { isGzip } from '../../../engine/bytes/gzip.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { operationsOfLines } from '../../../engine/tape/client-operations.ts';
 import type { ClientsVerdict } from '../../../engine/tape/judges/recorded-clients.ts';
@@ -54,15 +55,15 @@ export async function copyOf(file: Blob): Promise<Blob> {
 
 /** The tape that a file holds, also where it is compressed, or a page that plays it. */
 export async function unpacked(file: Blob): Promise<Blob> {
-  const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
-  if (first === PAGE_BEGIN) {
+  const begin = new Uint8Array(await file.slice(0, 2).arrayBuffer());
+  if (begin[0] === PAGE_BEGIN) {
     const packed = tapeInPage(await file.text());
     if (packed === null) throw new Error('It is a web page without a recording in it.');
     const text = atob(packed);
     const bytes = new Uint8Array(text.length).map((_, at) => text.charCodeAt(at));
     return await unpacked(new Blob([bytes]));
   }
-  if (first !== 0x1f || second !== 0x8b) return file;
+  if (!isGzip(begin)) return file;
   return await new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).blob().catch(() => {
     throw new Error('It is packed with gzip, and damaged or cut short.');
   });
