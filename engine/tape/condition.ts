@@ -152,7 +152,7 @@ class Parser {
 
   #node(value: string): NodeId {
     const named = [...this.#names].find(([, name]) => name === value);
-    return named?.[0] ?? Number(value.replace(/^n/, ''));
+    return named?.[0] ?? Number(value.replace(/^n/i, ''));
   }
 
   #takes(word: string): boolean {
@@ -163,7 +163,8 @@ class Parser {
 }
 
 function roleIs(comparison: Comparison, value: string): Condition {
-  const role = Object.keys(ROLES).find((name) => name.toLowerCase() === value.toLowerCase());
+  // The window writes `Pre-candidate`.
+  const role = Object.keys(ROLES).find((name) => name.toLowerCase() === value.toLowerCase().replace('-', ''));
   if (comparison !== '=' && comparison !== '!=') {
     throw new ConditionError('A role is compared with = or !=, as in role = leader');
   }

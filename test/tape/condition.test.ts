@@ -44,6 +44,7 @@ test.each([
   ['not (process or elections)', [healed]],
   ['you or election and term = 4', [healed]],
   ['role != LEADER', [healed]],
+  ['node = N2 and role != pre-candidate', [elected]],
 ])('%s', (condition, marks) => {
   expect(fitting(condition)).toEqual(marks);
 });
