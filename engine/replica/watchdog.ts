@@ -66,7 +66,7 @@ export class Watchdog {
     const changes = alarms.set('refetching', raft.isRefetching, () =>
       onMemoryRestored !== null
         ? memoryLostWords(members(raft.configuration).length === 1)
-        : 'entries lost to corruption are fetched from the leader; no vote until they are back',
+        : 'entries are lost to corruption; no vote until a leader has sent them again',
     );
     if (!changes || raft.isRefetching) return;
     store.markRefetched();
