@@ -245,7 +245,8 @@ class ClusterClient implements Client {
       // A string of two letters would pass for a pair.
       if (!Array.isArray(item)) throw refusedLocally('INVALID_ARGUMENT', 'each item is a pair: [key, value]');
       const [key, value, expiry] = item;
-      if (typeof (expiry ?? {}) !== 'object' || strayMember(expiry ?? {}, ['ttlMs', 'expiresAt', 'keepTtl']))
+      const isOptions = typeof (expiry ?? {}) === 'object' && !(expiry instanceof Date);
+      if (!isOptions || strayMember(expiry ?? {}, ['ttlMs', 'expiresAt', 'keepTtl']))
         throw refusedLocally('INVALID_ARGUMENT', 'the third of an item is its end, such as { ttlMs: 1000 }');
       return { ...expiry, key, value };
     });
