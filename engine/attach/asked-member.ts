@@ -11,6 +11,8 @@ const SILENT_INTERVAL_MS_MAX = 4_000;
 const LOST_CONNECTION = /connection reset|ECONNRESET|socket hang up|connection was closed/;
 
 export interface MemberListener {
+  /** Comes before all else of an answer. The id is another one when the cluster was made anew in the same places. */
+  onAnswer?(clusterId: string, at: number): void;
   onProcess(process: ProcessView): void;
   onStatus(status: NodeStatus): void;
   onEvents(events: readonly NodeEvent[]): void;
@@ -108,7 +110,8 @@ export class AskedMember {
     const sequence = ++this.#sequence;
     // Clocks of other machines differ.
     const status = { ...said, sequence, at };
-    const { process } = status;
+    const { process, clusterId } = status;
+    this.#options.listener.onAnswer?.(clusterId, at);
     const wasAway = state !== 'running' || pid !== process.pid;
     if (wasAway) {
       // etcd's status has no peer address; its list of members has.
@@ -116,7 +119,8 @@ export class AskedMember {
       const { dataDir } = process;
       this.change({ state: 'running', pid: process.pid, peerAddress, dataDir, exit: null, at });
     }
-    const events = changesBetween(this.#status, status, wasAway).map((event) => ({
+    const before = this.#status?.clusterId === clusterId ? this.#status : null;
+    const events = changesBetween(before, status, wasAway).map((event) => ({
       nodeId,
       sequence,
       at,

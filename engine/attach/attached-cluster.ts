@@ -92,6 +92,7 @@ export class AttachedCluster {
       ...{ nodeId, address, source: this.#source },
       seek: (silent) => this.#askWhereNamed(silent),
       listener: {
+        onAnswer: (clusterId, at) => this.#listener?.onAnswer?.(clusterId, at),
         onProcess: (process) => this.#listener?.onProcess(process),
         onEvents: (events) => this.#listener?.onEvents(events),
         onStatus: (status) => {

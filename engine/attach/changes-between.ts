@@ -3,9 +3,15 @@ import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 
 type Event = NodeEvent['event'];
 
-/** Empty when the node has said nothing before. `wasAway`: in between it did not answer, or its process has ended. */
+/**
+ * `before`: null at its first answer, of which only whom it follows is told: the next election needs a predecessor. `wasAway`: in
+ * between it did not answer, or its process has ended.
+ */
 export function changesBetween(before: NodeStatus | null, now: NodeStatus, wasAway = false): Event[] {
-  if (before === null) return [];
+  if (before === null) {
+    const { role, currentTerm: term, leaderId } = now.raft;
+    return role === 'follower' && leaderId !== 0 ? [{ type: 'leaderChanged', term, leaderId, rule: '' }] : [];
+  }
   // It may have been killed: to say that it has stepped down would be a guess.
   const isReplaced = wasAway && now.raft.role !== 'leader';
   const led = isReplaced ? { ...before, raft: { ...before.raft, role: now.raft.role, leaderId: 0 } } : before;

@@ -9,6 +9,8 @@ import type { NodeId } from '../raft/types.ts';
 import { type Leader, type MemberSource, OtherCluster } from './member-source.ts';
 
 const ANSWER_MS_MAX = 2_000;
+/** A transfer is answered after an election, which waits for several disks. */
+const TRANSFER_MS_MAX = 10_000;
 /** Members that answer are asked more often than this. */
 const SILENT_MS = 2 * ANSWER_MS_MAX;
 const SAID_CHARS_MAX = 80;
@@ -130,7 +132,7 @@ function exchange(address: string, commands: readonly (readonly string[])[]): Pr
   return new Promise((resolve, reject) => {
     let text = '';
     const socket = connect(splitAddress(address));
-    socket.setTimeout(ANSWER_MS_MAX, () => socket.destroy(new Error('no answer')));
+    socket.setTimeout(TRANSFER_MS_MAX, () => socket.destroy(new Error('no answer')));
     socket.write(commands.map(redisCommand).join(''));
     socket.on('data', (chunk) => {
       text += chunk.toString();

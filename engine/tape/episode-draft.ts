@@ -100,6 +100,21 @@ export function lateOutage(
   );
 }
 
+/** A member that is only asked is given up after so long: its successor may have been elected meanwhile. */
+const UNANSWERED_MS_MAX = 3000;
+
+/** The time for which its old leader, a member that is only asked, did not answer. */
+export function silenceDuring(election: ElectionDraft, outages: readonly OutageDraft[]): Draft | null {
+  const { before, from, to } = election;
+  if (before === null || hasEnded(election, before.leaderId)) return null;
+  const isSilence = (item: FeedItem) =>
+    item.source === 'process' &&
+    item.nodeId === before.leaderId &&
+    item.process.state === 'unreachable' &&
+    item.at <= (to ?? item.at) + UNANSWERED_MS_MAX;
+  return outages.findLast((outage) => (outage.to ?? from) >= from && outage.items.some(isSilence)) ?? null;
+}
+
 /** The leader handed over because it was asked to, and not because of an alarm among `others`. */
 export function isHandedOverFreely({ items, winner }: ElectionDraft, others: readonly FeedItem[]): boolean {
   const transfer = items.find(

@@ -15,6 +15,7 @@ import {
   NEAR_MS,
   nearestDraft,
   type OutageDraft,
+  silenceDuring,
 } from './episode-draft.ts';
 import type { FeedItem } from './picture.ts';
 
@@ -109,7 +110,8 @@ export class FeedReader {
     }
   }
 
-  #process({ at, nodeId, process: { state, exit } }: FeedItem & { source: 'process' }): Draft | null {
+  #process({ at, nodeId, process }: FeedItem & { source: 'process' }): Draft | null {
+    const { state, exit, isElsewhere = false } = process;
     // A node that was just added is reported as stopped before its first start.
     const isNew = state === 'stopped' && exit === null;
     const isBack = state === 'starting' || state === 'running' || isNew;
@@ -130,12 +132,13 @@ export class FeedReader {
     if (state === 'running' && this.#starting.get(nodeId) === true) returned(outage, nodeId, at);
     if (state === 'starting') this.#starting.set(nodeId, false);
     else this.#starting.delete(nodeId);
-    // A node that was only paused is back at once. One that was started is back when it follows a leader.
-    if (state === 'running' && outage.begin === 'pause') {
+    // A node that was only paused or out of reach is back at once. One that was started is back when it follows a leader.
+    if (state === 'running' && (outage.begin === 'pause' || isElsewhere)) {
       returned(outage, nodeId, at);
       this.#elections.resumed(outage, nodeId, at);
     }
-    if (isBack) return outage;
+    // A leader that does not answer here may lead on. Only the others can tell, by replacing it.
+    if (isBack || state === 'unreachable') return outage;
     if (begin === 'end') this.#endFaults(nodeId, at);
     const how = state === 'paused' ? 'pause' : state === 'stopped' ? 'stop' : 'death';
     if (this.#elections.isLeader(nodeId)) this.#elections.struck(outage, how, at);
@@ -301,7 +304,10 @@ export class FeedReader {
         fault.from <= (to ?? fault.from) &&
         before !== null &&
         this.#disables(fault, before.leaderId);
-      election.cause = this.#faults.findLast(isCause) ?? lateOutage(election, this.#outages, this.#said);
+      election.cause =
+        this.#faults.findLast(isCause) ??
+        lateOutage(election, this.#outages, this.#said) ??
+        silenceDuring(election, this.#outages);
       return;
     }
     // A node that is cut off asks for votes in vain until its links are back. That belongs to the fault.
@@ -312,11 +318,12 @@ export class FeedReader {
     if (fault !== undefined) fault.items.push(...election.items.splice(0));
   }
 
-  /** True when the fault is on the node's disk, or cuts the node off from a majority. */
+  /** True when the fault is on the node's disk, or cuts the node off from a majority, perhaps with earlier ones. */
   #disables({ disks, links, from }: FaultDraft, nodeId: NodeId): boolean {
     const voters = this.#votersAt(from);
-    const reached = voters.length - voters.filter((id) => links.get(nodeId)?.has(id)).length;
-    return disks.has(nodeId) || reached * 2 <= voters.length;
+    const inForce = this.#faults.filter((fault) => fault.from <= from && from <= (fault.to ?? from));
+    const reached = voters.filter((id) => !inForce.some((fault) => fault.links.get(nodeId)?.has(id)));
+    return disks.has(nodeId) || (links.has(nodeId) && reached.length * 2 <= voters.length);
   }
 
   #votersAt(at: number): readonly NodeId[] {

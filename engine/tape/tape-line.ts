@@ -193,6 +193,7 @@ function saidMoment(item: ClusterItem): number | null {
     case 'process':
       return item.process.at;
     case 'userAction':
+    case 'cluster':
       return item.at;
     case 'lesson':
       return item.lesson?.at ?? null;

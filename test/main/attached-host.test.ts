@@ -9,9 +9,11 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { NodeSource } from '../../engine/attach/node-source.ts';
 import { openAttached } from '../../engine/attach/open-attached.ts';
 import { otherLeaderOf } from '../../engine/tape/disagreement.ts';
+import { episodesOf } from '../../engine/tape/episodes.ts';
 import { leaderOf } from '../../engine/tape/leader.ts';
-import type { ClusterView } from '../../engine/tape/picture.ts';
+import type { ClusterItem, ClusterView } from '../../engine/tape/picture.ts';
 import { reduceBatch } from '../../engine/tape/reduce.ts';
+import { momentOf } from '../../engine/tape/tape-line.ts';
 import { createAttachedHost } from '../../src/main/attached/attached-host.ts';
 import { membersTable } from '../../src/main/attached/members-table.ts';
 import { freePort } from '../free-ports.ts';
@@ -108,6 +110,16 @@ test('a member is let lead, and the gap in writes is on the tape', async () => {
   );
 });
 
+test('the first election after attaching is known to replace the leader that was found', async () => {
+  const { leader } = await cluster();
+  const { id, node } = leader();
+  const { view } = await attach(node.clientAddress);
+  await node.stop('the test says so');
+  const election = () => episodesOf(view().feed).find(({ after }) => after !== null);
+  await waitUntil('another is elected', () => election() !== undefined);
+  expect(election()?.before?.leaderId).toBe(id);
+});
+
 test('a member that is down is told in a sentence, and the rest goes on', async () => {
   const { nodes, leader, restart } = await cluster();
   const target = leader().node.clientAddress;
@@ -145,7 +157,9 @@ test('a cluster that is reset is followed', async () => {
   cleanUp.push(() => rm(folder, { recursive: true, force: true }));
   const settings: Parameters<typeof startCluster>[1] = {};
   const { nodes, restart, elected } = await cluster(settings);
-  const { view, run } = await attach(nodes[0]?.node.clientAddress ?? '');
+  const { host, view, run } = await attach(nodes[0]?.node.clientAddress ?? '');
+  const items: ClusterItem[] = [];
+  host.onBatch((batch) => void items.push(...batch.items));
   await run('set colour blue', true);
   await Promise.all(nodes.map(({ node }) => node.stop('the cluster is reset')));
   // It takes the new cluster for the old one's successor when nobody has answered for some seconds.
@@ -159,6 +173,10 @@ test('a cluster that is reset is followed', async () => {
   const areSeen = () => view().nodes.every(({ process }) => process.state === 'running');
   await waitUntil('all are seen anew', () => view().clusterId === 'anew' && areSeen());
   expect(await run('get colour')).toBe('(nil)');
+  // Whatever is told of the new cluster stands behind its beginning, or the judges would see terms go back.
+  const begin = items.findIndex(({ type }) => type === 'cluster');
+  const [anew, first] = items.slice(begin);
+  expect(first).toMatchObject({ process: { state: 'running', at: anew && momentOf(anew, Date.now()) } });
 });
 
 test('behind a load balancer, each member is asked where it is itself', async () => {

@@ -114,3 +114,34 @@ test('a node that is still down stays in the feed with its successor, however mu
   const episode = episodes.findLast(({ kind }) => kind === 'outage') as Episode;
   expect(explain({ episode, item: null }, { ...CALM, episodes })?.question).toBe('Who took over from n3?');
 });
+
+/** Of a member that somebody else has started. */
+function asked(at: number, nodeId: number, state: 'running' | 'unreachable'): FeedItem {
+  const process = { ...processOf(nodeId), state, isElsewhere: true, at: 10_000 + at } as const;
+  return { id: at, at: process.at, source: 'process', nodeId, process };
+}
+
+test('a leader that only the window cannot reach leads on, and is back when it answers', () => {
+  const silent = [asked(5000, 1, 'unreachable')];
+  expect(cardOf('outage', silent).question).toBe('What has become of n1?');
+  expect(cardOf('election', silent).headline).toBe('n1 leads term 2');
+  const back = [...silent, asked(13_000, 1, 'running')];
+  expect(cardOf('outage', back).headline).toMatch(/^n1 was out of reach for 8/);
+  const again = episodesOf([...back, asked(60_000, 1, 'unreachable')]);
+  expect(again.map(({ from }) => from)).toEqual([15_000, 70_000]);
+});
+
+test.each([4000, 5100, 7000])('a leader replaced at 5000 ms and missed at %i ms has a successor', (at) => {
+  const feed = [asked(at, 1, 'unreachable'), happened(5000, 2, { ...elected, term: 3, leaderId: 2 })];
+  expect(cardOf('outage', feed).question).toBe('Who took over from n1?');
+  expect(cardOf('election', feed).headline).toBe('n2 leads term 3. n1 was not heard any more');
+});
+
+test('a leader whose links are cut one after the other was cut off by the last of them', () => {
+  const cuts = (at: number, nodeId: number) => {
+    const links = [{ id: 'cut', peer: 1, direction: 'both', effect: { kind: 'cut' } }] as const;
+    return happened(at, nodeId, { type: 'faultsChanged', faults: { disk: [], links } });
+  };
+  const feed = [cuts(5000, 2), cuts(9000, 3), happened(9400, 2, { ...elected, term: 3, leaderId: 2 })];
+  expect(cardOf('fault', feed).answer).toMatch(/^n2 leads term 3/);
+});

@@ -2,6 +2,7 @@
 // out when a person has permitted it, and nothing here can break a node.
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
+import { changesBetween } from '../../../engine/attach/changes-between.ts';
 import { type Attached, openAttached } from '../../../engine/attach/open-attached.ts';
 import { measureWriteGap } from '../../../engine/attach/write-gap.ts';
 import type { Client } from '../../../engine/client/client.ts';
@@ -84,16 +85,20 @@ function startRecorder({ cluster }: Attached): Recorder {
     processes: members.map(({ process }) => process),
     now: wallClockMs,
   });
-  for (const { status } of members) if (status !== null) recorder.add({ type: 'status', status });
+  for (const { status } of members) {
+    if (status === null) continue;
+    const { nodeId, sequence } = status;
+    for (const event of changesBetween(null, status))
+      recorder.add({ type: 'event', event: { nodeId, sequence, at: wallClockMs(), event } });
+    recorder.add({ type: 'status', status });
+  }
   cluster.follow({
-    onProcess: (process) => recorder.add({ type: 'process', process }),
-    onStatus: (status) => {
-      if (status.clusterId !== clusterId) {
-        clusterId = status.clusterId;
-        recorder.add({ type: 'cluster', clusterId, at: wallClockMs() });
-      }
-      recorder.add({ type: 'status', status });
+    onAnswer: (told, at) => {
+      if (told !== clusterId) recorder.add({ type: 'cluster', clusterId: told, at });
+      clusterId = told;
     },
+    onProcess: (process) => recorder.add({ type: 'process', process }),
+    onStatus: (status) => recorder.add({ type: 'status', status }),
     onEvents: (events) => {
       for (const event of events) recorder.add({ type: 'event', event });
     },

@@ -16,6 +16,8 @@ export interface Standstill {
 
 /** Null while a majority can work together, also when it has no leader yet. */
 export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | null {
+  if (view.nodes.length > 0 && view.nodes.every(({ process }) => process.state === 'unreachable'))
+    return { cause: 'down', words: 'No member is in reach', reason: 'no member answers here' };
   const sides = votingSides(view);
   const short = sides.find(({ up, needed }) => up < needed);
   if (short !== undefined) {
@@ -24,7 +26,7 @@ export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | nul
   }
   const isCounted = (id: number) => isVoterUp(view, id) && sides.some(({ voters }) => voters.includes(id));
   const running = view.nodes.filter((node) => node.process.state === 'running' && isCounted(idOf(node)));
-  // Of members elsewhere, all may be up and none in reach from here.
+  // Of members elsewhere, all voters may be up and none in reach from here.
   if (running.length === 0) return null;
   const hasMajority = (leader: NodeView, without: readonly NodeView[]) => {
     const lost = running.filter((other) => without.includes(other) || isCut(leader, other)).map(idOf);

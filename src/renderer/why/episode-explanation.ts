@@ -20,7 +20,8 @@ import { liarsIn } from './lying-disks.ts';
 export function explainOutage(episode: Episode, context: Context): Explanation {
   const { nodes, to } = episode;
   const { standstill } = context;
-  const away = [...outageStates(episode)].flatMap(([id, state]) => (state === 'running' ? [] : id));
+  const states = outageStates(episode);
+  const away = [...states].flatMap(([id, state]) => (state === 'running' ? [] : id));
   const names = listed((to === null && away.length > 0 ? away : nodes).map(nodeName));
   const common = { steps: stepsOf(episode, context), otherwise: null, clients: null };
   if (outageBegin(episode) === 'start') {
@@ -33,6 +34,10 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
     const answer = `A leader to follow${standstill === null ? '' : `, and there is none: ${standstill.reason}`}.`;
     return { ...common, question: `What ${nodes.length === 1 ? 'does' : 'do'} ${names} wait for?`, answer };
   }
+  const successor = whoTookOver(episode, context);
+  const isSilent = away.every((id) => states.get(id) === 'out of reach');
+  if (isSilent && (successor === null || standstill !== null))
+    return { ...common, question: `What has become of ${names}?`, answer: silenceWords(context) };
   if (standstill !== null) {
     const answer = `A write must reach the disks of a majority, but ${standstill.reason}.`;
     const otherwise = {
@@ -41,25 +46,38 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
     };
     return { ...common, question: `Why can nobody write without ${names}?`, answer, otherwise };
   }
-  return { ...common, ...whoLeadsWithout(episode, names, context) };
+  return { ...common, ...(successor ?? whoLeadsWithout(names, context)) };
 }
 
-/** Of an outage that goes on while a majority is up. */
-function whoLeadsWithout(
+function silenceWords({ standstill }: Context): string {
+  const writes =
+    standstill === null
+      ? 'Writes go on either way, as long as a majority works together.'
+      : 'If all who are silent are down, no majority is left, and nobody can write.';
+  return `No answer comes here. That does not tell a member that is down from one that only this window cannot reach. ${writes}`;
+}
+
+/** Null unless a leader was among them, and has been replaced. */
+function whoTookOver(
   episode: Episode,
-  names: string,
-  context: Context,
-): Pick<Explanation, 'question' | 'answer' | 'otherwise'> {
-  const { episodes } = context;
+  { episodes }: Context,
+): Pick<Explanation, 'question' | 'answer'> | null {
   // A leader that is stopped hands over first.
   const isIts = ({ before, cause, to }: Episode) =>
     episode.nodes.includes(before?.leaderId ?? 0) &&
     (cause?.id === episode.id || Math.abs(episode.from - (to ?? 0)) < NEAR_MS);
   const { before, after } = episodes.findLast((other) => other.after !== null && isIts(other)) ?? {};
-  if (before && after) {
-    const answer = `${nodeName(after.leaderId)}${after.leaderId === before.leaderId ? ' itself' : ''}, in term ${after.term}.`;
-    return { question: `Who took over from ${nodeName(before.leaderId)}?`, answer, otherwise: null };
-  }
+  if (!before || !after) return null;
+  const answer = `${nodeName(after.leaderId)}${after.leaderId === before.leaderId ? ' itself' : ''}, in term ${after.term}.`;
+  return { question: `Who took over from ${nodeName(before.leaderId)}?`, answer };
+}
+
+/** Of an outage that goes on while a majority is up. */
+function whoLeadsWithout(
+  names: string,
+  context: Context,
+): Pick<Explanation, 'question' | 'answer' | 'otherwise'> {
+  const { episodes } = context;
   const open = episodes.findLast((other) => other.isLost && other.to === null);
   const last = episodes.findLast((other) => other.after !== null);
   const leaderId = open?.before?.leaderId ?? last?.after?.leaderId ?? 0;
