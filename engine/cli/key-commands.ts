@@ -129,8 +129,7 @@ function addSet(program: Command, help: CommandHelp): void {
         help,
         `  quorumlab set config '{"retries":3}' --parse      store JSON, not text
   quorumlab set page < index.html
-  quorumlab set n 1 --session $(quorumlab session) --seq 1
-                                       safe to repeat by hand: the same pair applies once
+  quorumlab set n 1 --session $id --seq 1           safe to repeat: see quorumlab session --help
 `,
       ),
     )

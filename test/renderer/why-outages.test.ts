@@ -135,6 +135,7 @@ test.each([4000, 5100, 7000])('a leader replaced at 5000 ms and missed at %i ms 
   const feed = [asked(at, 1, 'unreachable'), happened(5000, 2, { ...elected, term: 3, leaderId: 2 })];
   expect(cardOf('outage', feed).question).toBe('Who took over from n1?');
   expect(cardOf('election', feed).headline).toBe('n2 leads term 3. n1 was not heard any more');
+  expect(cardOf('election', feed).told).toContain('n1 led term 2, and was not heard any more.');
 });
 
 test('a leader whose links are cut one after the other was cut off by the last of them', () => {

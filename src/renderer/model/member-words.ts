@@ -92,9 +92,11 @@ export function quorumSentence(view: Pick<ClusterView, 'nodes'>): QuorumSentence
       ? ''
       : ` ${learners} ${members.learners.length === 1 ? 'is' : 'are'} sent everything and not counted.`;
   const holds = standstillOf(view) === null;
+  // Whether members are up that do not answer here is not known.
+  const isUnknown = !holds && view.nodes.some(({ process }) => process.state === 'unreachable');
   return {
     majority,
-    up: sides.map((side) => `${side.up} up`).join(' and '),
+    up: sides.map((side) => `${side.up} ${isUnknown ? 'in reach' : 'up'}`).join(' and '),
     spare: holds ? spareWords(spareVoters(view, sides)) : hasMajority(view) ? 'too few can take part' : '',
     isJoint,
     holds,

@@ -16,12 +16,13 @@ export interface Standstill {
 
 /** Null while a majority can work together, also when it has no leader yet. */
 export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | null {
-  if (view.nodes.length > 0 && view.nodes.every(({ process }) => process.state === 'unreachable'))
+  const silent = view.nodes.filter(({ process }) => process.state === 'unreachable').length;
+  if (silent > 0 && silent === view.nodes.length)
     return { cause: 'down', words: 'No member is in reach', reason: 'no member answers here' };
   const sides = votingSides(view);
   const short = sides.find(({ up, needed }) => up < needed);
   if (short !== undefined) {
-    const words = `No quorum: ${short.up} of ${short.voters.length} up`;
+    const words = `No quorum: ${short.up} of ${short.voters.length} ${silent > 0 ? 'in reach' : 'up'}`;
     return { cause: 'down', words, reason: 'no majority is up and in reach' };
   }
   const isCounted = (id: number) => isVoterUp(view, id) && sides.some(({ voters }) => voters.includes(id));

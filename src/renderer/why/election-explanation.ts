@@ -97,7 +97,7 @@ function troubleSteps(
   context: Context,
 ): readonly Step[] {
   // A leader may have stepped down before it died.
-  const isEndTold = end?.how === 'died' || end?.how === 'stopped' || end?.how === 'paused';
+  const isEndTold = ['died', 'stopped', 'paused', 'silent'].includes(end?.how ?? '');
   return episodesDuring(episode, context).flatMap((other) => {
     const isTrouble = other.kind === 'fault' || (other.kind === 'outage' && outageBegin(other) !== 'start');
     const isTold =

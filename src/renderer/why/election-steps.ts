@@ -40,7 +40,7 @@ export function electionSteps(episode: Episode, facts: ElectionFacts): readonly 
         rules: ['E8'],
       },
     );
-  } else if (before !== null && end !== null && end.how !== 'silent') {
+  } else if (before !== null && end !== null && (end.how !== 'silent' || cause?.kind === 'outage')) {
     const text = `${nodeName(before.leaderId)} led term ${before.term}, and ${endWords(end, cause)}.`;
     // A member elsewhere does not tell why.
     const rule = end.how === 'deposed' && end.reason === '' ? undefined : RULES_OF_ENDS[end.how];
