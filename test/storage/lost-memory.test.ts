@@ -8,6 +8,7 @@ import {
 } from '../../engine/storage/files/memory-file-system.ts';
 import { openFileLog } from '../../engine/storage/log/file-log-store.ts';
 import { forgetLoss } from '../../engine/storage/log/memory-mark.ts';
+import { SEGMENT_HEADER_BYTES, segmentName } from '../../engine/storage/log/segment-format.ts';
 import type { LogStore, Recovered } from '../../engine/storage/types.ts';
 import { appended, batchOf, entries } from './log-store-contract.ts';
 
@@ -103,6 +104,26 @@ it('[E14] the segment that was written, all zeros again, does not pass for one t
     .split(/\s/);
   fs.plant(`${FOLDER}/${name}`, new Uint8Array(Number(size)));
   expect((await open(fs)).recovered.hasLostMemory).toBe(true);
+});
+
+it.each([
+  ['all of it', 0, false],
+  ['all but its header', SEGMENT_HEADER_BYTES, false],
+  ['it and the prepared one', 0, true],
+])('[E14] garbage over the written segment is no torn write after a crash: %s', async (_, from, both) => {
+  const { store } = await open(fs);
+  await appended(store, batchOf(entries({ from: 1, to: 3 }), VOTE));
+  const note = () => new TextDecoder().decode(fs.contentOf(`${FOLDER}/newest-segments`) ?? undefined);
+  await expect.poll(note).toContain(segmentName(2));
+  const disk = fs.afterKill();
+  await store.close();
+  for (const sequence of both ? [1, 2] : [1]) {
+    const path = `${FOLDER}/${segmentName(sequence)}`;
+    disk.plant(path, (disk.contentOf(path) ?? new Uint8Array()).slice().fill(0xff, from));
+  }
+  expect((await open(disk)).recovered.hasLostMemory).toBe(true);
+  expect(disk.paths()).toContain(`${FOLDER}/${segmentName(1)}.bad`);
+  expect((await open(disk.afterKill())).recovered.hasLostMemory).toBe(true);
 });
 
 it('[E14] a snapshot without a log beside it is a loss too', async () => {

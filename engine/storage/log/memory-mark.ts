@@ -49,7 +49,7 @@ async function howItWasLost(
 ): Promise<string | null> {
   if ((await fs.stat(joinPath(folder, MARK_NAME))) !== null) return MARKED;
   const missing = await findMissingSegment(fs, folder);
-  if (missing !== null) return `${missing} is missing, wiped or cut short`;
+  if (missing !== null) return `${missing} is missing, overwritten or cut short`;
   const names = await fs.readdir(folder);
   if (names.some((name) => sequenceOfSegmentName(name) !== null)) return null;
   if (names.some((name) => FILES_OF_A_NODE.test(name))) return 'there is no log beside what else it holds';

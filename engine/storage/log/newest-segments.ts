@@ -2,7 +2,14 @@
 // lost, but the other segments still look like a complete log: only this file shows the loss. [E14]
 import { crc32 } from '../../bytes/crc32.ts';
 import { type FileSystem, FileSystemError, joinPath } from '../files/file-system.ts';
-import { isZero, SEGMENT_HEADER_BYTES } from './segment-format.ts';
+import {
+  BATCH_HEAD_BYTES,
+  readBatchHead,
+  readSegmentHeader,
+  SEGMENT_HEADER_BYTES,
+  sequenceOfSegmentName,
+} from './segment-format.ts';
+import { findLaterBatch } from './segment-scan.ts';
 
 export interface NotedSegment {
   name: string;
@@ -33,31 +40,36 @@ export async function noteNewest(
   await fs.syncFolder(folder);
 }
 
-/** The name of a noted segment that is missing, too short or wiped. Null when there is none, or no valid note. */
+/** The name of a noted segment that is missing, too short or overwritten. Null when there is none, or no valid note. */
 export async function findMissingSegment(fs: FileSystem, folder: string): Promise<string | null> {
   const noted = await readNote(fs, folder);
   if (noted === null) return null;
   const { written, next } = noted;
   if (!(await isThere(fs, folder, next))) return next.name;
   // Once the next segment is in use, a snapshot may have replaced the one before.
-  const isWhole = (await isThere(fs, folder, written)) && !(await isWiped(fs, folder, written));
-  return isWhole || !(await isBlank(fs, joinPath(folder, next.name))) ? null : written.name;
+  const isWhole = (await isThere(fs, folder, written)) && (await isBegun(fs, folder, written));
+  return isWhole || (await isBegun(fs, folder, next)) ? null : written.name;
 }
 
-/** Nothing but zeros. Where only its header is gone, recovery finds what is left. */
-async function isWiped(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {
+/**
+ * Whether it shows that it was written to: by its header and first batch, or else by a later batch, from which recovery
+ * learns what is gone. Zeros do not, and neither does garbage, which recovery alone would take for a torn first write.
+ */
+async function isBegun(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {
   const path = joinPath(folder, name);
-  return (await isBlank(fs, path)) && (await isBlank(fs, path, sizeBytes));
+  const segmentSequence = sequenceOfSegmentName(name) ?? 0;
+  const start = await readStart(fs, path, SEGMENT_HEADER_BYTES + BATCH_HEAD_BYTES);
+  const { status } = readSegmentHeader(start);
+  if (status === 'unknownVersion') return true;
+  const first = status === 'whole' ? readBatchHead(start, SEGMENT_HEADER_BYTES) : null;
+  if (first?.segmentSequence === segmentSequence) return true;
+  const wanted = { logId: null, segmentSequence, afterBatch: 0 };
+  return findLaterBatch(await readStart(fs, path, sizeBytes), SEGMENT_HEADER_BYTES + 1, wanted) !== null;
 }
 
 async function isThere(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {
   const found = await fs.stat(joinPath(folder, name));
   return found !== null && found.sizeBytes >= sizeBytes;
-}
-
-async function isBlank(fs: FileSystem, path: string, bytes = SEGMENT_HEADER_BYTES): Promise<boolean> {
-  const start = await readStart(fs, path, bytes);
-  return isZero(start, 0, start.length);
 }
 
 async function readNote(

@@ -6,6 +6,7 @@ import type { RecoveryVerdict } from '../types.ts';
 import { restoreClosingMark } from './closing-mark.ts';
 import { type ChainedSegment, type LogFolder, readLogFolder, type SegmentFile } from './log-folder.ts';
 import { LogReplay, type SnapshotPoint } from './log-replay.ts';
+import { findMissingSegment } from './newest-segments.ts';
 import {
   BATCH_HEAD_BYTES,
   readBatchHead,
@@ -294,12 +295,7 @@ class Recovery {
       this.#restoreClosingMark(suspect, bytes, { lastBatch: firstBatch - 1, endBytes: 0 });
       const wanted = { logId: this.#files.logId, segmentSequence: suspect.sequence, afterBatch: firstBatch };
       if (this.#beyond === null && findLaterBatch(bytes, 0, wanted) === null) {
-        this.#found.discard.push(suspect.name);
-        const lostBytes = lastNonZero(bytes) + 1;
-        this.#say('tornTail', suspect.name, { offsetBytes: 0, lostBytes }, [
-          `cut a torn write of ${lostBytes} bytes at the beginning of ${suspect.name};`,
-          'no honest disk had called it synced',
-        ]);
+        await this.#judgeBatchless(suspect, lastNonZero(bytes) + 1);
         continue;
       }
       if (this.#beyond === null) {
@@ -313,6 +309,21 @@ class Recovery {
       }
       this.#surveyAside(suspect, bytes);
     }
+  }
+
+  /** A torn first write, unless the segment is noted: then it was durable, and the node has lost its memory. [E14] */
+  async #judgeBatchless({ name }: SegmentFile, lostBytes: number): Promise<void> {
+    const range = { offsetBytes: 0, lostBytes };
+    if (name === (await findMissingSegment(this.#fs, this.#folder))) {
+      this.#found.setAside.push(name);
+      this.#say('corruption', name, range, [`${name} was synced, and nothing of it can be read any more`]);
+      return;
+    }
+    this.#found.discard.push(name);
+    this.#say('tornTail', name, range, [
+      `cut a torn write of ${lostBytes} bytes at the beginning of ${name};`,
+      'no honest disk had called it synced',
+    ]);
   }
 
   #finish(): void {
