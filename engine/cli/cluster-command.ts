@@ -64,7 +64,7 @@ export function addCluster(program: Command): void {
     .addOption(engineOption())
     .option('--ephemeral', 'keep the data in a temporary folder, removed at the end')
     .option('--restart', 'start a node that dies again; without it, it stays dead')
-    .option('--tape <file>', 'record what the nodes say, for `quorumlab tape`')
+    .option('--tape <file>', 'record what the nodes say, for `quorumlab tape`; replaces the file')
     .addOption(
       new Option('--as <what>', 'also answer as a Redis Sentinel, which tells clients who leads').choices([
         'sentinel',
