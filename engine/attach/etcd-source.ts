@@ -20,6 +20,8 @@ const IS_LEARNER = 'not supported for learner';
 const HAS_NO_USERS = 'authentication is not enabled';
 /** etcd forgets a login that was not used for five minutes. */
 const LOGIN_INTERVAL_MS = 120_000;
+/** Not for ever: a cluster that is made anew has the same id, and the same terms under other leaders. */
+const LEADER_KEPT_MS = 15_000;
 
 export interface EtcdAccess extends Omit<EtcdEndpoint, 'url'> {
   user?: string | undefined;
@@ -48,6 +50,8 @@ export class EtcdSource implements MemberSource {
   readonly #ports = new Map<string, string>();
   /** By address. */
   readonly #gateways = new Map<string, EtcdGateway>();
+  /** By term: whom members have named as its leader, and when last, by `performance.now()`. */
+  readonly #leaders = new Map<number, { leaderId: NodeId; at: number }>();
   /** All members, as one of them said it last. */
   #listed: readonly EtcdMember[] | null = null;
   #clusterId: string | null = null;
@@ -67,7 +71,8 @@ export class EtcdSource implements MemberSource {
       const connected = await this.#connect(address);
       const status = await connected.reader.read(ANSWER_MS_MAX).catch((error: unknown) => {
         this.#applied.delete(connected.status?.etcd?.memberId ?? '');
-        connected.status = withoutLeader(connected.status);
+        // Our client must look for the leader elsewhere.
+        connected.status &&= withoutLeader(connected.status);
         throw error;
       });
       if (status.clusterId !== this.#clusterId) {
@@ -76,7 +81,7 @@ export class EtcdSource implements MemberSource {
       }
       connected.status = status;
       this.#applied.set(status.etcd?.memberId ?? '', status.raft.lastApplied);
-      return status;
+      return this.#isTermBehind(status) ? withoutLeader(status) : status;
     } catch (error) {
       if (error instanceof OtherCluster) throw error;
       const { message } = error as Error;
@@ -121,6 +126,19 @@ export class EtcdSource implements MemberSource {
       );
     }
     for (const gateway of this.#gateways.values()) gateway.close();
+  }
+
+  /**
+   * etcd tells the newest leader, but the term of the entry that it has applied last. For a moment after an election the two
+   * do not belong together: that shows when the term is known to have had another leader.
+   */
+  #isTermBehind({ raft: { currentTerm, leaderId } }: NodeStatus): boolean {
+    if (leaderId === 0) return false;
+    const now = performance.now();
+    for (const [term, { at }] of this.#leaders) if (now - at > LEADER_KEPT_MS) this.#leaders.delete(term);
+    if ((this.#leaders.get(currentTerm)?.leaderId ?? leaderId) !== leaderId) return true;
+    this.#leaders.set(currentTerm, { leaderId, at: now });
+    return false;
   }
 
   #connect(address: string): Promise<Connected> {
@@ -225,7 +243,6 @@ function asLeader(status: NodeStatus | null): NodeStatus | null {
   return { ...status, raft: { ...raft, role: serves ? 'leader' : 'follower' } };
 }
 
-/** For a member that does not answer: our client must look for the leader elsewhere. */
-function withoutLeader(status: NodeStatus | null): NodeStatus | null {
-  return status === null ? null : { ...status, raft: { ...status.raft, role: 'follower', leaderId: 0 } };
+function withoutLeader(status: NodeStatus): NodeStatus {
+  return { ...status, raft: { ...status.raft, role: 'follower', leaderId: 0, progress: [] } };
 }

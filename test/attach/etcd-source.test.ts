@@ -61,6 +61,21 @@ test('a learner, which does not tell the members, is there as the others are', a
   );
 });
 
+test('a new leader that still tells the old term is not taken for a second leader of it', async () => {
+  const members = ['1', '2'].map((ID) => ({ ID, name: `n${ID}` }));
+  let said = statusOf('2');
+  const { address } = await serve((path) => (path.endsWith('/status') ? said : { members }));
+  const source = new EtcdSource('http:', {});
+  const raftAfter = async (changes: Partial<typeof said>) => {
+    said = { ...said, ...changes };
+    return (await source.read(address)).raft;
+  };
+  expect(await raftAfter({})).toMatchObject({ leaderId: 1, currentTerm: 2 });
+  expect(await raftAfter({ leader: '2' })).toMatchObject({ role: 'follower', leaderId: 0, currentTerm: 2 });
+  expect(await raftAfter({ raftTerm: '3' })).toMatchObject({ role: 'leader', currentTerm: 3 });
+  source.close();
+});
+
 test('a member that has left does not come back because another one is behind', async () => {
   const member = (ID: string) => ({ ID, name: `n${ID}`, clientURLs: ['http://127.0.0.1:1'] });
   const [leader, behind] = await Promise.all([
