@@ -26,8 +26,9 @@ export async function excerptOf(
   chunkAt: (at: number) => Promise<TapeChunk>,
   stretch: Stretch,
 ): Promise<string[]> {
-  const texts = await partsOf(chunkAt, stretch);
-  return texts.map(withoutFolders);
+  const texts: string[] = [];
+  for await (const text of excerptParts(chunkAt, stretch)) texts.push(text);
+  return texts;
 }
 
 const DATA_DIR = /"dataDir":"((?:[^"\\]|\\.)+)"/g;
@@ -41,27 +42,28 @@ function withoutFolders(text: string): string {
   return paths.reduce((rest, path) => rest.replaceAll(path, ''), emptied);
 }
 
-async function partsOf(
+/** As `excerptOf`, one text at a time: all of a long tape can be gigabytes. */
+export async function* excerptParts(
   chunkAt: (at: number) => Promise<TapeChunk>,
   { from, to }: Stretch,
-): Promise<string[]> {
-  const texts: string[] = [];
+): AsyncGenerator<string> {
+  let last: string | null = null;
   let at: number | null = from;
   while (at !== null && at <= to) {
     const chunk = await chunkAt(at);
     // Nothing of the time in between is kept.
-    if (chunk.from > to && texts.length > 0) break;
+    if (chunk.from > to && last !== null) break;
     if (chunk.from > to) throw new Error('The tape does not reach back so far any more.');
     const isWhole = from <= chunk.from && chunk.to !== null && chunk.to <= to;
     const text = isWhole ? chunk.text : trimTape(chunk.text, { from, to });
-    texts.push(texts.length === 0 || chunk.from > at ? withCut(text) : text);
+    yield withoutFolders(last === null || chunk.from > at ? withCut(text) : text);
+    last = text;
     at = chunk.to;
   }
-  const last = texts.at(-1);
-  if (last === undefined || at === null || at > to + LATE_MS) return texts;
+  if (last === null || at === null || at > to + LATE_MS) return;
   const { startedAt } = readTape(last.slice(0, last.indexOf('\n'))).header;
   const told = toldAfter(readTape((await chunkAt(at)).text), { to, startedAt });
-  return told.length === 0 ? texts : [...texts, textOf(told)];
+  if (told.length > 0) yield withoutFolders(textOf(told));
 }
 
 /** Says in the picture behind its header that it does not follow from lines before it, such as those of another saved part. */

@@ -47,6 +47,9 @@ export function guardWebContents(): void {
 /** The console copies long values. */
 const PERMITTED = 'clipboard-sanitized-write';
 
+/** A page that has lived so long is loaded again when its process dies. */
+const LIFE_MS_MIN = 5000;
+
 /** `folder` keeps where the window was. */
 export function createWindow(preloadPath: string, folder: string): BrowserWindow {
   const place = rememberedPlace(folder);
@@ -82,6 +85,13 @@ export function createWindow(preloadPath: string, folder: string): BrowserWindow
       const saved: SavedFile = { name, path: state === 'completed' ? item.getSavePath() : null };
       if (!window.isDestroyed()) window.webContents.send('file:saved', saved);
     });
+  });
+  // The cluster and its tape are in this process, and outlive the page. One that dies at once would only die again.
+  let loadedAt = performance.now();
+  window.webContents.on('render-process-gone', (_event, { reason }) => {
+    if (reason === 'clean-exit' || window.isDestroyed() || performance.now() - loadedAt < LIFE_MS_MIN) return;
+    loadedAt = performance.now();
+    window.webContents.reload();
   });
   window.once('ready-to-show', () => window.show());
   return window;

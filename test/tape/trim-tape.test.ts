@@ -8,7 +8,7 @@ import { initialView } from '../../engine/tape/reduce.ts';
 import { TapeIndex } from '../../engine/tape/tape-index.ts';
 import { readTape } from '../../engine/tape/tape-reader.ts';
 import { TapeWriter } from '../../engine/tape/tape-writer.ts';
-import { excerptOf, type TapeChunk, trimTape } from '../../engine/tape/trim-tape.ts';
+import { excerptOf, excerptParts, type TapeChunk, trimTape } from '../../engine/tape/trim-tape.ts';
 import { roleEvent, sampleProcess, sampleStatus } from '../main/sample-values.ts';
 
 const TAPE = [
@@ -183,4 +183,13 @@ test('two runs are judged apart, whichever stands first', () => {
   const runs = [run(1000, '1'), run(9000, '2')];
   for (const rows of [runs.flat(), runs.toReversed().flat()])
     expect(judgeTape(readTape(rows.map((row) => JSON.stringify(row)).join('\n'))).findings).toEqual([]);
+});
+
+test('a long excerpt is given part by part, each before the next is read', async () => {
+  const text = '{"tape":1,"nodes":["1"],"startedAt":0}\n';
+  let read = 0;
+  const parts = excerptParts(async (at) => ({ from: at, to: ++read * 10, text }), { from: 0, to: 10_000 });
+  await parts.next();
+  await parts.next();
+  expect(read).toBe(2);
 });

@@ -1,5 +1,5 @@
 // Recordings that people open and save: files of the public format (docs/tape.md).
-import { excerptOf } from '../../../engine/tape/trim-tape.ts';
+import { excerptOf, excerptParts } from '../../../engine/tape/trim-tape.ts';
 import type { AttachedTo, Bridge } from '../../shared/contract.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
 import { clockTime } from '../model/figures.ts';
@@ -16,6 +16,9 @@ const EVIDENCE_MS = 5000;
 
 /** Less than this is the start of the panel. */
 const FORGOTTEN_MS_MIN = 1000;
+
+/** A longer recording is saved compressed, to a tenth or less. */
+const PLAIN_BYTES_MAX = 32 * 1024 * 1024;
 
 export interface RecordingActionsOptions {
   bridge: Bridge;
@@ -94,23 +97,43 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
           if (!goOn(share)) throw new Error('It is not wanted any more.');
           return chunk;
         };
-        const texts = await excerptOf(read, { from: Math.max(0, from), to });
+        const { packed, plainBytes } = await packedOf(excerptParts(read, { from: Math.max(0, from), to }));
         // The window may still show what the host has forgotten since.
         if ((begin ?? from) > Math.max(from, tape.edges().from) + FORGOTTEN_MS_MIN) {
           notify('Only a part is saved', `The tape begins at ${clockTime(begin ?? from)} by now.`);
         }
         const day = new Date(to - new Date(to).getTimezoneOffset() * 60_000).toISOString();
         const name = `quorumlab-${day.slice(0, 19).replaceAll(':', '-')}`;
-        if (as === 'recording') return saveFile(`${name}.tape.jsonl`, ...texts);
-        const page = await pageOf(name, texts);
-        if (goOn(1)) saveFile(`${name}.html`, page);
+        const [suffix, content] =
+          as === 'page'
+            ? ['html', await pageOf(name, packed)]
+            : plainBytes > PLAIN_BYTES_MAX
+              ? ['tape.jsonl.gz', packed]
+              : ['tape.jsonl', await unpacked(packed)];
+        if (goOn(1)) saveFile(`${name}.${suffix}`, content);
       }),
   };
 }
 
-async function pageOf(title: string, texts: readonly string[]): Promise<string> {
-  const packing = new Blob([...texts]).stream().pipeThrough(new CompressionStream('gzip'));
-  const packed = await new Response(packing).blob();
+/** Compresses each text as it comes, and keeps none of them. */
+async function packedOf(texts: AsyncIterable<string>): Promise<{ packed: Blob; plainBytes: number }> {
+  const { readable, writable } = new CompressionStream('gzip');
+  const packing = new Response(readable).blob();
+  const writer = writable.getWriter();
+  let plainBytes = 0;
+  try {
+    for await (const text of texts) {
+      const bytes = new TextEncoder().encode(text);
+      plainBytes += bytes.length;
+      await writer.write(bytes);
+    }
+  } finally {
+    await writer.close();
+  }
+  return { packed: await packing, plainBytes };
+}
+
+async function pageOf(title: string, packed: Blob): Promise<string> {
   if (packed.size > PAGE_TAPE_BYTES_MAX)
     throw new Error('It is too long for one page: save a shorter part, or save it as a recording.');
   const read = async (name: string) => {
