@@ -16,7 +16,6 @@ import {
 import { operationResult, type TransactionResult } from '../json-lines/client-result.ts';
 import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../json-lines/client-value.ts';
 import { isRead, type Operation } from '../operations/command.ts';
-import { parseSessionName } from '../operations/session-name.ts';
 import type { CallOptions, Effect, Receipt, Settled, Target } from './call.ts';
 import { ofRepetition, refusedLocally, type WriteSession } from './client-error.ts';
 import { ClientSession } from './client-session.ts';
@@ -26,10 +25,10 @@ import {
   asOptions,
   type ClientOptions,
   checkClientOptions,
-  namesSession,
   type ReadOptions,
   SCAN_MEMBERS,
   type ScanOptions,
+  sessionOfWrite,
   type WriteOptions,
 } from './options.ts';
 import { type Watch, type WatchHost, type WatchOptions, WatchStream } from './watch.ts';
@@ -400,24 +399,8 @@ class ClusterClient implements Client {
     for (const watch of this.#watches) watch.close();
   }
 
-  #write(request: ClientCommand, options: WriteOptions = {}): Promise<Settled> {
-    const stray = strayMember(options, ['deadlineMs', 'session', 'consistency']);
-    if (stray !== undefined) {
-      const message = `${request.command} has no option ${stray}: set has ttlMs, expiresAt, keepTtl and onlyIf, and txn has conditions`;
-      return Promise.reject(refusedLocally('INVALID_ARGUMENT', message));
-    }
-    if (namesSession(request)) {
-      const message = 'a session is an option of the call, and not a member of its request';
-      return Promise.reject(refusedLocally('INVALID_ARGUMENT', message));
-    }
-    const session = options.session ?? null;
-    if (
-      session !== null &&
-      (parseSessionName(session.id) === null || !Number.isSafeInteger(session.seq) || session.seq < 0)
-    ) {
-      const message = 'a session is an id that openSession gave, and a whole number';
-      return Promise.reject(refusedLocally('INVALID_ARGUMENT', message));
-    }
+  async #write(request: ClientCommand, options: WriteOptions = {}): Promise<Settled> {
+    const session = sessionOfWrite(request, options);
     const settled = this.#submit(request, {
       effect: session === null ? this.#writeEffect : 'sessionWrite',
       target: this.#only ?? 'leader',
@@ -431,8 +414,9 @@ class ClusterClient implements Client {
 
   #read(
     request: Extract<ClientCommand, { consistency?: unknown }>,
-    { consistency, deadlineMs }: ReadOptions = {},
+    options: ReadOptions = {},
   ): Promise<Settled> {
+    const { consistency, deadlineMs } = asOptions(options, '{ deadlineMs: 1000 }');
     return this.#submit(consistency === undefined ? request : { ...request, consistency }, {
       effect: 'read',
       target: this.#only ?? (consistency === 'stale' ? 'any' : 'leader'),

@@ -2,6 +2,7 @@
 import { strayMember } from '../json-lines/client-operation.ts';
 import type { JsonForm } from '../json-lines/client-value.ts';
 import type { Consistency } from '../json-lines/line.ts';
+import { parseSessionName } from '../operations/session-name.ts';
 import type { CallOptions } from './call.ts';
 import { refusedLocally, type WriteSession } from './client-error.ts';
 import { splitAddress } from './dial.ts';
@@ -102,11 +103,30 @@ export const SCAN_MEMBERS = [
  * `scan({ pattern })` would read all keys.
  */
 export function asOptions<Options>(given: Options, example: string, known?: readonly string[]): Options {
-  if (typeof given !== 'object' || given === null || Array.isArray(given))
+  if (typeof given !== 'object' || given === null || Array.isArray(given) || given instanceof Date)
     throw refusedLocally('INVALID_ARGUMENT', `options are an object, such as ${example}`);
   const stray = known && strayMember(given, known);
   if (stray === undefined) return given;
   throw refusedLocally('INVALID_ARGUMENT', `there is no option ${stray}, only ${known?.join(', ')}`);
+}
+
+/** Null when the caller names none. Throws a ClientError for options that no write has. */
+export function sessionOfWrite(request: { command: string }, options: WriteOptions): WriteSession | null {
+  const { session = null } = asOptions(options, '{ deadlineMs: 1000 }');
+  const stray = strayMember(options, ['deadlineMs', 'session', 'consistency']);
+  if (stray !== undefined) {
+    const message = `${request.command} has no option ${stray}: set has ttlMs, expiresAt, keepTtl and onlyIf, and txn has conditions`;
+    throw refusedLocally('INVALID_ARGUMENT', message);
+  }
+  if (namesSession(request))
+    throw refusedLocally(
+      'INVALID_ARGUMENT',
+      'a session is an option of the call, and not a member of its request',
+    );
+  if (session === null) return null;
+  if (parseSessionName(session.id) === null || !Number.isSafeInteger(session.seq) || session.seq < 0)
+    throw refusedLocally('INVALID_ARGUMENT', 'a session is an id that openSession gave, and a whole number');
+  return session;
 }
 
 /** The client would send its own session in place of that, and a repetition would apply twice. */

@@ -175,6 +175,9 @@ describe('transactions', () => {
     await expect(client.txn(guarded)).rejects.toThrow('but no if');
     await expect(client.incr('k', 1, lease)).rejects.toThrow('incr has no option ttlMs');
     await expect(client.set('k', 2, expected)).rejects.toThrow('set has no option revision');
+    await expect(client.set('k', 2, new Date() as never)).rejects.toThrow('options are an object');
+    await expect(client.get('k', null as never)).rejects.toThrow('options are an object');
+    await expect(client.bulkSet([['k', 2, new Date() as never]])).rejects.toThrow('the third of an item');
     await expect(client.scan('user:' as never).next()).rejects.toThrow('options are an object');
     await expect(client.scan({ pattern: 'user:*' } as never).next()).rejects.toThrow('no option pattern');
     expect(() => client.watch({ from: 1 } as never)).toThrow('no option from');
