@@ -117,7 +117,11 @@ async function scanKeys(
     }
     const way = lines.length < limit ? ALL_THAT_FIT : `scan ${prefix} --limit ${limit * 10}`;
     const more = page.cursor === null ? '' : `, and there are more: ${way}`;
-    lines.push({ tone: 'note', text: `${counted(lines.length, 'key')}${more}` });
+    const star =
+      lines.length === 0 && prefix.includes('*')
+        ? '. A star in a prefix is a star: --match takes patterns'
+        : '';
+    lines.push({ tone: 'note', text: `${counted(lines.length, 'key')}${more}${star}` });
     return { lines, receipt: page.receipt };
   }
 }

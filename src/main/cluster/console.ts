@@ -69,7 +69,8 @@ export class PanelConsole {
       from === null
         ? 'no node takes it yet, since nobody leads; it begins by itself'
         : `from revision ${from} on`;
-    const text = `Watch ${watchId}: ${what}, ${since}; unwatch ${watchId} ends it`;
+    const star = what.endsWith('**') ? '. Its prefix ends with a star: leave that out to watch more' : '';
+    const text = `Watch ${watchId}: ${what}, ${since}; unwatch ${watchId} ends it${star}`;
     return { ok: true, lines: [{ tone: 'note', text }], receipt: null, watchId };
   }
 
