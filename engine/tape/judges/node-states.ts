@@ -1,6 +1,5 @@
 // What is known of each node's state. Lines have only what has changed, so this puts them together. After dropped lines,
 // what was known is forgotten.
-import type { LogRun } from '../log-runs.ts';
 import type { NodeState, TapeLine } from '../tape-line.ts';
 import type { NumberedLine } from '../tape-reader.ts';
 import { NodeLog } from './node-log.ts';
@@ -69,7 +68,7 @@ export class NodeStates {
     const log = this.#logs.get(node) ?? new NodeLog();
     this.#logs.set(node, log);
     if (changes !== undefined) {
-      state.last = stated.last ?? lastOf(changes);
+      state.last = stated.last ?? changes.at(-1)?.[0] ?? (state.first ?? 1) - 1;
       lines.last = number;
       log.change(changes);
     }
@@ -108,8 +107,4 @@ function restarted(known: KnownState, life: NodeState['life']): KnownState {
 
 function withoutMissing(state: object): NodeState {
   return Object.fromEntries(Object.entries(state).filter(([, value]) => value !== undefined));
-}
-
-function lastOf(log: readonly LogRun[]): number {
-  return log.at(-1)?.[0] ?? 0;
 }
