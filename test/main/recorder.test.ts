@@ -216,7 +216,7 @@ it('statuses without news wait longer than those with', () => {
     while (batches.length === count) vi.advanceTimersByTime(10);
     return Date.now() - since;
   };
-  expect([1, 2].map(() => sentAfterMs(status(1, { role: 'leader' })))).toEqual([150, 300]);
+  expect([1, 2].map(() => sentAfterMs(status(1, { role: 'leader' })))).toEqual([150, 350]);
 });
 
 it('of statuses without news a window gets the last of each node, and the tape all', () => {

@@ -11,8 +11,11 @@ import { inTime } from '../../../engine/tape/tape-line.ts';
 const FRAME_MS = 16;
 /** Statuses alone wait for those of the other nodes, which come at the same moments. Two rounds of them are one picture. */
 const STATUSES_MS = 150;
-/** Of what has no news. Each batch costs the window some milliseconds, which is most of what it does while it is idle. */
-const NO_NEWS_MS = 300;
+/**
+ * What has no news waits for the batch that the next sample brings about anyway. Each batch costs the window some milliseconds,
+ * which is most of what it does while it is idle.
+ */
+const NO_NEWS_MS = SAMPLE_INTERVAL_MS + 100;
 /** Events and samples of one batch; a window cannot tell more apart in a frame, and the feed keeps no more. */
 export const BATCH_EVENTS_MAX = 500;
 

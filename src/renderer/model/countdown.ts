@@ -10,7 +10,7 @@ export interface StatusPair {
 }
 
 /** After this long without a status the countdown is no longer known. */
-export const COUNTDOWN_STALE_MS = 600;
+export const COUNTDOWN_STALE_MS = 1000;
 
 export interface Countdown {
   elapsedMs: number;
