@@ -8,12 +8,13 @@ import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 import { PACE_FAULT } from '../control/pace.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../control/process-view.ts';
 import type { NodeId } from '../raft/types.ts';
+import { movedTo } from '../tape/tape-line.ts';
 import type { ClusterEngine } from './cluster-folder.ts';
 import { type CorruptedRecord, corruptRecord } from './corrupt-record.ts';
 import { exitReason } from './exit-reason.ts';
 import type { NodeLauncher, NodeProcess, NodeSettings, ProcessEnd } from './node-launcher.ts';
 import { guardProcess, type ProcessGuard } from './process-guard.ts';
-import { wallClockMs } from './wall-clock.ts';
+import { wallClockLeadMs, wallClockMs } from './wall-clock.ts';
 
 /** How long a node has to open its log and listen. */
 const READY_MS_MAX = 60_000;
@@ -295,12 +296,14 @@ export class ManagedNode {
         if (this.#view.state === 'starting') this.#change('running', { pid: message.pid });
         break;
       case 'status':
-        if (this.#isWokenFromOutside(message.status.at)) this.resume();
-        this.#status = message.status;
-        this.#options.listener.onStatus(message.status);
+        this.#status = { ...message.status, at: message.status.at + wallClockLeadMs() };
+        if (this.#isWokenFromOutside(this.#status.at)) this.resume();
+        this.#options.listener.onStatus(this.#status);
         break;
       case 'events':
-        this.#options.listener.onEvents(message.events);
+        this.#options.listener.onEvents(
+          message.events.map((said) => movedTo(said, said.at + wallClockLeadMs())),
+        );
         break;
       case 'done':
       case 'entries':

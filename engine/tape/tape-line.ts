@@ -150,9 +150,13 @@ export function momentOf(item: ClusterItem, now: number): number {
   return said === null || Math.abs(said - now) > CLOCKS_APART_MS ? now : said;
 }
 
-/** The event by the clock of `now`. All that it tells keeps its distance. */
+/** The event by the clock of `now`. */
 export function inTime(said: NodeEvent, now: number): NodeEvent {
-  const at = momentOf({ type: 'event', event: said }, now);
+  return movedTo(said, momentOf({ type: 'event', event: said }, now));
+}
+
+/** The event as if it had happened at `at`. All that it tells keeps its distance. */
+export function movedTo(said: NodeEvent, at: number): NodeEvent {
   const lateMs = at - said.at;
   const { event } = said;
   if (lateMs === 0) return said;

@@ -13,6 +13,7 @@ import { repliedLines } from '../../engine/lessons/replied-lines.ts';
 import type { LessonEvent } from '../../engine/lessons/run-lesson.ts';
 import { createChildProcessLauncher } from '../../engine/local-cluster/child-process-launcher.ts';
 import type { ClusterEngine } from '../../engine/local-cluster/cluster-folder.ts';
+import { wallClockMs } from '../../engine/local-cluster/wall-clock.ts';
 import { tallyWords } from '../../engine/tape/lesson-words.ts';
 import { excerptOf } from '../../engine/tape/trim-tape.ts';
 import { lessonRefusal } from './cluster/engine-refusals.ts';
@@ -175,7 +176,7 @@ async function takeLesson(
     if (flags.json) printJson({ lesson: name, event: 'tally', ...tally });
     else if (!isQuiet) printLine(`\n${tallyWords(tally)}`);
     if (files.wants(held)) {
-      const part = { from: startedAt, to: Date.now() + AROUND_MS };
+      const part = { from: startedAt, to: wallClockMs() + AROUND_MS };
       const texts = await excerptOf((at) => host.call('tape:chunk', { at }), part);
       await files.write(titled(texts.join(''), lesson.title), held).catch((error: Error) => {
         remark(`The recording could not be written: ${error.message}`);
@@ -192,7 +193,7 @@ async function takeLesson(
 /** When that began of which an event tells: commands and expectations are told when they are over. */
 function beginOf(event: LessonEvent): number {
   if (event.type === 'expected') return event.at - event.outcome.afterMs;
-  return event.type === 'done' ? event.at : Date.now();
+  return event.type === 'done' ? event.at : wallClockMs();
 }
 
 /** A tape says in its first line what it is called. */

@@ -86,6 +86,17 @@ test('the cluster goes on meanwhile, and live shows it as it is now', async () =
   expect(committed()).toBe(600);
 });
 
+test('what happened while the window was busy stands at its own time', async () => {
+  const { cursor, bridge, host } = await looking();
+  const diedAt = host.now();
+  bridge.push({ type: 'process', process: killed(1, diedAt) });
+  await host.pass(1000);
+  bridge.push();
+  await host.pass(1400);
+  host.frame();
+  expect(cursor.store.getState().outline?.marks.map(({ at }) => at)).toEqual([diedAt]);
+});
+
 test('the timeline of a live cluster can be looked at further back, and Escape or its right end leads to now', async () => {
   const { cursor, host } = await looking();
   const range = () => cursor.store.getState().range;

@@ -4,7 +4,7 @@ import { operationsIn } from '../../../engine/tape/client-operations.ts';
 import { delayMsMax, linkTroublesIn } from '../../../engine/tape/link-troubles.ts';
 import { messagesIn, type TapeMessage } from '../../../engine/tape/messages.ts';
 import type { ClientOperation, ClusterItem } from '../../../engine/tape/picture.ts';
-import { momentOf, type TimedItem } from '../../../engine/tape/tape-line.ts';
+import type { TimedItem } from '../../../engine/tape/tape-line.ts';
 import type { Edges } from '../model/time-range.ts';
 import { usePanel, useTape } from '../store/panel-context.tsx';
 import { showsOwnCluster } from '../store/tape-cursor.ts';
@@ -46,7 +46,7 @@ function isTelling(item: ClusterItem): boolean {
 
 /** What has arrived from the live cluster since the diagram was opened; nothing while a recording is shown. */
 function useRecentItems(from: number, to: number): readonly TimedItem[] {
-  const { cluster, tape } = usePanel();
+  const { cluster } = usePanel();
   const isOwn = useTape(showsOwnCluster);
   const kept = useRef<readonly TimedItem[]>([]);
   const [version, more] = useReducer((count: number) => count + 1, 0);
@@ -55,13 +55,12 @@ function useRecentItems(from: number, to: number): readonly TimedItem[] {
   useEffect(
     () =>
       cluster.onLiveItems((items) => {
-        const { to: now } = tape.edges();
-        const telling = items.filter(isTelling).map((item) => ({ at: momentOf(item, now), item }));
+        const telling = items.filter(({ item }) => isTelling(item));
         if (telling.length === 0) return;
         kept.current = [...kept.current, ...telling].slice(-RECENT_MAX);
         if (telling.some((item) => isInside.current(item))) more();
       }),
-    [cluster, tape],
+    [cluster],
   );
   // biome-ignore lint/correctness/useExhaustiveDependencies: the version stands for what is kept.
   return useMemo(() => (isOwn ? kept.current.filter(isInside.current) : []), [isOwn, from, to, version]);

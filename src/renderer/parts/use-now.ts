@@ -1,15 +1,16 @@
 // The time, as state that changes by itself: for ages and running stopwatches. Only parts that show one use it.
 import { useEffect, useState } from 'react';
-import { useCluster } from '../store/panel-context.tsx';
+import { useCluster, usePanel } from '../store/panel-context.tsx';
 
 /**
  * Milliseconds since the epoch on the clock of what is shown: while that is the past it stands still with it. Renewed
  * every `intervalMs`, unless `running` is false.
  */
 export function useNow(intervalMs: number, running = true): number {
+  const { cluster } = usePanel();
   const pastAt = useCluster((state) => state.pastAt);
   const now = useWallTime(intervalMs, running && pastAt === null);
-  return pastAt ?? now;
+  return pastAt ?? now + cluster.aheadMs;
 }
 
 /** The same by the real clock, also while the past is shown. */

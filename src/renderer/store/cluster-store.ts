@@ -3,6 +3,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/tape/picture.ts';
 import { follows, reduceBatch } from '../../../engine/tape/reduce.ts';
+import { momentOf, type TimedItem } from '../../../engine/tape/tape-line.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
 import { nameNodes, namesIn } from '../model/appearance.ts';
 
@@ -21,6 +22,8 @@ export interface ClusterState {
   info: AppInfo | null;
 }
 
+/** Each item has the time that it has on the tape, however long its batch has waited here. */
+type LiveListener = (items: readonly TimedItem[]) => void;
 export type ItemsListener = (items: readonly ClusterItem[]) => void;
 
 /** `lately`: what happened in the second before the moment that is shown now. */
@@ -60,7 +63,7 @@ export class ClusterFeed {
   readonly #bridge: Bridge;
   readonly #host: FeedHost;
   readonly #listeners = new Set<ItemsListener>();
-  readonly #liveListeners = new Set<ItemsListener>();
+  readonly #liveListeners = new Set<LiveListener>();
   readonly #jumpListeners = new Set<JumpListener>();
   readonly #watchListeners = new Set<WatchListener>();
   readonly #unsubscribe: () => void;
@@ -106,6 +109,11 @@ export class ClusterFeed {
     return this.store.getState().pastAt ?? this.hostTime();
   }
 
+  /** By how much the clock by which the cluster is recorded is ahead of the window's. */
+  get aheadMs(): number {
+    return this.#aheadMs;
+  }
+
   /** Now, in milliseconds since 1970 on the clock by which the cluster is recorded. */
   hostTime(): number {
     return this.#host.now() + this.#aheadMs;
@@ -140,7 +148,7 @@ export class ClusterFeed {
   }
 
   /** Whatever happens now, also while the past is shown. Returns the unsubscribe. */
-  onLiveItems(listener: ItemsListener): () => void {
+  onLiveItems(listener: LiveListener): () => void {
     this.#liveListeners.add(listener);
     return () => this.#liveListeners.delete(listener);
   }
@@ -215,6 +223,7 @@ export class ClusterFeed {
     this.#waiting = [];
     let next = view;
     const items: ClusterItem[] = [];
+    const timed: TimedItem[] = [];
     for (const [position, batch] of batches.entries()) {
       if (batch.sequence <= next.sequence) continue;
       if (!follows(next, batch)) {
@@ -224,10 +233,11 @@ export class ClusterFeed {
       }
       next = reduceBatch(next, batch);
       items.push(...batch.items);
+      for (const item of batch.items) timed.push({ at: momentOf(item, batch.at), item });
     }
     if (next !== view) this.#keep(next, {});
     if (items.length === 0) return;
-    for (const listener of this.#liveListeners) listener(items);
+    for (const listener of this.#liveListeners) listener(timed);
     if (this.store.getState().pastAt === null) this.#hand(items);
   }
 

@@ -8,8 +8,8 @@ import {
   type OutlineGap,
   type OutlineMark,
 } from '../../../engine/tape/outline.ts';
-import type { ClusterItem, NodeView } from '../../../engine/tape/picture.ts';
-import { momentOf, type TimedItem } from '../../../engine/tape/tape-line.ts';
+import type { NodeView } from '../../../engine/tape/picture.ts';
+import type { TimedItem } from '../../../engine/tape/tape-line.ts';
 import type { Bridge } from '../../shared/contract.ts';
 import { nameNodes } from '../model/appearance.ts';
 import { beginOf, failoversAt } from '../model/failovers-at.ts';
@@ -302,12 +302,11 @@ export class TapeCursor {
     }
   }
 
-  #goOn(items: readonly ClusterItem[]): void {
+  #goOn(items: readonly TimedItem[]): void {
     const outline = this.#outline;
     if (outline === null) return;
     const { version } = outline;
-    for (const item of items) {
-      const at = momentOf(item, this.#feed.hostTime());
+    for (const { at, item } of items) {
       outline.add(item, at);
       if (item.type !== 'cluster') continue;
       // The tape of the former one is gone with its data.
