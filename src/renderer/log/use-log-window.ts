@@ -39,7 +39,10 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
   const ends = endsOf(logs);
   // In the past the log may not reach so far yet.
   const isThere = stay !== null && stay.window.from <= ends.lastIndex;
-  const window = isThere ? stay.window : followWindow(ends.lastIndex, scale.current, grid);
+  const end = followWindow(ends.lastIndex, scale.current, grid);
+  const cutIndex = useTruncation();
+  const followed = cutIndex !== null && cutIndex < end.from ? windowAround(cutIndex, grid) : end;
+  const window = isThere ? stay.window : followed;
   const look = (wanted: LogWindow) => {
     const next = scrolledWindow(wanted, ends, grid);
     setStay(next === null ? null : { window: next, isScrolled: true });
@@ -68,6 +71,23 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
       setStay({ window: windowAround(index, grid), isScrolled: true });
     },
   };
+}
+
+/** So long before and after a log is cut back, that place is shown. */
+const TRUNCATION_MS = 50;
+/** At a higher speed it would only flash. */
+const TRUNCATION_SPEED_MAX = 0.1;
+
+/** The first index that a node removes at about the past moment that is shown; null when none does. */
+function useTruncation(): number | null {
+  return useTape(({ at, plays, speed, outline }) => {
+    if (at === null || (plays && speed > TRUNCATION_SPEED_MAX)) return null;
+    for (const mark of outline?.marks ?? []) {
+      const isNear = Math.abs(mark.at - at) <= TRUNCATION_MS;
+      if (isNear && mark.source === 'node' && mark.event.type === 'logTruncated') return mark.event.fromIndex;
+    }
+    return null;
+  });
 }
 
 /** Entries a second as the window shows them; 0 while a past moment is shown. */
