@@ -74,11 +74,17 @@ export function nameNodes(names: ReadonlyMap<NodeId, string>): void {
   briefNames = new Map([...names.keys()].map((nodeId, place) => [nodeId, brief[place] ?? '']));
 }
 
-/** What the nodes of a picture are called, if their cluster has names for them. */
-export function namesIn({ nodes }: Pick<ClusterView, 'nodes'>): ReadonlyMap<NodeId, string> {
-  return new Map(
-    nodes.flatMap(({ process: { nodeId, name } }) => (name === undefined ? [] : [[nodeId, name]])),
-  );
+/** What the nodes of a picture are called, if their cluster has names for them. Its feed remembers those that have left. */
+export function namesIn({
+  nodes,
+  feed = [],
+}: Pick<ClusterView, 'nodes'> & Partial<Pick<ClusterView, 'feed'>>): ReadonlyMap<NodeId, string> {
+  const names = new Map<NodeId, string>();
+  for (const told of [...feed, ...nodes]) {
+    if ('process' in told && told.process.name !== undefined)
+      names.set(told.process.nodeId, told.process.name);
+  }
+  return names;
 }
 
 export function nodeName(nodeId: NodeId): string {
