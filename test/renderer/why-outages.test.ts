@@ -146,3 +146,15 @@ test('a leader whose links are cut one after the other was cut off by the last o
   const feed = [cuts(5000, 2), cuts(9000, 3), happened(9400, 2, { ...elected, term: 3, leaderId: 2 })];
   expect(cardOf('fault', feed).answer).toMatch(/^n2 leads term 3/);
 });
+
+test('the removal of one node is not said to need two steps', () => {
+  const change = (at: number, votersOutgoing: number[]) => {
+    const configuration = { voters: [1, 2], votersOutgoing, learners: [] };
+    const told = { term: 2, index: at, committed: true, reason: '', rule: 'M2' };
+    return happened(at, 1, { type: 'configurationChanged', configuration, ...told });
+  };
+  const { otherwise } = cardOf('members', [change(5000, [1, 2, 3]), change(5010, [])]);
+  expect(otherwise?.text).toMatch(/^Here that would have been safe too/);
+  // As etcd does it.
+  expect(cardOf('members', [change(5000, [])]).question).toBe('How can the members change while they work?');
+});

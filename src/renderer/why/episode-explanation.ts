@@ -208,33 +208,51 @@ function deposed({ to: healedAt }: Episode, effects: readonly Episode[]): Explan
 }
 
 export function explainMembers(episode: Episode): Explanation {
-  const { joined, isUndone } = memberChangeIn(episode);
-  const isJoining = joined.length > 0;
   // Every node tells of every change.
   const steps = firstOfEach(ownSteps(episode), ({ text }) => text);
+  return { ...membersWords(episode), steps, clients: null };
+}
+
+const ONE_IS_SAFE =
+  'With one node more or less, any majority of the old members shares a node with any majority of the new ones (thesis §4.1).';
+const SEVERAL_ARE_NOT =
+  'With several in one step, a majority of the old members and one of the new ones could decide apart from each other.';
+const BOTH_ARE_ASKED =
+  'Nodes learn of a change one after the other, so for a while the old members and the new ones are both asked.';
+
+function membersWords(episode: Episode): Pick<Explanation, 'question' | 'answer' | 'otherwise'> {
+  const { joined, isUndone } = memberChangeIn(episode);
   if (isUndone) {
     const answer =
       'Its entry was not committed, and a later leader had another in its place. A node goes by the newest configuration in its log, so the one before is in force again.';
-    return { question: 'Why did the members not change?', answer, steps, otherwise: null, clients: null };
+    return { question: 'Why did the members not change?', answer, otherwise: null };
   }
-  const joint =
-    'Nodes learn of a change one after the other, so the old members and the new ones must both agree for a while.';
-  const learning = 'Whoever is new gets the log first, and then its vote.';
-  return {
-    question: isJoining ? 'Why does a new node not vote at once?' : 'Why do the members change in two steps?',
-    answer: isJoining ? `${learning} ${joint}` : joint,
-    steps,
-    otherwise: isJoining
-      ? {
-          title: 'Had it voted at once',
-          text: 'Writes that need its vote would have waited until it had the whole log.',
-        }
-      : {
-          title: 'Had they changed in one step',
-          text: 'For a moment, a majority of the old members and a majority of the new ones could have decided apart from each other.',
-        },
-    clients: null,
-  };
+  // etcd takes one step. Of members that are only asked, the step in between may have been missed.
+  const joints = episode.items
+    .flatMap((item) =>
+      item.source === 'node' && item.event.type === 'configurationChanged' ? item.event.configuration : [],
+    )
+    .filter(({ votersOutgoing }) => votersOutgoing.length > 0);
+  const wasJoint = joints.length > 0;
+  if (joined.length > 0) {
+    const text = 'Writes that need its vote would have waited until it had the whole log.';
+    return {
+      question: 'Why does a new node not vote at once?',
+      answer: `Whoever is new gets the log first, and then its vote.${wasJoint ? ` ${BOTH_ARE_ASKED}` : ''}`,
+      otherwise: { title: 'Had it voted at once', text },
+    };
+  }
+  if (!wasJoint) {
+    const answer = `A change is an entry of the log, and one is under way at a time. ${ONE_IS_SAFE}`;
+    const otherwise = { title: 'Had several changed at once', text: SEVERAL_ARE_NOT };
+    return { question: 'How can the members change while they work?', answer, otherwise };
+  }
+  const isOneByOne = joints.every(({ voters, votersOutgoing }) => votersOutgoing.length - voters.length <= 1);
+  const text = isOneByOne
+    ? `Here that would have been safe too. ${ONE_IS_SAFE} ${SEVERAL_ARE_NOT}`
+    : SEVERAL_ARE_NOT;
+  const otherwise = { title: 'Had they changed in one step', text };
+  return { question: 'Why do the members change in two steps?', answer: BOTH_ARE_ASKED, otherwise };
 }
 
 function effectsOf(episode: Episode, { episodes }: Context): readonly Episode[] {
