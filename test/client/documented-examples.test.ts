@@ -1,6 +1,8 @@
 // The examples of docs/client.md, as they stand there: each must compile against the package's types, run against
 // three real nodes, and print what its comments say.
+
 import { readFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { JsonText } from '../../engine/bytes/json-text.ts';
@@ -87,7 +89,7 @@ describe('docs/client.md', () => {
   });
 
   test('compiles against the types that the package exports', () => {
-    const root = new URL('../../', import.meta.url).pathname;
+    const root = fileURLToPath(new URL('../../', import.meta.url));
     const name = (at: number) => `${root}example-${at}.ts`;
     const sources = new Map(
       examples.map((code, at) => {

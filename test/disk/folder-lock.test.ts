@@ -1,13 +1,15 @@
 // Two processes never hold one folder, and a dead one holds nothing.
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { lockFolder } from '../../engine/disk/folder-lock.ts';
 
-const LOCKING = new URL('./locking-process.ts', import.meta.url).pathname;
+const LOCKING = fileURLToPath(new URL('./locking-process.ts', import.meta.url));
 
 let folder = '';
 let child: ChildProcess | null = null;

@@ -1,7 +1,9 @@
 // Does the peer transport deliver in order, notice deaths at once, refuse strangers and stay bounded?
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer, type Server, Socket } from 'node:net';
+import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { PeerDecoder } from '../../engine/messages/decoder.ts';
 import { encodeMessage } from '../../engine/messages/frames.ts';
@@ -149,7 +151,7 @@ describe('connections', () => {
   /** A process of its own with node 2, connected to a new node 1. */
   async function withPeerProcess(): Promise<{ one: TestPeer; child: ChildProcess }> {
     const one = await openPeer(1);
-    const script = new URL('./peer-process.ts', import.meta.url).pathname;
+    const script = fileURLToPath(new URL('./peer-process.ts', import.meta.url));
     const settings = JSON.stringify({ id: 2, peers: [one.address] });
     const child = spawn(process.execPath, ['--import', 'tsx', script, settings], {
       stdio: ['ignore', 'pipe', 'inherit'],
