@@ -3,7 +3,6 @@
 import { crc32 } from '../../bytes/crc32.ts';
 import { type FileSystem, FileSystemError, joinPath } from '../files/file-system.ts';
 import {
-  BATCH_HEAD_BYTES,
   readBatchHead,
   readSegmentHeader,
   SEGMENT_HEADER_BYTES,
@@ -56,15 +55,14 @@ export async function findMissingSegment(fs: FileSystem, folder: string): Promis
  * learns what is gone. Zeros do not, and neither does garbage, which recovery alone would take for a torn first write.
  */
 async function isBegun(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {
-  const path = joinPath(folder, name);
+  const bytes = await readStart(fs, joinPath(folder, name), sizeBytes);
   const segmentSequence = sequenceOfSegmentName(name) ?? 0;
-  const start = await readStart(fs, path, SEGMENT_HEADER_BYTES + BATCH_HEAD_BYTES);
-  const { status } = readSegmentHeader(start);
+  const { status } = readSegmentHeader(bytes);
   if (status === 'unknownVersion') return true;
-  const first = status === 'whole' ? readBatchHead(start, SEGMENT_HEADER_BYTES) : null;
+  const first = status === 'whole' ? readBatchHead(bytes, SEGMENT_HEADER_BYTES) : null;
   if (first?.segmentSequence === segmentSequence) return true;
   const wanted = { logId: null, segmentSequence, afterBatch: 0 };
-  return findLaterBatch(await readStart(fs, path, sizeBytes), SEGMENT_HEADER_BYTES + 1, wanted) !== null;
+  return findLaterBatch(bytes, SEGMENT_HEADER_BYTES + 1, wanted) !== null;
 }
 
 async function isThere(fs: FileSystem, folder: string, { name, sizeBytes }: NotedSegment): Promise<boolean> {
