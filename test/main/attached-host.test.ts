@@ -175,8 +175,12 @@ test('a cluster that is reset is followed', async () => {
   expect(await run('get colour')).toBe('(nil)');
   // Whatever is told of the new cluster stands behind its beginning, or the judges would see terms go back.
   const begin = items.findIndex(({ type }) => type === 'cluster');
-  const [anew, first] = items.slice(begin);
-  expect(first).toMatchObject({ process: { state: 'running', at: anew && momentOf(anew, Date.now()) } });
+  const first = items.findIndex((item) => item.type === 'status' && item.status.clusterId === 'anew');
+  const told = items[first];
+  const toldAt = told?.type === 'status' ? told.status.at : 0;
+  // By the time that they tell, however much later they were sent.
+  const moments = items.slice(begin, first + 1).map((item) => momentOf(item, toldAt + 1000));
+  expect(new Set(moments)).toEqual(new Set([toldAt]));
 });
 
 test('behind a load balancer, each member is asked where it is itself', async () => {
