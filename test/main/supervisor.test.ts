@@ -102,6 +102,12 @@ describe('a node', () => {
     expect(() => supervisor.kill(1)).toThrow(/n1 is not running: restart n1/);
   });
 
+  it('that has left the members is removed also while it is being started', async () => {
+    await supervisor.startAll();
+    await Promise.all([supervisor.restart(2), supervisor.removeNode(2, 'delete')]);
+    expect(supervisor.processes().map(({ nodeId }) => nodeId)).toEqual([1, 3]);
+  });
+
   it('dies when it is killed, and not when the system tells of it', async () => {
     await supervisor.startAll();
     const before = wallClockMs();

@@ -108,6 +108,10 @@ export class Supervisor {
 
   /** Ends the process and forgets the node; resolves to where its folder is now. It must not be a member any more. */
   async removeNode(nodeId: NodeId, fate: FolderFate): Promise<string | null> {
+    const mustBeSame = this.#changes.guard(nodeId);
+    // It has left the members already, so this cannot be refused because it is just being started.
+    await this.#changes.settled(nodeId);
+    mustBeSame();
     const node = this.#node(nodeId);
     this.mustNotReset();
     return this.#changes.run(nodeId, async (mustGoOn) => {
@@ -382,7 +386,8 @@ export class Supervisor {
   }
 
   mustNotReset(): void {
-    if (this.#resetting) throw new Error('The cluster is being reset: wait until it is up.');
+    if (this.#resetting)
+      throw new Error('The cluster is being reset, or started at another pace: wait until it is up.');
   }
 
   #forget(node: ManagedNode): void {
