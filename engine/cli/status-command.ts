@@ -141,7 +141,7 @@ function asTable(rows: readonly NodeRow[], leader: StatusFields | null): string 
 }
 
 const NO_MEMORY = `Nodes that are refetching have no vote, and the others are no majority.
-Put back copies of their folders, or stop one and ask: quorumlab wal repair FOLDER`;
+Replace their folders, as a whole, with copies, or stop one and ask: quorumlab wal repair FOLDER`;
 
 function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {
   const members = leader === null ? [] : memberIds(leader);
