@@ -288,7 +288,7 @@ function memoryLoss({ nodes }: LocalCluster): string | null {
   if (lost.length === 0 || (nodes.length - lost.length) * 2 > nodes.length) return null;
   return (
     `${lost.map(({ nodeId }) => `n${nodeId}`).join(', ')} lost entries and cannot vote: no majority has its memory. ` +
-    'Replace their folders with copies, and keep no file of the present ones; where a log is only damaged, quorumlab wal repair lets its node vote: repair one at a time, no more than it takes.'
+    'Where a log is only damaged, quorumlab wal repair lets its node vote: repair one at a time, no more than it takes. Else replace the folders of all nodes with copies of one moment, which loses what came since.'
   );
 }
 

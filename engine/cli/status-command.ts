@@ -141,7 +141,8 @@ function asTable(rows: readonly NodeRow[], leader: StatusFields | null): string 
 }
 
 const NO_MEMORY = `Nodes that are refetching have no vote, and the others are no majority.
-Replace their folders, as a whole, with copies, or stop one and ask: quorumlab wal repair FOLDER`;
+Stop one and ask: quorumlab wal repair FOLDER
+Else replace the folders of all nodes with copies of one moment, which loses what came since.`;
 
 function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {
   const members = leader === null ? [] : memberIds(leader);

@@ -122,7 +122,7 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
       `${folder}: ${pc.red('refused')}, nothing was touched`,
       ...said,
       'Start the node as it is: it votes again when it has heard every other node and caught up.',
-      'That takes a majority that has its memory: without one, replace the folders, as a whole, with copies.',
+      'That takes a majority that has its memory: without one, replace the folders of all nodes with copies of one moment, which loses what came since.',
       'If it is the only one, it says at its start how to go on with what is left.',
     ];
   }

@@ -82,7 +82,9 @@ describe('cluster', () => {
       second.signal('SIGTERM');
       return second.exited();
     });
-    await eventually('it says why nobody leads', () => /n1, n2 lost entries.*Replace/.test(second.stderr));
+    await eventually('it says why nobody leads', () =>
+      /n1, n2 lost entries.*of all nodes/.test(second.stderr),
+    );
   });
 
   test('--json prints exactly one line once there is a leader; SIGTERM stops all and removes the folder', async () => {

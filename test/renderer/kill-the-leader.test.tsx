@@ -94,7 +94,9 @@ test('when too few remember what they wrote, it names the ways out instead of a 
   happen({ type: 'process', process: processOf(3) });
   happen(statusItem(3, { raft: leaderless, alarms: ['refetching', 'noQuorum'] }));
   expect(says()).toContain('n2 and n3 lost entries and cannot vote.');
-  expect(says()).toContain('Else replace the folders, as a whole, with copies, or delete all data.');
+  expect(says()).toContain(
+    'Else replace the folders of all nodes with copies of one moment, which loses what came since, or delete all data.',
+  );
 });
 
 test('with links cut it offers to heal them where the death of the leader would leave nobody to lead', async () => {

@@ -58,7 +58,7 @@ export function alarmAdvice(alarm: Alarm): string {
     case 'diskHung':
       return 'A sync does not return. Until one does, it hands leadership over if the others can write without it.';
     case 'refetching':
-      return 'It has no vote until a leader has brought back everything that it may have acknowledged. When a majority has lost entries, nobody can lead. If another node is whole and the log of this one is damaged, stop it, let it vote without what it lost (quorumlab wal repair on its folder), and start it again. Else replace the folders, as a whole, with copies, or delete all data and begin anew.';
+      return 'It has no vote until a leader has brought back everything that it may have acknowledged. When a majority has lost entries, nobody can lead. If another node is whole and the log of this one is damaged, stop it, let it vote without what it lost (quorumlab wal repair on its folder), and start it again. Else replace the folders of all nodes with copies of one moment, which loses what came since, or delete all data and begin anew.';
     case 'diverged':
       return 'Its leader lacks entries that are committed here. Raft rules that out, unless disks lose what they have synced. This node may have the last copy of acknowledged writes, and follows no further. Wipe it, and it fetches the leader’s log.';
     case 'noQuorum':

@@ -98,7 +98,7 @@ function lossWords({ names, isFinal }: { names: string; isFinal: boolean }) {
   return {
     headline,
     detail:
-      'No majority has its memory. quorumlab wal repair lets a damaged node vote: repair one at a time, no more than it takes. Else replace the folders, as a whole, with copies, or delete all data.',
+      'No majority has its memory. quorumlab wal repair lets a damaged node vote: repair one at a time, no more than it takes. Else replace the folders of all nodes with copies of one moment, which loses what came since, or delete all data.',
   };
 }
 
