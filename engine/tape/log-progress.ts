@@ -27,7 +27,8 @@ export function withTold(
   const runs = leaderOf({ nodes })?.status?.raft.logTerms ?? [];
   // What a node tells may begin between the arrival of entries and their sync.
   const hasUpTo = reached(({ received = [], synced = [] }) => [...received, ...synced]);
-  const longer = withEntries(raft, hasUpTo, runs);
+  // A candidate gets no entries. Its first one as leader is noted a moment before its victory is.
+  const longer = raft.role === 'candidate' ? raft : withEntries(raft, hasUpTo, runs);
   const { lastIndex } = longer;
   const commitIndex = Math.max(
     raft.commitIndex,

@@ -46,6 +46,15 @@ test('a leader that has died keeps what its followers have of it', () => {
   expect(dead?.lastWords?.raft).toMatchObject({ lastIndex: 130, logTerms: [[1, 4]] });
 });
 
+test('the first entry of a new leader is not taken for one of the term before, while it is still shown as a candidate', () => {
+  const view = viewAfter(
+    { type: 'process', process: killed(1) },
+    statusItem(2, { at: START + 15, raft: { role: 'candidate', currentTerm: 5, lastIndex: 130 } }),
+  );
+  const [dead, candidate] = nodesAt(view.nodes, ITEMS, START + 25);
+  expect([dead?.lastWords?.raft.lastIndex, candidate?.status?.raft.lastIndex]).toEqual([130, 130]);
+});
+
 test('no follower is ahead of its leader, and all figures of a node are of one moment', () => {
   const synced = [[121, 130, START + 11]];
   const items = [
