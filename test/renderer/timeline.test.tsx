@@ -130,6 +130,14 @@ test('a broken promise opens the tape where it was broken, and stays in sight', 
   expect(alarm()).toBeTruthy();
 });
 
+test('a promise that breaks while the past is shown is told at once', async () => {
+  const { happen, press, timeline } = await afterADeath();
+  act(() => timeline.focus());
+  await press('Home');
+  happen(VERDICT);
+  expect(alarm()).toBeTruthy();
+});
+
 test('it stays in sight in the recording of what the tape does not reach back to, though the verdict came later', async () => {
   const { bridge, happen, tape, timeline } = await afterADeath();
   happen(VERDICT);

@@ -1,7 +1,7 @@
 // The window's copy of the cluster: one ClusterView, into which batches are reduced once a frame. Asks for a new view when
 // batches are missing, when too many are waiting, and when none has come for a while.
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/tape/picture.ts';
+import type { ClusterBatch, ClusterItem, ClusterView, Judgement } from '../../../engine/tape/picture.ts';
 import { follows, reduceBatch } from '../../../engine/tape/reduce.ts';
 import { momentOf, type TimedItem } from '../../../engine/tape/tape-line.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
@@ -20,6 +20,8 @@ export interface ClusterState {
   /** Milliseconds since 1970; null: live. */
   pastAt: number | null;
   info: AppInfo | null;
+  /** The promise that the cluster has broken by now, whatever is shown. */
+  broken: Judgement['broken'];
 }
 
 /** Each item has the time that it has on the tape, however long its batch has waited here. */
@@ -57,6 +59,7 @@ export class ClusterFeed {
     view: null,
     pastAt: null,
     info: null,
+    broken: null,
   }));
   /** As it is now, whatever is shown. */
   #live: ClusterView | null = null;
@@ -250,9 +253,12 @@ export class ClusterFeed {
     const connection = { state: 'live' } as const;
     const isLive = this.store.getState().pastAt === null;
     if (isLive) nameNodes(namesIn(live));
-    if (isLive) this.store.setState({ ...more, view: live, connection });
-    // While the past is shown, the store changes only with the state of the connection.
-    else if (this.store.getState().connection.state !== 'live') this.store.setState({ ...more, connection });
+    const broken = live.judgement?.broken ?? null;
+    const shown = this.store.getState();
+    if (isLive) this.store.setState({ ...more, view: live, connection, broken });
+    // While the past is shown, the store changes only with these two.
+    else if (shown.connection.state !== 'live' || shown.broken !== broken)
+      this.store.setState({ ...more, connection, broken });
   }
 
   async #reload(): Promise<void> {

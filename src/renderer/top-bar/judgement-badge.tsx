@@ -1,6 +1,5 @@
 // Shows whether the cluster has broken a promise of Raft so far. A click on a broken one shows the moment.
 import { Shield, ShieldAlert, ShieldCheck } from 'lucide-react';
-import { useRef } from 'react';
 import type { Judgement } from '../../../engine/tape/picture.ts';
 import { count, shortCount } from '../model/figures.ts';
 import { Button } from '../parts/button.tsx';
@@ -12,11 +11,9 @@ type Broken = NonNullable<Judgement['broken']>;
 export function JudgementBadge() {
   const judgement = useView((view) => view.judgement ?? null);
   const recording = useTape((tape) => tape.recording);
-  const isLive = useCluster(({ pastAt }) => pastAt === null);
   // The warning stays whatever moment the user looks at: that of the break is before the verdict.
-  const live = useRef<Broken | null>(null);
-  if (isLive) live.current = judgement?.broken ?? null;
-  const broken = judgement?.broken ?? (recording === null ? live.current : recording.broken);
+  const live = useCluster(({ broken }) => broken);
+  const broken = judgement?.broken ?? (recording === null ? live : recording.broken);
   if (broken !== null) return <Alarm broken={broken} />;
   if (judgement !== null)
     return <Linearizable operations={judgement.operations} whom="console, load and Kill the leader" />;
