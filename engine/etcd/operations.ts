@@ -122,6 +122,11 @@ function rangeOf(key: ByteString): EtcdRequest {
   return { request_range: { key: btoa(key) } };
 }
 
+/** For a write that is refused: its result says by a revision whether the key is there. */
+function revisionAsked(key: ByteString): EtcdRequest {
+  return { request_range: { key: btoa(key), keys_only: true } };
+}
+
 function putOf(
   { key, value }: KeyValue,
   more: { lease?: string; prev_kv?: boolean; [field: string]: unknown } = {},
@@ -207,8 +212,8 @@ function translateSet(operation: Extract<Operation, { type: 'setWith' }>, leaseF
   const end = keeps ? {} : { lease: leaseFor(expiry) ?? '0' };
   const put = putOf(operation, { ...end, prev_kv: returnsPrevious });
   const resultOf = (answer: EtcdAnswer | undefined, written: boolean, revision: number): OperationResult => {
-    const before = returnsPrevious ? foundIn(answer) : null;
-    const previous = before === null ? null : storedOf(before);
+    const before = foundIn(answer);
+    const previous = before === null || !returnsPrevious ? null : storedOf(before);
     return { type: 'setWith', written, previous, revision: written ? revision : revisionOf(before) };
   };
   if (when === 'always' && !keeps) {
@@ -216,7 +221,7 @@ function translateSet(operation: Extract<Operation, { type: 'setWith' }>, leaseF
   }
   // etcd refuses to keep the lease of a key that does not exist.
   const putAgain = putOf(operation, { ...(keeps ? { ignore_lease: true } : end), prev_kv: returnsPrevious });
-  const read = returnsPrevious ? [rangeOf(key)] : [];
+  const read = [returnsPrevious ? rangeOf(key) : revisionAsked(key)];
   const request =
     when === 'absent'
       ? txnOf([isAbsent(key)], put, read)
@@ -281,11 +286,16 @@ function translateEnd(
   else if (when === 'ifNone') compare.push(hasLease(key, 'EQUAL') as never);
   else if (when !== 'always') throw new NotInEtcd('etcd cannot compare the ends of keys');
   const lease = operation.type === 'persist' ? '0' : (leaseFor(operation.expiry) ?? '0');
+  const put = putOf({ key, value: '', kind: ValueKind.bytes }, { ignore_value: true, lease });
   return {
-    request: txnOf(compare, putOf({ key, value: '', kind: ValueKind.bytes }, { ignore_value: true, lease })),
+    request: txnOf(compare, put, [revisionAsked(key)]),
     result: ({ response_txn: answer }, revision) => {
       const changed = answer?.succeeded === true;
-      return { type: 'changed', changed, revision: changed ? revision : 0 };
+      return {
+        type: 'changed',
+        changed,
+        revision: changed ? revision : revisionOf(foundIn(answer?.responses?.[0])),
+      };
     },
   };
 }

@@ -307,7 +307,9 @@ function placeOf({ revision = '0', raft_term: term = '0' }: AnswerHeader): { ind
 function isChange(result: OperationResult, { revision }: AnswerHeader): boolean {
   const isRead = result.type === 'value' || result.type === 'length';
   const isRefusal =
-    (result.type === 'cas' && !result.swapped) || (result.type === 'setWith' && !result.written);
+    (result.type === 'cas' && !result.swapped) ||
+    (result.type === 'setWith' && !result.written) ||
+    (result.type === 'changed' && !result.changed);
   return !isRead && !isRefusal && 'revision' in result && String(result.revision) === revision;
 }
 

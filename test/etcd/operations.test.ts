@@ -105,3 +105,22 @@ test('a prefix ends before the next one of its length', () => {
     null,
   ]);
 });
+
+test.each<Operation>([
+  {
+    type: 'setWith',
+    key,
+    value: 'v',
+    kind,
+    when: 'absent',
+    expiry: { type: 'none' },
+    returnsPrevious: false,
+  },
+  { type: 'persist', key },
+])('a $type that is refused tells the revision of the key that is there', (operation) => {
+  const { request, result } = translate(operation, leaseFor);
+  expect(request).toMatchObject({ request_txn: { failure: [{ request_range: { key: K } }] } });
+  const kvs = [{ key: K, mod_revision: '5' }];
+  const refused = result({ response_txn: { responses: [{ response_range: { kvs } }] } }, 9);
+  expect(refused).toMatchObject({ revision: 5 });
+});
