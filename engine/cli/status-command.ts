@@ -137,7 +137,18 @@ function asTable(rows: readonly NodeRow[], leader: StatusFields | null): string 
       alarms,
     ];
   });
-  return `${plainTable(head, cells)}\n\n${summary(rows, leader)}`;
+  return `${plainTable(head, cells)}\n\n${summary(rows, leader)}${divergence(rows)}`;
+}
+
+function divergence(rows: readonly NodeRow[]): string {
+  if (!rows.some((row) => hasAlarm(row, 'diverged'))) return '';
+  return pc.red(`
+A node that has diverged has another history than the one that leads, and serves nothing.
+Once the others go on without it: stop it, move its folder away, and start it again (serve: with --was-member).`);
+}
+
+function hasAlarm({ status }: NodeRow, alarm: string): boolean {
+  return Array.isArray(status?.alarms) && status.alarms.includes(alarm);
 }
 
 const NO_MEMORY = `Nodes that are refetching have no vote, and the others are no majority.
@@ -159,9 +170,7 @@ function summary(asked: readonly NodeRow[], leader: StatusFields | null): string
     return pc.red('No node answers. If none runs, start some with: quorumlab cluster --ephemeral');
   const share =
     rows.length < members.length ? `${up} of ${members.length} answered` : `${up} of ${rows.length} up`;
-  const forgetful = rows.filter(
-    ({ status }) => Array.isArray(status?.alarms) && status.alarms.includes('refetching'),
-  );
+  const forgetful = rows.filter((row) => hasAlarm(row, 'refetching'));
   if (leader === null && forgetful.length * 2 >= rows.length)
     return pc.red(`Nobody leads (${share}). ${NO_MEMORY}`);
   if (leader === null && up * 2 > rows.length)

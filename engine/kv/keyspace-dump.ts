@@ -2,12 +2,13 @@
 //
 // The stream is a sequence of blocks, each `u32 length of the content, u8 type, content`; little endian:
 //   1 header    8 bytes magic, u8 version, u48 last applied, u48 revision, u53 keys, u53 bytes, u53 sessions,
-//               u48 time, u53 keys with an end
+//               u48 time, u53 keys with an end, u32 checksum of the commands, u48 origin of the cluster
 //   2 keys      records (record-bytes.ts) up to the end of the block, by rising key
 //   3 sessions  up to the end of the block, either a session: u8 1, u48 index and u48 time of its opening, u48 pending
 //               from; or a reply in the session before it: u8 2, u48 sequence, result (result-codec.ts)
 //   4 end       nothing
-// This is version 3. Version 1 has no time and no ends. Versions 1 and 2 have sessions of an older kind, which are skipped:
+// This is version 4. Version 3 has neither checksum nor origin, and is written of a state that knows no checksum. Version 1 has
+// no time and no ends. Versions 1 and 2 have sessions of an older kind, which are skipped:
 // 16 bytes client, u53 sequence, in version 2 u48 time, result.
 // Equal states give equal bytes, but perhaps in other blocks.
 import { ByteReader } from '../bytes/byte-reader.ts';
@@ -26,7 +27,8 @@ type BlockType = (typeof Block)[keyof typeof Block];
 
 const MAGIC = 'QLKEYS\r\n';
 const VERSION_WITHOUT_TIME = 1;
-const VERSION = 3;
+const VERSION_WITHOUT_CHECKSUM = 3;
+const VERSION = 4;
 const SessionPart = { session: 1, reply: 2 } as const;
 /** Of a session in versions 1 and 2. */
 const CLIENT_ID_BYTES = 16;
@@ -69,7 +71,7 @@ export function* dumpKeyspace(
   const { counts } = view.records;
   const block = new BlockWriter(blockBytes);
   block.byteString(MAGIC);
-  block.u8(VERSION);
+  block.u8(view.checksum === null ? VERSION_WITHOUT_CHECKSUM : VERSION);
   block.u48(view.lastApplied);
   block.u48(view.revision);
   block.u53(counts.size);
@@ -77,6 +79,10 @@ export function* dumpKeyspace(
   block.u53(view.sessions.length);
   block.u48(view.time);
   block.u53(counts.expiring);
+  if (view.checksum !== null) {
+    block.u32(view.checksum);
+    block.u48(view.origin ?? 0);
+  }
   yield block.close(Block.header);
 
   block.open();
@@ -123,6 +129,8 @@ interface DumpHeader {
   sessions: number;
   time: number;
   expiring: number;
+  checksum: number | null;
+  origin: number;
 }
 
 /** Reads the stream in pieces of any size. Throws DecodeError when it is damaged. */
@@ -163,12 +171,12 @@ export class KeyspaceRestorer {
       header.keys !== records.size ||
       header.bytes !== records.bytes ||
       header.expiring !== records.ends.size ||
-      (header.version === VERSION && header.sessions !== sessions.length)
+      (header.version >= VERSION_WITHOUT_CHECKSUM && header.sessions !== sessions.length)
     ) {
       throw new DecodeError('the counts of the keyspace do not add up', this.#offset);
     }
-    const { lastApplied, revision, time } = header;
-    return { records, revision, lastApplied, time, sessions };
+    const { lastApplied, revision, time, checksum, origin } = header;
+    return { records, revision, lastApplied, checksum, origin, time, sessions };
   }
 
   /** Copies bytes of `chunk` from `at` on until `#filled` is `target`; returns the offset behind them. */
@@ -225,6 +233,8 @@ export class KeyspaceRestorer {
       sessions: reader.u53(),
       time: hasTime ? reader.u48() : 0,
       expiring: hasTime ? reader.u53() : 0,
+      checksum: version > VERSION_WITHOUT_CHECKSUM ? reader.u32() : null,
+      origin: version > VERSION_WITHOUT_CHECKSUM ? reader.u48() : 0,
     };
     reader.finish();
   }
@@ -256,7 +266,7 @@ export class KeyspaceRestorer {
 
   #readSession(reader: ByteReader): void {
     const { version = VERSION, lastApplied = 0 } = this.#header ?? {};
-    if (version !== VERSION) {
+    if (version < VERSION_WITHOUT_CHECKSUM) {
       reader.skip(CLIENT_ID_BYTES + 8 + (version === VERSION_WITHOUT_TIME ? 0 : 6));
       readResult(reader);
       return;

@@ -22,6 +22,7 @@ import {
 } from '../operations/command-codec.ts';
 import { SESSION_REPLIES_MAX, sessionName } from '../operations/session-name.ts';
 import { ChangeHistory } from './change-history.ts';
+import { CommandChecksums } from './command-checksums.ts';
 import type { KeyspaceState, KeyspaceView } from './keyspace-state.ts';
 import type { OperationLimits } from './operation-limits.ts';
 import { execute } from './operations.ts';
@@ -63,6 +64,7 @@ const REMOVED_BY_ADVANCE_TIME_MAX = 1024;
 export class Keyspace {
   /** The latest changes; null without `historyBytesMax`. */
   readonly history: ChangeHistory | null;
+  readonly checksums = new CommandChecksums();
   readonly #store: KeyStore;
   readonly #sessions: Sessions;
   readonly #scanBytesMax: number;
@@ -125,6 +127,7 @@ export class Keyspace {
   apply(index: number, term: number, data: Uint8Array, start = 0, end = data.length): CommandResult {
     if (index <= this.#lastApplied) throw new RangeError(`entry ${index} after ${this.#lastApplied}`);
     this.#lastApplied = index;
+    this.checksums.add(index, data, start, end);
     if (readPlainWrite(data, start, end, this.#plain)) return this.#applyPlain({ index, term }, data, end);
     let proposal: Proposal;
     try {
@@ -252,6 +255,7 @@ export class Keyspace {
       records: this.#store.view(this.#lastApplied),
       revision: this.#store.revision,
       lastApplied: this.#lastApplied,
+      checksum: this.checksums.latest,
       time: this.#store.time,
       sessions: this.#sessions.toArray(),
     };
@@ -262,12 +266,13 @@ export class Keyspace {
     this.#store.restore(state.records, state.revision);
     this.#store.time = state.time;
     this.#lastApplied = state.lastApplied;
+    this.checksums.restore(state.lastApplied, state.checksum);
     this.#sessions.restore(state.sessions);
   }
 
   /** Back to an empty keyspace. */
   reset(): void {
-    this.restore({ records: new Records(), revision: 0, lastApplied: 0, time: 0, sessions: [] });
+    this.restore({ records: new Records(), revision: 0, lastApplied: 0, checksum: 0, time: 0, sessions: [] });
   }
 
   #execute(at: EntryPosition, command: Command): CommandResult {

@@ -255,9 +255,11 @@ function decodePlain({ from, to, term }: Prefix, code: number, flag: boolean, re
         conflictTerm: reader.u48(),
       };
     }
-    case MessageCode.Heartbeat:
-      unflagged(flag, reader);
-      return { type: 'Heartbeat', from, to, term, leaderCommit: reader.u48(), readRound: reader.u48() };
+    case MessageCode.Heartbeat: {
+      const numbers = { leaderCommit: reader.u48(), readRound: reader.u48() };
+      const told = flag && { applied: { index: reader.u48(), checksum: reader.u48() } };
+      return { type: 'Heartbeat', from, to, term, ...numbers, ...told };
+    }
     case MessageCode.HeartbeatResponse:
       return {
         type: 'HeartbeatResponse',

@@ -21,7 +21,7 @@
 //                                                    firstIndex of `placed` (0, 0: null), u32 count; then
 //                                                    `count` entry frames (operations/entry-frame.ts)
 //    6    AppendEntriesResponse    success           matchIndex, prevLogIndex, conflictIndex, conflictTerm
-//    7    Heartbeat                                  leaderCommit, readRound
+//    7    Heartbeat                applied           leaderCommit, readRound; index and checksum with the flag
 //    8    HeartbeatResponse        promises          readRound; promiseMs with the flag
 //    9    InstallSnapshot          done              lastIncludedIndex, lastIncludedTerm, offset, totalBytes,
 //                                                    u16 voters, u16 outgoing, u16 learners, u32 data bytes;
@@ -187,8 +187,11 @@ function encodePlain(message: Exclude<Message, AppendEntries | InstallSnapshot |
       const { matchIndex, prevLogIndex, conflictIndex, conflictTerm } = message;
       return plain(message, message.success, [matchIndex, prevLogIndex, conflictIndex, conflictTerm]);
     }
-    case 'Heartbeat':
-      return plain(message, false, [message.leaderCommit, message.readRound], message.clocks);
+    case 'Heartbeat': {
+      const { leaderCommit, readRound, applied, clocks } = message;
+      const told = applied === undefined ? [] : [applied.index, applied.checksum];
+      return plain(message, applied !== undefined, [leaderCommit, readRound, ...told], clocks);
+    }
     case 'HeartbeatResponse':
       return message.promiseMs === undefined
         ? plain(message, false, [message.readRound], message.clocks)

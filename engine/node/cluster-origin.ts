@@ -7,6 +7,7 @@
 // Until then a founder cannot tell a node of an earlier cluster from one that was quicker. But that node can: it has met the founder's
 // id in its own cluster.
 import { randomInt } from 'node:crypto';
+import { join } from 'node:path';
 import { readNodeOwner, writeNodeOwner } from '../disk/node-owner.ts';
 import type { Logger } from '../host/log.ts';
 import type { Origin } from '../peers/peer-identity.ts';
@@ -16,6 +17,15 @@ import type { OriginStatus } from '../replica/status-builder.ts';
 const ORIGIN_UNKNOWN = 0;
 /** What a founder tells until its cluster has one. */
 const ORIGIN_TO_COME = 1;
+
+/** Throws an error that says what to do when the snapshot `name` in a node's folder has another origin than that node. */
+export function refuseForeignSnapshot(folder: string, name: string, origin = ORIGIN_UNKNOWN): void {
+  const own = readNodeOwner(folder)?.origin;
+  if (origin === ORIGIN_UNKNOWN || own === undefined || own === origin) return;
+  throw new Error(
+    `${join(folder, name)} is a snapshot of another cluster: take it out of this folder. A copy of a folder takes the place of that folder, and keys go from one cluster to another by quorumlab backup and restore`,
+  );
+}
 
 export interface ClusterOriginOptions {
   nodeId: NodeId;

@@ -9,6 +9,7 @@ import { forgetLoss } from '../storage/log/memory-mark.ts';
 import { openStorage } from '../storage/open-storage.ts';
 import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
 import type { LogStore, LogStoreError, Recovered } from '../storage/types.ts';
+import { refuseForeignSnapshot } from './cluster-origin.ts';
 import { PROCESS_CLOCK } from './process-clock.ts';
 
 export interface NodeDisk {
@@ -47,7 +48,12 @@ export async function openNodeDisk(options: NodeDiskOptions): Promise<NodeDisk> 
     segmentBytes,
     clock: PROCESS_CLOCK,
     onFatal,
-    load: async (_snapshot, reader) => keyspace.restore(await readKeyspace(reader)),
+    load: async ({ name }, reader) => {
+      const state = await readKeyspace(reader);
+      // Before the log is opened, which would give way to the snapshot.
+      refuseForeignSnapshot(folder, name, state.origin);
+      keyspace.restore(state);
+    },
     reset: () => keyspace.reset(),
   });
   return {

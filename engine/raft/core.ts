@@ -100,8 +100,8 @@ export class Core {
   votes = new Map<NodeId, boolean>();
   /** The campaign was asked for by the leader itself. [E10] */
   campaignIsTransfer = false;
-  /** Its leader has other entries than those that are committed here, so disks have lost what they had synced. [L4] */
-  hasDiverged = false;
+  /** The leader whose history is not the one that is committed here; 0 for none. See divergence.ts. [L12] */
+  divergedFrom: NodeId = 0;
   /** What the leader knows about each other member. Empty unless leading. */
   progress = new Map<NodeId, Progress>();
 

@@ -3,6 +3,7 @@
 
 import { reportCommittedConfiguration } from './active-configuration.ts';
 import { Core, type RaftStart } from './core.ts';
+import { divergeFrom } from './divergence.ts';
 import {
   askWhenConnected,
   checkQuorum,
@@ -148,6 +149,8 @@ export class Raft {
   /** A new connection to a peer stands. What was under way on an old one is lost, so the leader probes anew. */
   peerConnected(peer: NodeId): void {
     const core = this.#core;
+    // It may have come back with other files.
+    if (core.divergedFrom === peer) core.divergedFrom = 0;
     askWhenConnected(core, peer);
     askWhenReachable(core, peer);
     const progress = core.progress.get(peer);
@@ -318,9 +321,14 @@ export class Raft {
     return this.#core.isRefetching;
   }
 
-  /** Its leader has other entries than those that are committed here. It cannot follow. [L4] */
+  /** The node that leads, or did last, has another history than the one that is committed here. [L12] */
   get hasDiverged(): boolean {
-    return this.#core.hasDiverged;
+    return this.#core.divergedFrom !== 0;
+  }
+
+  /** The host has found that this leader has applied other commands than this node. [L12] */
+  divergeFrom(leader: NodeId): void {
+    divergeFrom(this.#core, leader);
   }
 
   /** A number that changes whenever entries have reached the disk of any member, as far as this node knows. */

@@ -4,6 +4,7 @@
 import { entriesTruncated, entryAppended } from './active-configuration.ts';
 import { assert } from './assert.ts';
 import type { Core } from './core.ts';
+import { divergeFrom } from './divergence.ts';
 import { tellProposer } from './heartbeats.ts';
 import { promise } from './lease.ts';
 import { entryBytes } from './log.ts';
@@ -96,10 +97,11 @@ export function handleAppendEntries(core: Core, message: AppendEntries): void {
   const { prevLogIndex, prevLogTerm, entries } = message;
   if (!isWellFormed(core, message)) return;
   if (message.placed) core.noteProposalPlace(message.placed);
-  if (prevLogIndex <= log.commitIndex && contradictsCommitted(core, message)) core.hasDiverged = true;
+  if (prevLogIndex <= log.commitIndex && contradictsCommitted(core, message)) {
+    divergeFrom(core, message.from);
+    return;
+  }
   if (prevLogIndex < log.commitIndex) {
-    // Its committed entries are not the leader's, who would count them towards a majority. [L4]
-    if (core.hasDiverged) return;
     // An old message. Committed entries are the same everywhere, so this much surely matches. [C1]
     acknowledge(core, message, log.commitIndex);
     return;
@@ -108,7 +110,6 @@ export function handleAppendEntries(core: Core, message: AppendEntries): void {
     refuse(core, message);
     return;
   }
-  core.hasDiverged = false;
   const fresh = skipMatching(core, entries);
   for (const entry of fresh) {
     log.append(entry);
@@ -203,7 +204,13 @@ function refuse(core: Core, message: AppendEntries): void {
 /** Leader: a follower answered. */
 export function handleAppendEntriesResponse(core: Core, message: AppendEntriesResponse): void {
   const progress = core.progress.get(message.from);
-  if (progress === undefined || message.matchIndex > core.log.lastIndex) return;
+  if (progress === undefined) return;
+  if (message.matchIndex > core.log.lastIndex) {
+    // It has committed more than this log holds. Term 0 says that there is no such entry here. [L12]
+    const nothing = { prevLogIndex: message.matchIndex, prevLogTerm: 0, entries: [], leaderCommit: 0 };
+    core.send({ type: 'AppendEntries', to: progress.id, ...nothing });
+    return;
+  }
   progress.heardAtTick = core.tickCount;
   if (!message.success) {
     const hint = core.log.findConflictByTerm(message.conflictIndex, message.conflictTerm);
@@ -244,7 +251,7 @@ export function handleHeartbeat(core: Core, message: Heartbeat): void {
   core.log.commitTo(Math.min(message.leaderCommit, core.heartbeatCommitMax));
   const { from: to, readRound } = message;
   const promiseMs = promise(core, message);
-  const isUnable = core.isRefetching || core.hasDiverged || !core.isEligible;
+  const isUnable = core.isRefetching || !core.isEligible;
   core.send({
     type: 'HeartbeatResponse',
     to,

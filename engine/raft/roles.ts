@@ -94,7 +94,10 @@ function changeRole(core: Core, to: Role, leaderId: NodeId, why: TransitionReaso
   const from = core.role;
   core.role = to;
   core.leaderId = leaderId;
-  if (leaderId !== 0) core.votesWithoutLeader = 0;
+  if (leaderId !== 0) {
+    core.votesWithoutLeader = 0;
+    core.divergedFrom = 0;
+  }
   if (from === to) return;
   core.emit({ type: 'roleChanged', term: core.currentTerm, from, to, leaderId, ...why });
 }

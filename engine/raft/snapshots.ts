@@ -30,8 +30,7 @@ export function handleInstallSnapshot(core: Core, message: InstallSnapshot): voi
     log.commitTo(lastIncludedIndex);
   }
   if (lastIncludedIndex <= log.commitIndex) {
-    // The leader would count committed entries that are not its own. [L4]
-    if (!core.hasDiverged) acknowledgeSnapshot(core, message.from);
+    acknowledgeSnapshot(core, message.from);
     return;
   }
   core.snapshotChunks.push(message);

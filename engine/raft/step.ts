@@ -1,6 +1,7 @@
 // Takes one message from a peer: compares the terms (Raft paper §5.1), then calls the handler of its type. Messages may
 // be lost, late or repeated; one that makes no sense is ignored.
 import type { Core } from './core.ts';
+import { stepDiverged } from './divergence.ts';
 import {
   handlePreVote,
   handlePreVoteResponse,
@@ -35,6 +36,7 @@ export function step(core: Core, message: Message): void {
     tellMembers(core, message.from);
     return;
   }
+  if (stepDiverged(core, message)) return;
   // A promise also forbids votes in the current term, which the checks of later terms below do not see. [R6]
   if (isElectionOf(message) && isPromised(core, message.from)) return;
   if (message.term < core.currentTerm) {

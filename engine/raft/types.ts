@@ -146,12 +146,19 @@ export interface AppendEntriesResponse extends Addressed {
   conflictTerm: number;
 }
 
+/** The last command that the sender's host has applied, and a checksum of all up to it. The core does not read it. [L12] */
+export interface Applied {
+  index: number;
+  checksum: number;
+}
+
 /** Says who leads and how far to commit. Answered without waiting for the disk; confirms reads (thesis §6.4). */
 export interface Heartbeat extends Addressed {
   type: 'Heartbeat';
   leaderCommit: number;
   /** The newest quorum round for reads; 0 for none. Rises within a term. */
   readRound: number;
+  applied?: Applied;
   clocks?: Clocks;
 }
 

@@ -16,6 +16,7 @@ import type { RequestQueue } from '../requests/request-queue.ts';
 import type { LogStore } from '../storage/types.ts';
 import type { EntryTimes } from './entry-times.ts';
 import type { EventRecorder } from './event-recorder.ts';
+import type { HistoryCheck } from './history-check.ts';
 import type { NodeMembers } from './node-members.ts';
 import type { NodeSnapshots } from './node-snapshots.ts';
 
@@ -29,6 +30,7 @@ export interface HostLoopParts {
   resp: Pick<RespServer, 'turnEnds'>;
   clients: Pick<ClientPort, 'flush'>;
   time: Pick<ClusterTime, 'turnBegins' | 'tell' | 'heard' | 'admit'>;
+  history: Pick<HistoryCheck, 'tell' | 'heard' | 'compare'>;
   entryTimes: Pick<EntryTimes, 'note' | 'happened'>;
   events: Pick<EventRecorder, 'record' | 'recordSent' | 'recordReceived'>;
   members: Pick<NodeMembers, 'follow'> & {
@@ -87,9 +89,10 @@ export class HostLoop {
   }
 
   send(messages: readonly Message[]): void {
-    const { clock, time, events } = this.#parts;
+    const { clock, time, history, events } = this.#parts;
     const sentAt = clock.now();
     time.tell(messages);
+    history.tell(messages);
     this.#peers?.send(messages);
     // At once, before this node writes its own log: followers need longer, for the network comes on top of their disks.
     this.#peers?.flush();
@@ -99,12 +102,13 @@ export class HostLoop {
   /** Hands messages of other nodes to the core, which answers them in the next turn. */
   readonly receive = (messages: readonly Message[]): void => {
     if (this.#stopped) return;
-    const { raft, time, events, snapshots } = this.#parts;
+    const { raft, time, history, events, snapshots } = this.#parts;
     events.recordReceived(messages);
     for (const message of messages) {
       time.heard(message);
       if (message.type === 'Propose') message.entries = time.admit(message.entries);
       raft.step(message);
+      if (message.type === 'Heartbeat') history.heard(message);
       if (message.type === 'InstallSnapshotResponse') snapshots.answered(message);
     }
     this.wake();
@@ -156,9 +160,10 @@ export class HostLoop {
   }
 
   #apply(entries: readonly Entry[]): void {
-    const { clock, queue, json } = this.#parts;
+    const { clock, queue, json, history } = this.#parts;
     queue.apply(entries, clock.now() + this.#turnMsMax);
     json.watches.applied();
+    history.compare();
   }
 
   #softStateChanged({ role, leaderId }: SoftState): void {

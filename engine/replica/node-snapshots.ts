@@ -27,6 +27,7 @@ export interface NodeSnapshotsOptions {
   store: LogStore;
   snapshots: SnapshotStore;
   keyspace: Keyspace;
+  origin?: { readonly value: number } | undefined;
   sizes?: SnapshotSizes | undefined;
   send: (messages: readonly Message[]) => void;
   /** The core was changed: runs a turn of the host loop. */
@@ -60,6 +61,7 @@ export class NodeSnapshots {
       store,
       snapshots,
       keyspace,
+      origin: options.origin,
       logBytes: config.snapshotLogBytes,
       trailingBytes: config.snapshotTrailingBytes,
       stateBlockBytes: options.sizes?.stateBlockBytes,

@@ -29,6 +29,7 @@ import { readEntries } from './entry-reader.ts';
 import { EntryTimes } from './entry-times.ts';
 import { EventRecorder } from './event-recorder.ts';
 import { FollowerLag } from './follower-lag.ts';
+import { HistoryCheck } from './history-check.ts';
 import { HostLoop, type TurnLimits } from './host-loop.ts';
 import { carryOutAction } from './node-actions.ts';
 import { NodeMembers } from './node-members.ts';
@@ -56,7 +57,7 @@ export interface ReplicaParts {
   turnLimits?: TurnLimits;
   clockNote?: ClockNote;
   /** See node/cluster-origin.ts. */
-  origin?: { readonly status: OriginStatus };
+  origin?: { readonly value: number; readonly status: OriginStatus };
   /** This member lost its folder and has caught up: the next start is an ordinary one. [E14] */
   forgetLoss(): void;
   dial: Dial;
@@ -134,7 +135,7 @@ export class Replica {
     this.#resp = this.#createResp();
     this.#snapshots = new NodeSnapshots({
       ...{ clock, config, raft, store, snapshots, keyspace, wake },
-      sizes: parts.snapshotSizes,
+      ...{ sizes: parts.snapshotSizes, origin: parts.origin },
       send: (messages) => this.#loop.send(messages),
       record: (event) => this.record(event),
     });
@@ -142,7 +143,7 @@ export class Replica {
     this.#loop = new HostLoop(
       {
         ...{ clock, raft, store, queue: this.#queue, json: this.#json, resp: this.#resp },
-        clients: this.clients,
+        ...{ clients: this.clients, history: new HistoryCheck(raft, keyspace) },
         ...{ time: this.#time, entryTimes: this.#entryTimes, events: this.#events },
         ...{ members: this.members, snapshots: this.#snapshots, counters: this.#counters },
       },

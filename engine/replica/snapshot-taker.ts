@@ -14,6 +14,8 @@ export interface SnapshotTakerOptions {
   store: LogStore;
   snapshots: SnapshotStore;
   keyspace: Pick<Keyspace, 'view' | 'workBytes' | 'status'>;
+  /** Of the cluster, to be noted in each snapshot. */
+  origin?: { readonly value: number } | undefined;
   /** A snapshot is due when the log has grown by so many bytes since the last one. 0: only on demand. */
   logBytes: number;
   /** So many bytes of entries stay in memory, so that a follower that is a little behind needs no snapshot. */
@@ -85,7 +87,7 @@ export class SnapshotTaker {
     this.#workAtLast = this.#options.keyspace.workBytes;
     if (point.index === 0 || snapshots.snapshots[0]?.lastIncludedIndex === point.index) return null;
     this.#writtenBytes = 0;
-    const view = this.#options.keyspace.view();
+    const view = { ...this.#options.keyspace.view(), origin: this.#options.origin?.value ?? 0 };
     try {
       const { index: lastIncludedIndex, term: lastIncludedTerm, configuration } = point;
       const writer = await snapshots.begin({ lastIncludedIndex, lastIncludedTerm, configuration });

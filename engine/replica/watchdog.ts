@@ -24,7 +24,7 @@ const PASSED_MS_MAX = 100;
 const SLOW_MEMORY_MS = 10_000;
 
 const DIVERGED =
-  'its leader lacks entries that are committed here, so acknowledged writes were lost: keep a copy of this folder, then empty it';
+  'its history is not that of the node that leads: files were lost, or put back from another time or cluster. It serves nothing. If the others go on without it, keep a copy of its folder, then empty it';
 
 export class Watchdog {
   readonly #options: WatchdogOptions;
@@ -51,6 +51,7 @@ export class Watchdog {
     const { config, raft, alarms } = this.#options;
     // A node that is no member needs no leader.
     const isLong =
+      !raft.hasDiverged &&
       this.#leaderlessMs > config.electionTimeoutMs[1] * 3 &&
       members(raft.configuration).includes(config.nodeId);
     alarms.set(

@@ -87,7 +87,7 @@ export class Nemesis {
       hungSync: () => this.#hangDisk(),
       ioError: () => this.#failDisk(),
       noSpace: () => this.#fillDisk(),
-      bitFlip: () => this.#damageSnapshot(),
+      bitFlip: () => this.#damageSnapshot(this.#victim()),
       wipe: () => undefined,
       assassin: () => undefined,
       transfer: () => this.#transfer(),
@@ -105,6 +105,9 @@ export class Nemesis {
   /** Ends all faults. No new ones begin. */
   stop(): void {
     this.#isStopped = true;
+    // Those who are behind need it now, and where nothing is written no newer one takes its place. [S3]
+    if (this.#plan.isQuietHealing && this.#plan.faults.has('bitFlip'))
+      this.#damageSnapshot(this.#world.nodes.find(({ id }) => id === this.#leader) ?? null);
     const { nodes, network } = this.#world;
     network.healAll();
     Object.assign(network.trouble, NO_TROUBLE);
@@ -297,8 +300,7 @@ export class Nemesis {
   }
 
   /** The node finds the damage only when it needs the snapshot. */
-  #damageSnapshot(): void {
-    const node = this.#victim();
+  #damageSnapshot(node: SimulatedNode | null): void {
     if (node === null || !this.#world.mayDamage(node) || !flipSnapshotBit(node.disk.files, this.#random))
       return;
     node.isSuspect = true;

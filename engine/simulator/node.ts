@@ -2,7 +2,7 @@
 // connections. After a power cut or the end of its process, it starts again with what its disk has kept.
 import type { DiskFault } from '../control/faults.ts';
 import { type NodeConfig, parseNodeConfig } from '../control/node-config.ts';
-import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
+import type { Alarm, NodeEvent, NodeStatus } from '../control/node-status.ts';
 import { SILENT_LOG } from '../host/log.ts';
 import type { PeerTransport } from '../host/peers.ts';
 import type { ProcessFacts } from '../host/process-facts.ts';
@@ -299,8 +299,17 @@ export class SimulatedNode implements NodeView {
       if (event.type === 'snapshotTaken') count('snapshot taken');
       else if (event.type === 'snapshotInstalled') count('snapshot installed');
       else if (event.type === 'snapshotFailed') count('snapshot failed');
-      else if (event.type === 'alarmRaised') count(`alarm: ${event.alarm}`);
+      else if (event.type === 'alarmRaised') this.#alarmRaised(event.alarm);
     }
+  }
+
+  #alarmRaised(alarm: Alarm): void {
+    this.#world.count(`alarm: ${alarm}`);
+    // Simulated disks keep what they have synced, and nobody puts back old files.
+    this.#world.runCheck(() => {
+      if (alarm === 'diverged')
+        throw new Violation('histories', 'L12', `n${this.id} differs from its leader`);
+    });
   }
 
   die(how: Death): void {

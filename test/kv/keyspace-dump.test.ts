@@ -38,7 +38,7 @@ describe('dump and restore', () => {
   const block = (type: string, content: string) =>
     `${Buffer.from([content.length / 2, 0, 0, 0]).toString('hex')}${type}${content}`;
 
-  it('golden: version 3 as it stands in snapshots', () => {
+  it('golden: version 4 as it stands in snapshots, and version 3, which stays without a checksum', () => {
     const expiry = { type: 'after', ms: 5 } as const;
     const key = { key: 'a', value: '1', kind: 1 } as const;
     const time = 0x0102_0304_0506;
@@ -47,9 +47,7 @@ describe('dump and restore', () => {
       command: { type: 'setWith', ...key, when: 'always', expiry, returnsPrevious: true },
       session: { session: { index: 1, openedAt: time }, sequence: 9, pendingFrom: 7 },
     };
-    const header =
-      '514c4b4559530d0a' +
-      '03' +
+    const counts =
       '030000000000' +
       '030000000000' +
       '0200000000000000' +
@@ -62,10 +60,14 @@ describe('dump and restore', () => {
     const session = '01' + '010000000000' + '060504030201' + '070000000000';
     const reply =
       '02' + '090000000000' + '08' + '020000000000' + '010000000000' + '01' + '00' + '020000000000';
-    const golden = block('01', header) + block('02', keys) + block('03', session + reply) + block('04', '');
+    const rest = block('02', keys) + block('03', session + reply) + block('04', '');
+    const golden = block('01', `514c4b4559530d0a04${counts}675870dc000000000000`) + rest;
     const bytes = bytesOf(keyspaceOf([opening, ending, set('b', '2')]));
     expect(Buffer.from(bytes).toString('hex')).toBe(golden);
     expect(restored(bytes).get('a')).toMatchObject({ expiresAt: 0x0102_0304_050b });
+    const older = Buffer.from(block('01', `514c4b4559530d0a03${counts}`) + rest, 'hex');
+    expect(restored(older).checksums.latest).toBeNull();
+    expect(Buffer.from(bytesOf(restored(older)))).toEqual(older);
   });
 
   it('golden: versions 1 and 2 are read, but for their sessions, which nobody had opened', () => {

@@ -108,7 +108,7 @@ function append(prevLogIndex: number, terms: readonly number[], term = 9): Appen
 }
 
 describe('peer frames', () => {
-  it('golden: version 5 on the wire', () => {
+  it('golden: version 6 on the wire', () => {
     const head = '01000000' + '02000000' + '030000000000';
     const asked = { type: 'PreVote', from: 1, to: 2, term: 3, lastLogIndex: 0, lastLogTerm: 0 } as const;
     const committed = {
@@ -124,6 +124,10 @@ describe('peer frames', () => {
       [
         { ...heartbeat, clocks: { time: 6, wall: 7 } } as Message,
         `${'30000000' + '07' + '02'}${head}${'060000000000' + '070000000000' + '040000000000' + '050000000000'}`,
+      ],
+      [
+        { ...heartbeat, applied: { index: 6, checksum: 0xffff_fffe } } as Message,
+        `${'30000000' + '07' + '01'}${head}${'040000000000' + '050000000000' + '060000000000' + 'feffffff0000'}`,
       ],
       [
         { ...asked, hasLostMemory: true },
@@ -314,9 +318,9 @@ describe('peer frames', () => {
 });
 
 describe('the handshake', () => {
-  it('golden: version 5', () => {
+  it('golden: version 6', () => {
     const bytes = encodeHandshake(HELLO);
-    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a05002600');
+    expect(Buffer.from(bytes.subarray(0, 12)).toString('hex')).toBe('89514c500d0a1a0a06002600');
     expect(Buffer.from(bytes.subarray(16)).toString('hex')).toBe(
       '01000000' + '02000000' + '04' + '00' + '0000' + '060504030201' + '64656d6f',
     );
@@ -337,7 +341,7 @@ describe('the handshake', () => {
       const bytes = encodeHandshake(fields);
       expect(bytes.length).toBeLessThanOrEqual(HANDSHAKE_BYTES_MAX);
       const reading = readHandshake(Uint8Array.from([...bytes, 1, 2, 3]));
-      expect(reading).toEqual({ status: 'whole', bytes: bytes.length, handshake: { ...fields, version: 5 } });
+      expect(reading).toEqual({ status: 'whole', bytes: bytes.length, handshake: { ...fields, version: 6 } });
       for (let length = 0; length < bytes.length; length++) {
         expect(readHandshake(bytes.subarray(0, length)).status).toBe('incomplete');
       }

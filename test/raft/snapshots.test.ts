@@ -89,7 +89,7 @@ describe('a follower', () => {
     expect(node.raft.status()).toMatchObject({ commitIndex: 9, lastIndex: 12, lastIncludedIndex: 0 });
   });
 
-  test('[L4] a node that has diverged does not claim to have what a snapshot covers', () => {
+  test('[L12] a node that has diverged does not claim to have what a snapshot covers', () => {
     const node = new SingleNode({
       hardState: { currentTerm: 1, commitIndex: 10 },
       logTerms: Array.from({ length: 10 }, () => 1),

@@ -50,6 +50,7 @@ function hosted(
     resp: { turnEnds: () => {} },
     clients: { flush: () => {} },
     time: { turnBegins: () => {}, tell: () => {}, heard: () => {}, admit: (entries) => [...entries] },
+    history: { tell: () => {}, heard: () => {}, compare: () => {} },
     entryTimes: { note: () => {}, happened: () => {} },
     events: {
       record: () => {},

@@ -476,8 +476,9 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'takes a folder without its log for a whole one',
-    seed: 35,
+    seed: 151,
     rule: 'E14',
+    theme: 'lag',
     edits: [
       {
         file: 'storage/log/memory-mark.ts',
@@ -611,7 +612,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'sends a damaged snapshot for ever',
-    seed: 363,
+    seed: 22,
     rule: 'S3',
     theme: 'lag',
     edits: [

@@ -60,7 +60,7 @@ export function alarmAdvice(alarm: Alarm): string {
     case 'refetching':
       return 'It has no vote until a leader has brought back everything that it may have acknowledged. When a majority has lost entries, nobody can lead. If another node is whole and the log of this one is damaged, stop it, let it vote without what it lost (quorumlab wal repair on its folder), and start it again. Else replace the folders of all nodes with copies of one moment, which loses what came since, or delete all data and begin anew.';
     case 'diverged':
-      return 'Its leader lacks entries that are committed here. Raft rules that out, unless disks lose what they have synced. This node may have the last copy of acknowledged writes, and follows no further. Wipe it, and it fetches the leader’s log.';
+      return 'What it has committed is not what the leader has. Raft rules that out, unless disks lose what they have synced, or files are put back from another time or cluster. It follows no further and answers no client, and may have the last copy of acknowledged writes. Once the others go on without it, wipe it, and it fetches the leader’s log.';
     case 'noQuorum':
       return 'Either it reaches no majority: start or reconnect another node. Or those that it reaches refuse it their votes, since they have a leader or know more than it does. Or links or disks are so slow that their votes come too late.';
   }

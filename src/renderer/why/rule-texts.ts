@@ -89,6 +89,10 @@ const LOGS = {
     says: 'Where a follower has another entry than its leader at the same place, that entry and all behind it are removed, and the leader’s take their place. As long as disks keep what they have synced, it never happens to a committed entry: no client had been told that what is removed was done.',
     source: of('paper', '§5.3', 'Log replication'),
   },
+  L12: {
+    says: 'Raft takes entries with the same index and term for the same, which holds as long as no disk forgets and nobody puts back old files. So a follower also compares a checksum of all that it has applied with its leader’s. If they differ, it follows that leader no further and answers no client. The majority that agrees goes on.',
+    source: null,
+  },
   S1: {
     says: 'A log cannot grow for ever. From time to time a node writes its whole state to a file, and then needs the entries before it no more. The file counts once it is complete and on disk.',
     source: of('paper', '§7', 'Log compaction'),

@@ -1,0 +1,30 @@
+// What a node does whose committed history is not its leader's. Raft rules that out, unless disks lose what they have synced or
+// people put back old files. Neither of the two can tell who is right, so the node only withholds itself: it follows that leader no
+// further, answers it nothing and does not vote for it. A leader that keeps a majority goes on without the node. One that does not
+// steps down [E8], and those who agree elect another. [L12]
+import type { Core } from './core.ts';
+import { becomeFollower } from './roles.ts';
+import type { Message, NodeId } from './types.ts';
+
+/** Without a leader the node serves no linearizable read and takes no write. It ends with the next other leader. */
+export function divergeFrom(core: Core, leader: NodeId): void {
+  if (core.role !== 'follower' || core.leaderId !== leader) return;
+  core.divergedFrom = leader;
+  followNobody(core, core.currentTerm);
+}
+
+/** True when the message needs nothing more, because it asks for what is withheld. */
+export function stepDiverged(core: Core, { type, from, term }: Message): boolean {
+  if (from !== core.divergedFrom) return false;
+  if (type === 'PreVote' || type === 'RequestVote') return true;
+  if (type !== 'AppendEntries' && type !== 'Heartbeat' && type !== 'InstallSnapshot') return false;
+  if (term < core.currentTerm) return false;
+  // While it leads, an election would come to nothing.
+  followNobody(core, term);
+  return true;
+}
+
+function followNobody(core: Core, term: number): void {
+  const reason = `n${core.divergedFrom} leads with another history`;
+  becomeFollower(core, term, 0, { reason, rule: 'L12' });
+}
