@@ -95,7 +95,7 @@ function textOf(rows: readonly object[]): string {
   return rows.map((row) => `${JSON.stringify(row)}\n`).join('');
 }
 
-/** What clients did is told so much later at most, and how an experiment with them ended. */
+/** What clients did and which messages passed is told so much later at most, and how an experiment with them ended. */
 const LATE_MS = 5000;
 
 /** What the lines behind `to` tell of the time before it, as of then. `startedAt`: of the tape that they are put on. */
@@ -106,6 +106,10 @@ function toldAfter(tape: Tape, { to, startedAt }: { to: number; startedAt: numbe
   return tape.lines.flatMap(({ line }): object[] => {
     const lateMs = tape.header.startedAt + line.t - to;
     if (lateMs <= 0 || lateMs > LATE_MS) return [];
+    if (line.event?.type === 'messages') {
+      const messages = line.event.messages.filter(({ at }) => at <= to);
+      return messages.length === 0 ? [] : [{ ...line, t, event: { ...line.event, messages } }];
+    }
     const item = plainItemOf(line);
     if (item?.type === 'failover') return item.failover.lastAcknowledgedAt <= to ? [{ ...line, t }] : [];
     if (item?.type === 'experiment') return isTrying ? [{ ...line, t }] : [];

@@ -51,6 +51,13 @@ test('a leader that is dead at the cut does not lead when it starts again', () =
   ]);
 });
 
+test('its messages stay, though nodes tell of them later', () => {
+  const messages = [{ at: 1019 }, { at: 1026 }];
+  const told = { t: 60, n: '2', event: { type: 'messages', messages, dropped: 0 }, sequence: 4 };
+  const { lines } = readTape(trimTape(`${TAPE}\n${JSON.stringify(told)}`, { from: 1015, to: 1025 }));
+  expect(lines.at(-1)?.line).toMatchObject({ t: 25, event: { messages: [{ at: 1019 }] } });
+});
+
 test('what clients did in it stays, though it is told later', () => {
   const operation = (from: number) => {
     const said = { client: 'load 1', words: 'set a 1', outcome: 'ok', isWitness: false, untold: 0 };
