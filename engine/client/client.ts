@@ -23,6 +23,7 @@ import { Dispatcher } from './dispatcher.ts';
 import { createMembers, type Members } from './members.ts';
 import {
   asOptions,
+  CALL_MEMBERS,
   type ClientOptions,
   checkClientOptions,
   type ReadOptions,
@@ -294,7 +295,7 @@ class ClusterClient implements Client {
     options: WriteOptions & Pick<ExpireCommand, 'onlyIf'> = {},
   ) {
     const when = typeof end === 'number' ? { ttlMs: end } : end;
-    const { onlyIf, ...how } = options;
+    const { onlyIf, ...how } = asOptions(options, "{ onlyIf: 'later' }");
     const { reply, receipt } = await this.#write({ command: 'expire', key, onlyIf, ...when }, how);
     return { changed: reply.success === true, receipt };
   }
@@ -342,8 +343,8 @@ class ClusterClient implements Client {
   }
 
   async scanPage(options: ScanOptions = {}) {
-    const { deadlineMs: _own, ...range } = asOptions(options, "{ prefix: 'user:' }", SCAN_MEMBERS);
-    const { reply, receipt } = await this.#read({ command: 'scan', ...range }, options);
+    const { deadlineMs, consistency, ...range } = asOptions(options, "{ prefix: 'user:' }", SCAN_MEMBERS);
+    const { reply, receipt } = await this.#read({ command: 'scan', ...range }, { deadlineMs, consistency });
     return { items: reply.items ?? [], cursor: reply.cursor, receipt };
   }
 
@@ -416,7 +417,7 @@ class ClusterClient implements Client {
     request: Extract<ClientCommand, { consistency?: unknown }>,
     options: ReadOptions = {},
   ): Promise<Settled> {
-    const { consistency, deadlineMs } = asOptions(options, '{ deadlineMs: 1000 }');
+    const { consistency, deadlineMs } = asOptions(options, '{ deadlineMs: 1000 }', CALL_MEMBERS);
     return this.#submit(consistency === undefined ? request : { ...request, consistency }, {
       effect: 'read',
       target: this.#only ?? (consistency === 'stale' ? 'any' : 'leader'),

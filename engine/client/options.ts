@@ -94,6 +94,9 @@ export interface ScanOptions extends ReadOptions {
   cursor?: string | undefined;
 }
 
+/** Of reads and writes alike, so that one object serves for both. */
+export const CALL_MEMBERS = ['deadlineMs', 'session', 'consistency'];
+
 export const SCAN_MEMBERS = [
   ...['prefix', 'match', 'start', 'end', 'limit', 'cursor', 'consistency', 'deadlineMs'],
 ] as const satisfies readonly (keyof ScanOptions)[];
@@ -113,7 +116,7 @@ export function asOptions<Options>(given: Options, example: string, known?: read
 /** Null when the caller names none. Throws a ClientError for options that no write has. */
 export function sessionOfWrite(request: { command: string }, options: WriteOptions): WriteSession | null {
   const { session = null } = asOptions(options, '{ deadlineMs: 1000 }');
-  const stray = strayMember(options, ['deadlineMs', 'session', 'consistency']);
+  const stray = strayMember(options, CALL_MEMBERS);
   if (stray !== undefined) {
     const message = `${request.command} has no option ${stray}: set has ttlMs, expiresAt, keepTtl and onlyIf, and txn has conditions`;
     throw refusedLocally('INVALID_ARGUMENT', message);

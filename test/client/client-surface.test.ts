@@ -166,6 +166,7 @@ describe('transactions', () => {
   test('a condition or an end under a name that the call does not have is refused, not dropped', async () => {
     const client = clientOf(await cluster(1));
     await client.set('k', 1);
+    await expect(client.get('k', { revision: 1 } as never)).rejects.toThrow('there is no option revision');
     const success = [{ command: 'delete', key: 'k' }] as const;
     const guarded = { if: [{ key: 'k', value: 2 }], success };
     const [lease, expected] = [
