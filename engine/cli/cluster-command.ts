@@ -1,6 +1,7 @@
 // cluster: runs a cluster on this machine without the panel.
 import { type Command, Option } from 'commander';
 import pc from 'picocolors';
+import { LAST_RESORT } from '../control/last-resort.ts';
 import type { NodeEvent } from '../control/node-status.ts';
 import type { ProcessView } from '../control/process-view.ts';
 import { findEtcd } from '../etcd/etcd-process.ts';
@@ -288,7 +289,7 @@ function memoryLoss({ nodes }: LocalCluster): string | null {
   if (lost.length === 0 || (nodes.length - lost.length) * 2 > nodes.length) return null;
   return (
     `${lost.map(({ nodeId }) => `n${nodeId}`).join(', ')} lost entries and cannot vote: no majority has its memory. ` +
-    'Where a log is only damaged, quorumlab wal repair lets its node vote: repair one at a time, no more than it takes. Else replace the folders of all nodes with copies of one moment, which loses what came since.'
+    `Where a log is only damaged, quorumlab wal repair lets its node vote: repair one at a time, no more than it takes. Else ${LAST_RESORT}.`
   );
 }
 

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import pc from 'picocolors';
 import type { Client, StatusFields } from '../client/client.ts';
 import { ClientError } from '../client/client-error.ts';
+import { LAST_RESORT } from '../control/last-resort.ts';
 import { type CommonFlags, isUrl, withClient, withClientOptions } from './client-options.ts';
 import { CliExitCode, EXIT_CODES_HELP, UsageError } from './exit-code.ts';
 import { type Cell, plainTable } from './plain-table.ts';
@@ -153,7 +154,7 @@ function hasAlarm({ status }: NodeRow, alarm: string): boolean {
 
 const NO_MEMORY = `Nodes that are refetching have no vote, and the others are no majority.
 Stop one and ask: quorumlab wal repair FOLDER
-Else replace the folders of all nodes with copies of one moment, which loses what came since.`;
+Else ${LAST_RESORT}.`;
 
 function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {
   const members = leader === null ? [] : memberIds(leader);

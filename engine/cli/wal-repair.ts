@@ -1,6 +1,7 @@
 // wal repair: removes an interrupted write from the end of a log. Removes acknowledged entries only when the user names them.
 import type { Command } from 'commander';
 import pc from 'picocolors';
+import { LAST_RESORT } from '../control/last-resort.ts';
 import { PROCESS_CLOCK } from '../node/process-clock.ts';
 import { joinPath } from '../storage/files/file-system.ts';
 import { type Repair, repairLog } from '../storage/log/log-repair.ts';
@@ -122,7 +123,7 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
       `${folder}: ${pc.red('refused')}, nothing was touched`,
       ...said,
       'Start the node as it is: it votes again when it has heard every other node and caught up.',
-      'That takes a majority that has its memory: without one, replace the folders of all nodes with copies of one moment, which loses what came since.',
+      `That takes a majority that has its memory: without one, ${LAST_RESORT}.`,
       'If it is the only one, it says at its start how to go on with what is left.',
     ];
   }

@@ -1,4 +1,5 @@
 // Alarms in plain words: short ones for chips, and whole sentences about a node.
+import { LAST_RESORT } from '../../../engine/control/last-resort.ts';
 import type { Alarm } from '../../../engine/control/node-status.ts';
 
 const SHORT: Record<Alarm, string> = {
@@ -22,7 +23,7 @@ export const ALARMS_OVER: Record<Alarm, string> = {
   dataDiffers: 'members no longer differ',
   diskHung: 'its disk no longer hangs',
   refetching: 'it has refetched its log',
-  diverged: 'its log agrees with the leader’s again',
+  diverged: 'it follows a leader again',
   noQuorum: 'knows who leads again',
 };
 
@@ -58,7 +59,7 @@ export function alarmAdvice(alarm: Alarm): string {
     case 'diskHung':
       return 'A sync does not return. Until one does, it hands leadership over if the others can write without it.';
     case 'refetching':
-      return 'It has no vote until a leader has brought back everything that it may have acknowledged. When a majority has lost entries, nobody can lead. If another node is whole and the log of this one is damaged, stop it, let it vote without what it lost (quorumlab wal repair on its folder), and start it again. Else replace the folders of all nodes with copies of one moment, which loses what came since, or delete all data and begin anew.';
+      return `It has no vote until a leader has brought back everything that it may have acknowledged. When a majority has lost entries, nobody can lead. If another node is whole and the log of this one is damaged, stop it, let it vote without what it lost (quorumlab wal repair on its folder), and start it again. Else ${LAST_RESORT}, or delete all data and begin anew.`;
     case 'diverged':
       return 'What it has committed is not what the leader has. Raft rules that out, unless disks lose what they have synced, or files are put back from another time or cluster. It follows no further and answers no client, and may have the last copy of acknowledged writes. Once the others go on without it, wipe it, and it fetches the leader’s log.';
     case 'noQuorum':

@@ -1,5 +1,6 @@
 // The text and the button above the topology: the next thing to do, and the result of the last experiment.
 
+import { LAST_RESORT } from '../../../engine/control/last-resort.ts';
 import { canWrite, followedLeader, hasMajority } from '../../../engine/tape/membership.ts';
 import type { ClusterView, FeedItem } from '../../../engine/tape/picture.ts';
 import { type FailoverStep, findingsWords, nextFailoverStep } from '../../shared/failover-experiment.ts';
@@ -97,8 +98,7 @@ function lossWords({ names, isFinal }: { names: string; isFinal: boolean }) {
   if (!isFinal) return { headline, detail: 'Start the others: they have what is missing.' };
   return {
     headline,
-    detail:
-      'No majority has its memory. quorumlab wal repair lets a damaged node vote: repair one at a time, no more than it takes. Else replace the folders of all nodes with copies of one moment, which loses what came since, or delete all data.',
+    detail: `No majority has its memory. quorumlab wal repair lets a damaged node vote: repair one at a time, no more than it takes. Else ${LAST_RESORT}, or delete all data.`,
   };
 }
 
