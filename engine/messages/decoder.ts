@@ -20,6 +20,7 @@ import {
 } from '../raft/types.ts';
 import {
   APPEND_HEAD_BYTES,
+  BACKLOG_FLAG,
   CLOCKS_FLAG,
   MessageCode,
   PEER_FRAME_BYTES_MAX,
@@ -192,9 +193,9 @@ function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: bool
   if (crc32(bytes, start + 4, summed) !== readU32(bytes, start)) {
     throw new PeerFrameError('corrupt', 'the CRC of a peer frame does not match');
   }
-  const isUnable =
-    code === MessageCode.HeartbeatResponse && ((bytes[start + 9] as number) & UNABLE_FLAG) !== 0;
-  const flags = (bytes[start + 9] as number) - (isUnable ? UNABLE_FLAG : 0);
+  const condition =
+    code === MessageCode.HeartbeatResponse ? (bytes[start + 9] as number) & (UNABLE_FLAG | BACKLOG_FLAG) : 0;
+  const flags = (bytes[start + 9] as number) - condition;
   const hasClocks = flags >= CLOCKS_FLAG && CLOCKED.has(code);
   if (flags > (hasClocks ? 3 : 1)) throw new DecodeError(`unknown flags ${flags}`, start + 9);
   const prefix = {
@@ -216,7 +217,12 @@ function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: bool
   const clocks = hasClocks ? { clocks: { time: reader.u48(), wall: reader.u48() } } : null;
   const message = decodePlain(prefix, code, (flags & 1) === 1, reader);
   reader.finish();
-  return Object.assign(message, clocks, isUnable ? { isUnable } : null);
+  return Object.assign(
+    message,
+    clocks,
+    condition & UNABLE_FLAG ? { isUnable: true } : null,
+    condition & BACKLOG_FLAG ? { hasBacklog: true } : null,
+  );
 }
 
 /** For messages without a flag: refuses one that has it, so that each message has one encoding. */

@@ -5,7 +5,7 @@
 //   4  u32  length of the whole frame in bytes
 //   8  u8   message code
 //   9  u8   flags: 1 as below; 2: the sender's clocks (u48 time, u48 wall) stand before the message's numbers;
-//           4, only in a HeartbeatResponse: isUnable
+//           only in a HeartbeatResponse, 4: isUnable, and 8: hasBacklog
 //  10  u32  from
 //  14  u32  to
 //  18  u48  term
@@ -51,6 +51,7 @@ import type {
 export const PEER_PREFIX_BYTES = 24;
 export const CLOCKS_FLAG = 2;
 export const UNABLE_FLAG = 4;
+export const BACKLOG_FLAG = 8;
 /** Largest frame, entries included: a batch of entries, and one of the largest size at its end. */
 export const PEER_FRAME_BYTES_MAX = FRAME_BYTES_MAX + 32 * 1024 * 1024;
 export const APPEND_HEAD_BYTES = PEER_PREFIX_BYTES + 34;
@@ -99,7 +100,9 @@ function plain(message: Message, flag: boolean, numbers: readonly number[], cloc
   const all = clocks === undefined ? numbers : [clocks.time, clocks.wall, ...numbers];
   const frame = head(message, flag, PEER_PREFIX_BYTES + 6 * all.length);
   if (clocks !== undefined) frame[9] = (frame[9] as number) | CLOCKS_FLAG;
-  if (message.type === 'HeartbeatResponse' && message.isUnable) frame[9] = (frame[9] as number) | UNABLE_FLAG;
+  if (message.type === 'HeartbeatResponse')
+    frame[9] =
+      (frame[9] as number) | (message.isUnable ? UNABLE_FLAG : 0) | (message.hasBacklog ? BACKLOG_FLAG : 0);
   let at = PEER_PREFIX_BYTES;
   for (const number of all) {
     writeU48(frame, at, number);

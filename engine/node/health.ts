@@ -14,7 +14,13 @@ interface Health {
   ready: readonly HealthCheck[];
 }
 
-function healthChecks(status: NodeStatus): Health {
+interface NodeFacts {
+  status(): NodeStatus;
+  counters(): ClientCounters;
+  hasBacklog(): boolean;
+}
+
+function healthChecks(status: NodeStatus, hasBacklog: boolean): Health {
   const { alarms, raft } = status;
   const disk: HealthCheck = {
     name: 'disk',
@@ -24,7 +30,7 @@ function healthChecks(status: NodeStatus): Health {
   const leader: HealthCheck = { name: 'leader', passed: raft.leaderId !== 0, message: 'no leader is known' };
   const applied: HealthCheck = {
     name: 'applied',
-    passed: raft.lastApplied === raft.commitIndex || raft.commitIndex - raft.lastApplied < 10_000,
+    passed: !hasBacklog,
     message: `applied up to ${raft.lastApplied}, committed up to ${raft.commitIndex}`,
   };
   return { live: [{ name: 'loop', passed: true }], ready: [leader, disk, applied] };
@@ -32,8 +38,7 @@ function healthChecks(status: NodeStatus): Health {
 
 export function createPages(
   { nodeId, password }: NodeConfig,
-  status: () => NodeStatus,
-  counters: () => ClientCounters,
+  { status, counters, hasBacklog }: NodeFacts,
 ): HttpPages {
   let metrics: Promise<Metrics> | null = null;
   return {
@@ -44,8 +49,8 @@ export function createPages(
       );
       return (await metrics).read();
     },
-    live: () => healthChecks(status()).live,
-    ready: () => healthChecks(status()).ready,
+    live: () => healthChecks(status(), hasBacklog()).live,
+    ready: () => healthChecks(status(), hasBacklog()).ready,
     status,
     isPassword: password === undefined ? null : (given) => samePassword(given, password),
   };

@@ -109,11 +109,11 @@ export class RunningNode {
       forgetLoss: () => disk.forgetLoss(),
       dial: (address) => connect({ ...addressParts(address), noDelay: true }),
       serveHttp: servePages(
-        createPages(
-          config,
-          () => this.status(),
-          () => this.#replica.counters,
-        ),
+        createPages(config, {
+          status: () => this.status(),
+          counters: () => this.#replica.counters,
+          hasBacklog: () => raft.hasBacklog,
+        }),
       ),
       events: (events) => {
         for (const { event } of events) {

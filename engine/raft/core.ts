@@ -1,6 +1,8 @@
 // The state that all parts of the core share, and the outbox in which they leave what the host must do.
 // The rules are in the files beside this one: elections.ts, replication.ts, reads.ts and so on.
+
 import { assert } from './assert.ts';
+import { Backlog } from './backlog.ts';
 import { Configurations } from './configurations.ts';
 import { Lease } from './lease-state.ts';
 import { RaftLog } from './log.ts';
@@ -57,6 +59,7 @@ export class Core {
   readonly id: NodeId;
   readonly options: RaftOptions;
   readonly log: RaftLog;
+  readonly backlog: Backlog;
   readonly configurations: Configurations;
   /** The configuration in force has changed since the last Ready. */
   configurationIsNew = false;
@@ -178,6 +181,7 @@ export class Core {
     // Lost entries may have replaced some that are still here, so the saved commit index may not fit this log. [C7]
     const commitIndex = this.isRefetching ? start.lastIncludedIndex : hardState.commitIndex;
     this.log = new RaftLog({ ...start, commitIndex });
+    this.backlog = new Backlog(this.log, options.electionTimeoutTicks[0]);
     // The snapshot's index does not count: it may be found damaged at the next start, which then goes by the log alone.
     this.stableCommitIndex = this.isRefetching ? 0 : Math.min(hardState.commitIndex, lastIndex);
     this.commitIndexBeforeLoss = this.refetchIndex === 0 ? 0 : hardState.commitIndex;
@@ -289,7 +293,9 @@ export class Core {
   get campaignAfterTicks(): number {
     // A candidate asks the others only when its own vote is on disk: that may take long, and is no failed campaign.
     const isPatient = this.leaderId !== 0 || (this.role === 'candidate' && !this.votes.has(this.id));
-    return this.electionTimeoutTicks + (isPatient ? this.options.leaderPatienceTicks : 0);
+    const { leaderPatienceTicks, electionTimeoutTicks } = this.options;
+    const backlogTicks = this.backlog.isThere ? electionTimeoutTicks[1] : 0;
+    return this.electionTimeoutTicks + (isPatient ? leaderPatienceTicks : 0) + backlogTicks;
   }
 
   /** Leader: heard from the member lately. True for itself. [E8] */

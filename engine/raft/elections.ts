@@ -263,7 +263,7 @@ export function leaderConnectionLost(core: Core): void {
   const promisedTicks = Math.max(0, core.promisedUntilTick - core.tickCount);
   core.electionTimeoutTicks = promisedTicks + place * core.options.leaderLostStaggerTicks;
   core.lostLeaderId = lost;
-  if (core.electionTimeoutTicks === 0) {
+  if (core.campaignAfterTicks === 0) {
     startPreVote(core, { reason: `the connection to leader n${lost} broke`, rule: 'E9' });
   }
 }

@@ -63,6 +63,8 @@ export class Progress {
   heardAtTick: number;
   /** It can vote and write, by its last answer to a heartbeat; null before the first. False when its connection broke. [M8] */
   isAble: boolean | null = null;
+  /** As of its last answer to a heartbeat. [E15] */
+  hasBacklog = false;
   /** The core's tick at which it had last been asked to take over, and had not; 0 for never. [E10] */
   refusedAtTick = 0;
   /** The core's tick at which the last AppendEntries left for it. [L9] */

@@ -50,6 +50,7 @@ export class Raft {
   tick(): void {
     const core = this.#core;
     core.tickCount += 1;
+    core.backlog.tick();
     repeatForwardedReads(core);
     tickRejoin(core);
     tickPassedOn(core);
@@ -319,6 +320,11 @@ export class Raft {
   /** Entries that were lost to corruption, or with the whole folder, are not back yet: this node has no vote. [E11] [E14] */
   get isRefetching(): boolean {
     return this.#core.isRefetching;
+  }
+
+  /** Entries that have long been committed are not applied yet. [E15] */
+  get hasBacklog(): boolean {
+    return this.#core.backlog.isThere;
   }
 
   /** The node that leads, or did last, has another history than the one that is committed here. [L12] */

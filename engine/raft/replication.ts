@@ -258,6 +258,7 @@ export function handleHeartbeat(core: Core, message: Heartbeat): void {
     readRound,
     ...(promiseMs !== undefined && { promiseMs }),
     ...(isUnable && { isUnable }),
+    ...(core.backlog.isThere && { hasBacklog: true }),
   });
 }
 
@@ -267,6 +268,7 @@ export function handleHeartbeatResponse(core: Core, message: HeartbeatResponse):
   if (progress === undefined) return;
   progress.heardAtTick = core.tickCount;
   progress.isAble = message.isUnable !== true;
+  progress.hasBacklog = message.hasBacklog === true;
   if (progress.matchIndex >= core.log.lastIndex && progress.state !== 'probe') return;
   // Reads cause many heartbeats: what was sent just now is most likely under way, not lost.
   if ((core.tickCount - progress.sentAtTick) * 2 < core.options.heartbeatTicks) return;

@@ -47,6 +47,9 @@ export function bestSuccessor(core: Core): NodeId {
 }
 
 function isBetter(one: Progress, other: Progress): boolean {
+  // A few entries are sent sooner than a backlog is applied. [E15]
+  const unburdened = one.hasBacklog ? other : one;
+  if (one.hasBacklog !== other.hasBacklog && unburdened.state === 'replicate') return unburdened === one;
   if (one.matchIndex !== other.matchIndex) return one.matchIndex > other.matchIndex;
   // One that was asked and did not take over may be unable to: its disk is full too, say. [E13]
   if (one.refusedAtTick !== other.refusedAtTick) return one.refusedAtTick < other.refusedAtTick;

@@ -169,6 +169,8 @@ export interface HeartbeatResponse extends Addressed {
   promiseMs?: number;
   /** The sender has no vote, or its disk takes nothing: no majority can count on it. [M8] */
   isUnable?: true;
+  /** The sender is still applying old entries, and would be slow to take over. [E15] */
+  hasBacklog?: true;
   clocks?: Clocks;
 }
 

@@ -166,6 +166,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
   withClocks(plain('Heartbeat', ['leaderCommit', 'readRound'])),
   withClocks(plain('HeartbeatResponse', ['readRound'])),
   withClocks(plain('HeartbeatResponse', ['readRound'])).map((one) => ({ ...one, isUnable: true }) as Message),
+  plain('HeartbeatResponse', ['readRound']).map((one) => ({ ...one, hasBacklog: true }) as Message),
   plain('InstallSnapshotResponse', ['lastIncludedIndex', 'offset'], 'installed'),
   plain('TimeoutNow', []),
   plain('ReadIndex', ['requestId']),

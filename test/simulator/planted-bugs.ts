@@ -318,7 +318,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a snapshot that is behind takes the place of the log',
-    seed: 35,
+    seed: 5,
     rule: 'S8',
     theme: 'lag',
     edits: [

@@ -1,0 +1,30 @@
+// Whether a node is busy applying what has long been committed, as after a start with a long log. As leader it could answer nobody
+// before it is through, so it lets others go first. [E15]
+import type { RaftLog } from './log.ts';
+
+export class Backlog {
+  readonly #log: RaftLog;
+  readonly #ticksMax: number;
+  /** The commit index of `#ticks` ago. */
+  #index: number;
+  #ticks: number;
+
+  /** `ticksMax`: committed entries that wait so long are a backlog. Those that a node starts with are one at once. */
+  constructor(log: RaftLog, ticksMax: number) {
+    this.#log = log;
+    this.#ticksMax = ticksMax;
+    this.#index = log.commitIndex;
+    this.#ticks = ticksMax;
+  }
+
+  get isThere(): boolean {
+    return this.#ticks >= this.#ticksMax && this.#log.lastApplied < this.#index;
+  }
+
+  tick(): void {
+    this.#ticks += 1;
+    if (this.#log.lastApplied < this.#index) return;
+    this.#index = this.#log.commitIndex;
+    this.#ticks = 0;
+  }
+}
