@@ -1,6 +1,6 @@
 // From a bare checkout to a built one: Node.js version, dependencies, build. Each step does nothing when nothing changed.
 import { existsSync, readFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { sha256OfTree } from './hashing.mjs';
 import { withLock } from './lock.mjs';
 import { inProject, projectRoot } from './paths.mjs';
@@ -19,7 +19,7 @@ const BUILD_OUTPUTS = [
   'out/main/index.js',
   'out/main/engine-node.js',
   'out/main/cli.js',
-  'out/client/client/public.js',
+  'out/client/client/public.d.ts',
 ];
 const BUILD_STAMP = inProject('out', 'build-stamp.txt');
 
@@ -67,13 +67,15 @@ function buildIsCurrent(inputs) {
   );
 }
 
-/** The client library with its types, for `exports` in package.json. As with the rest: types are checked elsewhere. */
-async function buildClientPackage() {
+/** For `exports` in package.json. As with the rest: types are checked elsewhere. */
+async function buildDeclarations() {
+  // Nothing of an earlier build is to be packed.
+  await rm(inProject('out', 'client'), { recursive: true, force: true });
   const tsc = inProject('node_modules', 'typescript', 'bin', 'tsc');
   const { output } = await run(process.execPath, [tsc, '-p', 'engine/tsconfig.client.json'], {
     cwd: projectRoot,
   });
-  if (!existsSync(inProject('out', 'client', 'client', 'public.js'))) throw new PlainError(output.trim());
+  if (!existsSync(inProject('out', 'client', 'client', 'public.d.ts'))) throw new PlainError(output.trim());
 }
 
 /** @param {{ force?: boolean }} [options] */
@@ -87,7 +89,7 @@ export async function ensureBuild({ force = false } = {}) {
       const tool = inProject('node_modules', 'electron-vite', 'bin', 'electron-vite.js');
       const { code, output } = await run(process.execPath, [tool, 'build'], { cwd: projectRoot });
       if (code !== 0) throw new PlainError(`${output.trim()}\n\nThe build failed (exit code ${code}).`);
-      await buildClientPackage();
+      await buildDeclarations();
       await writeFile(BUILD_STAMP, inputs);
     });
   });

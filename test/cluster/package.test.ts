@@ -103,15 +103,16 @@ test('`import` gives the client, and nothing of the engine', async () => {
   );
 });
 
-test('`import` of quorumlab/testing gives clusters to test against', async () => {
+test('`import` of quorumlab/testing gives clusters to test against, whose client is that of the package', async () => {
   const code = `import { startCluster } from 'quorumlab/testing';
+    import { ClientError, JsonText } from 'quorumlab';
     const cluster = await startCluster({ nodes: 1 });
     const client = cluster.client();
-    await client.set('k', 'v');
-    console.log((await client.get('k')).value);
+    await client.set('k', new JsonText('"v"'));
+    console.log((await client.get('k')).value, await client.incr('k').catch((error) => error instanceof ClientError));
     await cluster.stop();`;
   await writeFile(join(project, 'testing.mjs'), code);
-  expect((await run(process.execPath, ['testing.mjs'], { cwd: project })).stdout).toBe('v\n');
+  expect((await run(process.execPath, ['testing.mjs'], { cwd: project })).stdout).toBe('v true\n');
 });
 
 test('its types accept what works and refuse what does not', async () => {
