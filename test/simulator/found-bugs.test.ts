@@ -117,6 +117,8 @@ describe('bugs that simulations found', () => {
       entries: [entry(1, 1), placed(2, joint), placed(3, after)],
       hardState: { currentTerm: 2, votedFor: 0, commitIndex: 2 },
     });
+    // It applies what is committed, or it would let others go first. [E15]
+    drain(raft);
     const electionTicks = DEFAULT_RAFT_OPTIONS.electionTimeoutTicks[1];
     for (let tick = 0; tick <= electionTicks; tick++) raft.tick();
     const asked = drain(raft).flatMap(({ messages }) => messages);
