@@ -37,7 +37,10 @@ export function addServe(program: Command): void {
     .option('--data-dir <dir>', "this node's log, and nothing else (default: quorumlab-n<id>)")
     .option('--cluster-id <name>', 'nodes of another cluster are turned away (default: quorumlab)')
     .option('--peers <list>', 'all nodes, this one too: id=host:peerPort/host:clientPort,…', parsePeers)
-    .option('--host <host>', `address to listen on (default: ${HOST_DEFAULT})`)
+    .option(
+      '--host <host>',
+      `address to listen on (default: this node's loopback address in --peers, else ${HOST_DEFAULT})`,
+    )
     .option('--client-port <port>', "default: this node's in --peers, else 7000 + id", integer(0, 65_535))
     .option('--peer-port <port>', "default: this node's in --peers, else 7100 + id", integer(0, 65_535))
     .option('--new-cluster', 'the first start of a new cluster, on every node; never later')
@@ -92,7 +95,7 @@ async function configOf(flags: ServeFlags): Promise<NodeConfigInput> {
   // The file may hold anything here. parseNodeConfig will say what is wrong with it.
   const members = flags.peers ?? (Array.isArray(file.peers) ? file.peers : []);
   const named = members.find((member) => member?.id === nodeId);
-  const host = flags.host ?? file.client?.host ?? HOST_DEFAULT;
+  const host = flags.host ?? file.client?.host ?? loopbackOf(named?.peer) ?? HOST_DEFAULT;
   const clientPort =
     flags.clientPort ?? file.client?.port ?? portOf(named?.client) ?? CLIENT_PORT_BASE + nodeId;
   const peerPort = flags.peerPort ?? file.peer?.port ?? portOf(named?.peer) ?? PEER_PORT_BASE + nodeId;
@@ -134,6 +137,11 @@ async function readConfigFile(path: string): Promise<Partial<NodeConfigInput>> {
   } catch (error) {
     throw new UsageError(`--config ${path}: ${(error as Error).message}`);
   }
+}
+
+/** Others look for the node there. An address beyond this machine is listened on only when that is asked for. */
+function loopbackOf(address: string | undefined): string | undefined {
+  return /^\[?(::1|127(?:\.\d+){3})\]?:\d+$/.exec(address ?? '')?.[1];
 }
 
 function portOf(address: string | undefined): number | undefined {

@@ -346,6 +346,20 @@ describe('serve', () => {
     expect(await cli(['set', 'k', 'v', '-e', String(base), ...PATIENT])).toMatchObject({ code: 0 });
   });
 
+  // macOS has one loopback address of IPv4, and containers often have none of IPv6.
+  test.runIf(process.platform === 'linux')(
+    'it listens on the loopback address that --peers gives it',
+    async () => {
+      const base = await freeBlock(OFFSETS);
+      const [client, folder] = [`127.0.0.2:${base}`, await temporaryFolder()];
+      const own = ['--id', '1', '--data-dir', folder, '--peers', `1=127.0.0.2:${base + 100}/${client}`];
+      const command = await startCli(['serve', '--new-cluster', '--json', ...own]);
+      open.push(() => command.signal('SIGKILL'));
+      await command.firstJson();
+      expect(await cli(['set', 'k', 'v', '-e', client, ...PATIENT])).toMatchObject({ code: 0 });
+    },
+  );
+
   test.each([
     [['--id', '1', '--host', '0.0.0.0'], 'reaches beyond this machine'],
     [['--id', '1', '--host', '192.168.1.5'], 'need a password'],
