@@ -35,6 +35,8 @@ export interface Campaign {
   /** Of the candidate's log at that time, if it is known. */
   logEnd: LogEnd | undefined;
   answers: readonly Answer[];
+  /** A link of its candidate was slowed when it asked: answers may come when all is over. */
+  isSlowed: boolean;
   /** Its time ran out, and its candidate began anew. */
   isRepeated: boolean;
   /** It became a follower again before it had a majority. `yieldedTo`: who asked at the same time and went first. [E12] */
@@ -103,6 +105,9 @@ export function electionFacts(episode: Episode): ElectionFacts {
         rule,
         logEnd,
         answers: [],
+        isSlowed: troubles.some(
+          ({ from, to }) => from === nodeId && delayMsOn(troubles, { from, to, at }) > 0,
+        ),
         isRepeated: false,
         gaveUp: null,
       });

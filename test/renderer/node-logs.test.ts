@@ -70,6 +70,14 @@ test('an entry is committed where the same one is, and not where another has its
   expect(alone).toEqual(['11–13 are on n2 alone, and will be replaced']);
 });
 
+test('of a node that has diverged, no entry is said to be replaced', () => {
+  const others = [said(1, [[1, 5]], 3, { ...leading, commitIndex: 3 }), said(3, [[1, 5]], 3)];
+  const raft = { logTerms: [[1, 4]] as Runs, lastIndex: 3, commitIndex: 0, currentTerm: 5 };
+  const wordsWith = (alarms: 'diverged'[]) => look(...others, statusItem(2, { raft, alarms })).alone;
+  expect(wordsWith([])).toEqual(['1–3 are on n2 alone, and will be replaced']);
+  expect(wordsWith(['diverged'])).toEqual(['1–3 are on n2 alone']);
+});
+
 test('what a dead leader had alone is said, and stays as long as nobody knows better', () => {
   const { alone, look: parts } = look(
     said(1, [[1, 4]], 9782, { role: 'leader', currentTerm: 4, commitIndex: 9779 }),

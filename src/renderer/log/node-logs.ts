@@ -224,7 +224,10 @@ export function loneWords(view: Pick<ClusterView, 'nodes'>, logs: Logs): string[
     const isOne = first === log.lastIndex;
     const entries = isOne ? count(first) : `${count(first)}–${count(log.lastIndex)}`;
     const isMember = membershipOf(membersOf(view), log.nodeId) !== 'outside';
-    const fate = first >= log.replacedFrom && isMember ? ', and will be replaced' : '';
+    // One that has diverged takes nothing from the leader. [L12]
+    const alarms = view.nodes.find(({ process }) => process.nodeId === log.nodeId)?.status?.alarms;
+    const follows = isMember && !alarms?.includes('diverged');
+    const fate = first >= log.replacedFrom && follows ? ', and will be replaced' : '';
     return [`${entries} ${isOne ? 'is' : 'are'} on ${nodeName(log.nodeId)} alone${fate}`];
   });
 }
