@@ -198,7 +198,10 @@ function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | nu
   const wasPaused = ends.some(({ how, at }) => how === 'paused' && at <= missed);
   // Killed between two pauses, it may have been elected again meanwhile. Paused it was in either case.
   const pauses = ends.flatMap(({ how, at }) => (how === 'paused' ? at : []));
+  // Once it was stopped and replaced, whatever kills it kills another process.
+  const stoppedAt = ends.find(({ how }) => how === 'stopped')?.at ?? Number.POSITIVE_INFINITY;
   const end = ends
+    .filter(({ at }) => at <= Math.max(stoppedAt, episode.to ?? at))
     .filter(({ how, at }) => how !== 'died' || at < Math.min(...pauses) || at > Math.max(...pauses))
     .filter(({ at }) => at <= steppedDownAt && (!wasPaused || at <= missed))
     .filter(({ how }) => how !== 'handedOver' || !hasKept)

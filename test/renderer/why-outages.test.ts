@@ -158,3 +158,12 @@ test('the removal of one node is not said to need two steps', () => {
   // As etcd does it.
   expect(cardOf('members', [change(5000, [])]).question).toBe('How can the members change while they work?');
 });
+
+test('a leader that was stopped, and is killed as it starts again, was stopped for that election', () => {
+  const changed = (at: number, state: 'stopped' | 'starting') =>
+    ({ ...runs(at, 1), process: { ...killed(1, 10_000 + at), state } }) as const;
+  const won = happened(5300, 2, { ...elected, term: 3, leaderId: 2, votes: [2, 3] });
+  const election = [changed(5000, 'stopped'), asks(5200, 2, { term: 3, index: 3 }), won];
+  const { headline } = cardOf('election', [...election, changed(11_000, 'starting'), died(11_100, 1)]);
+  expect(headline).toBe('n2 leads term 3. n1 was stopped');
+});
