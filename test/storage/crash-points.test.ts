@@ -237,3 +237,5 @@ it('crashed after every call, in every way, the log is what was acknowledged', {
   }
   expect(callSites.all.length, callSites.all.join('\n')).toBeGreaterThanOrEqual(CALL_SITES);
 });
+
+it('a start after a torn first batch of a segment, and a crash in that start', () => workload(559392275));

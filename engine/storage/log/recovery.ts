@@ -176,8 +176,8 @@ class Recovery {
     }
     const zeroToBytes = hole === null ? endBytes : lastNonZero(bytes) + 1;
     const { header } = segment;
-    // A new segment begins with the hard state.
-    if (!this.#isStateLoose)
+    // A new segment begins with the hard state. And one whose first batch were erased would pass for destroyed. [E14]
+    if (!this.#isStateLoose && endBytes > SEGMENT_HEADER_BYTES)
       this.#found.tail = { header, positionBytes: endBytes, sizeBytes: bytes.length, zeroToBytes };
     if (hole === null) return;
     const lostBytes = zeroToBytes - endBytes;
