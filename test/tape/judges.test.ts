@@ -418,6 +418,10 @@ describe('what only looks like it is not', () => {
       'a list from before the tape that grows',
       [call('a', 'append', 3), ok('a'), call('b', 'read'), ok('b', [1, 2, 3])],
     ],
+    [
+      'a value from before the tape, which a failed call would have written',
+      [call('a', 'write', 7), { ...ok('a'), type: 'fail' }, call('b', 'read'), ok('b', 7)],
+    ],
     ['a list that began on the tape', [call('a', 'append', 3), ok('a'), call('b', 'read'), ok('b', [3])]],
     [
       'a value from before the tape, written again',

@@ -68,8 +68,7 @@ function formerWrites(lines: readonly NumberedLine[]): NumberedLine[] {
     if (value === null || former.has(name) || written.has(nameOf(key, value))) return;
     former.set(name, { key, value });
   };
-  for (const { line } of lines) {
-    const fields = line as unknown as Readonly<Record<string, unknown>>;
+  for (const fields of withoutFailed(lines)) {
     if (fields.type === 'invoke') calls.set(fields.process, fields);
     const call = calls.get(fields.process);
     const key = (call?.key ?? null) as JsonValue;
@@ -89,6 +88,18 @@ function formerWrites(lines: readonly NumberedLine[]): NumberedLine[] {
     const call = { t, process: `before ${name}`, f: 'write', key, value };
     return ['invoke', 'ok'].map((type) => ({ number: 0, line: { ...call, type } }));
   });
+}
+
+/** A call that failed wrote nothing. */
+function withoutFailed(lines: readonly NumberedLine[]): Readonly<Record<string, unknown>>[] {
+  const all = lines.map(({ line }) => line as unknown as Readonly<Record<string, unknown>>);
+  const next = new Map<unknown, unknown>();
+  const kept = all.reverse().filter(({ process, type }) => {
+    const hasFailed = next.get(process) === 'fail';
+    next.set(process, type);
+    return type !== 'invoke' || !hasFailed;
+  });
+  return kept.reverse();
 }
 
 /** The elements of a list before the first one for which `is` holds; null when there are none. */
