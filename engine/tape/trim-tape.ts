@@ -112,6 +112,8 @@ function toldAfter(tape: Tape, { to, startedAt }: { to: number; startedAt: numbe
     }
     const item = plainItemOf(line);
     if (item?.type === 'failover') return item.failover.lastAcknowledgedAt <= to ? [{ ...line, t }] : [];
+    if (item?.type === 'judgement')
+      return (item.judgement.broken?.to ?? to + 1) <= to ? [{ ...line, t }] : [];
     if (item?.type === 'experiment') return isTrying ? [{ ...line, t }] : [];
     if (item?.type !== 'operations') return [];
     const operations = item.operations.filter(({ from }) => from <= to);

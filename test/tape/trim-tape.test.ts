@@ -158,6 +158,12 @@ test.each([10, 20])('what the panel found at %i ms is a violation, though no lin
   expect(judgeTape(readTape(saved))).toMatchObject({ verdict: 'violation' });
 });
 
+test('so is what it found a moment after the end', async () => {
+  const broken = { rule: 'linearizable', message: 'a read went back', from: 1001, to: 1002 };
+  const saved = await savedWith({ t: 900, judgement: { judgement: { operations: 2, broken } } });
+  expect(judgeTape(readTape(saved))).toMatchObject({ verdict: 'violation' });
+});
+
 test('it names no folder, not even in an error', async () => {
   const saved = await savedWith({
     t: 20,
