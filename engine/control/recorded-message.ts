@@ -36,6 +36,8 @@ export interface RecordedMessage {
   body: Readonly<Partial<Record<RecordedField, number | boolean>>>;
   /** This node dropped it: because of an injected fault, a full queue or a missing connection. */
   lost: boolean;
+  /** Of one that was received, where an id tells which it was: the `at` of its sender's record. */
+  sentAt?: number | undefined;
 }
 
 /**

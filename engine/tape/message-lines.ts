@@ -25,16 +25,17 @@ export class MessageLines {
   item(line: TapeLine, at: number, idOf: (name: string) => NodeId): ClusterItem | null {
     if (line.send !== undefined) {
       if (line.n === undefined || line.to === undefined) return null;
-      const message = { ...messageOf(line), from: idOf(line.n), to: idOf(line.to) };
+      const message = { ...messageOf(line), from: idOf(line.n), to: idOf(line.to), sentAt: at };
       this.#keep(line.send, message);
       return told(message.from, message, { at, direction: 'sent', peer: message.to, lost: false });
     }
     const { reply } = line;
     const message = this.#sent.get(line.recv ?? reply ?? line.lost ?? '');
     if (message === undefined) return null;
-    const { from, to, type, term } = message;
+    const { from, to, type, term, sentAt } = message;
     if (reply === undefined) {
-      return told(to, message, { at, direction: 'received', peer: from, lost: line.lost !== undefined });
+      const lost = line.lost !== undefined;
+      return told(to, message, { at, direction: 'received', peer: from, lost, sentAt });
     }
     const answer = { ...messageOf(line), type: `${type}Response` as MessageType };
     return told(
@@ -74,7 +75,7 @@ function messageOf({
 function told(
   nodeId: NodeId,
   { type, term, body }: Pick<RecordedMessage, 'type' | 'term' | 'body'>,
-  end: Pick<RecordedMessage, 'at' | 'direction' | 'peer' | 'lost'>,
+  end: Pick<RecordedMessage, 'at' | 'direction' | 'peer' | 'lost' | 'sentAt'>,
 ): ClusterItem {
   const event = { type: 'messages', messages: [{ type, term, body, ...end }], dropped: 0 } as const;
   return { type: 'event', event: { nodeId, sequence: 0, at: end.at, event } };

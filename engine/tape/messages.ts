@@ -31,9 +31,7 @@ export function messagesIn(
   items: readonly TimedItem[],
   troubles: readonly LinkTrouble[] = [],
 ): TapeMessage[] {
-  const messages: TapeMessage[] = [];
-  /** Messages that only one node has reported so far, the oldest first. */
-  const open = { sent: new Map<string, TapeMessage[]>(), received: new Map<string, TapeMessage[]>() };
+  const alike = new Map<string, Record<RecordedMessage['direction'], TapeMessage[]>>();
   const lives = new ProcessLives();
   for (const { at, item } of items) {
     if (item.type === 'process') lives.process(item.process, at);
@@ -42,26 +40,12 @@ export function messagesIn(
     const untold = event.dropped / event.messages.length;
     for (const end of event.messages) {
       const key = messageKey(nodeId, end);
-      const isSent = end.direction === 'sent';
-      const message = { ...messageOf(nodeId, end, troubles), untold };
-      const others = isSent && end.lost ? [] : (open[isSent ? 'received' : 'sent'].get(key) ?? []);
-      const position = others.findIndex((other) =>
-        isSent ? canBeOne(message, other) : canBeOne(other, message),
-      );
-      const [other] = position < 0 ? [] : others.splice(position, 1);
-      if (other !== undefined) {
-        join(other, end);
-        // Both ends choose in the same way, so what one of them has told is all that is known to be missing.
-        other.untold = Math.min(other.untold, untold);
-        continue;
-      }
-      messages.push(message);
-      if (isSent && end.lost) continue;
-      const waiting = open[end.direction].get(key);
-      if (waiting === undefined) open[end.direction].set(key, [message]);
-      else waiting.push(message);
+      const ends = alike.get(key) ?? { sent: [], received: [] };
+      alike.set(key, ends);
+      ends[end.direction].push({ ...messageOf(nodeId, end, troubles), untold });
     }
   }
+  const messages = [...alike.values()].flatMap(({ sent, received }) => joined(sent, received, lives));
   // That its receiver does not tell of a message proves nothing: under load nodes leave some out.
   for (const message of messages) {
     const { sentAt, receivedAt, from, to } = message;
@@ -84,15 +68,40 @@ export function endOf({ sentAt, receivedAt, delayMs }: TapeMessage): number {
   return receivedAt ?? (sentAt ?? 0) + delayMs;
 }
 
+/**
+ * The records of equal messages, each as one that has a single end. An arrival whose record does not name its sending takes the
+ * last one that can be its own, and the last arrival chooses first. So they keep their order, and a message that never arrived,
+ * or whose other end is not among these, puts no other out of step.
+ */
+function joined(sent: TapeMessage[], received: TapeMessage[], lives: ProcessLives): TapeMessage[] {
+  const named = new Set(received.map(({ sentAt }) => sentAt));
+  const others = sent.filter(({ sentAt }) => !named.has(sentAt));
+  const alone = others.filter(({ lost }) => lost);
+  const open = others.filter(({ lost }) => !lost).sort((left, right) => beginOf(left) - beginOf(right));
+  for (const arrival of received.sort((left, right) => endOf(right) - endOf(left))) {
+    if (arrival.sentAt !== null) continue;
+    let last = open.at(-1);
+    for (; last !== undefined && isTooLate(last, arrival); last = open.at(-1)) alone.push(...open.splice(-1));
+    if (last === undefined || lives.beganBetween(arrival.to, beginOf(last), endOf(arrival))) continue;
+    open.pop();
+    arrival.sentAt = last.sentAt;
+    arrival.delayMs = last.delayMs;
+    // Both ends choose in the same way, so what one of them has told is all that is known to be missing.
+    arrival.untold = Math.min(arrival.untold, last.untold);
+  }
+  // The clocks of two processes may differ a little.
+  for (const arrival of received) arrival.receivedAt = Math.max(arrival.sentAt ?? 0, endOf(arrival));
+  return [...open, ...alone.reverse(), ...received.reverse()];
+}
+
 /** On a slow link many equal messages are under way at a time, and the one that arrives is none that has just left. */
-function canBeOne(sent: TapeMessage, received: TapeMessage): boolean {
-  const delayMs = Math.min(sent.delayMs, received.delayMs);
-  return delayMs === 0 || endOf(received) - beginOf(sent) >= delayMs - CLOCKS_APART_MS;
+function isTooLate(sent: TapeMessage, received: TapeMessage): boolean {
+  return endOf(received) - beginOf(sent) < Math.min(sent.delayMs, received.delayMs) - CLOCKS_APART_MS;
 }
 
 function messageOf(
   nodeId: NodeId,
-  { direction, peer, at, type, term, body, lost }: RecordedMessage,
+  { direction, peer, at, type, term, body, lost, sentAt }: RecordedMessage,
   troubles: readonly LinkTrouble[],
 ): Omit<TapeMessage, 'untold'> {
   const isSent = direction === 'sent';
@@ -100,17 +109,8 @@ function messageOf(
   return {
     ...{ type, term, body, lost, ...link },
     delayMs: lost ? 0 : delayMsOn(troubles, { ...link, at }),
-    ...{ sentAt: isSent ? at : null, receivedAt: isSent ? null : at },
+    ...{ sentAt: isSent ? at : (sentAt ?? null), receivedAt: isSent ? null : at },
   };
-}
-
-function join(message: TapeMessage, end: RecordedMessage): void {
-  if (end.direction === 'sent') message.sentAt = end.at;
-  else message.receivedAt = end.at;
-  message.lost ||= end.lost;
-  // The clocks of two processes may differ a little.
-  const { sentAt, receivedAt } = message;
-  if (sentAt !== null && receivedAt !== null) message.receivedAt = Math.max(sentAt, receivedAt);
 }
 
 /** When each process had ended. */
@@ -124,5 +124,11 @@ class ProcessLives {
 
   wasOver(nodeId: NodeId, at: number): boolean {
     return this.#lives.get(nodeId)?.findLast((life) => life.at <= at + DEATH_KNOWN_MS)?.isOver === true;
+  }
+
+  /** Then nothing that was sent at `from` reaches it at `until`. */
+  beganBetween(nodeId: NodeId, from: number, until: number): boolean {
+    const lives = this.#lives.get(nodeId) ?? [];
+    return lives.some(({ at }, life) => lives[life - 1]?.isOver && from + DEATH_KNOWN_MS < at && at < until);
   }
 }

@@ -61,7 +61,7 @@ export interface NodeState {
   reason?: string;
 }
 
-export interface SentMessage extends Pick<RecordedMessage, 'type' | 'term' | 'body'> {
+export interface SentMessage extends Pick<RecordedMessage, 'type' | 'term' | 'body' | 'sentAt'> {
   from: NodeId;
   to: NodeId;
 }

@@ -27,6 +27,25 @@ it('sent, received, answered and lost', () => {
   ]);
 });
 
+it('equal messages are told apart by their ids, also when they overtake each other', () => {
+  const send = (t: number, id: number) => ({ t, n: 'a', send: id, to: 'b', type: 'Ping' });
+  const lines = [
+    ...[{ tape: 1, nodes: ['a', 'b'] }, send(10, 1), send(20, 2), send(30, 3), send(40, 4)],
+    ...[
+      { t: 50, n: 'b', recv: 3 },
+      { t: 60, n: 'b', recv: 1 },
+      { t: 70, lost: 2 },
+    ],
+  ];
+  const { items } = new Playback(readTape(lines.map((line) => JSON.stringify(line)).join('\n')));
+  expect(messagesIn(items).map(({ sentAt, receivedAt, lost }) => [sentAt, receivedAt, lost])).toEqual([
+    [10, 60, false],
+    [20, 70, true],
+    [30, 50, false],
+    [40, null, false],
+  ]);
+});
+
 it.each<[type: string, body: object, words: string]>([
   ['RequestVote', { Term: 4 }, 'vote, term 4'],
   ['RequestVote', {}, 'vote'],

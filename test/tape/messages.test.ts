@@ -43,6 +43,38 @@ test('the ends of equal messages belong together in their order, whoever tells f
   expect(ways(items)).toEqual(['1>2 10–12', '1>2 20–22', '1>3 20–?', '1>3 ?–21']);
 });
 
+test('one that never arrived, or whose sending was not read, puts no equal one out of step', () => {
+  const sent = told(1, 400, ...[100, 200, 300].map((at) => end('sent', 2, at)));
+  const arrived = (...times: number[]) => told(2, 400, ...times.map((at) => end('received', 1, at)));
+  expect(ways([sent, arrived(202, 302)])).toEqual(['1>2 100–?', '1>2 200–202', '1>2 300–302']);
+  expect(ways([sent, arrived(20, 120, 220)])).toEqual([
+    '1>2 ?–20',
+    '1>2 100–120',
+    '1>2 200–220',
+    '1>2 300–?',
+  ]);
+  // As after a pause.
+  expect(ways([sent, arrived(350, 351, 352)])).toEqual(['1>2 100–350', '1>2 200–351', '1>2 300–352']);
+});
+
+test('nothing arrives that was sent to an earlier process', () => {
+  const nowhere = {
+    nodeId: 2,
+    clientAddress: '',
+    peerAddress: '',
+    dataDir: '',
+    restarts: 0,
+    pid: 0,
+    exit: null,
+  };
+  const became = (state: 'crashed' | 'starting', at: number): TimedItem => {
+    return { at: START + at, item: { type: 'process', process: { ...nowhere, state, at: START + at } } };
+  };
+  const lives = [became('crashed', 100), became('starting', 7000)];
+  const ends = [told(1, 90, end('sent', 2, 80)), told(2, 7400, end('received', 1, 7300))];
+  expect(ways([...lives, ...ends])).toEqual(['1>2 80–?', '1>2 ?–7300']);
+});
+
 test('what was thrown away, and what reached nobody, is lost; what nobody told of may not be', () => {
   const other = { term: 9 };
   const items = [
