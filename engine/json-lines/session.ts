@@ -116,8 +116,12 @@ export function refusalsOf(requestTimeoutMs: number): Refusals {
     queueFull: definite('too many writes wait for the disks already; nothing was done'),
     notBegun: definite(`the write could not begin ${after}; nothing was done`),
     writeLost: unknown('leadership was lost before the write was committed'),
-    writeLate: unknown(`no majority had the write on disk ${after}`),
+    writeLate: unknown(
+      `this node could not confirm the write ${after}: no majority has it on disk, or this node is held up`,
+    ),
     readLost: null,
-    readLate: definite(`no majority confirmed the read ${after}`),
+    readLate: definite(
+      `this node could not confirm the read ${after}: no majority answers, or this node is held up`,
+    ),
   };
 }

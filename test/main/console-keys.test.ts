@@ -20,7 +20,7 @@ test('keys that come in several pages are listed up to the limit', async () => {
   expect(lines.map(({ text }) => text)).toEqual([
     'k0  "v"',
     'k1  "v"',
-    '2 keys, and there are more: scan k --limit 20',
+    '2 keys, and there are more: ask again with --limit 20',
   ]);
 });
 

@@ -115,7 +115,7 @@ async function scanKeys(
       cursor = page.cursor;
       continue;
     }
-    const way = lines.length < limit ? ALL_THAT_FIT : `scan ${prefix} --limit ${limit * 10}`;
+    const way = lines.length < limit ? ALL_THAT_FIT : `ask again with --limit ${limit * 10}`;
     const more = page.cursor === null ? '' : `, and there are more: ${way}`;
     const star =
       lines.length === 0 && prefix.includes('*')

@@ -46,7 +46,8 @@ function ofMessage(message: TapeMessage): MarkWords {
 }
 
 function wayWords({ from, to, sentAt, receivedAt, lost, delayMs }: TapeMessage): string {
-  if (lost) return receivedAt === null ? 'It never arrived.' : `${nodeName(to)} threw it away: a fault.`;
+  if (lost)
+    return receivedAt === null ? 'It never arrived.' : `It was lost before ${nodeName(to)} could read it.`;
   const slow = delayMs === 0 ? '' : ` The link was slowed by ${milliseconds(delayMs)}.`;
   if (sentAt === null) return `${nodeName(from)} has not told when it sent this.${slow}`;
   if (receivedAt === null) return `${nodeName(to)} has not told whether it arrived.${slow}`;
