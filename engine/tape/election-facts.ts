@@ -133,7 +133,7 @@ export function electionFacts(episode: Episode): ElectionFacts {
     }
   }
   return {
-    ...{ ...facts, end: endOf(episode, campaigns), campaigns, logEnds },
+    ...{ ...facts, end: endOf(episode, campaigns, facts.wonAt), campaigns, logEnds },
     candidates: [...candidates].sort((left, right) => left - right),
   };
 }
@@ -171,7 +171,7 @@ function lastGrantedBy(voter: NodeId, items: readonly FeedItem[], until: number)
   return granted.at(-1) ?? null;
 }
 
-function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | null {
+function endOf(episode: Episode, campaigns: readonly Campaign[], wonAt: number | null): LeaderEnd | null {
   const { before, after, cause, items } = episode;
   if (before === null) return null;
   // When all have died together, the election begins only after they are back.
@@ -198,10 +198,9 @@ function endOf(episode: Episode, campaigns: readonly Campaign[]): LeaderEnd | nu
   const wasPaused = ends.some(({ how, at }) => how === 'paused' && at <= missed);
   // Killed between two pauses, it may have been elected again meanwhile. Paused it was in either case.
   const pauses = ends.flatMap(({ how, at }) => (how === 'paused' ? at : []));
-  // Once it was stopped and replaced, whatever kills it kills another process.
-  const stoppedAt = ends.find(({ how }) => how === 'stopped')?.at ?? Number.POSITIVE_INFINITY;
   const end = ends
-    .filter(({ at }) => at <= Math.max(stoppedAt, episode.to ?? at))
+    // Nor did a death after its successor was elected.
+    .filter(({ how, at }) => (how !== 'died' && how !== 'stopped') || at <= (wonAt ?? at) + LATE_MS)
     .filter(({ how, at }) => how !== 'died' || at < Math.min(...pauses) || at > Math.max(...pauses))
     .filter(({ at }) => at <= steppedDownAt && (!wasPaused || at <= missed))
     .filter(({ how }) => how !== 'handedOver' || !hasKept)
