@@ -68,7 +68,7 @@ function untoldWords(input: SpaceTimeInput, scale: Scale, arrows: readonly Arrow
   const begin = Math.max(from, outline.spans[0]?.at ?? from);
   const right = scale.xOf(Math.min(to, end));
   const timeAt = (x: number) => from + shareAt(x, input.width) * (to - from);
-  return nodes.flatMap((nodeId) => {
+  const words = nodes.flatMap((nodeId) => {
     const told = arrows.flatMap(({ message, x1, x2 }) => [
       ...(message.from === nodeId && message.sentAt !== null ? [x1] : []),
       ...(message.to === nodeId && message.receivedAt !== null ? [x2] : []),
@@ -83,6 +83,12 @@ function untoldWords(input: SpaceTimeInput, scale: Scale, arrows: readonly Arrow
       return [{ kind: 'text', x: middle - room / 2, y, text, colour: 'faint', size: LABEL_SIZE }];
     });
   });
+  // Lines of many nodes are closer than a word is high.
+  const placed: Text[] = [];
+  for (const word of words)
+    if (placed.every(({ x, y }) => Math.abs(x - word.x) >= room || Math.abs(y - word.y) >= LABEL_SIZE + 2))
+      placed.push(word);
+  return placed;
 }
 
 /** At the end of the axis, where no arrow goes. */

@@ -299,3 +299,14 @@ test('nor does a node that tells nothing while another one does', () => {
   });
   expect(shapes.filter((shape) => shape.kind === 'text' && shape.text === 'not recorded')).toHaveLength(1);
 });
+
+test('among seven nodes in a low diagram those words do not cover each other', () => {
+  const span = { to: START + 20_000, end: START + 20_000, width: 800, height: 90 };
+  const messages = messagesIn([told(1, 50, end('sent', 2, 10))]);
+  const { shapes } = drawSpaceTime({ ...input, ...span, messages, nodes: [1, 2, 3, 4, 5, 6, 7] });
+  const heights = shapes.flatMap((shape) =>
+    shape.kind === 'text' && shape.text === 'not recorded' ? shape.y : [],
+  );
+  expect(heights.length).toBeGreaterThan(1);
+  expect(Math.min(...heights.slice(1).map((y, above) => y - (heights[above] ?? 0)))).toBeGreaterThan(12);
+});
