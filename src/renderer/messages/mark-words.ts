@@ -40,6 +40,11 @@ export function wordsOf(mark: Mark, isTimed: boolean): MarkWords {
   return 'message' in mark ? ofMessage(mark.message) : ofOperation(mark.operation, isTimed);
 }
 
+/** Title and fate in one line. A title may be a question. */
+export function lineOf({ title, fate }: MarkWords): string {
+  return `${title}${title.endsWith('?') ? '' : '.'} ${fate}`;
+}
+
 function ofMessage(message: TapeMessage): MarkWords {
   const title = `${nodeName(message.from)} to ${nodeName(message.to)}: ${messageWords(message)}`;
   return { title, fate: wayWords(message), fields: fieldsOf(message) };

@@ -18,7 +18,7 @@ import { useWheel } from '../parts/use-wheel.ts';
 import { useCluster, usePanel, useTape, useView } from '../store/panel-context.tsx';
 import { nodesWithin, spansByNode } from '../timeline/strip-places.ts';
 import { MarkPopover } from './mark-popover.tsx';
-import { isSame, type Mark, wordsOf } from './mark-words.ts';
+import { isSame, lineOf, type Mark, wordsOf } from './mark-words.ts';
 import { paintShapes, textWidth } from './paint-shapes.ts';
 import type { ShownRange } from './shown-range.ts';
 import { useMessages } from './use-messages.ts';
@@ -62,7 +62,7 @@ export function MessagesPanel() {
           aria-valuemin={0}
           aria-valuemax={marks.length}
           aria-valuenow={chosen === null ? 0 : marks.indexOf(chosen) + 1}
-          aria-valuetext={words === null ? 'none chosen' : `${words.title}. ${words.fate}`}
+          aria-valuetext={words === null ? 'none chosen' : lineOf(words)}
           data-testid="messages"
           data-count={marks.length}
           onKeyDown={(event) => onKey(event, range, step)}
@@ -187,13 +187,12 @@ function Cursor({ range, width }: { range: ShownRange; width: number }) {
 }
 
 function Tip({ mark, isTimed, width }: { mark: Mark; isTimed: boolean; width: number }) {
-  const { title, fate } = wordsOf(mark, isTimed);
   const x = (mark.x1 + mark.x2) / 2;
   const side = x > width / 2 ? { right: width - x + 12 } : { left: x + 12 };
   const top = Math.max(0, (mark.y1 + mark.y2) / 2 - 12);
   return (
     <div className="tooltip messages-tip" style={{ ...side, top }} aria-hidden="true">
-      {title}. {fate}
+      {lineOf(wordsOf(mark, isTimed))}
     </div>
   );
 }

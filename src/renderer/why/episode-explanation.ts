@@ -88,7 +88,7 @@ function whoLeadsWithout(
     const answer = 'A write is done when a majority has it on disk. Nobody waits for the others.';
     const otherwise = {
       title: 'Had the leader gone instead',
-      text: 'As many would be left, a majority, and would elect one of themselves. Writes would stop until then.',
+      text: 'As many would be left, a majority: if they reach each other, they elect one of themselves. Writes would stop until then.',
     };
     return { question: `Why do writes go on without ${names}?`, answer, otherwise };
   }
