@@ -434,6 +434,7 @@ describe('what only looks like it is not', () => {
   it('a value from before the tape, once', () => {
     const former = [call('a', 'read'), ok('a', 7), call('a', 'write', 1), ok('a')];
     expect(broken(former, { continues: true })).toEqual([]);
+    expect(judge(former, { continues: true }).operations).toBe(2);
     expect(broken(former)).toEqual([['linearizable', 2, 3]]);
     const again = [...former, call('b', 'read'), ok('b', 7)];
     expect(broken(again, { continues: true })[0]?.[0]).toBe('linearizable');

@@ -44,10 +44,12 @@ export function judgeClients(tape: Tape, options: CheckOptions): ClientsJudgemen
     throw new TapeError(error?.line ?? 0, error?.message ?? '');
   }
   if (parsed.history.operations.length === 0) return notSeen('no client says what it did');
-  const { result, reason, violation, counts } = checkHistory(parsed.history, options);
+  const { result, reason, violation } = checkHistory(parsed.history, options);
   if (result === 'violation' && hasGaps) return notSeen(HAS_GAPS);
   const finding = violation === null ? null : { witnesses: witnessesOf(violation), message: reason };
-  return { result, finding, operations: counts.operations, reason };
+  // Writes from before the tape have no line, and nobody saw them.
+  const operations = parsed.history.operations.filter(({ callLine }) => callLine !== 0).length;
+  return { result, finding, operations, reason };
 }
 
 function witnessesOf({ operations }: Violation): number[] {
