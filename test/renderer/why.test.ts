@@ -1,7 +1,7 @@
 // @vitest-environment node
 // Answers to questions about what real clusters did: true in this case, with its figures.
 import { expect, test } from 'vitest';
-import type { NodeFaults } from '../../engine/control/faults.ts';
+import { NAMED_DISK_FAULTS, type NodeFaults } from '../../engine/control/faults.ts';
 import { type Episode, episodesOf } from '../../engine/tape/episodes.ts';
 import type { FeedItem } from '../../engine/tape/picture.ts';
 import { trimFeed } from '../../engine/tape/trim-feed.ts';
@@ -170,7 +170,7 @@ test('a leader that could not hand over leads on', () => {
 });
 
 test('a leader whose disk hangs hands over because of that, though the alarm comes long after the fault', () => {
-  const faults = { disk: [{ id: 'hang', kind: 'syncHangs' }], links: [] } as unknown as NodeFaults;
+  const faults = { disk: [{ id: 'hang', ...NAMED_DISK_FAULTS['sync-hangs'].fault }], links: [] };
   const episodes = episodesOf([
     happened(1, 1, elected),
     happened(9000, 1, { type: 'faultsChanged', faults }),
@@ -625,4 +625,28 @@ test('a voter whose disk is full is not said to be one that could have led', () 
     answer: expect.stringContaining(`n${nodeId}’s disk was full`),
     otherwise: null,
   });
+});
+
+test('nor is one whose disk hangs, with an alarm or before it, or one that died after it had answered', () => {
+  const hang = { id: 'hang', ...NAMED_DISK_FAULTS['sync-hangs'].fault };
+  const logEnd = { term: 2, index: 7 };
+  const vote = { type: 'voteCast', term: 3, candidate: 3, preVote: false, granted: true } as const;
+  const cardWith = (...troubles: FeedItem[]) =>
+    cardOf('election', [
+      ...[died(5000, 1), asks(5100, 3, { term: 3, index: 7 })],
+      happened(5101, 2, { ...vote, logEnd, candidateLogEnd: logEnd, reason: '', rule: 'E6' }),
+      ...troubles,
+      happened(5400, 3, { ...elected, term: 3, leaderId: 3, votes: [3, 4, 5] }),
+    ]);
+  expect(cardWith().otherwise?.title).toBe('Had n2 asked first');
+  for (const event of [
+    { type: 'alarmRaised', alarm: 'diskHung', message: '' },
+    { type: 'faultsChanged', faults: { disk: [hang], links: [] } },
+  ] as const) {
+    expect(cardWith(happened(4000, 2, event))).toMatchObject({
+      answer: expect.stringContaining('n2’s disk hung'),
+      otherwise: null,
+    });
+  }
+  expect(cardWith(died(5200, 2)).otherwise).toBeNull();
 });

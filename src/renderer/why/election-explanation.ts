@@ -18,7 +18,7 @@ import { count, listed } from '../model/figures.ts';
 import { clientsWords, many } from './clients-words.ts';
 import { compareLogs, electionSteps, moreWords, refusalWords } from './election-steps.ts';
 import { type Context, type Explanation, episodesDuring, leadsStill, type Step } from './explanation.ts';
-import { fullDuring, fullWords } from './full-disks.ts';
+import { hinderedDuring, hinderedWords } from './hindered-nodes.ts';
 import { liesBefore } from './lying-disks.ts';
 import { remarkSteps } from './remarks.ts';
 
@@ -26,8 +26,9 @@ export function explainElection(episode: Episode, context: Context): Explanation
   const facts = electionFacts(episode);
   const winner = episode.after?.leaderId ?? null;
   const race = untilWon(winner, facts);
-  const full = fullDuring(episode, context);
-  const rival = winner === null ? null : rivalOf(winner, episode, { ...race, full });
+  const hindered = hinderedDuring(episode, race, context);
+  const unable = [...hindered.full, ...hindered.hung, ...hindered.gone];
+  const rival = winner === null ? null : rivalOf(winner, episode, { ...race, unable });
   const steps = electionSteps(episode, facts);
   const troubles = [
     ...troubleSteps(episode, { ...facts, firstAt: steps[0]?.at ?? episode.from }, context),
@@ -42,13 +43,13 @@ export function explainElection(episode: Episode, context: Context): Explanation
             decisive(winner, rival, race),
             ...cutOffWords(episode, race),
             ...withoutVoteWords(race),
-            ...fullWords(full),
+            ...hinderedWords(hindered),
           ].join(' '),
     steps: [...steps, ...troubles, ...removalSteps(episode, context), ...brokenSteps(episode, context)].sort(
       (left, right) => left.at - right.at,
     ),
     otherwise:
-      winner === null || rival === null
+      winner === null || rival === null || unable.includes(rival)
         ? null
         : otherwise(winner, rival, { ...race, hadLies: liesBefore(episode.from, context) !== null }),
     clients: clientsWords(facts, context),
@@ -180,11 +181,11 @@ function withoutVoteWords({ campaigns, votes }: ElectionFacts): string[] {
     : [`${names} had lost entries, and could neither vote nor lead before they were back.`];
 }
 
-/** The node that could have won instead: another candidate, or else a voter. Whoever was cut off, or had no vote or no room, could not. */
+/** The node that could have won instead: another candidate, or else a voter. Whoever was cut off, had no vote or was `unable`, could not. */
 function rivalOf(
   winner: NodeId,
   { before }: Episode,
-  { campaigns, logEnds, end, votes, full }: ElectionFacts & { full: readonly NodeId[] },
+  { campaigns, logEnds, end, votes, unable }: ElectionFacts & { unable: readonly NodeId[] },
 ): NodeId | null {
   const isHeard = (id: NodeId) =>
     votes.includes(id) ||
@@ -202,7 +203,7 @@ function rivalOf(
     id !== winner && logEnds.has(id) && isHeard(id) && !hasNoVote(id) && (wasUp || id !== before?.leaderId);
   return (
     campaigns.map(({ candidate }) => candidate).find(fits) ??
-    [...logEnds.keys()].find((id) => fits(id) && !full.includes(id)) ??
+    [...logEnds.keys()].find((id) => fits(id) && !unable.includes(id)) ??
     null
   );
 }

@@ -251,7 +251,11 @@ function membersWords(episode: Episode): Pick<Explanation, 'question' | 'answer'
   const text = isOneByOne
     ? `Here that would have been safe too. ${ONE_IS_SAFE} ${SEVERAL_ARE_NOT}`
     : SEVERAL_ARE_NOT;
-  const otherwise = { title: 'Had they changed in one step', text };
+  const isSeveral = new Set(joints.map(({ voters }) => String(voters))).size > 1;
+  const otherwise = {
+    title: isSeveral ? 'Had each change taken one step' : 'Had they changed in one step',
+    text,
+  };
   return { question: 'Why do the members change in two steps?', answer: BOTH_ARE_ASKED, otherwise };
 }
 
