@@ -189,7 +189,7 @@ function refusalOf(core: Core, message: PreVote | RequestVote): TransitionReason
   if (refusal !== null) return refusal;
   if (core.log.isUpToDate(message.lastLogTerm, message.lastLogIndex)) return null;
   const theirs = `index ${message.lastLogIndex} of term ${message.lastLogTerm}`;
-  const reason = `its log ends at ${theirs}, behind index ${core.log.lastIndex} of term ${core.log.lastTerm} here`;
+  const reason = `the candidate's log ends at ${theirs}, behind index ${core.log.lastIndex} of term ${core.log.lastTerm} here`;
   return { reason, rule: 'E5' };
 }
 
