@@ -3,6 +3,9 @@ import type { NodeAction } from '../control/control.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { NodeId } from '../raft/types.ts';
 
+const MAY_NOT_CAMPAIGN =
+  'may not ask for votes now. No node does while it has no vote, lacks entries that it had, its disk hangs or is full, or a lease that it gave is running';
+
 export class ActionRefused extends Error {
   override readonly name = 'ActionRefused';
 }
@@ -31,6 +34,7 @@ export async function carryOutAction(action: NodeAction, parts: NodeActionParts)
     case 'campaign':
       if (raft.role === 'leader') throw new ActionRefused(`n${nodeId} leads already`);
       raft.campaign();
+      if (raft.role === 'follower') throw new ActionRefused(`n${nodeId} ${MAY_NOT_CAMPAIGN}`);
       wake();
       return;
     case 'powerCut':
