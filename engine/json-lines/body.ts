@@ -194,7 +194,7 @@ export function wordOf<Word extends string>(
   words: readonly [Word, ...Word[]],
 ): Word {
   const value = body[name];
-  if (value === undefined) return words[0];
+  if (value === undefined || value === null) return words[0];
   const word = words.find((each) => each === value);
   return word ?? invalid(`"${name}" must be one of ${words.map((each) => `"${each}"`).join(', ')}`);
 }

@@ -1,5 +1,5 @@
 // Parses one line of the JSON line protocol into a request, or into the error reply to send.
-// Unknown members are ignored, except by writes. A known member with a wrong value gets an error that names it.
+// Unknown members are ignored, except by writes, scans, watches and backups. A known member with a wrong value gets an error that names it.
 
 import type { ByteString } from '../bytes/byte-string.ts';
 import { Glob } from '../bytes/glob.ts';
@@ -42,6 +42,7 @@ import { type MemberRequest, memberRequestOf } from './members.ts';
 import { operationOf, transactionOf } from './operation.ts';
 import { errorReply } from './reply.ts';
 import { decodeCursor } from './scan-cursor.ts';
+import { refuseStrayMembers } from './stray-members.ts';
 
 function sessionOf(body: Body): SessionWrite | null {
   const { session, seq, pending_from: pendingFrom = 0 } = body;
@@ -150,6 +151,7 @@ function requestOf(id: RequestId, name: unknown, body: Body, context: ParseConte
     };
   }
   if (operation !== null) return writeRequest(id, body, operation, context.limits);
+  if (name === 'scan' || name === 'watch' || name === 'backup') refuseStrayMembers(name, body);
   switch (name) {
     case 'txn':
       return writeRequest(id, body, transactionOf(body, context), context.limits);

@@ -1,5 +1,5 @@
 // Refuses the members that a write does not have. Passed over, a misspelt condition would let it overwrite, and a lock whose end is
-// misspelt would be held for ever.
+// misspelt would be held for ever. Likewise for what reads many keys: it would give others than were asked for, or miss changes.
 import { argumentsOf, isKeyOperation } from '../operations/command.ts';
 import { type Body, invalid } from './body.ts';
 
@@ -16,7 +16,7 @@ const ENCODED: Readonly<Record<string, string>> = {
 const EXPIRY = ['ttl_ms', 'expires_at', 'keep_ttl'];
 const SET_OPTIONS = [...EXPIRY, 'only_if', 'return_previous'];
 
-/** Of the writes that have a parser of their own, and of their parts. An item may be one of a scan, with its revision. */
+/** Of the requests that have a parser of their own, and of their parts. An item may be one of a scan, with its revision. */
 const MEMBERS: Readonly<Record<string, readonly string[]>> = {
   set: ['key', 'value', ...SET_OPTIONS],
   cas: ['key', 'expected', 'value'],
@@ -25,6 +25,9 @@ const MEMBERS: Readonly<Record<string, readonly string[]>> = {
   bulk_set: ['items', 'only_if'],
   item: ['key', 'value', ...EXPIRY, 'revision'],
   txn: ['compare', 'then', 'else', 'on_failure'],
+  scan: ['prefix', 'start', 'end', 'match', 'limit', 'cursor', 'key_encoding'],
+  watch: ['key', 'prefix', 'from_revision', 'watch'],
+  backup: ['cursor'],
   condition: ['key', 'op', 'value', 'revision', 'exists'],
 };
 const NAME_CHARACTERS_MAX = 64;
