@@ -73,7 +73,7 @@ export async function serveNode(
 }
 
 /** Only people know whether a node with an empty folder is new, or a member that has lost its votes and entries. [E14] */
-function hasLostFiles({ dataDir, join, wasMember }: NodeConfig, isNewCluster: boolean): boolean {
+function hasLostFiles({ dataDir, join, wasMember, peers }: NodeConfig, isNewCluster: boolean): boolean {
   const files = filesOfNode(dataDir);
   // Of a folder that cannot be read, the start says why.
   if (files === null) return false;
@@ -89,6 +89,11 @@ function hasLostFiles({ dataDir, join, wasMember }: NodeConfig, isNewCluster: bo
     // Beside new nodes, its entries would pass for theirs.
     throw new UsageError(
       `${dataDir} has been used: leave --new-cluster out to go on with it. For a new cluster, every node needs an empty folder`,
+    );
+  }
+  if (wasMember && peers.length < 2) {
+    throw new UsageError(
+      '--was-member fetches the log from the others: name all present members in --peers. If there are none, the data is lost: begin anew with --new-cluster',
     );
   }
   if (wasMember || join || isNewCluster) return wasMember;

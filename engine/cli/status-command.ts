@@ -154,7 +154,8 @@ function hasAlarm({ status }: NodeRow, alarm: string): boolean {
 
 const NO_MEMORY = `Nodes that are refetching have no vote, and the others are no majority.
 Stop one and ask: quorumlab wal repair FOLDER
-Else ${LAST_RESORT}.`;
+Else ${LAST_RESORT}.
+Before that, save the keys of a node that is whole: quorumlab scan --stale --all --lines -e ADDRESS`;
 
 function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {
   const members = leader === null ? [] : memberIds(leader);

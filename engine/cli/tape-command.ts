@@ -10,7 +10,7 @@ import type { TapeLine } from '../tape/tape-line.ts';
 import { type NumberedLine, type Tape, TapeParser } from '../tape/tape-reader.ts';
 import { UsageError } from './exit-code.ts';
 import { readLines } from './read-lines.ts';
-import { printJson, printLine } from './terminal.ts';
+import { printJson, printLine, remark } from './terminal.ts';
 
 const EXIT_CODES = { ok: 0, violation: 1, undecided: 2 } as const;
 
@@ -73,6 +73,8 @@ async function readParts(file: string): Promise<Tape> {
     if (error instanceof TapeError) throw error;
     throw new UsageError(`cannot read ${file}: ${error instanceof Error ? error.message : error}`);
   }
+  if (parser.cutOff !== null)
+    remark(`the last line is left out, as one that was cut off: ${parser.cutOff.message}`);
   return parser.tapeOf(lines);
 }
 

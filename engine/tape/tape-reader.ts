@@ -67,6 +67,11 @@ export class TapeParser {
   /** The error of the row before. Ignored when that was a tape's last row, which is cut off when its writer was killed. */
   #cutOff: TapeError | null = null;
 
+  /** What is wrong with the last row so far, if that was passed over. */
+  get cutOff(): TapeError | null {
+    return this.#cutOff;
+  }
+
   /** The next row of the file; null where it holds nothing new. Throws a TapeError. */
   parse(row: string): NumberedLine | null {
     this.#number += 1;

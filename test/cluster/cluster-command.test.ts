@@ -309,6 +309,8 @@ describe('serve', () => {
     await rm(dataDir, { recursive: true });
     const refused = await cli(serve(3));
     expect(refused).toMatchObject({ code: 2, stdout: expect.stringContaining('--was-member') });
+    const alone = await runHere([...serve(3), '--was-member', '--peers', peers.split(',')[2] ?? '']);
+    expect(alone).toMatchObject({ code: 2, stdout: expect.stringContaining('name all present members') });
     expect(existsSync(dataDir)).toBe(false);
     const emptied = await startCli([...serve(3), '--was-member']);
     commands.push(emptied);
