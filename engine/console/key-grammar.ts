@@ -120,9 +120,13 @@ export function parseArguments(help: CommandHelp, words: readonly string[]): Tra
   }
 }
 
+const OPTION_OF_REDIS = /^(?:[EP]X(?:AT)?|[NX]X|KEEPTTL|GET)$/i;
+
 function parseSet(help: CommandHelp, words: readonly Word[]): TransactionOperation {
   // The key and the value come first: either may look like an option.
   const { plain, options } = splitOptions(help, words.slice(2), SET_OPTIONS);
+  if (OPTION_OF_REDIS.test(plain[0]?.text ?? ''))
+    wrongArguments(help, 'Options begin with --, and a value with spaces needs quotes.');
   if (plain.length > 0) wrongArguments(help, 'A value with spaces needs quotes.');
   checkCount(help, words, 2, Infinity);
   return accepted(help, setOperation(textOf(help, words[0]), textOf(help, words[1]), options));

@@ -220,6 +220,7 @@ describe('a refused line names the way out', () => {
     ['sett k v', /Did you mean "set"\?.*help/],
     ['frobnicate', /no command "frobnicate"\. Type help/],
     ['set k', /Usage: set <key> <value>/],
+    ['set k 1 EX 10', /Options begin with --.*--ttl/],
     ['set k two words', /needs quotes.*set greeting 'hello world'/],
     ['set k "open', /quote is still open/],
     ['get "a"b', /space after the closing quote, before "b"/],
