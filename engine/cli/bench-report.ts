@@ -135,13 +135,11 @@ function recoveryFacts({ recovery }: BenchFigures): Cell[][] {
 
 function watchedFacts({ watched }: BenchFigures): Cell[][] {
   if (watched === undefined) return [];
-  const { watchedPerSecond, unwatchedPerSecond } = watched;
-  const cost = (1 - watchedPerSecond / unwatchedPerSecond) * 100;
+  const words = ({ perSecond, microseconds }: WatchedResult['watched']) =>
+    `${perSecond.toFixed(0)} writes/s, ${microseconds.toFixed(0)} µs of processor each`;
   return [
-    [
-      'watched by a panel',
-      `${watchedPerSecond.toFixed(0)} writes/s, unwatched ${unwatchedPerSecond.toFixed(0)}: costs ${cost.toFixed(1)} %`,
-    ],
+    ['unwatched', words(watched.unwatched)],
+    ['watched by a panel', `${words(watched.watched)}: costs ${((watched.ratio - 1) * 100).toFixed(1)} %`],
   ];
 }
 
