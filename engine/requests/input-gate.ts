@@ -34,8 +34,13 @@ export class InputGate {
   /** Long requests without a place, and their size. */
   readonly #spare = new Map<GatedConnection, number>();
   #spareBytes = 0;
-  /** Connections that are not read now, oldest first. */
+  /** Connections that are not read now. */
   readonly #waiting = new Set<GatedConnection>();
+  /**
+   * Connections that have had to wait, oldest first, and how much of their request had arrived. A long request is read in many
+   * goes, and keeps its turn until it is whole.
+   */
+  readonly #line = new Map<GatedConnection, number>();
   #isScheduled = false;
 
   constructor(options: InputGateOptions) {
@@ -59,6 +64,7 @@ export class InputGate {
    */
   admits(connection: GatedConnection): boolean {
     if (this.#waiting.has(connection)) return false;
+    this.#keepTurn(connection);
     if (connection.bufferedBytes > SHORT_BYTES) {
       if (this.#longRequests.has(connection)) return true;
       if (this.#longRequests.size < LONG_REQUESTS_MAX && this.#hasRoom) {
@@ -74,13 +80,23 @@ export class InputGate {
       if (this.#hasRoom) return true;
     }
     this.#waiting.add(connection);
+    this.#line.set(connection, connection.bufferedBytes);
     return false;
+  }
+
+  #keepTurn(connection: GatedConnection): void {
+    const before = this.#line.get(connection);
+    if (before === undefined) return;
+    const { bufferedBytes } = connection;
+    if (bufferedBytes > SHORT_BYTES && bufferedBytes >= before) this.#line.set(connection, bufferedBytes);
+    else this.#line.delete(connection);
   }
 
   /** The connection is closed, or has no request under way. */
   forget(connection: GatedConnection): void {
     const had = this.#longRequests.delete(connection);
     this.#waiting.delete(connection);
+    this.#line.delete(connection);
     this.#countSpare(connection, 0);
     if (had) this.#resumeSoon();
   }
@@ -91,15 +107,19 @@ export class InputGate {
     this.#resumeSoon();
   }
 
-  /** A connection that has sent less than `bytesMin` since the last check no longer counts as one with a long request. */
+  /** A connection that has sent less than `bytesMin` since the last check loses its place and its turn. */
   #checkProgress(connection: GatedConnection, bytesMin: number): void {
     const before = this.#longRequests.get(connection);
     if (before === undefined) return;
     const { bufferedBytes } = connection;
     // Fewer than before are those of the next request.
     const isSlow = bufferedBytes >= before && bufferedBytes < before + bytesMin;
-    if (isSlow) this.#longRequests.delete(connection);
-    else this.#longRequests.set(connection, bufferedBytes);
+    if (!isSlow) {
+      this.#longRequests.set(connection, bufferedBytes);
+      return;
+    }
+    this.#longRequests.delete(connection);
+    this.#line.delete(connection);
   }
 
   get #hasRoom(): boolean {
@@ -131,8 +151,9 @@ export class InputGate {
   #resumeWaiting(): void {
     let count = 0;
     const long: GatedConnection[] = [];
-    for (const connection of this.#waiting) {
+    for (const connection of this.#line.keys()) {
       if (!this.#hasRoom) break;
+      if (!this.#waiting.has(connection)) continue;
       const isLong = connection.bufferedBytes > SHORT_BYTES;
       const hasPlace = this.#longRequests.size < LONG_REQUESTS_MAX;
       if (isLong && !hasPlace && !this.#hasSpare) continue;

@@ -111,3 +111,23 @@ test('when the time for reading is up, those that had none of it go on first', (
   for (const run of turns) run();
   expect([time.isUp, read]).toEqual([false, ['waiting', 'served']]);
 });
+
+test('[L7] a long request that is read in several goes keeps its turn, and the next one has none', () => {
+  const { gate, connection, turn } = openGate();
+  const [old, young] = [connection('old', 10 * KIB), connection('young', 100 * KIB)];
+  gate.requestBytesChanged(100);
+  gate.admits(old);
+  const round = (oldBytes: number): string[] => {
+    gate.requestBytesChanged(-100);
+    const resumed = turn();
+    gate.requestBytesChanged(100);
+    old.bufferedBytes = oldBytes;
+    gate.forget(young);
+    gate.admits(young);
+    gate.admits(old);
+    return resumed;
+  };
+  expect(round(100 * KIB)).toEqual(['old']);
+  expect(round(10 * KIB)).toEqual(['old', 'young']);
+  expect(round(10 * KIB)).toEqual(['young', 'old']);
+});
