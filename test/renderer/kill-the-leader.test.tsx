@@ -122,7 +122,7 @@ test('a full disk counts as one that is down: the others could acknowledge nothi
   const { happen } = await openPanel(<Part />);
   happen(statusItem(2, { alarms: ['noSpace'] }));
   expect(says()).toContain('If n1 died now, no majority could go on.');
-  expect(button().textContent).toBe('Heal everything');
+  expect(button().textContent).toBe('Heal');
   happen(statusItem(2, { alarms: [] }));
   expect(button().textContent).toBe('Kill the leader');
 });

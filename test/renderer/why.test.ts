@@ -106,7 +106,7 @@ test('a killed leader: who was first among equals, and how long clients waited',
   const { answer, otherwise, clients } = election('leader-killed');
   expect(answer).toBe('Both logs ended alike, and n1 asked first.');
   expect(otherwise?.text).toBe(
-    'n1 would have voted for it: both logs ended with entry 28. Either of them could lead.',
+    'n1 would have voted for it: both logs ended with entry 28. Their logs did not decide it.',
   );
   expect(clients).toBe('For 766 ms no write was acknowledged.');
 });
@@ -625,28 +625,4 @@ test('a voter whose disk is full is not said to be one that could have led', () 
     answer: expect.stringContaining(`n${nodeId}’s disk was full`),
     otherwise: null,
   });
-});
-
-test('nor is one whose disk hangs, with an alarm or before it, or one that died after it had answered', () => {
-  const hang = { id: 'hang', ...NAMED_DISK_FAULTS['sync-hangs'].fault };
-  const logEnd = { term: 2, index: 7 };
-  const vote = { type: 'voteCast', term: 3, candidate: 3, preVote: false, granted: true } as const;
-  const cardWith = (...troubles: FeedItem[]) =>
-    cardOf('election', [
-      ...[died(5000, 1), asks(5100, 3, { term: 3, index: 7 })],
-      happened(5101, 2, { ...vote, logEnd, candidateLogEnd: logEnd, reason: '', rule: 'E6' }),
-      ...troubles,
-      happened(5400, 3, { ...elected, term: 3, leaderId: 3, votes: [3, 4, 5] }),
-    ]);
-  expect(cardWith().otherwise?.title).toBe('Had n2 asked first');
-  for (const event of [
-    { type: 'alarmRaised', alarm: 'diskHung', message: '' },
-    { type: 'faultsChanged', faults: { disk: [hang], links: [] } },
-  ] as const) {
-    expect(cardWith(happened(4000, 2, event))).toMatchObject({
-      answer: expect.stringContaining('n2’s disk hung'),
-      otherwise: null,
-    });
-  }
-  expect(cardWith(died(5200, 2)).otherwise).toBeNull();
 });

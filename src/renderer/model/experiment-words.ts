@@ -135,7 +135,7 @@ function stepWords(
     }
     case 'heal':
       return {
-        label: 'Heal everything',
+        label: 'Heal',
         headline:
           step.leader === null
             ? 'No majority can work together.'

@@ -11,14 +11,13 @@ import {
 } from '../../../engine/tape/election-facts.ts';
 import { NEAR_MS } from '../../../engine/tape/episode-draft.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
-import { wasCut } from '../../../engine/tape/link-troubles.ts';
 import { nodeName } from '../model/appearance.ts';
 import { headlineOf, outageBegin } from '../model/episode-words.ts';
 import { count, listed } from '../model/figures.ts';
 import { clientsWords, many } from './clients-words.ts';
 import { compareLogs, electionSteps, moreWords, refusalWords } from './election-steps.ts';
 import { type Context, type Explanation, episodesDuring, leadsStill, type Step } from './explanation.ts';
-import { hinderedDuring, hinderedWords } from './hindered-nodes.ts';
+import { cutOffWords, hinderedDuring, hinderedWords } from './hindered-nodes.ts';
 import { liesBefore } from './lying-disks.ts';
 import { remarkSteps } from './remarks.ts';
 
@@ -41,7 +40,7 @@ export function explainElection(episode: Episode, context: Context): Explanation
         ? withoutWinner(episode, facts, context)
         : [
             decisive(winner, rival, race),
-            ...cutOffWords(episode, race),
+            ...cutOffWords(episode, race, rival),
             ...withoutVoteWords(race),
             ...hinderedWords(hindered),
           ].join(' '),
@@ -69,22 +68,6 @@ function untilWon(winner: NodeId | null, facts: ElectionFacts): ElectionFacts {
     .filter((campaign) => isBefore(campaign) && !(campaign.preVote && campaign.at > (won?.at ?? campaign.at)))
     .map((campaign) => ({ ...campaign, answers: campaign.answers.filter(isBefore) }));
   return { ...facts, campaigns };
-}
-
-/** Of those that asked, and could reach none of the winner's voters. */
-function cutOffWords(
-  { before, linkTroubles }: Episode,
-  { candidates, votes, wonAt }: ElectionFacts,
-): string[] {
-  if (wonAt === null || votes.length === 0) return [];
-  const isCut = (from: NodeId, to: NodeId) =>
-    wasCut(linkTroubles, { from, to, at: wonAt }) || wasCut(linkTroubles, { from: to, to: from, at: wonAt });
-  const apart = candidates.filter(
-    (id) => id !== before?.leaderId && votes.every((voter) => isCut(id, voter)),
-  );
-  return apart.length === 0
-    ? []
-    : [`${listed(apart.map(nodeName))} ${apart.length === 1 ? 'was' : 'were'} cut off from all who voted.`];
 }
 
 function holdsUp(fault: DiskFault): boolean {
@@ -409,7 +392,7 @@ function otherwise(
   const title = `Had ${rivals} ${hasAsked ? 'been heard' : 'asked'} first`;
   if (ahead === 0) {
     const both = own.index === 0 ? 'both logs were empty' : `both logs ended with entry ${count(own.index)}`;
-    const text = `${name} would have voted for it: ${both}. Either of them could lead.`;
+    const text = `${name} would have voted for it: ${both}. Their logs did not decide it.`;
     return { title: hasYielded(rival, winner, campaigns) ? `Had ${rivals} asked alone` : title, text };
   }
   if (ahead < 0) {

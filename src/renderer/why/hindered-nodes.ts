@@ -1,8 +1,9 @@
-// Nodes that could not have won an election, whatever their logs held: their disks took nothing, or they were gone.
+// Nodes that could not have won an election, whatever their logs held: their disks took nothing, or they were cut off or gone.
 import type { DiskFault } from '../../../engine/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ElectionFacts } from '../../../engine/tape/election-facts.ts';
 import type { Episode } from '../../../engine/tape/episodes.ts';
+import { wasCut } from '../../../engine/tape/link-troubles.ts';
 import type { FeedItem } from '../../../engine/tape/picture.ts';
 import { nodeName } from '../model/appearance.ts';
 import { listed } from '../model/figures.ts';
@@ -52,6 +53,33 @@ export function hinderedWords({ full, hung }: Hindered): string[] {
       `Meanwhile ${whose(full)} ${full.length === 1 ? 'disk was' : 'disks were'} full: such a node does not ask for votes, and its own vote waits until there is room.`,
     hung.length > 0 &&
       `Meanwhile ${whose(hung)} ${hung.length === 1 ? 'disk' : 'disks'} hung: such a node cannot be elected, and its own vote does not leave it before it is synced.`,
+  ].filter((words) => words !== false);
+}
+
+/** The winner's voters that a node could not reach, or not hear. */
+function cutVoters(
+  id: NodeId,
+  { linkTroubles }: Episode,
+  { votes, wonAt }: ElectionFacts,
+): readonly NodeId[] {
+  const isCut = (from: NodeId, to: NodeId) => wonAt !== null && wasCut(linkTroubles, { from, to, at: wonAt });
+  return votes.filter((voter) => isCut(id, voter) || isCut(voter, id));
+}
+
+/** Of those that asked, and could reach none of the winner's voters; and of the rival, if it could not reach all. */
+export function cutOffWords(episode: Episode, facts: ElectionFacts, rival: NodeId | null): string[] {
+  const { candidates, votes } = facts;
+  if (votes.length === 0) return [];
+  const apart = candidates.filter(
+    (id) => id !== episode.before?.leaderId && cutVoters(id, episode, facts).length === votes.length,
+  );
+  const missed = rival === null || apart.includes(rival) ? [] : cutVoters(rival, episode, facts);
+  return [
+    apart.length > 0 &&
+      `${listed(apart.map(nodeName))} ${apart.length === 1 ? 'was' : 'were'} cut off from all who voted.`,
+    rival !== null &&
+      missed.length > 0 &&
+      `${nodeName(rival)} was cut off from ${listed(missed.map(nodeName))}.`,
   ].filter((words) => words !== false);
 }
 
