@@ -107,10 +107,12 @@ export class Progress {
     );
   }
 
+  /** A probe that begins again asks where it asked before: `matchIndex` is 0 for one that has never answered this leader. */
   becomeProbe(): void {
+    const probed = this.state === 'probe' ? this.nextIndex : 0;
     const afterSnapshot = this.state === 'snapshot' ? this.pendingSnapshotIndex + 1 : 0;
     this.#reset('probe');
-    this.nextIndex = Math.max(this.matchIndex + 1, afterSnapshot);
+    this.nextIndex = Math.max(this.matchIndex + 1, probed, afterSnapshot);
   }
 
   becomeReplicate(): void {

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { Raft } from '../../engine/raft/raft.ts';
 import { importPatchedModules } from '../patched-modules.ts';
 import { SEED, seedsFrom, VOLUME } from '../randomised.ts';
+import { PROBES_FROM_THE_START } from '../simulator/planted-bugs.ts';
 import { type SafetyRunFigures, type SafetyRunOptions, safetyRun } from './safety-run.ts';
 
 const SEEDS = 30 * VOLUME;
@@ -22,6 +23,8 @@ interface PlantedBug {
   withChanges?: boolean;
   /** Lease reads are on. */
   withLeases?: boolean;
+  /** A change that is safe by itself, without which the bug has no occasion. */
+  beside?: typeof PROBES_FROM_THE_START;
   file: string;
   from: string;
   to: string;
@@ -30,13 +33,14 @@ interface PlantedBug {
 const BUGS: readonly PlantedBug[] = [
   {
     name: '[C3] counts replicas of an earlier term',
+    seed: 2,
     file: 'replication.ts',
     from: ' || log.termAt(reached) !== core.currentTerm) return;',
     to: ') return;',
   },
   {
     name: '[E3] forgets its vote in a restart',
-    seed: 200,
+    seed: 49,
     file: 'raft.ts',
     from: 'votedFor: core.votedFor, commitIndex',
     to: 'votedFor: 0, commitIndex',
@@ -77,7 +81,7 @@ const BUGS: readonly PlantedBug[] = [
   },
   {
     name: '[L3] cuts its log without a conflict',
-    seed: 3,
+    seed: 12,
     file: 'replication.ts',
     from: 'if (log.termAt(entry.index) === entry.term) continue;',
     to: '',
@@ -85,6 +89,7 @@ const BUGS: readonly PlantedBug[] = [
   {
     name: '[C5] commits what the message does not vouch for',
     seed: 101,
+    beside: PROBES_FROM_THE_START,
     file: 'replication.ts',
     from: 'log.commitTo(Math.min(message.leaderCommit, lastNewIndex));',
     to: 'log.commitTo(Math.min(message.leaderCommit, log.lastIndex));',
@@ -112,7 +117,7 @@ const BUGS: readonly PlantedBug[] = [
   },
   {
     name: '[M2] single-step membership',
-    seed: 6,
+    seed: 437,
     withChanges: true,
     file: 'membership.ts',
     from: 'votersOutgoing: from.voters, learners };',
@@ -128,7 +133,7 @@ const BUGS: readonly PlantedBug[] = [
   },
   {
     name: '[M2] ignores the joint majority everywhere',
-    seed: 281,
+    seed: 437,
     withChanges: true,
     file: 'core.ts',
     from: 'return this.configurations.latest;',
@@ -144,7 +149,7 @@ const BUGS: readonly PlantedBug[] = [
   },
   {
     name: '[M1] forgets the configurations of its log in a restart',
-    seed: 6,
+    seed: 66,
     withChanges: true,
     file: 'core.ts',
     from: 'if (kind !== EntryKind.configuration) continue;',
@@ -176,8 +181,8 @@ const BUGS: readonly PlantedBug[] = [
   },
 ];
 
-async function planted({ name, file, from, to }: PlantedBug): Promise<typeof Raft> {
-  const edits = [{ file: `raft/${file}`, from, to }];
+async function planted({ name, file, from, to, beside }: PlantedBug): Promise<typeof Raft> {
+  const edits = [{ file: `raft/${file}`, from, to }, ...(beside === undefined ? [] : [beside])];
   const [module] = await importPatchedModules(['raft/raft.ts'], { name, edits });
   return (module as { Raft: typeof Raft }).Raft;
 }

@@ -496,3 +496,12 @@ function ok(from: number, term = 1) {
 function no(from: number, term: number) {
   return { type: 'AppendEntriesResponse', from, term, success: false, matchIndex: 0 } as const;
 }
+
+test('[L5] a follower that comes back, and has never answered this leader, is not sent the log from its beginning', () => {
+  const node = new SingleNode({ hardState: { currentTerm: 1 }, logTerms: [1, 1, 1] });
+  node.raft.campaign();
+  node.say({ type: 'PreVoteResponse', from: 2, term: 2, voteGranted: true });
+  node.say({ type: 'RequestVoteResponse', from: 2, term: 2, voteGranted: true });
+  node.raft.peerConnected(3);
+  expect(ofType(node.settle(), 'AppendEntries')).toMatchObject([{ to: 3, prevLogIndex: 3 }]);
+});

@@ -19,10 +19,20 @@ export interface PlantedBug {
   nodes?: number;
 }
 
+/**
+ * Safe, and slow. Our leader finds the very entry from which two logs differ, so it hardly ever sends a message that ends
+ * before that: one that a follower must not commit beyond. [C5]
+ */
+export const PROBES_FROM_THE_START = {
+  file: 'raft/progress.ts',
+  from: "const probed = this.state === 'probe' ? this.nextIndex : 0;",
+  to: 'const probed = 0;',
+};
+
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'commits by counting an entry of an old term',
-    seed: 5,
+    seed: 3,
     rule: 'C3',
     edits: [
       {
@@ -100,7 +110,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'cuts the log where entries match',
-    seed: 62,
+    seed: 2,
     rule: 'L3',
     edits: [
       {
@@ -196,6 +206,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
         from: 'log.commitTo(Math.min(message.leaderCommit, lastNewIndex));',
         to: 'log.commitTo(Math.min(message.leaderCommit, log.lastIndex));',
       },
+      PROBES_FROM_THE_START,
     ],
   },
   {
@@ -382,7 +393,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'ignores the joint majority when it counts votes',
-    seed: 5,
+    seed: 10,
     rule: 'M2',
     theme: 'members',
     edits: [
@@ -421,7 +432,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'without memory, waits for members that have left',
-    seed: 541,
+    seed: 774,
     rule: 'E14',
     theme: 'members',
     edits: [
@@ -554,7 +565,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a deposed leader still sends a snapshot',
-    seed: 218,
+    seed: 285,
     rule: 'E4',
     theme: 'lag',
     edits: [{ file: 'raft/roles.ts', from: 'core.snapshotsWanted = [];', to: '' }],
