@@ -77,9 +77,13 @@ export class NodeSnapshots {
       chunkBytes: options.sizes?.chunkBytes ?? CHUNK_BYTES,
       answerMs: ANSWER_MS,
       onFailed: (follower, error) => failed(`the snapshot for n${follower} was given up`)(error),
-      onDamaged: (error) =>
-        record({ type: 'snapshotFailed', message: `a snapshot was put aside: ${error.message}`, rule: 'S3' }),
-      takeNew: () => this.#taker.take(),
+      onUnusable: (error) =>
+        record({
+          type: 'snapshotFailed',
+          message: `a snapshot cannot be sent: ${error.message}`,
+          rule: 'S3',
+        }),
+      takeNew: () => this.#taker.take({ isAnew: true }),
     });
     this.#receiver = new SnapshotReceiver({
       nodeId,

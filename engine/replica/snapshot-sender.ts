@@ -16,14 +16,17 @@ export interface SnapshotSenderOptions {
   /** After so many milliseconds without an answer, the follower is asked how far it is. */
   answerMs: number;
   onFailed: (follower: NodeId, error: unknown) => void;
-  /** One of this node's own snapshots was found damaged, and was put aside. */
-  onDamaged: (error: Error) => void;
+  /** One of this node's own snapshots is damaged or cannot be read. */
+  onUnusable: (error: Error) => void;
   /** Takes a new snapshot, because none of those on disk can be sent. Resolves when that is done or has failed. */
   takeNew: () => Promise<unknown>;
 }
 
 /** Unanswered, one after the other. Then the follower is given up. */
 const QUESTIONS_MAX = 20;
+/** When not even a new snapshot can be sent, the next try comes after so long, and twice as late each time. */
+const RETRY_MS_MIN = 2000;
+const RETRY_MS_MAX = 60_000;
 const NOTHING = new Uint8Array(0);
 
 interface Transfer {
@@ -47,6 +50,9 @@ export class SnapshotSender {
   readonly #options: SnapshotSenderOptions;
   readonly #transfers = new Map<NodeId, Transfer>();
   #closed = false;
+  /** New snapshots taken since one could last be sent. */
+  #takenInVain = 0;
+  #retryAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: SnapshotSenderOptions) {
     this.#options = options;
@@ -61,23 +67,39 @@ export class SnapshotSender {
 
   /** The core has found that the follower needs a snapshot. */
   begin(follower: NodeId): void {
-    const { snapshots, raft, onDamaged, takeNew } = this.#options;
+    const { clock, snapshots, raft, onUnusable } = this.#options;
     const term = raft.currentTerm;
+    const takenInVain = this.#takenInVain;
     this.#end(follower);
+    if (clock.now() < this.#retryAt) {
+      raft.snapshotFailed(follower);
+      return;
+    }
     snapshots
-      .newestSound(onDamaged)
+      .newestSound(onUnusable)
       .then(async (snapshot) => {
         if (raft.currentTerm !== term || this.#closed) return;
         // The log in memory must go on where the snapshot ends, or the follower would need another one.
         const isUsable = snapshot !== null && snapshot.lastIncludedIndex >= raft.status().lastIncludedIndex;
         if (isUsable) return this.#send(follower, snapshot);
-        await takeNew();
+        await this.#renew(takenInVain);
         raft.snapshotFailed(follower);
       })
       .catch((error: unknown) => this.#giveUp(follower, error));
   }
 
+  /** None can be sent. If that holds for a new one too, this disk is at fault, and another leader's may do better. */
+  async #renew(takenInVain: number): Promise<void> {
+    const { clock, raft, takeNew } = this.#options;
+    if (takenInVain > 0) raft.transferLeadership(0);
+    await takeNew();
+    this.#takenInVain = takenInVain + 1;
+    if (takenInVain > 0)
+      this.#retryAt = clock.now() + Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** (takenInVain - 1));
+  }
+
   #send(follower: NodeId, snapshot: SnapshotOnDisk): void {
+    this.#takenInVain = 0;
     this.#end(follower);
     const transfer: Transfer = {
       snapshot,

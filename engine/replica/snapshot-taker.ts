@@ -65,10 +65,10 @@ export class SnapshotTaker {
 
   /**
    * Resolves to null when the snapshot is durable and the log compacted, and after `onFailed` to its error. While one is being
-   * taken, returns the promise of that one.
+   * taken, returns the promise of that one. `isAnew`: also when the newest one has the present state.
    */
-  take(): Promise<unknown> {
-    this.#running ??= this.#take().finally(() => {
+  take({ isAnew } = { isAnew: false }): Promise<unknown> {
+    this.#running ??= this.#take(isAnew).finally(() => {
       this.#running = null;
     });
     return this.#running;
@@ -80,12 +80,13 @@ export class SnapshotTaker {
     await this.#running;
   }
 
-  async #take(): Promise<unknown> {
+  async #take(isAnew: boolean): Promise<unknown> {
     const { clock, raft, snapshots, onTaken, onFailed } = this.#options;
     const startedAt = clock.now();
     const point = raft.appliedPoint();
     this.#workAtLast = this.#options.keyspace.workBytes;
-    if (point.index === 0 || snapshots.snapshots[0]?.lastIncludedIndex === point.index) return null;
+    if (point.index === 0 || (!isAnew && snapshots.snapshots[0]?.lastIncludedIndex === point.index))
+      return null;
     this.#writtenBytes = 0;
     const view = { ...this.#options.keyspace.view(), origin: this.#options.origin?.value ?? 0 };
     try {

@@ -87,3 +87,26 @@ test('[S7] a follower that answers nothing is given up', async () => {
   expect(sentBytes).toBe(CHUNK_BYTES);
   expect(tookMs).toBeLessThan(30_000);
 });
+
+test('[S3] a leader that cannot send a new snapshot either hands over, and writes ever fewer', async () => {
+  const clock = new FakeClock();
+  const [takenAt, handedOverAt]: [number[], number[]] = [[], []];
+  const raft = {
+    currentTerm: 1,
+    snapshotFailed: () => {},
+    transferLeadership: () => handedOverAt.push(clock.ms),
+  };
+  const options: Partial<SnapshotSenderOptions> = {
+    clock,
+    raft: raft as unknown as Raft,
+    snapshots: { newestSound: () => Promise.resolve(null) } as unknown as SnapshotStore,
+    takeNew: async () => takenAt.push(clock.ms),
+  };
+  const sender = new SnapshotSender(options as SnapshotSenderOptions);
+  for (; clock.ms < 20_000; clock.pass(100)) {
+    sender.begin(2);
+    await new Promise(setImmediate);
+  }
+  expect(takenAt).toEqual([0, 100, 2100, 6100, 14_100]);
+  expect(handedOverAt).toEqual(takenAt.slice(1));
+});

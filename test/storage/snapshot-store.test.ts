@@ -184,6 +184,18 @@ describe('a damaged snapshot', () => {
     }
   });
 
+  it('[S3] one that cannot be read is not sent, and is still there when it can', async () => {
+    const faulty = createFaultyFileSystem(fs, { clock: { ...PROCESS_CLOCK, random: seededRandom(1) } });
+    const store = await SnapshotStore.open({ fs: faulty, folder: FOLDER });
+    await write(store, 7, dataOf(7, 400));
+    faulty.setFaults([{ id: 'f', operations: ['read'], effect: { kind: 'error', code: 'EIO' } }]);
+    const reported: Error[] = [];
+    expect(await store.newestSound((error) => reported.push(error))).toBeNull();
+    expect(reported).toMatchObject([{ code: 'EIO' }]);
+    const again = await SnapshotStore.open({ fs: fs.afterKill(), folder: FOLDER });
+    expect([newest(again).lastIncludedIndex, again.newestCorrupt]).toEqual([7, null]);
+  });
+
   it('[S3] blocks that changed places are found', async () => {
     const store = await SnapshotStore.open({ fs, folder: FOLDER });
     await write(store, 7, dataOf(7, 3 * BLOCK_DATA_BYTES));

@@ -193,12 +193,14 @@ export class SnapshotStore {
   }
 
   /**
-   * The newest snapshot that is not damaged, after reading it to its end. Damaged ones are put aside; they are reported, and
-   * so are those that somebody has deleted. Null when none is left. [S3]
+   * The newest snapshot that can be read to its end, and is not damaged; null when there is none. Damaged ones are put aside.
+   * One that cannot be read stays: its bytes may be sound, and the next start may need it. Both are reported, and so are those
+   * that somebody has deleted. [S3]
    */
-  async newestSound(onDamaged: (error: Error) => void): Promise<SnapshotOnDisk | null> {
+  async newestSound(onUnusable: (error: Error) => void): Promise<SnapshotOnDisk | null> {
+    const unreadable = new Set<SnapshotOnDisk>();
     for (;;) {
-      const [snapshot] = this.#snapshots;
+      const snapshot = this.#snapshots.find((each) => !unreadable.has(each));
       if (snapshot === undefined) return null;
       try {
         await verifySnapshot(this.#fs, joinPath(this.#folder, snapshot.name));
@@ -206,10 +208,11 @@ export class SnapshotStore {
         if (this.#snapshots.includes(snapshot)) return snapshot;
       } catch (error) {
         if (!this.#snapshots.includes(snapshot)) continue;
-        if (isDamage(error)) await this.reject(snapshot, error.message);
+        if (error instanceof SnapshotCorruptError) await this.reject(snapshot, error.message);
+        else if (error instanceof FileSystemError && error.code === 'EIO') unreadable.add(snapshot);
         else if (error instanceof FileSystemError && error.code === 'ENOENT') this.#forget(snapshot.name);
         else throw error;
-        onDamaged(error);
+        onUnusable(error);
       }
     }
   }
@@ -266,9 +269,4 @@ export class SnapshotStore {
   #say(kind: RecoveryVerdict['kind'], file: string, message: string): void {
     this.verdicts.push({ kind, file, offsetBytes: 0, lostBytes: 0, message });
   }
-}
-
-/** Wrong bytes, or a sector that cannot be read. */
-function isDamage(error: unknown): error is Error {
-  return error instanceof SnapshotCorruptError || (error instanceof FileSystemError && error.code === 'EIO');
 }
