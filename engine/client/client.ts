@@ -147,6 +147,8 @@ export interface Client {
   close(): void;
 }
 
+/** So often a client with watches asks whether another node leads now. */
+const LOOKOUT_MS = 1000;
 const DEADLINE_MS = 5_000;
 const REPLY_CHARS_MAX = 256 * 1024 * 1024;
 
@@ -165,6 +167,7 @@ class ClusterClient implements Client {
   /** With the option `stay`: the only node to use. */
   readonly #only: Target | null;
   readonly #forward: boolean;
+  #lookout: NodeJS.Timeout | null = null;
   #isClosed = false;
 
   constructor(options: ClientOptions) {
@@ -199,6 +202,9 @@ class ClusterClient implements Client {
     this.#dispatcher = new Dispatcher({
       forward: options.forward === true,
       addresses: options.addresses,
+      onLeads: (address, term) => {
+        if (!stays) for (const watch of this.#watches) watch.follow(address, term);
+      },
       clusterId: typeof clusterId === 'string' ? () => clusterId : clusterId,
       session: new ClientSession({ writesMax: options.writesInFlightMax ?? 256 }),
       pendingMax: options.pendingMax ?? 65_536,
@@ -327,6 +333,11 @@ class ClusterClient implements Client {
     return { id: String(reply.fields.session), receipt };
   }
 
+  /** A leader that is frozen or cut off says nothing to a watch, as one does that has nothing to say. */
+  #lookOut(): void {
+    if (this.#watches.size > 0) this.#dispatcher.finder.suspect();
+  }
+
   watch(options: WatchOptions = {}): Watch {
     if (this.#isClosed) throw refusedLocally('CLOSED', 'this client is closed');
     asOptions(options, "{ prefix: 'user:' }", ['prefix', 'key', 'fromRevision', 'signal']);
@@ -339,6 +350,7 @@ class ClusterClient implements Client {
       throw refusedLocally('INVALID_ARGUMENT', 'the prefix or key of a watch must be a string');
     const watch = new WatchStream(this.#watchHost, options);
     this.#watches.add(watch);
+    if (this.#only === null) this.#lookout ??= setInterval(() => this.#lookOut(), LOOKOUT_MS).unref();
     return watch;
   }
 
@@ -397,6 +409,7 @@ class ClusterClient implements Client {
   close(): void {
     this.#isClosed = true;
     this.#dispatcher.close();
+    clearInterval(this.#lookout ?? undefined);
     for (const watch of this.#watches) watch.close();
   }
 

@@ -50,6 +50,8 @@ export interface DispatcherOptions {
   forward: boolean;
   /** See ClientOptions. */
   clusterId: (() => string) | null;
+  /** Each time that a node says that it leads. */
+  onLeads: (address: string, term: number) => void;
 }
 
 export interface Submission {

@@ -43,6 +43,7 @@ export class LeaderFinder implements NodeLinkListener {
   readonly #random: () => number;
   readonly #linkOptions: NodeLinkOptions;
   readonly #forward: boolean;
+  readonly #onLeads: (address: string, term: number) => void;
   readonly #probing = new Set<NodeLink>();
   /** Those that the caller gave. */
   readonly #named: ReadonlySet<NodeLink>;
@@ -66,9 +67,12 @@ export class LeaderFinder implements NodeLinkListener {
       link: NodeLinkOptions;
       forward: boolean;
       clusterId: (() => string) | null;
+      /** Each time that a node says that it leads. */
+      onLeads: (address: string, term: number) => void;
     },
   ) {
     this.#forward = options.forward;
+    this.#onLeads = options.onLeads;
     this.#listener = listener;
     this.#random = options.random;
     this.#linkOptions = options.link;
@@ -280,6 +284,7 @@ export class LeaderFinder implements NodeLinkListener {
     this.#leader = link;
     this.#leaderTerm = term;
     this.#stopSearch();
+    if (leads) this.#onLeads(link.address, term);
     this.#listener.leaderFound(link);
   }
 

@@ -96,6 +96,8 @@ export class WatchStream implements Watch {
   #isConnected = false;
   #doubtfulLines = 0;
   #address = '';
+  /** In which that node was when the watch came to it; infinite before it has said. */
+  #term = Number.POSITIVE_INFINITY;
   /** Of the cluster in which it began: a revision means nothing in another. */
   #generation: number | null = null;
   /** Nodes that were left since one last served the watch. All others get their turn before these. */
@@ -167,6 +169,12 @@ export class WatchStream implements Watch {
     this.#finish('closed');
   }
 
+  /** This node leads in this term. If the watch's own node was in an earlier one, it may have been left behind. */
+  follow(address: string, term: number): void {
+    if (address === this.#address) this.#term = term;
+    else if (term > this.#term && this.#socket?.isPaused() === false) this.#again();
+  }
+
   readonly #onAbort = (): void => this.close();
 
   #finish(end: ClientError | 'closed'): void {
@@ -204,6 +212,7 @@ export class WatchStream implements Watch {
       return;
     }
     this.#address = address;
+    this.#term = Number.POSITIVE_INFINITY;
     const socket = dial(address, this.#host.route);
     this.#socket = socket;
     this.#doubtfulLines = 0;
@@ -308,6 +317,7 @@ export class WatchStream implements Watch {
   }
 
   #checkCluster(status: Fields): void {
+    if (typeof status.currentTerm === 'number') this.#term = status.currentTerm;
     const { isUsed, generation } = this.#host.judge(this.#address, status);
     if (generation !== (this.#generation ?? generation)) {
       const message = `${this.#address} belongs to another cluster now, which has none of the changes so far`;

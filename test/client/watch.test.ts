@@ -239,3 +239,29 @@ test('asks no node of another cluster, whose address a node has told', async () 
   }
   expect(stranger.requests).toEqual([]);
 });
+
+test('leaves a leader that says nothing any more for the one of a later term, though the client does nothing else', async () => {
+  let isFrozen = false;
+  const begun = { status: 'ok', id: 'watch', watch: 'watch', revision: 7 };
+  const old = new ScriptedNode(({ command }) => {
+    if (isFrozen) return undefined;
+    return command === 'status' ? leaderStatus(1) : begun;
+  });
+  const next = new ScriptedNode(({ command }, connection) => {
+    if (command === 'status') return isFrozen ? leaderStatus(2, 2) : followerStatus(2);
+    later(connection, { event: 'put', watch: 'watch', key: 'k', value: 'v', revision: 9 });
+    return begun;
+  });
+  for (const node of [old, next]) {
+    await node.start();
+    open.push(() => node.kill());
+  }
+  const client = createClient({ addresses: [old.address, next.address] });
+  open.push(() => client.close());
+  const watch = client.watch({ key: 'k' });
+  await watch.started;
+  isFrozen = true;
+  // Silence alone would be borne for 12 s.
+  await eventually('the watch has gone on', () => watch.nextRevision === 10, 10_000);
+  expect(next.requests).toMatchObject([{ command: 'watch', from_revision: 7 }]);
+});
