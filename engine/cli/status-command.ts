@@ -175,6 +175,13 @@ function summary(asked: readonly NodeRow[], leader: StatusFields | null): string
   const forgetful = rows.filter((row) => hasAlarm(row, 'refetching'));
   if (leader === null && forgetful.length * 2 >= rows.length)
     return pc.red(`Nobody leads (${share}). ${NO_MEMORY}`);
+  const able = rows.filter(
+    (row) => row.status !== null && !hasAlarm(row, 'noSpace') && !hasAlarm(row, 'diskHung'),
+  );
+  if (leader === null && up * 2 > rows.length && able.length * 2 <= rows.length)
+    return pc.red(
+      `Nobody leads (${share}): disks are full or hang, and a vote must be written. Make room, or mend them`,
+    );
   if (leader === null && up * 2 > rows.length)
     return pc.yellow(
       `None that answers leads (${share}): an election is under way, or the leader is out of reach`,
