@@ -64,7 +64,9 @@ export class ForeignVotes {
     // Only a pre-vote can be asked for twice in a term.
     if (preVote && this.#rounds.get(nodeId)?.asked.has(peer)) this.#rounds.delete(nodeId);
     const logEnd =
-      typeof index === 'number' && typeof lastLogTerm === 'number' ? { index, term: lastLogTerm } : undefined;
+      typeof index === 'number' && typeof lastLogTerm === 'number'
+        ? { index, term: lastLogTerm }
+        : logEndOf(this.#raftOf(nodeId));
     const [round, told] = this.#round(nodeId, { term: term || this.#termOf(nodeId), preVote, logEnd });
     if (!round.asked.has(peer)) round.asked.set(peer, { raft: this.#raftOf(peer), hasArrived: false });
     return told;
@@ -73,7 +75,10 @@ export class ForeignVotes {
   /** A node says whom it has voted for in a term that has no leader yet. */
   voted(voter: NodeId, { votedFor: candidate, currentTerm: term }: Raft): ToldEvent[] {
     if (candidate === 0 || candidate === voter || term < (this.#rounds.get(candidate)?.term ?? 0)) return [];
-    const [round, told] = this.#round(candidate, { term, preVote: false, logEnd: undefined });
+    // A node that is only looked at now and then may have got entries since it was last seen.
+    const state = this.#raftOf(candidate);
+    const logEnd = state?.currentTerm === term ? logBefore(term, state) : undefined;
+    const [round, told] = this.#round(candidate, { term, preVote: false, logEnd });
     return [
       ...told,
       ...this.#cast(round, { voter, candidate, granted: true, voterTerm: term }, this.#raftOf(voter)),
@@ -90,10 +95,9 @@ export class ForeignVotes {
   }
 
   #round(candidate: NodeId, asked: Pick<Round, 'term' | 'preVote' | 'logEnd'>): [Round, ToldEvent[]] {
-    const { term, preVote } = asked;
+    const { term, preVote, logEnd } = asked;
     const known = this.#rounds.get(candidate);
     if (known?.term === term && known.preVote === preVote) return [known, []];
-    const logEnd = asked.logEnd ?? logEndOf(this.#raftOf(candidate));
     const round: Round = { term, preVote, logEnd, asked: new Map(), answers: new Map(), heard: new Set() };
     this.#rounds.set(candidate, round);
     const event = { type: 'electionStarted', term, preVote, logEnd, reason: '', rule: '' } as const;
@@ -129,7 +133,8 @@ export class ForeignVotes {
     round.answers.set(voter, granted);
     const { term, preVote, logEnd: candidateLogEnd } = round;
     const why = granted ? { reason: '', rule: '' } : whyRefused(round, vote, raft);
-    const about = { term, candidate, preVote, granted, logEnd: logEndOf(raft), candidateLogEnd };
+    const logEnd = granted && !preVote ? logBefore(term, raft) : logEndOf(raft);
+    const about = { term, candidate, preVote, granted, logEnd, candidateLogEnd };
     return [{ nodeId: voter, event: { type: 'voteCast', ...about, ...why } }];
   }
 
@@ -154,6 +159,12 @@ function isPreVote({ type, body }: RecordedMessage): boolean {
 function logEndOf(raft: Raft | undefined): LogEnd | undefined {
   const term = raft?.logTerms.at(-1)?.[1];
   return raft === undefined || term === undefined ? undefined : { index: raft.lastIndex, term };
+}
+
+/** Its end when a term began; undefined when it has entries of that term already. */
+function logBefore(term: number, raft: Raft | undefined): LogEnd | undefined {
+  const logEnd = logEndOf(raft);
+  return logEnd !== undefined && logEnd.term < term ? logEnd : undefined;
 }
 
 function isAhead(voter: Raft | undefined, { logEnd }: Round): boolean {

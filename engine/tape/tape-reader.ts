@@ -321,7 +321,12 @@ export class TapeReader {
     }
     // The vote in its first line is from before the tape.
     const isKnown = this.#statuses.has(nodeId);
-    const before = this.#statuses.get(nodeId)?.raft ?? { currentTerm: 0, role: 'follower', leaderId: 0 };
+    const before = this.#statuses.get(nodeId)?.raft ?? {
+      currentTerm: 0,
+      role: 'follower',
+      leaderId: 0,
+      votedFor: 0,
+    };
     const { status } = this.#status(nodeId, line, at);
     const raft = { ...status.raft, lastLogTerm: status.raft.logTerms.at(-1)?.[1] ?? 0 };
     if (raft.currentTerm !== before.currentTerm) {
@@ -338,7 +343,8 @@ export class TapeReader {
     const from = hasWon && before.role === 'leader' ? 'candidate' : before.role;
     if (raft.role !== from)
       items.push(...this.#roleEvents(nodeId, raft, from).map((told) => itemOf(told, at)));
-    if (line.vote !== undefined && raft.leaderId === 0 && isKnown)
+    const isNewVote = raft.votedFor !== before.votedFor || raft.currentTerm !== before.currentTerm;
+    if (line.vote !== undefined && isNewVote && raft.leaderId === 0 && isKnown)
       items.push(...this.#votes.voted(nodeId, raft).map((told) => itemOf(told, at)));
     items.push(...this.#follow({ ...status, raft }, before.leaderId, at));
     if (hasWon) items.push(...this.#followers(raft, at));

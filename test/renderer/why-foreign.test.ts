@@ -131,3 +131,30 @@ test('a term that was lost by a refusal is not blamed on time, though the logs a
   const lines = REFUSED_THEN_ELECTED.map((line) => ({ ...line, log: undefined, last: undefined }));
   expect(cardOf(lines).answer).toContain('In term 4 n2 got no majority, and was refused by n3.');
 });
+
+test('a vote that a node repeats after its leader has died is no new one', () => {
+  const card = cardOf([
+    ...BEGIN,
+    { t: 5000, n: '1', life: 'dead' },
+    { t: 5050, n: '2', term: 3, role: 'follower', vote: '1' },
+    { t: 5160, n: '3', term: 4, role: 'candidate', vote: '3' },
+    { t: 5165, n: '2', term: 4, role: 'follower', vote: '3' },
+    { t: 5170, n: '3', role: 'leader' },
+  ]);
+  expect(JSON.stringify(card)).not.toMatch(/n1 (asked|got no majority)/);
+  expect(card.answer).toContain('n3 asked first');
+});
+
+test.each([
+  ['has an entry of the new term', { log: [[13, 4]] }, [{ t: 5200, n: '3', term: 4, role: 'candidate' }]],
+  ['is ahead of what the candidate last told', { last: 14 }, []],
+])('a voter that is seen late, and %s, is not accused', (_, log, before) => {
+  const { answer } = cardOf([
+    ...BEGIN,
+    { t: 5000, n: '1', life: 'dead' },
+    ...before,
+    { t: 5300, n: '2', term: 4, role: 'follower', vote: '3', ...log },
+    { t: 5301, n: '3', term: 4, role: 'leader', vote: '3', log: [[15, 4]] },
+  ]);
+  expect(answer).toBe('n3 was the first to have the votes of a majority.');
+});

@@ -523,7 +523,7 @@ test('[E10] a hand-over that fails is no campaign, and one that comes late is no
     question: 'Why does n1 lead on?',
     answer: expect.stringMatching(/^n2 did not take over/),
   });
-  expect(taken).toMatchObject({ answer: expect.stringMatching(/^The leader chose it/), otherwise: null });
+  expect(taken).toMatchObject({ answer: expect.stringMatching(/^The leader handed over/), otherwise: null });
 });
 
 test('a leader that was back before anybody missed it has no part in the next election', () => {

@@ -264,7 +264,7 @@ function decisive(
   { end, logEnds, campaigns, votes }: ElectionFacts,
 ): string {
   if (end?.how === 'handedOver' && end.target === winner && failedTerm(campaigns) === null) {
-    return 'The leader chose it: it brought its successor level, then asked it to take over at once.';
+    return 'The leader handed over: it brought its successor level, then asked it to take over at once.';
   }
   const name = nodeName(winner);
   const short = votes.length === 0 ? withoutMajority(winner, campaigns) : null;
