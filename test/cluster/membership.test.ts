@@ -93,7 +93,7 @@ describe('a cluster under load', () => {
     );
     const { currentTerm } = (await leader()).status?.raft ?? { currentTerm: 0 };
     const events = removed.events.length;
-    await removed.act({ kind: 'campaign' });
+    await expect(removed.act({ kind: 'campaign' })).rejects.toThrow('may not ask for votes');
     await writesGoOn('while it is asked to campaign');
     expect((await leader()).status?.raft.currentTerm).toBe(currentTerm);
     expect(removed.events.slice(events).some(({ event }) => event.type === 'electionStarted')).toBe(false);
