@@ -4,16 +4,10 @@ const RING_LENGTH = 2048;
 /** Syncs that ended longer before the last one are forgotten, so that a disk that turns slow is seen at once. */
 const WINDOW_MS = 3000;
 
-/** Sorting so many ten times a second is a quarter of what a status costs, so their figures are kept for a while. */
-const MANY = 256;
-const KEPT_MS = 500;
-
 export class SyncFigures {
   readonly #durationsMs = new Float64Array(RING_LENGTH);
   readonly #endedAt = new Float64Array(RING_LENGTH);
   #count = 0;
-  #figures = { p50Ms: 0, p99Ms: 0 };
-  #keptUntil = Number.NEGATIVE_INFINITY;
 
   /** Milliseconds of one monotonic clock. */
   record(startedAt: number, endedAt: number): void {
@@ -24,16 +18,12 @@ export class SyncFigures {
 
   /** Milliseconds; 0 before the first sync. */
   percentiles(): { p50Ms: number; p99Ms: number } {
-    const lastAt = this.#endedAt[(this.#count - 1) % RING_LENGTH] ?? 0;
-    if (lastAt < this.#keptUntil) return this.#figures;
-    const since = lastAt - WINDOW_MS;
+    const since = (this.#endedAt[(this.#count - 1) % RING_LENGTH] ?? 0) - WINDOW_MS;
     const sorted = this.#durationsMs
       .subarray(0, this.#count)
       .filter((_, place) => (this.#endedAt[place] ?? 0) >= since)
       .sort();
-    if (sorted.length >= MANY) this.#keptUntil = lastAt + KEPT_MS;
-    this.#figures = { p50Ms: at(sorted, 0.5), p99Ms: at(sorted, 0.99) };
-    return this.#figures;
+    return { p50Ms: at(sorted, 0.5), p99Ms: at(sorted, 0.99) };
   }
 }
 
