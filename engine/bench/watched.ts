@@ -1,5 +1,5 @@
-// Measures what the panel costs: the same load in turn with nodes that report their status ten times a second, as they do for
-// the panel, and with nodes that do not.
+// Measures what the panel costs: the same load in turn with nodes that report their status as they do for the panel,
+// and with nodes that do not.
 import { createChildProcessLauncher } from '../local-cluster/child-process-launcher.ts';
 import { startLocalCluster } from '../local-cluster/start-local-cluster.ts';
 import { askRedis } from './ask-redis.ts';

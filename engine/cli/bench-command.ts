@@ -77,7 +77,7 @@ warmed up before its first figure: half of the time with writes, half with reads
   writes, reads, mixed   operations a second and their latency, by number of clients
   failover               the leader killed with SIGKILL: last acknowledgement before to first one after, ours and etcd's
   recovery               a million keys: restart from log and from snapshot, longest wait during a snapshot, memory
-  watched                the cost of reporting to a panel ten times a second
+  watched                the cost of reporting to a panel
   volume                 values of 4 KiB to 1 MiB, 16 and 200 clients: terms, refusals, bytes a second; not part of all
   profile                where a node's time goes, per operation; not part of all
 

@@ -94,7 +94,7 @@ export const nodeConfigSchema = z
      * waits for its turn. [L7]
      */
     requestTimeoutMs: count(50, 600_000).default(5000),
-    /** How often a status goes to the parent process; 0 for never. */
+    /** How often a status goes to the parent process; 0 for never. Under heavy load at most every 250 ms. */
     statusIntervalMs: count(0, 60_000).default(100),
     /** Size of a segment file of the log. A larger batch gets a segment of its own size. */
     logSegmentBytes: count(64 * 1024, 1024 * MIB).default(16 * MIB),

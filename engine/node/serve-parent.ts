@@ -13,6 +13,7 @@ import type { NodeConfig } from '../control/node-config.ts';
 import type { NodeStatus } from '../control/node-status.ts';
 import { ActionRefused } from '../replica/node-actions.ts';
 import type { ControlChannel } from './control-channel.ts';
+import { StatusTimer } from './status-timer.ts';
 
 /** What is served: all that is refused is refused with an ActionRefused. */
 export interface ServedNode {
@@ -69,32 +70,18 @@ export function serveNode(node: ServedNode, channel: ControlChannel | null, end:
 }
 
 function serveParent(node: ServedNode, channel: ControlChannel, end: () => void): () => void {
-  let statusTimer: NodeJS.Timeout | null = null;
-  const tellStatus = (): void => {
+  const tellStatus = (): NodeStatus | null => {
     const status = node.status();
     if (status !== null) channel.send({ type: 'status', status });
+    return status;
   };
-  /** At the same moments on all nodes, when the time is a multiple of the interval, so that their figures can be compared. */
-  const tellEvery = (intervalMs: number): void => {
-    const now = Date.now();
-    // Timers may be a little early, and half an interval is no new one.
-    const next = Math.round(now / intervalMs + 1) * intervalMs;
-    statusTimer = setTimeout(() => {
-      tellEvery(intervalMs);
-      tellStatus();
-    }, next - now);
-  };
-  const setStatusInterval = (intervalMs: number): void => {
-    if (statusTimer !== null) clearTimeout(statusTimer);
-    statusTimer = null;
-    if (intervalMs !== 0) tellEvery(Math.max(20, intervalMs));
-  };
+  const statusTimer = new StatusTimer(tellStatus);
   const carryOut = async (message: ParentMessage): Promise<NodeMessage> => {
     const { requestId } = message;
     if (message.type === 'readEntries') return { type: 'entries', requestId, ...node.readEntries(message) };
     if (message.type === 'setFaults') node.setFaults(message.faults);
     else if (message.type === 'act') await node.act(message.action);
-    else if (message.type === 'setStatusInterval') setStatusInterval(message.intervalMs);
+    else if (message.type === 'setStatusInterval') statusTimer.set(message.intervalMs);
     else await node.stop('asked by its parent');
     return { type: 'done', requestId };
   };
@@ -110,11 +97,11 @@ function serveParent(node: ServedNode, channel: ControlChannel, end: () => void)
       },
     );
   });
-  setStatusInterval(node.config.statusIntervalMs);
+  statusTimer.set(node.config.statusIntervalMs);
   const { pid = process.pid, clientAddress, peerAddress } = node;
   const { nodeId } = node.config;
   channel.send({ type: 'ready', version: CONTROL_VERSION, nodeId, pid, clientAddress, peerAddress });
   return () => {
-    if (statusTimer !== null) tellStatus();
+    if (statusTimer.isRunning) tellStatus();
   };
 }

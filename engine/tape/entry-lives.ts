@@ -37,7 +37,7 @@ export function entryLives(
   const isHolder = ({ process }: NodeView) => holders.includes(process.nodeId);
   const lives = nodes.filter(isHolder).map(lifeOf);
   const followers = lives.flatMap(({ life }) => life.followers);
-  // What a node says of its log is up to a tenth of a second old. Its leader may have heard more since.
+  // What a node says of its log is up to a quarter of a second old. Its leader may have heard more since.
   const hasAcknowledged = ({ process: { nodeId }, status }: NodeView) =>
     followers.some(({ id, acknowledged }) => id === nodeId && (acknowledged ?? 0) > (status?.at ?? at));
   return [...lives, ...nodes.filter((node) => !isHolder(node) && hasAcknowledged(node)).map(lifeOf)];

@@ -1,4 +1,4 @@
-// How far the logs of all nodes had come at one moment. Their statuses are of different moments, up to a tenth of a second apart;
+// How far the logs of all nodes had come at one moment. Their statuses are of different moments, up to a quarter of a second apart;
 // around elections and faults nodes also tell when each entry came.
 import type { EntryBatch, EntrySteps } from '../control/entry-view.ts';
 import type { FollowerProgress, NodeStatus, RaftStatus } from '../control/node-status.ts';

@@ -1,4 +1,4 @@
-// How far the logs had come at a moment of the past: nodes tell it up to a tenth of a second later.
+// How far the logs had come at a moment of the past: nodes tell it up to a quarter of a second later.
 import { reconciled, withTold } from '../../../engine/tape/log-progress.ts';
 import type { NodeView } from '../../../engine/tape/picture.ts';
 import type { TimedItem } from '../../../engine/tape/tape-line.ts';
