@@ -3,6 +3,7 @@
 import { act, fireEvent, screen, within } from '@testing-library/react';
 import { expect, test } from 'vitest';
 import { App } from '../../src/renderer/app.tsx';
+import { RETRY_MS, SILENCE_MS } from '../../src/renderer/store/cluster-store.ts';
 import { createInterfaceStore } from '../../src/renderer/store/interface-store.ts';
 import { settled } from './hand-turned-host.ts';
 import { MemoryBridge } from './memory-bridge.ts';
@@ -27,6 +28,14 @@ test('before the first picture it says what is happening, and after a failure wh
   await openWindow(bridge);
   expect(screen.getByText('The panel cannot be reached')).toBeDefined();
   expect(screen.getByText(/Open the address that the terminal printed/)).toBeDefined();
+});
+
+test('a window that has lost its panel does not say Live', async () => {
+  const { bridge, host } = await openWindow();
+  expect(screen.getByTestId('moment').textContent).toBe('Live');
+  bridge.broken = 'The panel has ended.';
+  await act(() => host.pass(SILENCE_MS + 3 * RETRY_MS));
+  expect(screen.getByTestId('moment').textContent).toBe('No connection');
 });
 
 test('a killed leader is dead in the next frame, and no frame shows it leading', async () => {

@@ -65,7 +65,9 @@ export async function unpacked(file: Blob): Promise<Blob> {
   }
   if (!isGzip(begin)) return file;
   return await new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).blob().catch(() => {
-    throw new Error('It is packed with gzip, and damaged or cut short.');
+    throw new Error(
+      'It is packed with gzip, and damaged, cut short or joined from several files. Try it unpacked.',
+    );
   });
 }
 

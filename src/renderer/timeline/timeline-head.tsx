@@ -8,7 +8,7 @@ import { Hint } from '../parts/hint.tsx';
 import { MenuButton } from '../parts/menu.tsx';
 import { usePast } from '../parts/use-past.ts';
 import { RecordingsMenu } from '../recordings/recordings-menu.tsx';
-import { usePanel, useTape } from '../store/panel-context.tsx';
+import { useCluster, usePanel, useTape } from '../store/panel-context.tsx';
 import { SPEEDS } from '../store/tape-cursor.ts';
 import { focusTimeline } from './focus-timeline.ts';
 import { togglePlay } from './timeline-keys.ts';
@@ -47,11 +47,14 @@ function Moment() {
   const failure = useTape((state) => state.failure);
   const isMovedAway = useTape(({ range }) => range.to !== null);
   const hasLive = useTape((state) => state.hasLive);
+  const isLost = useCluster(({ connection }) => connection.state === 'lost');
   if (past === null) {
     return (
       <p className="timeline-moment" data-testid="moment">
-        <span aria-hidden="true" className="size-2 rounded-full bg-good" />
-        <span className="font-semibold text-good">Live</span>
+        <span aria-hidden="true" className={`size-2 rounded-full ${isLost ? 'bg-bad' : 'bg-good'}`} />
+        <span className={`font-semibold ${isLost ? 'text-bad' : 'text-good'}`}>
+          {isLost ? 'No connection' : 'Live'}
+        </span>
         {isMovedAway ? (
           <Hint text="The strips show an earlier time. To now (Esc)">
             <Button size="small" onClick={() => tape.live()}>
