@@ -50,8 +50,8 @@ export interface FaultDraft extends Draft {
   grownAt: number;
   /** Nodes with disk faults. */
   disks: Set<NodeId>;
-  /** For each node, the peers to which its link is faulty. */
-  links: Map<NodeId, Set<NodeId>>;
+  /** The links that it made faulty. One that is not cut is slow, or loses some messages. */
+  links: { ends: readonly [NodeId, NodeId]; isCut: boolean }[];
 }
 
 export function draft(kind: EpisodeKind, at: number): Draft {

@@ -1,5 +1,6 @@
 // Reads the feed in order of time and sorts it into episodes, by what begins and what ends one.
 import type { NodeId, RaftEvent } from '../raft/types.ts';
+import { disablingFault } from './disabling-fault.ts';
 import { ElectionReader } from './election-reader.ts';
 import {
   type Draft,
@@ -215,14 +216,10 @@ export class FeedReader {
     for (const id of added) for (const ids of [fault.inForce, fault.own]) ids.add(id);
     fault.nodes.add(nodeId);
     if (disk.some(({ id }) => added.includes(`${nodeId} ${id}`))) fault.disks.add(nodeId);
-    for (const { peer } of links) {
+    for (const { id, peer, effect } of links) {
       fault.nodes.add(peer);
-      for (const [end, other] of [
-        [nodeId, peer],
-        [peer, nodeId],
-      ] as const) {
-        fault.links.set(end, (fault.links.get(end) ?? new Set()).add(other));
-      }
+      if (added.includes(`${nodeId} ${id}`))
+        fault.links.push({ ends: [nodeId, peer], isCut: effect.kind === 'cut' });
     }
     return fault;
   }
@@ -233,7 +230,7 @@ export class FeedReader {
       inForce: new Set<string>(),
       own: new Set<string>(),
       disks: new Set<NodeId>(),
-      links: new Map(),
+      links: [],
     };
     this.#all.push(fault);
     this.#faults.push(fault);
@@ -296,16 +293,12 @@ export class FeedReader {
   }
 
   #explain(election: ElectionDraft, loose: readonly FeedItem[]): void {
-    const { before, from, to, candidates, winner, isLost } = election;
+    const { from, candidates, winner, isLost } = election;
     if (election.cause !== null || isHandedOverFreely(election, loose)) return;
     if (winner !== null || isLost) {
-      const isCause = (fault: FaultDraft) =>
-        (isNear(fault, from) || isNear(fault, to ?? from)) &&
-        fault.from <= (to ?? fault.from) &&
-        before !== null &&
-        this.#disables(fault, before.leaderId);
+      const known = { faults: this.#faults, outages: this.#outages, said: this.#said };
       election.cause =
-        this.#faults.findLast(isCause) ??
+        disablingFault(election, { ...known, votersAt: (at) => this.#votersAt(at) }) ??
         lateOutage(election, this.#outages, this.#said) ??
         silenceDuring(election, this.#outages);
       return;
@@ -316,14 +309,6 @@ export class FeedReader {
         other.from <= from && isNear(other, from) && [...candidates.keys()].some((id) => other.nodes.has(id)),
     );
     if (fault !== undefined) fault.items.push(...election.items.splice(0));
-  }
-
-  /** True when the fault is on the node's disk, or cuts the node off from a majority, perhaps with earlier ones. */
-  #disables({ disks, links, from }: FaultDraft, nodeId: NodeId): boolean {
-    const voters = this.#votersAt(from);
-    const inForce = this.#faults.filter((fault) => fault.from <= from && from <= (fault.to ?? from));
-    const reached = voters.filter((id) => !inForce.some((fault) => fault.links.get(nodeId)?.has(id)));
-    return disks.has(nodeId) || (links.has(nodeId) && reached.length * 2 <= voters.length);
   }
 
   #votersAt(at: number): readonly NodeId[] {

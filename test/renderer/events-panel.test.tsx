@@ -2,6 +2,7 @@
 // why.
 import { act, fireEvent, screen, within } from '@testing-library/react';
 import { expect, test, vi } from 'vitest';
+import type { NodeEvent } from '../../engine/control/node-status.ts';
 import { episodesOf } from '../../engine/tape/episodes.ts';
 import type { ClusterView } from '../../engine/tape/picture.ts';
 import { App } from '../../src/renderer/app.tsx';
@@ -10,7 +11,7 @@ import { recordedFeed } from '../tape/recorded-feed.ts';
 import { settled } from './hand-turned-host.ts';
 import { MemoryBridge } from './memory-bridge.ts';
 import { openPanel } from './open-panel.tsx';
-import { START, viewAfter } from './sample-view.ts';
+import { failoverOf, START, viewAfter } from './sample-view.ts';
 
 /** jsdom has no layout: without a height the list shows nothing. */
 function giveHeight(): void {
@@ -166,4 +167,20 @@ test('an answer that was asked for in the middle of an election grows as the pas
   expect(says()).toContain('Why does n1 lead, and not n2?');
   show(early);
   expect(says()).toContain('Why does n1 lead, and not n2?');
+});
+
+test('a card that was opened while nobody led learns who was elected', async () => {
+  giveHeight();
+  const { happen } = await openPanel(<App />);
+  const says = (nodeId: number, at: number, event: NodeEvent['event']) =>
+    happen({ type: 'event', event: { nodeId, sequence: at, at: START + at, event } });
+  const open = { firstAcknowledgedAt: null, gapMs: null, toLeader: null, toTerm: null };
+  says(1, 100, { type: 'quorumLost', term: 4, active: [1], rule: 'E8' });
+  happen({ type: 'failover', failover: failoverOf(open) });
+  fireEvent.mouseDown(screen.getByRole('tab', { name: 'Events' }));
+  fireEvent.click(within(screen.getByTestId('events')).getByRole('button', { name: /^Why/ }));
+  expect(screen.getByTestId('why').ariaLabel).toBe('Why does nobody lead?');
+  says(2, 150, { type: 'leaderElected', term: 5, leaderId: 2, votes: [2, 3], rule: 'E4' });
+  happen({ type: 'failover', failover: failoverOf() });
+  expect(screen.getByTestId('why').ariaLabel).toBe('Why does n2 lead?');
 });

@@ -1,9 +1,9 @@
 // @vitest-environment node
 // A card does not offer a node as one that might have won when something else than its log kept it from that.
 import { expect, test } from 'vitest';
-import { NAMED_DISK_FAULTS } from '../../engine/control/faults.ts';
+import { type LinkEffect, NAMED_DISK_FAULTS, type NodeFaults } from '../../engine/control/faults.ts';
 import type { FeedItem } from '../../engine/tape/picture.ts';
-import { asks, cardOf, died, elected, happened } from './why-cards.ts';
+import { asks, cardOf, died, elected, happened, runs } from './why-cards.ts';
 
 test('a node whose disk hangs, with an alarm or before it, could not have led, nor one that died after its answer', () => {
   const hang = { id: 'hang', ...NAMED_DISK_FAULTS['sync-hangs'].fault };
@@ -40,4 +40,50 @@ test('a rival that could not reach a voter is said to be cut off from it', () =>
     happened(5400, 3, { ...elected, term: 3, leaderId: 3, votes: [2, 3, 4] }),
   ]);
   expect(answer).toContain('n2 was cut off from n4.');
+});
+
+const stepsDown = happened(5300, 1, { type: 'quorumLost', term: 2, active: [1], rule: 'E8' });
+const slowDisk = { id: 'slow', operations: ['sync'], effect: { kind: 'delay', delayMs: 20 } } as const;
+const linksWith = (effect: LinkEffect) =>
+  [2, 3].map((peer) => ({ id: `${effect.kind} ${peer}`, peer, direction: 'both', effect }) as const);
+const slowLinks = linksWith({ kind: 'delay', delayMs: 10, jitterMs: 0 });
+const faulty = (at: number, faults: Partial<NodeFaults>) =>
+  happened(at, 1, { type: 'faultsChanged', faults: { disk: [], links: [], ...faults } });
+
+test.each([{ disk: [slowDisk] }, { links: slowLinks }])(
+  'a fault of the leader is not blamed when its followers have died: %#',
+  (faults) => {
+    const { headline } = cardOf('election', [faulty(1000, faults), died(5000, 2), died(5001, 3), stepsDown]);
+    expect(headline).toBe('Nobody leads. n1 was answered by nobody for an election timeout');
+  },
+);
+
+test('bad links are blamed while the others run, but cut ones first', () => {
+  const cut = linksWith({ kind: 'cut' });
+  const headlineAfter = (...faults: FeedItem[]) =>
+    cardOf('election', [runs(10, 2), runs(11, 3), ...faults, stepsDown]).headline;
+  expect(headlineAfter(faulty(5000, { links: slowLinks }))).toContain('n1 had bad links');
+  const both = faulty(5200, { links: [...cut, ...slowLinks], disk: [slowDisk] });
+  expect(headlineAfter(faulty(3000, { links: cut }), both)).toContain('n1 was cut off');
+});
+
+test('the full disk of the former leader is named when its vote was waited for in vain', () => {
+  const logEnd = { term: 2, index: 7 };
+  const vote = { type: 'voteCast', candidate: 3, preVote: false, granted: true, logEnd } as const;
+  const { answer } = cardOf('election', [
+    happened(4000, 1, { type: 'alarmRaised', alarm: 'noSpace', message: '' }),
+    asks(5100, 3, { term: 3, index: 7 }),
+    happened(5101, 1, { ...vote, term: 3, candidateLogEnd: logEnd, reason: '', rule: 'E3' }),
+    happened(5400, 3, {
+      type: 'electionStarted',
+      term: 4,
+      preVote: true,
+      logEnd,
+      reason: 'no majority',
+      rule: 'E2',
+    }),
+    asks(5500, 3, { term: 4, index: 7 }),
+    happened(5600, 3, { ...elected, term: 4, leaderId: 3, votes: [1, 3] }),
+  ]);
+  expect(answer).toContain('n1’s disk was full');
 });

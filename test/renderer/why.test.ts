@@ -259,7 +259,7 @@ test('a question that a slowed link holds back is not said to have had no answer
   ]);
   const episode = episodes.findLast(({ kind }) => kind === 'election') as Episode;
   const steps = explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text);
-  expect(steps?.join(' ')).toContain('could win term 3. No answer came in time over its slowed links.');
+  expect(steps?.join(' ')).toContain('could win term 3. No answer came in time. Its links were slowed.');
 });
 
 test('while a majority elects a leader, nobody says that it is gone', () => {

@@ -24,7 +24,7 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
   const gap =
     measuredFrom === 'acknowledgement'
       ? `For ${spanWords(gapMs)}${atPace(failover)} no write was acknowledged.`
-      : `For about ${spanWords(gapMs)}${atPace(failover)} no write could be acknowledged.`;
+      : `From when the leader’s loss was known, no write could be acknowledged for about ${spanWords(gapMs)}${atPace(failover)}.`;
   const isIts = experiment?.stage === 'done' && experiment.failoverId === id;
   const waited = writes === undefined ? [] : waitedWords(writes);
   return [gap, ...waited, ...(isIts ? lossWords(experiment) : [])].join(' ');

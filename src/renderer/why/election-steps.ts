@@ -153,7 +153,7 @@ function inVainWords(name: string, answers: readonly Answer[]): string {
   const lost = [...new Set(granted.flatMap(({ voter, isLost }) => (isLost ? nodeName(voter) : [])))];
   if (lost.length > 0) return `What ${listed(lost)} said was lost on a cut link`;
   const delayMs = Math.max(...granted.map((answer) => answer.delayMs));
-  if (delayMs === 0) return `That was no majority, or did not reach ${name} in time`;
+  if (delayMs < SOON_MS) return `That was no majority, or did not reach ${name} in time`;
   return `${name} got no further before its time ran out: a slowed link held question and answer back for ${spanWords(delayMs)}`;
 }
 
@@ -191,7 +191,7 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   // Other programs need not record every message.
   if (answers.length === 0 && campaign.isForeign) return 'No answer is recorded.';
   if (answers.length === 0)
-    return campaign.isSlowed ? 'No answer came in time over its slowed links.' : 'Nobody answered.';
+    return campaign.isSlowed ? 'No answer came in time. Its links were slowed.' : 'Nobody answered.';
   const granted = answers.filter((answer) => answer.granted);
   const hasAgreed = ({ voter }: Answer) => granted.some((answer) => answer.voter === voter);
   const isLast = (answer: Answer) => answers.findLast(({ voter }) => voter === answer.voter) === answer;

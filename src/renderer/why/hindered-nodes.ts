@@ -20,11 +20,19 @@ export interface Hindered {
 /** Whether a trouble is there after the item; null when the item says nothing about it. */
 type Sign = (item: FeedItem) => boolean | null;
 
-/** At some time of the election; without the leader before it, and without those whose votes were counted in spite of a hang. */
+/**
+ * At some time of the election; without those whose votes were counted in spite of a hang, and without the leader before it,
+ * unless its vote was waited for in vain.
+ */
 export function hinderedDuring(election: Episode, facts: ElectionFacts, { episodes }: Context): Hindered {
+  const old = election.before?.leaderId;
+  const wasAwaited = facts.campaigns.some(
+    ({ preVote, isRepeated, answers }) =>
+      !preVote && isRepeated && answers.some(({ voter, granted }) => voter === old && granted),
+  );
   const items = episodes
     .flatMap(({ items }) => items)
-    .filter(({ at, nodeId }) => nodeId !== election.before?.leaderId && at <= (election.to ?? at))
+    .filter(({ at, nodeId }) => (nodeId !== old || wasAwaited) && at <= (election.to ?? at))
     .sort((left, right) => left.at - right.at);
   const showing = (sign: Sign): NodeId[] => {
     const nodes = new Set<NodeId>();

@@ -93,6 +93,9 @@ function isSame(left: Episode, right: Episode): boolean {
 }
 
 function isAlike(left: FeedItem | undefined, right: FeedItem | undefined): boolean {
+  // The report of a gap's end replaces that of its beginning.
+  if (left?.source === 'failover' && right?.source === 'failover')
+    return left.failover.id === right.failover.id && left.failover.fromTerm === right.failover.fromTerm;
   const whatOf = (item: FeedItem) =>
     `${item.nodeId} ${item.source === 'node' ? item.event.type : item.source}`;
   return !!left && !!right && Math.abs(left.at - right.at) < 0.01 && whatOf(left) === whatOf(right);
