@@ -40,3 +40,7 @@ test('bytes go to hex and back', () => {
 test('the end of a key counts down', () => {
   expect([endWords(null, 0), endWords(61_000, 0), endWords(5, 10)]).toEqual([null, '1 min 1 s', 'ends now']);
 });
+
+test('a long key is shown by its two ends', () => {
+  expect(keyWords(`a${'x'.repeat(60_000)}z`)).toBe(`a${'x'.repeat(249)} … ${'x'.repeat(249)}z`);
+});

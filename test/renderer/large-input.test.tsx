@@ -44,6 +44,14 @@ test('of an answer of many lines the first thousand are drawn, and the last', as
   expect(drawn.slice(-2).map(({ textContent }) => textContent)).toEqual(['line 999', 'line 5000']);
 });
 
+test('of many long lines less is drawn of each', async () => {
+  const { ui } = await openPanel(<ConsolePanel />);
+  const lines = Array.from({ length: 100 }, () => ({ tone: 'table', text: 'k'.repeat(4300) }) as const);
+  const reply = { ok: true, lines, receipt: null };
+  ui.setState({ consoleEntries: [{ id: 1, line: 'scan', reply, watched: [], forgotten: 0 }] });
+  expect(await screen.findAllByText('… 4,000 more characters')).toHaveLength(100);
+});
+
 test('a word too long for the prompt is refused with its limit and the way out', async () => {
   await openPanel(<ConsolePanel />);
   const input = screen.getByTestId('console-input');

@@ -20,6 +20,9 @@ const TONES: Record<ConsoleLine['tone'], string> = {
 
 /** More of one line is not drawn: the browser would lay all of it out again with every answer. */
 const SHOWN_CHARS_MAX = 5_000;
+/** The lines of one answer share so many, but each gets SHOWN_CHARS_MIN. */
+const SHARED_CHARS_MAX = 20_000;
+const SHOWN_CHARS_MIN = 300;
 /** Nor more lines of one answer, beside its last one, which sums it up. */
 const SHOWN_LINES_MAX = 1_000;
 /** A column further right than this would leave too little room. */
@@ -34,7 +37,7 @@ export const ConsoleEntryView = memo(function ConsoleEntryView({ entry }: { entr
           ›
         </span>
         <span className="min-w-0 flex-1 break-all whitespace-pre-wrap">
-          <LongText text={line} />
+          <LongText text={line} charsMax={SHOWN_CHARS_MAX} />
         </span>
         {reply?.receipt == null ? null : <Receipt receipt={reply.receipt} />}
       </div>
@@ -66,6 +69,10 @@ function Answer({ lines }: { lines: readonly ConsoleLine[] }) {
 }
 
 function Lines({ lines }: { lines: readonly ConsoleLine[] }) {
+  const charsMax = Math.min(
+    SHOWN_CHARS_MAX,
+    Math.max(SHOWN_CHARS_MIN, Math.floor(SHARED_CHARS_MAX / lines.length)),
+  );
   return lines.map((line, position) => (
     <p
       // biome-ignore lint/suspicious/noArrayIndexKey: the lines of an answer never change.
@@ -74,7 +81,7 @@ function Lines({ lines }: { lines: readonly ConsoleLine[] }) {
       className={`pl-4 break-words whitespace-pre-wrap ${TONES[line.tone]}`}
       style={line.tone === 'table' ? hangingUnder(line.text) : undefined}
     >
-      <LongText text={line.text} />
+      <LongText text={line.text} charsMax={charsMax} />
     </p>
   ));
 }
@@ -85,12 +92,12 @@ function hangingUnder(row: string): CSSProperties | undefined {
   return column === 0 ? undefined : { paddingLeft: `calc(1rem + ${column}ch)`, textIndent: `-${column}ch` };
 }
 
-function LongText({ text }: { text: string }) {
-  if (text.length <= SHOWN_CHARS_MAX) return text;
+function LongText({ text, charsMax }: { text: string; charsMax: number }) {
+  if (text.length <= charsMax) return text;
   return (
     <>
-      {text.slice(0, SHOWN_CHARS_MAX)}
-      <span className="font-sans text-faint">… {count(text.length - SHOWN_CHARS_MAX)} more characters </span>
+      {text.slice(0, charsMax)}
+      <span className="font-sans text-faint">… {count(text.length - charsMax)} more characters </span>
       <Button size="small" onClick={() => void navigator.clipboard.writeText(text)}>
         Copy all
       </Button>

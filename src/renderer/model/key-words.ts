@@ -15,8 +15,17 @@ export type ValueForm = 'text' | 'json' | 'hex';
 
 const HEX_BYTES_A_LINE = 16;
 
-/** The key, in quotes when it could be misread. Bytes that are no text are shown as `\xff`. */
+/** Of each end of a key. To lay out 64 KB in several scripts takes the browser seconds. */
+const END_CHARACTERS_MAX = 250;
+
+/** The key, in quotes when it could be misread; a long one without its middle. Bytes that are no text are shown as `\xff`. */
 export function keyWords(key: ByteString): string {
+  const words = wholeKeyWords(key);
+  if (words.length <= 2 * END_CHARACTERS_MAX) return words;
+  return `${words.slice(0, END_CHARACTERS_MAX)} … ${words.slice(-END_CHARACTERS_MAX)}`;
+}
+
+function wholeKeyWords(key: ByteString): string {
   const text = textFromByteString(key);
   if (text === null) return key.replace(/[^\x20-\x7e]/g, (byte) => `\\x${hex(byte)}`);
   return /^[^\s\p{C}"]+( [^\s\p{C}"]+)*$/u.test(text) ? text : JSON.stringify(text);
