@@ -101,6 +101,17 @@ test('a follower that stays behind is catching up; one that is merely in flight 
   expect(healthOf(late(20)).words).toBe('Healthy');
 });
 
+test('a node that neither the panel nor its leader hears is not healthy, though its process is there', () => {
+  const wordsWith = (recentActive: boolean, afterMs: number) => {
+    const progress = [progressOf(2), progressOf(3, { recentActive })];
+    return healthOf(viewAfter(statusItem(1, { raft: { role: 'leader', progress }, at: START + afterMs })))
+      .words;
+  };
+  expect(wordsWith(false, 3000)).toBe('Degraded: n3 says nothing');
+  expect(wordsWith(false, 300)).toBe('Healthy');
+  expect(wordsWith(true, 3000)).toBe('Healthy');
+});
+
 const cutFrom = (...peers: number[]) => ({
   disk: [],
   links: peers.map((peer) => ({ id: `l${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const),

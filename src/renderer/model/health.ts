@@ -21,6 +21,9 @@ export interface Health {
 /** A running follower that has been behind for longer than this is catching up, not just in flight. */
 export const CATCHING_UP_MS = 1500;
 
+/** A node whose status is so much older than its leader's has missed many. */
+const SILENT_MS = 2000;
+
 /** `told`: what another program's tape calls faults. */
 export function healthOf(view: ClusterView, told: readonly LastingFault[] = []): Health {
   const { nodes } = view;
@@ -41,7 +44,13 @@ export function healthOf(view: ClusterView, told: readonly LastingFault[] = []):
     return { level: 'warn', words: 'Electing…' };
   }
   const faults = told.map(({ nodeId, text }) => (nodeId === null ? text : `${nodeName(nodeId)}: ${text}`));
-  const troubles = [...faults, ...troublesOf(settled(view)), ...catchingUp(view), ...formerLeaders(view)];
+  const troubles = [
+    ...faults,
+    ...troublesOf(settled(view)),
+    ...silentNodes(view),
+    ...catchingUp(view),
+    ...formerLeaders(view),
+  ];
   if (troubles.length === 0) {
     const isJoint = membersOf(view).votersOutgoing.length > 0;
     return { level: 'good', words: isJoint ? 'Healthy: members are changing' : 'Healthy' };
@@ -129,6 +138,17 @@ function catchingUp(view: ClusterView): string[] {
         return behind === 0 ? [] : `${nodeName(follower.id)} is ${entries} behind`;
       })
   );
+}
+
+/** Its process is there, but neither the panel nor the leader hears it: stopped by a signal from elsewhere, or in a debugger. */
+function silentNodes(view: ClusterView): string[] {
+  const leader = currentLeader(view)?.status;
+  if (!leader || isForeign(leader)) return [];
+  return view.nodes.flatMap(({ process: { nodeId, state }, status }) => {
+    const isMissed = leader.raft.progress.some(({ id, recentActive }) => id === nodeId && !recentActive);
+    const isSilent = state === 'running' && status !== null && leader.at - status.at > SILENT_MS;
+    return isMissed && isSilent ? `${nodeName(nodeId)} says nothing` : [];
+  });
 }
 
 /** All its links are cut, and so it is out of it alone: the others of a pair keep theirs. */
