@@ -49,6 +49,16 @@ test('a killed leader is dead in the next frame, and no frame shows it leading',
   expect(screen.queryByRole('button', { name: 'Kill n1' })).toBeNull();
 });
 
+test('a double click on Kill does not start the node again', async () => {
+  const { bridge, happen } = await openWindow();
+  happen({ type: 'process', process: killed(2) });
+  const calls = bridge.calls.length;
+  fireEvent.click(screen.getByRole('button', { name: 'Restart n2' }), { detail: 2 });
+  expect(bridge.calls).toHaveLength(calls);
+  fireEvent.click(screen.getByRole('button', { name: 'Restart n2' }), { detail: 1 });
+  expect(bridge.calls).toHaveLength(calls + 1);
+});
+
 test('when a node dies under the button that killed it, the keyboard stays on its card', async () => {
   const { happen } = await openWindow();
   screen.getByRole('button', { name: 'Kill n2' }).focus();

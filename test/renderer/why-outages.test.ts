@@ -167,3 +167,11 @@ test('a leader that was stopped, and is killed as it starts again, was stopped f
   const { headline } = cardOf('election', [...election, changed(11_000, 'starting'), died(11_100, 1)]);
   expect(headline).toBe('n2 leads term 3. n1 was stopped');
 });
+
+test('snapshots in a row share a headline, which names their node', () => {
+  const taken = (index: number) =>
+    happened(index * 1000, 2, { type: 'snapshotTaken', index, sizeBytes: 1, elapsedMs: 1, rule: 'S1' });
+  expect(cardOf('other', [taken(5), taken(9)]).headline).toMatch(
+    /^n2, the last of several: Took a snapshot up to index 9/,
+  );
+});

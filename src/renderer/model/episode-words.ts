@@ -30,11 +30,18 @@ export function headlineOf(episode: Episode): Headline {
       return faultHeadline(episode);
     case 'members':
       return membersHeadline(episode);
-    case 'other': {
-      const last = episode.items.at(-1);
-      return last === undefined ? { text: '', tone: 'plain' } : sentenceOf(last);
-    }
+    case 'other':
+      return repeatedHeadline(episode);
   }
+}
+
+/** Of events of one kind and one node, such as its snapshots. */
+function repeatedHeadline({ items }: Episode): Headline {
+  const last = items.at(-1);
+  if (last === undefined) return { text: '', tone: 'plain' };
+  const { text, tone } = sentenceOf(last);
+  if (items.length === 1 || last.source !== 'node') return { text, tone };
+  return { text: `${nodeName(last.nodeId)}, the last of several: ${text}`, tone };
 }
 
 /** `12.3 s`, `3 min 4 s` */

@@ -1,6 +1,6 @@
 // The buttons at the foot of a node's card. Redrawn when they change, not with every status of their node.
 import { MoreHorizontal, RotateCcw } from 'lucide-react';
-import { memo, useEffect, useRef } from 'react';
+import { type MouseEvent, memo, useEffect, useRef } from 'react';
 import type { ProcessView } from '../../../engine/control/process-view.ts';
 import { LeadHere } from '../attach/lead-here.tsx';
 import { nodeName } from '../model/appearance.ts';
@@ -22,7 +22,7 @@ export const NodeButtons = memo(function NodeButtons({ process, entries }: NodeB
   const canKillSome = useCan('processes');
   const canKill = useCanOn(process.nodeId, 'processes');
   return (
-    <footer ref={footer} className="node-buttons">
+    <footer ref={footer} className="node-buttons" onClickCapture={dropSecondClick}>
       {canKill ? down ? <StartAgain process={process} /> : <Actions process={process} /> : null}
       {canKillSome && !canKill ? <span className="truncate text-dim">started by hand</span> : null}
       <LeadHere process={process} />
@@ -36,6 +36,11 @@ export const NodeButtons = memo(function NodeButtons({ process, entries }: NodeB
     </footer>
   );
 });
+
+/** After the first click of a double click, the button that undoes it is under the pointer. */
+function dropSecondClick(event: MouseEvent): void {
+  if (event.detail > 1) event.stopPropagation();
+}
 
 /** Killing a node takes the button away that had the keyboard: it goes to the first one that is there then. */
 function useKeptFocus(down: boolean) {
