@@ -100,7 +100,18 @@ export class OutlineBuilder {
     const builder = new OutlineBuilder({ from: at, to: at, spans: [], marks: [], gaps: [] });
     for (const { process, status } of view.nodes) {
       builder.#process(process, at);
-      if (status !== null) builder.#role(process.nodeId, status.raft.role, status.raft.currentTerm, at);
+      if (status === null) continue;
+      const { nodeId, raft, faults } = status;
+      builder.#role(nodeId, raft.role, raft.currentTerm, at);
+      // They were made before the tape begins, and still decide what becomes of messages.
+      if (faults.links.length > 0)
+        builder.#mark({
+          at,
+          kind: 'fault',
+          source: 'node',
+          nodeId,
+          event: { type: 'faultsChanged', faults },
+        });
     }
     return builder;
   }

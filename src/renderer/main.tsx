@@ -15,7 +15,11 @@ import { findPageTape } from './transport/page-tape.ts';
 import './styles/index.css';
 
 const root = document.getElementById('root');
-if (root === null) throw new Error('index.html has no #root');
+if (root === null) {
+  // It comes last in a saved page.
+  document.body.textContent = 'This page was cut short on its way here. Ask for it again.';
+  throw new Error('the page has no #root');
+}
 
 const pageTape = findPageTape();
 const bridge = pageTape?.bridge ?? resolveBridge();
