@@ -214,9 +214,10 @@ function parseMember(help: CommandHelp, words: readonly Word[]): ConsoleCommand 
 function parseLoad(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   const { plain, options } = splitOptions(help, words, LOAD_OPTIONS);
   checkCount(help, plain, 0, 1);
-  const rate = plain[0]?.text.toLowerCase() ?? String(LOAD_DEFAULTS.ratePerSecond);
+  const rate = plain[0]?.text.toLowerCase() ?? '';
   if (rate === 'stop' || Number.parseFloat(rate) === 0) return { type: 'loadStop' };
-  const ratePerSecond = rate === 'max' ? 0 : numberOf(help, plain[0], 1_000_000);
+  const asked = () => (rate === 'max' ? 0 : numberOf(help, plain[0], 1_000_000));
+  const ratePerSecond = plain.length === 0 ? LOAD_DEFAULTS.ratePerSecond : asked();
   const { clients = LOAD_DEFAULTS.clients, bytes = LOAD_DEFAULTS.valueBytes, writes = 100 } = options;
   return { type: 'load', ratePerSecond, clients, valueBytes: bytes, writeRatio: writes / 100 };
 }

@@ -131,6 +131,7 @@ describe('a console line becomes a command', () => {
     ],
     ['fault n2 clear', { type: 'faultClear', target: { kind: 'node', nodeId: 2 } }],
     ['load 500', { type: 'load', ratePerSecond: 500, clients: 16, valueBytes: 128, writeRatio: 1 }],
+    ['load', { type: 'load', ratePerSecond: 500, clients: 16, valueBytes: 128, writeRatio: 1 }],
     [
       'load max --clients 64 --bytes 256 --writes 50%',
       { type: 'load', ratePerSecond: 0, clients: 64, valueBytes: 256, writeRatio: 0.5 },

@@ -225,3 +225,12 @@ test('an input method and a waiting accent begin in the console; shortcuts of th
   expect(takes({ key: 'F5' })).toBe(false);
   expect(takes({ key: 'Enter' })).toBe(false);
 });
+
+test('the space of a typed line presses no button of a dialog; a space by itself does', async () => {
+  const { ui } = await openPanel(<Keyboard />);
+  act(() => ui.setState({ overlay: 'reset' }));
+  const button = document.activeElement as HTMLButtonElement;
+  expect(fireEvent.keyDown(button, { key: ' ' })).toBe(true);
+  fireEvent.keyDown(button, { key: 'p' });
+  expect(fireEvent.keyDown(button, { key: ' ' })).toBe(false);
+});

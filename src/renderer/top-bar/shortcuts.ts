@@ -22,11 +22,19 @@ const OPEN = '[role="menu"], [role="dialog"], [role="alertdialog"]';
 /** A card that asks nothing lets typed text pass, and closes when the focus has left it. */
 const ASKING = `:is(${OPEN}):not([data-only-tells])`;
 
+/** A space so soon after a letter is text. */
+const LINE_PAUSE_MS_MAX = 3000;
+
 export function useShortcuts(): void {
   const panel = usePanel();
   useEffect(() => {
+    let letterAt = Number.NEGATIVE_INFINITY;
     const onKey = (event: KeyboardEvent) => {
       if (event.defaultPrevented || event.isComposing) return;
+      // The space of `help kill n1` would close a dialog, and the rest of the line be carried out.
+      const isInLine = event.key === ' ' && event.timeStamp - letterAt < LINE_PAUSE_MS_MAX;
+      if (isInLine && isButtonOfDialog(event.target)) event.preventDefault();
+      else if (event.key !== ' ' && event.key.length === 1) letterAt = event.timeStamp;
       if ((event.ctrlKey || event.metaKey) && !event.altKey && event.key.toLowerCase() === 'k') {
         event.preventDefault();
         const { overlay } = panel.ui.getState();
@@ -64,6 +72,12 @@ function isWriting(event: KeyboardEvent): boolean {
 /** Someone writes elsewhere, or something is open that must be answered first. */
 export function isTaken(target: EventTarget | null, overlays = OPEN): boolean {
   return (target instanceof Element && target.closest(FIELDS) !== null) || isOpen(overlays);
+}
+
+function isButtonOfDialog(target: EventTarget | null): boolean {
+  return (
+    target instanceof HTMLButtonElement && target.closest('[role="dialog"], [role="alertdialog"]') !== null
+  );
 }
 
 function isOpen(overlays = OPEN): boolean {
