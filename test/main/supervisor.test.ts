@@ -283,6 +283,15 @@ describe('faults', () => {
     await expect(supervisor.partition([[1], [7]])).rejects.toThrow(/no n7/);
   });
 
+  it('a partition that cannot be made whole cuts nothing', async () => {
+    await supervisor.startAll();
+    await supervisor.pause(1);
+    await supervisor.pause(3);
+    remarks.length = 0;
+    await expect(supervisor.partition([[1]])).rejects.toThrow(/Nothing was cut: the link n1–n3/);
+    expect(remarks).toEqual([]);
+  });
+
   it('a delay on a link of a slowed cluster is as much slower', async () => {
     await supervisor.setTiming({ pace: 10, timeouts: {} });
     remarks.length = 0;

@@ -301,8 +301,8 @@ export class Supervisor {
   async partition(groups: readonly (readonly NodeId[])[]): Promise<void> {
     for (const nodeId of groups.flat()) this.#mustBeKnown(nodeId);
     const cuts = cutsBetween(groups, [...this.nodeIds, ...this.outsiders]);
-    for (const { from, to } of cuts) this.#mustHaveOwnEnd(from, to);
-    for (const { from, to } of cuts) await this.#cutFromEitherEnd(from, to);
+    for (const { nodeId, peer } of cuts.map((cut) => this.#fromRunningEnd(cut)))
+      await this.applyLink(nodeId, cutLink(peer));
   }
 
   /** Removes all faults, resumes paused nodes and starts dead ones. What cannot be healed is told in the error. */
@@ -421,10 +421,15 @@ export class Supervisor {
   }
 
   /** A dead or paused node takes no orders, and its link can as well be cut at the other end. */
-  async #cutFromEitherEnd(from: NodeId, to: NodeId): Promise<void> {
-    const near = this.#nodes.some(({ nodeId, view }) => nodeId === from && view.state === 'running');
-    const [nodeId, peer] = near ? [from, to] : [to, from];
-    await this.applyLink(nodeId, cutLink(peer));
+  #fromRunningEnd({ from, to }: { from: NodeId; to: NodeId }): { nodeId: NodeId; peer: NodeId } {
+    this.#mustHaveOwnEnd(from, to);
+    const runs = (id: NodeId) =>
+      this.#nodes.some(({ nodeId, view }) => nodeId === id && view.state === 'running');
+    if (runs(from)) return { nodeId: from, peer: to };
+    if (runs(to)) return { nodeId: to, peer: from };
+    throw new Error(
+      `Nothing was cut: the link n${from}–n${to} needs a running node at one end. Resume or restart one.`,
+    );
   }
 
   #node(nodeId: NodeId): ManagedNode {
