@@ -171,7 +171,12 @@ const CLAIMS: readonly Claim[] = [
   },
   {
     words: /^Who takes over from n(\d+)/,
-    holds: ([nodeId], _, facts) => facts.leaders.at(-1)?.nodeId === nodeId,
+    // One that died as it won is known only by who followed it.
+    holds: ([nodeId], _, facts) =>
+      facts.leaders.at(-1)?.nodeId === nodeId ||
+      facts
+        .told('leaderChanged')
+        .some(({ leaderId, term }) => leaderId === nodeId && term > (facts.leaders.at(-1)?.term ?? 0)),
   },
   { words: /^Why do writes go on without/, holds: (_, __, facts) => facts.isLed },
   {

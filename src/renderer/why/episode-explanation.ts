@@ -79,7 +79,12 @@ function whoLeadsWithout(
 ): Pick<Explanation, 'question' | 'answer' | 'otherwise'> {
   const { episodes } = context;
   const open = episodes.findLast((other) => other.isLost && other.to === null);
-  const last = episodes.findLast((other) => other.after !== null);
+  // A candidate that was paused may win its term after a later one has begun.
+  const termOf = ({ after }: Episode) => after?.term ?? 0;
+  const last = episodes
+    .filter(termOf)
+    .sort((left, right) => termOf(left) - termOf(right))
+    .at(-1);
   const leaderId = open?.before?.leaderId ?? last?.after?.leaderId ?? 0;
   const isAway = episodes.some(
     (other) => other.to === null && outageStates(other).get(leaderId) === 'paused',
