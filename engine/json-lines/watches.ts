@@ -136,7 +136,8 @@ export class Watches {
       const name = JSON.stringify(watch);
       return errorReply(id, 'INVALID_ARGUMENT', `this connection has a watch ${name} already`);
     }
-    const from = fromRevision ?? revision + 1;
+    // After a start the history may begin behind the last change: see beginHistory.
+    const from = fromRevision ?? Math.max(revision + 1, history.lowestRevision);
     const position = fromRevision === null ? history.end : history.positionOf(from);
     if (position === null) return compactedReply(id, history.lowestRevision);
     const key = bytesFromByteString(request.bytes);

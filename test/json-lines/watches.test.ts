@@ -245,6 +245,19 @@ describe('[K10] a watch', () => {
     );
   });
 
+  test('from now on begins after a start whose last entries changed nothing', () => {
+    const { keyspace, sendAll, set, ask } = open();
+    const connection = new Connection();
+    keyspace.history?.beginAfter(2);
+    set('k', 'old');
+    ask(connection, { command: 'watch', watch: 1, prefix: '' });
+    sendAll();
+    set('k', 'not kept');
+    set('k', 'new');
+    sendAll();
+    expect(connection.events()).toEqual([[1, 'put', 'k', 'new', 3]]);
+  });
+
   test('that keeps up misses nothing, however much one turn brings', () => {
     for (const looksMax of [undefined, 7]) {
       const { sendAll, set, ask } = open({ historyBytesMax: 2000, looksMax });
