@@ -61,7 +61,9 @@ test('in presenter mode the pointer, the menus and the words above the stage kee
   await page.getByTestId('timeline').press('Home');
   await expect(page.getByTestId('past')).toBeVisible();
   const { x, y } = await boxOf('.strips-cursor');
-  await page.mouse.click(x + 20, y + 12);
-  await expect.poll(async () => Math.abs((await boxOf('.strips-cursor')).x - (x + 20))).toBeLessThan(4);
+  // A click close to the left edge moves the range.
+  const goal = Math.max(x + 20, 140);
+  await page.mouse.click(goal, y + 12);
+  await expect.poll(async () => Math.abs((await boxOf('.strips-cursor')).x - goal)).toBeLessThan(4);
   expect((await boxOf('[data-testid="past"]')).width).toBeGreaterThan(400);
 });
