@@ -7,6 +7,9 @@ import type { Command } from '../operations/command.ts';
 /** Taken for the size of a reply that may have any, such as a page of a scan. */
 export const ANY_REPLY_BYTES = 1024 * 1024;
 
+const COPYING: ReadonlySet<Command['type']> = new Set(['append', 'setrange', 'copy', 'rename']);
+const LONG_VALUE_BYTES = 16 * 1024;
+
 function keysAnswered(command: Command): readonly ByteString[] {
   switch (command.type) {
     case 'get':
@@ -29,9 +32,16 @@ export function valueBytesOf(keyspace: Keyspace, key: ByteString, writtenBytes: 
   return Math.max(keyspace.valueBytesOf(key), writtenBytes);
 }
 
-/** Bytes of the values that the reply will hold, estimated. */
+/**
+ * Bytes of the values that the reply will hold, estimated. A long value that a short request makes every node copy counts as well:
+ * a pipeline of those would stand before all other clients for many seconds.
+ */
 export function replyBytesOf(keyspace: Keyspace, command: Command, writtenBytes: number): number {
   if (command.type === 'keys') return ANY_REPLY_BYTES;
+  if (COPYING.has(command.type)) {
+    const copiedBytes = valueBytesWritten(keyspace, command, writtenBytes);
+    return copiedBytes > LONG_VALUE_BYTES ? copiedBytes : 0;
+  }
   if (command.type === 'txn') {
     const operations = [...command.success, ...command.failure];
     return operations.reduce((sum, operation) => sum + replyBytesOf(keyspace, operation, writtenBytes), 0);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Command, Operation } from '../../engine/operations/command.ts';
 import { OwedReplies } from '../../engine/requests/owed-replies.ts';
-import { valueBytesWritten } from '../../engine/requests/reply-size.ts';
+import { replyBytesOf, valueBytesWritten } from '../../engine/requests/reply-size.ts';
 import { Machine } from '../kv/machine.ts';
 
 const APPEND: Operation = { type: 'append', key: 'long', value: 'x' };
@@ -24,6 +24,15 @@ test.each<[string, Command, number]>([
   const machine = new Machine();
   machine.set('long', 'x'.repeat(5000));
   expect(valueBytesWritten(machine.keyspace, command, 0)).toBe(bytes);
+});
+
+test('to copy a long value counts as a reply of its size, so that a pipeline of appends takes turns with others', () => {
+  const machine = new Machine();
+  const counted = () => [APPEND, COPY].map((command) => replyBytesOf(machine.keyspace, command, 0));
+  machine.set('long', 'x'.repeat(5000));
+  expect(counted()).toEqual([0, 0]);
+  machine.set('long', 'x'.repeat(50_000));
+  expect(counted()).toEqual([50_001, 50_000]);
 });
 
 test('a long value that was written counts until everything is answered', () => {
