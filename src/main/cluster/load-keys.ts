@@ -25,3 +25,12 @@ async function* loadKeys(client: Pick<Client, 'scan'>): AsyncGenerator<string, v
     if (typeof key === 'string' && PATTERN.test(key)) yield key;
   }
 }
+
+const KEYS_MAX = 10_000;
+/** Of all values of a load together, which every node keeps in memory. */
+const STORED_BYTES_MAX = 32 * 1024 * 1024;
+
+/** How many keys a load writes to: fewer when its values are large. */
+export function loadKeysCount(valueBytes: number): number {
+  return Math.min(KEYS_MAX, Math.floor(STORED_BYTES_MAX / valueBytes));
+}

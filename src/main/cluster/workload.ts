@@ -7,10 +7,9 @@ import type { Acknowledgement } from '../../../engine/local-cluster/failover-sto
 import { wallClockMs } from '../../../engine/local-cluster/wall-clock.ts';
 import type { WorkloadStatus } from '../../../engine/tape/picture.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
-import { loadKey } from './load-keys.ts';
+import { loadKey, loadKeysCount } from './load-keys.ts';
 import type { OwnCluster } from './panel-clients.ts';
 
-const KEYS_COUNT = 10_000;
 /** Clients beyond so many share connections: the panel's process has one thread for all of them. */
 const CONNECTIONS_MAX = 8;
 /** Of the values of all clients together: that thread encodes them, and serves nobody else meanwhile. */
@@ -153,7 +152,7 @@ class Run {
 
   async #operate(client: Client): Promise<void> {
     const { random } = this.#options;
-    const key = loadKey(Math.floor(random() * KEYS_COUNT));
+    const key = loadKey(Math.floor(random() * loadKeysCount(this.#request.valueBytes)));
     if (random() >= this.#request.writeRatio) {
       await client.get(key);
       return;
