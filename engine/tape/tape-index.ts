@@ -44,6 +44,7 @@ export class TapeIndex {
   readonly #recordedClients = new RecordedClients();
   /** Of a line that was not understood. It may name a node that only a later header lists. */
   #failure: TapeError | null = null;
+  #hasFrames = false;
   #rows = 0;
   #characters = 0;
   #latest = Number.NEGATIVE_INFINITY;
@@ -68,7 +69,9 @@ export class TapeIndex {
     const time = reader.timeOf(line);
     // What clients did is no part of the picture. It may be told late, and counts from where it stands.
     const at = line.process === undefined ? time : Math.max(time, this.#latest);
-    this.isOrdered = at > this.#latest - CLOCKS_APART_MS;
+    this.#hasFrames ||= line.frame !== undefined;
+    // Our nodes report a little late, and the frames say what was known when. Lines of others count by their times alone.
+    this.isOrdered = at >= this.#latest - (this.#hasFrames ? CLOCKS_APART_MS : 0);
     const endedAt = this.#latest;
     this.#latest = Math.max(this.#latest, at);
     this.#rows += 1;

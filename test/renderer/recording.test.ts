@@ -1,7 +1,7 @@
 // @vitest-environment node
 // Files that people open: our own, other people's, those that are no recording, and logs put together by `cat`.
 import { gzipSync } from 'node:zlib';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { episodesOf } from '../../engine/tape/episodes.ts';
 import type { FailoverGap } from '../../engine/tape/picture.ts';
 import { rowsOf } from '../../src/renderer/events/event-rows.ts';
@@ -192,6 +192,16 @@ test('what is no recording is refused with its line and the reason', async () =>
   );
   await expect(openRecording(fileOf(''), 'x')).rejects.toThrow('line 1');
 });
+
+test.each(['Pacific/Kiritimati', 'Europe/Berlin', 'America/Los_Angeles'])(
+  'a tape that does not say when it began begins at a midnight after 0 in %s',
+  async (zone) => {
+    vi.stubEnv('TZ', zone);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const from = (await openRecording(fileOf('{"tape":1,"nodes":["a","b"]}', ...ROWS), 'x'))?.all.from ?? 0;
+    expect([from > 0, new Date(from).getHours()]).toEqual([true, 0]);
+  },
+);
 
 test('reading ends when nobody wants it any more', async () => {
   expect(await openRecording(fileOf(HEADER, ...ROWS), 'x', () => false)).toBeNull();

@@ -75,6 +75,12 @@ test('its outline has each term, and it knows whether it is in order', () => {
   expect(index.isOrdered).toBe(false);
 });
 
+test('a tape without frames is out of order as soon as one line is a little early', () => {
+  const index = new TapeIndex();
+  for (const row of [...longTape(1), '{"t":990,"n":"1","commit":1}']) index.add(row);
+  expect(index.isOrdered).toBe(false);
+});
+
 test('what clients did may be told late: the tape is in order nevertheless', () => {
   const rows = longTape(3);
   const calls = Array.from({ length: 2500 }, (_, t) => `{"t":${t / 10},"process":"c1","type":"info"}`);

@@ -84,8 +84,8 @@ export async function openRecording(
   name: string,
   goOn: (share: number) => boolean = () => true,
 ): Promise<Recording | null> {
-  // A tape that does not say when it began shows how long it has run.
-  const index = new TapeIndex(new Date(1970, 0, 1).getTime());
+  // A tape that does not say when it began shows how long it has run. From the first midnight that is after 0 in every time zone.
+  const index = new TapeIndex(new Date(1970, 0, 2).getTime());
   const places: FilePlace[] = [];
   const isRead = await eachRow(file, goOn, (row, offset) => {
     const place = index.add(row);
