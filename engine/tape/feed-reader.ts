@@ -148,8 +148,8 @@ export class FeedReader {
 
   #outage(begin: OutageDraft['begin'], at: number): OutageDraft {
     const last = this.#outages.at(-1);
-    const isTogether = ({ from, grownAt }: OutageDraft) =>
-      begin === 'start' ? at - from < STARTS_APART_MS : at - grownAt < NEAR_MS / 3;
+    const isTogether = ({ from, to, grownAt }: OutageDraft) =>
+      begin === 'start' ? at - from < STARTS_APART_MS : to === null && at - grownAt < NEAR_MS / 3;
     if (last?.begin === begin && isTogether(last)) return Object.assign(last, { grownAt: at });
     const outage = { ...draft('outage', at), begin, grownAt: at, missing: new Map() };
     this.#all.push(outage);

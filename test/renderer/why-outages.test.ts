@@ -175,3 +175,9 @@ test('snapshots in a row share a headline, which names their node', () => {
     /^n2, the last of several: Took a snapshot up to index 9/,
   );
 });
+
+test('a death just after another node is back is an outage of its own', () => {
+  const follows = happened(5200, 2, { type: 'leaderChanged', term: 2, leaderId: 1, rule: 'E4' });
+  const { headline } = cardOf('outage', [died(5000, 2), runs(5100, 2), follows, died(5300, 3)]);
+  expect(headline).toBe('n3 is down: killed by SIGKILL');
+});
