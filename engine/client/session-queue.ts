@@ -31,7 +31,8 @@ export class SessionQueue {
 
   /** Why no session could be opened so far. */
   get lastReason(): string | null {
-    return this.#opening?.lastReason ?? null;
+    const { link = null, lastReason = null } = this.#opening ?? {};
+    return link === null ? lastReason : `${link.address} has not opened a session yet`;
   }
 
   /** True when it waits because too many writes are under way. */

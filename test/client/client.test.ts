@@ -428,6 +428,17 @@ describe('when the reply is lost', () => {
     expect(opened).toBe(2);
   });
 
+  test('a leader that is slow to open a session is not said to be missing', async () => {
+    const answer = leads(1, ok);
+    const slow = await node((request, connection) =>
+      request.command === 'open_session' ? undefined : answer(request, connection),
+    );
+    const client = clientOf([slow], { suspectAfterMs: 60_000 });
+    await client.get('k');
+    const { message } = await failure(client.set('k', 'v', { deadlineMs: 300 }));
+    expect(message).toContain('has not opened a session yet');
+  });
+
   test('an impatient read leaves the connection to a write that waits longer', async () => {
     const waiting: ScriptedConnection[] = [];
     const slow = await node(leads(1, (_, connection) => void waiting.push(connection)));
