@@ -9,7 +9,7 @@ import type { ReplyItem } from '../json-lines/client.ts';
 import { type ReadFlags, withClient, withReadOptions } from './client-options.ts';
 import { EXIT_CODES_HELP } from './exit-code.ts';
 import { withOptions } from './option-table.ts';
-import { printJson, remark, writeOut } from './terminal.ts';
+import { remark, toJson, writeOut } from './terminal.ts';
 import { itemMembers, shownInline } from './values.ts';
 
 type ScanFlags = ReadFlags &
@@ -53,10 +53,19 @@ ${EXIT_CODES_HELP}`,
           if (flags.json) items.push(...page.items);
           else if (!(await writeOut(page.items.map((item) => `${showItem(item, flags)}\n`).join('')))) return;
         } while (cursor !== undefined && left > 0);
-        if (flags.json) printJson({ items: items.map(itemMembers), cursor: cursor ?? null });
+        if (flags.json) await printItems(items, cursor ?? null);
         else if (cursor !== undefined) remark(`there are more: --all, or go on with --cursor ${cursor}`);
       });
     });
+}
+
+/** As one line of JSON, in pieces: the whole may be longer than a string can be. */
+async function printItems(items: readonly ReplyItem[], cursor: string | null): Promise<void> {
+  await writeOut('{"items":[');
+  for (const [at, item] of items.entries()) {
+    if (!(await writeOut(`${at === 0 ? '' : ','}${toJson(itemMembers(item))}`))) return;
+  }
+  await writeOut(`],"cursor":${JSON.stringify(cursor)}}\n`);
 }
 
 /** Nodes that are set to give fewer items at a time choose the size themselves. */

@@ -71,7 +71,7 @@ export function printLine(text: string): void {
 }
 
 /** As `JSON.stringify`, which cannot write a bigint or JsonText with all their digits. */
-function toJson(value: object): string {
+export function toJson(value: object): string {
   const texts: string[] = [];
   const mark = randomUUID();
   const json = JSON.stringify(value, (_name, member: unknown) =>
