@@ -169,7 +169,11 @@ export class TapeReader {
   readonly #leaders = new Map<number, NodeId>();
   readonly #voters: readonly NodeId[];
   readonly #messages = new MessageLines();
-  readonly #votes = new ForeignVotes((nodeId) => this.#statuses.get(nodeId)?.raft);
+  readonly #votes = new ForeignVotes((nodeId) =>
+    this.#unsure.has(nodeId) ? undefined : this.#statuses.get(nodeId)?.raft,
+  );
+  /** Nodes that have dropped lines, and have not said since where their logs end. */
+  readonly #unsure = new Set<NodeId>();
   /** By their names; empty where those are numbers. */
   readonly #ids: ReadonlyMap<string, NodeId>;
 
@@ -212,6 +216,8 @@ export class TapeReader {
     const plain = plainItemOf(line);
     if (plain !== null) return [plain];
     const nodeId = line.n === undefined ? null : this.nodeId(line.n);
+    if (nodeId !== null && line.dropped !== undefined) this.#unsure.add(nodeId);
+    if (nodeId !== null && line.last !== undefined) this.#unsure.delete(nodeId);
     const told = this.#told(line, nodeId, at);
     return line.dropped === undefined ? told : [missing(line.dropped, nodeId, at), ...told];
   }

@@ -158,3 +158,15 @@ test.each([
   ]);
   expect(answer).toBe('n3 was the first to have the votes of a majority.');
 });
+
+test('the log of a node that has dropped lines is not held against its voters', () => {
+  const { answer } = cardOf([
+    ...BEGIN,
+    { t: 100, n: '2', dropped: 10 },
+    { t: 2000, n: '1', life: 'dead' },
+    { t: 2200, n: '2', term: 4, role: 'candidate', vote: '2' },
+    { t: 2202, n: '3', term: 4, vote: '2' },
+    { t: 2205, n: '2', role: 'leader' },
+  ]);
+  expect(answer).toBe('n2 was the first to have the votes of a majority.');
+});
