@@ -172,7 +172,11 @@ export class WatchStream implements Watch {
   /** This node leads in this term. If the watch's own node was in an earlier one, it may have been left behind. */
   follow(address: string, term: number): void {
     if (address === this.#address) this.#term = term;
-    else if (term > this.#term && this.#socket?.isPaused() === false) this.#again();
+    else if (term > this.#term && this.#socket?.isPaused() === false) {
+      this.#again();
+      // It has not refused, and may be the only one that remembers.
+      this.#forgotten?.asked.delete(this.#address);
+    }
   }
 
   readonly #onAbort = (): void => this.close();

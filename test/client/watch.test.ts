@@ -265,3 +265,27 @@ test('leaves a leader that says nothing any more for the one of a later term, th
   await eventually('the watch has gone on', () => watch.nextRevision === 10, 10_000);
   expect(next.requests).toMatchObject([{ command: 'watch', from_revision: 7 }]);
 });
+
+test('comes back to the only node that remembers, after it has left it for a new leader', async () => {
+  let term = 1;
+  const leader = new ScriptedNode(({ command }) => {
+    if (command !== 'status') return forgotten(200)();
+    return term > 1 ? leaderStatus(1, term) : followerStatus(1);
+  });
+  const whole = new ScriptedNode(({ command }, connection) => {
+    if (command === 'status') return term > 1 ? followerStatus(2) : leaderStatus(2);
+    if (term > 1) later(connection, { event: 'put', watch: 'watch', key: 'k', value: 'v', revision: 9 });
+    return { status: 'ok', id: 'watch', watch: 'watch', revision: 7 };
+  });
+  for (const node of [leader, whole]) {
+    await node.start();
+    open.push(() => node.kill());
+  }
+  const client = createClient({ addresses: [leader.address, whole.address] });
+  open.push(() => client.close());
+  const watch = client.watch({ fromRevision: 7 });
+  await watch.started;
+  await eventually('the leader has refused', () => leader.requests.length > 0, 5000);
+  term = 2;
+  expect((await watch.next()).value).toMatchObject({ revision: 9 });
+});
