@@ -272,8 +272,8 @@ test('comes back to the only node that remembers, after it has left it for a new
     if (command !== 'status') return forgotten(200)();
     return term > 1 ? leaderStatus(1, term) : followerStatus(1);
   });
-  const whole = new ScriptedNode(({ command }, connection) => {
-    if (command === 'status') return term > 1 ? followerStatus(2) : leaderStatus(2);
+  const whole = new ScriptedNode(({ command, id }, connection) => {
+    if (command === 'status') return { ...followerStatus(2), id };
     if (term > 1) later(connection, { event: 'put', watch: 'watch', key: 'k', value: 'v', revision: 9 });
     return { status: 'ok', id: 'watch', watch: 'watch', revision: 7 };
   });
