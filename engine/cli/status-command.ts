@@ -156,7 +156,7 @@ const NO_MEMORY = `Nodes that are refetching have no vote, and the others are no
 Stop one and ask: quorumlab wal repair FOLDER
 Else ${LAST_RESORT}.
 Before that, copy the folder of a node that is whole, and save its keys: quorumlab scan --stale --all --lines -e ADDRESS
-That lacks the last writes, also acknowledged ones: without a majority a node cannot tell that its last entries are committed.
+If that node crashed or was cut off amid writes, that lacks the last ones, also acknowledged ones: it cannot tell that they are committed.
 They are in its folder: quorumlab wal dump FOLDER. bulk-set takes the saved lines back, 10,000 at a time.`;
 
 function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {

@@ -160,8 +160,9 @@ export class HostLoop {
   }
 
   #apply(entries: readonly Entry[]): void {
-    const { clock, queue, json, history } = this.#parts;
+    const { clock, raft, store, queue, json, history } = this.#parts;
     queue.apply(entries, clock.now() + this.#turnMsMax);
+    store.noteCommitted(raft.lastApplied);
     json.watches.applied();
     history.compare();
   }

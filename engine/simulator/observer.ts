@@ -107,6 +107,7 @@ export function observe(store: LogStore, options: ObserverOptions): LogStore {
 
   watchSnapshots(snapshots, options);
   return {
+    ...unobserved(store),
     append(batch, onDurable) {
       if (!acts()) return;
       const restartsBefore = restarts.length;
@@ -117,7 +118,6 @@ export function observe(store: LogStore, options: ObserverOptions): LogStore {
         onDurable();
       });
     },
-    compact: (index) => store.compact(index),
     async restartAt(point) {
       // Core, state and log stand at the snapshot's index now.
       node.log.restartAt(point);
@@ -130,7 +130,15 @@ export function observe(store: LogStore, options: ObserverOptions): LogStore {
       await store.restartAt(point);
       restartUpTo(restartsBefore);
     },
+  };
+}
+
+/** What no checker needs to see. */
+function unobserved(store: LogStore): Omit<LogStore, 'append' | 'restartAt'> {
+  return {
+    compact: (index) => store.compact(index),
     markRefetched: () => store.markRefetched(),
+    noteCommitted: (index) => store.noteCommitted(index),
     health: () => store.health(),
     status: () => store.status(),
     close: () => store.close(),

@@ -81,6 +81,11 @@ export interface LogStore {
   restartAt(point: { index: number; term: number }): Promise<void>;
   /** The lost entries are back: see `Recovered.lastDurableIndexKnown`. */
   markRefetched(): void;
+  /**
+   * The entries up to `index`, all appended before, are committed. Written when the log rests or is closed, so that a node
+   * which starts without a majority still knows its last writes. Nobody waits for it. [C7]
+   */
+  noteCommitted(index: number): void;
   health(): LogHealth;
   /** Slower than `health`, because it sorts the durations of thousands of syncs. */
   status(): LogStoreStatus;

@@ -234,7 +234,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'votes with a hole in its log',
-    seed: 109,
+    seed: 195,
     rule: 'E11',
     edits: [
       {

@@ -99,6 +99,9 @@ class InMemoryLog implements MemoryLogStore {
     await this.#flushed({ ...point });
   }
 
+  /** This log never rests, so it writes no more than its batches. */
+  noteCommitted(): void {}
+
   markRefetched(): void {
     this.#refetchIndex = 0;
   }

@@ -238,6 +238,20 @@ describe('a torn tail', () => {
     await store.close();
     expect(store.status().syncsTotal).toBe(before + 1);
   });
+
+  it('[C7] an idle log writes what was committed after its last batch, also after its last mark', async () => {
+    const options = { fs, folder: FOLDER, segmentBytes: 8192, idleMarkMs: 1, clock: PROCESS_CLOCK };
+    const { store } = await openFileLog({ ...options, onFatal: () => {} });
+    await appended(
+      store,
+      batchOf(entries({ from: 1, to: 3 }, 1), { currentTerm: 1, votedFor: 1, commitIndex: 0 }),
+    );
+    for (const index of [2, 3]) {
+      store.noteCommitted(index);
+      await expect.poll(async () => (await open(fs.afterKill())).recovered.hardState.commitIndex).toBe(index);
+    }
+    await store.close();
+  });
 });
 
 describe('corruption in the middle', () => {

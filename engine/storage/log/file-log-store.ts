@@ -11,9 +11,10 @@ import {
   joinPath,
 } from '../files/file-system.ts';
 import { type LogStore, LogStoreError, type Recovered, type RecoveryVerdict } from '../types.ts';
-import { LogWriter, type OpenedLog } from './log-writer.ts';
+import { LogWriter } from './log-writer.ts';
 import { FILES_OF_A_NODE, markMemoryLoss } from './memory-mark.ts';
 import { noteNewest } from './newest-segments.ts';
+import type { OpenedLog } from './opened-log.ts';
 import { type FoundLog, recoverLog } from './recovery.ts';
 import {
   BATCH_HEAD_BYTES,

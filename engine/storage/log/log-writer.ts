@@ -1,6 +1,5 @@
 // Writes the log: one write and sync at a time, which takes all batches that have come meanwhile (group commit). The first
 // failed write ends the log, but for a full disk. file-log-store.ts opens it, recovery.ts reads it, FORMAT.md has its bytes.
-import type { HardState } from '../../raft/types.ts';
 import {
   type Done,
   type FileSystem,
@@ -18,8 +17,8 @@ import {
 } from '../types.ts';
 import { BatchQueue, emptyGroup, type Group, saysNothing, WriteLayout } from './batch-queue.ts';
 import { saveClosingMark } from './closing-mark.ts';
+import type { OpenedLog } from './opened-log.ts';
 import { piecesOf } from './pieces.ts';
-import type { KeptSegment } from './recovery.ts';
 import {
   BATCH_HEAD_BYTES,
   type BatchHead,
@@ -29,21 +28,6 @@ import {
 } from './segment-format.ts';
 import type { PreparedSegment, SegmentPool } from './segment-pool.ts';
 import { SyncFigures } from './sync-figures.ts';
-
-/** The state of a log when it is opened. */
-export interface OpenedLog {
-  logId: Uint8Array;
-  active: PreparedSegment & { positionBytes: number; maxIndex: number };
-  older: KeptSegment[];
-  /** Damaged files that recovery has renamed. Removed by the first compaction after all entries are back. */
-  setAside: string[];
-  hardState: HardState;
-  firstIndex: number;
-  lastIndex: number;
-  lastTerm: number;
-  refetchIndex: number;
-  nextBatch: number;
-}
 
 export interface WriterOptions {
   fs: FileSystem;
@@ -96,6 +80,8 @@ export class LogWriter implements LogStore {
   #lastWriteAt = 0;
   /** The log ends in an empty batch: see `idleMarkMs`. */
   #marked = false;
+  /** See `LogStore.noteCommitted`. */
+  #commitIndex = 0;
   #markScheduled = false;
   #idle: (() => void) | null = null;
   #syncsTotal = 0;
@@ -156,6 +142,22 @@ export class LogWriter implements LogStore {
     else this.#scheduleMark();
   }
 
+  noteCommitted(index: number): void {
+    this.#commitIndex = index;
+    this.#scheduleMark();
+  }
+
+  get #needsMark(): boolean {
+    return !this.#marked || this.#commitIndex > this.#log.hardState.commitIndex;
+  }
+
+  /** Only at rest: until then, the disk may hold other entries in the place of committed ones. */
+  #writeMark(): void {
+    const { hardState } = this.#log;
+    this.#log.hardState = { ...hardState, commitIndex: Math.max(hardState.commitIndex, this.#commitIndex) };
+    this.#write(emptyGroup(), 0);
+  }
+
   get #isResting(): boolean {
     return (
       this.#state === 'open' && this.#inFlight === null && this.#queue.batches === 0 && this.#restart === null
@@ -192,8 +194,8 @@ export class LogWriter implements LogStore {
     if (this.#state === 'closed') return;
     if (this.#state === 'open') {
       await this.#untilIdle();
-      if (!this.#marked && this.#fitsActive(0)) {
-        this.#write(emptyGroup(), 0);
+      if (this.#needsMark && this.#fitsActive(0)) {
+        this.#writeMark();
         await this.#untilIdle();
       }
     }
@@ -398,7 +400,7 @@ export class LogWriter implements LogStore {
     // Starts the next write first, because the callbacks may take long.
     this.#pump();
     for (const callback of group.callbacks) callback();
-    if (!this.#marked) this.#scheduleMark();
+    if (this.#needsMark) this.#scheduleMark();
     if (this.#inFlight === null && this.#queue.batches === 0) this.#idle?.();
   };
 
@@ -419,9 +421,9 @@ export class LogWriter implements LogStore {
     this.#markScheduled = true;
     void wait(idleMarkMs).then(() => {
       this.#markScheduled = false;
-      if (this.#state !== 'open' || this.#marked) return;
+      if (this.#state !== 'open' || !this.#needsMark) return;
       if (this.#isResting && this.#options.now() - this.#lastWriteAt >= idleMarkMs && this.#fitsActive(0)) {
-        this.#write(emptyGroup(), 0);
+        this.#writeMark();
       } else {
         this.#scheduleMark();
       }
