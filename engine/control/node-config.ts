@@ -32,6 +32,11 @@ export const limitsSchema = z.strictObject({
   replyBytesMax: count(64 * 1024, 1024 * MIB)
     .default(64 * MIB)
     .transform((bytes) => Math.max(bytes, 4 * MIB)),
+  /**
+   * Keys and values, and 64 bytes more for each key. Above it, this node refuses all writes but those that delete. Absent:
+   * an eighth of the memory, see node/memory-share.ts.
+   */
+  keyspaceBytesMax: count(64 * 1024, 1024 * 1024 * MIB).optional(),
   /** Changes kept in memory for watches. A watch that asks for older ones is answered with COMPACTED. */
   watchHistoryBytesMax: count(64 * 1024, 4096 * MIB).default(16 * MIB),
   watchesPerConnectionMax: count(1, 100_000).default(256),

@@ -1,6 +1,6 @@
 // One connection that speaks JSON lines, as the request queue needs it, and the errors for requests that failed there.
 import type { OwedReplies } from '../requests/owed-replies.ts';
-import type { Requester, RequestFailure } from '../requests/requester.ts';
+import { KEYSPACE_FULL, type Requester, type RequestFailure } from '../requests/requester.ts';
 import type { BackupRequest, GetRequest, ReadRequest, RequestId, ScanRequest } from './line.ts';
 import type { WatchConnection } from './watches.ts';
 
@@ -111,7 +111,7 @@ export function refusalsOf(requestTimeoutMs: number): Refusals {
     },
     keyspaceFull: {
       code: 'NO_SPACE',
-      message: 'this node has room for hardly any further keys and values; delete some',
+      message: KEYSPACE_FULL,
     },
     queueFull: definite('too many writes wait for the disks already; nothing was done'),
     notBegun: definite(`the write could not begin ${after}; nothing was done`),

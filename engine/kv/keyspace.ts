@@ -45,6 +45,8 @@ export interface KeyspaceOptions {
   scanBytesMax?: number;
   /** Bytes of changes kept for watches; absent: none are kept. */
   historyBytesMax?: number;
+  /** Of keys and values, with RECORD_OVERHEAD_BYTES for each key: above it, `isFull`. May differ between nodes. */
+  bytesMax?: number | undefined;
   /** The same on every node. */
   operations?: OperationLimits;
 }
@@ -53,6 +55,8 @@ const SESSIONS_MAX = 10_000;
 /** Enough for thousands of clients with a hundred writes under way each. Small replies of this number fit the memory. */
 const REPLIES_MAX = 256 * 1024;
 const LARGE_REPLIES_BYTES_MAX = 64 * 1024 * 1024;
+/** Roughly what a key takes besides its bytes and its value: the head of its record, and its places in index and order. */
+const RECORD_OVERHEAD_BYTES = 64;
 const SCAN_BYTES_MAX = 8 * 1024 * 1024;
 /**
  * Every entry with a time removes a few keys whose end has come, `advanceTime` more of them. Both are limited, so that no
@@ -68,6 +72,7 @@ export class Keyspace {
   readonly #store: KeyStore;
   readonly #sessions: Sessions;
   readonly #scanBytesMax: number;
+  readonly #bytesMax: number;
   /** The plain write that is being applied. Used again for each, so that no objects are created. */
   readonly #plain = { write: noWrite(), item: emptyFields() };
   #lastApplied = 0;
@@ -84,6 +89,7 @@ export class Keyspace {
       largeBytesMax: options.largeRepliesBytesMax ?? LARGE_REPLIES_BYTES_MAX,
     });
     this.#scanBytesMax = options.scanBytesMax ?? SCAN_BYTES_MAX;
+    this.#bytesMax = options.bytesMax ?? Number.POSITIVE_INFINITY;
   }
 
   get limits(): OperationLimits {
@@ -105,9 +111,10 @@ export class Keyspace {
     return this.#workBytes;
   }
 
-  /** See Records.isFull. Entries are applied all the same: it is for who proposes them. */
+  /** Above `bytesMax`, or see Records.isFull. Entries are applied all the same: it is for who proposes them. */
   get isFull(): boolean {
-    return this.#store.records.isFull;
+    const { bytes, size, isFull } = this.#store.records;
+    return isFull || bytes + size * RECORD_OVERHEAD_BYTES > this.#bytesMax;
   }
 
   /** Index of the last entry that changed a key. */

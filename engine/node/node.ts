@@ -22,6 +22,7 @@ import { ClusterOrigin } from './cluster-origin.ts';
 import { claimFolder, clockNoteOf, firstVoters, noteGrowth, outlastPromises } from './folder-owner.ts';
 import { createPages } from './health.ts';
 import { inTime } from './in-time.ts';
+import { withMemoryShare } from './memory-share.ts';
 import { type NodeDisk, openNodeDisk } from './node-disk.ts';
 import { withinOpenFiles } from './open-files.ts';
 import { PROCESS_CLOCK } from './process-clock.ts';
@@ -41,9 +42,10 @@ const ORIGIN_LOOK_MS = 20;
 
 /** Opens the folder and the ports. When one of them cannot be opened, closes the others and rejects. */
 export async function startNode(settings: NodeConfig, host: NodeHost): Promise<RunningNode> {
-  const config = withinOpenFiles(settings, host.log);
+  const config = withMemoryShare(withinOpenFiles(settings, host.log));
   const startedAt = PROCESS_CLOCK.now();
-  const keyspace = new Keyspace({ historyBytesMax: config.limits.watchHistoryBytesMax });
+  const { watchHistoryBytesMax, keyspaceBytesMax } = config.limits;
+  const keyspace = new Keyspace({ historyBytesMax: watchHistoryBytesMax, bytesMax: keyspaceBytesMax });
   let node: RunningNode | null = null;
   const disk = await openNodeDisk({
     folder: config.dataDir,

@@ -1,7 +1,7 @@
 // Error replies, with Redis's texts where Redis has such an error.
 import type { ByteString } from '../bytes/byte-string.ts';
 import type { FailedResult, FailureReason } from '../operations/command.ts';
-import type { RequestFailure } from '../requests/requester.ts';
+import { KEYSPACE_FULL, type RequestFailure } from '../requests/requester.ts';
 import { error } from './reply.ts';
 
 export const DISK_FULL =
@@ -36,7 +36,7 @@ export function failureReplies(requestTimeoutMs: number): RespFailures {
   return {
     notLeader: '-CLUSTERDOWN no leader is known; nothing was done\r\n',
     noSpace: DISK_FULL,
-    keyspaceFull: '-OOM this node has room for hardly any further keys and values; delete some\r\n',
+    keyspaceFull: `-OOM ${KEYSPACE_FULL}\r\n`,
     queueFull: '-TRYAGAIN too many writes wait for the disks already; nothing was done\r\n',
     notBegun: `-TRYAGAIN the write could not begin ${after}; nothing was done\r\n`,
     writeLost: '-TIMEOUT leadership was lost before the write was committed; it may have happened\r\n',

@@ -19,7 +19,7 @@ export class RespSettings {
       ['databases', 1],
       ['dir', config.dataDir],
       ['maxclients', limits.connectionsMax],
-      ['maxmemory', 0],
+      ['maxmemory', limits.keyspaceBytesMax ?? 0],
       ['maxmemory-policy', 'noeviction'],
       ['port', config.client.port],
       ['proto-max-bulk-len', limits.valueBytesMax],

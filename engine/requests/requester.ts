@@ -39,3 +39,7 @@ export type ReadServe<Client, Context> = (keyspace: Keyspace, client: Client, co
 export type AnyServe = (keyspace: Keyspace, client: Requester, context: unknown) => string;
 
 export type AnyReply = (result: CommandResult, client: Requester, context: unknown) => string;
+
+/** For `keyspaceFull`, in every protocol. */
+export const KEYSPACE_FULL =
+  'the keys and values fill the memory that this node gives them (setting keyspaceBytesMax, by default an eighth of all); delete some, or raise it';

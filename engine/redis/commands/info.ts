@@ -55,6 +55,7 @@ const SECTIONS: Readonly<
   Memory(node) {
     const { heapUsedBytes, heapTotalBytes, outsideBytes } = node.process.memory();
     const rss = node.process.residentBytes();
+    const maxmemory = node.config.limits.keyspaceBytesMax ?? 0;
     return {
       used_memory: heapUsedBytes + outsideBytes,
       used_memory_human: human(heapUsedBytes + outsideBytes),
@@ -62,8 +63,8 @@ const SECTIONS: Readonly<
       used_memory_rss_human: human(rss),
       used_memory_dataset: node.keyspace.status().bytes,
       heap_total: heapTotalBytes,
-      maxmemory: 0,
-      maxmemory_human: '0B',
+      maxmemory,
+      maxmemory_human: human(maxmemory),
       maxmemory_policy: 'noeviction',
     };
   },

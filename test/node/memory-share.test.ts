@@ -1,0 +1,42 @@
+// A node refuses writes before its keys take all memory, and takes them again when some are deleted.
+import { afterEach, expect, test } from 'vitest';
+import { parseNodeConfig } from '../../engine/control/node-config.ts';
+import { withMemoryShare } from '../../engine/node/memory-share.ts';
+import { type InProcessCluster, startCluster } from './in-process-cluster.ts';
+import { JsonClient } from './json-client.ts';
+
+const KIB = 1024;
+
+let cluster: InProcessCluster | null = null;
+
+afterEach(async () => {
+  await cluster?.close();
+  cluster = null;
+});
+
+test.each([
+  { what: 'one long value', items: [['k0', 'x'.repeat(65 * KIB)]] },
+  { what: 'many short ones', items: Array.from({ length: 1000 }, (_, at) => [`k${at}`, 1]) },
+])('$what above the limit: reads and deletions work, other writes once there is room', async ({ items }) => {
+  cluster = await startCluster(1, { limits: { keyspaceBytesMax: 64 * KIB } });
+  const client = new JsonClient((await cluster.elected()).node.clientAddress);
+  const more = { command: 'set', key: 'more', value: 'v' };
+  expect(await client.ask({ command: 'bulk_set', items })).toMatchObject({ status: 'ok' });
+  expect(await client.ask(more)).toMatchObject({
+    code: 'NO_SPACE',
+    message: expect.stringContaining('keyspaceBytesMax'),
+  });
+  expect(await client.ask({ command: 'get', key: 'k0' })).toMatchObject({ status: 'ok' });
+  for (const [key] of items.slice(0, 100))
+    expect(await client.ask({ command: 'delete', key })).toMatchObject({ status: 'ok' });
+  expect(await client.ask(more)).toMatchObject({ status: 'ok' });
+  client.close();
+});
+
+test('without the setting, the keys get an eighth of the memory', () => {
+  const config = parseNodeConfig({
+    ...{ clusterId: 'c', nodeId: 1, dataDir: 'n1', client: { port: 0 }, peer: { port: 0 } },
+    peers: [{ id: 1, client: '127.0.0.1:1', peer: '127.0.0.1:2' }],
+  });
+  expect(withMemoryShare(config, 8192 * KIB).limits.keyspaceBytesMax).toBe(1024 * KIB);
+});
