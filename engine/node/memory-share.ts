@@ -1,13 +1,15 @@
 // How much memory a node gives its keys. One that runs out of memory ends, and does so again at every start.
 import { totalmem } from 'node:os';
 import type { NodeConfig } from '../control/node-config.ts';
+import { processLimit } from './process-limit.ts';
 
 /** Three nodes often share a machine, and while a snapshot is taken or installed, each may hold its keys twice. */
 const SHARE = 1 / 8;
 
 /** Of the machine, or less where a container or `ulimit` says so. */
 function memoryBytes(): number {
-  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  const all = totalmem();
+  return Math.min(all, process.constrainedMemory() || all, processLimit('data size') ?? all);
 }
 
 /** The same settings with `keyspaceBytesMax`, unless they have one. */
