@@ -37,6 +37,7 @@ export class NodeJudges {
   readonly #findings: Finding[] = [];
   #states = new NodeStates();
   #votes = new OneVoteATerm();
+  #committed = new CommittedEntryLost();
   #judges = this.#newJudges();
   readonly #seen = new Set<Rule>();
   #isFirst = true;
@@ -74,8 +75,13 @@ export class NodeJudges {
 
   /** The same for a window, which shows moments and not lines. `at`: milliseconds since 1970. */
   checkAt(line: TapeLine, at: number): Judgement['broken'] {
-    const found = this.check({ number: at, line });
-    return found && { rule: found.rule, message: found.message, from: found.witnesses[0] ?? at, to: at };
+    return brokenAt(this.check({ number: at, line }), at);
+  }
+
+  /** The entry of a write that `node` has acknowledged to a client; `at` as above. */
+  checkAnswerAt(entry: { index: number; term: number }, node: string, at: number): Judgement['broken'] {
+    const lost = this.#committed.checkAnswer(entry, { node, line: at });
+    return brokenAt(lost && this.#found({ rule: this.#committed.rule, ...lost }), at);
   }
 
   /** In the order in which they were broken. */
@@ -99,6 +105,7 @@ export class NodeJudges {
     for (const { hasSeen, rule } of this.#judges) if (hasSeen) this.#seen.add(rule);
     this.#states = new NodeStates();
     this.#votes = new OneVoteATerm();
+    this.#committed = new CommittedEntryLost();
     this.#judges = this.#newJudges();
   }
 
@@ -109,10 +116,14 @@ export class NodeJudges {
       new TermGoesBack(),
       new CommitGoesBack(),
       new LogsMatch(),
-      new CommittedEntryLost(),
+      this.#committed,
       new StatesDiffer(),
     ];
   }
+}
+
+function brokenAt(found: Finding | null, at: number): Judgement['broken'] {
+  return found && { rule: found.rule, message: found.message, from: found.witnesses[0] ?? at, to: at };
 }
 
 function verdictOf(

@@ -100,6 +100,14 @@ export class CommittedEntryLost implements Judge {
     return this.#letGo(report) ?? this.#leadsWithout(report) ?? this.#committedOtherwise(report);
   }
 
+  /** A node has told a client that this entry is committed. It may die before any line says so. */
+  checkAnswer(
+    { index, term }: { index: number; term: number },
+    source: Source,
+  ): Omit<Finding, 'rule'> | null {
+    return this.#compare({ from: index, end: index, term, ...source });
+  }
+
   #letGo({ number, stated, node, before, now }: StateReport): Omit<Finding, 'rule'> | null {
     const { last } = now.state;
     if (last === undefined || !saysMore(stated)) return null;

@@ -1,6 +1,8 @@
 // Checks the promises of Raft while the cluster runs: on the reports of its nodes, by the rules for tapes, and on the answers to
 // the panel's own clients. It does not see other clients.
+import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client.ts';
+import type { ClusterEngine } from '../../../engine/local-cluster/cluster-folder.ts';
 import type { FailoverStopwatch } from '../../../engine/local-cluster/failover-stopwatch.ts';
 import { NodeJudges } from '../../../engine/tape/judges/judge-tape.ts';
 import type { ClusterItem, Judgement } from '../../../engine/tape/picture.ts';
@@ -14,6 +16,7 @@ const TELL_INTERVAL_MS = 1000;
 export class LiveJudge {
   readonly #tell: (item: ClusterItem) => void;
   readonly #stopwatch: Pick<FailoverStopwatch, 'unanswered'>;
+  readonly #answersNameEntries: boolean;
   readonly #clients = new ClientJudge();
   readonly #operations = new SlowOperations();
   #nodes = new NodeJudges();
@@ -21,7 +24,13 @@ export class LiveJudge {
   #timer: NodeJS.Timeout | null = null;
 
   /** `tell`: the judgement and some of the operations, at most once a second, and never when nothing is new. */
-  constructor(tell: (item: ClusterItem) => void, stopwatch: Pick<FailoverStopwatch, 'unanswered'>) {
+  constructor(
+    tell: (item: ClusterItem) => void,
+    stopwatch: Pick<FailoverStopwatch, 'unanswered'>,
+    engine: ClusterEngine,
+  ) {
+    // The index in etcd's answers is its revision.
+    this.#answersNameEntries = engine !== 'etcd';
     this.#stopwatch = stopwatch;
     this.#tell = tell;
   }
@@ -29,7 +38,7 @@ export class LiveJudge {
   /** Returns a client whose answers are checked. */
   readonly observe = (client: Client): Client =>
     observedClient(client, {
-      answered: (operation) => this.#answered(operation),
+      answered: (operation, receipt) => this.#answered(operation, receipt),
       ended: (operation) => {
         if (operation.outcome === 'unknown' || operation.outcome === 'failed')
           this.#stopwatch.unanswered(operation.from, operation.outcome);
@@ -62,9 +71,16 @@ export class LiveJudge {
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
-  #answered(operation: AnsweredOperation): void {
+  #answered(operation: AnsweredOperation, { nodeId, node, term }: Receipt): void {
     const found = this.#clients.judge(operation);
     if (found !== null) this.#found({ rule: 'linearizable', ...found });
+    if (term === null || !this.#answersNameEntries) return;
+    const lost = this.#nodes.checkAnswerAt(
+      { index: operation.index, term },
+      String(nodeId ?? node),
+      operation.at,
+    );
+    if (lost !== null) this.#found(lost);
   }
 
   /** Keeps only the first violation, because later ones may be its consequences. */

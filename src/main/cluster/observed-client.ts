@@ -25,7 +25,7 @@ interface Answer {
 type Method = (...parameters: readonly unknown[]) => Promise<Answer>;
 
 export interface Observer {
-  answered: (operation: AnsweredOperation) => void;
+  answered: (operation: AnsweredOperation, receipt: Receipt) => void;
   ended: (operation: EndedOperation) => void;
 }
 
@@ -66,7 +66,10 @@ function observedMethod(method: Method, name: string, { answered, ended }: Obser
     const { index } = answer.receipt;
     if (index !== null) {
       const { key, ...of } = name === 'run' ? given(parameters[0], answer) : called(name, parameters[0]);
-      answered({ ...of, startedAt, at: wallClockMs(), index, key: keyOf(of.what, key, answer) });
+      answered(
+        { ...of, startedAt, at: wallClockMs(), index, key: keyOf(of.what, key, answer) },
+        answer.receipt,
+      );
     }
     return answer;
   };

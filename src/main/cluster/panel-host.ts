@@ -163,7 +163,7 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
     },
   });
   const cluster = () => ownCluster(supervisor, folder);
-  const judge = new LiveJudge((item) => recorder.add(item), stopwatch);
+  const judge = new LiveJudge((item) => recorder.add(item), stopwatch, folder.engine);
   const clients: PanelClients = new PanelClients(cluster, judge.observe, () => supervisor.timing);
   const recorder: Recorder = new Recorder({
     clusterId: folder.clusterId,
