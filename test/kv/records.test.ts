@@ -276,3 +276,30 @@ describe('the arena', () => {
     });
   });
 });
+
+it('records that outlive their neighbours move together, so that values of other sizes get the memory', () => {
+  const records = new Records();
+  const model = new Map<string, Stored>();
+  const ROUND_BYTES = 8 * 1024 * 1024;
+  let most = 0;
+  for (const [revision, length] of [600, 1000, 2000, 4000, 8000, 16_000].entries()) {
+    const keys = Array.from({ length: ROUND_BYTES / length }, (_, at) => `${length}:${at}`);
+    for (const key of keys) {
+      model.set(key, { value: key.padEnd(length, '.'), kind: 0, revision });
+      records.put(fieldsOf(key, model.get(key) as Stored));
+    }
+    for (const [at, key] of keys.entries()) {
+      if (at % 16 === 0) continue;
+      // A record leaves its slot when it is removed, and when it gets another size.
+      if (at % 16 === 1) model.set(key, { value: 'short', kind: 0, revision });
+      else model.delete(key);
+      const stored = model.get(key);
+      if (stored === undefined) remove(records, key);
+      else records.put(fieldsOf(key, stored));
+    }
+    most = Math.max(most, records.reservedBytes);
+  }
+  expect(most).toBeLessThan(2.5 * ROUND_BYTES);
+  expect(contentOf(records)).toEqual(sorted(model));
+  for (const [key, { value }] of model) expect(records.recordAt(records.find(key)).value).toBe(value);
+});

@@ -43,6 +43,8 @@ interface SizeClass {
   partial: number[];
   /** Of all pages together. */
   units: number;
+  /** Of those, in use. */
+  liveUnits: number;
 }
 
 /** The size of the slot for `length` bytes: at most a quarter larger, and up to 512 bytes only rounded up to 16. */
@@ -95,6 +97,7 @@ export class ByteArena {
       page.freeUnit = readLink(this.#bytes[number] as Uint8Array, unit);
     }
     page.live++;
+    size.liveUnits += slotUnits;
     if (page.freeUnit === NONE && page.usedUnits + slotUnits > page.units) {
       size.partial.pop();
       page.partialAt = NONE;
@@ -112,6 +115,7 @@ export class ByteArena {
     const page = this.#pages[number] as Page;
     page.live--;
     const size = page.slotUnits > SHARED_UNITS_MAX ? undefined : this.#classFor(page.slotUnits);
+    if (size !== undefined) size.liveUnits -= page.slotUnits;
     // An empty page is given back, unless it is the only one with free slots of this size.
     if (size === undefined || (page.live === 0 && size.partial.length > (page.partialAt === NONE ? 0 : 1))) {
       this.#dropPage(number, page, size);
@@ -124,6 +128,35 @@ export class ByteArena {
       page.partialAt = size.partial.length;
       size.partial.push(number);
     }
+  }
+
+  /**
+   * Gives back the page of a slot that was just freed, if it is half empty and the others have plenty of room for the rest.
+   * Else a few records would keep many pages that records of other sizes cannot use. `moved` is called for each slot that
+   * was copied, while both addresses can be read.
+   */
+  thinOut(freed: Address, moved: (from: Address, to: Address) => void): void {
+    const number = freed >>> PAGE_BITS;
+    const page = this.#pages[number];
+    if (page == null || page.live * page.slotUnits * 2 > page.units) return;
+    const { slotUnits } = page;
+    const size = this.#classFor(slotUnits);
+    if (size.units - size.liveUnits < 2 * PAGE_UNITS_MAX) return;
+    const bytes = this.#bytes[number] as Uint8Array;
+    const isFree = new Uint8Array(page.usedUnits / slotUnits);
+    for (let unit = page.freeUnit; unit !== NONE; unit = readLink(bytes, unit)) isFree[unit / slotUnits] = 1;
+    this.#takeFromPartial(page, size);
+    for (let unit = 0; unit < page.usedUnits; unit += slotUnits) {
+      if (isFree[unit / slotUnits] === 1) continue;
+      const to = this.allocate(slotUnits << UNIT_BITS);
+      this.bytesOf(to).set(
+        bytes.subarray(unit << UNIT_BITS, (unit + slotUnits) << UNIT_BITS),
+        this.offsetOf(to),
+      );
+      moved((number << PAGE_BITS) | unit, to);
+    }
+    size.liveUnits -= page.live * slotUnits;
+    this.#dropPage(number, page, size);
   }
 
   /** The page that the slot lies in. */
@@ -141,7 +174,7 @@ export class ByteArena {
     let size = this.#classes[at];
     if (size === undefined) {
       while (this.#classes.length < at) this.#classes.push(undefined);
-      size = { slotUnits, partial: [], units: 0 };
+      size = { slotUnits, partial: [], units: 0, liveUnits: 0 };
       this.#classes[at] = size;
     }
     return size;
@@ -182,16 +215,20 @@ export class ByteArena {
     return number;
   }
 
+  #takeFromPartial(page: Page, { partial }: SizeClass): void {
+    if (page.partialAt === NONE) return;
+    const last = partial.pop() as number;
+    if (page.partialAt < partial.length) {
+      partial[page.partialAt] = last;
+      (this.#pages[last] as Page).partialAt = page.partialAt;
+    }
+    page.partialAt = NONE;
+  }
+
   #dropPage(number: number, page: Page, size: SizeClass | undefined): void {
     if (size !== undefined) {
       size.units -= page.units;
-      if (page.partialAt !== NONE) {
-        const last = size.partial.pop() as number;
-        if (last !== number) {
-          size.partial[page.partialAt] = last;
-          (this.#pages[last] as Page).partialAt = page.partialAt;
-        }
-      }
+      this.#takeFromPartial(page, size);
     }
     this.#reservedUnits -= page.units;
     this.#bytes[number] = this.#bytes[0] as Uint8Array;

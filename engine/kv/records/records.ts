@@ -136,7 +136,7 @@ export class Records {
       } else {
         this.#index.replace(hash, before, address);
         this.#order.replace(bytes, keyStart, keyEnd, address);
-        this.#arena.free(before);
+        this.#free(before);
       }
     }
     this.#bytes += fields.valueEnd - fields.valueStart;
@@ -151,7 +151,7 @@ export class Records {
     this.#beforeChange(address);
     this.#order.delete(key, start, end);
     this.#index.delete(hash, address);
-    this.#arena.free(address);
+    this.#free(address);
     this.#bytes -= end - start;
   }
 
@@ -227,6 +227,18 @@ export class Records {
     if (fields.expiresAt === 0) return;
     this.#ends.delete(readByteString(fields.bytes, fields.keyStart, fields.keyEnd), fields.expiresAt);
   }
+
+  #free(address: Address): void {
+    this.#arena.free(address);
+    this.#arena.thinOut(address, this.#moved);
+  }
+
+  readonly #moved = (from: Address, to: Address): void => {
+    this.fieldsAt(to, this.#fields);
+    const { bytes, keyStart, keyEnd } = this.#fields;
+    this.#index.replace(hashKey(bytes, keyStart, keyEnd), from, to);
+    this.#order.replace(bytes, keyStart, keyEnd, to);
+  };
 
   #write(fields: RecordFields, length: number): Address {
     const address = this.#arena.allocate(length);
