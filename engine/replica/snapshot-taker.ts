@@ -6,6 +6,7 @@ import { dumpKeyspace } from '../kv/keyspace-dump.ts';
 import type { KeyspaceView } from '../kv/keyspace-state.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
+import type { SnapshotWriter } from '../storage/snapshots/snapshot-writer.ts';
 import type { LogStore } from '../storage/types.ts';
 
 export interface SnapshotTakerOptions {
@@ -28,6 +29,9 @@ export interface SnapshotTakerOptions {
 
 /** Work on a snapshot pauses after so long. Clients wait meanwhile, and a write waits for several nodes. */
 const SLICE_MS_MAX = 1;
+/** The log stays in memory until the snapshot is done. When it has grown by so much meanwhile, the snapshot goes before clients. */
+const OUTRUN_BYTES = 32 * 1024 * 1024;
+const HURRIED_SLICE_MS_MAX = 20;
 /** So many times `trailingBytes` stay for a follower that is catching up. */
 const CATCHING_UP_FACTOR = 8;
 /** Length of the pause. Nodes often take their snapshots at the same time, so it is longer than the work. */
@@ -93,7 +97,7 @@ export class SnapshotTaker {
       const { index: lastIncludedIndex, term: lastIncludedTerm, configuration } = point;
       const writer = await snapshots.begin({ lastIncludedIndex, lastIncludedTerm, configuration });
       try {
-        await this.#write(view, (bytes) => writer.write(bytes));
+        await this.#write(view, writer);
         view.records.release();
         await writer.finish();
       } catch (error) {
@@ -113,17 +117,19 @@ export class SnapshotTaker {
     }
   }
 
-  async #write(view: KeyspaceView, write: (bytes: Uint8Array) => Promise<void>): Promise<void> {
+  async #write(view: KeyspaceView, writer: SnapshotWriter): Promise<void> {
     const { clock, raft, logBytes, stateBlockBytes } = this.#options;
-    const logBytesWithoutPause = raft.logBytes + logBytes;
+    const logBytesBefore = raft.logBytes;
     let sliceStartedAt = clock.now();
     for (const block of dumpKeyspace(view, stateBlockBytes)) {
       if (this.#closed) throw new Error('the node stops');
       this.#writtenBytes += block.length;
-      await write(block);
-      if (clock.now() - sliceStartedAt < SLICE_MS_MAX) continue;
+      const isOutrun = raft.logBytes - logBytesBefore >= OUTRUN_BYTES;
+      if (isOutrun) writer.hurry();
+      await writer.write(block);
+      if (clock.now() - sliceStartedAt < (isOutrun ? HURRIED_SLICE_MS_MAX : SLICE_MS_MAX)) continue;
       // No pause when the log grows faster than the snapshot is written, or it would fill the memory.
-      await wait(clock, raft.logBytes < logBytesWithoutPause ? PAUSE_MS : 0);
+      await wait(clock, raft.logBytes < logBytesBefore + logBytes ? PAUSE_MS : 0);
       sliceStartedAt = clock.now();
     }
   }

@@ -61,3 +61,27 @@ test('[S10] a snapshot is due when short entries have copied a long value again 
   taker.watch();
   expect(appliedPoint).toHaveBeenCalledOnce();
 });
+
+test.each([
+  [1024, false],
+  [32 * 1024 * 1024, true],
+])(
+  '[S10] the log grows by %d bytes while a snapshot is written; it hurries: %s',
+  async (grownBytes, hurries) => {
+    const point = { index: 1, term: 1, configuration: { voters: [1], learners: [] } };
+    const raft = { logBytes: 0, appliedPoint: () => point, indexBeforeNewest: () => 0, compact: () => {} };
+    const write = async () => {
+      raft.logBytes = grownBytes;
+    };
+    const writer = { write, hurry: vi.fn(), finish: async () => {} };
+    const keyspace = new Keyspace();
+    const command = { type: 'append', key: 'k', value: 'v' } as const;
+    keyspace.apply(1, 1, encodeProposal({ command, session: null }).data);
+    const options = {
+      ...{ clock: PROCESS_CLOCK, raft, keyspace, logBytes: 0, trailingBytes: 0, onTaken: () => {} },
+      snapshots: { snapshots: [], compactableIndex: 0, begin: async () => writer },
+    };
+    expect(await new SnapshotTaker(options as unknown as SnapshotTakerOptions).take()).toBeNull();
+    expect(writer.hurry.mock.calls.length > 0).toBe(hurries);
+  },
+);

@@ -63,6 +63,18 @@ function newest(store: SnapshotStore): SnapshotOnDisk {
 }
 
 describe('a snapshot that is written', () => {
+  it('[S1] in a hurry from some point on is read back as it was, also after a power cut', async () => {
+    const store = await SnapshotStore.open({ fs, folder: FOLDER });
+    const data = dataOf(7, 9 * 1024 * 1024 + 77);
+    const writer = await store.begin(identity(7));
+    await writer.write(data.subarray(0, 100_000));
+    writer.hurry();
+    await writer.write(data.subarray(100_000));
+    await writer.finish();
+    const again = await SnapshotStore.open({ fs: fs.afterPowerCut(seededRandom(1)), folder: FOLDER });
+    expect(Buffer.compare(await readAll(again, newest(again)), data)).toBe(0);
+  });
+
   for (const length of [0, 1, BLOCK_DATA_BYTES, BLOCK_DATA_BYTES + 1, 5 * BLOCK_DATA_BYTES + 77]) {
     it(`[S1] of ${length} bytes is read back as it was, also after a power cut`, async () => {
       const store = await SnapshotStore.open({ fs, folder: FOLDER });

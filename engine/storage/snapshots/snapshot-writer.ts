@@ -1,5 +1,6 @@
 // Writes a snapshot into a temporary file, which gets its name when it is finished. Syncs after every few MiB, because one
 // large sync would delay the log's own writes.
+import { ByteWriter } from '../../bytes/byte-writer.ts';
 import { readU32 } from '../../bytes/little-endian.ts';
 import type { FileHandle, FileSystem } from '../files/file-system.ts';
 import {
@@ -13,6 +14,8 @@ import {
 } from './snapshot-format.ts';
 
 const SYNC_EVERY_BYTES = 2 * 1024 * 1024;
+/** Written and synced at once in a hurry: twice what the log takes with one sync. */
+const HURRIED_BYTES = 8 * 1024 * 1024;
 
 /** Call `write` any number of times, then `finish`. When one of them rejects, call `abort`. */
 export class SnapshotWriter {
@@ -25,6 +28,8 @@ export class SnapshotWriter {
   readonly #block: Uint8Array;
   #filled = BLOCK_HEADER_BYTES;
   #position = 0;
+  /** Blocks that are gathered for one write; null until `hurry`. */
+  #gathered: ByteWriter | null = null;
   #unsyncedBytes = 0;
   #dataBlocks = 0;
   #dataBytes = 0;
@@ -57,6 +62,11 @@ export class SnapshotWriter {
     return this.#dataBytes;
   }
 
+  /** From now on writes in large pieces. On a busy node, every call of the disk takes a whole turn, however small it is. */
+  hurry(): void {
+    this.#gathered ??= new ByteWriter(HURRIED_BYTES + this.#block.length);
+  }
+
   /** Copies `bytes`. The caller waits for the promise before the next call. */
   async write(bytes: Uint8Array): Promise<void> {
     if (this.#ended) throw new Error('write on a snapshot that has ended');
@@ -76,7 +86,7 @@ export class SnapshotWriter {
     if (this.#position === 0) await this.#writeHeader();
     if (this.#filled > BLOCK_HEADER_BYTES) await this.#flush();
     const trailer = { dataBlocks: this.#dataBlocks, dataBytes: this.#dataBytes, chain: this.#chain };
-    await this.#append(encodeTrailerBlock(trailer));
+    await this.#append(encodeTrailerBlock(trailer), { isLast: true });
     await this.#handle.sync();
     await this.#close();
     await this.#publish(this.#position, this.#dataBytes);
@@ -119,10 +129,15 @@ export class SnapshotWriter {
     await this.#append(block);
   }
 
-  async #append(block: Uint8Array): Promise<void> {
-    await this.#handle.write(block, this.#position);
+  async #append(block: Uint8Array, { isLast } = { isLast: false }): Promise<void> {
     this.#position += block.length;
-    this.#unsyncedBytes += block.length;
+    const gathered = this.#gathered;
+    gathered?.raw(block, 0, block.length);
+    if (gathered !== null && gathered.length < HURRIED_BYTES && !isLast) return;
+    const bytes = gathered?.take() ?? block;
+    await this.#handle.write(bytes, this.#position - bytes.length);
+    gathered?.clear();
+    this.#unsyncedBytes += bytes.length;
     if (this.#unsyncedBytes < SYNC_EVERY_BYTES) return;
     this.#unsyncedBytes = 0;
     await this.#handle.sync();
