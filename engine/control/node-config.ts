@@ -33,8 +33,8 @@ export const limitsSchema = z.strictObject({
     .default(64 * MIB)
     .transform((bytes) => Math.max(bytes, 4 * MIB)),
   /**
-   * Keys and values, and 64 bytes more for each key. Above it, this node refuses all writes but those that delete. Absent:
-   * an eighth of the memory, see node/memory-share.ts.
+   * Keys and values, and 64 bytes more for each key. Above it, this node refuses all writes that store something. Absent:
+   * a sixteenth of the memory, see node/memory-share.ts.
    */
   keyspaceBytesMax: count(64 * 1024, 1024 * 1024 * MIB).optional(),
   /** Changes kept in memory for watches. A watch that asks for older ones is answered with COMPACTED. */

@@ -7,7 +7,7 @@ import type { RecordedMessage } from './recorded-message.ts';
 
 export const NODE_STATUS_VERSION = 2;
 
-/** Only of etcd: `storeFull`, since its store has a limit of its own, and `dataDiffers`, when it has compared its members. */
+/** `noSpace` is about the disk, `storeFull` about a limit for the keys. Only of etcd: `dataDiffers`, when it has compared its members. */
 export type Alarm =
   | 'noSpace'
   | 'storeFull'

@@ -4,15 +4,16 @@
 import type { ByteString } from '../bytes/byte-string.ts';
 import { DecodeError } from '../bytes/decode-error.ts';
 import type { KeyspaceStatus } from '../control/node-status.ts';
-import type {
-  Command,
-  CommandResult,
-  FailedResult,
-  KeyRange,
-  OperationResult,
-  Proposal,
-  ReadOperation,
-  SessionWrite,
+import {
+  type Command,
+  type CommandResult,
+  type FailedResult,
+  type KeyRange,
+  needsRoom,
+  type OperationResult,
+  type Proposal,
+  type ReadOperation,
+  type SessionWrite,
 } from '../operations/command.ts';
 import {
   decodeProposal,
@@ -115,6 +116,13 @@ export class Keyspace {
   get isFull(): boolean {
     const { bytes, size, isFull } = this.#store.records;
     return isFull || bytes + size * RECORD_OVERHEAD_BYTES > this.#bytesMax;
+  }
+
+  /** Whether this encoded proposal should be made. When full, only those that store nothing, and repetitions, which get their reply. [X1] */
+  hasRoomFor(entry: { readonly data: Uint8Array }): boolean {
+    if (!this.isFull) return true;
+    const { command, session } = decodeProposal(entry.data);
+    return !needsRoom(command) || (session !== null && !this.#sessions.isNew(session));
   }
 
   /** Index of the last entry that changed a key. */

@@ -92,6 +92,12 @@ export class Sessions {
     return result === null ? 0 : replyBytes(result);
   }
 
+  /** False: it is a repetition, or too old to tell, and `answer` keeps it from being applied. */
+  isNew({ session: { index }, sequence }: SessionWrite): boolean {
+    const session = this.#nodes.get(index)?.session;
+    return session === undefined || (sequence >= session.pendingFrom && resultIn(session, sequence) === null);
+  }
+
   /** The result of the write for which `answer` has just returned null. */
   remember({ sequence }: SessionWrite, result: CommandResult): void {
     const session = this.#newest?.session;

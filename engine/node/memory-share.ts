@@ -3,8 +3,8 @@ import { totalmem } from 'node:os';
 import type { NodeConfig } from '../control/node-config.ts';
 import { processLimit } from './process-limit.ts';
 
-/** Three nodes often share a machine, and while a snapshot is taken or installed, each may hold its keys twice. */
-const SHARE = 1 / 8;
+/** Three nodes often share a machine, and under heavy writes each takes about four times the size of its keys. */
+const SHARE = 1 / 16;
 
 /** Of the machine, or less where a container or `ulimit` says so. */
 function memoryBytes(): number {

@@ -23,7 +23,6 @@ import { EntryKind } from '../raft/types.ts';
 import {
   type Command,
   type KeyValue,
-  OPERATIONS,
   type Proposal,
   type SessionWrite,
   type StoredValue,
@@ -165,19 +164,6 @@ export function encodeProposal(proposal: Proposal, time: number = proposal.time 
   const end = writeCommand(bytes, at, command);
   if (end !== entry.end) throw new RangeError(`${end - entry.end} bytes more written than planned`);
   return entry;
-}
-
-const REMOVING: ReadonlySet<number> = new Set([
-  Code.delete,
-  OPERATIONS.deleteMany.code,
-  OPERATIONS.getdel.code,
-  OPERATIONS.flush.code,
-]);
-
-/** The encoded proposal needs no memory for keys: it removes some, or opens a session, which removing them may take. */
-export function makesRoom(data: Uint8Array): boolean {
-  const code = (data[1] as number) & ~SESSION_FLAG;
-  return REMOVING.has(code) || code === commandCodec.codeOf({ type: 'openSession' });
 }
 
 /** The session and sequence of an encoded proposal, without reading its command; null when it has none. */

@@ -301,6 +301,18 @@ export function isOperation(command: Command): command is Operation {
   return command.type !== 'txn' && command.type !== 'advanceTime' && command.type !== 'openSession';
 }
 
+const STORING_NOTHING: ReadonlySet<Command['type']> = new Set([
+  ...(['delete', 'deleteMany', 'getdel', 'flush', 'expire', 'persist', 'getex'] as const),
+  // Removing keys may take one.
+  'openSession',
+]);
+
+/** Whether it may store a key or a value. */
+export function needsRoom(command: Command): boolean {
+  if (command.type === 'txn') return command.success.some(needsRoom) || command.failure.some(needsRoom);
+  return !STORING_NOTHING.has(command.type) && !isRead(command.type);
+}
+
 export interface Proposal {
   command: Command;
   /** Null: applied as often as it is proposed. */

@@ -118,7 +118,7 @@ export class Replica {
     this.#ticker = new Ticker(clock, tickIntervalMsOf(config), (...ticks) => this.#tick(...ticks));
     const wake = (): void => this.#loop.wake();
     this.#watchdog = new Watchdog({
-      ...{ config, raft, store, alarms: this.#alarms },
+      ...{ config, raft, store, keyspace, alarms: this.#alarms },
       onMemoryRestored: recovered.hasLostMemory ? parts.forgetLoss : null,
     });
     this.members = new NodeMembers({ clock, dial, config, raft, wake });

@@ -1,8 +1,10 @@
 // Watches the node's own health: raises and clears alarms, and gives leadership away when the disk hangs or is full.
 
 import type { NodeConfig } from '../control/node-config.ts';
+import type { Keyspace } from '../kv/keyspace.ts';
 import { isOnlyVoter, members } from '../raft/quorum.ts';
 import type { Raft } from '../raft/raft.ts';
+import { KEYSPACE_FULL } from '../requests/requester.ts';
 import type { LogStore } from '../storage/types.ts';
 import type { Alarms } from './alarms.ts';
 
@@ -10,6 +12,7 @@ export interface WatchdogOptions {
   config: NodeConfig;
   raft: Raft;
   store: LogStore;
+  keyspace: Pick<Keyspace, 'isFull'>;
   /** Called when a member that had lost its folder has caught up; null for any other. [E14] */
   onMemoryRestored: (() => void) | null;
   alarms: Alarms;
@@ -23,12 +26,16 @@ const PASSED_MS_MAX = 100;
 /** A sync that has returned after an alarm tells for so long what to expect of this disk. */
 const SLOW_MEMORY_MS = 10_000;
 
+/** Keys that come and go at the limit raise one alarm, not many. */
+const FULL_MEMORY_MS = 1000;
+
 const DIVERGED =
   'its history is not that of the node that leads: files were lost, or put back from another time or cluster. It serves nothing. If the others go on without it, keep a copy of its folder, then empty it';
 
 export class Watchdog {
   readonly #options: WatchdogOptions;
   #leaderlessMs = 0;
+  #fullAgoMs = FULL_MEMORY_MS;
   /** For how long the disk has not moved, without the time in which this process was paused itself. */
   #stillMs = 0;
   /** How long the last sync took that raised the alarm and returned all the same, and how long no alarm has been since. */
@@ -44,6 +51,8 @@ export class Watchdog {
     this.#leaderlessMs = this.#options.raft.leaderId === 0 ? this.#leaderlessMs + passedMs : 0;
     this.#watchQuorum();
     this.#watchDisk(passedMs);
+    this.#fullAgoMs = this.#options.keyspace.isFull ? 0 : this.#fullAgoMs + passedMs;
+    this.#options.alarms.set('storeFull', this.#fullAgoMs < FULL_MEMORY_MS, () => KEYSPACE_FULL);
     this.#options.alarms.set('diverged', this.#options.raft.hasDiverged, () => DIVERGED);
   }
 

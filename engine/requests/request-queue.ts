@@ -11,7 +11,6 @@
 
 import type { Keyspace } from '../kv/keyspace.ts';
 import type { CommandResult } from '../operations/command.ts';
-import { makesRoom } from '../operations/command-codec.ts';
 import { FramedEntry } from '../operations/entry-frame.ts';
 import { entryBytes } from '../raft/log.ts';
 import type { Raft } from '../raft/raft.ts';
@@ -91,7 +90,7 @@ export class RequestQueue {
     reply: WriteReply<Client, Context>,
     context: Context,
   ): void {
-    if (this.#options.keyspace.isFull && !makesRoom(entry.data)) {
+    if (!this.#options.keyspace.hasRoomFor(entry)) {
       client.fail(slot, 'keyspaceFull', context);
       return;
     }

@@ -42,4 +42,4 @@ export type AnyReply = (result: CommandResult, client: Requester, context: unkno
 
 /** For `keyspaceFull`, in every protocol. */
 export const KEYSPACE_FULL =
-  'the keys and values fill the memory that this node gives them (setting keyspaceBytesMax, by default an eighth of all); delete some, or raise it';
+  'the keys and values fill the memory that this node gives them (setting keyspaceBytesMax, by default a sixteenth of all); delete some, or raise it';

@@ -48,8 +48,16 @@ function watch(single: SingleNode, disk: { noSpace: boolean; syncInFlightMs: num
     peers,
   });
   const alarms = new Alarms(new EventRecorder(1, new FakeClock(), () => {}));
-  const watchdog = new Watchdog({ config, raft: single.raft, store: sick, alarms, onMemoryRestored: null });
-  return { watchdog, alarms };
+  const keyspace = { isFull: false };
+  const watchdog = new Watchdog({
+    config,
+    raft: single.raft,
+    store: sick,
+    keyspace,
+    alarms,
+    onMemoryRestored: null,
+  });
+  return { watchdog, alarms, keyspace };
 }
 
 const starts = (single: SingleNode) => {
@@ -188,4 +196,15 @@ test.each([
   single.raft.readIndex(7);
   single.settle();
   expect(single.reads).toMatchObject([{ token: 7 }]);
+});
+
+test('keys that come and go at their limit raise one alarm, which ends a second after there is room', () => {
+  const { watchdog, alarms, keyspace } = leaderOn({ noSpace: false, syncInFlightMs: 0 });
+  for (const isFull of [true, false, true, false]) {
+    keyspace.isFull = isFull;
+    watchFor(watchdog, 500);
+    expect(alarms.list).toEqual(['storeFull']);
+  }
+  watchFor(watchdog, 500);
+  expect(alarms.list).toEqual([]);
 });

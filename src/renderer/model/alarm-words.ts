@@ -53,7 +53,7 @@ export function alarmAdvice(alarm: Alarm): string {
     case 'noSpace':
       return 'It acknowledges nothing and does not lead while another can. It goes on by itself once there is room.';
     case 'storeFull':
-      return 'It has reached its limit, and the whole cluster refuses writes. Compact old revisions, defragment each member, and disarm the alarm: etcdctl compact, defrag, alarm disarm.';
+      return 'Its keys have reached their limit, and it refuses writes that need room. Delete some keys, or raise the setting keyspaceBytesMax. With etcd: compact old revisions, defragment each member, and disarm the alarm (etcdctl compact, defrag, alarm disarm).';
     case 'dataDiffers':
       return 'etcd has found a member whose data is not that of the others, and the whole cluster refuses writes. Find it with etcdctl endpoint hashkv --cluster, remove it and add it anew, then etcdctl alarm disarm.';
     case 'diskHung':
