@@ -506,6 +506,17 @@ test('who was refused lost by that, not by giving way; who has no vote was no ri
   expect(cardOf('election', [died(5000, 1), ...refused, ...winning, gaveWay, won]).answer).toMatch(
     /n3 asked first, but n2 refused/,
   );
+  const answerAfter = (...items: FeedItem[]) => cardOf('election', [died(5000, 1), ...items, won]).answer;
+  expect(answerAfter(asked(5100, 3), ...winning)).toMatch(/^Both logs ended alike, and n2 was heard first/);
+  const shorter = { ...why, logEnd: { index: 8, term: 1 } };
+  expect(
+    answerAfter(
+      happened(5100, 3, { ...shorter, type: 'electionStarted', rule: 'E2' }),
+      answered(5110, [2, 3], 'E7'),
+      asked(5200, 2),
+      happened(5210, 3, { ...shorter, type: 'voteCast', candidate: 2, granted: true, rule: 'E6' }),
+    ),
+  ).toMatch(/^n2 had entry 9, which n3 lacked\. But n2 refused n3 for another reason/);
   const { question, answer } = cardOf('election', [died(5000, 1), ...winning, won]);
   expect(question).toBe('Why does n2 lead, and not n3?');
   expect(answer).toContain('n4 had lost entries, and could neither vote nor lead');

@@ -279,7 +279,9 @@ function decisive(
     const more = `had ${moreWords(own, other)}, which ${nodeName(rival)} lacked.`;
     if (yielded !== null) return `${yielded}: ${name} ${more}`;
     const hasAsked = campaigns.some(({ candidate }) => candidate === rival);
-    return hasAsked ? `${name} ${more}` : `${name} asked first, and ${more}`;
+    return hasAsked
+      ? `${name} ${more}${otherRefusalWords(rival, campaigns)}`
+      : `${name} asked first, and ${more}`;
   }
   const failed = failedTerm(campaigns);
   if (failed !== null) return `${failed} ${name} was the first whose votes made a majority.`;
@@ -299,13 +301,22 @@ function decisive(
     ahead === 0
       ? 'Both logs ended alike'
       : `${nodeName(rival)}’s log was more up to date, but a majority voted without it`;
-  if (isFirst(winner, rival, campaigns)) return `${logs}, and ${name} asked first.`;
+  const first = campaigns.find(({ candidate }) => candidate === winner || candidate === rival);
+  if (isFirst(winner, rival, campaigns))
+    return `${logs}, and ${name} ${first?.candidate === winner ? 'asked' : 'was heard'} first.`;
   const heard = campaigns.filter(({ candidate, answers }) => candidate === rival && answers.length > 0);
   const refusal = refusalOf(rival, heard.slice(0, 1), votes);
-  const first = campaigns.find(({ candidate }) => candidate === winner || candidate === rival);
   if (refusal === undefined || first?.candidate !== rival)
     return `${logs}, and ${name} was the first to have a majority.`;
   return `${logs}. ${nodeName(rival)} asked first, but ${nodeName(refusal.voter)} refused: ${refusal.reason}.`;
+}
+
+/** Of a rival with a shorter log, when it was refused, but by nobody for that. */
+function otherRefusalWords(rival: NodeId, campaigns: readonly Campaign[]): string {
+  const refusal = refusalOf(rival, campaigns);
+  const answers = campaigns.flatMap(({ candidate, answers }) => (candidate === rival ? answers : []));
+  if (refusal?.rule !== 'E7' || answers.some(({ granted, rule }) => !granted && rule === 'E5')) return '';
+  return ` But ${nodeName(refusal.voter)} refused ${nodeName(rival)} for another reason: ${refusal.reason}.`;
 }
 
 /** Of another program's node that made itself leader, where answers are recorded and are no majority. */
