@@ -137,6 +137,18 @@ describe('records', () => {
     return records.append(3, laid);
   }
 
+  it('that were appended and never looked for move with the others', () => {
+    const records = new Records();
+    const keys = Array.from({ length: 200 }, (_, at) => String(1000 + at));
+    const stored = (key: string): Stored => ({ value: key.padEnd(100_000, '.'), kind: 0, revision: 1 });
+    for (const key of keys) append(records, key, stored(key));
+    const before = records.reservedBytes;
+    for (const key of keys) if (Number(key) % 4 > 0) remove(records, key);
+    expect(records.reservedBytes).toBeLessThan(before / 2);
+    for (const key of keys.filter((key) => Number(key) % 4 === 0))
+      expect(records.recordAt(records.find(key))).toEqual(stored(key));
+  });
+
   it('that are appended must rise, and are as if they were put', () => {
     const records = new Records();
     const stored = (at: number): Stored => ({ value: String(at), kind: 0, revision: 1 });
@@ -302,4 +314,25 @@ it('records that outlive their neighbours move together, so that values of other
   expect(most).toBeLessThan(2.5 * ROUND_BYTES);
   expect(contentOf(records)).toEqual(sorted(model));
   for (const [key, { value }] of model) expect(records.recordAt(records.find(key)).value).toBe(value);
+});
+
+it('when all pages become half empty at once, no more is moved than is freed', () => {
+  const arena = new ByteArena();
+  const live = new Map(Array.from({ length: 32 * 1024 }, (_, at) => [arena.allocate(1024), at]));
+  const addresses = [...live.keys()];
+  let moves = 0;
+  const free = (at: number): void => {
+    const address = addresses[at] as number;
+    arena.free(address);
+    arena.thinOut(address, (from, to) => {
+      addresses[live.get(from) as number] = to;
+      live.set(to, live.get(from) as number);
+      moves++;
+    });
+  };
+  // All but one of each page's odd slots, then that one.
+  for (let at = 3; at < addresses.length; at += 2) if (at % 1024 !== 1) free(at);
+  moves = 0;
+  for (let at = 1; at < addresses.length; at += 1024) free(at);
+  expect(moves).toBeLessThanOrEqual(512 + 32);
 });

@@ -45,6 +45,8 @@ interface SizeClass {
   units: number;
   /** Of those, in use. */
   liveUnits: number;
+  /** Units that `thinOut` may move now: as many as were freed, up to half a page. */
+  movableUnits: number;
 }
 
 /** The size of the slot for `length` bytes: at most a quarter larger, and up to 512 bytes only rounded up to 16. */
@@ -115,7 +117,10 @@ export class ByteArena {
     const page = this.#pages[number] as Page;
     page.live--;
     const size = page.slotUnits > SHARED_UNITS_MAX ? undefined : this.#classFor(page.slotUnits);
-    if (size !== undefined) size.liveUnits -= page.slotUnits;
+    if (size !== undefined) {
+      size.liveUnits -= page.slotUnits;
+      size.movableUnits = Math.min(size.movableUnits + page.slotUnits, PAGE_UNITS_MAX / 2);
+    }
     // An empty page is given back, unless it is the only one with free slots of this size.
     if (size === undefined || (page.live === 0 && size.partial.length > (page.partialAt === NONE ? 0 : 1))) {
       this.#dropPage(number, page, size);
@@ -133,7 +138,8 @@ export class ByteArena {
   /**
    * Gives back the page of a slot that was just freed, if it is half empty and the others have plenty of room for the rest.
    * Else a few records would keep many pages that records of other sizes cannot use. `moved` is called for each slot that
-   * was copied, while both addresses can be read.
+   * was copied, while both addresses can be read. No more is moved than was freed: random deletions make all pages half
+   * empty at the same time.
    */
   thinOut(freed: Address, moved: (from: Address, to: Address) => void): void {
     const number = freed >>> PAGE_BITS;
@@ -141,7 +147,9 @@ export class ByteArena {
     if (page == null || page.live * page.slotUnits * 2 > page.units) return;
     const { slotUnits } = page;
     const size = this.#classFor(slotUnits);
-    if (size.units - size.liveUnits < 2 * PAGE_UNITS_MAX) return;
+    const liveUnits = page.live * slotUnits;
+    if (size.units - size.liveUnits < 2 * PAGE_UNITS_MAX || liveUnits > size.movableUnits) return;
+    size.movableUnits -= liveUnits;
     const bytes = this.#bytes[number] as Uint8Array;
     const isFree = new Uint8Array(page.usedUnits / slotUnits);
     for (let unit = page.freeUnit; unit !== NONE; unit = readLink(bytes, unit)) isFree[unit / slotUnits] = 1;
@@ -155,7 +163,7 @@ export class ByteArena {
       );
       moved((number << PAGE_BITS) | unit, to);
     }
-    size.liveUnits -= page.live * slotUnits;
+    size.liveUnits -= liveUnits;
     this.#dropPage(number, page, size);
   }
 
@@ -174,7 +182,7 @@ export class ByteArena {
     let size = this.#classes[at];
     if (size === undefined) {
       while (this.#classes.length < at) this.#classes.push(undefined);
-      size = { slotUnits, partial: [], units: 0, liveUnits: 0 };
+      size = { slotUnits, partial: [], units: 0, liveUnits: 0, movableUnits: 0 };
       this.#classes[at] = size;
     }
     return size;

@@ -79,11 +79,8 @@ export class KeyIndex {
   /** The record of `key[start, end)`, whose hash is `hash`; NO_ADDRESS when there is none. */
   find(hash: number, key: Uint8Array, start: number, end: number): Address {
     const shard = hash >>> (32 - SHARD_BITS);
-    let table = this.#tables[shard] as Int32Array;
-    if (table.length === 0) {
-      table = this.#makeTable(shard);
-      if (table.length === 0) return NO_ADDRESS;
-    }
+    const table = this.#tableOf(shard);
+    if (table.length === 0) return NO_ADDRESS;
     const mask = table.length - 1;
     for (let at = (hash << 1) & mask; ; at = (at + 2) & mask) {
       const address = table[at + 1] as number;
@@ -98,8 +95,7 @@ export class KeyIndex {
   add(hash: number, address: Address): void {
     const shard = hash >>> (32 - SHARD_BITS);
     const count = (this.#counts[shard] as number) + 1;
-    let table = this.#tables[shard] as Int32Array;
-    if (table.length === 0) table = this.#makeTable(shard);
+    let table = this.#tableOf(shard);
     // At most three quarters full.
     if (count * 8 > table.length * 3) table = this.#resize(shard, Math.max(CAPACITY_MIN, table.length));
     this.#counts[shard] = count;
@@ -130,6 +126,11 @@ export class KeyIndex {
     this.#size++;
   }
 
+  #tableOf(shard: number): Int32Array {
+    const table = this.#tables[shard] as Int32Array;
+    return table.length === 0 ? this.#makeTable(shard) : table;
+  }
+
   /** Builds the table of what was loaded; NO_TABLE when nothing was. */
   #makeTable(shard: number): Int32Array {
     const pairs = this.#loaded[shard];
@@ -155,8 +156,7 @@ export class KeyIndex {
       if (++shard === SHARDS) return null;
       rest = 0;
     }
-    const found = this.#tables[shard] as Int32Array;
-    const table = found.length === 0 ? this.#makeTable(shard) : found;
+    const table = this.#tableOf(shard);
     const mask = table.length - 1;
     const home = (reversed(rest) << 1) & mask;
     const first = (shard * (REST_MASK + 1) + rest) >>> 0;
@@ -171,13 +171,13 @@ export class KeyIndex {
   }
 
   replace(hash: number, before: Address, after: Address): void {
-    const table = this.#tables[hash >>> (32 - SHARD_BITS)] as Int32Array;
+    const table = this.#tableOf(hash >>> (32 - SHARD_BITS));
     table[placeOf(table, hash, before) + 1] = after;
   }
 
   delete(hash: number, address: Address): void {
     const shard = hash >>> (32 - SHARD_BITS);
-    const table = this.#tables[shard] as Int32Array;
+    const table = this.#tableOf(shard);
     const mask = table.length - 1;
     let hole = placeOf(table, hash, address);
     // Moves records into the hole that are behind it only because their own place was taken.
