@@ -22,11 +22,11 @@ function earlier(left: ByteString | null, right: ByteString | null): ByteString 
   return left < right ? left : right;
 }
 
-/** The keys of a range that exist at `time`. Ignores the range's limit. */
+/** The keys of a range, also those that have ended. Ignores the range's limit. */
 function* keysOf(
   records: Records,
   range: KeyRange,
-  { time, passed }: PageBounds,
+  { passed }: PageBounds,
 ): Generator<[ByteString, Address], void, undefined> {
   let first = later(range.prefix, range.start);
   // The next possible key after another is that key with a zero byte at its end.
@@ -39,7 +39,7 @@ function* keysOf(
     const key = records.keyAt(address);
     if (end !== null && key >= end) return;
     passed?.(key);
-    if (!records.hasEnded(address, time)) yield [key, address];
+    yield [key, address];
     position = records.next(position);
   }
 }
@@ -53,7 +53,7 @@ export interface PageBounds {
   passed?: (key: ByteString) => void;
 }
 
-/** A page for which keys are chosen looks at no more keys than this. When few are chosen, it has fewer items than asked for. */
+/** A page looks at no more keys than this to choose among them, or to pass those that have ended. It may so have fewer items than asked for. */
 const WALKED_KEYS_MAX = 4096;
 /** And at no more bytes of keys. */
 const WALKED_BYTES_MAX = 1024 * 1024;
@@ -73,15 +73,15 @@ export function scanPage(
   bounds: PageBounds,
   accepts: ((key: ByteString) => boolean) | null = null,
 ): ScanPage {
-  const walkedMax = accepts === null ? Number.POSITIVE_INFINITY : 1;
   const items: ScanItem[] = [];
   let last: ByteString | null = null;
   let bytes = 0;
   let walked = 0;
   for (const [key, address] of keysOf(records, range, bounds)) {
-    if (last !== null && (items.length >= range.limit || walked >= walkedMax)) return { items, next: last };
-    walked += shareOf(key);
-    if (accepts === null || accepts(key)) {
+    if (last !== null && (items.length >= range.limit || walked >= 1)) return { items, next: last };
+    const hasEnded = records.hasEnded(address, bounds.time);
+    if (hasEnded || accepts !== null) walked += shareOf(key);
+    if (!hasEnded && (accepts === null || accepts(key))) {
       const record = records.recordAt(address);
       bytes += key.length + record.value.length;
       if (items.length > 0 && bytes > bounds.bytesMax) return { items, next: last };
@@ -100,7 +100,8 @@ export function keysPage(
 ): { keys: ByteString[]; next: ByteString | null } {
   const keys: ByteString[] = [];
   let bytes = 0;
-  for (const [key] of keysOf(records, range, bounds)) {
+  for (const [key, address] of keysOf(records, range, bounds)) {
+    if (records.hasEnded(address, bounds.time)) continue;
     bytes += key.length;
     const last = keys[keys.length - 1];
     if (last !== undefined && (keys.length >= range.limit || bytes > bounds.bytesMax))

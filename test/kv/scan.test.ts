@@ -102,3 +102,25 @@ test('a page for a pattern looks at few keys when they are long', () => {
   expect(keyspace.walk({ place: 0, countMax: 1000, accepts }).next).not.toBeNull();
   expect(looks).toBeLessThan(60);
 });
+
+test('a page ends among many keys that have ended and are not removed yet, and the scan goes on', () => {
+  const keyspace = new Keyspace();
+  const items = Array.from({ length: 10_000 }, (_, at) => ({
+    ...{ key: String(10_000 + at), value: '', kind: ValueKind.bytes },
+    expiry: at === 9999 ? ({ type: 'none' } as const) : ({ type: 'at', ms: 5 } as const),
+  }));
+  const commands = [
+    { type: 'bulkSetWith', ifAllAbsent: false, items },
+    { type: 'delete', key: 'k' },
+  ] as const;
+  for (const [at, command] of commands.entries())
+    keyspace.apply(at + 1, 1, encodeProposal({ command, session: null }, 1 + 9 * at).data);
+  const pages: string[][] = [];
+  let after: string | null = null;
+  do {
+    const page = keyspace.scan({ prefix: '', start: '', end: null, after, limit: 10 });
+    pages.push(page.items.map(({ key }) => key));
+    after = page.next;
+  } while (after !== null);
+  expect(pages).toEqual([[], [], ['19999']]);
+});
