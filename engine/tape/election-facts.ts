@@ -37,6 +37,8 @@ export interface Campaign {
   answers: readonly Answer[];
   /** A link of its candidate was slowed when it asked: answers may come when all is over. */
   isSlowed: boolean;
+  /** An answer came long after another had won. It is not among the `answers`. */
+  isAnsweredLate: boolean;
   /** Its time ran out, and its candidate began anew. */
   isRepeated: boolean;
   /** It became a follower again before it had a majority. `yieldedTo`: who asked at the same time and went first. [E12] */
@@ -108,6 +110,7 @@ export function electionFacts(episode: Episode): ElectionFacts {
         isSlowed: troubles.some(
           ({ from, to }) => from === nodeId && delayMsOn(troubles, { from, to, at }) > 0,
         ),
+        isAnsweredLate: false,
         isRepeated: false,
         gaveUp: null,
       });
@@ -120,7 +123,10 @@ export function electionFacts(episode: Episode): ElectionFacts {
       const asked = campaignAnswered(campaigns, event, at - thereMs);
       // A node that was paused votes late, and changes nothing. Others may still be asked in vain.
       const isLate = event.candidate === winner || at - (asked?.at ?? at) > LATE_MS;
-      if (winner !== null && isLate) continue;
+      if (winner !== null && isLate) {
+        if (asked !== undefined) asked.isAnsweredLate = true;
+        continue;
+      }
       asked?.answers.push({ at, voter: nodeId, granted, reason, rule, logEnd, ...way });
       if (winner === null) logEnds.set(nodeId, logEnd);
     } else if (event.type === 'roleChanged' && event.to === 'follower' && event.from !== 'leader') {

@@ -517,6 +517,21 @@ test('who was refused lost by that, not by giving way; who has no vote was no ri
       happened(5210, 3, { ...shorter, type: 'voteCast', candidate: 2, granted: true, rule: 'E6' }),
     ),
   ).toMatch(/^n2 had entry 9, which n3 lacked\. But n2 refused n3 for another reason/);
+  // With what n4 has lost, the entry may have been on a majority.
+  const voted = happened(5210, 3, { ...shorter, type: 'voteCast', candidate: 2, granted: true, rule: 'E6' });
+  const empty = { ...why, logEnd: { index: 0, term: 0 }, type: 'voteCast', candidate: 2 } as const;
+  const wiped = happened(5205, 4, { ...empty, granted: false, rule: 'E14' });
+  const elected = happened(5300, 2, {
+    type: 'leaderElected',
+    term: 2,
+    leaderId: 2,
+    votes: [2, 3],
+    rule: 'E4',
+    firstIndex: 10,
+  });
+  expect(
+    cardOf('election', [died(5000, 1), asked(5200, 2), wiped, voted, won, elected]).otherwise?.text,
+  ).toContain('a client may have been told');
   const { question, answer } = cardOf('election', [died(5000, 1), ...winning, won]);
   expect(question).toBe('Why does n2 lead, and not n3?');
   expect(answer).toContain('n4 had lost entries, and could neither vote nor lead');

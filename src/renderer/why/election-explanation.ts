@@ -151,12 +151,12 @@ function brokenSteps({ from, to }: Episode, context: Context): readonly Step[] {
 /** The rules by which a node refuses everybody: it has lost entries or its memory, or is no member yet. */
 const WITHOUT_VOTE = ['E11', 'E14', 'M9'];
 
+const hasLostEntries = (rule: string): boolean => rule === 'E11' || rule === 'E14';
+
 /** Of those that refused because they had lost entries, and did not vote for the winner after all. */
 function withoutVoteWords({ campaigns, votes }: ElectionFacts): string[] {
   const voters = campaigns.flatMap(({ answers }) =>
-    answers.flatMap(({ voter, rule }) =>
-      (rule === 'E11' || rule === 'E14') && !votes.includes(voter) ? voter : [],
-    ),
+    answers.flatMap(({ voter, rule }) => (hasLostEntries(rule) && !votes.includes(voter) ? voter : [])),
   );
   const names = listed([...new Set(voters)].sort((left, right) => left - right).map(nodeName));
   return names === ''
@@ -416,8 +416,11 @@ function otherwise(
   const [them, they] = isOne ? ['it', 'it is'] : ['them', 'they are'];
   // With as many as a majority without it, it was committed nowhere, if disks have kept what they synced.
   const lacking = [...logEnds.values()].filter((log) => log && compareLogs(own, log) > 0).length;
+  const hadLosses = campaigns.some(({ answers }) => answers.some(({ rule }) => hasLostEntries(rule)));
   const told =
-    lacking < votes.length || facts.hadLies ? `, though a client may have been told that ${they} done` : '';
+    lacking < votes.length || facts.hadLies || hadLosses
+      ? `, though a client may have been told that ${they} done`
+      : '';
   const loss = `As leader ${rivals} would have removed ${them} from ${name}${told}.`;
   if (isFirst(winner, rival, campaigns)) {
     return {

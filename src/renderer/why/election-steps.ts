@@ -190,8 +190,8 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   const { answers, preVote } = campaign;
   // Other programs need not record every message.
   if (answers.length === 0 && campaign.isForeign) return 'No answer is recorded.';
-  if (answers.length === 0)
-    return campaign.isSlowed ? 'No answer came in time. Its links were slowed.' : 'Nobody answered.';
+  if (answers.length === 0 && campaign.isSlowed) return 'No answer came in time. Its links were slowed.';
+  if (answers.length === 0) return campaign.isAnsweredLate ? 'No answer came in time.' : 'Nobody answered.';
   const granted = answers.filter((answer) => answer.granted);
   const hasAgreed = ({ voter }: Answer) => granted.some((answer) => answer.voter === voter);
   const isLast = (answer: Answer) => answers.findLast(({ voter }) => voter === answer.voter) === answer;
