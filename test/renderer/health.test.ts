@@ -112,6 +112,18 @@ test('a node that neither the panel nor its leader hears is not healthy, though 
   expect(wordsWith(true, 3000)).toBe('Healthy');
 });
 
+test('a leader that has fallen silent is named before the follower that misses it', () => {
+  const wordsAfter = (afterMs: number) =>
+    healthOf(
+      viewAfter(
+        statusItem(1, { raft: { role: 'leader', progress: [progressOf(2), progressOf(3)] }, at: START + 1 }),
+        statusItem(3, { raft: { leaderId: 0 }, alarms: ['noQuorum'], at: START + afterMs }),
+      ),
+    ).words;
+  expect(wordsAfter(3000)).toBe('Degraded: n1 says nothing, n3 hears no leader');
+  expect(wordsAfter(300)).toBe('Degraded: n3 hears no leader');
+});
+
 const cutFrom = (...peers: number[]) => ({
   disk: [],
   links: peers.map((peer) => ({ id: `l${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const),

@@ -46,6 +46,7 @@ export function healthOf(view: ClusterView, told: readonly LastingFault[] = []):
   const faults = told.map(({ nodeId, text }) => (nodeId === null ? text : `${nodeName(nodeId)}: ${text}`));
   const troubles = [
     ...faults,
+    ...silentLeader(view),
     ...troublesOf(settled(view)),
     ...silentNodes(view),
     ...catchingUp(view),
@@ -149,6 +150,20 @@ function silentNodes(view: ClusterView): string[] {
     const isSilent = state === 'running' && status !== null && leader.at - status.at > SILENT_MS;
     return isMissed && isSilent ? `${nodeName(nodeId)} says nothing` : [];
   });
+}
+
+/** The same of a leader. A follower that it last called active has missed it long after that, and elects nobody alone. */
+function silentLeader(view: ClusterView): string[] {
+  const node = currentLeader(view);
+  const leader = node?.status;
+  if (!leader || node.process.state !== 'running' || isForeign(leader)) return [];
+  const isMissed = view.nodes.some(
+    ({ process, status }) =>
+      status?.alarms.includes('noQuorum') &&
+      status.at - leader.at > SILENT_MS &&
+      leader.raft.progress.some(({ id, recentActive }) => id === process.nodeId && recentActive),
+  );
+  return isMissed ? [`${nodeName(node.process.nodeId)} says nothing`] : [];
 }
 
 /** All its links are cut, and so it is out of it alone: the others of a pair keep theirs. */
