@@ -15,7 +15,7 @@ export function isForeign({ clusterId }: NodeStatus): boolean {
   return clusterId === '';
 }
 
-/** `voters`: all nodes, because such a tape does not tell who votes. */
+/** `voters`: those of the header; see foreign-voters.ts. */
 export function foreignStatus(nodeId: NodeId, { pid }: ProcessView, voters: readonly NodeId[]): NodeStatus {
   return {
     ...{ version: NODE_STATUS_VERSION, nodeId, clusterId: '', sequence: 0, at: 0 },

@@ -126,7 +126,7 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
       throw new TapeError(number, `"${field}" must be ${type === 'object' ? 'an object' : `a ${type}`}`);
     }
   }
-  const { life, vote, process, log } = line;
+  const { life, vote, voters, process, log } = line;
   const { frame, event, sequence } = line as Partial<TapeLine>;
   const borrowed =
     event && sequence === undefined ? 'event' : frame && !Array.isArray(frame.nodes) && 'frame';
@@ -141,6 +141,9 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
   }
   if (vote !== undefined && vote !== null && typeof vote !== 'string') {
     throw new TapeError(number, '"vote" must be the name of a node, or null');
+  }
+  if (voters !== undefined && !isNames(voters)) {
+    throw new TapeError(number, '"voters" must be a list of the names of nodes, and not empty');
   }
   if (process !== undefined && typeof process !== 'string' && typeof process !== 'number') {
     throw new TapeError(number, '"process" must be the name or the number of a client');
@@ -160,6 +163,10 @@ function completed(frame: ClusterView): ClusterView {
     return { ...node, status: whole(node.status), lastWords: whole(node.lastWords) };
   });
   return { ...view, nodes };
+}
+
+function isNames(names: unknown): boolean {
+  return Array.isArray(names) && names.length > 0 && names.every((name) => typeof name === 'string');
 }
 
 function isLog(log: unknown): boolean {

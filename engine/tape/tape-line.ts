@@ -56,6 +56,8 @@ export interface NodeState {
   log?: readonly LogRun[];
   /** Of everything that it holds after the entry `applied`: equal texts for equal contents. */
   state?: string;
+  /** Names of all nodes that vote from now on. */
+  voters?: readonly string[];
   life?: Life;
   /** Why it died. */
   reason?: string;

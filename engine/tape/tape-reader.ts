@@ -4,6 +4,7 @@ import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 import type { ProcessState, ProcessView } from '../control/process-view.ts';
 import type { NodeId, Role } from '../raft/types.ts';
 import { foreignProcess, foreignStatus, isForeign } from './foreign-nodes.ts';
+import { ForeignVoters } from './foreign-voters.ts';
 import { ForeignVotes, type ToldEvent } from './foreign-votes.ts';
 import { MessageLines } from './message-lines.ts';
 import type { ClusterItem, ClusterView } from './picture.ts';
@@ -167,7 +168,8 @@ export class TapeReader {
   readonly #processes = new Map<NodeId, ProcessView>();
   /** Of each term, as far as it is known. */
   readonly #leaders = new Map<number, NodeId>();
-  readonly #voters: readonly NodeId[];
+  /** Of another program's nodes. */
+  readonly #voters: ForeignVoters;
   readonly #messages = new MessageLines();
   readonly #votes = new ForeignVotes((nodeId) =>
     this.#unsure.has(nodeId) ? undefined : this.#statuses.get(nodeId)?.raft,
@@ -180,7 +182,7 @@ export class TapeReader {
   constructor(header: TapeHeader) {
     this.#header = header;
     this.#ids = new Map([...ownNames(header)].map(([nodeId, name]) => [name, nodeId]));
-    this.#voters = header.nodes.map((name) => this.nodeId(name));
+    this.#voters = new ForeignVoters(header.nodes.map((name) => this.nodeId(name)));
   }
 
   /** The picture before the first line. */
@@ -218,7 +220,8 @@ export class TapeReader {
     const nodeId = line.n === undefined ? null : this.nodeId(line.n);
     if (nodeId !== null && line.dropped !== undefined) this.#unsure.add(nodeId);
     if (nodeId !== null && line.last !== undefined) this.#unsure.delete(nodeId);
-    const told = this.#told(line, nodeId, at);
+    if (line.voters !== undefined) this.#voters.set(line.voters.map((name) => this.nodeId(name)));
+    const told = [...this.#told(line, nodeId, at), ...this.#voters.tell(this.#statuses, this.#processes, at)];
     return line.dropped === undefined ? told : [missing(line.dropped, nodeId, at), ...told];
   }
 
@@ -261,11 +264,13 @@ export class TapeReader {
 
   #continueFrom({ nodes }: ClusterView): void {
     this.#statuses.clear();
+    this.#voters.forget();
     for (const { process, status, lastWords } of nodes) {
       this.#keepProcess(process);
       const said = status ?? lastWords;
       if (said === null) continue;
       this.#statuses.set(process.nodeId, said);
+      this.#voters.continueFrom(said);
       if (said.raft.leaderId !== 0) this.#leaders.set(said.raft.currentTerm, said.raft.leaderId);
     }
     // Only after the loop, because a follower may still name a leader that has died.
@@ -285,7 +290,7 @@ export class TapeReader {
 
   #status(nodeId: NodeId, line: TapeLine, at: number): { type: 'status'; status: NodeStatus } {
     const before =
-      this.#statuses.get(nodeId) ?? foreignStatus(nodeId, this.#process(nodeId, at), this.#voters);
+      this.#statuses.get(nodeId) ?? foreignStatus(nodeId, this.#process(nodeId, at), this.#voters.listed);
     const status = statusAfter(before, line, at, (name) => this.nodeId(name));
     this.#statuses.set(nodeId, status);
     return { type: 'status', status };
@@ -300,6 +305,7 @@ export class TapeReader {
     const process = this.#process(nodeId, at);
     // The picture has only nodes that were announced.
     if (isNew) items.push(this.#keepProcess(process));
+    if (isNew && line.voters === undefined) this.#voters.add(nodeId);
     const state = line.life === undefined ? null : STATES[line.life];
     const isRestart =
       (line.life === 'starting' || line.life === 'up') &&
@@ -361,7 +367,7 @@ export class TapeReader {
     const { role: to, currentTerm: term, leaderId } = raft;
     const changed = { type: 'roleChanged', term, from, to, leaderId, reason: '', rule: '' } as const;
     if (to !== 'leader') return [{ nodeId, event: changed }];
-    const votes = this.#votes.votesFor(nodeId, term, this.#voters.length);
+    const votes = this.#votes.votesFor(nodeId, term, this.#voters.count);
     const elected = { type: 'leaderElected', term, leaderId, votes, rule: '' } as const;
     return [changed, elected].map((event) => ({ nodeId, event }));
   }

@@ -170,3 +170,10 @@ test('the log of a node that has dropped lines is not held against its voters', 
   ]);
   expect(answer).toBe('n2 was the first to have the votes of a majority.');
 });
+
+test('without pre-votes, nothing is said to keep a term from beginning', () => {
+  const { answer } = cardOf([...BEGIN, { ...asks(1000, '3', '1', 4, 12), term: 4, role: 'candidate' }]);
+  expect(answer).toBe(
+    'n3 missed n1, which has not stepped down. A leader does that when it hears of a later term.',
+  );
+});

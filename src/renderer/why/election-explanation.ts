@@ -225,6 +225,13 @@ function loyalIn({ campaigns }: ElectionFacts): string {
   );
 }
 
+/** Only with pre-votes does a node that misses its leader leave the term alone. */
+function termWords({ campaigns }: ElectionFacts): string {
+  return campaigns.length > 0 && campaigns.every(({ preVote }) => preVote)
+    ? 'No new term begins before a majority misses it.'
+    : 'A leader does that when it hears of a later term.';
+}
+
 function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: Context): string {
   const { before, to } = episode;
   const isAnswered = facts.campaigns.some(({ answers }) => answers.length > 0);
@@ -234,7 +241,7 @@ function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: C
     return `${nodeName(before.leaderId)} still led, and that is why ${loyal} refused.`;
   const asked = listed(facts.candidates.map(nodeName));
   if (to === null && before !== null && !episode.isLost && standstill === null)
-    return `${asked} missed ${nodeName(before.leaderId)}, which has not stepped down. No new term begins before a majority misses it.`;
+    return `${asked} missed ${nodeName(before.leaderId)}, which has not stepped down. ${termWords(facts)}`;
   if (to === null && isHandingOver(episode, facts))
     return 'A leader takes no writes while it hands over, so that its successor can catch up.';
   if (leadsOn && asked === '') {
