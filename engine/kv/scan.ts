@@ -49,7 +49,7 @@ export interface PageBounds {
   bytesMax: number;
   /** The replicated time: keys that have ended by then are left out. */
   time: number;
-  /** Told of each key on the way, those too. */
+  /** Told of each key on the way, those too. Who is told bounds the work, and the page does not end among ended keys. */
   passed?: (key: ByteString) => void;
 }
 
@@ -100,8 +100,13 @@ export function keysPage(
 ): { keys: ByteString[]; next: ByteString | null } {
   const keys: ByteString[] = [];
   let bytes = 0;
+  let walked = 0;
   for (const [key, address] of keysOf(records, range, bounds)) {
-    if (records.hasEnded(address, bounds.time)) continue;
+    if (records.hasEnded(address, bounds.time)) {
+      walked += shareOf(key);
+      if (walked >= 1 && bounds.passed === undefined) return { keys, next: key };
+      continue;
+    }
     bytes += key.length;
     const last = keys[keys.length - 1];
     if (last !== undefined && (keys.length >= range.limit || bytes > bounds.bytesMax))

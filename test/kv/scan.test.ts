@@ -123,4 +123,9 @@ test('a page ends among many keys that have ended and are not removed yet, and t
     after = page.next;
   } while (after !== null);
   expect(pages).toEqual([[], [], ['19999']]);
+  const range = { prefix: '', start: '', end: null, after: null, limit: 10 };
+  const first = keyspace.keys(range);
+  const second = keyspace.keys({ ...range, after: first.next });
+  expect([first.keys, second.keys]).toEqual([[], []]);
+  expect(keyspace.keys({ ...range, after: second.next })).toEqual({ keys: ['19999'], next: null });
 });
