@@ -41,7 +41,8 @@ export function useShortcuts(): void {
         panel.ui.setState({ overlay: overlay === 'palette' ? null : 'palette' });
         return;
       }
-      if (isWriting(event) && !isTaken(event.target, ASKING)) write(panel, event);
+      const isSlider = event.target instanceof HTMLInputElement && event.target.type === 'range';
+      if (isWriting(event) && !isTaken(isSlider ? null : event.target, ASKING)) write(panel, event);
     };
     /** Before anything else, so that a tooltip under the pointer does not take the key for itself. */
     const onEscape = (event: KeyboardEvent) => {
