@@ -3,6 +3,7 @@
 import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 import type { ProcessState, ProcessView } from '../control/process-view.ts';
 import type { NodeId, Role } from '../raft/types.ts';
+import { inCausalOrder } from './causal-order.ts';
 import { foreignProcess, foreignStatus, isForeign } from './foreign-nodes.ts';
 import { ForeignVoters } from './foreign-voters.ts';
 import { ForeignVotes, type ToldEvent } from './foreign-votes.ts';
@@ -148,8 +149,7 @@ export class TapeParser {
     // The run that stands first may have been the later one.
     if (!this.isOne && first?.line.frame !== undefined)
       lines[0] = { ...first, line: { ...first.line, isCut: true } };
-    if (!this.#isOrdered) lines.sort((left, right) => left.line.t - right.line.t);
-    return { header, lines };
+    return { header, lines: this.#isOrdered ? lines : inCausalOrder(lines) };
   }
 }
 
