@@ -10,6 +10,10 @@ export const ANY_REPLY_BYTES = 1024 * 1024;
 const COPYING: ReadonlySet<Command['type']> = new Set(['append', 'setrange', 'copy', 'rename']);
 const LONG_VALUE_BYTES = 16 * 1024;
 
+function ifLong(bytes: number): number {
+  return bytes > LONG_VALUE_BYTES ? bytes : 0;
+}
+
 function keysAnswered(command: Command): readonly ByteString[] {
   switch (command.type) {
     case 'get':
@@ -33,20 +37,33 @@ export function valueBytesOf(keyspace: Keyspace, key: ByteString, writtenBytes: 
 }
 
 /**
- * Bytes of the values that the reply will hold, estimated. A long value that a short request makes every node copy counts as well:
+ * Bytes of the values that the reply will hold, estimated. A long value that a short request makes every node read or copy counts as well:
  * a pipeline of those would stand before all other clients for many seconds.
  */
 export function replyBytesOf(keyspace: Keyspace, command: Command, writtenBytes: number): number {
   if (command.type === 'keys') return ANY_REPLY_BYTES;
-  if (COPYING.has(command.type)) {
-    const copiedBytes = valueBytesWritten(keyspace, command, writtenBytes);
-    return copiedBytes > LONG_VALUE_BYTES ? copiedBytes : 0;
+  if (COPYING.has(command.type)) return ifLong(valueBytesWritten(keyspace, command, writtenBytes));
+  switch (command.type) {
+    case 'expire':
+    case 'persist':
+    case 'incr':
+    case 'incrbyfloat':
+      return ifLong(valueBytesOf(keyspace, command.key, writtenBytes));
+    case 'txn': {
+      const compared = command.compare.reduce(
+        (sum, guard) =>
+          sum + (guard.type === 'value' ? ifLong(valueBytesOf(keyspace, guard.key, writtenBytes)) : 0),
+        0,
+      );
+      const operations = [...command.success, ...command.failure];
+      return operations.reduce(
+        (sum, operation) => sum + replyBytesOf(keyspace, operation, writtenBytes),
+        compared,
+      );
+    }
+    default:
+      return keysAnswered(command).reduce((sum, key) => sum + valueBytesOf(keyspace, key, writtenBytes), 0);
   }
-  if (command.type === 'txn') {
-    const operations = [...command.success, ...command.failure];
-    return operations.reduce((sum, operation) => sum + replyBytesOf(keyspace, operation, writtenBytes), 0);
-  }
-  return keysAnswered(command).reduce((sum, key) => sum + valueBytesOf(keyspace, key, writtenBytes), 0);
 }
 
 /** Size of the longest value that the command may leave behind. */

@@ -35,6 +35,16 @@ test('to copy a long value counts as a reply of its size, so that a pipeline of 
   expect(counted()).toEqual([50_001, 50_000]);
 });
 
+test.each<Command>([
+  { type: 'persist', key: 'long' },
+  { type: 'incr', key: 'long', by: '1' },
+  { ...ALL, success: [], compare: [{ type: 'value', key: 'long', relation: '=', value: null }] },
+])('so does $type, which reads all of it', (command) => {
+  const machine = new Machine();
+  machine.set('long', 'x'.repeat(50_000));
+  expect(replyBytesOf(machine.keyspace, command, 0)).toBe(50_000);
+});
+
 test('a long value that was written counts until everything is answered', () => {
   const owed = new OwedReplies<number>({ isFull: false }, 1000, (bytes, written) => Math.max(bytes, written));
   owed.asked();
