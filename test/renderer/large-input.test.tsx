@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { ClusterItem } from '../../engine/tape/picture.ts';
 import { ConsolePanel } from '../../src/renderer/console/console-panel.tsx';
 import { HISTORY_LINE_CHARS_MAX } from '../../src/renderer/model/console-history.ts';
-import { ClusterFeed, WAITING_BATCHES_MAX } from '../../src/renderer/store/cluster-store.ts';
+import { ClusterFeed, WAITING_BATCHES_MAX, WATCHED_MS } from '../../src/renderer/store/cluster-store.ts';
 import { createInterfaceStore } from '../../src/renderer/store/interface-store.ts';
 import { followWatches } from '../../src/renderer/store/watch-lines.ts';
 import { HandTurnedHost, settled } from './hand-turned-host.ts';
@@ -86,22 +86,33 @@ test('a watch keeps every line while the window is in the background', async () 
       number % 10 === 0 ? change(number) : { type: 'userAction', at: START, text: 'x', nodeId: null },
     );
   }
-  await settled();
+  await host.pass(WATCHED_MS);
   host.frame();
   expect(shown()).toEqual(Array.from({ length: 25 }, (_, position) => `change ${position * 10}`));
 });
 
+test('the lines of many batches are drawn at once', async () => {
+  const { bridge, host, ui, shown } = await watching();
+  let draws = 0;
+  ui.subscribe(() => draws++);
+  for (let number = 0; number < 50; number++) bridge.push(change(number));
+  await host.pass(WATCHED_MS);
+  expect([draws, shown()?.length]).toEqual([1, 50]);
+});
+
 test('a watch whose entry is gone goes on in a new one', async () => {
-  const { bridge, ui, shown } = await watching();
+  const { bridge, host, ui, shown } = await watching();
   ui.setState({ consoleEntries: [] });
   bridge.push(change(1));
   bridge.push(change(2));
+  await host.pass(WATCHED_MS);
   expect(shown()).toEqual(['change 1', 'change 2']);
 });
 
 test('where batches never came, the watch says that changes are missing', async () => {
-  const { bridge, shown } = await watching();
+  const { bridge, host, shown } = await watching();
   bridge.push(change(1));
   bridge.send({ sequence: bridge.view.sequence + 5, at: START, dropped: 0, items: [change(9)] });
+  await host.pass(WATCHED_MS);
   expect(shown()).toEqual(['change 1', expect.stringContaining('changes are missing here'), 'change 9']);
 });

@@ -45,7 +45,7 @@ export const ConsoleEntryView = memo(function ConsoleEntryView({ entry }: { entr
       {entry.forgotten > 0 ? (
         <p className="pl-4 text-faint">{count(entry.forgotten)} older lines are not kept</p>
       ) : null}
-      <Lines lines={entry.watched} />
+      <Lines lines={entry.watched} skipped={entry.forgotten} />
     </div>
   );
 });
@@ -68,7 +68,8 @@ function Answer({ lines }: { lines: readonly ConsoleLine[] }) {
   );
 }
 
-function Lines({ lines }: { lines: readonly ConsoleLine[] }) {
+/** `skipped`: lines before these that are gone, so that those which stay are not drawn again. */
+function Lines({ lines, skipped = 0 }: { lines: readonly ConsoleLine[]; skipped?: number }) {
   const charsMax = Math.min(
     SHOWN_CHARS_MAX,
     Math.max(SHOWN_CHARS_MIN, Math.floor(SHARED_CHARS_MAX / lines.length)),
@@ -76,7 +77,7 @@ function Lines({ lines }: { lines: readonly ConsoleLine[] }) {
   return lines.map((line, position) => (
     <p
       // biome-ignore lint/suspicious/noArrayIndexKey: the lines of an answer never change.
-      key={position}
+      key={skipped + position}
       data-tone={line.tone}
       className={`pl-4 break-words whitespace-pre-wrap ${TONES[line.tone]}`}
       style={line.tone === 'table' ? hangingUnder(line.text) : undefined}

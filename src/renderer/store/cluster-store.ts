@@ -46,6 +46,8 @@ export interface FeedHost {
 /** More batches than this between two frames: asking anew is cheaper than catching up. */
 export const WAITING_BATCHES_MAX = 200;
 const FRAME_MS = 16;
+/** Lines of watches are gathered for so long. Drawn batch by batch, they could take longer than batches take to come. */
+export const WATCHED_MS = 100;
 /** Statuses come ten times a second; this long without a word is worth a question. */
 export const SILENCE_MS = 1500;
 export const ANSWER_WITHIN_MS = 3000;
@@ -71,6 +73,7 @@ export class ClusterFeed {
   readonly #watchListeners = new Set<WatchListener>();
   readonly #unsubscribe: () => void;
   #waiting: ClusterBatch[] = [];
+  readonly #watched: WatchItem[] = [];
   /** Of the last batch that came, whatever became of it. */
   #receivedSequence = Number.POSITIVE_INFINITY;
   #frameAsked = false;
@@ -169,7 +172,7 @@ export class ClusterFeed {
   }
 
   /**
-   * Called with the lines of watches as they arrive. They are not part of the view, so they would be lost with batches that a new
+   * Called with the lines of watches soon after they arrive. They are not part of the view, so they would be lost with batches that a new
    * view replaces. Returns the unsubscribe.
    */
   onWatched(listener: WatchListener): () => void {
@@ -205,9 +208,18 @@ export class ClusterFeed {
   #tellWatches({ sequence, items }: ClusterBatch): void {
     const missed = sequence > this.#receivedSequence + 1;
     this.#receivedSequence = sequence;
-    const watched = items.filter((item) => item.type === 'watch');
-    if (watched.length === 0 && !missed) return;
-    for (const listener of this.#watchListeners) listener(watched, missed);
+    if (missed) {
+      this.#handWatched();
+      for (const listener of this.#watchListeners) listener([], true);
+    }
+    const wasEmpty = this.#watched.length === 0;
+    this.#watched.push(...items.filter((item) => item.type === 'watch'));
+    if (wasEmpty && this.#watched.length > 0) this.#host.setTimer(() => this.#handWatched(), WATCHED_MS);
+  }
+
+  #handWatched(): void {
+    const watched = this.#watched.splice(0);
+    if (watched.length > 0) for (const listener of this.#watchListeners) listener(watched, false);
   }
 
   #askFrame(): void {
