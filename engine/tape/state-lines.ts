@@ -24,7 +24,8 @@ export function statusAfter(
   // Whoever tells nothing of its log has at least what it knows to be committed.
   const isUntold = raft.logTerms.length === 0 && raft.lastIndex <= next.raft.commitIndex;
   const untold = isUntold ? Math.max(raft.lastIndex, raft.commitIndex) : raft.lastIndex;
-  raft.lastIndex = line.last ?? line.log?.at(-1)?.[0] ?? untold;
+  raft.lastIndex =
+    line.last ?? (line.log === undefined ? untold : (line.log.at(-1)?.[0] ?? raft.firstIndex - 1));
   if (line.log !== undefined || line.first !== undefined || raft.lastIndex < next.raft.lastIndex) {
     const log = changedLog(raft.logTerms, line.log ?? []);
     raft.logTerms = termsBetween(log, raft.firstIndex, raft.lastIndex).slice(-TERM_RUNS_MAX);

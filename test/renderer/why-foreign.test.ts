@@ -177,3 +177,8 @@ test('without pre-votes, nothing is said to keep a term from beginning', () => {
     'n3 missed n1, which has not stepped down. A leader does that when it hears of a later term.',
   );
 });
+
+test('an empty `log` is an empty log, as it is for the judges', () => {
+  const playback = playbackOf([...BEGIN, { t: 9, n: '2', first: 13, log: [] }]);
+  expect(playback.viewAt(playback.to).nodes[1]?.status?.raft).toMatchObject({ lastIndex: 12, logTerms: [] });
+});
