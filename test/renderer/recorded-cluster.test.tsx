@@ -66,6 +66,6 @@ test('a tape of clients alone says what came of judging them', async () => {
   const call = '{"t":1,"process":"a","type":"invoke","f":"write","key":"x","value":1}';
   await openRecorded({ hasLive: false, rows: ['{"tape":1}', call, '{"t":2,"process":"a","type":"ok"}'] });
   expect(screen.getByTestId('promises').title).toBe(
-    '1 answer to the clients of this recording: linearizable',
+    '1 operation of the clients of this recording: linearizable',
   );
 });

@@ -33,8 +33,8 @@ export function JudgementBadge() {
 }
 
 function Linearizable({ operations, whom }: { operations: number; whom: string }) {
-  const answers = `${count(operations)} ${operations === 1 ? 'answer' : 'answers'}`;
-  const what = operations === 0 ? 'No answer was judged yet' : `${answers} to ${whom}: linearizable`;
+  const judged = `${count(operations)} ${operations === 1 ? 'operation' : 'operations'}`;
+  const what = operations === 0 ? 'No answer was judged yet' : `${judged} of ${whom}: linearizable`;
   const value = `${shortCount(operations)} ${operations === 1 ? 'op' : 'ops'}`;
   return <Lamp label="Linearizable" value={value} what={what} isGood={operations > 0} />;
 }
