@@ -53,7 +53,7 @@ export interface LinkFilterOptions {
   /** Receives delayed messages when their time has come, in order. */
   release: (messages: readonly Message[]) => void;
   onDropped: (messages: readonly Message[]) => void;
-  /** At most so much is delayed at a time; further messages are dropped. */
+  /** When so much is delayed, further messages are dropped. The last one may have any size, or a long entry would never pass. */
   delayedMessagesMax?: number | undefined;
   delayedBytesMax?: number | undefined;
 }
@@ -115,7 +115,7 @@ export class LinkFilter {
     }
     if (delayMs === 0 && jitterMs === 0 && this.#delayed.length === 0) return true;
     const bytes = approximateBytes(message);
-    if (this.#delayed.length >= this.#messagesMax || this.#delayedBytes + bytes > this.#bytesMax) {
+    if (this.#delayed.length >= this.#messagesMax || this.#delayedBytes >= this.#bytesMax) {
       this.#options.onDropped([message]);
       return false;
     }

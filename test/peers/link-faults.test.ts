@@ -166,10 +166,19 @@ describe('the filter alone', () => {
 
     const byBytes = filterWith([delay], { delayedBytesMax: 1000 });
     for (let round = 0; round < 25; round++) byBytes.filter.admit(heartbeat(1, 2, round));
-    expect(byBytes.filter.delayedBytes).toBeLessThanOrEqual(1000);
+    expect(byBytes.filter.delayedBytes).toBeLessThan(1500);
     expect(byBytes.counts.dropped).toBeGreaterThan(15);
     byBytes.filter.drop();
     expect(byBytes.counts.dropped).toBe(25);
+  });
+
+  test('a message that is larger than the bound is delayed too', () => {
+    const { filter, counts } = filterWith([{ kind: 'delay', delayMs: 60_000, jitterMs: 0 }], {
+      delayedBytesMax: 1,
+    });
+    filter.admit(heartbeat(1, 2, 1));
+    expect(counts.dropped).toBe(0);
+    filter.drop();
   });
 
   test('a cut loses what a delay held back', () => {
