@@ -166,7 +166,9 @@ describe('the filter alone', () => {
 
     const byBytes = filterWith([delay], { delayedBytesMax: 1000 });
     for (let round = 0; round < 25; round++) byBytes.filter.admit(heartbeat(1, 2, round));
-    expect(byBytes.filter.delayedBytes).toBeLessThan(1500);
+    // Only the last one may pass the bound.
+    const bytesEach = byBytes.filter.delayedBytes / (25 - byBytes.counts.dropped);
+    expect(byBytes.filter.delayedBytes - bytesEach).toBeLessThan(1000);
     expect(byBytes.counts.dropped).toBeGreaterThan(15);
     byBytes.filter.drop();
     expect(byBytes.counts.dropped).toBe(25);
