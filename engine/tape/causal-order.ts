@@ -5,12 +5,12 @@ import type { TapeLine } from './tape-line.ts';
 /** How much later a message's earlier end may be dated, in milliseconds. */
 const APART_MS = 5;
 
-function giftOf({ send, recv }: TapeLine): string | null {
+function eventOf({ send, recv }: TapeLine): string | null {
   if (send !== undefined) return `send ${send}`;
   return recv === undefined ? null : `recv ${recv}`;
 }
 
-function needOf({ recv, reply }: TapeLine): string | null {
+function causeOf({ recv, reply }: TapeLine): string | null {
   if (recv !== undefined) return `send ${recv}`;
   return reply === undefined ? null : `recv ${reply}`;
 }
@@ -22,16 +22,16 @@ function needOf({ recv, reply }: TapeLine): string | null {
 export function inCausalOrder<Row extends { line: TapeLine }>(unsorted: readonly Row[]): Row[] {
   const rows = unsorted.toSorted((left, right) => left.line.t - right.line.t);
   const ordered: Row[] = [];
-  /** What the lines within reach give, unless they are in `ordered`. */
+  /** Events of the next APART_MS that are not in `ordered` yet. */
   const coming = new Set<string | null>();
   const waiting = new Map<string, Row[]>();
   const add = (row: Row): void => {
     const t = Math.max(row.line.t, ordered.at(-1)?.line.t ?? row.line.t);
     ordered.push(t === row.line.t ? row : { ...row, line: { ...row.line, t } });
-    coming.delete(giftOf(row.line));
+    coming.delete(eventOf(row.line));
   };
   // Ids that are used twice can make lines wait for each other.
-  const mayGo = ({ line }: Row, now: number) => !coming.has(needOf(line)) || line.t < now - 2 * APART_MS;
+  const mayGo = ({ line }: Row, now: number) => !coming.has(causeOf(line)) || line.t < now - 2 * APART_MS;
   const release = (now: number): void => {
     for (let before = -1; before < ordered.length; ) {
       before = ordered.length;
@@ -47,8 +47,8 @@ export function inCausalOrder<Row extends { line: TapeLine }>(unsorted: readonly
     const { t, n, process } = row.line;
     release(t);
     for (let next = rows[reach]; next !== undefined && next.line.t <= t + APART_MS; next = rows[++reach]) {
-      const gift = giftOf(next.line);
-      if (gift !== null) coming.add(gift);
+      const event = eventOf(next.line);
+      if (event !== null) coming.add(event);
     }
     if (n === undefined || process !== undefined) add(row);
     else if (waiting.has(n)) waiting.get(n)?.push(row);
