@@ -56,3 +56,11 @@ export async function freeBlock(offsets: readonly number[]): Promise<number> {
 export function freePort(): Promise<number> {
   return freeBlock([0]);
 }
+
+/** Of clients and of peers, for up to seven nodes. */
+const NODE_OFFSETS = [0, 1, 2, 3, 4, 5, 6].flatMap((offset) => [offset, offset + 100]);
+
+/** The client port of n1 in a cluster that has its ports to itself. */
+export function freeFirstPort(): Promise<number> {
+  return freeBlock(NODE_OFFSETS);
+}

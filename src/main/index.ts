@@ -25,7 +25,7 @@ import {
   engineFlag,
   programFiles,
   readVersion,
-  wantsAnyPorts,
+  wantedPorts,
 } from './program.ts';
 import { createSwitchableHost } from './switchable-host.ts';
 import { createUtilityLauncher } from './utility-launcher.ts';
@@ -126,7 +126,7 @@ async function start(): Promise<void> {
     orTemporary: !opened.isEmpty,
     ...program,
     engine,
-    anyPorts: wantsAnyPorts(),
+    ports: wantedPorts(),
     lessonsDir: files.lessonsDir,
   }).then((own) =>
     createSwitchableHost({

@@ -58,9 +58,19 @@ export function dataDirFlag(args: readonly string[]): string | null {
   return resolve(dataDir);
 }
 
-/** QUORUMLAB_PORTS=any lets nodes use any free ports, so that several panels can run at the same time. */
-export function wantsAnyPorts(): boolean {
-  return process.env.QUORUMLAB_PORTS === 'any';
+/** Leaves room for the ports of peers, which begin 100 later, and for nodes that are added. */
+const LAST_FIRST_PORT = 65_000;
+
+/**
+ * For panels that run side by side: QUORUMLAB_PORTS is the client port of n1, or `any` for any free ports.
+ * Throws when it is something else.
+ */
+export function wantedPorts(wanted = process.env.QUORUMLAB_PORTS): number | 'any' | undefined {
+  if (!wanted) return undefined;
+  if (wanted === 'any') return wanted;
+  const port = Number(wanted);
+  if (Number.isInteger(port) && port >= 1024 && port <= LAST_FIRST_PORT) return port;
+  throw new Error(`QUORUMLAB_PORTS is the port of n1, from 1024 to ${LAST_FIRST_PORT}, or the word any`);
 }
 
 /** Tells users how to choose another folder, for errors. */

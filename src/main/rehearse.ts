@@ -149,7 +149,7 @@ async function takeLesson(
       dataDir: null,
       nodes: lesson.nodes,
     },
-    ...{ host: 'browser', version: VERSION, runtime: `Node.js ${process.versions.node}`, anyPorts: true },
+    ...{ host: 'browser', version: VERSION, runtime: `Node.js ${process.versions.node}`, ports: 'any' },
     ...{ lessonsDir: flags.lessonsDir, seed, engine: flags.engine },
   });
   process.once('exit', host.killNow);

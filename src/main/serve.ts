@@ -11,7 +11,7 @@ import { createAttachedHost } from './attached/attached-host.ts';
 import { createPanelHost } from './cluster/panel-host.ts';
 import { openBrowser } from './open-browser.ts';
 import { type PanelServer, startPanelServer } from './panel-server.ts';
-import { clusterDirIn, defaultDataDir, type programFiles, readVersion, wantsAnyPorts } from './program.ts';
+import { clusterDirIn, defaultDataDir, type programFiles, readVersion, wantedPorts } from './program.ts';
 import { createSwitchableHost } from './switchable-host.ts';
 import type { WindowHost } from './window-host.ts';
 
@@ -70,7 +70,7 @@ export async function servePanel(flags: PanelFlags, files: ProgramFiles): Promis
     dataDir: flags.ephemeral ? null : clusterDirIn(resolve(flags.dataDir ?? defaultDataDir()), flags.engine),
     ...program,
     engine: flags.engine,
-    anyPorts: wantsAnyPorts(),
+    ports: wantedPorts(),
     lessonsDir: files.lessonsDir,
     history: { durationMs: flags.history * 60_000, bytes: flags.historyMib * 1024 * 1024 },
   });

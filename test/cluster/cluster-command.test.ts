@@ -9,7 +9,7 @@ import { type Client, createClient } from '../../engine/client/client.ts';
 import { createChildProcessLauncher } from '../../engine/local-cluster/child-process-launcher.ts';
 import { createPanelHost, type PanelHost } from '../../src/main/cluster/panel-host.ts';
 import { clusterDirIn } from '../../src/main/program.ts';
-import { freeBlock } from '../free-ports.ts';
+import { freeBlock, freeFirstPort } from '../free-ports.ts';
 import { DEADLINE_MS, eventually, isAlive, program } from './harness.ts';
 import { type CliProcess, cli, startCli } from './run-cli.ts';
 import { runHere } from './run-here.ts';
@@ -216,7 +216,7 @@ describe('cluster', () => {
     await first.command.exited();
     const panel = await createPanelHost({
       lessonsDir: 'lessons',
-      ...{ host: 'browser', version: '0.0.0', runtime: 'test', anyPorts: true },
+      ...{ host: 'browser', version: '0.0.0', runtime: 'test', ports: await freeFirstPort() },
       launcher: createChildProcessLauncher({ entryPath: await program('engine-node.js') }),
       dataDir: clusterDirIn(folder),
     });

@@ -12,13 +12,11 @@ import type { LocalCluster } from '../../engine/local-cluster/local-cluster.ts';
 import type { ManagedNode } from '../../engine/local-cluster/managed-node.ts';
 import { startLocalCluster } from '../../engine/local-cluster/start-local-cluster.ts';
 import { ensureBuild } from '../../scripts/lib/prepare.mjs';
-import { freeBlock } from '../free-ports.ts';
+import { freeBlock, freeFirstPort } from '../free-ports.ts';
 
 /** Generous: two busy cores may be slow, and nothing waits longer than it must. */
 export const DEADLINE_MS = 60_000;
 const NODES_MAX = 9;
-/** From the client port of n1 on: all client ports, and 100 higher those for peers. */
-const PORT_OFFSETS = [0, 1, 2, 3, 4, 100, 101, 102, 103, 104];
 
 /** QUORUMLAB_OUT names another folder with a fresh build, for work on the engine alone. */
 const outFolder = resolve(process.env.QUORUMLAB_OUT ?? 'out/main');
@@ -193,7 +191,7 @@ export class TestCluster {
   static async start({ nodes = 3, config, folder }: ClusterOptions = {}): Promise<TestCluster> {
     const said = Array.from({ length: NODES_MAX + 1 }, (): Said => ({ events: [], lines: [] }));
     const cluster = await startLocalCluster({
-      ...{ nodes, path: folder, firstPort: await freeBlock(PORT_OFFSETS) },
+      ...{ nodes, path: folder, firstPort: await freeFirstPort() },
       launcher: createChildProcessLauncher({ entryPath: await program('engine-node.js') }),
       settings: () => ({ statusIntervalMs: 100, ...config }),
       listener: {

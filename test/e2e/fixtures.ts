@@ -1,5 +1,6 @@
 // The real programs for end-to-end tests: `window` is that of an Electron app which is shared by
 // the tests of a worker, with a new cluster for each, and `panelUrl` the browser host. Nothing of them outlives the run.
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -13,6 +14,7 @@ import {
   type TestInfo,
 } from '@playwright/test';
 import { resolveElectronRuntime } from '../../scripts/electron-runtime.mjs';
+import { freeFirstPort } from '../free-ports.ts';
 
 const projectRoot = resolve(import.meta.dirname, '../..');
 const SERVE_LINE = /Quorumlab panel: (http:\/\/127\.0\.0\.1:\d+\/\S*)/;
@@ -31,12 +33,15 @@ export interface LaunchOptions {
 }
 
 /** This process's environment with the app's data folder in it. */
-function environment(dataDir: string, extra: Record<string, string> = {}): Record<string, string> {
+async function environment(
+  dataDir: string,
+  extra: Record<string, string> = {},
+): Promise<Record<string, string>> {
   const inherited = Object.entries(process.env).filter(
     (pair): pair is [string, string] => pair[1] !== undefined,
   );
-  // Any free ports: a panel that is open on this machine, or another test run, may have the defaults.
-  const own = { QUORUMLAB_DATA_DIR: dataDir, QUORUMLAB_PORTS: 'any' };
+  // Ports of its own: a panel that is open on this machine, or another test run, may have the defaults.
+  const own = { QUORUMLAB_DATA_DIR: dataDir, QUORUMLAB_PORTS: String(await freeFirstPort()) };
   const merged = { ...Object.fromEntries(inherited), ...extra, ...own };
   const { ELECTRON_RUN_AS_NODE: _unset, ...usable } = merged as Record<string, string>;
   return usable;
@@ -52,7 +57,7 @@ export async function launchDesktop(dataDir: string, options: LaunchOptions = {}
   const app = await electron.launch({
     args: [...(isRoot ? ['--no-sandbox'] : []), projectRoot, ...(options.args ?? [])],
     cwd: projectRoot,
-    env: environment(dataDir, options.env),
+    env: await environment(dataDir, options.env),
     timeout: START_LIMIT_MS,
   });
   return { app, window: await app.firstWindow({ timeout: START_LIMIT_MS }) };
@@ -86,7 +91,7 @@ async function keepEvidence(desktop: Desktop, testInfo: TestInfo): Promise<void>
 async function startBrowserHost(dataDir: string): Promise<{ host: ChildProcess; url: string }> {
   const host = spawn(process.execPath, [join(projectRoot, 'out/main/cli.js'), 'panel', '--port', '0'], {
     cwd: projectRoot,
-    env: environment(dataDir),
+    env: await environment(dataDir),
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';

@@ -1,4 +1,5 @@
 // The fault lab over real engine nodes: snapshots, power cuts, corrupt records, emptied folders, full disks.
+
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import type { ClusterView, NodeView } from '../../engine/tape/picture.ts';
 import { reduceBatch } from '../../engine/tape/reduce.ts';
 import { createPanelHost, type PanelHost } from '../../src/main/cluster/panel-host.ts';
 import { program } from '../cluster/harness.ts';
+import { freeFirstPort } from '../free-ports.ts';
 import { waitUntil } from '../wait-until.ts';
 
 const DEADLINE_MS = 40_000;
@@ -26,7 +28,7 @@ beforeAll(async () => {
     host: 'browser',
     version: '0.0.0',
     runtime: 'test',
-    anyPorts: true,
+    ports: await freeFirstPort(),
   });
   view = await host.call('cluster:view', undefined);
   host.onBatch((batch) => {

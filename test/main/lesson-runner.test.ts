@@ -1,4 +1,5 @@
 // Lessons that end where nobody planned it, on real nodes: the panel goes on, and so does the next lesson.
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { createChildProcessLauncher } from '../../engine/local-cluster/child-pro
 import type { LessonView } from '../../engine/tape/picture.ts';
 import { createPanelHost, type PanelHost } from '../../src/main/cluster/panel-host.ts';
 import { eventually, program } from '../cluster/harness.ts';
+import { freeFirstPort } from '../free-ports.ts';
 
 let host: PanelHost;
 
@@ -17,7 +19,7 @@ async function open(): Promise<void> {
   host = await createPanelHost({
     ...{ lessonsDir: 'lessons', dataDir: root, host: 'browser', version: '0.0.0', runtime: 'test' },
     launcher: createChildProcessLauncher({ entryPath: await program('engine-node.js') }),
-    anyPorts: true,
+    ports: await freeFirstPort(),
   });
   await host.started;
 }

@@ -1,5 +1,6 @@
 // Members that come and go through the panel's host, over real engine nodes: what the console says, what the view
 // shows, what the folder remembers. No window and no Electron.
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,6 +18,7 @@ import { reduceBatch } from '../../engine/tape/reduce.ts';
 import { createPanelHost, type PanelHost } from '../../src/main/cluster/panel-host.ts';
 import { nextFailoverStep } from '../../src/shared/failover-experiment.ts';
 import { program } from '../cluster/harness.ts';
+import { freeFirstPort } from '../free-ports.ts';
 import { waitUntil } from '../wait-until.ts';
 
 const DEADLINE_MS = 30_000;
@@ -24,6 +26,7 @@ const DEADLINE_MS = 30_000;
 let root: string;
 let host: PanelHost;
 let view: ClusterView;
+const firstPort = await freeFirstPort();
 /** Stages that any picture has shown, as `4 catchingUp`. */
 let stages: string[];
 
@@ -35,7 +38,7 @@ async function open(): Promise<void> {
     host: 'browser',
     version: '0.0.0',
     runtime: 'test',
-    anyPorts: true,
+    ports: firstPort,
   });
   stages = [];
   view = await host.call('cluster:view', undefined);
@@ -217,7 +220,7 @@ async function startByHand(ports: NodePorts): Promise<() => Promise<unknown>> {
 }
 
 it('a member that was started by hand is in the picture: it leads, is cut off, dies and is removed', async () => {
-  const [ports] = (await chooseNodePorts([4], { anyPorts: true })).ports;
+  const [ports] = (await chooseNodePorts([4], { firstPort })).ports;
   if (ports === undefined) throw new Error('no ports');
   const kill = await startByHand(ports);
   const client = createClient({ addresses: view.nodes.map(({ process }) => process.clientAddress) });

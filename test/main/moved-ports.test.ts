@@ -1,4 +1,5 @@
 // Another cluster takes a node's port between the choice and the start: the panel's moves, and the console goes with it.
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { createClient } from '../../engine/client/client.ts';
 import { createChildProcessLauncher } from '../../engine/local-cluster/child-process-launcher.ts';
 import { createPanelHost, type PanelHost } from '../../src/main/cluster/panel-host.ts';
 import { program } from '../cluster/harness.ts';
+import { freeFirstPort } from '../free-ports.ts';
 
 let root: string;
 let host: PanelHost;
@@ -43,7 +45,7 @@ beforeAll(async () => {
         });
       },
     },
-    ...{ dataDir: root, host: 'browser', version: '0.0.0', runtime: 'test', anyPorts: true },
+    ...{ dataDir: root, host: 'browser', version: '0.0.0', runtime: 'test', ports: await freeFirstPort() },
   });
   await host.started;
 });

@@ -1,5 +1,6 @@
 // The panel's host over real engine nodes: what the console says, what the recorder shows, what the stopwatch
 // measures. No window and no Electron.
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import type { ClusterBatch, ClusterView } from '../../engine/tape/picture.ts';
 import { reduceBatch } from '../../engine/tape/reduce.ts';
 import { createPanelHost, type PanelHost } from '../../src/main/cluster/panel-host.ts';
 import { program } from '../cluster/harness.ts';
+import { freeFirstPort } from '../free-ports.ts';
 import { waitUntil } from '../wait-until.ts';
 
 const DEADLINE_MS = 30_000;
@@ -29,7 +31,7 @@ beforeAll(async () => {
     host: 'browser',
     version: '0.0.0',
     runtime: 'test',
-    anyPorts: true,
+    ports: await freeFirstPort(),
   });
   batches = [];
   view = await host.call('cluster:view', undefined);

@@ -8,6 +8,7 @@ import { createChildProcessLauncher } from '../../engine/local-cluster/child-pro
 import { createPanelHost, type PanelHost } from '../../src/main/cluster/panel-host.ts';
 import { type PanelServer, startPanelServer } from '../../src/main/panel-server.ts';
 import { SOCKET_PATH, SOCKET_PROTOCOL, TOKEN_PROTOCOL_PREFIX } from '../../src/shared/wire-messages.ts';
+import { freeFirstPort } from '../free-ports.ts';
 
 let root: string;
 let host: PanelHost;
@@ -30,7 +31,7 @@ beforeAll(async () => {
     host: 'browser',
     version: '0.0.0',
     runtime: 'test',
-    anyPorts: true,
+    ports: await freeFirstPort(),
   });
   server = await startPanelServer({ host, rendererDir: join(root, 'renderer'), port: 0 });
   token = new URL(server.url).searchParams.get('token') ?? '';

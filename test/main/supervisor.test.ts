@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmdirSync, rmSync, statSync, writ
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ProcessView } from '../../engine/control/process-view.ts';
 import { createChildProcessLauncher } from '../../engine/local-cluster/child-process-launcher.ts';
 import { type ClusterFolder, openClusterFolder } from '../../engine/local-cluster/cluster-folder.ts';
@@ -13,6 +13,7 @@ import { guardProcess } from '../../engine/local-cluster/process-guard.ts';
 import { wallClockMs } from '../../engine/local-cluster/wall-clock.ts';
 import { Supervisor } from '../../src/main/cluster/supervisor.ts';
 import { ANOTHER_FOLDER } from '../../src/main/program.ts';
+import { freeFirstPort } from '../free-ports.ts';
 import { waitUntil } from '../wait-until.ts';
 
 const TINY_NODE = resolve(import.meta.dirname, 'fixtures/tiny-node.mjs');
@@ -49,7 +50,8 @@ function processState(pid: number): string {
 beforeEach(async () => {
   root = mkdtempSync(join(tmpdir(), 'quorumlab-supervisor-'));
   folder = await openClusterFolder({ path: join(root, 'cluster'), wayOut: ANOTHER_FOLDER });
-  const choosePorts = async () => (await chooseNodePorts(nodeIds, { anyPorts: true })).ports;
+  const firstPort = await freeFirstPort();
+  const choosePorts = async () => (await chooseNodePorts(nodeIds, { firstPort })).ports;
   changes = [];
   remarks = [];
   gone = [];
@@ -370,6 +372,9 @@ describe('the folder', () => {
 
   it('that finds a port taken since it was chosen starts again on other ports', async () => {
     const port = view(2).clientAddress.split(':')[1];
+    const other = createServer().listen(Number(port), HOST);
+    onTestFinished(() => void other.close());
+    await once(other, 'listening');
     setMode(2, `taken ${port}`);
     await supervisor.startAll();
     expect(supervisor.processes().map(({ state }) => state)).toEqual(['running', 'running', 'running']);

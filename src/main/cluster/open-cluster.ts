@@ -7,7 +7,7 @@ import {
   openClusterFolder,
   PANEL_FOLDERS,
 } from '../../../engine/local-cluster/cluster-folder.ts';
-import { choosePorts, type NodePorts } from '../../../engine/local-cluster/node-ports.ts';
+import { choosePorts, type NodePorts, type PortWishes } from '../../../engine/local-cluster/node-ports.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { ANOTHER_FOLDER } from '../program.ts';
 
@@ -23,14 +23,14 @@ export interface WantedCluster {
   engine?: ClusterEngine | undefined;
   /** The number of nodes of a new cluster; 3 when absent. */
   nodes?: number;
-  /** Tests run side by side: any free ports instead of the defaults. */
-  anyPorts?: boolean;
+  /** For panels that run side by side: the client port of n1, or any free ports. Absent: the usual ones. */
+  ports?: number | 'any' | undefined;
 }
 
 export interface OpenCluster {
   folder: ClusterFolder;
-  /** Also when another cluster may come back to the usual ones. */
-  anyPorts: boolean;
+  /** Where nodes go, also those that are added later. */
+  wishes: Pick<PortWishes, 'anyPorts' | 'firstPort'>;
   ports: readonly NodePorts[];
   choosePorts: () => Promise<readonly NodePorts[]>;
   /** Of the last choice: see ChosenPorts. */
@@ -45,7 +45,7 @@ export async function openCluster({
   orTemporary = false,
   nodes,
   engine,
-  anyPorts: wantsAnyPorts = false,
+  ports,
 }: WantedCluster): Promise<OpenCluster> {
   // A folder that was chosen may hold a cluster of etcd alone.
   const isFound = engine === undefined && dataDir?.endsWith(PANEL_FOLDERS.etcd);
@@ -56,13 +56,14 @@ export async function openCluster({
     throw error;
   });
   const isOther = folder.ephemeral && dataDir !== null;
-  const anyPorts = wantsAnyPorts || isOther;
+  const usual = folder.engine === 'etcd' ? ETCD_FIRST_PORT : undefined;
+  // The cluster of the other program may come back to the usual ports.
+  const wishes = ports === 'any' || isOther ? { anyPorts: true } : { firstPort: ports ?? usual };
   const why = isOther ? [`Another program has ${dataDir}: this cluster is a temporary one`] : [];
   let notes: readonly string[] = [];
   const moved = new Set<NodeId>();
   const choose = async () => {
-    const firstPort = folder.engine === 'etcd' ? ETCD_FIRST_PORT : undefined;
-    const chosen = await choosePorts(folder, { anyPorts, firstPort });
+    const chosen = await choosePorts(folder, wishes);
     if (folder.engine === 'etcd') await mustRunEtcd(chosen.moved);
     notes = [...why, ...chosen.notes];
     for (const { nodeId } of chosen.moved) moved.add(nodeId);
@@ -70,7 +71,7 @@ export async function openCluster({
   };
   try {
     return {
-      ...{ folder, anyPorts, ports: await choose(), choosePorts: choose, notes: () => notes },
+      ...{ folder, wishes, ports: await choose(), choosePorts: choose, notes: () => notes },
       moved: () => folder.nodes.filter(({ nodeId }) => moved.has(nodeId)),
     };
   } catch (error) {

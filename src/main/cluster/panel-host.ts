@@ -135,7 +135,7 @@ async function closeAll(parts: Parts, folder: ClusterFolder): Promise<void> {
   await folder.close();
 }
 
-function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts }: OpenCluster): Parts {
+function wire(options: PanelHostOptions, { folder, ports, wishes, choosePorts }: OpenCluster): Parts {
   const stopwatch = createStopwatch(folder, { client: () => clients.probe(), recorder: () => recorder });
   const onAcknowledged = (ack: Acknowledgement) => stopwatch.acknowledged(ack);
   const onRemark = (text: string, nodeId: NodeId | null) =>
@@ -171,7 +171,7 @@ function wire(options: PanelHostOptions, { folder, ports, anyPorts, choosePorts 
     now: wallClockMs,
   });
   const tape = createTape(folder, options.history, { judge, recorder, onRemark });
-  const changes: MemberChanges = createChanges({ supervisor, folder, clients, recorder, anyPorts });
+  const changes: MemberChanges = createChanges({ supervisor, folder, clients, recorder, wishes });
   const workload = new Workload({
     cluster,
     observe: judge.observe,
@@ -253,16 +253,16 @@ function createChanges(of: {
   folder: ClusterFolder;
   clients: PanelClients;
   recorder: Recorder;
-  anyPorts: boolean;
+  wishes: OpenCluster['wishes'];
 }): MemberChanges {
-  const { supervisor, folder, clients, recorder, anyPorts } = of;
+  const { supervisor, folder, clients, recorder, wishes } = of;
   return new MemberChanges({
     supervisor,
     folder,
     members: () => clients.client().members,
     view: () => recorder.view(),
     choosePorts: async (nodeId) => {
-      const { ports } = await chooseNodePorts([nodeId], { anyPorts, reserved: folder.nodes });
+      const { ports } = await chooseNodePorts([nodeId], { ...wishes, reserved: folder.nodes });
       return { nodeId, client: ports[0]?.client ?? 0, peer: ports[0]?.peer ?? 0 };
     },
     onChange: (change) => recorder.add({ type: 'memberChange', change }),
