@@ -107,7 +107,7 @@ const PARTS = [
     what: 'codecs, parsers, keyspace and client with values of every kind',
     files: [
       ...['bytes', 'operations', 'messages', 'json-lines', 'redis', 'requests', 'peers', 'kv', 'client'],
-      ...['console', 'storage/format'],
+      ...['console', 'storage/format', 'tape'],
     ].map((place) => `test/${place}/`),
     volume: 20,
   }),

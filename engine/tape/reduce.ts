@@ -1,8 +1,10 @@
 // ClusterView + ClusterBatch -> ClusterView: pure, bounded, and sharing whatever did not change, so that
 // React can memo by reference. Live view, reconnection and replays all go through here.
+
 import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 import { type ProcessView, WIPED } from '../control/process-view.ts';
 import type { NodeId, Role } from '../raft/types.ts';
+import { isForeign } from './foreign-nodes.ts';
 import { reconciled, withEntries, withTold } from './log-progress.ts';
 import type {
   ClusterBatch,
@@ -317,6 +319,9 @@ function withProcess(node: NodeView, process: ProcessView): NodeView {
 }
 
 function withStatus(node: NodeView, status: NodeStatus): NodeView {
+  // The tape of another program may tell more of a node after its death.
+  if (!isAlive(node.process) && node.process.pid === 0 && isForeign(status))
+    return { ...node, lastWords: status };
   // A status that was under way when its process died, or that an event has overtaken, says nothing new.
   if (!isAlive(node.process) || status.process.pid !== node.process.pid) return node;
   if (node.status !== null && status.sequence < node.status.sequence) return node;

@@ -1,7 +1,7 @@
 // Translates the lines of a tape into items of the ClusterView. Quorumlab's own tapes have every detail; those of other
 // programs may tell no more than who leads.
 import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
-import type { ProcessState, ProcessView } from '../control/process-view.ts';
+import { type ProcessState, type ProcessView, WIPED } from '../control/process-view.ts';
 import type { NodeId, Role } from '../raft/types.ts';
 import { inCausalOrder } from './causal-order.ts';
 import { foreignProcess, foreignStatus, isForeign } from './foreign-nodes.ts';
@@ -306,29 +306,11 @@ export class TapeReader {
     // The picture has only nodes that were announced.
     if (isNew) items.push(this.#keepProcess(process));
     if (isNew && line.voters === undefined) this.#voters.add(nodeId);
-    const state = line.life === undefined ? null : STATES[line.life];
-    const isRestart =
-      (line.life === 'starting' || line.life === 'up') &&
-      (process.state === 'starting' || process.state === 'running') &&
-      line.role === undefined;
-    const isNews = state !== null && state !== process.state;
-    const isOver = isNews && (state === 'crashed' || state === 'starting');
-    if (isOver || isRestart || line.life === 'wiped') this.#endLife(nodeId, line.life === 'wiped');
-    if (isNews) {
-      const exit =
-        state === 'crashed'
-          ? {
-              code: null,
-              signal: null,
-              reason: line.reason ?? (line.life === 'wiped' ? 'its disk was emptied' : ''),
-              at,
-            }
-          : null;
-      items.push(this.#keepProcess({ ...process, state, exit, at }));
-    }
+    const life = this.#life(process, line, at);
+    items.push(...life.items);
     if (RAFT_FIELDS.every((field) => line[field] === undefined)) {
-      // It leads no more, though nobody has told of its death.
-      if (isRestart && this.#statuses.has(nodeId)) items.push(this.#status(nodeId, line, at));
+      // It leads no more, and has what is on its disk. The picture must have that too: a reader may go on from it.
+      if (life.isNew && this.#statuses.has(nodeId)) items.push(this.#status(nodeId, line, at));
       return items;
     }
     // The vote in its first line is from before the tape.
@@ -361,6 +343,28 @@ export class TapeReader {
     items.push(...this.#follow({ ...status, raft }, before.leaderId, at));
     if (hasWon) items.push(...this.#followers(raft, at));
     return items;
+  }
+
+  /** What the line's `life` tells. `isNew`: another process of the node has begun, whether or not a death was told before. */
+  #life(process: ProcessView, line: TapeLine, at: number): { items: ClusterItem[]; isNew: boolean } {
+    const { life, reason } = line;
+    if (life === undefined) return { items: [], isNew: false };
+    const { nodeId, state: before } = process;
+    const state = STATES[life];
+    const isDead = state === 'crashed';
+    const isRestart =
+      (life === 'starting' || life === 'up') &&
+      (before === 'starting' || before === 'running') &&
+      line.role === undefined;
+    const isNews = state !== before || life === 'wiped';
+    const isNew = !isDead && (isRestart || (isNews && (state === 'starting' || before === 'crashed')));
+    if (isNew || (isDead && isNews)) this.#endLife(nodeId, life === 'wiped');
+    if (!isNews) return { items: [], isNew };
+    const exit = { code: null, signal: null, reason: life === 'wiped' ? WIPED : (reason ?? ''), at };
+    const items = [this.#keepProcess({ ...process, state, exit: isDead ? exit : null, at })];
+    if (life === 'wiped' && reason !== undefined)
+      items.push({ type: 'userAction', at, nodeId, text: reason });
+    return { items, isNew };
   }
 
   #roleEvents(nodeId: NodeId, raft: NodeStatus['raft'], from: Role): ToldEvent[] {
