@@ -1,5 +1,7 @@
 // A command of the log in words, `set "colour" = "blue"`, and as members of a JSON line. Entries are only read here.
+
 import { type ByteString, textFromByteString } from '../bytes/byte-string.ts';
+import { JsonText } from '../bytes/json-text.ts';
 import {
   type Command,
   type Expiry,
@@ -171,11 +173,11 @@ function storedMembers({ value, kind }: StoredValue): Record<string, unknown> {
   return { value: kind === ValueKind.json ? jsonOf(text) : text };
 }
 
-/** Integers keep all their digits. */
-function jsonOf(text: string): unknown {
-  if (/^-?\d+$/.test(text)) return BigInt(text);
+/** As it is stored: numbers keep all their digits, however deep they lie. */
+function jsonOf(text: string): JsonText | string {
   try {
-    return JSON.parse(text);
+    JSON.parse(text);
+    return new JsonText(text);
   } catch {
     return text;
   }

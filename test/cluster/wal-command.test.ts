@@ -1,10 +1,12 @@
 // `quorumlab wal` and `quorumlab snapshot` on folders that real nodes wrote: what they show, what they refuse,
 // and what becomes of a node that was damaged, repaired and started again.
+
 import { existsSync } from 'node:fs';
 import { cp, mkdtemp, open as openFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { JsonText } from '../../engine/bytes/json-text.ts';
 import { createNodeFileSystem } from '../../engine/disk/node-file-system.ts';
 import { SnapshotStore } from '../../engine/storage/snapshots/snapshot-store.ts';
 import { eventually, TestCluster, type TestNode } from './harness.ts';
@@ -22,6 +24,8 @@ interface EntryLine {
 }
 
 const KEYS = 30;
+/** Deeper than JSON.stringify can go, and with more digits than a number has. */
+const EXACT = `${'['.repeat(20_000)}12345678901234567890${']'.repeat(20_000)}`;
 let cluster: TestCluster;
 let scratch: string;
 
@@ -35,6 +39,7 @@ beforeAll(async () => {
     ['b', { deep: true }],
   ]);
   await client.set('bytes', Uint8Array.of(0xff, 0xfe));
+  await client.set('exact', new JsonText(EXACT));
   for (let n = 0; n < KEYS; n++) await client.set(`k${n}`, `v${n}`);
   await cluster.converged();
 });
@@ -118,6 +123,11 @@ describe('a sound folder', () => {
     expect(stdout).toContain('bulk-set of 2: "a" = "1", "b" = {"deep":true}');
     expect(stdout).toContain('set "bytes" = base64://4=');
     expect(stdout).toMatch(/zeros to the end, \d+ bytes/);
+  });
+
+  test('--json shows a JSON value as it is stored', async () => {
+    const { stdout } = await runHere(['wal', 'dump', folder, '--json']);
+    expect(stdout.includes(`"value":${EXACT}`)).toBe(true);
   });
 
   test('--from, --to and --limit choose; --json is one object a line', async () => {
