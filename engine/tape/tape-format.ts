@@ -121,7 +121,7 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
     throw new TapeError(number, '"t" must be milliseconds since the start of the tape');
   }
   for (const field in line) {
-    const type = TYPES[field];
+    const type = Object.hasOwn(TYPES, field) ? TYPES[field] : undefined;
     if (type !== undefined && (typeof line[field] !== type || line[field] === null)) {
       throw new TapeError(number, `"${field}" must be ${type === 'object' ? 'an object' : `a ${type}`}`);
     }
@@ -133,6 +133,8 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
   if (borrowed) {
     throw new TapeError(number, `"${borrowed}" is a field of Quorumlab’s own nodes: give yours another name`);
   }
+  // A writer may say in every line how many it has dropped.
+  if (line.dropped === 0) delete line.dropped;
   // Go's `Leader`.
   if (typeof line.role === 'string') line.role = line.role.charAt(0).toLowerCase() + line.role.slice(1);
   if (vote === '' || vote === '-1') throw new TapeError(number, 'a "vote" for nobody is null');

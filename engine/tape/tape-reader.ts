@@ -306,6 +306,8 @@ export class TapeReader {
     // The picture has only nodes that were announced.
     if (isNew) items.push(this.#keepProcess(process));
     if (isNew && line.voters === undefined) this.#voters.add(nodeId);
+    // Whatever it has said since its death, it has no role.
+    if (process.state === 'crashed') this.#endLife(nodeId, false);
     const life = this.#life(process, line, at);
     items.push(...life.items);
     if (RAFT_FIELDS.every((field) => line[field] === undefined)) {

@@ -70,5 +70,9 @@ test('wherever a key frame falls, the nodes end the same', () => {
     const straight = remembered(lastView(rows));
     for (let at = 2; at < rows.length + 2; at++) expect(remembered(lastView(rows, at))).toEqual(straight);
   };
+  endsTheSame([
+    { n: '2', life: 'wiped', role: 'candidate' },
+    { n: '2', term: 4 },
+  ]);
   property(fc.array(fc.oneof(row, onlyLife), { maxLength: 8 }), endsTheSame, { runs: 300 });
 });

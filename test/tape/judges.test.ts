@@ -452,3 +452,8 @@ it('a role with a capital and a hash that is a list, as Go writes them, are unde
   const state = { term: 2, role: 'Leader', log: [[1, 2, [7, 7]]] };
   expect(broken(['1', '2'].map((n) => ({ n, ...state })))).toEqual([['oneLeaderATerm', 2, 3]]);
 });
+
+it('no dropped line excuses nothing, and fields of any other name are passed over', () => {
+  const lines = [2, 1].map((term) => ({ n: '1', term, dropped: 0, constructor: 'raft' }));
+  expect(broken(lines)).toEqual([['termGoesBack', 2, 3]]);
+});
