@@ -182,3 +182,19 @@ test('an empty `log` is an empty log, as it is for the judges', () => {
   const playback = playbackOf([...BEGIN, { t: 9, n: '2', first: 13, log: [] }]);
   expect(playback.viewAt(playback.to).nodes[1]?.status?.raft).toMatchObject({ lastIndex: 12, logTerms: [] });
 });
+
+test('votes that made a majority and did not arrive are no split vote', () => {
+  const card = cardOf([
+    { tape: 1, nodes: ['1', '2', '3'] },
+    ...['1', '2', '3'].map((n) => ({ t: 0, n, term: 3, vote: null, log: [[1, 3]], last: 12 })),
+    { ...asks(1000, '1', '3', 4, 12), term: 4, role: 'candidate' },
+    { ...asks(1001, '2', '3', 4, 12), term: 4, role: 'candidate' },
+    { t: 1002, n: '3', recv: 1000, term: 4, vote: '1' },
+    { ...asks(1200, '2', '3', 5, 12), term: 5, role: 'candidate' },
+    { t: 1201, n: '3', recv: 1200, term: 5, vote: '2' },
+    { t: 1202, n: '2', reply: 1200, body: { term: 5, voteGranted: true }, role: 'leader' },
+  ]);
+  expect(JSON.stringify(card)).toContain(
+    'In term 4 a majority voted for n1, but too few votes reached it in time',
+  );
+});

@@ -1,4 +1,5 @@
 // Explains why this node became leader and not another one, from the votes and the logs.
+
 import { type DiskFault, diskFaultCost } from '../../../engine/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import {
@@ -14,9 +15,10 @@ import type { Episode } from '../../../engine/tape/episodes.ts';
 import { nodeName } from '../model/appearance.ts';
 import { headlineOf, outageBegin } from '../model/episode-words.ts';
 import { count, listed } from '../model/figures.ts';
-import { clientsWords, many } from './clients-words.ts';
+import { clientsWords } from './clients-words.ts';
 import { compareLogs, electionSteps, moreWords, refusalWords } from './election-steps.ts';
 import { type Context, type Explanation, episodesDuring, leadsStill, type Step } from './explanation.ts';
+import { failedTerm } from './failed-term.ts';
 import { cutOffWords, hinderedDuring, hinderedWords } from './hindered-nodes.ts';
 import { liesBefore } from './lying-disks.ts';
 import { remarkSteps } from './remarks.ts';
@@ -270,7 +272,7 @@ function decisive(
   rival: NodeId | null,
   { end, logEnds, campaigns, votes }: ElectionFacts,
 ): string {
-  if (end?.how === 'handedOver' && end.target === winner && failedTerm(campaigns) === null) {
+  if (end?.how === 'handedOver' && end.target === winner && failedTerm(campaigns, votes) === null) {
     return 'The leader handed over: it brought its successor level, then asked it to take over at once.';
   }
   const name = nodeName(winner);
@@ -290,7 +292,7 @@ function decisive(
       ? `${name} ${more}${otherRefusalWords(rival, campaigns)}`
       : `${name} asked first, and ${more}`;
   }
-  const failed = failedTerm(campaigns);
+  const failed = failedTerm(campaigns, votes);
   if (failed !== null) return `${failed} ${name} was the first whose votes made a majority.`;
   if (yielded !== null) return `${yielded}: their logs ended alike, and ${name} has the smaller number.`;
   const inVain = campaigns.filter(
@@ -345,28 +347,6 @@ function hasYielded(rival: NodeId, winner: NodeId, campaigns: readonly Campaign[
     ({ candidate, preVote, at }) => candidate === winner && preVote && at > last.at,
   );
   return since.length <= 1 && last.answers.length > 0 && refusalOf(rival, campaigns) === undefined;
-}
-
-/** The first term that was begun and brought no leader: candidates took votes from each other, or too few came back. */
-function failedTerm(campaigns: readonly Campaign[]): string | null {
-  const elections = campaigns.filter(({ preVote }) => !preVote);
-  const terms = [...new Set(elections.map(({ term }) => term))].sort((left, right) => left - right);
-  const [term] = terms;
-  if (terms.length < 2) return null;
-  const failed = elections.filter((other) => other.term === term);
-  const first = `In term ${term} ${whyNobodyWon(failed)}`;
-  const more = terms.length - 2;
-  return `${first}${more === 0 ? '' : `, and ${many(more, 'further term')} brought no leader either`}.`;
-}
-
-function whyNobodyWon(ofOneTerm: readonly Campaign[]): string {
-  const names = ofOneTerm.map(({ candidate }) => nodeName(candidate));
-  const [only] = ofOneTerm;
-  if (only === undefined || names.length > 1) return `the votes were split between ${listed(names)}`;
-  const refusers = only.answers.flatMap(({ voter, granted }) => (granted ? [] : nodeName(voter)));
-  if (refusers.length > 0) return `${names[0]} got no majority, and was refused by ${listed(refusers)}`;
-  // Another program need not record the answers.
-  return only.isForeign ? `${names[0]} got no majority` : `too few votes reached ${names[0]} in time`;
 }
 
 /** Of those that somebody answered: who was cut off asked in vain. */
