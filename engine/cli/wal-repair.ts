@@ -72,7 +72,7 @@ async function carryOut(folder: NodeFolder, accepted: HalfOpenRange | undefined)
   const careful = await repairLog({ ...of, loseAcknowledged: false });
   const damaged = snapshots.flatMap(({ name, problem }): RecoveryVerdict[] => {
     if (problem === null) return [];
-    const message = `${name}: ${problem.message}. The next start goes by an older one and the log`;
+    const message = `${name}: ${problem.message}. The next start goes by another one and the log`;
     return [{ kind: 'snapshotCorrupt', file: name, offsetBytes: problem.offsetBytes, lostBytes: 0, message }];
   });
   if (careful.outcome === 'sound' && damaged.length > 0) return { outcome: 'harmless', verdicts: damaged };
