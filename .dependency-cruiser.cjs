@@ -104,15 +104,16 @@ const ENGINE = {
     ],
     why: 'one member of a cluster, on whatever it is lent.',
   },
+  names: { core: true, why: 'the addresses of host names, for whoever connects.' },
   peers: {
-    uses: ['messages', 'host', 'control'],
+    uses: ['messages', 'host', 'control', 'names'],
     types: ['raft'],
     core: true,
     why: 'connections between nodes, and what the catalogue of faults does to them.',
   },
   disk: { uses: ['storage'], core: true, why: 'the real file system.' },
   node: {
-    uses: ['bytes', 'control', 'host', 'kv', 'raft', 'storage', 'requests', 'replica', 'peers', 'disk'],
+    uses: ['bytes', 'control', 'host', 'kv', 'raft', 'storage', 'requests', 'replica', 'names', 'peers', 'disk'],
     packages: ['prom-client', 'zod'],
     core: true,
     why: 'a process lends a replica its clock, files and sockets.',
@@ -131,7 +132,7 @@ const ENGINE = {
     why: 'whoever runs a cluster on this machine runs it in one way, and is given only the launcher.',
   },
   etcd: {
-    uses: ['bytes', 'control', 'json-lines', 'operations', 'requests', 'tape'],
+    uses: ['bytes', 'control', 'json-lines', 'names', 'operations', 'requests', 'tape'],
     types: ['raft', 'host'],
     files: [
       '^engine/node/(client-server|control-channel|host-codecs|http-pages|process-clock|serve-parent)\\.ts$',
@@ -142,12 +143,12 @@ const ENGINE = {
     why: 'a member of etcd speaks and answers as one of our nodes does.',
   },
   client: {
-    uses: ['bytes', 'operations', 'json-lines'],
+    uses: ['bytes', 'operations', 'json-lines', 'names'],
     core: true,
     why: 'the client knows the engine only by its protocol.',
   },
   attach: {
-    uses: ['client', 'control', 'etcd'],
+    uses: ['client', 'control', 'etcd', 'names'],
     types: ['raft', 'json-lines'],
     core: true,
     why: 'a cluster of somebody else is seen through its own ports.',

@@ -1,10 +1,12 @@
 // Our own nodes on other machines: what they say on their page /status, and the command RAFT TRANSFER, both on their client
 // ports.
+
 import { Agent, get as httpGet, type IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import { splitAddress } from '../client/dial.ts';
 import { plainReason } from '../client/node-link.ts';
 import { NODE_STATUS_VERSION, type NodeStatus } from '../control/node-status.ts';
+import { lookup } from '../names/lookup.ts';
 import type { NodeId } from '../raft/types.ts';
 import { type Leader, type MemberSource, OtherCluster } from './member-source.ts';
 
@@ -18,7 +20,7 @@ const SAID_CHARS_MAX = 80;
 export class NodeSource implements MemberSource {
   readonly engine = 'quorumlab';
   readonly #password: string | null;
-  readonly #agent = new Agent({ keepAlive: true });
+  readonly #agent = new Agent({ keepAlive: true, lookup });
   readonly #named: ReadonlySet<string>;
   #clusterId: string | null;
   /** When a member of this cluster has answered last, by `performance.now()`. */
@@ -131,7 +133,7 @@ function statusIn(text: string): NodeStatus | null {
 function exchange(address: string, commands: readonly (readonly string[])[]): Promise<string[]> {
   return new Promise((resolve, reject) => {
     let text = '';
-    const socket = connect(splitAddress(address));
+    const socket = connect({ ...splitAddress(address), lookup });
     socket.setTimeout(TRANSFER_MS_MAX, () => socket.destroy(new Error('no answer')));
     socket.write(commands.map(redisCommand).join(''));
     socket.on('data', (chunk) => {

@@ -1,12 +1,14 @@
 // Opens connections to nodes by their addresses.
+
 import { connect, Socket } from 'node:net';
+import { lookup } from '../names/lookup.ts';
 import type { Route } from './route.ts';
 
 /** Failures come as an `error` of the socket. */
 export function dial(address: string, route: Route): Socket {
   const place = route(address);
   if (place === null) return new Socket().destroy(new Error('not reachable from here'));
-  return connect({ ...splitAddress(place), noDelay: true });
+  return connect({ ...splitAddress(place), lookup, noDelay: true });
 }
 
 /** The addresses that a person has written with commas between them. A port alone is one of this machine. */

@@ -12,6 +12,7 @@ import {
 } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { StringDecoder } from 'node:string_decoder';
+import { lookup } from '../names/lookup.ts';
 import { CLOSED_EARLY, tlsWords } from './tls-words.ts';
 
 export interface EtcdEndpoint {
@@ -99,7 +100,9 @@ export class EtcdGateway {
     const { ca, certificate: cert, key } = endpoint;
     const isSecure = this.#url.protocol === 'https:';
     const agent = (connections: AgentOptions) =>
-      isSecure ? new HttpsAgent({ ...connections, ca, cert, key }) : new HttpAgent(connections);
+      isSecure
+        ? new HttpsAgent({ ...connections, lookup, ca, cert, key })
+        : new HttpAgent({ ...connections, lookup });
     this.#agent = agent({ keepAlive: true, maxSockets: CONNECTIONS_MAX });
     this.#streamAgent = agent({});
     this.#request = isSecure ? httpsRequest : httpRequest;

@@ -1,5 +1,6 @@
 // Runs one node in this process: a Replica with real files, sockets and clocks. Used by main.ts, which is the program of a
 // node's own process, by `quorumlab serve` and by tests.
+
 import { connect } from 'node:net';
 import type { NodeAction } from '../control/control.ts';
 import { ExitCode } from '../control/control.ts';
@@ -10,6 +11,7 @@ import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 import type { Logger } from '../host/log.ts';
 import type { PeerTransport } from '../host/peers.ts';
 import { Keyspace } from '../kv/keyspace.ts';
+import { lookup } from '../names/lookup.ts';
 import { openPeerTransport } from '../peers/peer-transport.ts';
 import type { Raft } from '../raft/raft.ts';
 import { EntryKind } from '../raft/types.ts';
@@ -109,7 +111,7 @@ export class RunningNode {
       log: host.log,
       raft,
       forgetLoss: () => disk.forgetLoss(),
-      dial: (address) => connect({ ...addressParts(address), noDelay: true }),
+      dial: (address) => connect({ ...addressParts(address), lookup, noDelay: true }),
       serveHttp: servePages(
         createPages(config, {
           status: () => this.status(),

@@ -1,10 +1,12 @@
 // A connection that this node makes to a peer, and sends on: handshake, then messages. Only the peer's handshake comes
 // back. Its owner limits the queue, and connects again when it breaks.
+
 import { connect, type Socket } from 'node:net';
 import type { PeerAddress } from '../host/peers.ts';
 import { PeerDecoder } from '../messages/decoder.ts';
 import { encodeMessage } from '../messages/frames.ts';
 import type { Handshake } from '../messages/handshake.ts';
+import { lookup } from '../names/lookup.ts';
 import type { Message } from '../raft/types.ts';
 import { gatherChunks } from './gather-chunks.ts';
 import { handshakeTo, objection, type PeerIdentity } from './peer-identity.ts';
@@ -61,6 +63,7 @@ export class OutgoingConnection {
     this.#socket = connect({
       host: address.host,
       port: address.port,
+      lookup,
       noDelay: true,
       keepAlive: true,
       keepAliveInitialDelay: 1000,
