@@ -10,11 +10,13 @@ const OPEN_MAX = 10_000;
 const UNDER_WAY_MAX = 500;
 
 export class MessageLines {
-  readonly #sent = new Map<string | number, SentMessage>();
+  /** Oldest first. Where each node counts its own messages, an id has one for each sender. */
+  readonly #sent = new Map<string | number, readonly SentMessage[]>();
 
   /** The last messages that were sent: another reader can go on with them. */
   underWay(): readonly UnderWay[] {
-    return [...this.#sent].slice(-UNDER_WAY_MAX);
+    const last = [...this.#sent].slice(-UNDER_WAY_MAX);
+    return last.flatMap(([id, messages]) => messages.map((message): UnderWay => [id, message]));
   }
 
   continueFrom(underWay: readonly UnderWay[]): void {
@@ -30,7 +32,10 @@ export class MessageLines {
       return told(message.from, message, { at, direction: 'sent', peer: message.to, lost: false });
     }
     const { reply } = line;
-    const message = this.#sent.get(line.recv ?? reply ?? line.lost ?? '');
+    const named = this.#sent.get(line.recv ?? reply ?? line.lost ?? '') ?? [];
+    const isOwn = ({ from, to }: SentMessage) =>
+      line.n !== undefined && idOf(line.n) === (line.recv === undefined ? from : to);
+    const message = (named.length > 1 && named.findLast(isOwn)) || named.at(-1);
     if (message === undefined) return null;
     const { from, to, type, term, sentAt } = message;
     if (reply === undefined) {
@@ -46,7 +51,9 @@ export class MessageLines {
   }
 
   #keep(id: string | number, message: SentMessage): void {
-    this.#sent.set(id, message);
+    const others = this.#sent.get(id)?.filter(({ from }) => from !== message.from) ?? [];
+    this.#sent.delete(id);
+    this.#sent.set(id, [...others, message]);
     if (this.#sent.size <= OPEN_MAX) return;
     for (const oldest of this.#sent.keys()) {
       this.#sent.delete(oldest);

@@ -457,3 +457,14 @@ it('no dropped line excuses nothing, and fields of any other name are passed ove
   const lines = [2, 1].map((term) => ({ n: '1', term, dropped: 0, constructor: 'raft' }));
   expect(broken(lines)).toEqual([['termGoesBack', 2, 3]]);
 });
+
+it('where each node counts its own messages, an answer belongs to the question of the node that gets it', () => {
+  const asks = (n: string, to: string) => ({ n, send: 1, to, type: 'RequestVote', body: { term: 4 } });
+  const granted = (n: string) => ({ n, reply: 1, body: { term: 4, voteGranted: true } });
+  const header = { nodes: ['1', '2', '3', '4'] };
+  const voted = { n: '4', term: 4, vote: '1' };
+  expect(broken([asks('1', '4'), asks('2', '4'), voted, granted('1')], header)).toEqual([]);
+  expect(broken([asks('1', '4'), asks('2', '4'), granted('1'), granted('2')], header)).toEqual([
+    ['oneVoteATerm', 4, 5],
+  ]);
+});

@@ -66,3 +66,19 @@ it.each<[type: string, body: object, words: string]>([
   const { items } = new Playback(readTape(rows.map((row) => JSON.stringify(row)).join('\n')));
   expect(messagesIn(items).map(messageWords)).toEqual([words]);
 });
+
+it('two nodes may use the same id', () => {
+  const lines = [
+    { tape: 1, nodes: ['1', '2', '3'] },
+    { t: 1, n: '1', send: 7, to: '2', type: 'Ping' },
+    { t: 2, n: '2', send: 7, to: '3', type: 'Gossip' },
+    { t: 3, n: '2', recv: 7 },
+    { t: 4, n: '1', reply: 7 },
+  ];
+  const { items } = new Playback(readTape(lines.map((line) => JSON.stringify(line)).join('\n')));
+  expect(messagesIn(items)).toMatchObject([
+    { type: 'Ping', from: 1, to: 2, receivedAt: 3 },
+    { type: 'Gossip', from: 2, to: 3, receivedAt: null },
+    { type: 'PingResponse', from: 2, to: 1 },
+  ]);
+});

@@ -27,6 +27,12 @@ export class OneLeaderATerm implements Judge {
   }
 }
 
+interface Question {
+  voter: string;
+  candidate: string;
+  term: number;
+}
+
 /** Looks at the votes in the states of the nodes, and at their answers to candidates. */
 export class OneVoteATerm implements Judge {
   readonly rule = 'oneVoteATerm';
@@ -35,7 +41,7 @@ export class OneVoteATerm implements Judge {
   /** How often each node lost its disk. */
   readonly #wiped = new Map<string, number>();
   /** `RequestVote` messages without an answer, by the id of the message. */
-  readonly #asked = new Map<unknown, { voter: string; candidate: string; term: number }>();
+  readonly #asked = new Map<unknown, readonly Question[]>();
 
   get hasSeen(): boolean {
     return this.#votes.size > 0;
@@ -61,14 +67,32 @@ export class OneVoteATerm implements Judge {
     if (send !== undefined && typeof to === 'string' && line.n !== undefined) {
       const [from, term] = [plain(line.n), fieldOf(body, 'term')];
       if (typeof term !== 'number') return null;
-      if (type === 'RequestVote') this.#asked.set(send, { voter: plain(to), candidate: from, term });
+      if (type === 'RequestVote')
+        this.#asked.set(send, [
+          ...this.#askedByOthers(send, from),
+          { voter: plain(to), candidate: from, term },
+        ]);
       const isVote = type === 'RequestVoteResponse' && fieldOf(body, 'voteGranted') === true;
       return isVote ? this.#voted({ voter: from, candidate: plain(to), term }, number) : null;
     }
-    const asked = this.#asked.get(reply);
-    this.#asked.delete(reply ?? lost);
+    const asked = this.#take(reply ?? lost, line.n);
+    if (reply === undefined) return null;
     if (asked === undefined || fieldOf(body, 'voteGranted') !== true) return null;
     return this.#voted(asked, number);
+  }
+
+  #askedByOthers(id: unknown, candidate: string): Question[] {
+    return this.#asked.get(id)?.filter((question) => question.candidate !== candidate) ?? [];
+  }
+
+  /** Nodes may count their messages each by itself, so an answer belongs to the question of the node that reports it. */
+  #take(id: unknown, node: string | undefined): Question | undefined {
+    const named = this.#asked.get(id) ?? [];
+    const question = named.findLast(({ candidate }) => node === undefined || candidate === plain(node));
+    if (question === undefined) return undefined;
+    if (named.length === 1) this.#asked.delete(id);
+    else this.#asked.set(id, this.#askedByOthers(id, question.candidate));
+    return question;
   }
 
   /** Quorumlab's own nodes report many messages in one event. */
