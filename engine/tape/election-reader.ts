@@ -136,9 +136,10 @@ export class ElectionReader {
     if (how !== 'pause' && this.all.some(({ winner }) => winner === leadership)) this.#ended = leadership;
   }
 
-  transferEnded(nodeId: NodeId, completed: boolean, at: number): Draft | null {
+  /** `isGoing`: it has handed over, or stops all the same. */
+  transferEnded(nodeId: NodeId, isGoing: boolean, at: number): Draft | null {
     const election = this.all.findLast(({ before }) => before?.leaderId === nodeId);
-    if (election?.winner !== null || completed) return election ?? null;
+    if (election?.winner !== null || isGoing) return election ?? null;
     // It may give up waiting when its successor has begun a term already.
     if (!hasEnded(election, nodeId) && !election.items.some(beginsTerm)) leadsOn(election, at);
     return election;

@@ -29,6 +29,8 @@ type Event<Type extends RaftEvent['type']> = RaftEvent & { type: Type };
 export class FeedReader {
   readonly #all: Draft[] = [];
   readonly #elections: ElectionReader;
+  /** Nodes that have said so since their last start. */
+  readonly #stopping = new Set<NodeId>();
   readonly #outages: OutageDraft[] = [];
   readonly #faults: FaultDraft[] = [];
   /** The faults that each node has now. */
@@ -100,8 +102,11 @@ export class FeedReader {
       case 'quorumLost':
       case 'transferStarted':
         return this.#elections.isLeader(nodeId) ? this.#elections.end(item.at) : null;
+      case 'stopping':
+        this.#stopping.add(nodeId);
+        return null;
       case 'transferEnded':
-        return this.#elections.transferEnded(nodeId, event.completed, item.at);
+        return this.#elections.transferEnded(nodeId, event.completed || this.#stopping.has(nodeId), item.at);
       case 'faultsChanged':
         return this.#faultsChanged(item);
       case 'configurationChanged':
@@ -113,6 +118,7 @@ export class FeedReader {
 
   #process({ at, nodeId, process }: FeedItem & { source: 'process' }): Draft | null {
     const { state, exit, isElsewhere = false } = process;
+    if (state === 'starting') this.#stopping.delete(nodeId);
     // A node that was just added is reported as stopped before its first start.
     const isNew = state === 'stopped' && exit === null;
     const isBack = state === 'starting' || state === 'running' || isNew;

@@ -181,3 +181,16 @@ test('a death just after another node is back is an outage of its own', () => {
   const { headline } = cardOf('outage', [died(5000, 2), runs(5100, 2), follows, died(5300, 3)]);
   expect(headline).toBe('n3 is down: killed by SIGKILL');
 });
+
+test('a leader that stops without a successor does not lead on', () => {
+  const transfer = { term: 2, target: 2, rule: 'E10' };
+  const feed = [
+    died(4000, 2),
+    died(4001, 3),
+    happened(5000, 1, { type: 'stopping', reason: 'asked by its parent' }),
+    happened(5001, 1, { type: 'transferStarted', ...transfer }),
+    happened(5300, 1, { type: 'transferEnded', ...transfer, completed: false }),
+    died(5340, 1),
+  ];
+  expect(cardOf('election', feed).headline).toMatch(/^Nobody leads\. n1 was/);
+});
