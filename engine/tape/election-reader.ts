@@ -6,6 +6,7 @@ import {
   type Draft,
   draft,
   type ElectionDraft,
+  endsLeadership,
   hasEnded,
   isNear,
   type Leadership,
@@ -127,8 +128,9 @@ export class ElectionReader {
   struck(outage: Draft, how: 'death' | 'stop' | 'pause', at: number): void {
     const [election, leadership] = [this.end(at), this.#leadership];
     // What befalls it after it has stepped down or died is not why it did. But one that is told to stop hands over first.
-    const last = election.items.findLast(({ nodeId }) => nodeId === leadership?.leaderId);
-    const isStopping = how === 'stop' && at - (last?.at ?? at) < NEAR_MS;
+    const end = election.items.find((item) => item.nodeId === leadership?.leaderId && endsLeadership(item));
+    const hasLostQuorum = end?.source === 'node' && end.event.type === 'quorumLost';
+    const isStopping = how === 'stop' && !hasLostQuorum && at - (end?.at ?? at) < NEAR_MS;
     const hasSteppedDown = hasEnded({ ...election, cause: null }, leadership?.leaderId ?? 0);
     if (this.#ended === leadership || (hasSteppedDown && !isStopping)) return;
     election.cause = outage;

@@ -194,3 +194,27 @@ test('a leader that stops without a successor does not lead on', () => {
   ];
   expect(cardOf('election', feed).headline).toMatch(/^Nobody leads\. n1 was/);
 });
+
+test.each([500, 12_000])(
+  'a stop %d ms after a leader has lost its majority is not why it ended',
+  (laterMs) => {
+    const stoppedAt = 5000 + laterMs;
+    const exit = { code: 0, signal: null, reason: 'stopped', at: 10_000 + stoppedAt };
+    const stopped = { ...runs(stoppedAt, 1), process: processOf(1, { state: 'stopped', exit }) };
+    const role = { type: 'roleChanged', term: 2, leaderId: 0, reason: '', rule: 'E8' } as const;
+    const feed = [
+      died(4000, 2),
+      died(4001, 3),
+      happened(5000, 1, { type: 'quorumLost', term: 2, active: [1], rule: 'E8' }),
+      happened(5001, 1, { ...role, from: 'leader', to: 'follower' }),
+      happened(stoppedAt - 200, 1, { ...role, from: 'follower', to: 'preCandidate' }),
+    ];
+    const before = cardOf('election', feed);
+    const after = cardOf('election', [...feed, stopped]);
+    expect(after.headline).toBe(before.headline);
+    expect(
+      episodesOf([happened(1, 1, elected), ...feed, stopped]).findLast(({ kind }) => kind === 'election')
+        ?.from,
+    ).toBe(15_000);
+  },
+);
