@@ -34,7 +34,10 @@ export function disablingFault(election: ElectionDraft, known: Known): FaultDraf
       .filter((other) => other.from <= fault.from && fault.from <= (other.to ?? fault.from))
       .flatMap(badOf);
     const voters = known.votersAt(fault.from);
-    const reached = voters.filter((id) => id === leaderId || !bad.some(({ ends }) => ends.includes(id)));
+    const running = voters.filter((id) => runsAt(id, fault.from, known.outages));
+    // Where a few are down, the fault may take the last majority.
+    const present = running.length * 2 > voters.length ? running : voters;
+    const reached = present.filter((id) => id === leaderId || !bad.some(({ ends }) => ends.includes(id)));
     return badOf(fault).length > 0 && reached.length * 2 <= voters.length;
   };
   // Nothing would have come over a sound link either from a node that does not run.

@@ -87,3 +87,12 @@ test('the full disk of the former leader is named when its vote was waited for i
   ]);
   expect(answer).toContain('n1’s disk was full');
 });
+
+test('a cut that takes the last majority is blamed, and none that came when that was gone', () => {
+  const follows = happened(2, 2, { type: 'leaderChanged', term: 2, leaderId: 1, rule: 'E4' });
+  const cut = faulty(4500, { links: linksWith({ kind: 'cut' }).slice(0, 1) });
+  const headlineAfter = (...deaths: FeedItem[]) =>
+    cardOf('election', [follows, ...deaths, cut, stepsDown]).headline;
+  expect(headlineAfter(died(1000, 3))).toContain('n1 was cut off');
+  expect(headlineAfter(died(4400, 2), died(4401, 3))).not.toContain('cut off');
+});
