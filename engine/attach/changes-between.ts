@@ -13,8 +13,10 @@ export function changesBetween(before: NodeStatus | null, now: NodeStatus, wasAw
     return role === 'follower' && leaderId !== 0 ? [{ type: 'leaderChanged', term, leaderId, rule: '' }] : [];
   }
   // It may have been killed: to say that it has stepped down would be a guess.
-  const isReplaced = wasAway && now.raft.role !== 'leader';
-  const led = isReplaced ? { ...before, raft: { ...before.raft, role: now.raft.role, leaderId: 0 } } : before;
+  const isReplaced =
+    wasAway && (now.raft.role !== 'leader' || now.raft.currentTerm !== before.raft.currentTerm);
+  const role = now.raft.role === 'leader' ? 'candidate' : now.raft.role;
+  const led: NodeStatus = isReplaced ? { ...before, raft: { ...before.raft, role, leaderId: 0 } } : before;
   return [
     ...losses(before, now, wasAway),
     ...leadership(led, now),

@@ -112,6 +112,11 @@ test('a leader that was away and follows now is not said to have stepped down: i
   const following = { ...status, raft: { ...status.raft, role: 'follower', leaderId: 2 } } as const;
   expect(changesBetween(leading, following)).toMatchObject([{ type: 'roleChanged', from: 'leader' }]);
   expect(changesBetween(leading, following, true)).toMatchObject([{ type: 'leaderChanged', leaderId: 2 }]);
+  const again = { ...leading, raft: { ...leading.raft, currentTerm: leading.raft.currentTerm + 1 } };
+  expect(changesBetween(leading, again, true)).toMatchObject([
+    { from: 'candidate' },
+    { type: 'leaderElected' },
+  ]);
 });
 
 test('a member that fetches everything anew has lost its memory, which the judges must know', () => {
