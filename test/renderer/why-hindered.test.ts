@@ -96,3 +96,8 @@ test('a cut that takes the last majority is blamed, and none that came when that
   expect(headlineAfter(died(1000, 3))).toContain('n1 was cut off');
   expect(headlineAfter(died(4400, 2), died(4401, 3))).not.toContain('cut off');
 });
+
+test('a card about a disk and links asks about both', () => {
+  const { question } = cardOf('fault', [faulty(1000, { disk: [slowDisk], links: slowLinks })]);
+  expect(question).toBe('What came of the trouble with n1’s disk and on n1’s links?');
+});

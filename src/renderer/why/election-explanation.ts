@@ -368,7 +368,8 @@ function refusalOf(
     return candidate === rival && granted < answers.length - granted;
   });
   const refusals = failed?.answers.filter(({ granted }) => !granted) ?? [];
-  const refusal = refusals.find(({ voter }) => votes.includes(voter)) ?? refusals[0];
+  const heard = refusals.filter(({ isLost }) => !isLost);
+  const refusal = heard.find(({ voter }) => votes.includes(voter)) ?? heard[0] ?? refusals[0];
   return failed && refusal && { ...refusal, reason: refusalWords(refusal, failed) };
 }
 

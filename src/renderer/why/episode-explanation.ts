@@ -145,8 +145,10 @@ function catchUpWords(started: FeedItem, backAt: number, episodes: readonly Epis
 
 export function explainFault(episode: Episode, context: Context): Explanation {
   const disks = faultyIn([episode], 'disk');
+  const links = faultyIn([episode], 'links');
+  const ofLinks = `on ${listed(links)} links`;
   const where =
-    disks.length > 0 ? `with ${listed(disks)} disk` : `on ${listed(faultyIn([episode], 'links'))} links`;
+    disks.length === 0 ? ofLinks : `with ${listed(disks)} disk${links.length === 0 ? '' : ` and ${ofLinks}`}`;
   const during = episodesDuring(episode, context);
   const isOfOthers = ({ nodes }: Episode) => nodes.some((id) => !episode.nodes.includes(id));
   const isAlone =
