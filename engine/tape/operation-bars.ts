@@ -88,8 +88,11 @@ function rowsOf(operations: readonly ClientOperation[], rowsMax: number): Client
   const clients = [...byClient.values()].map((own) => ({
     own,
     isWitness: own.some(({ isWitness }) => isWitness),
-    from: Math.min(...own.map(({ from }) => from)),
-    to: Math.max(...own.map(({ to }) => to ?? Number.POSITIVE_INFINITY)),
+    from: own.reduce((first, { from }) => Math.min(first, from), Number.POSITIVE_INFINITY),
+    to: own.reduce(
+      (last, { to }) => Math.max(last, to ?? Number.POSITIVE_INFINITY),
+      Number.NEGATIVE_INFINITY,
+    ),
   }));
   clients.sort((left, right) => Number(right.isWitness) - Number(left.isWitness) || left.from - right.from);
   const rows: { all: ClientOperation[]; to: number }[] = [];
