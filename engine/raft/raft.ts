@@ -95,6 +95,11 @@ export class Raft {
     return { accepted: true, firstIndex, term: core.currentTerm };
   }
 
+  /** Until it is, this node's messages wait for its disk. [E1] */
+  get isTermDurable(): boolean {
+    return this.#core.stableTerm === this.#core.currentTerm;
+  }
+
   /**
    * Follower: passes the entries on to the leader. Where they stand is told in `Ready.proposed`; if the term ends first,
    * never. Call it again only after one of the two. False, without any effect, unless `hasLeader`.

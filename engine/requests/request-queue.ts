@@ -194,6 +194,8 @@ export class RequestQueue {
       // On a follower too: it would not learn for a long time whether the write was applied.
       this.#failWrites(batch, 'noSpace');
     } else if (raft.role !== 'leader') {
+      // Behind a disk that hangs they would pile up without a limit, and be sent when their clients are long gone. [L11]
+      if (raft.hasLeader && !raft.isTermDurable) return false;
       batch.term = raft.currentTerm;
       batch.passedOnAt = this.#options.now();
       if (raft.passOn(entries)) this.#passedOn = batch;

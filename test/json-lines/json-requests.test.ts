@@ -84,6 +84,8 @@ describe('writes', () => {
     const opened = openLeader();
     opened.ask(set(1, 'a', '1'));
     opened.raft.step({ type: 'Heartbeat', from: 3, to: 1, term: 7, leaderCommit: 0, readRound: 0 });
+    // This one writes the term.
+    opened.turn();
     expect(ofType(opened.turn(), 'Propose')).toMatchObject([{ to: 3, entries: [{}] }]);
     expect(opened.said()).toEqual([]);
     expect(opened.raft.status().lastIndex).toBe(1);
@@ -563,6 +565,17 @@ describe('on a follower', () => {
     replicate(opened, first);
     expect(opened.said()).toMatchObject([{ id: 1, status: 'ok', index: 1 }]);
     expect(ofType(opened.turn(), 'Propose')).toMatchObject([{ entries: [{}, {}] }]);
+  });
+
+  test('[L11] nothing is passed on before the term is on the disk', () => {
+    const opened = openFollower();
+    opened.raft.step({ type: 'Heartbeat', from: 3, to: 1, term: 2, leaderCommit: 0, readRound: 0 });
+    const hanging = opened.raft.ready();
+    opened.ask(forwarded(1));
+    expect(ofType(opened.turn(), 'Propose')).toEqual([]);
+    expect(opened.said()).toEqual([]);
+    opened.raft.advance(hanging);
+    expect(ofType(opened.turn(), 'Propose')).toMatchObject([{ to: 3, entries: [{}] }]);
   });
 
   test('[L11] what the leader had no room for is passed on again, before what came later', () => {

@@ -393,7 +393,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'ignores the joint majority when it counts votes',
-    seed: 10,
+    seed: 32,
     rule: 'M2',
     theme: 'members',
     edits: [
@@ -487,7 +487,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'takes a folder without its log for a whole one',
-    seed: 151,
+    seed: 84,
     rule: 'E14',
     theme: 'lag',
     edits: [
