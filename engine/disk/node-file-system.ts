@@ -1,5 +1,7 @@
 // The FileSystem of the storage layer on the operating system's files.
+
 import fs from 'node:fs';
+import { constants } from 'node:os';
 import {
   type Done,
   type FileHandle,
@@ -40,8 +42,9 @@ export function createNodeFileSystem(options: NodeFileSystemOptions = {}): FileS
 }
 
 function wrap(operation: FileSystemOperation, path: string, error: NodeJS.ErrnoException): FileSystemError {
-  // A used-up quota is treated like a full disk: there may be room again later.
-  const code = error.code === 'EDQUOT' ? 'ENOSPC' : (error.code ?? 'UNKNOWN');
+  // A used-up quota is treated like a full disk: there may be room again later. Node.js has no name for it, only the number.
+  const isOverQuota = error.errno !== undefined && -error.errno === constants.errno.EDQUOT;
+  const code = isOverQuota ? 'ENOSPC' : (error.code ?? 'UNKNOWN');
   return new FileSystemError({ operation, code, path }, { cause: error });
 }
 
