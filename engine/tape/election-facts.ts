@@ -139,7 +139,7 @@ export function electionFacts(episode: Episode): ElectionFacts {
     }
   }
   return {
-    ...{ ...facts, end: endOf(episode, campaigns, facts.wonAt), campaigns, logEnds },
+    ...{ ...facts, end: endOf(episode, campaigns, facts), campaigns, logEnds },
     candidates: [...candidates].sort((left, right) => left - right),
   };
 }
@@ -177,7 +177,11 @@ function lastGrantedBy(voter: NodeId, items: readonly FeedItem[], until: number)
   return granted.at(-1) ?? null;
 }
 
-function endOf(episode: Episode, campaigns: readonly Campaign[], wonAt: number | null): LeaderEnd | null {
+function endOf(
+  episode: Episode,
+  campaigns: readonly Campaign[],
+  { wonAt, votes }: Pick<ElectionFacts, 'wonAt' | 'votes'>,
+): LeaderEnd | null {
   const { before, after, cause, items } = episode;
   if (before === null) return null;
   // When all have died together, the election begins only after they are back.
@@ -212,9 +216,7 @@ function endOf(episode: Episode, campaigns: readonly Campaign[], wonAt: number |
     .filter(({ how }) => how !== 'handedOver' || !hasKept)
     .sort((left, right) => PRIORITY.indexOf(left.how) - PRIORITY.indexOf(right.how))[0];
   if (end !== undefined) {
-    // The others may notice before the end is known. Nobody grants a vote while it hears a leader. [E7]
-    const noticed = campaigns.find(({ answers }) => answers.some(({ granted }) => granted))?.at ?? end.at;
-    const at = Math.min(end.at, noticed);
+    const at = Math.min(end.at, noticedAt(end, campaigns, votes.length));
     if (end.how === 'lostQuorum') return { ...end, at, toldAt: end.at };
     // It was deposed by what the others did, and not before.
     if (end.how === 'deposed') return end;
@@ -223,6 +225,18 @@ function endOf(episode: Episode, campaigns: readonly Campaign[], wonAt: number |
     return { ...end, at, alarm: alarmOf(episode, before.leaderId, end.at), ...(isInVain && { isInVain }) };
   }
   return campaigns.length === 0 ? null : { how: 'silent', at: missed };
+}
+
+/**
+ * The others may notice an end before it is known: nobody grants a vote while it hears a leader [E7]. But a minority that is cut
+ * off does so among itself, and what befalls a process is known at once. `majority`: 0 when that is unknown.
+ */
+function noticedAt({ how, at }: LeaderEnd, campaigns: readonly Campaign[], majority: number): number {
+  const since =
+    how === 'died' || how === 'stopped' || how === 'paused' ? at - LATE_MS : Number.NEGATIVE_INFINITY;
+  const isBacked = ({ answers }: Campaign) =>
+    answers.filter(({ granted }) => granted).length >= Math.max(1, majority - 1);
+  return campaigns.find((campaign) => campaign.at >= since && isBacked(campaign))?.at ?? at;
 }
 
 /** The leader has chosen a successor, and has not stepped down. */

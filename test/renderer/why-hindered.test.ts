@@ -101,3 +101,26 @@ test('a card about a disk and links asks about both', () => {
   const { question } = cardOf('fault', [faulty(1000, { disk: [slowDisk], links: slowLinks })]);
   expect(question).toBe('What came of the trouble with n1’s disk and on n1’s links?');
 });
+
+test.each([300, 1200])(
+  'votes within a minority %d ms before the leader dies do not date its death',
+  (earlierMs) => {
+    const logEnd = { term: 2, index: 7 };
+    const vote = {
+      type: 'voteCast',
+      term: 3,
+      preVote: false,
+      granted: true,
+      logEnd,
+      candidateLogEnd: logEnd,
+    } as const;
+    const voted = (at: number, voter: number, candidate: number, term: number) =>
+      happened(at, voter, { ...vote, candidate, term, reason: '', rule: 'E3' });
+    const { steps } = cardOf('election', [
+      ...[asks(5000 - earlierMs, 2, { term: 3, index: 7 }), voted(5001 - earlierMs, 3, 2, 3)],
+      ...[died(5000, 1), asks(5100, 4, { term: 4, index: 7 }), voted(5101, 5, 4, 4), voted(5102, 3, 4, 4)],
+      happened(5103, 4, { ...elected, term: 4, leaderId: 4, votes: [3, 4, 5] }),
+    ]);
+    expect(steps?.find(({ text }) => text.includes('n1 led term 2'))?.at).toBe(15_000);
+  },
+);
