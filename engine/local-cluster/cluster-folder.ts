@@ -1,16 +1,7 @@
 // The folder of a cluster on this machine: cluster.json, a folder for each node, and their logs. It is locked while it is in
 // use, and only its owner can read it.
 import { randomUUID } from 'node:crypto';
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import type { FolderFate } from '../control/process-view.ts';
@@ -381,6 +372,5 @@ function writeClusterFile(root: string, facts: ClusterFacts): void {
   for (const path of [join(root, CLUSTER_FILE), join(root, CLUSTER_COPY)]) {
     writeFileSync(`${path}.new`, text, { mode: 0o600, flush: true });
     renameSync(`${path}.new`, path);
-    chmodSync(path, 0o600);
   }
 }
