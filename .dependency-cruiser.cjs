@@ -266,7 +266,6 @@ const panel = [
     types: [raft, jsonLines],
     packages: [
       'commander',
-      'picocolors',
       'electron',
       'ws',
       'zod',

@@ -1,6 +1,5 @@
 // cluster: runs a cluster on this machine without the panel.
 import { type Command, Option } from 'commander';
-import pc from 'picocolors';
 import { LAST_RESORT } from '../control/last-resort.ts';
 import type { NodeEvent } from '../control/node-status.ts';
 import type { ProcessView } from '../control/process-view.ts';
@@ -21,6 +20,7 @@ import { wallClockMs } from '../local-cluster/wall-clock.ts';
 import type { NodeId } from '../raft/types.ts';
 import { SentinelServer } from '../sentinel/sentinel-server.ts';
 import { integer } from './client-options.ts';
+import { pc } from './colours.ts';
 import { engineOption } from './engine-option.ts';
 import { describeEvent } from './event-text.ts';
 import { CliExitCode, UnavailableError, UsageError } from './exit-code.ts';

@@ -1,6 +1,7 @@
 // Describes a node's events in one line each. Null for events that are not worth a line in a terminal.
-import pc from 'picocolors';
+
 import type { NodeEvent } from '../control/node-status.ts';
+import { pc } from './colours.ts';
 
 export function describeEvent(event: NodeEvent['event']): string | null {
   switch (event.type) {

@@ -1,11 +1,11 @@
 // member: lists and changes the members of a cluster.
 import { type Command, InvalidArgumentError } from 'commander';
-import pc from 'picocolors';
 import type { Client } from '../client/client.ts';
 import { ClientError } from '../client/client-error.ts';
 import { splitAddress } from '../client/dial.ts';
 import type { MemberList } from '../client/members.ts';
 import { type CommonFlags, integer, withClient, withClientOptions } from './client-options.ts';
+import { pc } from './colours.ts';
 import { CliExitCode, EXIT_CODES_HELP, UsageError } from './exit-code.ts';
 import { type Cell, plainTable } from './plain-table.ts';
 import { describeReceipt, printJson, printLine, remark } from './terminal.ts';

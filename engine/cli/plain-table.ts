@@ -1,6 +1,6 @@
 // Prints tables without lines, which look the same in a terminal and in a pipe.
 import Table from 'cli-table3';
-import pc from 'picocolors';
+import { pc } from './colours.ts';
 
 const NO_LINES = {
   top: '',

@@ -1,10 +1,11 @@
 // Describes a record of a log file as text and as JSON, for `wal dump` and `wal verify`.
-import pc from 'picocolors';
+
 import { DecodeError } from '../bytes/decode-error.ts';
 import { decodeProposal } from '../operations/command-codec.ts';
 import { commandMembers, describeCommand } from '../operations/command-text.ts';
 import { sessionName } from '../operations/session-name.ts';
 import { hexView, type InspectedRecord } from '../storage/log/log-inspect.ts';
+import { pc } from './colours.ts';
 
 type Kind = InspectedRecord['kind'];
 type RecordOf<K extends Kind> = Extract<InspectedRecord, { kind: K }>;

@@ -1,6 +1,5 @@
 // Runs one node in this process until a signal stops it.
 import { readdirSync } from 'node:fs';
-import pc from 'picocolors';
 import { createClient } from '../client/client.ts';
 import {
   ConfigError,
@@ -13,6 +12,7 @@ import { installHostCodecs } from '../node/host-codecs.ts';
 import { startNode } from '../node/node.ts';
 import type { MemberAddress } from '../raft/types.ts';
 import { FILES_OF_A_NODE } from '../storage/log/memory-mark.ts';
+import { pc } from './colours.ts';
 import { describeEvent } from './event-text.ts';
 import { CliExitCode, UsageError } from './exit-code.ts';
 import { whenAskedToStop, whenNpmEnds } from './stop-signals.ts';
@@ -45,7 +45,7 @@ export async function serveNode(
       for (const { at, event } of events) {
         const text = describeEvent(event);
         if (text !== null) say(text, at);
-        if (event.type === 'recovery' && event.rule === 'W1')
+        if (event.type === 'recovery' && event.rule === 'W1' && !flags.isNewCluster)
           say('if it was a member: stop it, empty its folder again, and start it with --was-member', at);
       }
     },

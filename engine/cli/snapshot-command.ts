@@ -1,8 +1,8 @@
 // snapshot inspect: checks the snapshots of a stopped node, and tells what they contain.
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import { type FileSystem, joinPath } from '../storage/files/file-system.ts';
 import { hexView } from '../storage/log/log-inspect.ts';
+import { pc } from './colours.ts';
 import { CliExitCode, UsageError } from './exit-code.ts';
 import {
   fileOf,

@@ -1,10 +1,10 @@
 // status: asks every node for its status, and prints a table with a row for each.
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import type { Client, StatusFields } from '../client/client.ts';
 import { ClientError } from '../client/client-error.ts';
 import { LAST_RESORT } from '../control/last-resort.ts';
 import { type CommonFlags, isUrl, withClient, withClientOptions } from './client-options.ts';
+import { pc } from './colours.ts';
 import { CliExitCode, EXIT_CODES_HELP, UsageError } from './exit-code.ts';
 import { type Cell, plainTable } from './plain-table.ts';
 import { printJson, printLine } from './terminal.ts';

@@ -1,9 +1,9 @@
 // Prints results to standard output (one line of JSON with --json), and remarks and errors to standard error.
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import pc from 'picocolors';
 import { JsonText } from '../bytes/json-text.ts';
 import type { Receipt } from '../client/call.ts';
+import { pc } from './colours.ts';
 import { CliExitCode, type ErrorReport } from './exit-code.ts';
 
 const output = new AbortController();

@@ -1,11 +1,11 @@
 // wal repair: removes an interrupted write from the end of a log. Removes acknowledged entries only when the user names them.
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import { LAST_RESORT } from '../control/last-resort.ts';
 import { PROCESS_CLOCK } from '../node/process-clock.ts';
 import { joinPath } from '../storage/files/file-system.ts';
 import { type Repair, repairLog } from '../storage/log/log-repair.ts';
 import type { RecoveryVerdict } from '../storage/types.ts';
+import { pc } from './colours.ts';
 import { CliExitCode } from './exit-code.ts';
 import {
   damagedNames,

@@ -1,6 +1,5 @@
 // wal verify: tells what the node would find in its folder at its next start. Changes nothing.
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import {
   type InspectedRecord,
   inspectLog,
@@ -8,6 +7,7 @@ import {
   verifyLog,
 } from '../storage/log/log-inspect.ts';
 import type { RecoveryVerdict } from '../storage/types.ts';
+import { pc } from './colours.ts';
 import { CliExitCode } from './exit-code.ts';
 import {
   damagedNames,

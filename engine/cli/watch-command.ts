@@ -1,10 +1,10 @@
 // watch: prints every change of some keys, each in a line.
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import type { Watch, WatchEvent } from '../client/watch.ts';
 import { type ValuesOf, WATCH_OPTIONS } from '../console/options.ts';
 import { keyFields } from '../json-lines/client-value.ts';
 import { type CommonFlags, integer, withClient, withClientOptions } from './client-options.ts';
+import { pc } from './colours.ts';
 import { EXIT_CODES_HELP } from './exit-code.ts';
 import { withOptions } from './option-table.ts';
 import { outputClosed, printJson, printLine, remark } from './terminal.ts';

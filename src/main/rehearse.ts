@@ -1,7 +1,7 @@
 // Runs lessons, each on a new cluster, and prints whether everything was as expected.
 import { randomInt } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
-import pc from 'picocolors';
+import { pc } from '../../engine/cli/colours.ts';
 import { CliExitCode, UnavailableError, UsageError } from '../../engine/cli/exit-code.ts';
 import { findNodeEntry } from '../../engine/cli/node-entry.ts';
 import { whenNpmEnds } from '../../engine/cli/stop-signals.ts';

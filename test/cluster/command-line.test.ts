@@ -51,6 +51,16 @@ test('the program ends by itself, with what it printed and its exit code', async
   expect(await program(['scan', '-e', 'nowhere'])).toMatchObject({ code: 2, stdout: '' });
 });
 
+test('a pipe gets no colours, also in CI, unless they are asked for', async () => {
+  const hasColours = async (FORCE_COLOR: string) => {
+    const { stdout } = await cli(['status'], {
+      env: { ...endpoints(), NO_COLOR: '', CI: 'true', FORCE_COLOR },
+    });
+    return stdout.includes('\u001b[');
+  };
+  expect([await hasColours(''), await hasColours('1')]).toEqual([false, true]);
+});
+
 test('txn takes the words of the console', async () => {
   const text = "if door missing then set door 'held by me'; incr holders else get door";
   expect(await quorumlab(['txn', text])).toMatchObject({ code: 0, stdout: 'then\n  OK\n  1\n' });

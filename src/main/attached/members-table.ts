@@ -1,5 +1,5 @@
 // The members of a cluster as each of them sees it, for a terminal.
-import pc from 'picocolors';
+import { pc } from '../../../engine/cli/colours.ts';
 import { type Cell, plainTable } from '../../../engine/cli/plain-table.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { otherLeaderOf } from '../../../engine/tape/disagreement.ts';
