@@ -84,6 +84,16 @@ export function allocateEntry(kind: EntryKind, dataBytes: number): FramedEntry {
   return new FramedEntry(kind, slab, start, slabUsed);
 }
 
+/**
+ * Takes back the entry that was allocated last, which nobody may use afterwards. Otherwise a few small entries among many refused
+ * ones would each keep a slab alive, and no limit of the log counts that.
+ */
+export function discardEntry(entry: Entry): void {
+  if (!(entry instanceof FramedEntry) || entry.bytes !== slab || entry.end !== slabUsed) return;
+  slab.fill(0, entry.start, entry.end);
+  slabUsed = entry.start;
+}
+
 /** A copy of frames that have come in a message. Short runs share a slab, like proposals. */
 export function copyFrames(frames: Uint8Array): Uint8Array {
   if (frames.length > SLAB_FRAME_BYTES_MAX) return new Uint8Array(frames);

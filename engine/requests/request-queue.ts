@@ -11,7 +11,7 @@
 
 import type { Keyspace } from '../kv/keyspace.ts';
 import type { CommandResult } from '../operations/command.ts';
-import { FramedEntry } from '../operations/entry-frame.ts';
+import { discardEntry, FramedEntry } from '../operations/entry-frame.ts';
 import { entryBytes } from '../raft/log.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { ProposedState, ReadState } from '../raft/ready.ts';
@@ -82,7 +82,7 @@ export class RequestQueue {
     this.#rounds = new ReadRounds(options, this.reads);
   }
 
-  /** Takes an encoded write, whose reply goes into the slot. */
+  /** Takes an encoded write, whose reply goes into the slot. The caller must not use the entry again. */
   write<Client extends Requester, Context>(
     client: Client,
     slot: number,
@@ -91,12 +91,14 @@ export class RequestQueue {
     context: Context,
   ): void {
     if (!this.#options.keyspace.hasRoomFor(entry)) {
+      discardEntry(entry);
       client.fail(slot, 'keyspaceFull', context);
       return;
     }
     let batch = this.#pending[this.#pending.length - 1];
     if (batch === undefined || batch.bytes >= BATCH_BYTES_WANTED) {
       if (this.#pending.reduce((sum, { bytes }) => sum + bytes, 0) >= PENDING_BYTES_MAX) {
+        discardEntry(entry);
         client.fail(slot, 'queueFull', context);
         return;
       }
