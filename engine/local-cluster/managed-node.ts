@@ -75,6 +75,8 @@ export class ManagedNode {
   #stopping = false;
   /** When SIGKILL was wanted, in milliseconds since 1970. */
   #killed: { at: number; purpose: string | undefined } | null = null;
+  /** When its power was cut or its disk failed, in milliseconds since 1970. It closes its ports then, and ends later. */
+  #struckAt: number | null = null;
   #ending = false;
   #starts = 0;
   #nextRequestId = 1;
@@ -133,6 +135,7 @@ export class ManagedNode {
     const restarts = this.#starts++;
     this.#stopping = false;
     this.#killed = null;
+    this.#struckAt = null;
     this.#ending = false;
     this.#faults = NO_FAULTS;
     // Late messages of an earlier process are ignored.
@@ -219,9 +222,11 @@ export class ManagedNode {
   async cutPower(seed: number): Promise<void> {
     this.#mustAnswer();
     this.#ending = true;
+    this.#struckAt ??= wallClockMs();
     await this.act({ kind: 'powerCut', seed }).catch((error: unknown) => {
       if (!this.alive) return;
       this.#ending = false;
+      this.#struckAt = null;
       throw error;
     });
     await this.gone();
@@ -300,11 +305,12 @@ export class ManagedNode {
         if (this.#isWokenFromOutside(this.#status.at)) this.resume();
         this.#options.listener.onStatus(this.#status);
         break;
-      case 'events':
-        this.#options.listener.onEvents(
-          message.events.map((said) => movedTo(said, said.at + wallClockLeadMs())),
-        );
+      case 'events': {
+        const events = message.events.map((said) => movedTo(said, said.at + wallClockLeadMs()));
+        this.#struckAt ??= events.find(({ event }) => event.type === 'diskFailed')?.at ?? null;
+        this.#options.listener.onEvents(events);
         break;
+      }
       case 'done':
       case 'entries':
         this.#requests.get(message.requestId)?.resolve(message);
@@ -330,7 +336,7 @@ export class ManagedNode {
     const purpose = this.#killed?.purpose;
     const reason = purpose === undefined ? exitReason({ ...end, signal }) : `killed ${purpose}`;
     // Its peers notice before the system tells its parent.
-    const at = this.#killed?.at ?? wallClockMs();
+    const at = this.#struckAt ?? this.#killed?.at ?? wallClockMs();
     const exit = { code: end.code, signal, reason, at };
     this.#change(asked ? 'stopped' : 'crashed', { pid: 0, exit, at });
     for (const request of [...this.#requests.values()]) {

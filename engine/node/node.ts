@@ -229,8 +229,9 @@ export class RunningNode {
 
   diskFailed({ operation, code, message }: LogStoreError): void {
     if (this.#isStopping) return;
-    void this.#closePorts();
+    // First, so that it is dated before any peer notices.
     this.#replica.record({ type: 'diskFailed', operation, code, message, rule: 'W10' });
+    void this.#closePorts();
     this.#replica.flushEvents();
     this.#host.fatal(ExitCode.diskFailed, `disk failed: ${code} on ${operation}: ${message}`);
   }

@@ -150,3 +150,22 @@ it('a full disk gives leadership away and clears by itself once healed', async (
   await whole();
   expect(said(before, /alarmCleared/)).toBe(true);
 });
+
+it.each(['power-cut leader', 'fault leader sync-fails'])(
+  'after %s the death comes before the election that it causes',
+  async (line) => {
+    await run('heal');
+    await whole();
+    const nodeId = leaderOf(view)?.process.nodeId ?? 0;
+    await run(line);
+    const written = host.call('console:execute', { line: 'set struck 1' });
+    await waitUntil('another leads', () => node(nodeId).process.exit !== null && leaderOf(view) !== null);
+    await written;
+    const noticed = view.feed.findLast(
+      (item) =>
+        item.source === 'node' && item.event.type === 'peerDisconnected' && item.event.peer === nodeId,
+    );
+    // The clocks of two processes agree only so far.
+    expect(node(nodeId).process.exit?.at).toBeLessThan((noticed?.at ?? 0) + 5);
+  },
+);
