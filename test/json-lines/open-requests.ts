@@ -1,7 +1,9 @@
 // JSON requests in front of a real core and a real keyspace; only the connection is the test's.
+
 import { expect } from 'vitest';
 import { parseRequest } from '../../engine/json-lines/request.ts';
 import { JsonRequests } from '../../engine/json-lines/requests.ts';
+import type { Propose } from '../../engine/raft/types.ts';
 import { FakeClock } from '../fake-clock.ts';
 import type { SingleStart } from '../raft/single-node.ts';
 import { elect, hostedQueue, REQUEST_TIMEOUT_MS } from '../requests/hosted-queue.ts';
@@ -64,4 +66,17 @@ export function openFollower() {
   const opened = open();
   opened.hear({ type: 'Heartbeat', from: 2, term: 1, leaderCommit: 0, readRound: 0 });
   return opened;
+}
+
+/** The leader has taken what was passed on to it, and sends it to everybody. */
+export function replicate(
+  { hear }: ReturnType<typeof open>,
+  proposed: Propose | undefined,
+  leaderCommit = proposed?.entries.length ?? 0,
+): void {
+  if (proposed === undefined) throw new Error('nothing was passed on');
+  const entries = proposed.entries.map(({ kind, data }, at) => ({ kind, data, index: at + 1, term: 1 }));
+  const place = { prevLogIndex: 0, prevLogTerm: 0, leaderCommit };
+  const placed = { requestId: proposed.requestId, firstIndex: 1 };
+  hear({ type: 'AppendEntries', from: 2, term: 1, ...place, entries, placed });
 }
