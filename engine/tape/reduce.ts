@@ -236,6 +236,9 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       draft.lesson = null;
       draft.judgement = undefined;
       draft.samples.clear();
+      // What the dead said last is about the former one.
+      for (const { process } of draft.nodes.done())
+        if (!isAlive(process)) draft.nodes.set(process.nodeId, nodeOf(process));
       // Why there is a new one.
       draft.feed.clear(
         draft.feed

@@ -295,10 +295,12 @@ it('a process is fed once a state, however often its other fields change', () =>
 
 it('a new cluster begins with nothing of the old one but the word that ended it', () => {
   const dies: ClusterItem = { type: 'process', process: sampleProcess(1, 'crashed') };
-  const old = viewOf(sampleAt(1), gap(1), remark('a'), remark('Reset'), dies);
+  const old = viewOf(leads(1, 3), sampleAt(1), gap(1), remark('a'), remark('Reset'), dies);
+  expect(old.nodes[0]?.lastWords).not.toBeNull();
   const view = next({ ...old, dropped: 7 }, { type: 'cluster', clusterId: 'd', at: 1 });
   expect(view).toMatchObject({ clusterId: 'd', samples: [], failovers: [], dropped: 0 });
   expect(view.feed).toMatchObject([{ text: 'Reset' }]);
+  expect(view.nodes[0]).toMatchObject({ process: { state: 'crashed' }, lastWords: null });
 });
 
 it('a change of members that a node passes through while it catches up is no news', () => {
