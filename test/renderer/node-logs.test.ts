@@ -186,3 +186,12 @@ test('in logs that tell no terms, the commit of others says nothing about an ent
   expect(entryWords(logs, { nodeId: 1, index: 5 })).toContain(', committed');
   expect(entryWords(logs, { nodeId: 1, index: 8 })).toContain('perhaps committed');
 });
+
+test('voters that have not spoken yet may hold an entry', () => {
+  const configuration = { voters: [1, 2, 3, 4, 5], votersOutgoing: [], learners: [] };
+  const { logs } = look(
+    said(1, [[1, 2]], 5, { configuration }),
+    ...[2, 3].map((nodeId) => said(nodeId, [[1, 2]], 4, { configuration })),
+  );
+  expect(entryWords(logs, { nodeId: 1, index: 5 })).toContain('perhaps committed');
+});

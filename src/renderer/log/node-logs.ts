@@ -43,6 +43,8 @@ export interface Logs {
   committedLog: NodeLog | null;
   /** Nothing beyond it is committed. Only a leader knows that, once an entry of its own term is: others forget, or hear late. */
   isCommitFinal: boolean;
+  /** The voters of the newest configuration, also those whose log is not known. */
+  voters: readonly NodeId[];
 }
 
 export function logsOf({ nodes }: Pick<ClusterView, 'nodes'>): Logs {
@@ -56,7 +58,8 @@ export function logsOf({ nodes }: Pick<ClusterView, 'nodes'>): Logs {
       status?.raft.role === 'leader' ? logs.find(({ nodeId }) => nodeId === status.nodeId) : undefined;
     return log !== undefined && [0, status?.raft.currentTerm].includes(termAt(log, furthest) ?? -1);
   });
-  return { nodes: logs, commitIndex: furthest, committedLog: logs[position] ?? null, isCommitFinal };
+  const { voters } = membersOf({ nodes });
+  return { nodes: logs, commitIndex: furthest, committedLog: logs[position] ?? null, isCommitFinal, voters };
 }
 
 interface KnownLog {
@@ -142,8 +145,11 @@ export function isCommitted(logs: Logs, log: NodeLog, index: number): boolean | 
   if (index <= log.committedUpTo) return true;
   if (index >= log.replacedFrom) return false;
   if (index <= logs.commitIndex) return null;
-  const holders = logs.nodes.filter((other) => termAt(other, index) === termAt(log, index));
-  return logs.isCommitFinal || 2 * holders.length < logs.nodes.length ? false : null;
+  // A voter that has not spoken yet may hold it.
+  const lacking = logs.nodes.filter(
+    (other) => logs.voters.includes(other.nodeId) && termAt(other, index) !== termAt(log, index),
+  );
+  return logs.isCommitFinal || 2 * lacking.length > logs.voters.length ? false : null;
 }
 
 export function committedWords(committed: boolean | null): string {
