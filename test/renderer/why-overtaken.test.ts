@@ -2,24 +2,33 @@
 // An election whose votes were so slow that the next term had begun when it was won.
 import { expect, test } from 'vitest';
 import { episodesOf } from '../../engine/tape/episodes.ts';
-import type { FeedEvent, FeedItem } from '../../engine/tape/picture.ts';
 import { explain } from '../../src/renderer/why/explain.ts';
-
-function happened(at: number, nodeId: number, event: FeedEvent): FeedItem {
-  return { id: at, at: 10_000 + at, source: 'node', nodeId, event };
-}
+import { asks, cardOf, happened } from './why-cards.ts';
 
 test('its term is not said to have brought no leader', () => {
-  const asks = { type: 'electionStarted', preVote: false, reason: 'heard nobody', rule: 'E2' } as const;
+  const starts = { type: 'electionStarted', preVote: false, reason: 'heard nobody', rule: 'E2' } as const;
   const logEnd = { index: 9, term: 2 };
   const elected = { type: 'leaderElected', rule: 'E4' } as const;
   const episodes = episodesOf([
     happened(1, 2, { ...elected, term: 2, leaderId: 2, votes: [1, 2] }),
-    happened(9000, 3, { ...asks, term: 3, logEnd }),
-    happened(9300, 1, { ...asks, term: 4, logEnd }),
+    happened(9000, 3, { ...starts, term: 3, logEnd }),
+    happened(9300, 1, { ...starts, term: 4, logEnd }),
     happened(9400, 3, { ...elected, term: 3, leaderId: 3, votes: [1, 3] }),
   ]);
   const context = { episodes, standstill: null, experiment: null, broken: null };
   const answers = episodes.map((episode) => explain({ episode, item: null }, context)?.answer);
   expect(answers.at(-1)).toBe('Both logs ended alike, and n3 was the first to have a majority.');
+});
+
+test('a successor that wins only a later term is compared with its rival, in question and answer', () => {
+  const chosen = { type: 'electionStarted', term: 3, preVote: false, reason: 'asked', rule: 'E10' } as const;
+  const { question, answer } = cardOf('election', [
+    happened(9000, 1, { type: 'transferStarted', term: 2, target: 3, rule: 'E10' }),
+    happened(9001, 3, { ...chosen, logEnd: { index: 9, term: 2 } }),
+    asks(9200, 2, { term: 4, index: 8 }),
+    asks(9300, 3, { term: 5, index: 9 }),
+    happened(9310, 3, { type: 'leaderElected', term: 5, leaderId: 3, votes: [2, 3], rule: 'E4' }),
+  ]);
+  expect(question).toBe('Why does n3 lead, and not n2?');
+  expect(answer).toBe('n3 had entry 9, which n2 lacked.');
 });

@@ -207,7 +207,7 @@ function questionOf(episode: Episode, facts: ElectionFacts, rival: NodeId | null
   }
   const name = nodeName(after.leaderId);
   const others =
-    facts.end?.how === 'handedOver' && facts.end.target === after.leaderId && before !== null
+    isHandedTo(after.leaderId, facts) && before !== null
       ? ` in place of ${nodeName(before.leaderId)}`
       : rival === null
         ? ''
@@ -215,6 +215,11 @@ function questionOf(episode: Episode, facts: ElectionFacts, rival: NodeId | null
   return leadsStill(episode, context)
     ? `Why does ${name} lead${others}?`
     : `Why was ${name} elected${others}?`;
+}
+
+/** Whether the hand-over itself made it the leader, and not an election after that had failed. */
+function isHandedTo(winner: NodeId, { end, campaigns, votes }: ElectionFacts): boolean {
+  return end?.how === 'handedOver' && end.target === winner && failedTerm(campaigns, votes) === null;
 }
 
 /** Who refused because it had a leader. [E7] */
@@ -267,12 +272,9 @@ function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: C
 }
 
 /** What decided between the two. */
-function decisive(
-  winner: NodeId,
-  rival: NodeId | null,
-  { end, logEnds, campaigns, votes }: ElectionFacts,
-): string {
-  if (end?.how === 'handedOver' && end.target === winner && failedTerm(campaigns, votes) === null) {
+function decisive(winner: NodeId, rival: NodeId | null, facts: ElectionFacts): string {
+  const { logEnds, campaigns, votes } = facts;
+  if (isHandedTo(winner, facts)) {
     return 'The leader handed over: it brought its successor level, then asked it to take over at once.';
   }
   const name = nodeName(winner);
