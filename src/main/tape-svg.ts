@@ -37,8 +37,13 @@ export async function writeSvg({ from, to, output, ...name }: TapeSvgOptions): P
   const { path, reader } = await readTapeFile(name, () => new DrawnPart(from, to));
   const { begin, items, nodes, outline } = reader;
   const edges = { from: begin + from, to: to === undefined ? outline.to : begin + to };
-  if (edges.from >= Math.min(edges.to, outline.to))
-    throw new UsageError(`there is nothing between ${from} ms and ${to ?? 'the end'}`);
+  if (edges.from >= Math.min(edges.to, outline.to)) {
+    const before = Math.round(begin - reader.header().startedAt);
+    const origin = before > 0 ? `, counted from its line with "t": ${before}` : '';
+    throw new UsageError(
+      `there is nothing between ${from} ms and ${to ?? 'the end'}: the tape lasts ${Math.round(outline.to - begin)} ms${origin}`,
+    );
+  }
   if (reader.isTooMuch)
     throw new UsageError('there are too many messages for one drawing: choose a part with --from and --to');
   const names = ownNames(reader.header());

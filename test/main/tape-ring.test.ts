@@ -195,3 +195,12 @@ it('a write that fails costs nothing that is on disk, and is tried again', async
   expect((await ring.chunk(at)).text).toBe(String(gunzipSync(await readFile(path))));
   expect(troubles).toHaveLength(1);
 });
+
+it('its folder is made again when somebody has removed it', async () => {
+  await ring.close();
+  await rm(folder, { recursive: true });
+  pass(3);
+  await ring.close();
+  expect(troubles).toEqual([]);
+  expect(await termAt(START + 1550)).toBe(1);
+});

@@ -172,6 +172,8 @@ export class TapeRing {
     this.#later(async () => {
       if (file.text === null) return;
       const packed = await promisify(gzip)(`${file.text.join('\n')}\n`, { level: 1 });
+      // Somebody may have tidied up.
+      await mkdir(this.#options.folder, { recursive: true, mode: 0o700 });
       await writeFile(file.path, packed, { mode: 0o600 });
       if (file !== this.#files.at(-1)) Object.assign(file, { text: null, size: packed.length });
       this.#hasTrouble &&= this.#files.slice(0, -1).some(({ text }) => text !== null);
