@@ -80,6 +80,8 @@ export function App() {
         position="bottom-right"
         offset={{ bottom: 124, right: 16 }}
         visibleToasts={4}
+        // Below menus, which open in the same corner, and above the backdrop of a dialog.
+        style={{ zIndex: 45 }}
         toastOptions={{ unstyled: true, classNames: { toast: 'toast' }, duration: 7000 }}
       />
     </Tooltip.Provider>

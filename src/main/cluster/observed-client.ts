@@ -79,7 +79,9 @@ function observedMethod(method: Method, name: string, { answered, ended }: Obser
 function wordsOf(name: string, first: unknown): string {
   const { command, key } =
     name === 'run' ? (first as { command: string; key?: unknown }) : { command: name, key: first };
-  return typeof key === 'string' ? `${command} ${key}` : command;
+  // As the console names them.
+  const word = command.replace('scanPage', 'scan');
+  return typeof key === 'string' ? `${word} ${key}` : word;
 }
 
 type Asked = Pick<AnsweredOperation, 'what' | 'isWrite'> & { key: unknown };
