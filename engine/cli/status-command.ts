@@ -169,7 +169,7 @@ function summary(asked: readonly NodeRow[], leader: StatusFields | null): string
   const rows = members.length === 0 ? asked : [...heard, ...silent];
   const up = rows.filter((row) => row.status !== null).length;
   if (up === 0 && rows.some(({ error }) => error?.includes('password')))
-    return pc.red('The nodes ask for their password: give it in QUORUMLAB_PASSWORD');
+    return pc.red('The nodes want their password, which is missing or wrong: give it in QUORUMLAB_PASSWORD');
   if (up === 0)
     return pc.red('No node answers. If none runs, start some with: quorumlab cluster --ephemeral');
   const share =
