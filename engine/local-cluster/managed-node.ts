@@ -303,11 +303,13 @@ export class ManagedNode {
       case 'status':
         this.#status = { ...message.status, at: message.status.at + wallClockLeadMs() };
         if (this.#isWokenFromOutside(this.#status.at)) this.resume();
+        this.#livedUntil(this.#status.at);
         this.#options.listener.onStatus(this.#status);
         break;
       case 'events': {
         const events = message.events.map((said) => movedTo(said, said.at + wallClockLeadMs()));
         this.#struckAt ??= events.find(({ event }) => event.type === 'diskFailed')?.at ?? null;
+        this.#livedUntil(events.at(-1)?.at ?? 0);
         this.#options.listener.onEvents(events);
         break;
       }
@@ -319,6 +321,11 @@ export class ManagedNode {
         this.#requests.get(message.requestId)?.reject(new Error(this.#named(message.message)));
         break;
     }
+  }
+
+  /** A busy node hears late that its power is cut. */
+  #livedUntil(at: number): void {
+    if (this.#struckAt !== null) this.#struckAt = Math.max(this.#struckAt, at);
   }
 
   #ended(end: ProcessEnd): void {

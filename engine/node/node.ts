@@ -78,6 +78,7 @@ export class RunningNode {
   #isStopping = false;
   #stopped: Promise<void> | null = null;
   #diskHangs = false;
+  #hasFailed = false;
 
   constructor(
     config: NodeConfig,
@@ -124,7 +125,7 @@ export class RunningNode {
           if (event.type === 'configurationChanged' && event.committed)
             noteGrowth(config, event.configuration.voters, host.log);
         }
-        host.events(events);
+        if (!this.#hasFailed) host.events(events);
       },
       powerCut: (seed) => this.#powerCut(seed),
     });
@@ -195,6 +196,11 @@ export class RunningNode {
     return this.#diskHangs;
   }
 
+  /** Its power was cut or its disk has failed. It tells nothing more, though its process needs a moment to end. */
+  get hasFailed(): boolean {
+    return this.#hasFailed;
+  }
+
   status(): NodeStatus {
     return this.#replica.status();
   }
@@ -222,18 +228,23 @@ export class RunningNode {
   }
 
   async #powerCut(seed: number): Promise<void> {
-    void this.#closePorts();
+    this.#fail();
     const report = await this.#disk.powerCut(seed);
     this.#host.fatal(ExitCode.powerCut, `power cut (seed ${seed}): ${report}`);
   }
 
   diskFailed({ operation, code, message }: LogStoreError): void {
     if (this.#isStopping) return;
-    // First, so that it is dated before any peer notices.
     this.#replica.record({ type: 'diskFailed', operation, code, message, rule: 'W10' });
-    void this.#closePorts();
-    this.#replica.flushEvents();
+    this.#fail();
     this.#host.fatal(ExitCode.diskFailed, `disk failed: ${code} on ${operation}: ${message}`);
+  }
+
+  /** Its last words date its death, so they come before any peer notices. */
+  #fail(): void {
+    this.#replica.flushEvents();
+    this.#hasFailed = true;
+    void this.#closePorts();
   }
 
   /** From now on nothing is acknowledged. Resolves when the ports are closed. */

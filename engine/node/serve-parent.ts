@@ -22,6 +22,8 @@ export interface ServedNode {
   readonly pid?: number;
   readonly clientAddress: string;
   readonly peerAddress: string;
+  /** It counts as dead already. */
+  readonly hasFailed?: boolean;
   /** Null while there is nothing new to say. */
   status(): NodeStatus | null;
   setFaults(faults: NodeFaults): void;
@@ -71,7 +73,7 @@ export function serveNode(node: ServedNode, channel: ControlChannel | null, end:
 
 function serveParent(node: ServedNode, channel: ControlChannel, end: () => void): () => void {
   const tellStatus = (): NodeStatus | null => {
-    const status = node.status();
+    const status = node.hasFailed ? null : node.status();
     if (status !== null) channel.send({ type: 'status', status });
     return status;
   };

@@ -159,13 +159,17 @@ it.each(['power-cut leader', 'fault leader sync-fails'])(
     const nodeId = leaderOf(view)?.process.nodeId ?? 0;
     await run(line);
     const written = host.call('console:execute', { line: 'set struck 1' });
-    await waitUntil('another leads', () => node(nodeId).process.exit !== null && leaderOf(view) !== null);
+    const isReplaced = () => node(nodeId).process.state === 'crashed' && leaderOf(view) !== null;
+    await waitUntil('another leads', isReplaced);
     await written;
     const noticed = view.feed.findLast(
       (item) =>
         item.source === 'node' && item.event.type === 'peerDisconnected' && item.event.peer === nodeId,
     );
+    const diedAt = node(nodeId).process.exit?.at ?? Number.NaN;
     // The clocks of two processes agree only so far.
-    expect(node(nodeId).process.exit?.at).toBeLessThan((noticed?.at ?? 0) + 5);
+    expect(diedAt).toBeLessThan((noticed?.at ?? 0) + 5);
+    // The tape puts a death behind all that its node has said.
+    expect(node(nodeId).lastWords?.at).toBeLessThanOrEqual(diedAt);
   },
 );
