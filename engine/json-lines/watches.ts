@@ -23,6 +23,8 @@ import {
 export interface WatchConnection {
   reserve(requestBytes?: number): number;
   reply(slot: number, line: string): void;
+  /** Hands the replies to the socket now instead of at the end of the turn. */
+  flush(): void;
   readonly closed: boolean;
   /** Bytes that the client has not read. */
   readonly unreadBytes: number;
@@ -182,7 +184,7 @@ export class Watches {
       if (pass.looksLeft <= 0) break;
       served.push(connected);
       if (connected.connection.closed) this.#connected.delete(connected.connection);
-      else if (!this.#sendTo(connected, pass)) allSent = false;
+      else if (!this.#sendWhileTaken(connected, pass)) allSent = false;
     }
     const isDone = pass.looksLeft > 0;
     this.#sentEnd = allSent && isDone ? history.end : -1;
@@ -220,6 +222,17 @@ export class Watches {
         send(connection, progressLine(watch, nextRevision - 1, node));
       }
     }
+  }
+
+  /** As `#sendTo`, again for as long as the socket takes what was sent: one turn may apply many times what may wait. */
+  #sendWhileTaken(connected: WatchingConnection, pass: Pass): boolean {
+    const { connection } = connected;
+    while (!this.#sendTo(connected, pass)) {
+      if (pass.looksLeft <= 0) return false;
+      connection.flush();
+      if (connection.closed || connection.unreadBytes > 0) return false;
+    }
+    return true;
   }
 
   /** False when changes are left, because the client must read first what it was sent, or for the next call. */

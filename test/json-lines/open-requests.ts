@@ -25,6 +25,7 @@ export function open(start: SingleStart = {}) {
   const connection = {
     closed: false,
     unreadBytes: 0,
+    flush: () => {},
     isFull: false,
     hasRoomFor(): boolean {
       return !this.isFull;

@@ -39,6 +39,8 @@ class Connection {
     this.lines.push(JSON.parse(line) as Line);
   }
 
+  flush(): void {}
+
   take(): Line[] {
     return this.lines.splice(0);
   }
@@ -266,6 +268,17 @@ describe('[K10] a watch', () => {
       for (let at = 0; at < 50; at++) set('k', 'x'.repeat(80));
       sendAll();
       expect(connection.take()).toHaveLength(50);
+    }
+  });
+
+  test('whose socket takes all at once keeps up with turns of a megabyte', () => {
+    const { watches, set, ask } = open({ historyBytesMax: 2_000_000 });
+    const connection = new Connection();
+    ask(connection, { command: 'watch', prefix: '' });
+    for (let turn = 0; turn < 5; turn++) {
+      for (let at = 0; at < 64; at++) set('k', 'x'.repeat(16_384));
+      watches.sendChanges();
+      expect(connection.take().filter(({ event }) => event === 'put')).toHaveLength(64);
     }
   });
 
