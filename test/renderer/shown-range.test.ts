@@ -64,6 +64,8 @@ test('while nobody has missed a silent leader yet, it is all of the wait for the
   const paused = { ...outline, gaps: [gap], spans: [...spans, span(21_250, 2, 'leader', 2)] };
   const range = { from: START + 19_900, to: START + 21_350, origin: START + 20_000 };
   expect(automaticRange(paused, START + 20_500)).toEqual(range);
+  // Where a slow replay begins.
+  expect(automaticRange(paused, START + 19_805)).toEqual({ ...range, from: START + 19_805 });
   expect(automaticRange(paused, START + 21_220).origin).toBe(START + 21_200);
 });
 

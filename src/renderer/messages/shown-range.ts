@@ -16,6 +16,8 @@ const CAUSE_MS_MAX = 500;
 const AFTER_ELECTION_MS = 150;
 /** A longer wait for a leader is shown page by page. */
 const SILENCE_MS_MAX = 100_000;
+/** A slow replay of a gap begins and ends less than this share of it outside. */
+const REPLAY_SHARE = 0.2;
 const PAGE_MS = 250;
 const SPAN_MS_MIN = 0.5;
 const SPAN_MS_MAX = 120_000;
@@ -33,18 +35,23 @@ export function electionAround(outline: Outline, at: number | null): ShownRange 
   if (last !== undefined && at <= last.to + AFTER_ELECTION_MS) return grown;
   // Over slow links the first write after an election takes longer, and a replay ends a little after that.
   const isAwaited = outline.gaps.some(
-    ({ from, to }) => from <= (last?.to ?? 0) && to !== null && at <= to + (to - from) * 0.2,
+    ({ from, to }) => from <= (last?.to ?? 0) && to !== null && at <= to + (to - from) * REPLAY_SHARE,
   );
   return silenceAround(outline, at) ?? (isAwaited ? grown : null);
 }
 
 /** From the last write under a leader that fell silent to the election of the next: nobody asks before a timeout has passed. */
 function silenceAround(outline: Outline, at: number): ShownRange | null {
-  const gap = outline.gaps.find(({ from, to }) => from <= at && at <= (to ?? from));
-  const won = wonElections(outline.spans).find((span) => at < span.at && span.at <= (gap?.to ?? at));
-  if (gap === undefined || won === undefined || won.at - gap.from > SILENCE_MS_MAX) return null;
+  const gap = outline.gaps.find(
+    ({ from, to }) => to !== null && from - (to - from) * REPLAY_SHARE <= at && at <= to,
+  );
+  if (gap === undefined) return null;
+  const won = wonElections(outline.spans).find(
+    (span) => Math.max(at, gap.from) < span.at && span.at <= (gap.to ?? at),
+  );
+  if (won === undefined || won.at - gap.from > SILENCE_MS_MAX) return null;
   const room = (won.at - gap.from) * 0.08;
-  return { from: gap.from - room, to: won.at + room, origin: gap.from };
+  return { from: Math.min(at, gap.from - room), to: won.at + room, origin: gap.from };
 }
 
 function electionOf({ spans }: Outline, won: OutlineSpan): ShownRange {
