@@ -4,6 +4,7 @@ import type { EntryBatch, EntrySteps } from '../control/entry-view.ts';
 import type { FollowerProgress, NodeStatus, RaftStatus } from '../control/node-status.ts';
 import { isForeign } from './foreign-nodes.ts';
 import { leaderOf } from './leader.ts';
+import { majorityOf } from './membership.ts';
 import type { NodeView } from './picture.ts';
 
 type Runs = RaftStatus['logTerms'];
@@ -124,6 +125,34 @@ export function reconciled(nodes: readonly NodeView[]): readonly NodeView[] {
     return withHeard(node, said, { commitIndex, lastIndex, nodes });
   });
   return done.every((node, position) => node === nodes[position]) ? nodes : done;
+}
+
+/**
+ * For showing only. Among five and more, one follower may tell of a commit before enough others have told that they hold its
+ * entries. Until they have, the commit stands where a majority is seen. What a majority has lost stays committed on a minority.
+ */
+export function withCommitOnMajority(nodes: readonly NodeView[]): readonly NodeView[] {
+  const leader = leaderOf({ nodes })?.status ?? null;
+  if (leader === null || isForeign(leader) || leader.etcd !== undefined) return nodes;
+  const { commitIndex, currentTerm, configuration, configurationIndex } = leader.raft;
+  const said = nodes.flatMap(({ status, lastWords }) => status ?? lastWords ?? []);
+  const isTold = said.some(({ raft }) => raft.role !== 'leader' && raft.commitIndex >= commitIndex);
+  if (!isTold) return nodes;
+  const ends = configuration.voters.map((voter) => {
+    const raft = said.find(({ nodeId }) => nodeId === voter)?.raft;
+    // It may hold all, or have held it.
+    if (raft === undefined || raft.refetching !== null) return commitIndex;
+    return raft.currentTerm === currentTerm ? raft.lastIndex : 0;
+  });
+  const seen = ends.sort((left, right) => right - left)[majorityOf(ends.length) - 1] ?? 0;
+  // Entries before a change of members were committed by another majority.
+  if (seen >= commitIndex || seen <= configurationIndex) return nodes;
+  return nodes.map((node) => {
+    const own = node.status ?? node.lastWords;
+    if (own === null || own.raft.commitIndex <= seen) return node;
+    const lastApplied = Math.min(own.raft.lastApplied, seen);
+    return withSaid(node, { ...own, raft: { ...own.raft, commitIndex: seen, lastApplied } });
+  });
 }
 
 function withHeard(

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { ClusterItem, NodeView } from '../../engine/tape/picture.ts';
 import { nodesAt } from '../../src/renderer/model/logs-at.ts';
-import { killed, START, statusItem, viewAfter } from './sample-view.ts';
+import { killed, processOf, START, statusItem, viewAfter } from './sample-view.ts';
 
 const told = (at: number, event: object, nodeId = 2) => ({
   at: START + at,
@@ -97,4 +97,24 @@ test('a former leader gets the entries of the next term', () => {
   const n1 = (at: number) => nodesAt(view.nodes, items, START + at)[0]?.status?.raft;
   expect(n1(11)).toMatchObject({ lastIndex: 100, commitIndex: 100, logTerms: [[1, 4]] });
   expect(n1(20)).toMatchObject({ lastIndex: 150, commitIndex: 150, logTerms: runs });
+});
+
+test('a commit is shown once a majority is seen to hold it, and stays when a majority has lost it', () => {
+  const configuration = { voters: [1, 2, 3, 4, 5], votersOutgoing: [], learners: [] };
+  const says = (nodeId: number, at: number, raft = {}) =>
+    statusItem(nodeId, { at: START + at, raft: { configuration, ...raft } });
+  const further = { lastIndex: 140, commitIndex: 136, lastApplied: 136 };
+  const commits = (...items: ClusterItem[]) => {
+    const { nodes } = viewAfter(
+      ...[4, 5].map((id) => ({ type: 'process', process: processOf(id) }) as const),
+      ...[says(1, 0, { role: 'leader' }), says(3, 0), says(4, 0), says(5, 0), says(2, 100, further)],
+      ...items,
+    );
+    return nodesAt(nodes, [], START + 110).map(({ status }) => status?.raft.commitIndex);
+  };
+  expect(commits()).toEqual([120, 120, 118, 118, 118]);
+  expect(commits(says(3, 101, { lastIndex: 130 }), says(2, 102, further))).toEqual([130, 130, 118, 118, 118]);
+  expect(commits(says(3, 101, further))).toEqual([136, 136, 136, 118, 118]);
+  const refetching = { refetching: { untilIndex: 136 } };
+  expect(commits(...[3, 4, 5].map((id) => says(id, 101, refetching)))).toEqual([136, 136, 118, 118, 118]);
 });

@@ -1,5 +1,5 @@
 // How far the logs had come at a moment of the past: nodes tell it up to a quarter of a second later.
-import { reconciled, withTold } from '../../../engine/tape/log-progress.ts';
+import { reconciled, withCommitOnMajority, withTold } from '../../../engine/tape/log-progress.ts';
 import type { NodeView } from '../../../engine/tape/picture.ts';
 import type { TimedItem } from '../../../engine/tape/tape-line.ts';
 
@@ -15,5 +15,5 @@ export function nodesAt(
         ? (item.event.event.entries ?? [])
         : [],
     );
-  return reconciled(nodes.map((node) => withTold(node, toldBy(node), { nodes, at })));
+  return withCommitOnMajority(reconciled(nodes.map((node) => withTold(node, toldBy(node), { nodes, at }))));
 }

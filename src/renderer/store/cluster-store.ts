@@ -1,6 +1,7 @@
 // The window's copy of the cluster: one ClusterView, into which batches are reduced once a frame. Asks for a new view when
 // batches are missing, when too many are waiting, and when none has come for a while.
 import { createStore, type StoreApi } from 'zustand/vanilla';
+import { withCommitOnMajority } from '../../../engine/tape/log-progress.ts';
 import type { ClusterBatch, ClusterItem, ClusterView, Judgement } from '../../../engine/tape/picture.ts';
 import { follows, reduceBatch } from '../../../engine/tape/reduce.ts';
 import { momentOf, type TimedItem } from '../../../engine/tape/tape-line.ts';
@@ -143,7 +144,7 @@ export class ClusterFeed {
   showLive(): void {
     if (this.store.getState().pastAt === null) return;
     if (this.#live !== null) nameNodes(namesIn(this.#live));
-    this.store.setState({ view: this.#live, pastAt: null });
+    this.store.setState({ view: this.#live && toShow(this.#live), pastAt: null });
     for (const listener of this.#jumpListeners) listener([]);
   }
 
@@ -267,7 +268,7 @@ export class ClusterFeed {
     if (isLive) nameNodes(namesIn(live));
     const broken = live.judgement?.broken ?? null;
     const shown = this.store.getState();
-    if (isLive) this.store.setState({ ...more, view: live, connection, broken });
+    if (isLive) this.store.setState({ ...more, view: toShow(live), connection, broken });
     // While the past is shown, the store changes only with these two.
     else if (shown.connection.state !== 'live' || shown.broken !== broken)
       this.store.setState({ ...more, connection, broken });
@@ -332,4 +333,9 @@ function browserHost(): FeedHost {
     },
     now: () => Date.now(),
   };
+}
+
+function toShow(live: ClusterView): ClusterView {
+  const nodes = withCommitOnMajority(live.nodes);
+  return nodes === live.nodes ? live : { ...live, nodes };
 }
