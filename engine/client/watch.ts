@@ -95,6 +95,8 @@ export class WatchStream implements Watch {
   #attempts = 0;
   #isConnected = false;
   #doubtfulLines = 0;
+  /** The node's log ends before this index, which the watch has heard to be committed; 0 when it does not. */
+  #missedIndex = 0;
   #address = '';
   /** In which that node was when the watch came to it; infinite before it has said. */
   #term = Number.POSITIVE_INFINITY;
@@ -220,6 +222,7 @@ export class WatchStream implements Watch {
     const socket = dial(address, this.#host.route);
     this.#socket = socket;
     this.#doubtfulLines = 0;
+    this.#missedIndex = 0;
     this.#toSkip = this.#eventsOfNext;
     socket.setEncoding('utf8');
     socket.setKeepAlive(true, 5000);
@@ -300,7 +303,8 @@ export class WatchStream implements Watch {
         else this.#isForgotten(fields.message);
         return;
       default:
-        if (fields.id !== 'status') this.#reply(fields);
+        if (fields.id === 'level') this.#checkLevel(fields);
+        else if (fields.id !== 'status') this.#reply(fields);
         else if (fields.status === 'ok') this.#checkCluster(fields);
     }
   }
@@ -308,7 +312,7 @@ export class WatchStream implements Watch {
   #reply({ id, status, code, message, revision }: Fields): void {
     if (status === 'ok') {
       if (id !== 'watch' || typeof revision !== 'number') return;
-      this.#attempts = 0;
+      if (this.#missedIndex === 0) this.#attempts = 0;
       this.#isConnected = true;
       this.#next ??= revision;
       this.#begun(this.#next);
@@ -326,8 +330,27 @@ export class WatchStream implements Watch {
     if (generation !== (this.#generation ?? generation)) {
       const message = `${this.#address} belongs to another cluster now, which has none of the changes so far`;
       this.#finish(refusedLocally('COMPACTED', message));
-    } else if (isUsed) this.#generation = generation;
-    else this.#again();
+    } else if (isUsed) {
+      this.#generation = generation;
+      this.#askIfShort(status.lastIndex);
+    } else this.#again();
+  }
+
+  /** The node lags, or all folders were replaced by older copies. A linearizable read tells which. */
+  #askIfShort(lastIndex: unknown): void {
+    // A first revision that was asked for need not have come yet.
+    if (this.#next === null || this.#next === this.#options.fromRevision) return;
+    if (typeof lastIndex !== 'number' || lastIndex >= this.#next - 1) return;
+    this.#missedIndex = this.#next - 1;
+    this.#socket?.write(`${JSON.stringify({ command: 'ttl', id: 'level', key: 'any', forward: true })}\n`);
+  }
+
+  #checkLevel({ status, index }: Fields): void {
+    if (status !== 'ok') this.#again();
+    else if (typeof index === 'number' && index < this.#missedIndex) {
+      const message = `the cluster was set back to revision ${index}, and this watch had come to ${this.#missedIndex}`;
+      this.#finish(refusedLocally('COMPACTED', message));
+    }
   }
 
   /** Tries the other nodes, which may remember more: a node that was sent a snapshot has forgotten all changes before it. */

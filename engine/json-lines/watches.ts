@@ -49,6 +49,8 @@ interface Pass {
   lines: EventCache;
   /** How many changes may still be looked at. Less than 0 when an entry had to be sent to its end. */
   looksLeft: number;
+  /** A client that reads has changes still to get. */
+  isAwaited: boolean;
 }
 
 interface WatchingConnection {
@@ -58,6 +60,8 @@ interface WatchingConnection {
   nextName: number;
   /** Memory of its watchers. */
   bytes: number;
+  /** When it last had room for events, in milliseconds of the node's monotonic clock. */
+  readAt: number;
 }
 
 export interface WatchesOptions {
@@ -73,6 +77,8 @@ export interface WatchesOptions {
 
 /** While more than this waits to be read by a client, its watches get no further events. */
 const PENDING_BYTES_MAX = 256 * 1024;
+/** For a client that has read nothing for so long, the history is no longer kept beyond its size. */
+const READ_WITHIN_MS = 5000;
 /** Changes looked at in one call, for all watches together: some 10 ms. */
 const LOOKS_MAX = 100_000;
 /** Sending an event takes as long as so many looks, and so many more for each KiB: a call sends some 5 MiB. */
@@ -96,6 +102,7 @@ export class Watches {
   #sentLowest = -1;
   /** The last call left something to look at. */
   #isCatchingUp = false;
+  #now = 0;
   #progressAt = 0;
   /** Connections that are still to be told in this round of progress. */
   #untold: WatchingConnection[] = [];
@@ -128,6 +135,7 @@ export class Watches {
       watchers: new Map(),
       nextName: 1,
       bytes: 0,
+      readAt: this.#now,
     };
     if (connected.watchers.size >= watchesPerConnectionMax) {
       const limit = `${watchesPerConnectionMax} watches (setting watchesPerConnectionMax)`;
@@ -162,9 +170,10 @@ export class Watches {
   sendChanges(): void {
     const { history } = this.#options.keyspace;
     if (history === null) return;
-    // Not before: one turn may bring more changes than the history keeps, and a watch that has kept up must get them all.
-    this.#isCatchingUp = !this.#sendToAll(history);
-    if (!this.#isCatchingUp) history.trim();
+    const pass = this.#sendToAll(history);
+    this.#isCatchingUp = pass !== null && pass.looksLeft <= 0;
+    // Not before: one entry may bring more changes than the history keeps, and a watch that keeps up must get them all.
+    if (!this.#isCatchingUp && !pass?.isAwaited) history.trim();
   }
 
   /** As `sendChanges`, after entries. Leaves the time to them while watches that look far back have their part of each turn. */
@@ -172,25 +181,29 @@ export class Watches {
     if (!this.#isCatchingUp) this.sendChanges();
   }
 
-  /** False when there was too much to look at for one call. */
-  #sendToAll(history: ChangeHistory): boolean {
-    if (this.#connected.size === 0) return true;
-    if (this.#sentEnd === history.end && this.#sentLowest === history.lowestRevision) return true;
+  /** Null when there was nothing to do. */
+  #sendToAll(history: ChangeHistory): Pass | null {
+    if (this.#connected.size === 0) return null;
+    if (this.#sentEnd === history.end && this.#sentLowest === history.lowestRevision) return null;
     const { datesAhead, looksMax = LOOKS_MAX } = this.#options;
-    const pass = { history, lines: new EventCache(history, datesAhead()), looksLeft: looksMax };
+    const lines = new EventCache(history, datesAhead());
+    const pass = { history, lines, looksLeft: looksMax, isAwaited: false };
     const served: WatchingConnection[] = [];
     let allSent = true;
     for (const connected of this.#connected.values()) {
       if (pass.looksLeft <= 0) break;
       served.push(connected);
       if (connected.connection.closed) this.#connected.delete(connected.connection);
-      else if (!this.#sendWhileTaken(connected, pass)) allSent = false;
+      else if (!this.#sendWhileTaken(connected, pass)) {
+        allSent = false;
+        pass.isAwaited ||= this.#now - connected.readAt < READ_WITHIN_MS;
+      }
     }
     const isDone = pass.looksLeft > 0;
     this.#sentEnd = allSent && isDone ? history.end : -1;
     this.#sentLowest = history.lowestRevision;
     if (!isDone) this.#goOnBehind(served);
-    return isDone;
+    return pass;
   }
 
   /** The next call begins with the connections behind these. */
@@ -204,6 +217,7 @@ export class Watches {
 
   /** Reports progress every five seconds. `now`: milliseconds of the node's monotonic clock. */
   tick(now: number): void {
+    this.#now = now;
     if (this.#untold.length === 0 && now - this.#progressAt >= PROGRESS_INTERVAL_MS) {
       this.#progressAt = now;
       this.#untold = [...this.#connected.values()].reverse();
@@ -240,6 +254,7 @@ export class Watches {
     const { connection, watchers } = connected;
     const { history } = pass;
     let room = PENDING_BYTES_MAX - connection.unreadBytes;
+    if (room > 0) connected.readAt = this.#now;
     const served: Watcher[] = [];
     for (const watcher of watchers.values()) {
       if (watcher.nextRevision < history.lowestRevision) {

@@ -43,7 +43,7 @@ const PAGE_BYTES_MIN = 4 * 1024;
 const PAGE_BYTES_MAX = 256 * 1024;
 /** Memory for the offset of a change in its page. */
 const PLACE_BYTES = 8;
-/** `trim` is called between entries. When it is not, changes are forgotten at this multiple of `bytesMax`. */
+/** `trim` is called between entries, unless a watch is still being sent the oldest. Then changes are forgotten at this multiple of `bytesMax`. */
 const UNTRIMMED_FACTOR = 8;
 
 interface Page {

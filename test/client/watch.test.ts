@@ -129,6 +129,33 @@ test('ends with COMPACTED when another cluster has taken the address', async () 
   });
 });
 
+test.each([
+  [4, { code: 'COMPACTED', message: expect.stringContaining('set back to revision 4') }],
+  [100, { value: { revision: 101 } }],
+])('at a node whose log is short, a read of index %i tells whether it only lags', async (index, next) => {
+  let lastIndex = 100;
+  const put = (revision: number) => ({ watch: 1, event: 'put', key: 'a', value: 1, revision });
+  const node = new ScriptedNode((request, connection) => {
+    if (request.command === 'status') return { ...leaderStatus(1), id: request.id, lastIndex };
+    if (request.command === 'watch') {
+      if (lastIndex === 100) later(connection, put(100));
+      return { id: 'watch', status: 'ok', watch: 1, revision: request.from_revision ?? 100 };
+    }
+    later(connection, put(101));
+    return { id: request.id, status: 'ok', index };
+  });
+  await node.start();
+  open.push(() => node.kill());
+  const client = createClient({ addresses: [node.address] });
+  open.push(() => client.close());
+  const watch = client.watch();
+  await watch.next();
+  await node.kill();
+  lastIndex = 4;
+  await node.start(node.port);
+  expect(await watch.next().catch((error: unknown) => error)).toMatchObject(next);
+});
+
 test('ends with COMPACTED when nobody remembers, each asked once, also when one is down', async () => {
   const asked: string[] = [];
   const down = new ScriptedNode(() => undefined);

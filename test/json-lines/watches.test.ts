@@ -282,6 +282,22 @@ describe('[K10] a watch', () => {
     }
   });
 
+  test('whose client reads gets all of a burst that is longer than the history, which is then cut to size', () => {
+    const { keyspace, watches, set, ask } = open({ historyBytesMax: 1_000_000 });
+    const connection = new Connection();
+    connection.readsNothing = true;
+    ask(connection, { command: 'watch', prefix: '' });
+    for (let at = 0; at < 30; at++) set('k', 'x'.repeat(100_000));
+    for (let second = 0; second < 15; second++) {
+      watches.tick(second * 1000);
+      watches.sendChanges();
+      watches.sendChanges();
+      connection.unreadBytes = 0;
+    }
+    expect(connection.take().filter(({ event }) => event === 'put')).toHaveLength(30);
+    expect(keyspace.history?.lowestRevision).toBeGreaterThan(20);
+  });
+
   test('of many that look far back leaves the rest for the next turns, and none comes last for ever', () => {
     const looksMax = 1000;
     const { keyspace, watches, sendAll, set, ask } = open({ looksMax, watchesPerConnectionMax: 20 });
@@ -363,6 +379,8 @@ describe('[K10] a watch', () => {
       set('k', value);
       watches.sendChanges();
     }
+    watches.tick(5000);
+    for (let turn = 0; turn < 2; turn++) watches.sendChanges();
     const last = connection.take().at(-1);
     expect(last).toMatchObject({ watch: 1, event: 'end', code: 'COMPACTED' });
     expect(last?.message).toContain('watchHistoryBytesMax');
