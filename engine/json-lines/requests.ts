@@ -186,7 +186,7 @@ export class JsonRequests {
     const { owed } = session;
     if (request.type === 'write') {
       const { command, session: repeatable } = request.proposal;
-      const entry = encodeProposal(request.proposal, time.stamp());
+      const entry = encodeProposal(request.proposal, time.now());
       owed.asked();
       owed.add(replyBytesOf(keyspace, command, owed.writtenBytes));
       owed.wrote(valueBytesWritten(keyspace, command, owed.writtenBytes));

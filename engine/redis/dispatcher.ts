@@ -168,7 +168,7 @@ export class RespDispatcher implements RespSink {
     } else if (bound.isSet && args.argc === 3 && this.#isSmall(args)) {
       // The most frequent write takes a shorter way: see set-entry.ts.
       const valueBytes = args.end(2) - args.start(2);
-      session.propose(encodeSet(args, node.proposalTime()), bound.reply, NOTHING, valueBytes);
+      session.propose(encodeSet(args, node.clusterTime()), bound.reply, NOTHING, valueBytes);
     } else {
       this.#write(bound, body, argvOf(args));
     }

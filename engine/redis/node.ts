@@ -101,13 +101,8 @@ export class RespNode {
     return this.clock.wallTime();
   }
 
-  /** The cluster's time that is written into proposals. */
-  proposalTime(): number {
-    return this.#options.time.stamp();
-  }
-
   encode(proposal: Proposal): FramedEntry {
-    return encodeProposal(proposal, this.#options.time.stamp());
+    return encodeProposal(proposal, this.#options.time.now());
   }
 
   /** Milliseconds to add to the cluster's time to get the date. */

@@ -31,8 +31,6 @@ export class ClusterTime {
   /** Index and term of the entry that was proposed because a key's end has come; 0 when none is under way. */
   #index = 0;
   #term = 0;
-  /** The time of this turn; 0 until it is needed. */
-  #stamp = 0;
   /** As of the last `#compareClocks` that found this node leading. */
   #datesAhead = 0;
   /** The clocks are to be compared in the next turn. */
@@ -53,7 +51,10 @@ export class ClusterTime {
     });
   }
 
-  /** Whole milliseconds since 1970, and never before the time in the log. */
+  /**
+   * Whole milliseconds since 1970, and never before the time in the log. Each proposal asks anew: a process may stand still
+   * within a turn, and a key would end early by a time from before its request. [K8]
+   */
   now(): number {
     this.#clock.atLeast(this.#keyspace.time);
     if (this.#raft.role === 'leader') this.#clock.lead();
@@ -88,10 +89,10 @@ export class ClusterTime {
   /** Leader: puts its own time into entries that a follower has encoded, and translates dates in them if need be. */
   admit(entries: readonly Entry[]): Entry[] {
     return entries.map((entry) => {
-      if (this.datesAhead === 0 && restamp(entry.data, this.stamp())) return entry;
+      if (this.datesAhead === 0 && restamp(entry.data, this.now())) return entry;
       const proposal = decodeProposal(entry.data);
       const command = inClusterTime(proposal.command, this.datesAhead);
-      return encodeProposal({ ...proposal, command }, this.stamp());
+      return encodeProposal({ ...proposal, command }, this.now());
     });
   }
 
@@ -106,12 +107,6 @@ export class ClusterTime {
     return result.type === 'expiry' ? asDate({ ...result, time: this.now() }, this.datesAhead) : result;
   }
 
-  /** The time for all proposals of this turn. */
-  stamp(): number {
-    if (this.#stamp === 0) this.#stamp = this.now();
-    return this.#stamp;
-  }
-
   /** To be called some hundred times a second. Looking at every clock in every turn would take a twentieth of all work. */
   tick(): void {
     this.#isDue = true;
@@ -119,7 +114,6 @@ export class ClusterTime {
 
   /** Once a turn, before anything is proposed. Proposes the time if a key's end has come, one entry at a time. */
   turnBegins(): void {
-    this.#stamp = 0;
     if (this.#isDue || this.#wasLeading !== (this.#raft.role === 'leader')) this.#compareClocks();
     const end = this.#keyspace.nextEnd;
     if (end === null || this.#raft.role !== 'leader' || end > this.now() || this.waitIndex !== 0) return;

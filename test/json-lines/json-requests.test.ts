@@ -80,6 +80,16 @@ describe('writes', () => {
     expect(keyspace.nextEnd).toBe(time.now() + 500);
   });
 
+  test('[K8] that arrive after the process stood still within a turn do not end early', () => {
+    const opened = openLeader();
+    opened.ask(set(1, 'before', 'v'));
+    opened.clock.ms += 700;
+    opened.ask({ ...set(2, 'lock', 'v'), ttl_ms: 1000 });
+    opened.turn();
+    acknowledge(opened, 3);
+    expect(opened.keyspace.nextEnd).toBe(opened.time.now() + 1000);
+  });
+
   test('that were not proposed yet go to the next leader', () => {
     const opened = openLeader();
     opened.ask(set(1, 'a', '1'));

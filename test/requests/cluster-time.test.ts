@@ -66,18 +66,6 @@ describe('[K7] the time of proposals', () => {
     expect(time.now()).toBe(T + 60_750);
   });
 
-  test('is one for all proposals of a turn', () => {
-    const { time, pass } = open();
-    expect(time.stamp()).toBe(T);
-    pass(10);
-    expect(time.stamp()).toBe(T);
-    time.turnBegins();
-    // What is looked up for replies is no stamp: a key that is set a moment later would end early.
-    expect(time.datesAhead).toBe(0);
-    pass(10);
-    expect(time.stamp()).toBe(T + 20);
-  });
-
   test("a date is in the cluster's time, and shown as it was given, whatever the leader's clock does", () => {
     const { time, clocks, pass, elect } = open();
     elect();
@@ -86,7 +74,7 @@ describe('[K7] the time of proposals', () => {
     const end = () => {
       time.tick();
       time.turnBegins();
-      const [admitted] = time.admit([encodeProposal(expire, time.stamp())]);
+      const [admitted] = time.admit([encodeProposal(expire, time.now())]);
       return decodeProposal(admitted?.data ?? new Uint8Array(0)).command as Extract<
         Command,
         { type: 'expire' }
