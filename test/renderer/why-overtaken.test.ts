@@ -1,9 +1,9 @@
 // @vitest-environment node
-// An election whose votes were so slow that the next term had begun when it was won.
+// Elections that are easily told wrongly: overtaken by the next term, after a failed hand-over, among logs of three lengths.
 import { expect, test } from 'vitest';
 import { episodesOf } from '../../engine/tape/episodes.ts';
 import { explain } from '../../src/renderer/why/explain.ts';
-import { asks, cardOf, happened } from './why-cards.ts';
+import { asks, cardOf, died, happened } from './why-cards.ts';
 
 test('its term is not said to have brought no leader', () => {
   const starts = { type: 'electionStarted', preVote: false, reason: 'heard nobody', rule: 'E2' } as const;
@@ -31,4 +31,20 @@ test('a successor that wins only a later term is compared with its rival, in que
   ]);
   expect(question).toBe('Why does n3 lead, and not n2?');
   expect(answer).toBe('n3 had entry 9, which n2 lacked.');
+});
+
+test('of entries that a rival lacks the first may be committed, though the last is on the winner alone', () => {
+  const votes = (at: number, voter: number, index: number) =>
+    happened(at, voter, {
+      ...{ type: 'voteCast', term: 3, candidate: 2, preVote: false, granted: true },
+      ...{ reason: '', rule: 'E5', logEnd: { index, term: 2 }, candidateLogEnd: { index: 30, term: 2 } },
+    });
+  const { question, otherwise } = cardOf('election', [
+    died(9000, 1),
+    asks(9100, 2, { term: 3, index: 30 }),
+    ...[votes(9105, 3, 10), votes(9106, 4, 20), votes(9107, 5, 20)],
+    happened(9110, 2, { type: 'leaderElected', term: 3, leaderId: 2, votes: [2, 3, 4], rule: 'E4' }),
+  ]);
+  expect(question).toBe('Why does n2 lead, and not n3?');
+  expect(otherwise?.text).toContain('a client may have been told');
 });

@@ -405,7 +405,7 @@ function otherwise(
   const isOne = own.term === other.term && own.index - other.index === 1;
   const [them, they] = isOne ? ['it', 'it is'] : ['them', 'they are'];
   // With as many as a majority without it, it was committed nowhere, if disks have kept what they synced.
-  const lacking = [...logEnds.values()].filter((log) => log && compareLogs(own, log) > 0).length;
+  const lacking = [...logEnds.values()].filter((log) => log && compareLogs(other, log) >= 0).length;
   const hadLosses = campaigns.some(({ answers }) => answers.some(({ rule }) => hasLostEntries(rule)));
   const told =
     lacking < votes.length || facts.hadLies || hadLosses
