@@ -87,8 +87,9 @@ export class MemberReader {
 
   /** Rejects with an EtcdError when the member does not answer, as one does that has not found its cluster yet. */
   async read(deadlineMs?: number): Promise<NodeStatus> {
-    const answer = await this.#gateway.call<StatusAnswer>('/v3/maintenance/status', {}, deadlineMs);
     const slow = await this.#readSlow(deadlineMs);
+    // Last, so that a status shows that the member answered just now.
+    const answer = await this.#gateway.call<StatusAnswer>('/v3/maintenance/status', {}, deadlineMs);
     const own = answer.header.member_id ?? '';
     const idOf = (etcdId: string | undefined) => {
       const member = slow.members.find(({ ID }) => ID === etcdId);
