@@ -86,7 +86,7 @@ export class NodeSource implements MemberSource {
       const headers = {
         // Without a password a node answers only to this name, so that no web page can read it. The address may have another.
         Host: 'localhost',
-        ...(this.#password !== null && { Authorization: `Bearer ${latin1(this.#password)}` }),
+        ...(this.#password !== null && { Authorization: basic(this.#password) }),
       };
       const fail = (why: string) => {
         request.destroy();
@@ -114,9 +114,9 @@ export class NodeSource implements MemberSource {
   }
 }
 
-/** Headers carry bytes: those of the password in UTF-8. */
-function latin1(text: string): string {
-  return Buffer.from(text).toString('latin1');
+/** Unlike `Bearer`, it carries any password, also one that ends in a space. */
+function basic(password: string): string {
+  return `Basic ${Buffer.from(`:${password}`).toString('base64')}`;
 }
 
 /** Null when it is no status. */

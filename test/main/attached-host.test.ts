@@ -208,13 +208,13 @@ test('behind a load balancer, each member is asked where it is itself', async ()
 });
 
 test('what cannot be attached to is told in a sentence', async () => {
-  const { nodes } = await cluster({ password: 'secret' });
+  const { nodes } = await cluster({ password: 'sécret ' });
   const address = nodes[0]?.node.clientAddress ?? '';
   await expect(openAttached({ target: address })).rejects.toThrow(`${address}: it asks for a password.`);
   await expect(openAttached({ target: address, password: 'guess' })).rejects.toThrow(
     'the password is wrong.',
   );
-  const attached = await openAttached({ target: address, password: 'secret' });
+  const attached = await openAttached({ target: address, password: 'sécret ' });
   expect(attached.cluster.members).toHaveLength(3);
   attached.close();
   await expect(openAttached({ target: 'nonsense' })).rejects.toThrow('write host:port');
