@@ -15,10 +15,12 @@ steps:
   - say: On the other side life goes on.
     do: [set lesson:colour blue --ttl 1h, get lesson:colour]
     expect: answer blue
+  - do: heal
+    expect: all level within 10s
   - ask: The links are healed. Which colour will $former tell?
     options: [green, black, blue]
     answer: 3
     because: It follows $leader now, whose log replaces whatever it had alone. [L4]
-  - do: [heal, at $former get lesson:colour]
-    expect: [answer blue, all level within 10s, nothing lost, linearizable]
+  - do: at $former get lesson:colour
+    expect: [answer blue, nothing lost, linearizable]
   - do: delete lesson:colour
