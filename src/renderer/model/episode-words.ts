@@ -272,13 +272,14 @@ export function memberChangeIn({ items, to }: Episode): MemberChange {
 
 function membersHeadline(episode: Episode): Headline {
   const { voters, joined, left, isUndone } = memberChangeIn(episode);
-  if (isUndone) return { text: `A change of members was undone: ${namesOf(voters)} vote`, tone: 'plain' };
+  const vote = `${namesOf(voters)} ${voters.length === 1 ? 'votes' : 'vote'}`;
+  if (isUndone) return { text: `A change of members was undone: ${vote}`, tone: 'plain' };
   const isOver = episode.to !== null;
   const told = (ids: readonly NodeId[], verb: string, past: string) =>
     ids.length === 0 ? [] : [`${namesOf(ids)} ${isOver ? past : ids.length > 1 ? verb : `${verb}s`}`];
   const changes = [...told(joined, 'join', 'joined'), ...told(left, 'leave', 'left')];
   const what = changes.length === 0 ? 'The members changed' : changes.join(', ');
-  return { text: `${what}: ${namesOf(voters)} vote`, tone: isOver ? 'good' : 'warn' };
+  return { text: `${what}: ${vote}`, tone: isOver ? 'good' : 'warn' };
 }
 
 function joining({ learners, voters, votersOutgoing }: Configuration): readonly NodeId[] {

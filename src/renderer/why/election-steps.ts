@@ -190,6 +190,7 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   const { answers, preVote } = campaign;
   // Other programs need not record every message.
   if (answers.length === 0 && campaign.isForeign) return 'No answer is recorded.';
+  if (answers.length === 0 && counted.length === 1) return 'It is the only voter.';
   if (answers.length === 0 && campaign.isSlowed) return 'No answer came in time. Its links were slowed.';
   if (answers.length === 0) return campaign.isAnsweredLate ? 'No answer came in time.' : 'Nobody answered.';
   const granted = answers.filter((answer) => answer.granted);
