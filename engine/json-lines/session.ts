@@ -115,7 +115,7 @@ export function refusalsOf(requestTimeoutMs: number): Refusals {
     },
     queueFull: definite('too many writes wait for the disks already; nothing was done'),
     notBegun: definite(`the write could not begin ${after}; nothing was done`),
-    writeLost: unknown('leadership was lost, or a snapshot came, before the result was known'),
+    writeLost: unknown('leadership was lost, or a snapshot hid the outcome'),
     writeLate: unknown(
       `this node could not confirm the write ${after}: no majority has it on disk, or this node is held up`,
     ),
