@@ -134,19 +134,19 @@ export function reconciled(nodes: readonly NodeView[]): readonly NodeView[] {
 export function withCommitOnMajority(nodes: readonly NodeView[]): readonly NodeView[] {
   const leader = leaderOf({ nodes })?.status ?? null;
   if (leader === null || isForeign(leader) || leader.etcd !== undefined) return nodes;
-  const { commitIndex, currentTerm, configuration, configurationIndex } = leader.raft;
+  const { commitIndex, currentTerm, configuration, configurationIndex, logTerms } = leader.raft;
+  const [termBegin = 0, term] = logTerms.at(-1) ?? [];
   const said = nodes.flatMap(({ status, lastWords }) => status ?? lastWords ?? []);
   const isTold = said.some(({ raft }) => raft.role !== 'leader' && raft.commitIndex >= commitIndex);
-  if (!isTold) return nodes;
+  if (!isTold || term !== currentTerm) return nodes;
   const ends = configuration.voters.map((voter) => {
     const raft = said.find(({ nodeId }) => nodeId === voter)?.raft;
     // It may hold all, or have held it.
-    if (raft === undefined || raft.refetching !== null) return commitIndex;
-    return raft.currentTerm === currentTerm ? raft.lastIndex : 0;
+    return raft === undefined || raft.refetching !== null ? commitIndex : raft.lastIndex;
   });
   const seen = ends.sort((left, right) => right - left)[majorityOf(ends.length) - 1] ?? 0;
-  // Entries before a change of members were committed by another majority.
-  if (seen >= commitIndex || seen <= configurationIndex) return nodes;
+  // Entries of earlier terms and before a change of members were committed by another majority.
+  if (seen >= commitIndex || seen < Math.max(termBegin, configurationIndex)) return nodes;
   return nodes.map((node) => {
     const own = node.status ?? node.lastWords;
     if (own === null || own.raft.commitIndex <= seen) return node;

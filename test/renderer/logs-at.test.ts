@@ -118,3 +118,16 @@ test('a commit is shown once a majority is seen to hold it, and stays when a maj
   const refetching = { refetching: { untilIndex: 136 } };
   expect(commits(...[3, 4, 5].map((id) => says(id, 101, refetching)))).toEqual([136, 136, 118, 118, 118]);
 });
+
+test('what was committed in an earlier term stays so while its other holder is dead', () => {
+  const logTerms = [
+    [1, 4],
+    [121, 5],
+  ] as const;
+  const { nodes } = viewAfter(
+    { type: 'process', process: killed(3) },
+    statusItem(2, { raft: { currentTerm: 5, lastIndex: 100, commitIndex: 100 } }),
+    statusItem(1, { raft: { role: 'leader', currentTerm: 5, lastIndex: 121, logTerms } }),
+  );
+  expect(nodesAt(nodes, [], START)[0]?.status?.raft.commitIndex).toBe(118);
+});
