@@ -4,7 +4,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { isForeign } from '../../../engine/tape/foreign-nodes.ts';
 import { entriesBehind } from '../../../engine/tape/lag.ts';
 import { briefName, nodeName } from '../model/appearance.ts';
-import { bytes, count, listed, milliseconds, toldCount, UNKNOWN } from '../model/figures.ts';
+import { bytes, count, listed, milliseconds, shortCount, toldCount, UNKNOWN } from '../model/figures.ts';
 import { NodeTag } from '../parts/node-tag.tsx';
 import { useView } from '../store/panel-context.tsx';
 import { WhyLeader } from '../why/why-leader.tsx';
@@ -77,7 +77,7 @@ export function ProgressSection({ raft }: { raft: RaftStatus }) {
   if (raft.role !== 'leader') return null;
   return (
     <Section title="Followers" aside="as this leader sees them">
-      <table className="w-full text-right">
+      <table className="w-full text-right [&_:is(td,th):not(:first-child)]:pl-1">
         <thead>
           <tr className="text-small text-faint">
             <th scope="col" className="text-left font-normal">
@@ -110,6 +110,15 @@ export function ProgressSection({ raft }: { raft: RaftStatus }) {
   );
 }
 
+/** A row has room for one figure of this length. */
+const LONG = 100_000;
+
+function nextWords({ matchIndex, nextIndex }: FollowerProgress): string {
+  return matchIndex < LONG || nextIndex < matchIndex
+    ? count(nextIndex)
+    : `+${shortCount(nextIndex - matchIndex)}`;
+}
+
 function FollowerRow({ follower }: { follower: FollowerProgress }) {
   const silent = !follower.recentActive;
   const isKnown = follower.matchIndex > 0;
@@ -125,10 +134,10 @@ function FollowerRow({ follower }: { follower: FollowerProgress }) {
           {silent ? 'silent' : follower.state}
         </td>
         <td className="font-medium">{isKnown ? count(follower.matchIndex) : UNKNOWN}</td>
-        <td>{count(follower.nextIndex)}</td>
+        <td title={count(follower.nextIndex)}>{nextWords(follower)}</td>
         <td>{follower.inflightMessages === 0 ? UNKNOWN : count(follower.inflightMessages)}</td>
         <td className={follower.lagMs > LATE_MS ? 'font-medium text-warn' : 'text-dim'}>
-          {lag === null ? UNKNOWN : count(lag)}
+          {lag === null ? UNKNOWN : (lag < LONG ? count : shortCount)(lag)}
         </td>
       </tr>
       {follower.snapshot === null ? null : <SnapshotRow id={follower.id} {...follower.snapshot} />}
