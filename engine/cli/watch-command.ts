@@ -7,7 +7,7 @@ import { type CommonFlags, integer, withClient, withClientOptions } from './clie
 import { pc } from './colours.ts';
 import { EXIT_CODES_HELP } from './exit-code.ts';
 import { withOptions } from './option-table.ts';
-import { outputClosed, printJson, printLine, remark } from './terminal.ts';
+import { outputClosed, remark, toJson, writeOut } from './terminal.ts';
 import { shownInline, valueMembers } from './values.ts';
 
 type WatchFlags = CommonFlags & ValuesOf<typeof WATCH_OPTIONS> & { count?: number };
@@ -53,8 +53,7 @@ async function watchKeys(name: string, flags: WatchFlags): Promise<void> {
     let left = flags.count ?? Number.POSITIVE_INFINITY;
     try {
       for await (const event of watch) {
-        if (flags.json) printJson(members(event));
-        else printLine(describe(event));
+        await writeOut(`${flags.json ? toJson(members(event)) : describe(event)}\n`);
         left--;
         if (left === 0) break;
       }
