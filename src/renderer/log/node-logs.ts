@@ -162,7 +162,7 @@ export function entryWords(logs: Logs, { nodeId, index }: { nodeId: NodeId; inde
   const term = log === undefined ? null : termAt(log, index);
   const where = `${count(index)} on ${nodeName(nodeId)}`;
   if (log === undefined || term === null) return `${where}: not there`;
-  return `${where}: term ${term}, ${committedWords(isCommitted(logs, log, index))}`;
+  return `${where}: ${term === 0 ? 'term not told' : `term ${term}`}, ${committedWords(isCommitted(logs, log, index))}`;
 }
 
 /** The first and the last index that any log has. */
