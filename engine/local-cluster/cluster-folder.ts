@@ -60,7 +60,7 @@ export interface NodeRecord {
   /** True when it was added to an existing cluster; false for a founder, one of the cluster's first nodes. */
   joined: boolean;
   /**
-   * True once its log has had a committed configuration entry. Then the log says who the members are, and the list that the node
+   * True when its log has a committed change of members. Then the log says who the members are, and the list that the node
    * is started with only says where to find them.
    */
   told: boolean;

@@ -277,7 +277,13 @@ function whatIsMissing({ leader, nodes }: LocalCluster): string | null {
 /** Writes what a status says about the node into cluster.json. Each status says it again, so a failed write is made up for. */
 function noteServing(folder: ClusterFolder, { nodeId, raft }: NodeStatus): void {
   folder.noteMember(nodeId);
-  if (raft.configurationIndex === 0 || raft.configurationIndex > raft.commitIndex) return;
+  if (raft.refetching !== null || raft.configurationIndex > raft.commitIndex) return;
+  // A snapshot names the members too. If they never changed, the same node may later hold a log that does not.
+  const { voters, votersOutgoing, learners, former = [] } = raft.configuration;
+  const founders = folder.nodes.flatMap((node) => (node.joined ? [] : node.nodeId));
+  const named = [...voters, ...votersOutgoing, ...learners, ...former];
+  const isAsFounded = named.length === founders.length && founders.every((id) => voters.includes(id));
+  const told = raft.configurationIndex > 0 && !isAsFounded;
   const record = folder.nodes.find((node) => node.nodeId === nodeId);
-  if (record !== undefined && !record.told) folder.recordNode({ ...record, told: true });
+  if (record !== undefined && record.told !== told) folder.recordNode({ ...record, told });
 }

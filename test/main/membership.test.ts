@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { createClient } from '../../engine/client/client.ts';
 import { createChildProcessLauncher } from '../../engine/local-cluster/child-process-launcher.ts';
+import { openClusterFolder } from '../../engine/local-cluster/cluster-folder.ts';
 import { chooseNodePorts, HOST, type NodePorts } from '../../engine/local-cluster/node-ports.ts';
 import { leaderOf } from '../../engine/tape/leader.ts';
 import { membersOf } from '../../engine/tape/membership.ts';
@@ -183,6 +184,31 @@ it('a node that cannot start is not added, and leaves nothing behind', async () 
   await expect(host.call('member:add', {})).rejects.toThrow(/n4 ended at once/);
   await waitUntil('it is gone', () => nodeIds().length === 3, DEADLINE_MS);
   expect(membersOf(view).learners).toEqual([]);
+});
+
+it('a node that was never taken in becomes no voter of a founder that had a snapshot and was wiped', async () => {
+  await run('set a v');
+  await run('snapshot n3');
+  await run('restart n3');
+  await allUp();
+  await host.close();
+  // What an addition leaves behind whose outcome is unknown.
+  const folder = await openClusterFolder({ path: root, wayOut: '' });
+  const [ports] = (await chooseNodePorts([4], { firstPort })).ports;
+  folder.recordNode({ ...(ports as NodePorts), joined: true, told: false, present: true });
+  await folder.close();
+  await open();
+  const n3 = () => view.nodes[2]?.status?.raft;
+  const hasVote = () => waitUntil('n3 follows', () => !!n3()?.leaderId && !n3()?.refetching, DEADLINE_MS);
+  await hasVote();
+  await run('wipe n3');
+  await run('restart n3');
+  await waitUntil('n3 has spoken', () => n3() !== undefined, DEADLINE_MS);
+  expect(n3()?.configuration.voters).toEqual([1, 2, 3]);
+  await hasVote();
+  await run('restart n3');
+  await hasVote();
+  expect(n3()?.configuration.voters).toEqual([1, 2, 3]);
 });
 
 it('the number of a member that was added from elsewhere is not given to another node', async () => {
