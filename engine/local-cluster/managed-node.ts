@@ -172,6 +172,8 @@ export class ManagedNode {
     this.#mustBeAlive();
     if (this.#view.state === 'paused') throw new Error(`${this.name} is paused already.`);
     if (this.#view.state === 'starting') throw new Error(`${this.name} is still starting.`);
+    // Frozen while it exits, it may be taken for gone and never be woken.
+    if (this.#struckAt !== null) throw new Error(`${this.name} is ending.`);
     if (process.platform === 'win32') {
       throw new Error(
         'Windows cannot freeze a process. Cut its links instead: they have the same effect on others.',
