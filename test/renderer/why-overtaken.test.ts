@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { episodesOf } from '../../engine/tape/episodes.ts';
 import { explain } from '../../src/renderer/why/explain.ts';
-import { asks, cardOf, died, happened } from './why-cards.ts';
+import { asks, cardOf, died, happened, runs } from './why-cards.ts';
 
 test('its term is not said to have brought no leader', () => {
   const starts = { type: 'electionStarted', preVote: false, reason: 'heard nobody', rule: 'E2' } as const;
@@ -47,4 +47,21 @@ test('of entries that a rival lacks the first may be committed, though the last 
   ]);
   expect(question).toBe('Why does n2 lead, and not n3?');
   expect(otherwise?.text).toContain('a client may have been told');
+});
+
+test('a leader that is back from its death, asks first and is refused, is the rival', () => {
+  const answers = (at: number, voter: number, candidate: number, granted: boolean) =>
+    happened(at, voter, {
+      ...{ type: 'voteCast', term: 3, candidate, preVote: false, granted, reason: '', rule: 'E5' },
+      logEnd: { index: voter === 1 ? 5 : 9, term: 2 },
+      candidateLogEnd: { index: candidate === 1 ? 5 : 9, term: 2 },
+    });
+  const { question, answer } = cardOf('election', [
+    ...[died(9000, 1), runs(9050, 1), asks(9100, 1, { term: 3, index: 5 })],
+    ...[answers(9105, 2, 1, false), answers(9106, 3, 1, false)],
+    ...[asks(9200, 3, { term: 3, index: 9 }), answers(9205, 2, 3, true)],
+    happened(9210, 3, { type: 'leaderElected', term: 3, leaderId: 3, votes: [2, 3], rule: 'E4' }),
+  ]);
+  expect(question).toBe('Why does n3 lead, and not n1?');
+  expect(answer).toMatch(/^n3 had 4 entries, which n1 lacked/);
 });

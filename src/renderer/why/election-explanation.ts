@@ -184,8 +184,12 @@ function rivalOf(
       answers.some(({ voter, rule }) => voter === id && WITHOUT_VOTE.includes(rule)),
     );
   const wasUp = end === null || end.how === 'handedOver' || end.how === 'deposed';
+  // A leader that died may be back in time to ask first.
+  const isBack = (id: NodeId) =>
+    end?.how === 'died' && campaigns.find(({ answers }) => answers.length > 0)?.candidate === id;
+  const isThere = (id: NodeId) => wasUp || id !== before?.leaderId || isBack(id);
   const fits = (id: NodeId) =>
-    id !== winner && logEnds.has(id) && isHeard(id) && !hasNoVote(id) && (wasUp || id !== before?.leaderId);
+    id !== winner && logEnds.has(id) && isHeard(id) && !hasNoVote(id) && isThere(id);
   return (
     campaigns.map(({ candidate }) => candidate).find(fits) ??
     [...logEnds.keys()].find((id) => fits(id) && !unable.includes(id)) ??
