@@ -165,6 +165,13 @@ test('what the tape has forgotten is not shown as if it were there', async () =>
   expect(cursor.store.getState()).toMatchObject({ at: START + 300, outline: { from: START + 300 } });
 });
 
+test('a replay of what is forgotten says so, and plays nothing else', async () => {
+  const { cursor, lose } = await looking();
+  lose(START + 300);
+  await cursor.replaySlowly({ from: START + 100, to: START + 200 });
+  expect(cursor.store.getState()).toMatchObject({ plays: false, failure: 'That is no longer recorded.' });
+});
+
 test('the timeline follows to the oldest moment that is kept', async () => {
   const { cursor, lose } = await looking();
   lose(START + 300);

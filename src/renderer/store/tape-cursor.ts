@@ -242,7 +242,9 @@ export class TapeCursor {
     const speed = SPEEDS.findLast((each) => each <= 1 && spanMs / each >= REPLAY_MS) ?? slowest;
     this.pause();
     await this.goTo(from - room);
-    if (this.store.getState().at === null) return;
+    const { at } = this.store.getState();
+    if (at === null) return;
+    if (at > to) return this.store.setState({ failure: 'That is no longer recorded.' });
     this.showRange({ spanMs: spanMs * 1.1, to: to + room + spanMs * 0.05 });
     this.store.setState(({ replays }) => ({ replays: replays + 1 }));
     this.play(speed, to + room);
