@@ -80,7 +80,12 @@ export class MemberChanges {
     this.#mustBePossible(nodeId, isThere);
     await this.#run(nodeId, 'add', async (work) => {
       if (!isThere) await this.#startNew(work);
-      if ((await this.#listed(nodeId)) === null) await this.#join(work, isThere);
+      const role = await this.#listed(nodeId).catch(async (error: unknown) => {
+        // Nobody was asked to take it in.
+        if (!isThere) await supervisor.removeNode(nodeId, 'delete').catch(() => undefined);
+        throw error;
+      });
+      if (role === null) await this.#join(work, isThere);
       await this.#giveVote(work);
     });
     return nodeId;
@@ -252,9 +257,11 @@ export class MemberChanges {
         await call();
         return;
       } catch (error) {
-        if (!(error instanceof ClientError) || error.outcome !== 'unknown') throw error;
-        if (isDone(await this.#listed(work.nodeId))) return;
-        if (attempts === CHANGE_ATTEMPTS_MAX) throw new Error(withoutKeys(error.message));
+        if (!(error instanceof ClientError) || (attempts === 1 && error.outcome !== 'unknown')) throw error;
+        // Whatever else fails from now on, the first attempt may have happened.
+        const unknown = new Error(withoutKeys(error.message));
+        if (isDone(await this.#listed(work.nodeId).catch(() => Promise.reject(unknown)))) return;
+        if (attempts === CHANGE_ATTEMPTS_MAX || error.outcome !== 'unknown') throw unknown;
         this.#mustGoOn(work);
       }
     }
@@ -267,9 +274,9 @@ export class MemberChanges {
       const { members, joint, committed } = await this.#options.members().list({
         deadlineMs: CHANGE_DEADLINE_MS,
       });
-      const isFirm = committed && !joint;
-      if (isFirm || performance.now() > deadline)
-        return members.find(({ id }) => id === nodeId)?.role ?? null;
+      if (committed && !joint) return members.find(({ id }) => id === nodeId)?.role ?? null;
+      if (performance.now() > deadline)
+        throw new Error('A change of members is not committed yet. Try again when a majority can write.');
       await sleep(POLL_MS);
     }
   }
