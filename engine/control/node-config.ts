@@ -61,6 +61,8 @@ export const nodeConfigSchema = z
      * files were lost, and it has no vote before it has caught up. [E14]
      */
     wasMember: z.boolean().default(false),
+    /** The voters with which the cluster's log begins, for whoever names further nodes in `peers`. */
+    founders: z.array(nodeId).min(1).optional(),
     client: z.strictObject({ host: z.string().default('127.0.0.1'), port }),
     peer: z.strictObject({ host: z.string().default('127.0.0.1'), port }),
     /**

@@ -17,6 +17,8 @@ export interface NodeSettings {
   dataDir: string;
   /** True when it has run in this cluster before. If its folder is empty, it has lost its data and must not vote yet. */
   wasMember: boolean;
+  /** For a founder: the cluster's first nodes. They vote as long as its log names no others, whoever is in `peers`. */
+  founders?: readonly NodeId[];
   client: SocketAddress;
   peer: SocketAddress;
   /** Set when it was added to an existing cluster. It learns from the others who the members are. */

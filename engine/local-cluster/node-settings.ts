@@ -25,13 +25,14 @@ export function settingsOf(
     peer: `${HOST}:${peer}`,
     client: `${HOST}:${client}`,
   }));
+  const founders = folder.nodes.flatMap((node) => (node.joined ? [] : node.nodeId));
   return {
     clusterId: folder.clusterId,
     wasMember: folder.isMember(nodeId),
     nodeId,
     dataDir: folder.nodeDir(nodeId),
     ...addressesOf(own),
-    ...(own.joined ? { join: true } : {}),
+    ...(own.joined ? { join: true } : { founders }),
     peers: folder.hasMemory(nodeId) ? peers : [...peers, ...outsiders],
     seeds: folder.nodes.flatMap((node) => (node.present && node !== own ? `${HOST}:${node.client}` : [])),
   };

@@ -15,8 +15,10 @@ import type { ClockNote } from '../requests/cluster-time.ts';
  */
 export function firstVoters(
   config: NodeConfig,
-  { hasEntries }: { hasEntries: boolean },
+  { hasEntries, hasLostMemory = false }: { hasEntries: boolean; hasLostMemory?: boolean },
 ): readonly NodeId[] | null {
+  // One without memory must hear the members of now, and is checked against them before it votes. [E14]
+  if (config.founders !== undefined && !config.join && !hasLostMemory) return config.founders;
   const { dataDir, peers } = config;
   const owner = config.wasMember ? null : readNodeOwner(dataDir);
   if (owner === null) return null;

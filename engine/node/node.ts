@@ -92,7 +92,8 @@ export class RunningNode {
     const isTold =
       recovered.configuration !== null ||
       recovered.entries.some(({ kind }) => kind === EntryKind.configuration);
-    const voters = isTold ? null : firstVoters(config, { hasEntries: recovered.entries.length > 0 });
+    const { entries, hasLostMemory } = recovered;
+    const voters = isTold ? null : firstVoters(config, { hasEntries: entries.length > 0, hasLostMemory });
     const bounds = voters === null ? {} : { configuration: configurationOf(voters, config) };
     const raft = createCore({ config, clock: PROCESS_CLOCK, recovered, keyspace, bounds });
     claimFolder(config, isTold ? raft.configuration : null);

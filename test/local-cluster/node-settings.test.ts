@@ -52,3 +52,9 @@ it('a founder that has missed every change of members begins with the founders, 
     settingsOf(folder, 4).peers.find(({ id }) => id === 4)?.client,
   );
 });
+
+it('a founder is told the founders also when its log is believed to name others: a power cut may have taken that', () => {
+  changeMembers([1, 4]);
+  expect(settingsOf(folder, 1).founders).toEqual([1, 2, 3]);
+  expect(settingsOf(folder, 4).founders).toBeUndefined();
+});

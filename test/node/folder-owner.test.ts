@@ -99,3 +99,9 @@ test('[R6] a start with shorter promises waits for the end of the longer ones, a
   expect(await waited(false, [150, 300])).toEqual([150]);
   expect(await waited(false, [150, 300])).toEqual([]);
 });
+
+test('[M9] founders that are given vote, whoever else is named, unless the node must ask the members of now', () => {
+  const named = config([1, 2, 3, 4, 5], { wasMember: true, founders: [1, 2, 3] });
+  expect(firstVoters(named, { hasEntries: true })).toEqual([1, 2, 3]);
+  expect(firstVoters(named, { hasEntries: false, hasLostMemory: true })).toBeNull();
+});
