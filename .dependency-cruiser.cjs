@@ -120,7 +120,7 @@ const ENGINE = {
   },
   checker: { why: 'the checker judges histories, whoever has them.' },
   tape: {
-    uses: ['control', 'checker'],
+    uses: ['bytes', 'control', 'checker'],
     types: ['raft', 'console'],
     why: 'what happened in a cluster, as lines, and the picture that follows from them.',
   },

@@ -1,4 +1,5 @@
 // One line of text -> one line of the tape, or an error that names the line and the way out.
+import { memberSource } from '../bytes/json-source.ts';
 import type { NodeStatus } from '../control/node-status.ts';
 import { foreignStatus } from './foreign-nodes.ts';
 import type { ClusterView } from './picture.ts';
@@ -126,6 +127,7 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
       throw new TapeError(number, `"${field}" must be ${type === 'object' ? 'an object' : `a ${type}`}`);
     }
   }
+  keepLongIds(line, text);
   const { life, vote, voters, process, log } = line;
   const { frame, event, sequence } = line as Partial<TapeLine>;
   const borrowed =
@@ -195,4 +197,13 @@ function parseObject(text: string, number: number): Record<string, unknown> {
     throw new TapeError(number, 'each line of a tape is a JSON object');
   }
   return value as Record<string, unknown>;
+}
+
+/** As numbers, ids above 2^53 would be rounded, and two messages taken for one. */
+function keepLongIds(line: Record<string, unknown>, text: string): void {
+  for (const field of ['send', 'recv', 'reply']) {
+    const id = line[field];
+    if (typeof id === 'number' && Math.abs(id) > Number.MAX_SAFE_INTEGER)
+      line[field] = memberSource(text, field);
+  }
 }

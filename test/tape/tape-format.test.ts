@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { episodesOf } from '../../engine/tape/episodes.ts';
 import { Playback } from '../../engine/tape/playback.ts';
+import { parseLine } from '../../engine/tape/tape-format.ts';
 import { readTape } from '../../engine/tape/tape-reader.ts';
 import { sampleProcess, sampleStatus } from '../main/sample-values.ts';
 
@@ -251,4 +252,9 @@ it.each([
   [{ vote: '' }, 'line 2: a "vote" for nobody is null'],
 ])('%j is refused with the way out', (fields, words) => {
   expect(() => readTape(lines({ tape: 1, nodes: ['1'] }, { n: '1', ...fields }))).toThrow(words);
+});
+
+it('ids of messages keep all their digits', () => {
+  const line = parseLine('{"t":1,"n":"1","recv":1798522677306000001}', 2, 0);
+  expect(line?.recv).toBe('1798522677306000001');
 });
