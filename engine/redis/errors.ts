@@ -39,8 +39,7 @@ export function failureReplies(requestTimeoutMs: number): RespFailures {
     keyspaceFull: `-OOM ${KEYSPACE_FULL}\r\n`,
     queueFull: '-TRYAGAIN too many writes wait for the disks already; nothing was done\r\n',
     notBegun: `-TRYAGAIN the write could not begin ${after}; nothing was done\r\n`,
-    writeLost:
-      '-TIMEOUT leadership was lost, or a snapshot hid the outcome; it may have happened\r\n',
+    writeLost: '-TIMEOUT leadership was lost, or a snapshot hid the outcome; it may have happened\r\n',
     writeLate: `-TIMEOUT this node could not confirm the write ${after}: no majority has it on disk, or this node is held up; it may have happened\r\n`,
     readLost: '-TRYAGAIN leadership was lost before the read was confirmed\r\n',
     readLate: `-TRYAGAIN this node could not confirm the read ${after}: no majority answers, or this node is held up\r\n`,
