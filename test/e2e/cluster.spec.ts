@@ -41,6 +41,20 @@ test('the first minute', async ({ window }) => {
     expect(await panel.run('bulk-set a=1 b=2 c=3')).toContain('3 keys');
     expect(await panel.run('scan')).toMatch(/a\s+"1"[\s\S]*greeting\s+"hello world"/);
   });
+
+  await test.step('a button that keeps the focus is pressed neither by a held Enter nor by ↑ and Enter', async () => {
+    const [follower = 0] = panel.followersOf((await panel.ready()).nodeId);
+    await panel.button(`Pause n${follower}`).focus();
+    await window.keyboard.down('Enter');
+    await expect(panel.node(follower)).toHaveAttribute('data-state', 'paused');
+    await window.keyboard.down('Enter');
+    await window.keyboard.up('Enter');
+    await window.keyboard.press('ArrowUp');
+    await expect(window.getByTestId('console-input')).toHaveValue('scan');
+    await window.keyboard.press('Enter');
+    expect(await panel.run('get a')).toContain('"1"');
+    await expect(panel.node(follower)).toHaveAttribute('data-state', 'paused');
+  });
 });
 
 /** Saves what there is through the window's menu, and returns it. */

@@ -1,7 +1,7 @@
 // The window's keyboard. Whatever is typed belongs to the console, wherever the focus is, unless a field or a menu
 // takes it: so no single key ever does anything to the cluster.
 import { useEffect } from 'react';
-import { focusConsole } from '../console/focus-console.ts';
+import { CONSOLE_INPUT_ID, focusConsole } from '../console/focus-console.ts';
 import { type Panel, usePanel } from '../store/panel-context.tsx';
 
 /** `live`: only where there is a cluster. */
@@ -41,6 +41,7 @@ export function useShortcuts(): void {
         panel.ui.setState({ overlay: overlay === 'palette' ? null : 'palette' });
         return;
       }
+      if (event.target instanceof HTMLButtonElement) onButton(panel, event, event.target);
       const isSlider = event.target instanceof HTMLInputElement && event.target.type === 'range';
       if (isWriting(event) && !isTaken(isSlider ? null : event.target, ASKING)) write(panel, event);
     };
@@ -58,6 +59,17 @@ export function useShortcuts(): void {
       document.removeEventListener('keydown', onKey);
     };
   }, [panel]);
+}
+
+/** A button keeps the focus after a click, and keys that were meant otherwise must not press it again. */
+function onButton({ ui, tape }: Panel, event: KeyboardEvent, button: HTMLButtonElement): void {
+  if (event.key === 'Enter' && event.repeat) event.preventDefault();
+  // Within a tab, the arrow scrolls.
+  if (event.key !== 'ArrowUp' || isOpen() || button.closest('[role="tabpanel"]') !== null) return;
+  if (!tape.store.getState().hasLive) return;
+  event.preventDefault();
+  focusConsole(ui);
+  document.getElementById(CONSOLE_INPUT_ID)?.dispatchEvent(new KeyboardEvent('keydown', event));
 }
 
 /** The key stands for a character, or begins one: an accent that waits for its letter, an input method, a paste. */
