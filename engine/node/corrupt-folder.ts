@@ -1,5 +1,6 @@
 // Flips one bit of a record in a node's log files, for the fault "corrupt a log record". The node may be running: it has its
 // log in memory, and finds the damage at its next start.
+import { existsSync } from 'node:fs';
 import { z } from 'zod';
 import { createNodeFileSystem } from '../disk/node-file-system.ts';
 import type { FileSystem } from '../storage/files/file-system.ts';
@@ -16,6 +17,7 @@ const requestSchema = z.strictObject({
 /** `json` has `folder`, `seed`, and perhaps the `index` of an entry; otherwise any is taken. Rejects when there is none. */
 export async function corruptFolder(json: string): Promise<CorruptedRecord> {
   const { folder, seed, index } = requestSchema.parse(JSON.parse(json));
+  if (!existsSync(folder)) throw new Error('it has no log until it is started again');
   const fs = createNodeFileSystem();
   const random = seededRandom(seed);
   const chosen = index ?? (await chooseEntry(fs, folder, random));

@@ -46,7 +46,8 @@ function spendVote(core: Core): void {
 
 function describe({ voters, votersOutgoing, learners }: Configuration): string {
   const list = (ids: readonly NodeId[]): string => ids.map((id) => `n${id}`).join(', ') || 'nobody';
-  const learning = learners.length === 0 ? '' : `; ${list(learners)} learn`;
+  const verb = learners.length === 1 ? 'learns' : 'learn';
+  const learning = learners.length === 0 ? '' : `; ${list(learners)} ${verb}`;
   if (votersOutgoing.length === 0) return `voters are ${list(voters)}${learning}`;
   return `majorities of ${list(votersOutgoing)} and of ${list(voters)} are needed${learning}`;
 }

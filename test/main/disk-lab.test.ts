@@ -129,6 +129,7 @@ it('of two nodes that are wiped at once one keeps its data; the other has no vot
   expect(node(nodeId).process.exit?.reason).toMatch(/folder was emptied/);
   await expect(run(`wipe n${other}`)).rejects.toThrow(/no memory yet/);
   expect(node(other).process.state).toBe('running');
+  await expect(run(`corrupt n${nodeId}`)).rejects.toThrow(/it has no log until it is started again/);
   await run(`restart n${nodeId}`);
   await waitUntil('it says that it has no vote', () => said(nodeId, /its folder was emptied/));
   await whole();

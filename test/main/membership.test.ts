@@ -209,6 +209,9 @@ it('a node that was never taken in becomes no voter of a founder that had a snap
   await run('restart n3');
   await hasVote();
   expect(n3()?.configuration.voters).toEqual([1, 2, 3]);
+  // Nor does it stand in the way of a wipe when it is empty itself.
+  await run('wipe n4');
+  await run('wipe n1');
 });
 
 it('the number of a member that was added from elsewhere is not given to another node', async () => {

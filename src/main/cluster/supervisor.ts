@@ -226,8 +226,12 @@ export class Supervisor {
 
   #othersMustRemember(node: ManagedNode): void {
     const { folder } = this.#options;
-    const forgetful = this.#nodes.filter(
-      (other) => other !== node && (this.#beingWiped.has(other) || !folder.hasMemory(other.nodeId)),
+    // One that was never taken in has nothing to remember, and will never catch up.
+    const members = this.#nodes.filter(
+      (other) => other !== node && !this.#wholeVoters.isOutside(other.nodeId),
+    );
+    const forgetful = members.filter(
+      (other) => this.#beingWiped.has(other) || !folder.hasMemory(other.nodeId),
     );
     if (forgetful.length === 0) {
       if (this.#wholeVoters.canDoWithout(node.nodeId, this.nodeIds)) return;

@@ -1,5 +1,6 @@
 // Which voters have a log that is whole, also while they are down: a wipe must leave a majority of them.
 import type { NodeStatus } from '../../../engine/control/node-status.ts';
+import { members } from '../../../engine/raft/quorum.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
 export class WholeVoters {
@@ -24,6 +25,12 @@ export class WholeVoters {
   forget(): void {
     this.#told.clear();
     this.#hidden.clear();
+  }
+
+  /** Nodes have told who the members are, and none of them names this one. */
+  isOutside(nodeId: NodeId): boolean {
+    const named = [...this.#told.values()].flatMap(({ raft }) => members(raft.configuration));
+    return named.length > 0 && !named.includes(nodeId);
   }
 
   /** Whether the others are a majority, before and after a change that is under way. `all` vote until a node has told who does. */
