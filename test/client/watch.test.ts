@@ -39,6 +39,17 @@ const forgotten = (lowest: number) => () => ({
   message: `the changes before revision ${lowest} are forgotten here`,
 });
 
+/** Starts the node, and a watch that has had its first event. */
+async function watchAt(node: ScriptedNode) {
+  await node.start();
+  open.push(() => node.kill());
+  const client = createClient({ addresses: [node.address] });
+  open.push(() => client.close());
+  const watch = client.watch();
+  await watch.next();
+  return watch;
+}
+
 function later(connection: ScriptedConnection, ...lines: object[]): void {
   setImmediate(() => {
     for (const line of lines) connection.reply(line);
@@ -114,12 +125,7 @@ test('ends with COMPACTED when another cluster has taken the address', async () 
       later(connection, { watch: 1, event: 'put', key: 'a', value: 1, revision: 100 });
     return { id: 'watch', status: 'ok', watch: 1, revision: request.from_revision ?? 100 };
   });
-  await node.start();
-  open.push(() => node.kill());
-  const client = createClient({ addresses: [node.address] });
-  open.push(() => client.close());
-  const watch = client.watch();
-  await watch.next();
+  const watch = await watchAt(node);
   await node.kill();
   clusterId = 'second';
   await node.start(node.port);
@@ -144,12 +150,7 @@ test.each([
     later(connection, put(101));
     return { id: request.id, status: 'ok', index };
   });
-  await node.start();
-  open.push(() => node.kill());
-  const client = createClient({ addresses: [node.address] });
-  open.push(() => client.close());
-  const watch = client.watch();
-  await watch.next();
+  const watch = await watchAt(node);
   await node.kill();
   lastIndex = 4;
   await node.start(node.port);

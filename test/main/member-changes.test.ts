@@ -1,11 +1,11 @@
 // What becomes of a new node when its addition fails: it is deleted only when no leader can have taken it in.
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ClientError } from '../../engine/client/client-error.ts';
 import { initialView } from '../../engine/tape/reduce.ts';
 import { MemberChanges, type MemberChangesOptions } from '../../src/main/cluster/member-changes.ts';
 import { sampleProcess } from './sample-values.ts';
 
-type Answer = 'without it' | 'definite' | 'unknown';
+type Answer = 'without it' | 'uncommitted' | 'definite' | 'unknown';
 
 /** The cluster gives these answers, in this order: to the list of members, to the addition, to the list, and so on. */
 async function isKeptAfter(answers: Answer[]): Promise<boolean> {
@@ -13,6 +13,8 @@ async function isKeptAfter(answers: Answer[]): Promise<boolean> {
   const answer = async () => {
     const outcome = answers.shift() ?? expect.unreachable();
     if (outcome === 'without it') return { members: [], joint: false, committed: true };
+    if (outcome === 'uncommitted')
+      return { members: [{ id: 4, role: 'learner' }], joint: false, committed: false };
     const details = { attempts: 1, elapsedMs: 0, node: null, session: null };
     throw new ClientError('no answer', { code: 'TIMEOUT', outcome, ...details });
   };
@@ -30,7 +32,7 @@ async function isKeptAfter(answers: Answer[]): Promise<boolean> {
     choosePorts: async () => ports,
     ...{ onChange: () => {}, onRemark: () => {}, now: () => 0 },
   } as unknown as MemberChangesOptions);
-  await expect(changes.add(4)).rejects.toThrow();
+  await expect(changes.add(4)).rejects.toThrow(/no answer/);
   expect(answers).toEqual([]);
   return nodeIds.includes(4);
 }
@@ -42,4 +44,16 @@ test.each<[Answer[], boolean]>([
   [['without it', 'unknown', 'without it', 'definite'], true],
 ])('after the answers %j it is kept: %s', async (answers, isKept) => {
   expect(await isKeptAfter(answers)).toBe(isKept);
+});
+
+test('a list of members that is never committed is not taken for the truth', async () => {
+  const clock = vi.spyOn(performance, 'now');
+  onTestFinished(() => clock.mockRestore());
+  // Each look at the clock is a minute later, so that the first list is the last.
+  let now = 0;
+  clock.mockImplementation(() => {
+    now += 60_000;
+    return now;
+  });
+  expect(await isKeptAfter(['without it', 'unknown', 'uncommitted'])).toBe(true);
 });
