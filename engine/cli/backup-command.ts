@@ -9,7 +9,7 @@ import { pipeline } from 'node:stream/promises';
 import { type Command, InvalidArgumentError } from 'commander';
 import { type BackupProgress, checkBackup, itemsOf, takeBackup, writeBackup } from '../client/backup-file.ts';
 import type { Client } from '../client/client.ts';
-import { ClientError } from '../client/client-error.ts';
+import { ClientError, withoutWayOut } from '../client/client-error.ts';
 import { type RestorePoint, type RestoreProgress, restoreItems } from '../client/restore.ts';
 import { counted } from '../console/counted.ts';
 import { type CommonFlags, withClient, withClientOptions } from './client-options.ts';
@@ -182,11 +182,14 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
     }),
   )
     .catch((error: unknown) => {
-      if (!(error instanceof ClientError) || reached === null) throw error;
+      if (!(error instanceof ClientError) || (reached === null && error.outcome !== 'unknown')) throw error;
+      const why = withoutWayOut(error);
+      if (reached === null)
+        throw new ClientError(`${why}. Some keys may be restored: give the same command again`, error);
       const condition = WRONG_REQUESTS.has(error.code) ? 'Once the nodes take that, go' : 'Go';
       const { leftOut } = reached;
       const without = leftOut === undefined ? '' : `. ${leftOutWords(leftOut)}`;
-      const message = `${partWords(reached, keysTotal)}, then: ${error.message}. ${condition} on ${wayOn(reached, revision)}${without}`;
+      const message = `${partWords(reached, keysTotal)}, then: ${why}. ${condition} on ${wayOn(reached, revision)}${without}`;
       throw new ClientError(message, { ...error, outcome: 'unknown' });
     })
     .finally(() => progress.end());

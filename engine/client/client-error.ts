@@ -73,3 +73,8 @@ export function ofRepetition(error: ClientError, session: WriteSession): ClientE
   const message = `${error.message}. This try did nothing, but an earlier one may have: repeat it with the same session and seq`;
   return new ClientError(message, { code, outcome: 'unknown', attempts, elapsedMs, node, session });
 }
+
+/** The message, without its advice to read the key or repeat the write: for callers that have another way out. No full stop. */
+export function withoutWayOut({ message }: ClientError): string {
+  return message.replace(/[.;,]? Read the key to find out.*$/, '');
+}

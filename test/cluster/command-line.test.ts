@@ -4,7 +4,8 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { leads, ScriptedNode } from '../client/scripted-node.ts';
 import { freeBlock } from '../free-ports.ts';
 import { DEADLINE_MS, eventually, TestCluster } from './harness.ts';
 import { cli, type Finished, startCli } from './run-cli.ts';
@@ -248,6 +249,17 @@ describe('bulk-set and scan', () => {
     restore.signal('SIGTERM');
     expect(await restore.exited()).toMatchObject({ signal: 'SIGTERM' });
     expect(await readdir(temporary)).toEqual([]);
+  });
+
+  test('a restore whose first step has no answer advises what can be done', async () => {
+    const silent = new ScriptedNode(leads(1, () => undefined));
+    await silent.start();
+    onTestFinished(() => silent.kill());
+    await quorumlab(['set', 'to-restore', '1']);
+    const { stdout } = await quorumlab(['backup']);
+    const { stderr } = await quorumlab(['restore', '-e', silent.address, '--deadline', '1500'], stdout);
+    expect(stderr).toContain('Some keys may be restored: give the same command again');
+    expect(stderr).not.toContain('seq');
   });
 
   test('a restore from a pipe says when it has no place for its copy', async () => {

@@ -3,7 +3,7 @@
 
 import { relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ClientError } from '../../../engine/client/client-error.ts';
+import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
 import type { Members } from '../../../engine/client/members.ts';
 import type { FolderFate, ProcessView } from '../../../engine/control/process-view.ts';
 import type { ListedMember } from '../../../engine/json-lines/members.ts';
@@ -259,7 +259,7 @@ export class MemberChanges {
       } catch (error) {
         if (!(error instanceof ClientError) || (attempts === 1 && error.outcome !== 'unknown')) throw error;
         // Whatever else fails from now on, the first attempt may have happened.
-        const unknown = new Error(withoutKeys(error.message));
+        const unknown = new Error(`${withoutWayOut(error)}.`);
         if (isDone(await this.#listed(work.nodeId).catch(() => Promise.reject(unknown)))) return;
         if (attempts === CHANGE_ATTEMPTS_MAX || error.outcome !== 'unknown') throw unknown;
         this.#mustGoOn(work);
@@ -394,11 +394,6 @@ export class MemberChanges {
 function doing({ nodeId, kind }: Work): string {
   const words = { add: 'added', promote: 'promoted', remove: 'removed' } as const;
   return `n${nodeId} is being ${words[kind]}`;
-}
-
-/** Removes the advice to read the key, which makes no sense for a change of members. */
-function withoutKeys(message: string): string {
-  return message.replace(/[.;,]? Read the key to find out\.?$/, '.');
 }
 
 async function until(done: () => boolean, timeoutMs: number): Promise<void> {
