@@ -20,6 +20,8 @@ const nodeId = (text: string) => integer(1, 65_535)(text.replace(/^n(?=\d)/, '')
 /** How often the leader is asked whether a learner has caught up. */
 const LOOK_INTERVAL_MS = 50;
 
+const OWN_PEERS = 'Nodes whose own --peers name the member believe those: restart them with the new ones.';
+
 export function addMember(program: Command): void {
   const member = program
     .command('member')
@@ -184,15 +186,17 @@ function addUpdate(member: Command): void {
         .description('say that a member has moved to other ports'),
     ),
   )
-    .addHelpText(
-      'after',
-      `\nNodes whose own --peers name the member believe those: restart them with the new ones.\n${EXIT_CODES_HELP}`,
-    )
+    .addHelpText('after', `\n${OWN_PEERS}\n${EXIT_CODES_HELP}`)
     .action((id: number, flags: AddressFlags) => {
       const address = { id, client: flags.client, peer: flags.peer };
-      return change(flags, { id, done: `n${id} is at ${flags.peer}` }, (client) =>
-        client.members.update(address),
-      );
+      return change(flags, { id, done: `The log says that n${id} is at ${flags.peer}` }, async (client) => {
+        const updated = await client.members.update(address);
+        const listed = await client.members.list().catch(() => null);
+        const { client: served, peer } = listed?.members.find((member) => member.id === id) ?? address;
+        if (served !== address.client || peer !== address.peer)
+          remark(`the leader still looks for n${id} at ${served} and ${peer}. ${OWN_PEERS}`);
+        return updated;
+      });
     });
 }
 

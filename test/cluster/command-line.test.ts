@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import type { MemberAddress } from '../../engine/raft/types.ts';
 import { leads, ScriptedNode } from '../client/scripted-node.ts';
 import { freeBlock } from '../free-ports.ts';
 import { DEADLINE_MS, eventually, TestCluster } from './harness.ts';
@@ -390,6 +391,17 @@ describe('status and errors', () => {
     const added = await quorumlab(['member', 'add', '4', ...addresses, '--wait', '--deadline', '4000']);
     expect(added).toMatchObject({ code: 1, stderr: expect.stringContaining('n4 is added, and has not') });
     expect(await quorumlab(['member', 'remove', '4'])).toMatchObject({ code: 0 });
+  });
+
+  test('a move that the leader does not believe is told', async () => {
+    const { leader, members } = (await json(['member', 'list'])) as {
+      leader: number;
+      members: MemberAddress[];
+    };
+    const { id, client, peer } = members.find((member) => member.id !== leader) ?? expect.unreachable();
+    const move = (to: string) => quorumlab(['member', 'update', `${id}`, '--client', to, '--peer', peer]);
+    expect((await move('127.0.0.1:2')).stderr).toContain(`the leader still looks for n${id} at ${client}`);
+    expect(await move(client)).toMatchObject({ code: 0, stderr: expect.not.stringContaining('still looks') });
   });
 
   test('check says its verdict, also when the picture cannot be written', async () => {
