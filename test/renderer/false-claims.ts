@@ -67,7 +67,10 @@ class Facts {
 
   get isHandingOver(): boolean {
     const ends = [...this.told('transferEnded'), ...this.told('leaderElected')];
-    return this.told('transferStarted').some((start) => ends.every(({ at }) => at <= start.at));
+    // A leader that is cut off may give up its own handover while that of a later one goes on.
+    return this.told('transferStarted').some((start) =>
+      ends.every(({ at, term }) => at <= start.at || term < start.term),
+    );
   }
 
   /** When the node's leadership of a term was certainly over; infinite while it is not. */

@@ -9,10 +9,11 @@ import { SEED, seedsFrom, VOLUME } from '../randomised.ts';
 import { importUnpatched } from '../simulator/patched-engine.ts';
 import { falseClaims } from './false-claims.ts';
 
-/** Each has shown a false sentence. */
+/** Each has shown a false sentence, or a true one that was taken for false. */
 const FOUND = [
   1, 15, 16, 23, 127_826_918, 302_818_198, 302_818_242, 348_348_776, 1_217_406_836, 1_217_406_838,
   1_217_406_881, 1_370_521_680, 1_027_559_221, 1_210_373_423, 340_219_933, 340_219_978, 1_387_811_278,
+  1_103_514_061,
 ];
 /** A run is looked at where nothing has happened for so long: what nodes tell of one moment is complete then. */
 const QUIET_MS = 100;
