@@ -7,6 +7,11 @@ const nodeId = z.number().int().min(1).max(65_535);
 const address = z
   .string()
   .regex(/^(\[[0-9a-fA-F:.]+\]|[^\s:[\]]+):\d{1,5}$/, 'must be host:port')
+  // What the log can hold: operations/configuration-codec.ts.
+  .regex(
+    /^[!-~]{0,300}$/,
+    'must be ASCII, 300 characters at most: a name with other letters has a form that begins with xn--',
+  )
   .refine((text) => Number(text.slice(text.lastIndexOf(':') + 1)) <= 65_535, 'has a port above 65535');
 const count = (min: number, max: number) => z.number().int().min(min).max(max);
 const MIB = 1024 * 1024;

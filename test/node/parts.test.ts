@@ -190,6 +190,8 @@ describe('the configuration', () => {
     ['electionTimeoutMs', { electionTimeoutMs: [300, 300] }],
     ['heartbeatIntervalMs', { heartbeatIntervalMs: 100 }],
     ['limits.valueBytesMax', { limits: { valueBytesMax: 0 } }],
+    ['ASCII', { peers: [{ id: 1, client: 'büro.lan:1', peer: 'h:2' }] }],
+    ['300', { peers: [{ id: 1, client: 'h:1', peer: `${'h'.repeat(299)}:2` }] }],
     ['unheardOf', { unheardOf: 1 }],
   ])('names %s when it is wrong: %j', (field, wrong) => {
     const parse = () => parseNodeConfig({ ...good, ...wrong });
