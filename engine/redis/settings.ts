@@ -1,5 +1,5 @@
 // CONFIG GET and SET, with those of Redis's settings that Redis tools ask for. None can be changed while a node runs.
-import type { ByteString } from '../bytes/byte-string.ts';
+import { type ByteString, byteStringFromText } from '../bytes/byte-string.ts';
 import { Glob } from '../bytes/glob.ts';
 import type { NodeConfig } from '../control/node-config.ts';
 
@@ -17,7 +17,7 @@ export class RespSettings {
       ['bind', config.client.host],
       ['client-output-buffer-limit', `normal ${limits.replyBytesMax} 0 0 slave 0 0 0 pubsub 0 0 0`],
       ['databases', 1],
-      ['dir', config.dataDir],
+      ['dir', byteStringFromText(config.dataDir)],
       ['maxclients', limits.connectionsMax],
       ['maxmemory', limits.keyspaceBytesMax ?? 0],
       ['maxmemory-policy', 'noeviction'],

@@ -1,6 +1,6 @@
 // What a Redis client finds on the client port of a running cluster, command by command where redis-server itself is
 // no model: several nodes, bounds, passwords, and what this store adds.
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { bulks } from '../../engine/redis/reply.ts';
 import { elementsOf } from '../../engine/redis/reply-reader.ts';
 import { type InProcessCluster, type InProcessNode, startCluster } from '../node/in-process-cluster.ts';
@@ -482,3 +482,14 @@ describe('bounds', () => {
 function bulk(value: number): string {
   return `$${String(value).length}\r\n${value}\r\n`;
 }
+
+test('the name of the cluster is UTF-8, like every text', async () => {
+  const clusterId = 'Übung 上';
+  const cluster = await startCluster(1, { clusterId });
+  onTestFinished(() => cluster.close());
+  const connection = connectTo(await cluster.elected());
+  onTestFinished(() => connection.close());
+  const bytes = Buffer.from(clusterId).toString('latin1');
+  expect(await connection.ask('INFO')).toContain(`cluster_id:${bytes}\r\n`);
+  expect(await connection.ask('RAFT', 'STATUS')).toContain(bytes);
+});

@@ -1,4 +1,5 @@
 // The text of INFO. Fields that mean the same as in Redis have the same names. Others of Redis's are left out.
+import { byteStringFromText } from '../../bytes/byte-string.ts';
 import { VERSION } from '../../control/version.ts';
 import type { RespNode } from '../node.ts';
 import type { RespSession } from '../session.ts';
@@ -128,7 +129,7 @@ const SECTIONS: Readonly<
     const { raft, alarms, nodeId, clusterId } = node.status();
     return {
       node_id: nodeId,
-      cluster_id: clusterId,
+      cluster_id: byteStringFromText(clusterId),
       raft_role: raft.role,
       current_term: raft.currentTerm,
       leader_id: raft.leaderId,

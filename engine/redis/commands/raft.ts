@@ -1,5 +1,5 @@
 // RAFT, a command that Redis does not have: the state of the cluster, snapshots, and transfer of leadership.
-import type { ByteString } from '../../bytes/byte-string.ts';
+import { type ByteString, byteStringFromText } from '../../bytes/byte-string.ts';
 import { NOT_IN_MULTI } from '../errors.ts';
 import { parseWhole } from '../numbers.ts';
 import * as resp from '../reply.ts';
@@ -34,7 +34,7 @@ function status({ node, version }: RespSession): ByteString {
   return resp.map(
     [
       number('node_id', nodeId),
-      text('cluster_id', clusterId),
+      text('cluster_id', byteStringFromText(clusterId)),
       text('role', raft.role),
       number('currentTerm', raft.currentTerm),
       number('leader_id', raft.leaderId),
