@@ -1,6 +1,5 @@
 // Which voters have a log that is whole, also while they are down: a wipe must leave a majority of them.
 import type { NodeStatus } from '../../../engine/control/node-status.ts';
-import { members } from '../../../engine/raft/quorum.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
 export class WholeVoters {
@@ -29,7 +28,10 @@ export class WholeVoters {
 
   /** Nodes have told who the members are, and none of them names this one. */
   isOutside(nodeId: NodeId): boolean {
-    const named = [...this.#told.values()].flatMap(({ raft }) => members(raft.configuration));
+    const named = [...this.#told.values()].flatMap(({ raft }) => {
+      const { voters, votersOutgoing, learners } = raft.configuration;
+      return [...voters, ...votersOutgoing, ...learners];
+    });
     return named.length > 0 && !named.includes(nodeId);
   }
 
