@@ -49,11 +49,14 @@ export class PlainError extends Error {}
  * @param {() => Promise<number | void>} main resolves to the exit code
  */
 export function runMain(main) {
+  // A pipe takes only so much at once, and `process.exit` would drop the rest: the verdict.
+  const exit = (/** @type {number} */ code) =>
+    process.stdout.write('', () => process.stderr.write('', () => process.exit(code)));
   main().then(
-    (code) => process.exit(code ?? 0),
+    (code) => exit(code ?? 0),
     (error) => {
       say(red(error instanceof PlainError ? error.message : (error?.stack ?? String(error))));
-      process.exit(1);
+      exit(1);
     },
   );
 }

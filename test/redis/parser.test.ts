@@ -101,7 +101,7 @@ describe('arrays of bulk strings', () => {
     ['x'.repeat(65_537), 'Protocol error: too big inline request'],
     ['set "a\r\n', 'Protocol error: unbalanced quotes in request'],
     ['set "a"b\r\n', 'Protocol error: unbalanced quotes in request'],
-  ])('%j is refused in the words of Redis, in one piece or many', (text, error) => {
+  ])('fault %# is refused in the words of Redis, in one piece or many', (text, error) => {
     const shown = text.length > 100 ? text.length : text;
     expect(parseText(text).error, `${shown}`).toBe(error);
     expect(parse(split(bytesOf(text), [1, 3, 4, 7, 40_000])).error).toBe(error);
