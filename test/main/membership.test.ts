@@ -210,6 +210,9 @@ it('a node that was never taken in becomes no voter of a founder that had a snap
   await hasVote();
   expect(n3()?.configuration.voters).toEqual([1, 2, 3]);
   // Nor does it stand in the way of a wipe when it is empty itself.
+  const isWhole = ({ process, status }: (typeof view.nodes)[number]) =>
+    status?.alarms.includes('refetching') === false && !existsSync(join(process.dataDir, 'memory-lost'));
+  await waitUntil('the mark of n3 is gone', () => view.nodes.slice(0, 3).every(isWhole), DEADLINE_MS);
   await run('wipe n4');
   await run('wipe n1');
 });
