@@ -1,0 +1,66 @@
+// Writes the fixtures of a release into fixtures/<commit>/, using only that release's build.
+//
+//   npx tsx test/compatibility/generate-fixtures.ts <built checkout of the release>
+//
+// Existing fixtures are kept, so a new scenario can be added to an earlier release.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { ARCHIVE_SUFFIX, type ExpectedData, expectedPath, FIXTURES, pack } from './fixture-files.ts';
+import { ReleaseCluster, readContents } from './release-cluster.ts';
+import { SCENARIOS, Workload } from './scenarios.ts';
+
+const checkout = resolve(process.argv[2] ?? '');
+const entry = join(checkout, 'out/main/engine-node.js');
+if (process.argv.length !== 3 || !existsSync(entry)) {
+  console.error('Pass the path of a release checkout in which "npm run build" has completed.');
+  process.exit(2);
+}
+const release = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: checkout }).toString().trim();
+const target = join(FIXTURES, release);
+
+/** Runs `write` unless the fixture exists, and stores its result as the expected contents. */
+async function generate(name: string, write: (directory: string) => Promise<unknown>): Promise<void> {
+  const path = expectedPath(release, name);
+  if (existsSync(path)) return console.log(`${release}/${name}: kept`);
+  const directory = mkdtempSync(join(tmpdir(), 'quorumlab-fixture-'));
+  try {
+    writeFileSync(path, `${JSON.stringify(await write(directory), null, 2)}\n`);
+    console.log(`${release}/${name}: written`);
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+async function writeDataDirectories(name: string, directory: string): Promise<ExpectedData> {
+  const { run, signal } = SCENARIOS[name] as (typeof SCENARIOS)[string];
+  const cluster = await ReleaseCluster.create(entry, directory);
+  const load = new Workload(cluster);
+  try {
+    await cluster.start();
+    await run(load);
+    await cluster.converge();
+    const contents = await readContents(await cluster.leader());
+    await cluster.stop(signal);
+    const names = load.members.map((id) => `n${id}`);
+    const snapshotsOf = (node: string) =>
+      readdirSync(join(directory, node)).filter((f) => f.endsWith('.snap'));
+    const snapshots = Object.fromEntries(names.map((node) => [node, snapshotsOf(node)]));
+    pack(directory, names, join(target, name + ARCHIVE_SUFFIX));
+
+    // The release itself must read the same contents on every node after a restart.
+    await cluster.start(load.members);
+    await cluster.converge();
+    for (const node of cluster.running) assert.deepEqual(await readContents(node), contents);
+    return { members: load.members, snapshots, retries: load.retries, contents };
+  } finally {
+    await cluster.stop('SIGKILL');
+  }
+}
+
+mkdirSync(target, { recursive: true });
+for (const name of Object.keys(SCENARIOS)) {
+  await generate(name, (directory) => writeDataDirectories(name, directory));
+}
