@@ -1,6 +1,7 @@
 // Describes a record of a log file as text and as JSON, for `wal dump` and `wal verify`.
 
 import { DecodeError } from '../bytes/decode-error.ts';
+import type { Proposal } from '../operations/command.ts';
 import { decodeProposal } from '../operations/command-codec.ts';
 import { commandMembers, describeCommand } from '../operations/command-text.ts';
 import { sessionName } from '../operations/session-name.ts';
@@ -53,13 +54,21 @@ function describeRecord(record: InspectedRecord): string {
   }
 }
 
+/** Returns the fields that identify a write for deduplication. */
+function identityOf({ session, client }: Proposal): Record<string, string | number> {
+  if (session !== null) return { session: sessionName(session.session), seq: session.sequence };
+  if (client === undefined) return {};
+  const hex = Buffer.from(client.client, 'latin1').toString('hex');
+  return { client: hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'), seq: client.sequence };
+}
+
 function describeEntry({ entryKind, data }: RecordOf<'entry'>): string {
   if (entryKind === 'noop') return 'no-op of a new leader';
   if (entryKind === 'configuration') return `configuration, ${data.length} bytes`;
   try {
-    const { command, session } = decodeProposal(data);
-    const by = session === null ? '' : ` · session ${sessionName(session.session)} seq ${session.sequence}`;
-    return `${describeCommand(command)}${by}`;
+    const proposal = decodeProposal(data);
+    const by = Object.entries(identityOf(proposal)).flat().join(' ');
+    return `${describeCommand(proposal.command)}${by === '' ? '' : ` · ${by}`}`;
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     return `a command of ${data.length} bytes that this version cannot read (${error.message})`;
@@ -106,9 +115,8 @@ function entryMembers({ entryKind, data }: RecordOf<'entry'>): Record<string, un
   if (entryKind === 'noop') return {};
   if (entryKind === 'configuration') return { hex: Buffer.from(data).toString('hex') };
   try {
-    const { command, session } = decodeProposal(data);
-    const by = session === null ? {} : { session: sessionName(session.session), seq: session.sequence };
-    return { command: commandMembers(command), ...by };
+    const proposal = decodeProposal(data);
+    return { command: commandMembers(proposal.command), ...identityOf(proposal) };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     return { unreadable: error.message, hex: Buffer.from(data.subarray(0, HEX_BYTES_MAX)).toString('hex') };

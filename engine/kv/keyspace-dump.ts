@@ -7,31 +7,36 @@
 //   3 sessions  up to the end of the block, either a session: u8 1, u48 index and u48 time of its opening, u48 pending
 //               from; or a reply in the session before it: u8 2, u48 sequence, result (result-codec.ts)
 //   4 end       nothing
-// This is version 4. Version 3 has neither checksum nor origin, and is written of a state that knows no checksum. Version 1 has
-// no time and no ends. Versions 1 and 2 have sessions of an older kind, which are skipped:
-// 16 bytes client, u53 sequence, in version 2 u48 time, result.
+//   5 clients   up to the end of the block: 16 bytes client ID, u53 sequence, u48 time of last use, result
+// The writer uses the lowest version that holds the state:
+//   5  has clients. Its header has u53 clients and a u8 before the checksum; 0 means that checksum and origin are absent.
+//   4  is the layout above, without clients.
+//   3  has neither checksum nor origin.
+// Versions 1 and 2 are only read. They store clients in block 3. Version 1 has no times and no TTLs.
 // Equal states give equal bytes, but perhaps in other blocks.
 import { ByteReader } from '../bytes/byte-reader.ts';
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { DecodeError } from '../bytes/decode-error.ts';
 import { readU32, writeU32 } from '../bytes/little-endian.ts';
 import { ValueKind } from '../operations/command.ts';
+import { CLIENT_ID_BYTES } from '../operations/command-codec.ts';
+import { flag } from '../operations/field-codec.ts';
 import { readResult, writeResult } from '../operations/result-codec.ts';
+import type { ClientWrite } from './client-table.ts';
 import type { KeyspaceState, KeyspaceView } from './keyspace-state.ts';
 import { END_FLAG, emptyFields } from './records/record-bytes.ts';
 import { Records } from './records/records.ts';
 import type { Session } from './sessions.ts';
 
-const Block = { header: 1, keys: 2, sessions: 3, end: 4 } as const;
+const Block = { header: 1, keys: 2, sessions: 3, end: 4, clients: 5 } as const;
 type BlockType = (typeof Block)[keyof typeof Block];
 
 const MAGIC = 'QLKEYS\r\n';
 const VERSION_WITHOUT_TIME = 1;
 const VERSION_WITHOUT_CHECKSUM = 3;
-const VERSION = 4;
+const VERSION_WITHOUT_CLIENTS = 4;
+const VERSION = 5;
 const SessionPart = { session: 1, reply: 2 } as const;
-/** Of a session in versions 1 and 2. */
-const CLIENT_ID_BYTES = 16;
 const PREFIX_BYTES = 5;
 const NOTHING = new Uint8Array(0);
 const BLOCK_BYTES_DEFAULT = 64 * 1024;
@@ -59,6 +64,29 @@ class BlockWriter extends ByteWriter {
   }
 }
 
+function writeHeader(block: BlockWriter, view: KeyspaceView): void {
+  const { counts } = view.records;
+  const hasClients = view.clients.length > 0;
+  block.byteString(MAGIC);
+  if (hasClients) block.u8(VERSION);
+  else block.u8(view.checksum === null ? VERSION_WITHOUT_CHECKSUM : VERSION_WITHOUT_CLIENTS);
+  block.u48(view.lastApplied);
+  block.u48(view.revision);
+  block.u53(counts.size);
+  block.u53(counts.bytes);
+  block.u53(view.sessions.length);
+  block.u48(view.time);
+  block.u53(counts.expiring);
+  if (hasClients) {
+    block.u53(view.clients.length);
+    block.u8(view.checksum === null ? 0 : 1);
+  }
+  if (view.checksum !== null) {
+    block.u32(view.checksum);
+    block.u48(view.origin ?? 0);
+  }
+}
+
 /**
  * The stream, block by block, so that the caller can do other work in between. A block has about `blockBytes`, more if a
  * single record has more; some are empty. It is valid until the next one is taken. The state may change meanwhile, the
@@ -68,21 +96,8 @@ export function* dumpKeyspace(
   view: KeyspaceView,
   blockBytes = BLOCK_BYTES_DEFAULT,
 ): Generator<Uint8Array, void, undefined> {
-  const { counts } = view.records;
   const block = new BlockWriter(blockBytes);
-  block.byteString(MAGIC);
-  block.u8(view.checksum === null ? VERSION_WITHOUT_CHECKSUM : VERSION);
-  block.u48(view.lastApplied);
-  block.u48(view.revision);
-  block.u53(counts.size);
-  block.u53(counts.bytes);
-  block.u53(view.sessions.length);
-  block.u48(view.time);
-  block.u53(counts.expiring);
-  if (view.checksum !== null) {
-    block.u32(view.checksum);
-    block.u48(view.origin ?? 0);
-  }
+  writeHeader(block, view);
   yield block.close(Block.header);
 
   block.open();
@@ -116,6 +131,18 @@ export function* dumpKeyspace(
     block.open();
   }
   if (block.length > PREFIX_BYTES) yield block.close(Block.sessions);
+
+  block.open();
+  for (const { client, sequence, usedAt, result } of view.clients) {
+    block.byteString(client);
+    block.u53(sequence);
+    block.u48(usedAt);
+    writeResult(block, result);
+    if (block.length < blockBytes) continue;
+    yield block.close(Block.clients);
+    block.open();
+  }
+  if (block.length > PREFIX_BYTES) yield block.close(Block.clients);
   block.open();
   yield block.close(Block.end);
 }
@@ -127,6 +154,7 @@ interface DumpHeader {
   keys: number;
   bytes: number;
   sessions: number;
+  clients: number;
   time: number;
   expiring: number;
   checksum: number | null;
@@ -138,6 +166,7 @@ export class KeyspaceRestorer {
   readonly #records = new Records();
   readonly #fields = emptyFields();
   readonly #sessions: Session[] = [];
+  readonly #clients: ClientWrite[] = [];
   #header: DumpHeader | null = null;
   #ended = false;
   /** An unfinished block, of which `#filled` bytes have arrived. */
@@ -166,17 +195,18 @@ export class KeyspaceRestorer {
   finish(): KeyspaceState {
     const header = this.#header;
     if (header === null || !this.#ended) throw new DecodeError('a keyspace that is cut short', this.#offset);
-    const [records, sessions] = [this.#records, this.#sessions];
+    const [records, sessions, clients] = [this.#records, this.#sessions, this.#clients];
     if (
       header.keys !== records.size ||
       header.bytes !== records.bytes ||
       header.expiring !== records.ends.size ||
-      (header.version >= VERSION_WITHOUT_CHECKSUM && header.sessions !== sessions.length)
+      header.sessions !== sessions.length ||
+      header.clients !== clients.length
     ) {
       throw new DecodeError('the counts of the keyspace do not add up', this.#offset);
     }
     const { lastApplied, revision, time, checksum, origin } = header;
-    return { records, revision, lastApplied, checksum, origin, time, sessions };
+    return { records, revision, lastApplied, checksum, origin, time, sessions, clients };
   }
 
   /** Copies bytes of `chunk` from `at` on until `#filled` is `target`; returns the offset behind them. */
@@ -208,6 +238,9 @@ export class KeyspaceRestorer {
       case Block.sessions:
         while (reader.left > 0) this.#readSession(reader);
         return;
+      case Block.clients:
+        while (reader.left > 0) this.#readClient(reader);
+        return;
       case Block.end:
         reader.finish();
         this.#ended = true;
@@ -224,7 +257,7 @@ export class KeyspaceRestorer {
       reader.fail(`unknown version ${version} of a keyspace`);
     }
     const hasTime = version > VERSION_WITHOUT_TIME;
-    this.#header = {
+    const header: DumpHeader = {
       version,
       lastApplied: reader.u48(),
       revision: reader.u48(),
@@ -233,9 +266,19 @@ export class KeyspaceRestorer {
       sessions: reader.u53(),
       time: hasTime ? reader.u48() : 0,
       expiring: hasTime ? reader.u53() : 0,
-      checksum: version > VERSION_WITHOUT_CHECKSUM ? reader.u32() : null,
-      origin: version > VERSION_WITHOUT_CHECKSUM ? reader.u48() : 0,
+      clients: version === VERSION ? reader.u53() : 0,
+      checksum: null,
+      origin: 0,
     };
+    if (version < VERSION_WITHOUT_CHECKSUM) {
+      header.clients = header.sessions;
+      header.sessions = 0;
+    }
+    if (version === VERSION ? flag.read(reader) : version === VERSION_WITHOUT_CLIENTS) {
+      header.checksum = reader.u32();
+      header.origin = reader.u48();
+    }
+    this.#header = header;
     reader.finish();
   }
 
@@ -264,11 +307,17 @@ export class KeyspaceRestorer {
     if (!this.#records.append(start, fields)) reader.fail('keys that do not rise');
   }
 
+  #readClient(reader: ByteReader): void {
+    const client = reader.byteString(CLIENT_ID_BYTES);
+    const sequence = reader.u53();
+    const usedAt = this.#header?.version === VERSION_WITHOUT_TIME ? 0 : reader.u48();
+    this.#clients.push({ client, sequence, usedAt, result: readResult(reader) });
+  }
+
   #readSession(reader: ByteReader): void {
     const { version = VERSION, lastApplied = 0 } = this.#header ?? {};
     if (version < VERSION_WITHOUT_CHECKSUM) {
-      reader.skip(CLIENT_ID_BYTES + 8 + (version === VERSION_WITHOUT_TIME ? 0 : 6));
-      readResult(reader);
+      this.#readClient(reader);
       return;
     }
     const part = reader.u8();

@@ -1,3 +1,4 @@
+import type { ClientWrite } from './client-table.ts';
 import type { Records } from './records/records.ts';
 import type { RecordsView } from './records/records-view.ts';
 import type { Session } from './sessions.ts';
@@ -15,6 +16,8 @@ interface StateBesideRecords {
   time: number;
   /** By their last use, the oldest first. */
   sessions: readonly Session[];
+  /** The last write of each client that identifies itself by an ID, least recently used first. */
+  clients: readonly ClientWrite[];
 }
 
 /** The replicated state as of one entry. dumpKeyspace reads it once; then it must be released. */

@@ -5,6 +5,7 @@ import type { ByteString } from '../bytes/byte-string.ts';
 import { DecodeError } from '../bytes/decode-error.ts';
 import type { KeyspaceStatus } from '../control/node-status.ts';
 import {
+  type ClientSequence,
   type Command,
   type CommandResult,
   type FailedResult,
@@ -23,8 +24,10 @@ import {
 } from '../operations/command-codec.ts';
 import { SESSION_REPLIES_MAX, sessionName } from '../operations/session-name.ts';
 import { ChangeHistory } from './change-history.ts';
+import { ClientTable } from './client-table.ts';
 import { CommandChecksums } from './command-checksums.ts';
 import type { KeyspaceState, KeyspaceView } from './keyspace-state.ts';
+import { LEGACY_LIMITS, legacyValueHolds } from './legacy-rules.ts';
 import type { OperationLimits } from './operation-limits.ts';
 import { execute } from './operations.ts';
 import { randomKey } from './random-key.ts';
@@ -34,7 +37,7 @@ import { emptyFields } from './records/record-bytes.ts';
 import { Records } from './records/records.ts';
 import { type KeyWalk, keysPage, scanPage, walkKeys } from './scan.ts';
 import { type EntryPosition, Sessions } from './sessions.ts';
-import { executeTransaction, readTogether } from './transaction.ts';
+import { executeTransaction, readTogether, type ValueComparison } from './transaction.ts';
 
 export interface KeyspaceOptions {
   /** See SessionsOptions. All four must be the same on every node. */
@@ -65,6 +68,7 @@ const SCAN_BYTES_MAX = 8 * 1024 * 1024;
  */
 const REMOVED_BY_ANY_ENTRY_MAX = 16;
 const REMOVED_BY_ADVANCE_TIME_MAX = 1024;
+const CHECKSUM_MARK = Uint8Array.of(0);
 
 export class Keyspace {
   /** The latest changes; null without `historyBytesMax`. */
@@ -72,6 +76,7 @@ export class Keyspace {
   readonly checksums = new CommandChecksums();
   readonly #store: KeyStore;
   readonly #sessions: Sessions;
+  readonly #clients = new ClientTable();
   readonly #scanBytesMax: number;
   readonly #bytesMax: number;
   /** The plain write that is being applied. Used again for each, so that no objects are created. */
@@ -121,7 +126,8 @@ export class Keyspace {
   /** Whether this encoded proposal should be made. When full, only those that store nothing, and repetitions, which get their reply. [X1] */
   hasRoomFor(entry: { readonly data: Uint8Array }): boolean {
     if (!this.isFull) return true;
-    const { command, session } = decodeProposal(entry.data);
+    const { command, session, client } = decodeProposal(entry.data);
+    if (client !== undefined && !this.#clients.isNew(client)) return true;
     return !needsRoom(command) || (session !== null && !this.#sessions.isNew(session));
   }
 
@@ -152,14 +158,25 @@ export class Keyspace {
       if (!(error instanceof DecodeError)) throw error;
       return failed({ index, term }, `the entry holds no command: ${error.message}`);
     }
-    const { command, session, time } = proposal;
-    if (time !== undefined) this.#passTime(time, index);
-    const answer = session === null ? null : this.#sessions.answer({ index, term }, session);
+    return this.#applyProposal({ index, term }, proposal);
+  }
+
+  #applyProposal(at: EntryPosition, { command, session, client, time, isLegacy }: Proposal): CommandResult {
+    if (time !== undefined) this.#passTime(time, at.index);
+    const answer = session === null ? null : this.#sessions.answer(at, session);
     if (answer !== null) return answer;
+    const duplicate = client === undefined ? null : this.#clients.answer(at, client, this.time);
+    // Release 1de9600c applies these duplicates and skips proposal versions 5 to 8. A node whose state it computed
+    // differs from this one, so the checksums must differ too. [L12]
+    const isNewVersion = (client !== undefined) !== (isLegacy === true);
+    if (duplicate !== null || isNewVersion)
+      this.checksums.add(at.index, CHECKSUM_MARK, 0, CHECKSUM_MARK.length);
+    if (duplicate !== null) return duplicate;
     const workBefore = this.#store.workBytes;
-    const result = this.#execute({ index, term }, command);
+    const result = isLegacy ? this.#executeLegacy(at, command) : this.#execute(at, command);
     this.#workBytes += this.#store.workBytes - workBefore;
     if (session !== null) this.#sessions.remember(session, result);
+    if (client !== undefined) this.#clients.remember({ ...client, result, usedAt: this.time });
     return result;
   }
 
@@ -188,7 +205,10 @@ export class Keyspace {
   /** The time never goes back, even if a new leader's clock is behind. [K7] */
   #passTime(time: number, index: number): void {
     const store = this.#store;
-    if (time > store.time) store.time = time;
+    if (time > store.time) {
+      this.#clients.advanceTime(store.time, time);
+      store.time = time;
+    }
     const end = store.nextEnd;
     if (end !== null && end <= store.time) store.removeDue(index, REMOVED_BY_ANY_ENTRY_MAX);
   }
@@ -252,8 +272,8 @@ export class Keyspace {
   }
 
   /** Bytes of keys and values in the reply that a repeated write gets; 0 for a new one. */
-  rememberedBytes(write: SessionWrite): number {
-    return this.#sessions.rememberedBytes(write);
+  rememberedBytes(write: SessionWrite | ClientSequence): number {
+    return 'client' in write ? this.#clients.rememberedBytes(write) : this.#sessions.rememberedBytes(write);
   }
 
   /** Number of open sessions. */
@@ -273,6 +293,7 @@ export class Keyspace {
       checksum: this.checksums.latest,
       time: this.#store.time,
       sessions: this.#sessions.toArray(),
+      clients: this.#clients.toArray(),
     };
   }
 
@@ -283,18 +304,35 @@ export class Keyspace {
     this.#lastApplied = state.lastApplied;
     this.checksums.restore(state.lastApplied, state.checksum);
     this.#sessions.restore(state.sessions);
+    this.#clients.restore(state.clients);
   }
 
   /** Back to an empty keyspace. */
   reset(): void {
-    this.restore({ records: new Records(), revision: 0, lastApplied: 0, checksum: 0, time: 0, sessions: [] });
+    this.restore({
+      records: new Records(),
+      revision: 0,
+      lastApplied: 0,
+      checksum: 0,
+      time: 0,
+      sessions: [],
+      clients: [],
+    });
   }
 
-  #execute(at: EntryPosition, command: Command): CommandResult {
+  #executeLegacy(at: EntryPosition, command: Command): CommandResult {
+    const { limits } = this.#store;
+    this.#store.limits = LEGACY_LIMITS;
+    const result = this.#execute(at, command, legacyValueHolds);
+    this.#store.limits = limits;
+    return result;
+  }
+
+  #execute(at: EntryPosition, command: Command, compareValue?: ValueComparison): CommandResult {
     const { index, term } = at;
     switch (command.type) {
       case 'txn':
-        return { index, term, ...executeTransaction(this.#store, index, command) };
+        return { index, term, ...executeTransaction(this.#store, index, command, compareValue) };
       case 'advanceTime': {
         const count = this.#store.removeDue(index, REMOVED_BY_ADVANCE_TIME_MAX);
         return { type: 'count', index, term, count, revision: count === 0 ? 0 : index };

@@ -21,6 +21,12 @@ export type TransactionResult =
   | { type: 'txn'; succeeded: boolean; results: readonly OperationResult[]; revision: number }
   | FailedResult;
 
+/** Returns whether a condition on a value holds for the stored record. */
+export type ValueComparison = (
+  record: KeyRecord | undefined,
+  guard: Extract<Guard, { type: 'value' }>,
+) => boolean;
+
 function tooLarge(message: string): FailedResult {
   return { type: 'failed', code: 'TOO_LARGE', reason: 'transactionTooLarge', message };
 }
@@ -93,9 +99,10 @@ export function executeTransaction(
   store: KeyStore,
   index: number,
   { compare, success, failure, onFailure }: Transaction,
+  compareValue: ValueComparison = valueHolds,
 ): TransactionResult {
   const results = new Results(store);
-  const succeeded = compare.every((guard) => results.excess === null && holds(store, guard));
+  const succeeded = compare.every((guard) => results.excess === null && holds(store, guard, compareValue));
   const operations = succeeded ? success : failure;
   let failed = results.excess;
   if (failed !== null) return failed;
@@ -124,7 +131,7 @@ export function executeTransaction(
   };
 }
 
-function holds(store: KeyStore, guard: Guard): boolean {
+function holds(store: KeyStore, guard: Guard, compareValue: ValueComparison): boolean {
   switch (guard.type) {
     case 'exists':
       return (store.factsOf(guard.key) !== undefined) === guard.exists;
@@ -133,12 +140,12 @@ function holds(store: KeyStore, guard: Guard): boolean {
       return relates(Math.sign(revision - guard.revision), guard.relation);
     }
     case 'value':
-      return valueHolds(store.find(guard.key), guard);
+      return compareValue(store.find(guard.key), guard);
   }
 }
 
 /** `order`: below 0 when the left side is less, above 0 when it is greater. */
-function relates(order: number, relation: Relation): boolean {
+export function relates(order: number, relation: Relation): boolean {
   switch (relation) {
     case '=':
       return order === 0;

@@ -1,9 +1,10 @@
 // The data of a command entry: a Proposal as bytes and back. These bytes stand in logs and on the wire.
 //
-//   0  u8   format version: 1 without a time, 2 with one; 3 and 4 the same, with a session
-//   1  u8   command code; bit 7 set: a session follows
+//   0  u8   format version (see below): odd without a time, even with one
+//   1  u8   command code; bit 7 set: a session or a client ID follows
 //   2       with a time: u48, of the proposer, milliseconds since 1970, not 0
 //   …       with a session: u48 index and u48 time of the entry that opened it, u48 sequence, u48 pending from
+//   …       with a client ID: 16 bytes ID, u64 sequence
 //   …       set      kind, key, value
 //           delete   key
 //           bulkSet  varint count, then `count` times: kind, key, value
@@ -14,24 +15,34 @@
 // A kind is a u8 (ValueKind). Keys, values and digits are a varint length (LEB128, shortest form) and as many
 // bytes. Nothing follows the command. One proposal has exactly one encoding.
 //
-// Versions 1 and 2 with bit 7 set are from before sessions were opened: 24 bytes that mean nothing any more.
+//   Version  Bit 7  Identity   Rules
+//   1, 2     clear  none       current
+//   1, 2     set    client ID  legacy (release d06619e)
+//   3, 4     set    session    current
+//   5, 6     set    client ID  current
+//   7, 8     clear  none       legacy; see storage/log/legacy-log.ts
+//
+// The meaning of a version never changes. A change to what a command does needs a new command code or version.
 
 import { ByteReader, varintBytes, writeVarint } from '../bytes/byte-reader.ts';
 import { type ByteString, writeByteString } from '../bytes/byte-string.ts';
-import { readU48, writeU48 } from '../bytes/little-endian.ts';
+import { readU48, writeU48, writeU53 } from '../bytes/little-endian.ts';
 import { EntryKind } from '../raft/types.ts';
 import {
+  type ClientSequence,
   type Command,
   type KeyValue,
+  OPERATIONS,
   type Proposal,
   type SessionWrite,
   type StoredValue,
   ValueKind,
 } from './command.ts';
 import { allocateEntry, FRAME_BYTES_MAX, FRAME_HEADER_BYTES, type FramedEntry } from './entry-frame.ts';
-import { commandCodec } from './operation-codec.ts';
+import { commandCodec, TXN_CODE } from './operation-codec.ts';
 
-const Version = { plain: 1, time: 2, session: 3, timeAndSession: 4 } as const;
+const Version = { plain: 1, time: 2, session: 3, timeAndSession: 4, client: 5, legacy: 7, max: 8 } as const;
+export const CLIENT_ID_BYTES = 16;
 const TIME_BYTES = 6;
 /** Largest encoded proposal, a time not counted. The edges refuse what is larger, with an error for the client. */
 export const PROPOSAL_BYTES_MAX = FRAME_BYTES_MAX - FRAME_HEADER_BYTES - TIME_BYTES;
@@ -71,8 +82,19 @@ function commandBytes(command: Command): number {
 }
 
 /** Bytes of the proposal once encoded, without its time; more than PROPOSAL_BYTES_MAX cannot be. */
-export function proposalBytes({ command, session }: Proposal): number {
-  return HEADER_BYTES + (session === null ? 0 : SESSION_BYTES) + commandBytes(command);
+export function proposalBytes(proposal: Proposal): number {
+  return HEADER_BYTES + (hasIdentity(proposal) ? SESSION_BYTES : 0) + commandBytes(proposal.command);
+}
+
+function hasIdentity({ session, client }: Proposal): boolean {
+  return session !== null || client !== undefined;
+}
+
+/** Returns the version of the proposal without a time. */
+function versionOf({ session, client, isLegacy }: Proposal): number {
+  if (session !== null) return Version.session;
+  if (client !== undefined) return isLegacy ? Version.plain : Version.client;
+  return isLegacy ? Version.legacy : Version.plain;
 }
 
 function writeString(bytes: Uint8Array, offset: number, value: ByteString): number {
@@ -103,6 +125,16 @@ function readSession(bytes: Uint8Array, at: number): SessionWrite {
     sequence: readU48(bytes, at + 12),
     pendingFrom: readU48(bytes, at + 18),
   };
+}
+
+function writeClient(bytes: Uint8Array, offset: number, { client, sequence }: ClientSequence): number {
+  if (client.length !== CLIENT_ID_BYTES) throw new RangeError(`a client ID of ${client.length} bytes`);
+  writeU53(bytes, writeByteString(bytes, offset, client), sequence);
+  return offset + SESSION_BYTES;
+}
+
+function readClient(reader: ByteReader): ClientSequence {
+  return { client: reader.byteString(CLIENT_ID_BYTES), sequence: reader.u53() };
 }
 
 function writeCommand(bytes: Uint8Array, offset: number, command: Command): number {
@@ -152,15 +184,16 @@ function codeOf(command: Command): number {
  * Throws RangeError past PROPOSAL_BYTES_MAX and for numbers past 48 bits: programmer errors.
  */
 export function encodeProposal(proposal: Proposal, time: number = proposal.time ?? 0): FramedEntry {
-  const { command, session } = proposal;
+  const { command, session, client } = proposal;
   const timeBytes = time === 0 ? 0 : TIME_BYTES;
   const entry = allocateEntry(EntryKind.command, timeBytes + proposalBytes(proposal));
   const { bytes, dataStart } = entry;
-  bytes[dataStart] = Version.plain + (time === 0 ? 0 : 1) + (session === null ? 0 : 2);
-  bytes[dataStart + 1] = codeOf(command) | (session === null ? 0 : SESSION_FLAG);
+  bytes[dataStart] = versionOf(proposal) + (time === 0 ? 0 : 1);
+  bytes[dataStart + 1] = codeOf(command) | (hasIdentity(proposal) ? SESSION_FLAG : 0);
   if (time !== 0) writeU48(bytes, dataStart + HEADER_BYTES, time);
   let at = dataStart + HEADER_BYTES + timeBytes;
   if (session !== null) at = writeSession(bytes, at, session);
+  else if (client !== undefined) at = writeClient(bytes, at, client);
   const end = writeCommand(bytes, at, command);
   if (end !== entry.end) throw new RangeError(`${end - entry.end} bytes more written than planned`);
   return entry;
@@ -175,9 +208,34 @@ export function sessionWriteOf(data: Uint8Array): SessionWrite | null {
 
 /** Replaces the time that an encoded proposal carries. False when it has none: nothing was changed. */
 export function restamp(data: Uint8Array, time: number): boolean {
-  if (data[0] !== Version.time && data[0] !== Version.timeAndSession) return false;
+  if (!hasTimeIn(data[0] ?? 0)) return false;
   writeU48(data, HEADER_BYTES, time);
   return true;
+}
+
+/** Commands whose effect differs between the legacy rules and the current ones. */
+const CHANGED_SINCE_LEGACY: ReadonlySet<number> = new Set([
+  OPERATIONS.append.code,
+  OPERATIONS.setrange.code,
+  TXN_CODE,
+]);
+
+/** Returns a copy of an encoded proposal that selects the legacy rules, or null if the proposal needs no change. */
+export function asLegacyProposal(data: Uint8Array): Uint8Array | null {
+  const [version = 0, code = 0] = data;
+  if ((version !== Version.plain && version !== Version.time) || !CHANGED_SINCE_LEGACY.has(code)) return null;
+  const copy = new Uint8Array(data);
+  copy[0] = version - Version.plain + Version.legacy;
+  return copy;
+}
+
+/** Returns whether an encoded proposal has a version that release d06619e did not write. */
+export function isLaterThanLegacy(data: Uint8Array): boolean {
+  return (data[0] ?? 0) > Version.time;
+}
+
+function hasTimeIn(version: number): boolean {
+  return version >= Version.time && version <= Version.max && version % 2 === 0;
 }
 
 function readKind(reader: ByteReader): ValueKind {
@@ -247,20 +305,26 @@ function readCommand(reader: ByteReader, code: number): Command {
 export function decodeProposal(data: Uint8Array, start = 0, end = data.length): Proposal {
   const reader = new ByteReader(data, start, end);
   const version = reader.u8();
-  if (version < Version.plain || version > Version.timeAndSession) {
+  if (version < Version.plain || version > Version.max) {
     reader.fail(`unknown version ${version} of a command`);
   }
   const code = reader.u8();
-  const hasTime = version === Version.time || version === Version.timeAndSession;
+  const hasTime = hasTimeIn(version);
   const time = hasTime ? reader.u48() : 0;
   if (hasTime && time === 0) reader.fail('a time of 0');
-  const hasSession = version >= Version.session;
-  if (hasSession && code < SESSION_FLAG) reader.fail('a session is missing');
-  const sessionAt = code < SESSION_FLAG ? 0 : reader.skip(SESSION_BYTES);
-  const session = hasSession ? readSession(data, sessionAt) : null;
-  const command = readCommand(reader, code & ~SESSION_FLAG);
+  const base = hasTime ? version - 1 : version;
+  const isFlagged = code >= SESSION_FLAG;
+  if (!isFlagged && (base === Version.session || base === Version.client))
+    reader.fail('a session is missing');
+  if (isFlagged && base === Version.legacy) reader.fail(`version ${version} has no session`);
+  const session = base === Version.session ? readSession(data, reader.skip(SESSION_BYTES)) : null;
+  const client = isFlagged && session === null ? readClient(reader) : null;
+  const proposal: Proposal = { command: readCommand(reader, code & ~SESSION_FLAG), session };
   reader.finish();
-  return time === 0 ? { command, session } : { command, session, time };
+  if (hasTime) proposal.time = time;
+  if (client !== null) proposal.client = client;
+  if (base === Version.legacy || (base === Version.plain && isFlagged)) proposal.isLegacy = true;
+  return proposal;
 }
 
 /** Where an item of a plain write lies in its entry's bytes. */

@@ -48,6 +48,14 @@ export interface SessionWrite {
   pendingFrom: number;
 }
 
+/** Identifies a write by an ID that the client chose. The client has one write in flight at a time. */
+export interface ClientSequence {
+  /** 16 bytes. */
+  client: ByteString;
+  /** A safe integer that increases with each write of the client. */
+  sequence: number;
+}
+
 /**
  * When a key ends. `after` counts milliseconds from the replicated time of the entry, `at` is in milliseconds
  * since 1970; an end that has passed removes the key at once. `keep`: as it was before.
@@ -317,6 +325,10 @@ export interface Proposal {
   command: Command;
   /** Null: applied as often as it is proposed. */
   session: SessionWrite | null;
+  /** Deduplicates a write that has no `session`. */
+  client?: ClientSequence;
+  /** The entry was written by release d06619e and is applied by its rules: see kv/legacy-rules.ts. */
+  isLegacy?: true;
   /** The leader's time when it proposed it, in milliseconds since 1970. Absent in logs from before there was time. */
   time?: number;
 }

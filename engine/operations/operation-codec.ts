@@ -17,10 +17,12 @@ const guard = union<Guard>('a condition', {
 
 const operations = list(union<Operation>('an operation', OPERATIONS), 1);
 
+export const TXN_CODE = 28;
+
 export const commandCodec = union<Command>('a command', {
   ...OPERATIONS,
   txn: {
-    code: 28,
+    code: TXN_CODE,
     layout: {
       onFailure: choice(['abort', 'continue']),
       compare: list(guard, 2),

@@ -57,8 +57,12 @@ export class Machine {
   }
 
   apply(command: Command, session: Proposal['session'] = null): CommandResult {
+    return this.propose({ command, session });
+  }
+
+  propose(proposal: Proposal): CommandResult {
     this.index++;
-    return this.keyspace.apply(this.index, 1, encodeProposal({ command, session }, this.time).data);
+    return this.keyspace.apply(this.index, 1, encodeProposal(proposal, this.time).data);
   }
 
   /** Gives the identities of the writes of a new session. */

@@ -167,13 +167,19 @@ describe('commands as bytes', () => {
     expect(decodeProposal(Buffer.from(golden, 'hex'))).toEqual(value);
   });
 
-  it('golden: versions 1 and 2 with a session, from before these were opened, are read without it', () => {
-    const client = `${'30'.repeat(16)}0706050403020100`;
-    const command: Command = { type: 'delete', key: 'k' };
-    expect(decodeProposal(Buffer.from(`0182${client}016b`, 'hex'))).toEqual({ command, session: null });
-    const time = 0x0102_0304_0506;
-    const timed = Buffer.from(`0282060504030201${client}016b`, 'hex');
-    expect(decodeProposal(timed)).toEqual({ command, session: null, time });
+  const ID = `${'30'.repeat(16)}0700000000000000`;
+  const client = { client: '0'.repeat(16), sequence: 7 };
+  it.each([
+    [`0182${ID}016b`, { client, isLegacy: true }],
+    [`0282060504030201${ID}016b`, { client, isLegacy: true, time: 0x0102_0304_0506 }],
+    [`0582${ID}016b`, { client }],
+    [`0682060504030201${ID}016b`, { client, time: 0x0102_0304_0506 }],
+    ['0702016b', { isLegacy: true }],
+    ['0802060504030201016b', { isLegacy: true, time: 0x0102_0304_0506 }],
+  ] as const)('[K12] golden: %s selects its identity and its rules', (hex, fields) => {
+    const proposal = { command: { type: 'delete', key: 'k' }, session: null, ...fields } as const;
+    expect(decodeProposal(Buffer.from(hex, 'hex'))).toEqual(proposal);
+    expect(Buffer.from(encodeProposal(proposal).data).toString('hex')).toBe(hex);
   });
 
   it('golden: lengths in one to four bytes', () => {

@@ -37,7 +37,8 @@ const SCRATCH_BYTES_MAX = 1024 * 1024;
 const TOO_MUCH_WORK = new Error('too much work for one transaction');
 
 export class KeyStore {
-  readonly limits: OperationLimits;
+  /** The limits for the entry that is being applied. */
+  limits: OperationLimits;
   #records = new Records();
   #revision = 0;
   #undo: (() => void)[] | null = null;

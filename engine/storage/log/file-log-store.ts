@@ -11,6 +11,7 @@ import {
   joinPath,
 } from '../files/file-system.ts';
 import { type LogStore, LogStoreError, type Recovered, type RecoveryVerdict } from '../types.ts';
+import { migrateLegacyEntries } from './legacy-log.ts';
 import { LogWriter } from './log-writer.ts';
 import { FILES_OF_A_NODE, markMemoryLoss } from './memory-mark.ts';
 import { noteNewest } from './newest-segments.ts';
@@ -93,6 +94,7 @@ async function openLocked(
     replay.hardState = { currentTerm: replay.lastTerm, votedFor: 0, commitIndex: 0 };
   }
   const refetchIndex = found.lastDurableIndexKnown > found.replay.lastIndex ? found.lastDurableIndexKnown : 0;
+  const entries = await migrateLegacyEntries(fs, folder, replay);
   const { sequence, active } = await openTail(options, found, refetchIndex);
   await noteNewest(fs, folder, { written: active.segment, next: active.segment });
   const setAside = await putInOrder(options, found);
@@ -136,14 +138,14 @@ async function openLocked(
     wait: (ms) => wait(clock, ms),
   });
   pool.prepare();
-  return { store, recovered: recoveredFrom(found, options.snapshot, memoryLoss) };
+  return { store, recovered: { ...recoveredFrom(found, options.snapshot, memoryLoss), entries } };
 }
 
 function recoveredFrom(
   found: FoundLog,
   snapshot: FileLogOptions['snapshot'],
   memoryLoss: RecoveryVerdict | null,
-): Recovered {
+): Omit<Recovered, 'entries'> {
   const verdicts: RecoveryVerdict[] = [...found.verdicts];
   if (memoryLoss !== null) {
     verdicts.push(memoryLoss);
@@ -153,7 +155,6 @@ function recoveredFrom(
   }
   return {
     hardState: found.replay.hardState,
-    entries: found.replay.entries,
     lastIncludedIndex: snapshot?.index ?? 0,
     lastIncludedTerm: snapshot?.term ?? 0,
     configuration: snapshot?.configuration ?? null,

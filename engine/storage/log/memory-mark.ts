@@ -8,7 +8,7 @@ import { sequenceOfSegmentName } from './segment-format.ts';
 const MARK_NAME = 'memory-lost';
 /** Segments, snapshots, damaged ones that were renamed, the node's notes, which are written once there is a log, and the mark. */
 export const FILES_OF_A_NODE =
-  /^(segment-\d+\.log|snapshot-[\d-]+\.snap)(\.bad)?$|^node\.json$|^newest-segments$|^memory-lost$/;
+  /^(segment-\d+\.log|snapshot-[\d-]+\.snap)(\.bad)?$|^node\.json$|^newest-segments$|^memory-lost$|^legacy-log-\d+-\d+$/;
 
 const MARKED = 'it has not caught up since then';
 
