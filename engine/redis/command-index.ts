@@ -11,7 +11,7 @@ import { STRING_COMMANDS } from './commands/strings.ts';
 import { TRANSACTION_COMMANDS } from './commands/transactions.ts';
 import { queueFunctionsOf } from './key-command.ts';
 import type { RespArgs } from './parser.ts';
-import type { BoundCommand, CommandBody } from './session.ts';
+import type { BoundCommand, CommandBody, RespServe } from './session.ts';
 
 const BODIES: Readonly<Record<string, CommandBody>> = {
   ...STRING_COMMANDS,
@@ -47,7 +47,18 @@ function bind(spec: RespCommandSpec): BoundCommand {
   if (body.kind === 'local') {
     return { ...facts, serve: () => unreachable(spec), reply: () => unreachable(spec) };
   }
-  return { ...facts, ...queueFunctionsOf(body) };
+  const { serve, reply } = queueFunctionsOf(body);
+  return { ...facts, serve: isMeasured ? withSlowLog(serve) : serve, reply };
+}
+
+function withSlowLog(serve: RespServe): RespServe {
+  return (keyspace, session, argv) => {
+    const { clock, slowLog } = session.node;
+    const startedAt = clock.now();
+    const reply = serve(keyspace, session, argv);
+    slowLog.record(argv, clock.now() - startedAt, session);
+    return reply;
+  };
 }
 
 function unreachable(spec: RespCommandSpec): never {

@@ -104,6 +104,11 @@ config|get -3 admin,noscript,loading,stale 0,0,0 server 2.0.0 Reads settings
 config|help 2 loading,stale 0,0,0 server 5.0.0 Lists the subcommands
 config|resetstat 2 admin,noscript,loading,stale 0,0,0 server 2.0.0 Counts from zero again
 config|set -4 admin,noscript,loading,stale 0,0,0 server 2.0.0 Changes settings
+slowlog -2 - 0,0,0 server 2.2.12 Reads and resets the slow log
+slowlog|get -2 admin,loading,stale 0,0,0 server 2.2.12 Lists slow commands
+slowlog|help 2 loading,stale 0,0,0 server 6.2.0 Lists the subcommands
+slowlog|len 2 admin,loading,stale 0,0,0 server 2.2.12 Counts slow commands
+slowlog|reset 2 admin,loading,stale 0,0,0 server 2.2.12 Clears the slow log
 time 1 loading,stale,fast 0,0,0 server 2.6.0 Gives the node's time
 wait 3 noscript 0,0,0 generic 3.0.0 Waits until so many followers have the connection's writes
 readonly 1 loading,stale,fast 0,0,0 cluster 3.0.0 Lets a follower answer reads, which may be stale

@@ -145,6 +145,7 @@ export class RespDispatcher implements RespSink {
     const reply = body.run(argv, session);
     if (bound.isMeasured) {
       const spentMs = clock.now() - startedAt;
+      if (bound.spec.name !== 'slowlog') session.node.slowLog.record(argv, spentMs, session);
       queue.reads.spent(spentMs);
       this.#spentMs += spentMs;
       if (queue.reads.isTurnOver && this.#spentMs > YIELD_MS_MIN) {

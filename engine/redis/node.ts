@@ -17,6 +17,7 @@ import type { ClusterTime } from '../requests/cluster-time.ts';
 import type { RequestQueue } from '../requests/request-queue.ts';
 import { failureReplies, type RespFailures } from './errors.ts';
 import { RespSettings } from './settings.ts';
+import { SlowLog } from './slow-log.ts';
 import { RespWaits } from './waits.ts';
 
 export interface RespNodeOptions {
@@ -55,6 +56,7 @@ export class RespNode {
   readonly queue: RequestQueue;
   readonly failures: RespFailures;
   readonly settings: RespSettings;
+  readonly slowLog: SlowLog;
   readonly waits: RespWaits;
   readonly clock: Clock;
   readonly process: ProcessFacts;
@@ -81,6 +83,7 @@ export class RespNode {
     this.replyBytesOwedMax = options.replyBytesOwedMax;
     this.password = config.password === undefined ? null : byteStringFromText(config.password);
     this.settings = new RespSettings(config);
+    this.slowLog = new SlowLog(this.settings, clock);
     this.waits = new RespWaits(raft, clock);
     const { requestTimeoutMs } = config;
     this.failures = failureReplies(requestTimeoutMs);

@@ -1,12 +1,22 @@
-// CONFIG GET and SET, with those of Redis's settings that Redis tools ask for. None can be changed while a node runs.
+// CONFIG GET and SET, with those of Redis's settings that Redis tools ask for. Only those of SLOWLOG can be changed.
 import { type ByteString, byteStringFromText } from '../bytes/byte-string.ts';
 import { Glob } from '../bytes/glob.ts';
 import type { NodeConfig } from '../control/node-config.ts';
+import { parseWhole } from './numbers.ts';
 
 /** The version of Redis whose commands, replies and error texts are followed here. */
 export const REDIS_VERSION = '7.0.15';
 
+/** The lowest value of each setting that CONFIG SET can change. */
+const MINIMUMS = { 'slowlog-log-slower-than': -1, 'slowlog-max-len': 0 };
+const INT32_MAX = 2 ** 31 - 1;
+
+function isMutable(name: string): name is keyof typeof MINIMUMS {
+  return Object.hasOwn(MINIMUMS, name);
+}
+
 export class RespSettings {
+  readonly mutable = { 'slowlog-log-slower-than': 10_000, 'slowlog-max-len': 128 };
   readonly #values: ReadonlyMap<string, string | number>;
 
   constructor(config: NodeConfig) {
@@ -31,15 +41,27 @@ export class RespSettings {
   /** Names and values of the settings that match one of the patterns. */
   get(patterns: readonly ByteString[]): [string, string][] {
     const globs = patterns.map((pattern) => new Glob(pattern.toLowerCase()));
-    return [...this.#values]
+    return [...this.#values, ...Object.entries(this.mutable)]
       .filter(([name]) => globs.some((glob) => glob.matches(name)))
       .map(([name, value]) => [name, String(value)]);
   }
 
-  /** The error text of CONFIG SET, without `ERR `. */
-  refusalOf(given: ByteString): string {
-    const name = given.toLowerCase();
-    if (!this.#values.has(name)) return `Unknown option or number of arguments for CONFIG SET - '${name}'`;
-    return `CONFIG SET failed (possibly related to argument '${name}') - can't set immutable config`;
+  /** Applies all of the alternating names and values, or none. Returns null, or the error text without `ERR `. */
+  set(words: readonly ByteString[]): string | null {
+    const changed = { ...this.mutable };
+    for (let at = 0; at < words.length; at += 2) {
+      const name = (words[at] as string).toLowerCase();
+      const failed = `CONFIG SET failed (possibly related to argument '${name}')`;
+      if (this.#values.has(name)) return `${failed} - can't set immutable config`;
+      if (!isMutable(name)) return `Unknown option or number of arguments for CONFIG SET - '${name}'`;
+      const value = parseWhole(words[at + 1] as string);
+      if (value === null) return `${failed} - argument couldn't be parsed into an integer`;
+      if (value < MINIMUMS[name] || value > INT32_MAX) {
+        return `${failed} - argument must be between ${MINIMUMS[name]} and ${INT32_MAX} inclusive`;
+      }
+      changed[name] = value;
+    }
+    Object.assign(this.mutable, changed);
+    return null;
   }
 }

@@ -1,8 +1,9 @@
-// Commands about the node: INFO, CONFIG, TIME, WAIT, ROLE and DEBUG.
+// Commands about the node: INFO, CONFIG, SLOWLOG, TIME, WAIT, ROLE and DEBUG.
 
 import type { ByteString } from '../../bytes/byte-string.ts';
 import { addressParts } from '../../control/node-config.ts';
-import { NOT_IN_MULTI, SYNTAX_ERROR } from '../errors.ts';
+import { NOT_IN_MULTI, NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
+import { parseWhole } from '../numbers.ts';
 import * as resp from '../reply.ts';
 import type { LocalCommand, RespSession } from '../session.ts';
 import { infoText } from './info.ts';
@@ -20,10 +21,25 @@ const config = withSubcommands('config', {
     ),
   set(argv, { node }) {
     if (argv.length % 2 !== 0) return resp.error("ERR wrong number of arguments for 'config|set' command");
-    return resp.error(`ERR ${node.settings.refusalOf(argv[2] as string)}`);
+    const failure = node.settings.set(argv.slice(2));
+    return failure === null ? resp.OK : resp.error(`ERR ${failure}`);
   },
   resetstat(_argv, { node }) {
     node.statsResetAt = node.statTotals();
+    return resp.OK;
+  },
+});
+
+const slowlog = withSubcommands('slowlog', {
+  get(argv, { node }) {
+    const count = parseWhole(argv[2] ?? '10');
+    if (count === null) return NOT_INTEGER;
+    if (count < -1) return resp.error('ERR count should be greater than or equal to -1');
+    return node.slowLog.reply(count);
+  },
+  len: (_argv, { node }) => resp.integer(node.slowLog.length),
+  reset(_argv, { node }) {
+    node.slowLog.clear();
     return resp.OK;
   },
 });
@@ -75,6 +91,7 @@ function debug(argv: readonly ByteString[], session: RespSession): ByteString | 
 export const SERVER_COMMANDS: Readonly<Record<string, LocalCommand>> = {
   info: local((argv, session) => resp.verbatim('txt', infoText(session, argv.slice(1)), session.version)),
   config,
+  slowlog,
   time: local((_argv, session) => time(session)),
   wait: local((argv, session) => session.node.waits.run(argv, session)),
   role: local((_argv, session) => role(session)),
