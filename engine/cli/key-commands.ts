@@ -96,6 +96,31 @@ function givenMembers(result: TransactionResult): Record<string, unknown> {
   return Object.fromEntries(members.filter(([, member]) => member !== null));
 }
 
+/** Returns the `--json` fields that are specific to a command. They are named as in the client library's results. */
+function commandFields(
+  { command }: TransactionOperation,
+  result: TransactionResult,
+): Record<string, unknown> {
+  const { success, value, revision, ttlMs, expiresAt } = result;
+  switch (command) {
+    case 'get':
+      return { found: revision !== null, ...valueMembers(value), revision };
+    case 'set':
+      return { written: success, revision };
+    case 'delete':
+      return { existed: success };
+    case 'cas':
+      return { swapped: success, current: valueMembers(value) };
+    case 'expire':
+    case 'persist':
+      return { changed: success };
+    case 'ttl':
+      return { ttlMs, expiresAt };
+    default:
+      return {};
+  }
+}
+
 /** Prints what it gave, and sets the exit code. */
 async function runOperation(operation: TransactionOperation, flags: Flags): Promise<void> {
   const consistency = flags.stale ? 'stale' : 'linearizable';
@@ -105,7 +130,12 @@ async function runOperation(operation: TransactionOperation, flags: Flags): Prom
   const { tone, text } = resultLine(result, shownInline, operation);
   if (tone === 'note') process.exitCode = CliExitCode.negative;
   if (flags.json) {
-    printJson({ ...('key' in operation ? { key: operation.key } : {}), ...givenMembers(result), receipt });
+    printJson({
+      ...('key' in operation ? { key: operation.key } : {}),
+      ...givenMembers(result),
+      ...commandFields(operation, result),
+      receipt,
+    });
   } else if (tone === 'note') remark(text);
   else {
     printValue(tone === 'value' && result.value !== null ? shownValue(result.value) : text);
