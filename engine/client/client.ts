@@ -5,13 +5,12 @@
 
 import { JsonText } from '../bytes/json-text.ts';
 import { type ClientCommand, encodeRequest, type ReplyItem } from '../json-lines/client.ts';
-import {
-  type ExpireCommand,
-  type ExpiryOptions,
-  type SetOptions,
-  strayMember,
-  type TransactionOperation,
-  type TransactionRequest,
+import type {
+  ExpireCommand,
+  ExpiryOptions,
+  SetOptions,
+  TransactionOperation,
+  TransactionRequest,
 } from '../json-lines/client-operation.ts';
 import { operationResult, type TransactionResult } from '../json-lines/client-result.ts';
 import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../json-lines/client-value.ts';
@@ -23,9 +22,11 @@ import { Dispatcher } from './dispatcher.ts';
 import { createMembers, type Members } from './members.ts';
 import {
   asOptions,
+  bulkItemFields,
   CALL_MEMBERS,
   type ClientOptions,
   checkClientOptions,
+  checkSetOptions,
   type ReadOptions,
   SCAN_MEMBERS,
   type ScanOptions,
@@ -221,6 +222,7 @@ class ClusterClient implements Client {
       options,
       '{ ttlMs: 1000 }',
     );
+    checkSetOptions(options);
     const command = {
       command: 'set',
       key,
@@ -247,15 +249,7 @@ class ClusterClient implements Client {
   }
 
   async bulkSet(items: Iterable<BulkItem>, options?: WriteOptions) {
-    const pairs = Array.from(items, (item) => {
-      // A string of two letters would pass for a pair.
-      if (!Array.isArray(item)) throw refusedLocally('INVALID_ARGUMENT', 'each item is a pair: [key, value]');
-      const [key, value, expiry] = item;
-      const isOptions = typeof (expiry ?? {}) === 'object' && !(expiry instanceof Date);
-      if (!isOptions || strayMember(expiry ?? {}, ['ttlMs', 'expiresAt', 'keepTtl']))
-        throw refusedLocally('INVALID_ARGUMENT', 'the third of an item is its end, such as { ttlMs: 1000 }');
-      return { ...expiry, key, value };
-    });
+    const pairs = Array.from(items, bulkItemFields);
     const { reply, receipt } = await this.#write({ command: 'bulk_set', items: pairs }, options);
     return { count: reply.count ?? pairs.length, receipt };
   }
@@ -301,7 +295,12 @@ class ClusterClient implements Client {
     options: WriteOptions & Pick<ExpireCommand, 'onlyIf'> = {},
   ) {
     const when = typeof end === 'number' ? { ttlMs: end } : end;
-    const { onlyIf, ...how } = asOptions(options, "{ onlyIf: 'later' }");
+    const { onlyIf, ...how } = asOptions(
+      options,
+      "{ onlyIf: 'later' }",
+      ['onlyIf', ...CALL_MEMBERS],
+      'write',
+    );
     const { reply, receipt } = await this.#write({ command: 'expire', key, onlyIf, ...when }, how);
     return { changed: reply.success === true, receipt };
   }
@@ -340,7 +339,7 @@ class ClusterClient implements Client {
 
   watch(options: WatchOptions = {}): Watch {
     if (this.#isClosed) throw refusedLocally('CLOSED', 'this client is closed');
-    asOptions(options, "{ prefix: 'user:' }", ['prefix', 'key', 'fromRevision', 'signal']);
+    asOptions(options, "{ prefix: 'user:' }", ['prefix', 'key', 'fromRevision', 'signal'], 'watch');
     if (!Number.isFinite(options.fromRevision ?? 0))
       throw refusedLocally(
         'INVALID_ARGUMENT',
@@ -355,7 +354,9 @@ class ClusterClient implements Client {
   }
 
   async scanPage(options: ScanOptions = {}) {
-    const { deadlineMs, consistency, ...range } = asOptions(options, "{ prefix: 'user:' }", SCAN_MEMBERS);
+    asOptions(options, "{ prefix: 'user:' }", SCAN_MEMBERS, 'scan');
+    const { deadlineMs, consistency, prefix, match, start, end, limit, cursor } = options;
+    const range = { prefix, match, start, end, limit, cursor };
     const { reply, receipt } = await this.#read({ command: 'scan', ...range }, { deadlineMs, consistency });
     return { items: reply.items ?? [], cursor: reply.cursor, receipt };
   }

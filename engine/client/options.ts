@@ -1,7 +1,9 @@
 // What a client, and each of its calls, can be told.
-import { strayMember } from '../json-lines/client-operation.ts';
-import type { JsonForm } from '../json-lines/client-value.ts';
+
+import type { ExpiryOptions, SetOptions } from '../json-lines/client-operation.ts';
+import type { ClientKey, ClientValue, JsonForm } from '../json-lines/client-value.ts';
 import type { Consistency } from '../json-lines/line.ts';
+import { type FieldOwner, findNearMiss } from '../json-lines/near-miss.ts';
 import { parseSessionName } from '../operations/session-name.ts';
 import type { CallOptions } from './call.ts';
 import { refusedLocally, type WriteSession } from './client-error.ts';
@@ -59,7 +61,7 @@ const CLIENT_MEMBERS = [
 
 /** Throws a TypeError: a misspelt `password` or `deadlineMs` would show much later, and as something else. */
 export function checkClientOptions(options: ClientOptions): void {
-  const stray = strayMember(options, CLIENT_MEMBERS);
+  const stray = findNearMiss(options, CLIENT_MEMBERS, 'client');
   if (stray !== undefined)
     throw new TypeError(`there is no option ${stray}, only ${CLIENT_MEMBERS.join(', ')}`);
   if (!Array.isArray(options.addresses) || options.addresses.length === 0)
@@ -97,26 +99,54 @@ export interface ScanOptions extends ReadOptions {
 /** Of reads and writes alike, so that one object serves for both. */
 export const CALL_MEMBERS = ['deadlineMs', 'session', 'consistency'];
 
+const SET_MEMBERS = ['ttlMs', 'expiresAt', 'keepTtl', 'onlyIf', 'returnPrevious', ...CALL_MEMBERS];
+
 export const SCAN_MEMBERS = [
   ...['prefix', 'match', 'start', 'end', 'limit', 'cursor', 'consistency', 'deadlineMs'],
 ] as const satisfies readonly (keyof ScanOptions)[];
 
 /**
- * Throws a ClientError for what is no object, or has other members than the `known` ones: in JavaScript, `scan('user:')` and
+ * Throws a ClientError for what is no object, or has a near miss of a `known` option: in JavaScript, `scan('user:')` and
  * `scan({ pattern })` would read all keys.
  */
-export function asOptions<Options>(given: Options, example: string, known?: readonly string[]): Options {
+export function asOptions<Options>(
+  given: Options,
+  example: string,
+  known?: readonly string[],
+  owner: FieldOwner = 'read',
+): Options {
   if (typeof given !== 'object' || given === null || Array.isArray(given) || given instanceof Date)
     throw refusedLocally('INVALID_ARGUMENT', `options are an object, such as ${example}`);
-  const stray = known && strayMember(given, known);
+  const stray = known && findNearMiss(given, known, owner);
   if (stray === undefined) return given;
   throw refusedLocally('INVALID_ARGUMENT', `there is no option ${stray}, only ${known?.join(', ')}`);
 }
 
-/** Null when the caller names none. Throws a ClientError for options that no write has. */
+/** Throws a ClientError for a near miss of an option of `set`. */
+export function checkSetOptions(options: SetOptions): void {
+  const name = findNearMiss(options, SET_MEMBERS, 'write');
+  if (name === undefined) return;
+  throw refusedLocally('INVALID_ARGUMENT', `set has no option ${name}, only ${SET_MEMBERS.join(', ')}`);
+}
+
+/** Converts an item of `bulkSet` to its form in a request. Throws a ClientError for a malformed item. */
+export function bulkItemFields(
+  item: readonly [ClientKey, ClientValue, (ExpiryOptions | undefined)?],
+): { key: ClientKey; value: ClientValue } & SetOptions {
+  // A string of two letters would pass for a pair.
+  if (!Array.isArray(item)) throw refusedLocally('INVALID_ARGUMENT', 'each item is a pair: [key, value]');
+  const [key, value, expiry] = item;
+  const isOptions = typeof (expiry ?? {}) === 'object' && !(expiry instanceof Date);
+  if (!isOptions || findNearMiss(expiry ?? {}, ['ttlMs', 'expiresAt', 'keepTtl'], 'write', ['revision']))
+    throw refusedLocally('INVALID_ARGUMENT', 'the third of an item is its end, such as { ttlMs: 1000 }');
+  const { ttlMs, expiresAt, keepTtl }: SetOptions = expiry ?? {};
+  return { key, value, ttlMs, expiresAt, keepTtl };
+}
+
+/** Null when the caller names none. Throws a ClientError for a near miss of an option. */
 export function sessionOfWrite(request: { command: string }, options: WriteOptions): WriteSession | null {
   const { session = null } = asOptions(options, '{ deadlineMs: 1000 }');
-  const stray = strayMember(options, CALL_MEMBERS);
+  const stray = findNearMiss(options, CALL_MEMBERS, 'write');
   if (stray !== undefined) {
     const message = `${request.command} has no option ${stray}: set has ttlMs, expiresAt, keepTtl and onlyIf, and txn has conditions`;
     throw refusedLocally('INVALID_ARGUMENT', message);

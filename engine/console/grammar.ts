@@ -1,5 +1,6 @@
 // Parses a console line into a ConsoleCommand, or into an error message that shows how to write it. Whether a node exists is
 // checked later, when the command is carried out.
+import { editDistance } from '../bytes/edit-distance.ts';
 import {
   figureOfFault,
   isNamedDiskFault,
@@ -249,17 +250,4 @@ function unknownCommand(name: string): string {
   const suggestion = isNear ? ` Did you mean "${near.known}"?` : '';
   const shown = name.length > SHOWN_CHARS_MAX ? `${name.slice(0, SHOWN_CHARS_MAX)}…` : name;
   return `There is no command "${shown}".${suggestion} Type help for all of them.`;
-}
-
-function editDistance(left: string, right: string): number {
-  let previous = Array.from({ length: right.length + 1 }, (_, column) => column);
-  for (let row = 1; row <= left.length; row += 1) {
-    const current = [row];
-    for (let column = 1; column <= right.length; column += 1) {
-      const substitution = (previous[column - 1] ?? 0) + (left[row - 1] === right[column - 1] ? 0 : 1);
-      current.push(Math.min(substitution, (previous[column] ?? 0) + 1, (current[column - 1] ?? 0) + 1));
-    }
-    previous = current;
-  }
-  return previous[right.length] ?? 0;
 }

@@ -13,7 +13,7 @@ import {
   mayHaveRiskyNumber,
   storedFromJson,
 } from '../operations/json-value.ts';
-import type { ErrorCode, JsonLimits } from './line.ts';
+import type { AmbiguousCas, ErrorCode, JsonLimits } from './line.ts';
 
 export type Body = Record<string, unknown>;
 
@@ -41,6 +41,8 @@ export function tooLarge(what: string, size: string, limit: number, setting: key
  */
 export class ParseContext {
   readonly limits: JsonLimits;
+  /** The ambiguous `cas` operations of the whole line. */
+  readonly ambiguous: AmbiguousCas[];
   readonly #text: () => string;
   readonly #line: ParseContext | null;
   #isSafe: boolean | null = null;
@@ -51,6 +53,7 @@ export class ParseContext {
     this.#text = typeof text === 'string' ? () => text : text;
     this.limits = limits;
     this.#line = line;
+    this.ambiguous = line?.ambiguous ?? [];
   }
 
   /**

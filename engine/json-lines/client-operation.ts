@@ -1,7 +1,9 @@
 // Writes and transactions as a client gives them, and the members of the request that carries them.
 import type { ArgumentsOf, KeyOperationName } from '../operations/command.ts';
+import { bytesOfBase64 } from '../operations/json-value.ts';
 import type { ClientKey, ClientValue } from './client-value.ts';
 import { keyFields, valueFields } from './client-value.ts';
+import { findNearMiss } from './near-miss.ts';
 
 /** When the key expires: at most one of these. A set without either removes an earlier expiry. */
 export interface ExpiryOptions {
@@ -103,23 +105,22 @@ export function lineMembers(request: object): Fields {
     } else if (name === 'items') members.items = value.map(lineMembers);
     else members[MEMBER_NAMES[name] ?? name] = typeof value === 'bigint' ? String(value) : value;
   }
+  // Without an encoding of its own, text that is valid base64 could be decoded along with the value.
+  const { encoding, expected, expected_encoding: expectedEncoding } = members;
+  if (
+    encoding === 'base64' &&
+    expectedEncoding === undefined &&
+    typeof expected === 'string' &&
+    bytesOfBase64(expected) !== null
+  ) {
+    Object.assign(members, { expected: btoa(expected), expected_encoding: 'base64' });
+  }
   return members;
 }
 
-/**
- * A member that is given and not `known`. JavaScript lets it pass, and the write would be done without its condition, or a lock
- * without its end held for ever.
- */
-export function strayMember(given: object, known: readonly string[]): string | undefined {
-  return Object.entries(given).find(
-    ([name, value]) =>
-      (name === 'expected' ? value !== undefined : (value ?? false) !== false) && !known.includes(name),
-  )?.[0];
-}
-
-/** Throws a TypeError for a member that a transaction does not have. */
+/** Throws a TypeError for a near miss of a transaction's field. */
 export function transactionMembers(request: TransactionRequest): Fields {
-  const stray = strayMember(request, ['command', 'compare', 'success', 'failure', 'onFailure']);
+  const stray = findNearMiss(request, ['compare', 'success', 'failure', 'onFailure'], 'txn', ['command']);
   if (stray !== undefined)
     throw new TypeError(`a txn has compare, success, failure and onFailure, but no ${stray}`);
   const { compare = [], success = [], failure = [], onFailure } = request;

@@ -3,7 +3,7 @@
 
 import type { ByteString } from '../bytes/byte-string.ts';
 import type { Glob } from '../bytes/glob.ts';
-import type { KeyRange, Proposal, ReadOperation } from '../operations/command.ts';
+import type { KeyRange, Operation, Proposal, ReadOperation } from '../operations/command.ts';
 
 /** After `TIMEOUT` the write may have been applied, or may be applied later. Every other code: this request did nothing. */
 export type ErrorCode =
@@ -57,9 +57,20 @@ interface Routed {
   forward: boolean;
 }
 
+/**
+ * A `cas` with `"encoding":"base64"` and no `"expected_encoding"`, whose `expected` is valid base64. Some clients mean the
+ * decoded bytes, which `operation` holds, and others mean `text` itself.
+ */
+export interface AmbiguousCas {
+  operation: Extract<Operation, { type: 'cas' }>;
+  text: ByteString;
+}
+
 export interface WriteRequest extends Routed {
   type: 'write';
   proposal: Proposal;
+  /** Operations of `proposal` that must expect their `text` if the key holds that text. */
+  ambiguous?: readonly AmbiguousCas[];
 }
 
 /** Apart from ReadRequest because it is the most frequent read, and needs no operation object. */

@@ -5,6 +5,7 @@ import type { MemberStatus } from '../control/node-status.ts';
 import type { ChangeResult } from '../raft/membership.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { MemberAddress, NodeId, RaftEvent } from '../raft/types.ts';
+import type { MemberForwarder } from './member-forwarder.ts';
 import { type MemberRequest, memberChangedReply, memberListReply, memberRefusedReply } from './members.ts';
 import { errorReply, redirectReply } from './reply.ts';
 import { type ReplyTo, sendReply } from './session.ts';
@@ -20,6 +21,7 @@ export interface MemberRequestsOptions {
   addresses: MemberDirectory;
   /** Whether this node's link to the member stands, at the address that is in use now. */
   isConnected(id: NodeId): boolean;
+  forwarder: Pick<MemberForwarder, 'forward'>;
   requestTimeoutMs: number;
   wake(): void;
 }
@@ -48,9 +50,11 @@ export class MemberRequests {
       sendReply(to, this.#list(to));
       return;
     }
-    const { raft, wake } = this.#options;
+    const { raft, addresses, forwarder, wake } = this.#options;
     if (raft.role !== 'leader') {
-      this.#redirect(to);
+      const leader = raft.leaderId === 0 ? null : addresses.clientAddressOf(raft.leaderId);
+      if (request.forwardLine === undefined || leader === null) this.#redirect(to);
+      else forwarder.forward(request.forwardLine, leader, to);
       return;
     }
     const { change } = request;

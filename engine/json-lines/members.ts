@@ -8,7 +8,8 @@
 //   {"command":"member_replace","node_id":1,"by":4}   a voter goes, a learner takes its place, in one step
 //   {"command":"member_update","node_id":4,"client_address":"…","peer_address":"…"}
 //
-// Only the leader changes members; other nodes answer with a redirect. The reply comes when the change is committed:
+// Only the leader changes members; other nodes answer with a redirect, or forward a request with `"forward":true`.
+// The reply comes when the change is committed:
 // {"status":"ok","success":true,"index":…,"term":…,"members":[…]}. A change that is not possible does nothing and gets an
 // error with `refusal` (learnerBehind, wouldLoseMajority, …). Its code is UNAVAILABLE when trying again soon may help,
 // for example while another change is under way.
@@ -16,12 +17,19 @@
 import type { MemberStatus } from '../control/node-status.ts';
 import type { ChangeRefusal, ConfigurationChange } from '../raft/membership.ts';
 import type { MemberAddress, NodeId } from '../raft/types.ts';
+import { flagOf } from './body.ts';
 import type { ErrorCode, RequestId } from './line.ts';
 import { opening } from './reply.ts';
 
 export type MemberRequest =
   | { type: 'memberList'; id: RequestId }
-  | { type: 'memberChange'; id: RequestId; change: ConfigurationChange };
+  | {
+      type: 'memberChange';
+      id: RequestId;
+      change: ConfigurationChange;
+      /** The request line that a follower sends to the leader. Absent unless the request has `"forward":true`. */
+      forwardLine?: string;
+    };
 
 /** A request as a client writes it. */
 export type MemberCommand =
@@ -35,6 +43,8 @@ export type MemberCommand =
   | { command: 'member_promote' | 'member_remove'; node_id: NodeId }
   | { command: 'member_replace'; node_id: NodeId; by: NodeId };
 
+/** `forward` is left out, so that a request is forwarded at most once. */
+const FORWARDED_FIELDS = ['id', 'command', 'type', 'node_id', 'by', 'client_address', 'peer_address'];
 const NODE_ID_MAX = 65_535;
 /** `host:port`, as in a node's settings. An IPv6 host stands in brackets. */
 const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|[!-9;-Z^-~]+):(\d{1,5})$/;
@@ -70,6 +80,7 @@ export function memberRequestOf(
     type: 'memberChange',
     id,
     change,
+    ...(flagOf(body, 'forward') && { forwardLine: forwardLineOf(body) }),
   });
   switch (name) {
     case 'member_list':
@@ -87,6 +98,11 @@ export function memberRequestOf(
     default:
       return null;
   }
+}
+
+function forwardLineOf(body: Readonly<Record<string, unknown>>): string {
+  const fields = FORWARDED_FIELDS.filter((name) => typeof body[name] !== 'object');
+  return `${JSON.stringify(body, fields)}\n`;
 }
 
 export interface MemberListReply {

@@ -12,7 +12,9 @@ import {
   type Operation,
   type Presence,
   type Relation,
+  ValueKind,
 } from '../operations/command.ts';
+import { bytesOfBase64 } from '../operations/json-value.ts';
 import { refusalOfItems } from '../operations/write-limits.ts';
 import {
   type Body,
@@ -27,6 +29,7 @@ import {
   stringBytes,
   wordOf,
 } from './body.ts';
+import type { AmbiguousCas } from './line.ts';
 import { refuseStrayMembers } from './stray-members.ts';
 
 const SIGNED_DECIMAL = /^(?:0|-?[1-9][0-9]{0,18})$/;
@@ -46,12 +49,24 @@ function setOf(body: Body, context: ParseContext): Operation {
 function casOf(body: Body, context: ParseContext): Operation {
   const key = keyOf(body, context);
   if (body.expected === undefined) invalid('"expected" is missing; null means that the key must not exist');
+  // `encoding` also covers `expected`, so it may accompany a value that is not a string.
+  const isShared = body.encoding === 'base64' && body.expected_encoding === undefined;
+  const text = body.expected;
+  const isBase64 = isShared && typeof text === 'string' && bytesOfBase64(text) !== null;
   const expected =
-    body.expected === null
+    text === null
       ? null
-      : storedOf(body.expected, { name: 'expected', encoding: body.expected_encoding, context });
-  const { value, kind } = storedOf(body.value, { name: 'value', encoding: body.encoding, context });
-  return { type: 'cas', key, expected, value, kind };
+      : storedOf(text, { name: 'expected', encoding: isBase64 ? 'base64' : body.expected_encoding, context });
+  const encoding = isShared && typeof body.value !== 'string' ? undefined : body.encoding;
+  const { value, kind } = storedOf(body.value, { name: 'value', encoding, context });
+  const operation = { type: 'cas', key, expected, value, kind } as const;
+  if (isBase64 && encoding !== undefined) context.ambiguous.push({ operation, text });
+  return operation;
+}
+
+/** Makes the operation compare with the text of its `expected` field instead of the decoded bytes. */
+export function expectText({ operation, text }: AmbiguousCas): void {
+  operation.expected = { value: text, kind: ValueKind.bytes };
 }
 
 /** `{"key":k,"value":v}` with its encodings and its end, or `[k,v]`. */

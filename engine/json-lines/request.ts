@@ -1,5 +1,5 @@
 // Parses one line of the JSON line protocol into a request, or into the error reply to send.
-// Unknown members are ignored, except by writes, scans, watches and backups. A known member with a wrong value gets an error that names it.
+// Unknown fields are ignored, except near misses of real ones. A known field with a wrong value gets an error that names it.
 
 import type { ByteString } from '../bytes/byte-string.ts';
 import { Glob } from '../bytes/glob.ts';
@@ -39,7 +39,7 @@ import {
   type WriteRequest,
 } from './line.ts';
 import { type MemberRequest, memberRequestOf } from './members.ts';
-import { operationOf, transactionOf } from './operation.ts';
+import { expectText, operationOf, transactionOf } from './operation.ts';
 import { errorReply } from './reply.ts';
 import { decodeCursor } from './scan-cursor.ts';
 import { refuseStrayMembers } from './stray-members.ts';
@@ -67,11 +67,16 @@ const WATCH_ID_CHARACTERS_MAX = 64;
 /** Commands of many small parts. Their entry may take more bytes than their line, so it must be checked. */
 const MANY_PARTS: ReadonlySet<Command['type']> = new Set(['bulkSet', 'bulkSetWith', 'txn']);
 
-function writeRequest(id: RequestId, body: Body, command: Command, limits: JsonLimits): WriteRequest {
+function writeRequest(id: RequestId, body: Body, command: Command, context: ParseContext): WriteRequest {
+  const { limits, ambiguous } = context;
   const proposal = { command, session: command.type === 'openSession' ? null : sessionOf(body) };
+  // Clients that use sessions always name the encoding of `expected`.
+  if (proposal.session !== null) ambiguous.forEach(expectText);
   const refusal = MANY_PARTS.has(command.type) ? refusalOfWrite(proposal, limits) : null;
   if (refusal !== null) throw new Refusal('TOO_LARGE', refusal);
-  return { type: 'write', id, forward: flagOf(body, 'forward'), proposal };
+  const request: WriteRequest = { type: 'write', id, forward: flagOf(body, 'forward'), proposal };
+  if (ambiguous.length > 0 && body.seq === undefined) request.ambiguous = ambiguous;
+  return request;
 }
 
 function consistencyOf(body: Body): Consistency {
@@ -150,13 +155,13 @@ function requestOf(id: RequestId, name: unknown, body: Body, context: ParseConte
       consistency: consistencyOf(body),
     };
   }
-  if (operation !== null) return writeRequest(id, body, operation, context.limits);
+  if (operation !== null) return writeRequest(id, body, operation, context);
   if (name === 'scan' || name === 'watch' || name === 'backup') refuseStrayMembers(name, body);
   switch (name) {
     case 'txn':
-      return writeRequest(id, body, transactionOf(body, context), context.limits);
+      return writeRequest(id, body, transactionOf(body, context), context);
     case 'open_session':
-      return writeRequest(id, body, { type: 'openSession' }, context.limits);
+      return writeRequest(id, body, { type: 'openSession' }, context);
     case 'watch':
       return watchOf(id, body, context);
     case 'unwatch':

@@ -15,6 +15,7 @@ import { Backups } from './backups.ts';
 import type { ClientRequest } from './handler.ts';
 import type { AuthRequest, Request, RequestId, UnwatchRequest, WatchRequest, WriteRequest } from './line.ts';
 import type { MemberRequests } from './member-requests.ts';
+import { expectText } from './operation.ts';
 import { errorReply, getReply, pingReply, readReply, redirectReply, scanReply, writeReply } from './reply.ts';
 import {
   type Identified,
@@ -185,6 +186,9 @@ export class JsonRequests {
     }
     const { owed } = session;
     if (request.type === 'write') {
+      for (const cas of request.ambiguous ?? []) {
+        if (keyspace.get(cas.operation.key)?.value === cas.text) expectText(cas);
+      }
       const { command, session: repeatable } = request.proposal;
       const entry = encodeProposal(request.proposal, time.now());
       owed.asked();

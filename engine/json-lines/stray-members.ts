@@ -1,18 +1,20 @@
-// Refuses the members that a write does not have. Passed over, a misspelt condition would let it overwrite, and a lock whose end is
-// misspelt would be held for ever. Likewise for what reads many keys: it would give others than were asked for, or miss changes.
+// Rejects near misses of real fields in requests, items and conditions. Other unknown fields are ignored.
 import { argumentsOf, isKeyOperation } from '../operations/command.ts';
 import { type Body, invalid } from './body.ts';
+import { type FieldOwner, findNearMiss } from './near-miss.ts';
 
-/** Of any request. */
-const OF_REQUESTS: ReadonlySet<string> = new Set([
-  ...['id', 'command', 'type', 'session', 'seq', 'pending_from', 'forward', 'consistency'],
-]);
-/** Each says how another member is written. */
-const ENCODED: Readonly<Record<string, string>> = {
-  key_encoding: 'key',
-  encoding: 'value',
-  expected_encoding: 'expected',
-};
+/** The fields that any request may have. */
+const ENVELOPE = [
+  'command',
+  'id',
+  'session',
+  'client',
+  'seq',
+  'pending_from',
+  'forward',
+  'type',
+  'consistency',
+];
 const EXPIRY = ['ttl_ms', 'expires_at', 'keep_ttl'];
 const SET_OPTIONS = [...EXPIRY, 'only_if', 'return_previous'];
 
@@ -30,7 +32,14 @@ const MEMBERS: Readonly<Record<string, readonly string[]>> = {
   backup: ['cursor'],
   condition: ['key', 'op', 'value', 'revision', 'exists'],
 };
-const NAME_CHARACTERS_MAX = 64;
+/** The field that names the encoding of another field. */
+const ENCODINGS: Readonly<Record<string, string>> = {
+  key: 'key_encoding',
+  value: 'encoding',
+  expected: 'expected_encoding',
+};
+const OWNERS: readonly FieldOwner[] = ['incr', 'bulk_set', 'txn', 'condition', 'scan', 'watch', 'backup'];
+const knownFields = new Map<string, readonly string[]>();
 
 function membersOf(name: string): readonly string[] {
   return (
@@ -38,20 +47,29 @@ function membersOf(name: string): readonly string[] {
   );
 }
 
-/** Throws a Refusal. Null stands for no such member, except in `expected`, where it is a condition; so does false in an option of set. */
-export function refuseStrayMembers(name: string, body: Body): void {
-  const own = membersOf(name);
-  const isRequest = name !== 'item' && name !== 'condition';
-  for (const member in body) {
-    if (own.includes(member) || (isRequest && OF_REQUESTS.has(member))) continue;
-    // An operation of a transaction can serve as an item, if it does the same.
-    if (name === 'item' && member === 'command' && body.command === 'set') continue;
-    if (own.includes(ENCODED[member] ?? '')) continue;
-    const value = body[member] ?? null;
-    if (value === null ? member !== 'expected' : value === false && SET_OPTIONS.includes(member)) continue;
-    const stray = JSON.stringify(member.slice(0, NAME_CHARACTERS_MAX));
-    invalid(`${name} takes no ${stray}: ${wayOut(member, own)}`);
+function knownFieldsOf(name: string): readonly string[] {
+  let known = knownFields.get(name);
+  if (known === undefined) {
+    const own = membersOf(name);
+    // A set may be built from an item of a scan, which has a revision.
+    known = [
+      ...own,
+      ...own.flatMap((field) => ENCODINGS[field] ?? []),
+      ...(name === 'set' ? ['revision'] : []),
+    ];
+    knownFields.set(name, known);
   }
+  return known;
+}
+
+/** Throws a Refusal if `body` has a near miss of a real field. */
+export function refuseStrayMembers(name: string, body: Body): void {
+  if (name === 'item' && (body.command ?? 'set') !== 'set')
+    invalid('an item is always set: use a txn for other commands');
+  const owner = OWNERS.find((each) => each === name) ?? 'write';
+  const field = findNearMiss(body, knownFieldsOf(name), owner, ENVELOPE);
+  if (field !== undefined)
+    invalid(`${name} takes no ${JSON.stringify(field)}: ${wayOut(field, membersOf(name))}`);
 }
 
 function wayOut(member: string, own: readonly string[]): string {

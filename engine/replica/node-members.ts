@@ -5,6 +5,7 @@ import type { NodeConfig } from '../control/node-config.ts';
 import type { Dial } from '../host/byte-stream.ts';
 import type { Clock } from '../host/clock.ts';
 import type { PeerTransport } from '../host/peers.ts';
+import { MemberForwarder } from '../json-lines/member-forwarder.ts';
 import { MemberRequests } from '../json-lines/member-requests.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { NodeId } from '../raft/types.ts';
@@ -23,6 +24,7 @@ export class NodeMembers {
   readonly addresses: MemberAddresses;
   readonly requests: MemberRequests;
   readonly #clock: Clock;
+  readonly #forwarder: MemberForwarder;
   readonly #lookup: MemberLookup;
   #transport: PeerTransport | null = null;
 
@@ -32,10 +34,17 @@ export class NodeMembers {
     this.addresses = new MemberAddresses(config, () => raft.configuration);
     const isConnected = (id: NodeId) =>
       this.#transport?.status().some(({ peer, connected }) => peer === id && connected) ?? false;
+    this.#forwarder = new MemberForwarder({
+      clock,
+      dial,
+      password: config.password ?? null,
+      requestTimeoutMs,
+    });
     this.requests = new MemberRequests({
       raft,
       addresses: this.addresses,
       isConnected,
+      forwarder: this.#forwarder,
       requestTimeoutMs,
       wake,
     });
@@ -77,6 +86,7 @@ export class NodeMembers {
 
   stop(): void {
     this.#lookup.stop();
+    this.#forwarder.stop();
     this.#transport = null;
   }
 }
