@@ -453,9 +453,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'the time goes back with a slower clock',
     seed: 59,
     rule: 'K7',
-    edits: [
-      { file: 'kv/keyspace.ts', from: 'if (time > store.time) store.time = time;', to: 'store.time = time;' },
-    ],
+    edits: [{ file: 'kv/keyspace.ts', from: 'if (time > store.time) {', to: '{' }],
   },
   {
     name: 'a leader believes its own clock',
