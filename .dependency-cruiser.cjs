@@ -234,8 +234,9 @@ const ENGINE = {
       'bench',
     ],
     types: ['raft'],
-    files: [startNode, '^engine/etcd/etcd-process\\.ts$'],
-    packages: ['commander', 'cli-table3', 'picocolors'],
+    // `serve` queries its peers before it starts a node.
+    files: [startNode, '^engine/(etcd/etcd-process|names/lookup|peers/listen)\\.ts$'],
+    packages: ['commander', 'cli-table3', 'picocolors', 'zod'],
     core: true,
     why: 'the command line talks through the client; storage is for `quorumlab wal` alone.',
   },

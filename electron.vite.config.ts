@@ -15,6 +15,7 @@ const MAIN_ENTRIES = {
   'engine-node': resolve(root, 'engine/node/main.ts'),
   'engine-etcd': resolve(root, 'engine/etcd/main.ts'),
   cli: resolve(root, 'src/main/cli.ts'),
+  serve: resolve(root, 'src/main/serve-entry.ts'),
   // Both share one copy of the client, or `instanceof` would fail between them.
   client: resolve(root, 'engine/client/public.ts'),
   testing: resolve(root, 'engine/testing/testing.ts'),

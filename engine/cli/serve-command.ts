@@ -43,7 +43,7 @@ export function addServe(program: Command): void {
     )
     .option('--client-port <port>', "default: this node's in --peers, else 7000 + id", integer(0, 65_535))
     .option('--peer-port <port>', "default: this node's in --peers, else 7100 + id", integer(0, 65_535))
-    .option('--new-cluster', 'the first start of a new cluster, on every node; never later')
+    .option('--new-cluster', 'first start only: form a new cluster as soon as a majority is up')
     .option(
       '--was-member',
       "a member's files were lost: with an empty folder it has no vote before it has caught up",
@@ -57,9 +57,13 @@ export function addServe(program: Command): void {
 Every node gets the same --peers. Without --peers it is a cluster of one, to which others can be added.
 One that joins names itself and the members that it can find now; see: quorumlab member --help.
 
-Leave --new-cluster and --join out of later starts. A member whose folder was emptied is then noticed, and refused until
-you add --was-member, which may stay, with all members in --peers: it hears every one of them and catches up before
-it votes. Taken for a new node, it would vote at once, and acknowledged writes could be lost.
+A node with an empty data directory does not vote until every node in --peers reports that it has no history either.
+Then the nodes form a new cluster. If a peer has history, the node exits with 2. --new-cluster skips this check, so a
+majority is enough. Leave --new-cluster and --join out of later starts.
+
+If a member's files were lost, start it with --was-member and all members in --peers: it contacts every member and
+catches up before it votes. The flag may stay. With --new-cluster, or without --peers, that node would vote
+immediately, and acknowledged writes could be lost.
 
 A folder that is left from an earlier cluster of the same --cluster-id is turned away too, and its node says so.
 
@@ -71,9 +75,9 @@ secret between nodes (QUORUMLAB_PEER_SECRET, or "peerSecret"), the same on every
 what is sent is neither hidden nor signed, so across networks you do not own, connect loopback ports by tunnels.
 
 Examples:
-  quorumlab serve --new-cluster --id 1
-  quorumlab serve --new-cluster --id 1 --peers 1=127.0.0.1:7101/127.0.0.1:7001,2=127.0.0.1:7102/127.0.0.1:7002,3=127.0.0.1:7103/127.0.0.1:7003
-  quorumlab serve --new-cluster --config n1.json
+  quorumlab serve --id 1
+  quorumlab serve --id 1 --peers 1=127.0.0.1:7101/127.0.0.1:7001,2=127.0.0.1:7102/127.0.0.1:7002,3=127.0.0.1:7103/127.0.0.1:7003
+  quorumlab serve --config n1.json
       {"nodeId":1,"clusterId":"demo","dataDir":"n1","peers":[{"id":1,"peer":"127.0.0.1:7101","client":"127.0.0.1:7001"}],
        "electionTimeoutMs":[150,300],"heartbeatIntervalMs":50,"limits":{"valueBytesMax":1048576}}
 

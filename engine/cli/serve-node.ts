@@ -10,11 +10,13 @@ import {
 import { readNodeOwner } from '../disk/node-owner.ts';
 import { installHostCodecs } from '../node/host-codecs.ts';
 import { startNode } from '../node/node.ts';
+import { formatAddress } from '../peers/listen.ts';
 import type { MemberAddress } from '../raft/types.ts';
 import { FILES_OF_A_NODE } from '../storage/log/memory-mark.ts';
 import { pc } from './colours.ts';
 import { describeEvent } from './event-text.ts';
 import { CliExitCode, UsageError } from './exit-code.ts';
+import { awaitNewCluster } from './serve-bootstrap.ts';
 import { whenAskedToStop, whenNpmEnds } from './stop-signals.ts';
 import { goOnWithoutOutput, printJson, printLine, remark } from './terminal.ts';
 
@@ -27,8 +29,8 @@ export async function serveNode(
 ): Promise<void> {
   const settings = checked(input);
   const config = { ...settings, wasMember: hasLostFiles(settings, flags.isNewCluster) };
-  if (config.join && !config.wasMember && filesOfNode(config.dataDir)?.length === 0)
-    await refuseVoter(config);
+  const isFirstStart = !config.wasMember && filesOfNode(config.dataDir)?.length === 0;
+  if (isFirstStart && config.join) await refuseVoter(config);
   installHostCodecs(config);
   goOnWithoutOutput();
   process.on('uncaughtException', (error) => {
@@ -40,12 +42,32 @@ export async function serveNode(
   };
   // Ctrl-C during the start stops the node as soon as it has started. A second one ends the process at once.
   const stopped = stopSignal();
+  const announce = announcer(config, flags.json);
+  if (isFirstStart && !config.join && !flags.isNewCluster) {
+    const stopping = new AbortController();
+    void stopped.then(() => stopping.abort());
+    const { client, peer } = config;
+    await awaitNewCluster(config, {
+      signal: stopping.signal,
+      onWaiting: (message) => {
+        // A script may wait for this line before it starts the next node.
+        announce(formatAddress(client.host, client.port), formatAddress(peer.host, peer.port));
+        remark(message);
+      },
+    });
+    if (stopping.signal.aborted) return;
+  }
   const node = await startNode(config, {
     events: (events) => {
       for (const { at, event } of events) {
         const text = describeEvent(event);
         if (text !== null) say(text, at);
-        if (event.type === 'recovery' && event.rule === 'W1' && !flags.isNewCluster)
+        if (
+          event.type === 'recovery' &&
+          event.rule === 'W1' &&
+          !flags.isNewCluster &&
+          (config.join || !isFirstStart)
+        )
           say('if it was a member: stop it, empty its folder again, and start it with --was-member', at);
       }
     },
@@ -58,12 +80,7 @@ export async function serveNode(
   }).catch((error: unknown) => {
     throw new UsageError(error instanceof Error ? error.message : String(error));
   });
-  const { clientAddress: client, peerAddress: peer } = node;
-  if (flags.json) printJson({ id: config.nodeId, pid: process.pid, client, peer });
-  else
-    printLine(
-      `n${config.nodeId} is up: clients ${client}, peers ${peer}, data ${config.dataDir}. Stop: Ctrl-C`,
-    );
+  announce(node.clientAddress, node.peerAddress);
   const signal = await stopped;
   if (!flags.json) remark('stopping …');
   await node.stop(signal);
@@ -72,8 +89,19 @@ export async function serveNode(
   process.exitCode = CliExitCode.ok;
 }
 
-/** Only people know whether a node with an empty folder is new, or a member that has lost its votes and entries. [E14] */
-function hasLostFiles({ dataDir, join, wasMember, peers }: NodeConfig, isNewCluster: boolean): boolean {
+/** Returns a function that prints, on its first call only, that the node is up. */
+function announcer({ nodeId, dataDir }: NodeConfig, json: boolean): (client: string, peer: string) => void {
+  let isAnnounced = false;
+  return (client, peer) => {
+    if (isAnnounced) return;
+    isAnnounced = true;
+    if (json) printJson({ id: nodeId, pid: process.pid, client, peer });
+    else printLine(`n${nodeId} is up: clients ${client}, peers ${peer}, data ${dataDir}. Stop: Ctrl-C`);
+  };
+}
+
+/** Returns true if --was-member applies: the data directory is empty. Throws if the flags contradict the directory. [E14] */
+function hasLostFiles({ dataDir, wasMember, peers }: NodeConfig, isNewCluster: boolean): boolean {
   const files = filesOfNode(dataDir);
   // Of a folder that cannot be read, the start says why.
   if (files === null) return false;
@@ -96,10 +124,7 @@ function hasLostFiles({ dataDir, join, wasMember, peers }: NodeConfig, isNewClus
       '--was-member fetches the log from the others: name all present members in --peers. If there are none, the data is lost: begin anew with --new-cluster',
     );
   }
-  if (wasMember || join || isNewCluster) return wasMember;
-  throw new UsageError(
-    `${dataDir} is empty. If the cluster is new, add --new-cluster on every node, this once. If this node is new to a cluster that runs, add --join. If it was a member and its files were lost, add --was-member, with all members in --peers: it catches up before it votes`,
-  );
+  return wasMember;
 }
 
 /**

@@ -120,6 +120,8 @@ export const nodeConfigSchema = z
      * eight times as many while a follower catches up.
      */
     snapshotTrailingBytes: count(0, 4096 * MIB).default(32 * MIB),
+    /** Accepted and ignored: `snapshotTrailingBytes` replaces it. */
+    snapshotTrailingEntries: count(0, 100_000_000).optional(),
     /** Clients must give it before their first request. The same on every node. */
     password: z.string().min(1).max(512).optional(),
     /** Nodes prove to each other that they know it. The same on every node. */
@@ -165,6 +167,14 @@ export function parseNodeConfig(input: unknown): NodeConfig {
   if (parsed.success) return parsed.data;
   const faults = parsed.error.issues.map((issue) => `${issue.path.join('.') || 'config'}: ${issue.message}`);
   throw new ConfigError(`unusable configuration: ${faults.join('; ')}`);
+}
+
+/** Returns a warning for each setting that is accepted but has no effect. */
+export function obsoleteSettingWarnings(config: NodeConfig): string[] {
+  if (config.snapshotTrailingEntries === undefined) return [];
+  return [
+    'warning: the setting snapshotTrailingEntries is ignored. Use snapshotTrailingBytes to limit the log that is kept after a snapshot',
+  ];
 }
 
 /** `host:port` in its parts; an IPv6 host comes without its brackets. */

@@ -6,7 +6,7 @@ import type { NodeAction } from '../control/control.ts';
 import { ExitCode } from '../control/control.ts';
 import type { EntriesRead } from '../control/entry-view.ts';
 import type { NodeFaults } from '../control/faults.ts';
-import { addressParts, type NodeConfig } from '../control/node-config.ts';
+import { addressParts, type NodeConfig, obsoleteSettingWarnings } from '../control/node-config.ts';
 import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
 import type { Logger } from '../host/log.ts';
 import type { PeerTransport } from '../host/peers.ts';
@@ -44,6 +44,7 @@ const ORIGIN_LOOK_MS = 20;
 
 /** Opens the folder and the ports. When one of them cannot be opened, closes the others and rejects. */
 export async function startNode(settings: NodeConfig, host: NodeHost): Promise<RunningNode> {
+  for (const warning of obsoleteSettingWarnings(settings)) host.log.warn({}, warning);
   const config = withMemoryShare(withinOpenFiles(settings, host.log));
   const startedAt = PROCESS_CLOCK.now();
   const { watchHistoryBytesMax, keyspaceBytesMax } = config.limits;

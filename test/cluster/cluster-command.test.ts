@@ -307,8 +307,6 @@ describe('serve', () => {
     const dataDir = join(folder, 'n3');
     const mark = join(dataDir, 'memory-lost');
     await rm(dataDir, { recursive: true });
-    const refused = await cli(serve(3));
-    expect(refused).toMatchObject({ code: 2, stdout: expect.stringContaining('--was-member') });
     const alone = await runHere([...serve(3), '--was-member', '--peers', peers.split(',')[2] ?? '']);
     expect(alone).toMatchObject({ code: 2, stdout: expect.stringContaining('name all present members') });
     expect(existsSync(dataDir)).toBe(false);
@@ -337,11 +335,6 @@ describe('serve', () => {
       peer: { port: base + 100 },
     };
     await writeFile(file, JSON.stringify(config));
-    // Others may have joined it before its folder was lost.
-    expect(await cli(['serve', '--config', file])).toMatchObject({
-      code: 2,
-      stderr: expect.stringContaining('--new-cluster'),
-    });
     const command = await startCli(['serve', '--new-cluster', '--config', file, '--json']);
     open.push(() => command.signal('SIGKILL'));
     await command.firstJson();
