@@ -152,6 +152,12 @@ const PARTS = [
     needs: ['etcd', 'etcdctl'],
   },
   {
+    name: 'install',
+    what: 'the committed HEAD, installed from a tarball and a git URL, each followed by a panel and a failover',
+    commands: () => [{ args: [inProject('scripts', 'try-install.mjs')] }],
+    replay: () => 'npm run explore -- install',
+  },
+  {
     name: 'busy',
     what: 'every file with real processes, as `npm test` runs it, beside two busy loops',
     commands: () => [

@@ -50,7 +50,9 @@ export async function ensureDependencies() {
   await withLock(inProject('.npm-ci.lock'), { onWait }, async () => {
     if (dependenciesAreCurrent()) return;
     await step('installing dependencies (npm ci, about half a minute)', async () => {
-      const { code, output } = await runNpm(['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
+      // An enclosing `npm install --global` or `--omit=dev` passes its settings down in the environment.
+      const here = ['--global=false', '--location=project', '--include=dev'];
+      const { code, output } = await runNpm(['ci', ...here, '--no-audit', '--no-fund', '--loglevel=error'], {
         cwd: projectRoot,
       });
       if (code !== 0) throw new PlainError(`${output.trim()}\n\nnpm ci failed (exit code ${code}).`);
