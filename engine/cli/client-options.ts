@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type Client, createClient } from '../client/client.ts';
 import { listedAddresses, splitAddress } from '../client/dial.ts';
 import type { WriteOptions } from '../client/options.ts';
+import { isUuid } from '../json-lines/client-id.ts';
 import { parseSessionName } from '../operations/session-name.ts';
 import { UnavailableError, UsageError } from './exit-code.ts';
 import { printsReplies } from './terminal.ts';
@@ -17,6 +18,7 @@ export interface CommonFlags {
 
 export interface WriteFlags extends CommonFlags {
   session?: string;
+  client?: string;
   seq?: number;
 }
 
@@ -83,7 +85,11 @@ export function withWriteOptions(command: Command): Command {
       '--session <id>',
       'of an open session (quorumlab session): repeated with the same --session and --seq, the write applies once',
     )
-    .option('--seq <n>', 'number of the write, another one for each write of the --session', integer(0));
+    .option(
+      '--client <uuid>',
+      'a client ID to use in place of --session; --seq must increase with each write',
+    )
+    .option('--seq <n>', 'sequence number of the write within its --session or --client', integer(0));
 }
 
 /** Runs `use` with a client, and closes the client afterwards. */
@@ -143,7 +149,14 @@ export function etcdAccess(as = process.env.ETCDCTL_USER ?? '') {
 }
 
 export function writeOptions(flags: WriteFlags): WriteOptions {
-  const { session: id, seq } = flags;
+  const { session: id, client, seq } = flags;
+  if (client !== undefined) {
+    if (id !== undefined) throw new UsageError('give either --session or --client, not both');
+    if (seq === undefined) throw new UsageError('--client needs --seq');
+    if (!isUuid(client))
+      throw new UsageError(`--client: "${client}" is not a UUID. Create one with uuidgen.`);
+    return { session: { client, seq } };
+  }
   if (id === undefined && seq === undefined) return {};
   if (id === undefined || seq === undefined) throw new UsageError('--session and --seq belong together');
   if (parseSessionName(id) === null) {

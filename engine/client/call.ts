@@ -1,8 +1,9 @@
 // One call of the client from beginning to end: its request, what is known about its outcome, and its promise. What happens
 // to it is decided by the Dispatcher.
 import type { OkReply, Outcome, Reply } from '../json-lines/client.ts';
+import { isUuid } from '../json-lines/client-id.ts';
 import type { JsonForm } from '../json-lines/client-value.ts';
-import { ClientError, type ClientErrorCode, type WriteSession } from './client-error.ts';
+import { ClientError, type ClientErrorCode, type WriteSession, writeSession } from './client-error.ts';
 import type { NextWrite } from './client-session.ts';
 import type { Exchange, NodeLink } from './node-link.ts';
 
@@ -107,14 +108,15 @@ export class Operation implements Exchange {
 
   /** Adds the write's identity to the request. All tries have the same one, unless the cluster has forgotten the session. */
   adoptSession({ id, seq }: WriteSession): void {
-    this.session = { id, seq };
-    this.line = `${this.#request.slice(0, -1)},"session":"${id}","seq":${seq}}`;
+    this.session = writeSession(id, seq);
+    this.line = `${this.#request.slice(0, -1)},"${isUuid(id) ? 'client' : 'session'}":"${id}","seq":${seq}}`;
   }
 
   /** As `adoptSession`, for the client's own session. */
   joinClientSession(write: NextWrite): void {
     this.adoptSession(write);
     this.isSessionOwn = true;
+    if (write.pendingFrom === undefined) return;
     this.line = `${this.line.slice(0, -1)},"pending_from":${write.pendingFrom}}`;
   }
 

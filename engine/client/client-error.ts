@@ -1,6 +1,7 @@
 // The one error that the client's calls reject with. It always says whether the request may have taken
 // effect, and what the caller can do next.
 import type { Outcome } from '../json-lines/client.ts';
+import { isUuid } from '../json-lines/client-id.ts';
 import type { ErrorCode } from '../json-lines/line.ts';
 
 /** The codes of a node's errors, and two for errors of the client itself. */
@@ -13,10 +14,17 @@ export type ClientErrorCode =
 
 /** Identifies a write. A write that is sent again with the same pair is applied only once. */
 export interface WriteSession {
-  /** As `openSession` gives it. */
+  /** The result of `openSession`, or a client ID (a UUID). */
   id: string;
+  /** An alias of `id`. */
+  client?: string;
   /** A whole number from 0 up, another one for each write of the session. */
   seq: number;
+}
+
+/** Creates the identity that errors carry. The alias `client` is enumerable only for a client ID. */
+export function writeSession(id: string, seq: number): WriteSession {
+  return Object.defineProperty({ id, seq }, 'client', { value: id, enumerable: isUuid(id) });
 }
 
 export interface ClientErrorDetails {

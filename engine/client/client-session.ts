@@ -8,10 +8,21 @@ import type { WriteSession } from './client-error.ts';
 
 /** The identity of a write. The client has the replies to all writes with a `seq` below `pendingFrom`. */
 export interface NextWrite extends WriteSession {
-  pendingFrom: number;
+  pendingFrom?: number;
 }
 
-export class ClientSession {
+/** Gives each write of a client its identity. */
+export interface WriteNumbering {
+  /** False while a session must be opened first. */
+  readonly isOpen: boolean;
+  /** Returns null while the next write must wait. */
+  next(): NextWrite | null;
+  settled(write: WriteSession, how: { isInDoubt: boolean }): void;
+  opened?(id: string): void;
+  leave?(id: string): void;
+}
+
+export class ClientSession implements WriteNumbering {
   readonly #writesMax: number;
   #id: string | null = null;
   #nextSeq = 1;

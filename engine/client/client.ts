@@ -17,7 +17,6 @@ import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../json-lines
 import { isRead, type Operation } from '../operations/command.ts';
 import type { CallOptions, Effect, Receipt, Settled, Target } from './call.ts';
 import { ofRepetition, refusedLocally, type WriteSession } from './client-error.ts';
-import { ClientSession } from './client-session.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { createMembers, type Members } from './members.ts';
 import {
@@ -32,6 +31,7 @@ import {
   type ScanOptions,
   sessionOfWrite,
   type WriteOptions,
+  writeNumberingOf,
 } from './options.ts';
 import { type Watch, type WatchHost, type WatchOptions, WatchStream } from './watch.ts';
 
@@ -207,7 +207,7 @@ class ClusterClient implements Client {
         if (!stays) for (const watch of this.#watches) watch.follow(address, term);
       },
       clusterId: typeof clusterId === 'string' ? () => clusterId : clusterId,
-      session: new ClientSession({ writesMax: options.writesInFlightMax ?? 256 }),
+      session: writeNumberingOf(options),
       pendingMax: options.pendingMax ?? 65_536,
       pendingBytesMax: options.pendingBytesMax ?? 64 * 1024 * 1024,
       suspectAfterMs: options.suspectAfterMs ?? 250,

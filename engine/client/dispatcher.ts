@@ -18,7 +18,7 @@ import {
   type Target,
 } from './call.ts';
 import { type ClientError, type ClientErrorCode, refusedLocally, type WriteSession } from './client-error.ts';
-import type { ClientSession } from './client-session.ts';
+import type { WriteNumbering } from './client-session.ts';
 import { LeaderFinder, type LeaderFinderListener } from './leader-finder.ts';
 import type { NodeLink, NodeLinkOptions } from './node-link.ts';
 import { SessionQueue } from './session-queue.ts';
@@ -40,7 +40,7 @@ const SILENCE_MS_BASE = 6_000;
 
 export interface DispatcherOptions {
   addresses: readonly string[];
-  session: ClientSession;
+  session: WriteNumbering;
   pendingMax: number;
   pendingBytesMax: number;
   suspectAfterMs: number;

@@ -1,12 +1,15 @@
 // What a client, and each of its calls, can be told.
 
+import { isUuid } from '../json-lines/client-id.ts';
 import type { ExpiryOptions, SetOptions } from '../json-lines/client-operation.ts';
 import type { ClientKey, ClientValue, JsonForm } from '../json-lines/client-value.ts';
 import type { Consistency } from '../json-lines/line.ts';
 import { type FieldOwner, findNearMiss } from '../json-lines/near-miss.ts';
 import { parseSessionName } from '../operations/session-name.ts';
 import type { CallOptions } from './call.ts';
-import { refusedLocally, type WriteSession } from './client-error.ts';
+import { refusedLocally, type WriteSession, writeSession } from './client-error.ts';
+import { ClientLanes } from './client-lanes.ts';
+import { ClientSession, type WriteNumbering } from './client-session.ts';
 import { splitAddress } from './dial.ts';
 
 export interface ClientOptions {
@@ -17,6 +20,13 @@ export interface ClientOptions {
    * and another one only after all its nodes have gone, as in a reset. A function is asked at each new connection.
    */
   clusterId?: string | (() => string) | undefined;
+  /**
+   * A UUID that identifies this client's writes in place of a session. Only one client may use an ID at a time. A client
+   * that reuses an ID needs a `firstSequence` above every sequence number used before.
+   */
+  clientId?: string | undefined;
+  /** The sequence number of the first write under `clientId`. Default: 1. */
+  firstSequence?: number | undefined;
   /**
    * How long a call may take, all attempts together, in milliseconds. 5,000 when absent; each call may set its own. A function
    * is asked at each call.
@@ -57,6 +67,8 @@ export interface ClientOptions {
 const CLIENT_MEMBERS = [
   ...['addresses', 'clusterId', 'deadlineMs', 'pendingMax', 'pendingBytesMax', 'writesInFlightMax', 'stay'],
   ...['forward', 'sessions', 'suspectAfterMs', 'connectTimeoutMs', 'password', 'route', 'json', 'random'],
+  'clientId',
+  'firstSequence',
 ] as const satisfies readonly (keyof ClientOptions)[];
 
 /** Throws a TypeError: a misspelt `password` or `deadlineMs` would show much later, and as something else. */
@@ -69,6 +81,19 @@ export function checkClientOptions(options: ClientOptions): void {
   for (const address of options.addresses) splitAddress(address);
 }
 
+/** Chooses how the client identifies its writes. Throws a TypeError for an invalid `clientId` or `firstSequence`. */
+export function writeNumberingOf(options: ClientOptions): WriteNumbering {
+  const clientId = options.clientId ?? null;
+  const firstSequence = options.firstSequence ?? 1;
+  const writesMax = options.writesInFlightMax ?? 256;
+  if (clientId === null) return new ClientSession({ writesMax });
+  if (!isUuid(clientId))
+    throw new TypeError(`clientId "${clientId}" is no UUID: create one with crypto.randomUUID()`);
+  if (!Number.isSafeInteger(firstSequence) || firstSequence < 0)
+    throw new TypeError(`firstSequence must be a non-negative integer, not ${firstSequence}`);
+  return new ClientLanes({ clientId, firstSequence, writesMax });
+}
+
 export interface ReadOptions extends CallOptions {
   /** `linearizable` (default) sees every acknowledged write. `stale` is answered by any node at once, and may miss some. */
   consistency?: Consistency | undefined;
@@ -79,7 +104,7 @@ export interface WriteOptions extends CallOptions {
    * The write's identity. To repeat a write whose outcome is unknown, take it from the error. A caller can also number its
    * writes in a session that it has opened. When absent, the client uses its own session.
    */
-  session?: WriteSession | undefined;
+  session?: WriteSession | { client: string; seq: number } | undefined;
 }
 
 export interface ScanOptions extends ReadOptions {
@@ -157,9 +182,14 @@ export function sessionOfWrite(request: { command: string }, options: WriteOptio
       'a session is an option of the call, and not a member of its request',
     );
   if (session === null) return null;
-  if (parseSessionName(session.id) === null || !Number.isSafeInteger(session.seq) || session.seq < 0)
-    throw refusedLocally('INVALID_ARGUMENT', 'a session is an id that openSession gave, and a whole number');
-  return session;
+  const { seq } = session;
+  const id = 'id' in session ? session.id : session.client;
+  if ((!isUuid(id) && parseSessionName(id) === null) || !Number.isSafeInteger(seq) || seq < 0)
+    throw refusedLocally(
+      'INVALID_ARGUMENT',
+      'a session is { id, seq } with an ID from openSession, or { client, seq } with a UUID; seq is a whole number',
+    );
+  return writeSession(id, seq);
 }
 
 /** The client would send its own session in place of that, and a repetition would apply twice. */

@@ -3,7 +3,7 @@
 
 import type { Operation, Settled } from './call.ts';
 import type { ClientError, ClientErrorCode } from './client-error.ts';
-import type { ClientSession } from './client-session.ts';
+import type { WriteNumbering } from './client-session.ts';
 
 export interface SessionQueueHost {
   /** Asks the leader for a session. */
@@ -14,12 +14,12 @@ export interface SessionQueueHost {
 }
 
 export class SessionQueue {
-  readonly #session: ClientSession;
+  readonly #session: WriteNumbering;
   readonly #host: SessionQueueHost;
   readonly #waiting = new Set<Operation>();
   #opening: Operation | null = null;
 
-  constructor(session: ClientSession, host: SessionQueueHost) {
+  constructor(session: WriteNumbering, host: SessionQueueHost) {
     this.#session = session;
     this.#host = host;
   }
@@ -60,7 +60,7 @@ export class SessionQueue {
    */
   forgotten(operation: Operation): boolean {
     const { session, unknown } = operation;
-    if (session !== null) this.#session.leave(session.id);
+    if (session !== null) this.#session.leave?.(session.id);
     operation.session = null;
     if (!unknown) this.#waiting.add(operation);
     this.#goOn();
@@ -79,7 +79,7 @@ export class SessionQueue {
     this.#opening = this.#host.openSession(
       ({ reply }) => {
         this.#opening = null;
-        this.#session.opened(String(reply.fields.session));
+        this.#session.opened?.(String(reply.fields.session));
         this.#goOn();
       },
       ({ code, message }) => {

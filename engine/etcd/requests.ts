@@ -159,6 +159,9 @@ export class EtcdRequests {
     if (command.type === 'openSession') {
       return `${opening(id)}"status":"ok","session":"${this.#sessions.open()}"}\n`;
     }
+    if (proposal.client !== undefined) {
+      return errorReply(id, 'INVALID_ARGUMENT', 'etcd cannot deduplicate writes by "client": use "session"');
+    }
     if (session !== null && !this.#sessions.isNew(session)) {
       const why =
         'etcd would apply a repeated write twice, so it was not repeated: read the key to find out what it did';

@@ -6,9 +6,11 @@ import { Glob } from '../bytes/glob.ts';
 import { refusalToParse } from '../bytes/json-source.ts';
 import { U48_MAX } from '../bytes/little-endian.ts';
 import {
+  type ClientSequence,
   type Command,
   isRead,
   type KeyRange,
+  type Proposal,
   type ReadOperation,
   type SessionWrite,
 } from '../operations/command.ts';
@@ -26,6 +28,7 @@ import {
   tooLarge,
   wordOf,
 } from './body.ts';
+import { clientIdOf, isUuid } from './client-id.ts';
 import {
   type Consistency,
   DEFAULT_JSON_LIMITS,
@@ -57,6 +60,21 @@ function sessionOf(body: Body): SessionWrite | null {
   return { session: id, sequence: seq, pendingFrom };
 }
 
+function clientSequenceOf({ client, seq, session }: Body): ClientSequence {
+  if (session !== undefined) invalid('a write takes either "session" or "client", not both');
+  if (!isUuid(client)) invalid('"client" must be a UUID');
+  if (typeof seq !== 'number' || !Number.isSafeInteger(seq) || seq < 0) {
+    invalid('"client" needs a "seq", a whole number from 0 to 2^53 - 1');
+  }
+  return { client: clientIdOf(client), sequence: seq };
+}
+
+function proposalOf(command: Command, body: Body): Proposal {
+  if (command.type === 'openSession') return { command, session: null };
+  if (body.client === undefined || body.client === null) return { command, session: sessionOf(body) };
+  return { command, session: null, client: clientSequenceOf(body) };
+}
+
 function isSequence(value: unknown): value is number {
   return typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= U48_MAX;
 }
@@ -69,7 +87,7 @@ const MANY_PARTS: ReadonlySet<Command['type']> = new Set(['bulkSet', 'bulkSetWit
 
 function writeRequest(id: RequestId, body: Body, command: Command, context: ParseContext): WriteRequest {
   const { limits, ambiguous } = context;
-  const proposal = { command, session: command.type === 'openSession' ? null : sessionOf(body) };
+  const proposal = proposalOf(command, body);
   // Clients that use sessions always name the encoding of `expected`.
   if (proposal.session !== null) ambiguous.forEach(expectText);
   const refusal = MANY_PARTS.has(command.type) ? refusalOfWrite(proposal, limits) : null;

@@ -189,7 +189,8 @@ export class JsonRequests {
       for (const cas of request.ambiguous ?? []) {
         if (keyspace.get(cas.operation.key)?.value === cas.text) expectText(cas);
       }
-      const { command, session: repeatable } = request.proposal;
+      const { command } = request.proposal;
+      const repeatable = request.proposal.client ?? request.proposal.session;
       const entry = encodeProposal(request.proposal, time.now());
       owed.asked();
       owed.add(replyBytesOf(keyspace, command, owed.writtenBytes));

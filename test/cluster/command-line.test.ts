@@ -193,6 +193,17 @@ describe('keys', () => {
     expect(await quorumlab(['cas', 'lock', 'one'])).toMatchObject({ code: 2 });
   });
 
+  test('the same --client and --seq apply once', async () => {
+    const incr = ['incr', 'by-client', '--client', '0b9f3c1e-7a55-4b0e-9f0a-2f7d8f6f3f10', '--seq'];
+    const printed = [];
+    for (const seq of ['1', '1', '2']) printed.push((await quorumlab([...incr, seq])).stdout);
+    expect(printed).toEqual(['1\n', '1\n', '2\n']);
+    expect(await quorumlab(['incr', 'by-client', '--client', 'me', '--seq', '1'])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('not a UUID'),
+    });
+  });
+
   test('the same --session and --seq apply once', async () => {
     const { stdout } = await quorumlab(['session']);
     const identity = ['--session', stdout.trim(), '--seq', '1'];

@@ -1,4 +1,5 @@
 // Requests and client calls as programs written for earlier releases send them, against three nodes with a password.
+import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../engine/client/client.ts';
 import { freePort } from '../free-ports.ts';
@@ -35,6 +36,39 @@ afterAll(async () => {
   leader.close();
   follower.close();
   await cluster.close();
+});
+
+describe('writes with a client ID', () => {
+  test('apply once, also through a follower and in either letter case', async () => {
+    const client = randomUUID();
+    const incr = { command: 'incr', key: 'once', client, seq: 2 ** 53 - 2, forward: true };
+    expect(await follower.ask(incr)).toMatchObject({ value: 1 });
+    expect(await leader.ask({ ...incr, client: client.toUpperCase() })).toMatchObject({ value: 1 });
+    expect(await follower.ask({ ...incr, seq: 2 ** 53 - 1 })).toMatchObject({ value: 2 });
+    expect(await leader.ask(incr)).toMatchObject({ status: 'error' });
+    expect(await leader.ask({ command: 'get', key: 'once' })).toMatchObject({ value: 2 });
+  });
+
+  test.each([{ client: 'me', seq: 1 }, { seq: undefined }, { seq: -1 }, { seq: 1, session: '5-1' }])(
+    'are rejected with %o',
+    async (fields) => {
+      const reply = await leader.ask({ command: 'incr', key: 'k', client: randomUUID(), ...fields });
+      expect(reply).toMatchObject({ code: 'INVALID_ARGUMENT' });
+    },
+  );
+
+  test('start at firstSequence, and concurrent ones use the following IDs', async () => {
+    const prefix = randomUUID().slice(0, -8);
+    const options = { clientId: `${prefix}ffffffff`, firstSequence: 7, writesInFlightMax: 2 };
+    const client = libraryClient(options);
+    await Promise.all([client.incr('lanes'), client.incr('lanes')]);
+    expect(await libraryClient(options).incr('lanes')).toMatchObject({ value: 1n });
+    const session = { client: `${prefix}00000000`, seq: 7 };
+    expect(await libraryClient().incr('lanes', 1, { session })).toMatchObject({ value: 2n });
+    await Promise.all(Array.from({ length: 20 }, () => client.incr('lanes')));
+    expect(await client.get('lanes')).toMatchObject({ value: 22 });
+    expect(() => libraryClient({ clientId: 'me' })).toThrow('is no UUID');
+  });
 });
 
 describe('cas with "encoding":"base64"', () => {
