@@ -41,8 +41,12 @@ export function readExpected<T>(release: string, name: string): T {
 export function pack(directory: string, names: string[], archive: string): void {
   const options = ['--format=ustar', '--owner=0', '--group=0', '--numeric-owner', '--exclude=lock*'];
   const tar = execFileSync('tar', ['-cf', '-', ...options, ...names], { cwd: directory, maxBuffer: 2 ** 30 });
+  writeFileSync(archive, compress(tar));
+}
+
+export function compress(bytes: Uint8Array): Uint8Array {
   const params = { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 24 };
-  writeFileSync(archive, brotliCompressSync(tar, { params }));
+  return brotliCompressSync(bytes, { params });
 }
 
 export function unpack(archive: string, directory: string): void {

@@ -5,15 +5,34 @@
 // Existing fixtures are kept, so a new scenario can be added to an earlier release.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { ARCHIVE_SUFFIX, type ExpectedData, expectedPath, FIXTURES, pack } from './fixture-files.ts';
+import {
+  ARCHIVE_SUFFIX,
+  compress,
+  type ExpectedData,
+  expectedPath,
+  FIXTURES,
+  pack,
+  unpack,
+} from './fixture-files.ts';
 import { ReleaseCluster, readContents } from './release-cluster.ts';
 import { SCENARIOS, Workload } from './scenarios.ts';
+import { checkRecording, restoreBackup, runCli, runLesson } from './user-files.ts';
 
 const checkout = resolve(process.argv[2] ?? '');
 const entry = join(checkout, 'out/main/engine-node.js');
+const cli = join(checkout, 'out/main/cli.js');
 if (process.argv.length !== 3 || !existsSync(entry)) {
   console.error('Pass the path of a release checkout in which "npm run build" has completed.');
   process.exit(2);
@@ -60,7 +79,38 @@ async function writeDataDirectories(name: string, directory: string): Promise<Ex
   }
 }
 
+async function writeBackup(directory: string): Promise<unknown> {
+  const file = join(target, 'backup.jsonl');
+  unpack(join(target, `values-and-ttls${ARCHIVE_SUFFIX}`), directory);
+  const cluster = await ReleaseCluster.create(entry, directory);
+  try {
+    await cluster.start();
+    await runCli(cli, 'backup', file, '--endpoints', cluster.endpoints);
+  } finally {
+    await cluster.stop();
+  }
+  return restoreBackup(cli, entry, file, join(directory, 'restored'));
+}
+
+async function writeLesson(): Promise<unknown> {
+  copyFileSync(join(checkout, 'lessons/leader-dies.lesson.yaml'), join(target, 'lesson.yaml'));
+  return runLesson(cli, join(target, 'lesson.yaml'));
+}
+
+async function writeRecording(directory: string): Promise<unknown> {
+  const file = join(directory, 'recording.tape.jsonl');
+  await runLesson(cli, 'leader-dies', '--tape', file);
+  writeFileSync(join(target, 'recording.tape.jsonl.br'), compress(readFileSync(file)));
+  return checkRecording(cli, file);
+}
+
 mkdirSync(target, { recursive: true });
 for (const name of Object.keys(SCENARIOS)) {
   await generate(name, (directory) => writeDataDirectories(name, directory));
+}
+const help = await runCli(cli, '--help');
+if (/^ {2}backup /m.test(help)) await generate('backup', writeBackup);
+if (/^ {2}rehearse /m.test(help)) {
+  await generate('lesson', writeLesson);
+  await generate('recording', writeRecording);
 }

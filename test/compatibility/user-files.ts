@@ -1,0 +1,48 @@
+// Restores backups and runs lessons with the CLI of any release, for both the generator and the tests.
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import type { Json } from './node-process.ts';
+import { type Contents, ReleaseCluster, readContents } from './release-cluster.ts';
+
+/** Returns standard output. Rejects unless the exit code is 0. */
+export async function runCli(cli: string, ...args: string[]): Promise<string> {
+  return (await promisify(execFile)(process.execPath, [cli, ...args], { maxBuffer: 2 ** 26 })).stdout;
+}
+
+export function parseJsonLines(text: string): Json[] {
+  return text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
+}
+
+/** Restores a backup into a new cluster. The result omits revisions, which a restore assigns again. */
+export async function restoreBackup(
+  cli: string,
+  entry: string,
+  file: string,
+  directory: string,
+): Promise<Contents> {
+  const cluster = await ReleaseCluster.create(entry, directory);
+  try {
+    await cluster.start();
+    await runCli(cli, 'restore', file, '--endpoints', cluster.endpoints, '--deadline', '60000');
+    const contents = Object.entries(await readContents(await cluster.leader()));
+    return Object.fromEntries(contents.map(([key, { revision: _revision, ...rest }]) => [key, rest]));
+  } finally {
+    await cluster.stop('SIGKILL');
+  }
+}
+
+/** Runs a lesson and returns the events that every successful run has in common. */
+export async function runLesson(cli: string, file: string, ...flags: string[]): Promise<Json[]> {
+  const events = parseJsonLines(await runCli(cli, 'rehearse', file, '--json', '--seed', '1', ...flags));
+  return events
+    .filter(({ step }) => step !== undefined)
+    .map(({ event, step, outcome }) => ({
+      event,
+      step,
+      ...(outcome ? { held: (outcome as Json).held } : {}),
+    }));
+}
+
+export async function checkRecording(cli: string, file: string): Promise<Json> {
+  return JSON.parse(await runCli(cli, 'tape', 'judge', file, '--json'));
+}
