@@ -53,6 +53,17 @@ async function generate(name: string, write: (directory: string) => Promise<unkn
   }
 }
 
+/**
+ * Returns a Node.js option that sets the clock to 2020. A node whose clock is behind its log reports shifted expiry times, so
+ * data written at the present time would fail the tests on any machine with an earlier clock.
+ */
+function clockInThePast(): string {
+  const offsetMs = Date.UTC(2020, 0, 1) - Date.now();
+  const code = `const { now } = Date; Date.now = () => now() + ${offsetMs};
+    Object.defineProperty(performance, 'timeOrigin', { value: performance.timeOrigin + ${offsetMs} });`;
+  return `--import=data:text/javascript,${encodeURIComponent(code)}`;
+}
+
 async function writeDataDirectories(name: string, directory: string): Promise<ExpectedData> {
   const { run, signal } = SCENARIOS[name] as (typeof SCENARIOS)[string];
   const cluster = await ReleaseCluster.create(entry, directory);
@@ -105,9 +116,11 @@ async function writeRecording(directory: string): Promise<unknown> {
 }
 
 mkdirSync(target, { recursive: true });
+process.env.NODE_OPTIONS = clockInThePast();
 for (const name of Object.keys(SCENARIOS)) {
   await generate(name, (directory) => writeDataDirectories(name, directory));
 }
+delete process.env.NODE_OPTIONS;
 const help = await runCli(cli, '--help');
 if (/^ {2}backup /m.test(help)) await generate('backup', writeBackup);
 if (/^ {2}rehearse /m.test(help)) {

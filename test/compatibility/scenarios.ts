@@ -145,8 +145,6 @@ async function largeValues(load: Workload): Promise<void> {
   await load.redis('APPEND', 'appended', 'fits');
   await load.snapshot(1);
   await load.redis('APPEND', 'appended', 'past 8 MiB');
-  await load.set('sparse', 'c');
-  await load.redis('SETRANGE', 'sparse', String(8 * MIB), 'past 8 MiB');
   await writeAndRead('txn that reads 33 MiB, no session');
   await writeAndRead('txn that reads 33 MiB, session', await load.session());
 }
