@@ -13,12 +13,12 @@ const root = import.meta.dirname;
 const MAIN_ENTRIES = {
   index: resolve(root, 'src/main/index.ts'),
   'engine-node': resolve(root, 'engine/node/main.ts'),
-  'engine-etcd': resolve(root, 'engine/etcd/main.ts'),
-  cli: resolve(root, 'src/main/cli.ts'),
-  serve: resolve(root, 'src/main/serve-entry.ts'),
+  'engine-etcd': resolve(root, 'engine/cluster/etcd/main.ts'),
+  cli: resolve(root, 'src/cli/main.ts'),
+  serve: resolve(root, 'src/cli/serve-entry.ts'),
   // Both share one copy of the client, or `instanceof` would fail between them.
   client: resolve(root, 'engine/client/public.ts'),
-  testing: resolve(root, 'engine/testing/testing.ts'),
+  testing: resolve(root, 'engine/cluster/testing/testing.ts'),
 };
 
 /** The command line is started as a program of its own. */

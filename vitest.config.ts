@@ -41,7 +41,7 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     passWithNoTests: true,
     // Many tests wait for processes, disks and clocks: with one worker a processor a third of the time goes unused.
-    // Each may need a band of ports, of which test/free-ports.ts has a few more.
+    // Each may need a band of ports, of which test/support/free-ports.ts has a few more.
     maxWorkers: Math.min(16, 2 * availableParallelism()),
     projects: [
       {
@@ -49,9 +49,9 @@ export default defineConfig({
           name: 'unit',
           environment: 'node',
           ...SHARED,
-          setupFiles: ['test/host-codecs.ts'],
+          setupFiles: ['test/support/host-codecs.ts'],
           include: ['test/**/*.test.ts'],
-          exclude: ['test/cluster/**', 'test/redis-clients/**', 'test/real-etcd/**', 'test/e2e/**'],
+          exclude: ['test/integration/**', 'test/e2e/**'],
           testTimeout: TIMEOUT_MS,
           hookTimeout: TIMEOUT_MS,
         },
@@ -62,7 +62,7 @@ export default defineConfig({
           name: 'renderer',
           environment: 'jsdom',
           ...SHARED,
-          setupFiles: ['test/renderer/document-setup.ts'],
+          setupFiles: ['test/src/renderer/document-setup.ts'],
           include: ['test/**/*.test.tsx'],
           testTimeout: TIMEOUT_MS,
           hookTimeout: TIMEOUT_MS,
@@ -73,7 +73,7 @@ export default defineConfig({
           name: 'cluster',
           environment: 'node',
           ...SHARED,
-          include: ['test/cluster/**/*.test.ts', 'test/redis-clients/**/*.test.ts'],
+          include: ['test/integration/cluster/**/*.test.ts', 'test/integration/redis-clients/**/*.test.ts'],
           testTimeout: TIMEOUT_MS,
           hookTimeout: TIMEOUT_MS,
         },
@@ -83,7 +83,7 @@ export default defineConfig({
           name: 'real-etcd',
           environment: 'node',
           ...SHARED,
-          include: ['test/real-etcd/**/*.test.ts'],
+          include: ['test/integration/etcd/**/*.test.ts'],
           testTimeout: TIMEOUT_MS,
           hookTimeout: TIMEOUT_MS,
         },

@@ -1,5 +1,5 @@
 // `npm run chaos`: a real cluster under load while a seeded schedule breaks it, and every check afterwards. This
-// script builds, runs and prints; what happens is engine/chaos'.
+// script builds, runs and prints; what happens is engine/harness/chaos'.
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ Exit codes: 0 every promise was kept, 1 one was broken, 2 it could not be decide
 
 /** Not followed by the type checker: these files belong to another project. @param {string} file */
 async function chaos(file) {
-  return await import(inProject('engine', 'chaos', file));
+  return await import(inProject('engine', 'harness', 'chaos', file));
 }
 
 /** @param {string[]} argv */

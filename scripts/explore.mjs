@@ -53,14 +53,14 @@ function lessons(seed, ...more) {
 
 const documentedLessons = tests('lessons', {
   what: 'every lesson that comes along or is documented, on a real cluster of its own',
-  files: ['test/cluster/rehearse.test.ts'],
+  files: ['test/integration/cluster/rehearse.test.ts'],
   only: 'of the documentation is as expected',
   volume: 2,
 });
 
 const etcdTests = tests('etcd', {
   what: 'members of etcd, ours and others with certificates, and the lessons that fit',
-  files: ['test/real-etcd/'],
+  files: ['test/integration/etcd/'],
   volume: 1,
 });
 
@@ -84,23 +84,26 @@ const PARTS = [
   },
   tests('raft', {
     what: 'the consensus core alone, with lossy links and disks',
-    files: ['test/raft/planted-bugs.test.ts'],
+    files: ['test/engine/raft/planted-bugs.test.ts'],
     only: 'the core as it is',
     volume: 50,
   }),
   tests('planted-bugs', {
     what: 'how many seeds of the simulator find each of the known mistakes, as a table',
-    files: ['test/simulator/planted-bugs.test.ts'],
+    files: ['test/engine/harness/simulator/planted-bugs.test.ts'],
     volume: 100,
   }),
   tests('why', {
     what: 'what the cards of Why? claim about simulated runs, against their events',
-    files: ['test/renderer/why-claims.test.ts'],
+    files: ['test/src/renderer/model/why/why-claims.test.ts'],
     volume: 150,
   }),
   tests('crash-points', {
     what: 'log and snapshots, crashed after every call and recovered',
-    files: ['test/storage/crash-points.test.ts', 'test/storage/snapshot-crash-points.test.ts'],
+    files: [
+      'test/engine/replica/storage/crash-points.test.ts',
+      'test/engine/replica/storage/snapshot-crash-points.test.ts',
+    ],
     volume: 12,
   }),
   tests('properties', {
@@ -113,33 +116,39 @@ const PARTS = [
   }),
   tests('checker', {
     what: 'the linearizability checker against brute force',
-    files: ['test/checker/brute-force-comparison.test.ts', 'test/checker/minimize.test.ts'],
+    files: [
+      'test/engine/analysis/checks/linearizability/brute-force-comparison.test.ts',
+      'test/engine/analysis/checks/linearizability/minimize.test.ts',
+    ],
     volume: 10,
   }),
   tests('flips', {
     what: "bits flipped in a real node's log",
-    files: ['test/cluster/bit-flips.test.ts'],
+    files: ['test/integration/cluster/bit-flips.test.ts'],
     volume: 24,
   }),
   tests('power-cuts', {
     what: 'SIGKILLs and power cuts of real nodes under load',
-    files: ['test/cluster/power-cut.test.ts'],
+    files: ['test/integration/cluster/power-cut.test.ts'],
     volume: 21,
   }),
   tests('broken-build', {
     what: 'a build that acknowledges what is not synced, which a chaos run must find',
-    files: ['test/cluster/chaos.test.ts'],
+    files: ['test/integration/cluster/chaos.test.ts'],
     only: 'is found',
     volume: 2,
   }),
   tests('kills', {
     what: 'leaders killed under load and in the middle of bulk writes',
-    files: ['test/cluster/durability.test.ts'],
+    files: ['test/integration/cluster/durability.test.ts'],
     volume: 13,
   }),
   tests('redis', {
     what: 'the same commands to redis-server, and histories of Redis clients',
-    files: ['test/redis-clients/differential.test.ts', 'test/redis-clients/linearizability.test.ts'],
+    files: [
+      'test/integration/redis-clients/differential.test.ts',
+      'test/integration/redis-clients/linearizability.test.ts',
+    ],
     volume: 10,
   }),
   {

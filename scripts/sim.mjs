@@ -1,5 +1,5 @@
 // `npm run sim`: simulates clusters. One seed is shown as a trace; many are a campaign over all processors.
-// This script runs and prints; the simulator itself (engine/simulator) knows no host.
+// This script runs and prints; the simulator itself (engine/harness/simulator) knows no host.
 import { createWriteStream } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { finished } from 'node:stream/promises';
@@ -29,7 +29,7 @@ const settle = () => new Promise((resolve) => process.nextTick(resolve));
 
 /** Not followed by the type checker: these files belong to another project. @param {string} file */
 async function simulator(file) {
-  return await import(inProject('engine', 'simulator', file));
+  return await import(inProject('engine', 'harness', 'simulator', file));
 }
 
 /** @param {string[]} argv */

@@ -5,14 +5,14 @@
 //   {"key":"colour","value":"blue"}
 //   {"key":"/w==","key_encoding":"base64","value":{"n":9007199254740993},"expires_at":1769860800000}
 //   {"end":true,"keys":2}
-import { bytesFromByteString, textFromByteString } from '../bytes/byte-string.ts';
-import { JsonText } from '../bytes/json-text.ts';
-import { ParseContext, Refusal } from '../json-lines/body.ts';
-import type { ReplyItem } from '../json-lines/client.ts';
-import { type ClientValue, keyFields, valueFields } from '../json-lines/client-value.ts';
-import { DEFAULT_JSON_LIMITS } from '../json-lines/line.ts';
-import { itemOf } from '../json-lines/operation.ts';
-import { ValueKind } from '../operations/command.ts';
+import { bytesFromByteString, textFromByteString } from '../protocol/bytes/byte-string.ts';
+import { JsonText } from '../protocol/bytes/json-text.ts';
+import { ParseContext, Refusal } from '../protocol/json-lines/body.ts';
+import type { ReplyItem } from '../protocol/json-lines/client.ts';
+import { type ClientValue, keyFields, valueFields } from '../protocol/json-lines/client-value.ts';
+import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
+import { itemOf } from '../protocol/json-lines/operation.ts';
+import { ValueKind } from '../protocol/operations/command.ts';
 import type { BulkItem, Client } from './client.ts';
 import { ClientError } from './client-error.ts';
 

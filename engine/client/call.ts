@@ -1,8 +1,8 @@
 // One call of the client from beginning to end: its request, what is known about its outcome, and its promise. What happens
 // to it is decided by the Dispatcher.
-import type { OkReply, Outcome, Reply } from '../json-lines/client.ts';
-import { isUuid } from '../json-lines/client-id.ts';
-import type { JsonForm } from '../json-lines/client-value.ts';
+import type { OkReply, Outcome, Reply } from '../protocol/json-lines/client.ts';
+import { isUuid } from '../protocol/json-lines/client-id.ts';
+import type { JsonForm } from '../protocol/json-lines/client-value.ts';
 import { ClientError, type ClientErrorCode, type WriteSession, writeSession } from './client-error.ts';
 import type { NextWrite } from './client-session.ts';
 import type { Exchange, NodeLink } from './node-link.ts';

@@ -1,8 +1,8 @@
 // The one error that the client's calls reject with. It always says whether the request may have taken
 // effect, and what the caller can do next.
-import type { Outcome } from '../json-lines/client.ts';
-import { isUuid } from '../json-lines/client-id.ts';
-import type { ErrorCode } from '../json-lines/line.ts';
+import type { Outcome } from '../protocol/json-lines/client.ts';
+import { isUuid } from '../protocol/json-lines/client-id.ts';
+import type { ErrorCode } from '../protocol/json-lines/line.ts';
 
 /** The codes of a node's errors, and two for errors of the client itself. */
 export type ClientErrorCode =

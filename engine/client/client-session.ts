@@ -3,7 +3,7 @@
 //
 // When the outcome of a write stays unknown, the client goes on in a new session. The old one is left as it is, so that the
 // caller can repeat the write in it for as long as the cluster remembers it.
-import { SESSION_REPLIES_MAX } from '../operations/session-name.ts';
+import { SESSION_REPLIES_MAX } from '../protocol/operations/session-name.ts';
 import type { WriteSession } from './client-error.ts';
 
 /** The identity of a write. The client has the replies to all writes with a `seq` below `pendingFrom`. */

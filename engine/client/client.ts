@@ -3,18 +3,18 @@
 //
 // Calls that run at the same time have no order among each other: await the first to order two of them.
 
-import { JsonText } from '../bytes/json-text.ts';
-import { type ClientCommand, encodeRequest, type ReplyItem } from '../json-lines/client.ts';
+import { JsonText } from '../protocol/bytes/json-text.ts';
+import { type ClientCommand, encodeRequest, type ReplyItem } from '../protocol/json-lines/client.ts';
 import type {
   ExpireCommand,
   ExpiryOptions,
   SetOptions,
   TransactionOperation,
   TransactionRequest,
-} from '../json-lines/client-operation.ts';
-import { operationResult, type TransactionResult } from '../json-lines/client-result.ts';
-import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../json-lines/client-value.ts';
-import { isRead, type Operation } from '../operations/command.ts';
+} from '../protocol/json-lines/client-operation.ts';
+import { operationResult, type TransactionResult } from '../protocol/json-lines/client-result.ts';
+import type { ClientKey, ClientValue, JsonForm, ReplyValue } from '../protocol/json-lines/client-value.ts';
+import { isRead, type Operation } from '../protocol/operations/command.ts';
 import type { CallOptions, Effect, Receipt, Settled, Target } from './call.ts';
 import { ofRepetition, refusedLocally, type WriteSession } from './client-error.ts';
 import { Dispatcher } from './dispatcher.ts';
@@ -37,7 +37,7 @@ import { type Watch, type WatchHost, type WatchOptions, WatchStream } from './wa
 
 export type BulkItem = readonly [key: ClientKey, value: ClientValue, expiry?: ExpiryOptions | undefined];
 
-/** The members of `StatusReply` in json-lines/reply.ts, as they came. */
+/** The members of `StatusReply` in protocol/json-lines/reply.ts, as they came. */
 export type StatusFields = Readonly<Record<string, unknown>>;
 
 /** All pages of a backup show the same revision. */

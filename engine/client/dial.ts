@@ -1,7 +1,7 @@
 // Opens connections to nodes by their addresses.
 
 import { connect, Socket } from 'node:net';
-import { lookup } from '../names/lookup.ts';
+import { lookup } from './dns-lookup.ts';
 import type { Route } from './route.ts';
 
 /** Failures come as an `error` of the socket. */

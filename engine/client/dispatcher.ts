@@ -6,8 +6,8 @@ import {
   type Outcome,
   type RedirectReply,
   type Reply,
-} from '../json-lines/client.ts';
-import type { JsonForm } from '../json-lines/client-value.ts';
+} from '../protocol/json-lines/client.ts';
+import type { JsonForm } from '../protocol/json-lines/client-value.ts';
 import { backoffMs } from './backoff.ts';
 import {
   type Effect,

@@ -1,7 +1,7 @@
 // Finds the leader by asking every node for its `status`. The leader is the node that says that it leads, and of several the
 // one with the highest term. A redirect's word is used until then. This also keeps the links to all nodes; which requests go
 // over them is decided by the Dispatcher.
-import type { OkReply, Reply } from '../json-lines/client.ts';
+import type { OkReply, Reply } from '../protocol/json-lines/client.ts';
 import { backoffMs } from './backoff.ts';
 import { ClusterChoice } from './cluster-choice.ts';
 import { type Exchange, NodeLink, type NodeLinkListener, type NodeLinkOptions } from './node-link.ts';

@@ -1,5 +1,5 @@
 // The client's calls about the members of the cluster. Whether a change is possible is decided by the leader.
-import type { ListedMember, MemberCommand } from '../json-lines/members.ts';
+import type { ListedMember, MemberCommand } from '../protocol/json-lines/members.ts';
 import type { CallOptions, Receipt, Settled } from './call.ts';
 
 /** A node and its ports, `host:port`. */

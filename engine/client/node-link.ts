@@ -1,8 +1,8 @@
 // One connection to one node. Requests are sent without waiting for the replies to earlier ones, and all requests of one turn
 // of the event loop in one write. Leaders, retries and deadlines are the Dispatcher's business.
 import type { Socket } from 'node:net';
-import { parseReply, type Reply } from '../json-lines/client.ts';
-import type { JsonForm } from '../json-lines/client-value.ts';
+import { parseReply, type Reply } from '../protocol/json-lines/client.ts';
+import type { JsonForm } from '../protocol/json-lines/client-value.ts';
 import { dial, splitAddress } from './dial.ts';
 import type { Route } from './route.ts';
 import { startTimer } from './timer.ts';

@@ -1,11 +1,11 @@
 // What a client, and each of its calls, can be told.
 
-import { isUuid } from '../json-lines/client-id.ts';
-import type { ExpiryOptions, SetOptions } from '../json-lines/client-operation.ts';
-import type { ClientKey, ClientValue, JsonForm } from '../json-lines/client-value.ts';
-import type { Consistency } from '../json-lines/line.ts';
-import { type FieldOwner, findNearMiss } from '../json-lines/near-miss.ts';
-import { parseSessionName } from '../operations/session-name.ts';
+import { isUuid } from '../protocol/json-lines/client-id.ts';
+import type { ExpiryOptions, SetOptions } from '../protocol/json-lines/client-operation.ts';
+import type { ClientKey, ClientValue, JsonForm } from '../protocol/json-lines/client-value.ts';
+import type { Consistency } from '../protocol/json-lines/line.ts';
+import { type FieldOwner, findNearMiss } from '../protocol/json-lines/near-miss.ts';
+import { parseSessionName } from '../protocol/operations/session-name.ts';
 import type { CallOptions } from './call.ts';
 import { refusedLocally, type WriteSession, writeSession } from './client-error.ts';
 import { ClientLanes } from './client-lanes.ts';

@@ -1,17 +1,17 @@
 // What `import … from 'quorumlab'` offers: the client library. Inside the project, files are imported directly.
 // biome-ignore-all lint/performance/noBarrelFile: users of the package need one file to import from.
 
-export { JsonText } from '../bytes/json-text.ts';
-export type { Outcome, ReplyItem } from '../json-lines/client.ts';
+export { JsonText } from '../protocol/bytes/json-text.ts';
+export type { Outcome, ReplyItem } from '../protocol/json-lines/client.ts';
 export type {
   ExpiryOptions,
   SetOptions,
   TransactionCondition,
   TransactionOperation,
   TransactionRequest,
-} from '../json-lines/client-operation.ts';
-export type { TransactionResult } from '../json-lines/client-result.ts';
-export type { ClientKey, ClientValue, ReplyValue } from '../json-lines/client-value.ts';
+} from '../protocol/json-lines/client-operation.ts';
+export type { TransactionResult } from '../protocol/json-lines/client-result.ts';
+export type { ClientKey, ClientValue, ReplyValue } from '../protocol/json-lines/client-value.ts';
 export type { CallOptions, Receipt } from './call.ts';
 export type { BackupPage, BulkItem, Client } from './client.ts';
 export { createClient } from './client.ts';

@@ -1,8 +1,8 @@
 // Writes the keys of a backup into a cluster, batch by batch. Each batch is one transaction, which also tells which of its
 // keys existed before.
 
-import { JsonText } from '../bytes/json-text.ts';
-import type { ClientKey } from '../json-lines/client-value.ts';
+import { JsonText } from '../protocol/bytes/json-text.ts';
+import type { ClientKey } from '../protocol/json-lines/client-value.ts';
 import type { BulkItem, Client } from './client.ts';
 import { ClientError } from './client-error.ts';
 

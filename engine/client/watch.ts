@@ -1,9 +1,9 @@
 // The client's side of a watch. It has a connection of its own to any node. When that node is lost, stops answering or may be
 // left behind, the watch continues at another one with the next event.
 import type { Socket } from 'node:net';
-import { memberSource } from '../bytes/json-source.ts';
-import type { ClientKey, ReplyValue } from '../json-lines/client-value.ts';
-import { type JsonForm, replyKey, replyValue } from '../json-lines/client-value.ts';
+import { memberSource } from '../protocol/bytes/json-source.ts';
+import type { ClientKey, ReplyValue } from '../protocol/json-lines/client-value.ts';
+import { type JsonForm, replyKey, replyValue } from '../protocol/json-lines/client-value.ts';
 import { backoffMs } from './backoff.ts';
 import { ClientError, refusedLocally } from './client-error.ts';
 import { dial } from './dial.ts';

@@ -1,12 +1,12 @@
 // The program of a node's process. It runs a node with the given settings, and carries out the messages of its parent process.
 // With --corrupt-record JSON it only damages a record in a node's folder and exits.
-import { ExitCode } from '../control/control.ts';
-import { parseNodeConfig } from '../control/node-config.ts';
-import { openControlChannel } from './control-channel.ts';
-import { corruptFolder } from './corrupt-folder.ts';
-import { installHostCodecs } from './host-codecs.ts';
+import { ExitCode } from '../protocol/control/control.ts';
+import { parseNodeConfig } from '../protocol/control/node-config.ts';
+import { openControlChannel } from './control/control-channel.ts';
+import { fail, readConfig, say, serveNode } from './control/serve-parent.ts';
+import { corruptFolder } from './disk/corrupt-folder.ts';
 import { startNode } from './node.ts';
-import { fail, readConfig, say, serveNode } from './serve-parent.ts';
+import { installHostCodecs } from './process/host-codecs.ts';
 
 /** Events that tell of messages only. */
 const MESSAGES: ReadonlySet<string> = new Set(['messages', 'messageSent', 'messageReceived']);

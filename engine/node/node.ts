@@ -2,33 +2,33 @@
 // node's own process, by `quorumlab serve` and by tests.
 
 import { connect } from 'node:net';
-import type { NodeAction } from '../control/control.ts';
-import { ExitCode } from '../control/control.ts';
-import type { EntriesRead } from '../control/entry-view.ts';
-import type { NodeFaults } from '../control/faults.ts';
-import { addressParts, type NodeConfig, obsoleteSettingWarnings } from '../control/node-config.ts';
-import type { NodeEvent, NodeStatus } from '../control/node-status.ts';
-import type { Logger } from '../host/log.ts';
-import type { PeerTransport } from '../host/peers.ts';
-import { Keyspace } from '../kv/keyspace.ts';
-import { lookup } from '../names/lookup.ts';
-import { openPeerTransport } from '../peers/peer-transport.ts';
+import { lookup } from '../client/dns-lookup.ts';
+import type { NodeAction } from '../protocol/control/control.ts';
+import { ExitCode } from '../protocol/control/control.ts';
+import type { EntriesRead } from '../protocol/control/entry-view.ts';
+import type { NodeFaults } from '../protocol/control/faults.ts';
+import { addressParts, type NodeConfig, obsoleteSettingWarnings } from '../protocol/control/node-config.ts';
+import type { NodeEvent, NodeStatus } from '../protocol/control/node-status.ts';
 import type { Raft } from '../raft/raft.ts';
 import { EntryKind } from '../raft/types.ts';
-import { createCore } from '../replica/core.ts';
-import { configurationOf } from '../replica/raft-options.ts';
+import { createCore } from '../replica/driver/core.ts';
+import { configurationOf } from '../replica/driver/raft-options.ts';
+import { Keyspace } from '../replica/kv/keyspace.ts';
+import type { Logger } from '../replica/platform/log.ts';
+import type { PeerTransport } from '../replica/platform/peers.ts';
 import { Replica } from '../replica/replica.ts';
-import type { LogStoreError } from '../storage/types.ts';
-import { type ClientServer, openClientServer, servePages } from './client-server.ts';
-import { ClusterOrigin } from './cluster-origin.ts';
-import { claimFolder, clockNoteOf, firstVoters, noteGrowth, outlastPromises } from './folder-owner.ts';
-import { createPages } from './health.ts';
-import { inTime } from './in-time.ts';
-import { withMemoryShare } from './memory-share.ts';
-import { type NodeDisk, openNodeDisk } from './node-disk.ts';
-import { withinOpenFiles } from './open-files.ts';
-import { PROCESS_CLOCK } from './process-clock.ts';
-import { PROCESS_FACTS } from './process-facts.ts';
+import type { LogStoreError } from '../replica/storage/types.ts';
+import { ClusterOrigin } from './disk/cluster-origin.ts';
+import { claimFolder, clockNoteOf, firstVoters, noteGrowth, outlastPromises } from './disk/folder-owner.ts';
+import { type NodeDisk, openNodeDisk } from './disk/node-disk.ts';
+import { openPeerTransport } from './peers/peer-transport.ts';
+import { withMemoryShare } from './process/memory-share.ts';
+import { withinOpenFiles } from './process/open-files.ts';
+import { PROCESS_CLOCK } from './process/process-clock.ts';
+import { PROCESS_FACTS } from './process/process-facts.ts';
+import { inTime } from './process/with-timeout.ts';
+import { type ClientServer, openClientServer, servePages } from './server/client-server.ts';
+import { createPages } from './server/health.ts';
 
 export interface NodeHost {
   events(events: readonly NodeEvent[]): void;

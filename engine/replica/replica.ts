@@ -1,44 +1,44 @@
 // One member of a cluster: the Raft core, its log, its keys and its clients. Clock, files and connections are passed in:
-// real ones by engine/node, simulated ones by engine/simulator.
-import type { NodeAction } from '../control/control.ts';
-import type { EntriesRead } from '../control/entry-view.ts';
-import { NO_FAULTS, type NodeFaults } from '../control/faults.ts';
-import type { NodeConfig } from '../control/node-config.ts';
-import type { HostEvent, NodeEvent, NodeStatus } from '../control/node-status.ts';
-import type { ByteStream, Dial } from '../host/byte-stream.ts';
-import { type Clock, wait } from '../host/clock.ts';
-import type { Logger } from '../host/log.ts';
-import type { PeerTransport, PeerTransportListener } from '../host/peers.ts';
-import type { ProcessFacts } from '../host/process-facts.ts';
-import { JsonLinesHandler } from '../json-lines/handler.ts';
-import { DEFAULT_JSON_LIMITS } from '../json-lines/line.ts';
-import { JsonRequests } from '../json-lines/requests.ts';
-import type { Keyspace } from '../kv/keyspace.ts';
+// real ones by engine/node, simulated ones by engine/harness/simulator.
+import type { NodeAction } from '../protocol/control/control.ts';
+import type { EntriesRead } from '../protocol/control/entry-view.ts';
+import { NO_FAULTS, type NodeFaults } from '../protocol/control/faults.ts';
+import type { NodeConfig } from '../protocol/control/node-config.ts';
+import type { HostEvent, NodeEvent, NodeStatus } from '../protocol/control/node-status.ts';
+import { DEFAULT_JSON_LIMITS } from '../protocol/json-lines/line.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { RaftEvent } from '../raft/types.ts';
-import { RespServer } from '../redis/server.ts';
-import { ClientCounters } from '../requests/client-counters.ts';
-import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from '../requests/client-limits.ts';
-import { ClientPort } from '../requests/client-port.ts';
-import { type ClockNote, ClusterTime } from '../requests/cluster-time.ts';
-import { RequestQueue } from '../requests/request-queue.ts';
-import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
-import type { LogStore, Recovered } from '../storage/types.ts';
-import { Alarms } from './alarms.ts';
-import { readEntries } from './entry-reader.ts';
-import { EntryTimes } from './entry-times.ts';
-import { EventRecorder } from './event-recorder.ts';
-import { FollowerLag } from './follower-lag.ts';
-import { HistoryCheck } from './history-check.ts';
-import { HostLoop, type TurnLimits } from './host-loop.ts';
-import { carryOutAction } from './node-actions.ts';
-import { NodeMembers } from './node-members.ts';
-import { NodeSnapshots, type SnapshotSizes } from './node-snapshots.ts';
-import { tickIntervalMsOf } from './raft-options.ts';
-import { recoveryEvent } from './recovery-event.ts';
-import { buildStatus, type OriginStatus, statusReplyOf } from './status-builder.ts';
-import { Ticker } from './ticker.ts';
-import { Watchdog } from './watchdog.ts';
+import { JsonLinesHandler } from './api/json-lines/handler.ts';
+import { JsonRequests } from './api/json-lines/requests.ts';
+import { RespServer } from './api/redis/server.ts';
+import { Alarms } from './driver/alarms.ts';
+import { readEntries } from './driver/entry-reader.ts';
+import { EntryTimes } from './driver/entry-times.ts';
+import { EventRecorder } from './driver/event-recorder.ts';
+import { FollowerLag } from './driver/follower-lag.ts';
+import { HistoryCheck } from './driver/history-check.ts';
+import { HostLoop, type TurnLimits } from './driver/host-loop.ts';
+import { carryOutAction } from './driver/node-actions.ts';
+import { NodeMembers } from './driver/node-members.ts';
+import { NodeSnapshots, type SnapshotSizes } from './driver/node-snapshots.ts';
+import { tickIntervalMsOf } from './driver/raft-options.ts';
+import { recoveryEvent } from './driver/recovery-event.ts';
+import { buildStatus, type OriginStatus, statusReplyOf } from './driver/status-builder.ts';
+import { Ticker } from './driver/ticker.ts';
+import { Watchdog } from './driver/watchdog.ts';
+import type { Keyspace } from './kv/keyspace.ts';
+import type { ByteStream, Dial } from './platform/byte-stream.ts';
+import { type Clock, wait } from './platform/clock.ts';
+import type { Logger } from './platform/log.ts';
+import type { PeerTransport, PeerTransportListener } from './platform/peers.ts';
+import type { ProcessFacts } from './platform/process-facts.ts';
+import { ClientCounters } from './requests/client-counters.ts';
+import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './requests/client-limits.ts';
+import { ClientPort } from './requests/client-port.ts';
+import { type ClockNote, ClusterTime } from './requests/cluster-time.ts';
+import { RequestQueue } from './requests/request-queue.ts';
+import type { SnapshotStore } from './storage/snapshots/snapshot-store.ts';
+import type { LogStore, Recovered } from './storage/types.ts';
 
 export interface ReplicaParts {
   config: NodeConfig;
@@ -56,7 +56,7 @@ export interface ReplicaParts {
   snapshotSizes?: SnapshotSizes;
   turnLimits?: TurnLimits;
   clockNote?: ClockNote;
-  /** See node/cluster-origin.ts. */
+  /** See node/disk/cluster-origin.ts. */
   origin?: { readonly value: number; readonly status: OriginStatus };
   /** This member lost its folder and has caught up: the next start is an ordinary one. [E14] */
   forgetLoss(): void;

@@ -97,7 +97,8 @@ async function prepareCluster(_timeLimitMs, isStrict) {
 }
 
 /** @param {string} file relative to test/ @param {string[]} folders */
-const inFolders = (file, folders) => folders.includes(file.split(sep)[0] ?? '');
+const inFolders = (file, folders) =>
+  folders.some((folder) => file.replaceAll(sep, '/').startsWith(`${folder}/`));
 /** @param {string} file */
 const isBrowserSpec = (file) => file.startsWith(`e2e${sep}browser${sep}`);
 /** @param {string} file */
@@ -110,14 +111,14 @@ export const SUITES = [
   {
     name: 'unit',
     timeLimitMs: 20 * MINUTE_MS,
-    owns: (file) => isTest(file) && !inFolders(file, ['cluster', 'redis-clients', 'real-etcd', 'e2e']),
+    owns: (file) => isTest(file) && !inFolders(file, ['integration', 'e2e']),
     prepare: async () => vitestCommand('unit', ['unit', 'renderer']),
     readReport: readVitestReport,
   },
   {
     name: 'cluster',
     timeLimitMs: 20 * MINUTE_MS,
-    owns: (file) => isTest(file) && inFolders(file, ['cluster', 'redis-clients']),
+    owns: (file) => isTest(file) && inFolders(file, ['integration/cluster', 'integration/redis-clients']),
     prepare: prepareCluster,
     readReport: readVitestReport,
   },
@@ -152,7 +153,7 @@ export function filesOf(suite) {
 /** Test files that nobody would run: in the wrong folder, or with the wrong ending. */
 export function strayFiles() {
   // `npm run explore -- etcd` runs these.
-  const isExplored = (/** @type {string} */ file) => isTest(file) && inFolders(file, ['real-etcd']);
+  const isExplored = (/** @type {string} */ file) => isTest(file) && inFolders(file, ['integration/etcd']);
   return testFiles().filter((file) => !isExplored(file) && !SUITES.some((suite) => suite.owns(file)));
 }
 

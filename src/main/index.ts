@@ -3,20 +3,8 @@ import { rmSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
 import { app, type BrowserWindow, dialog } from 'electron';
-import { makeEphemeralFolder } from '../../engine/disk/ephemeral-folder.ts';
-import { makeFolder } from '../../engine/disk/make-folder.ts';
-import { createAttachedHost } from './attached/attached-host.ts';
-import { createPanelHost } from './cluster/panel-host.ts';
-import { installMenu } from './desktop-menu.ts';
-import {
-  createWindow,
-  guardWebContents,
-  loadWindow,
-  registerWindowScheme,
-  serveWindowFiles,
-} from './desktop-window.ts';
-import { forwardBatches, registerCalls } from './ipc-transport.ts';
-import { filesAmong, OpenedFiles } from './opened-files.ts';
+import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
+import { makeFolder } from '../../engine/node/disk/make-folder.ts';
 import {
   ANOTHER_FOLDER,
   clusterDirIn,
@@ -26,11 +14,23 @@ import {
   programFiles,
   readVersion,
   wantedPorts,
-} from './program.ts';
-import { createSwitchableHost } from './switchable-host.ts';
+} from '../backend/app-paths.ts';
+import { createAttachedHost } from '../backend/attached-backend.ts';
+import type { WindowHost } from '../backend/backend.ts';
+import { createPanelHost } from '../backend/local-backend.ts';
+import { createSwitchableHost } from '../backend/switchable-backend.ts';
+import { forwardBatches, registerCalls } from './ipc-transport.ts';
+import { installMenu } from './menu.ts';
+import { filesAmong, OpenedFiles } from './opened-files.ts';
 import { createUtilityLauncher } from './utility-launcher.ts';
-import type { WindowHost } from './window-host.ts';
-import { rememberPlace } from './window-place.ts';
+import {
+  createWindow,
+  guardWebContents,
+  loadWindow,
+  registerWindowScheme,
+  serveWindowFiles,
+} from './window.ts';
+import { rememberPlace } from './window-state.ts';
 
 const files = programFiles(import.meta.dirname);
 const ephemeral = process.argv.includes('--ephemeral');

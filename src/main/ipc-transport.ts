@@ -1,9 +1,9 @@
 // Carries the calls of src/shared/contract.ts over Electron's IPC. Only calls from the panel's own page are answered; others
 // get an error.
 import { type BrowserWindow, type IpcMainInvokeEvent, ipcMain } from 'electron';
+import type { WindowHost } from '../backend/backend.ts';
 import { CALL_CHANNELS } from '../shared/channels.ts';
-import { isWindowUrl } from './desktop-window.ts';
-import type { WindowHost } from './window-host.ts';
+import { isWindowUrl } from './window.ts';
 
 type Answer = { ok: true; result: unknown } | { ok: false; message: string };
 

@@ -1,12 +1,12 @@
 // Starts nodes as Electron utility processes, for the desktop app. All others use
-// engine/local-cluster/child-process-launcher.ts.
+// engine/cluster/local/child-process-launcher.ts.
 import { availableParallelism } from 'node:os';
 import { utilityProcess } from 'electron';
-import { nodeArguments } from '../../engine/control/node-arguments.ts';
-import type { NodeLauncher, ProcessEnd } from '../../engine/local-cluster/node-launcher.ts';
-import { isNodeMessage, programOf } from '../../engine/local-cluster/node-launcher.ts';
-import { finishTask } from '../../engine/local-cluster/node-task.ts';
-import { logProcess } from '../../engine/local-cluster/process-log.ts';
+import type { NodeLauncher, ProcessEnd } from '../../engine/cluster/local/node-launcher.ts';
+import { isNodeMessage, programOf } from '../../engine/cluster/local/node-launcher.ts';
+import { finishTask } from '../../engine/cluster/local/node-task.ts';
+import { logProcess } from '../../engine/cluster/local/process-log.ts';
+import { nodeArguments } from '../../engine/protocol/control/node-arguments.ts';
 
 export function createUtilityLauncher({ entryPath }: { entryPath: string }): NodeLauncher {
   return {

@@ -10,14 +10,14 @@ import {
 } from 'lucide-react';
 import { Tabs } from 'radix-ui';
 import type { ReactNode } from 'react';
-import { ChartsPanel } from './charts/charts-panel.tsx';
-import { ConsolePanel } from './console/console-panel.tsx';
-import { EventsPanel } from './events/events-panel.tsx';
-import { KeysPanel } from './keys/keys-panel.tsx';
-import { LogPanel } from './log/log-panel.tsx';
-import { useHasLogs } from './log/use-logs.ts';
-import { MembersPanel } from './members/members-panel.tsx';
-import { MessagesPanel } from './messages/messages-panel.tsx';
+import { ChartsPanel } from './features/charts/charts-panel.tsx';
+import { ConsolePanel } from './features/console/console-panel.tsx';
+import { EventsPanel } from './features/events/events-panel.tsx';
+import { KeysPanel } from './features/keys/keys-panel.tsx';
+import { LogPanel } from './features/log/log-panel.tsx';
+import { useHasLogs } from './features/log/use-logs.ts';
+import { MembersPanel } from './features/members/members-panel.tsx';
+import { MessagesPanel } from './features/messages/messages-panel.tsx';
 import type { Tab } from './store/interface-store.ts';
 import { useCan, useInterface, usePanel, useTape } from './store/panel-context.tsx';
 

@@ -2,8 +2,7 @@
 import { createRoot } from 'react-dom/client';
 import { toast } from 'sonner';
 import { App } from './app.tsx';
-import { playPageTape } from './recordings/play-page-tape.ts';
-import { resolveBridge } from './resolve-bridge.ts';
+import { playPageTape } from './features/recordings/play-page-tape.ts';
 import { createActions } from './store/actions.ts';
 import { createActivityStore } from './store/activity-store.ts';
 import { ClusterFeed } from './store/cluster-store.ts';
@@ -12,6 +11,7 @@ import type { Notify } from './store/notify.ts';
 import { PanelProvider } from './store/panel-context.tsx';
 import { hostTape, TapeCursor } from './store/tape-cursor.ts';
 import { findPageTape } from './transport/page-tape.ts';
+import { resolveBridge } from './transport/resolve-bridge.ts';
 import './styles/index.css';
 
 const root = document.getElementById('root');

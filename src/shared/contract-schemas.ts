@@ -1,8 +1,8 @@
 // Checks the arguments of all calls from the window, before the host uses them.
 import { z } from 'zod';
-import { ENTRIES_READ_MAX } from '../../engine/control/entry-view.ts';
-import { diskFault, faultId, linkFault } from '../../engine/control/fault-schemas.ts';
-import { PACE_MAX } from '../../engine/control/pace.ts';
+import { ENTRIES_READ_MAX } from '../../engine/protocol/control/entry-view.ts';
+import { diskFault, faultId, linkFault } from '../../engine/protocol/control/fault-schemas.ts';
+import { PACE_MAX } from '../../engine/protocol/control/pace.ts';
 import type { CallArgument, CallChannel } from './contract.ts';
 import { KEYS_PAGE_MAX } from './key-view.ts';
 

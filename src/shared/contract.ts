@@ -1,15 +1,15 @@
 // All calls and messages between the window and its host, with their types. They are carried by Electron's IPC in the desktop
 // app, and by a WebSocket in a browser. The code in the window is the same for both.
 
-import type { ByteString } from '../../engine/bytes/byte-string.ts';
-import type { ConsoleLine } from '../../engine/console/line-view.ts';
-import type { EntriesRead } from '../../engine/control/entry-view.ts';
-import type { DiskFault, LinkFault } from '../../engine/control/faults.ts';
-import type { FolderFate } from '../../engine/control/process-view.ts';
+import type { ClusterBatch, ClusterView } from '../../engine/analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../engine/analysis/model/console-line.ts';
+import type { TapeChunk } from '../../engine/analysis/playback/trim-recording.ts';
+import type { Outline } from '../../engine/analysis/timeline/outline.ts';
+import type { ByteString } from '../../engine/protocol/bytes/byte-string.ts';
+import type { EntriesRead } from '../../engine/protocol/control/entry-view.ts';
+import type { DiskFault, LinkFault } from '../../engine/protocol/control/faults.ts';
+import type { FolderFate } from '../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
-import type { Outline } from '../../engine/tape/outline.ts';
-import type { ClusterBatch, ClusterView } from '../../engine/tape/picture.ts';
-import type { TapeChunk } from '../../engine/tape/trim-tape.ts';
 import type { Ability } from './abilities.ts';
 import type { KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
 

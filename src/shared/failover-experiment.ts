@@ -1,10 +1,11 @@
 // The experiment "Kill the leader", which kills the leader under a light load and counts lost writes. This file tells whether
 // it can start now, and describes its result.
-import type { Alarm } from '../../engine/control/node-status.ts';
+
+import type { ClusterView, FailoverFindings } from '../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../engine/analysis/model/leader.ts';
+import { followedLeader, isCut, membersOf, votingSides } from '../../engine/analysis/model/membership.ts';
+import type { Alarm } from '../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
-import { leaderOf } from '../../engine/tape/leader.ts';
-import { followedLeader, isCut, membersOf, votingSides } from '../../engine/tape/membership.ts';
-import type { ClusterView, FailoverFindings } from '../../engine/tape/picture.ts';
 
 /** What has to be done before the leader can be killed without losing the majority. */
 export type FailoverStep =

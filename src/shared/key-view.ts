@@ -1,6 +1,6 @@
 // Keys and values between the window and its host. Both are byte strings, one character a byte, because they may hold any bytes
 // and are sent as JSON to a browser.
-import type { ByteString } from '../../engine/bytes/byte-string.ts';
+import type { ByteString } from '../../engine/protocol/bytes/byte-string.ts';
 
 /** Characters of a filter that make it a pattern; without them it is the beginning of keys. */
 export const PATTERN_CHARACTERS = /[*?[\\]/;

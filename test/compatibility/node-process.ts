@@ -3,8 +3,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
-import type { NodeStatus } from '../../engine/control/node-status.ts';
-import { waitUntil } from '../wait-until.ts';
+import type { NodeStatus } from '../../engine/protocol/control/node-status.ts';
+import { waitUntil } from '../support/wait-until.ts';
 
 export type Json = Record<string, unknown>;
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freeFirstPort } from '../free-ports.ts';
+import { freeFirstPort } from '../support/free-ports.ts';
 import { type Json, NodeProcess } from './node-process.ts';
 
 const INITIAL_MEMBERS = [1, 2, 3];

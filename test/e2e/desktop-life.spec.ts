@@ -2,7 +2,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
-import { lockFolder } from '../../engine/disk/folder-lock.ts';
+import { lockFolder } from '../../engine/node/disk/folder-lock.ts';
 import { closeDesktop, type Desktop, launchDesktop, test } from './fixtures.ts';
 import { livePids, processesOn } from './live-processes.ts';
 import { PanelPage } from './panel-page.ts';

@@ -14,7 +14,7 @@ import {
   type TestInfo,
 } from '@playwright/test';
 import { resolveElectronRuntime } from '../../scripts/electron-runtime.mjs';
-import { freeFirstPort } from '../free-ports.ts';
+import { freeFirstPort } from '../support/free-ports.ts';
 
 const projectRoot = resolve(import.meta.dirname, '../..');
 const SERVE_LINE = /Quorumlab panel: (http:\/\/127\.0\.0\.1:\d+\/\S*)/;

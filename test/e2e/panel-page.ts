@@ -1,8 +1,8 @@
 // The panel as a person finds it: nodes, leader, console. For both hosts.
 import { AxeBuilder } from '@axe-core/playwright';
 import { expect, type Locator, type Page } from '@playwright/test';
-import type { ProcessView } from '../../engine/control/process-view.ts';
-import type { ClusterView } from '../../engine/tape/picture.ts';
+import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
+import type { ProcessView } from '../../engine/protocol/control/process-view.ts';
 
 export class PanelPage {
   readonly page: Page;

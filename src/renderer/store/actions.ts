@@ -1,16 +1,16 @@
 // Everything the window can ask for. The only place that calls the bridge on a person's behalf: a refusal
 // becomes a notice in plain words, and components never see the transport.
 
-import { readsOnly } from '../../../engine/console/command.ts';
-import { parseConsoleLine } from '../../../engine/console/grammar.ts';
 import {
   type DiskFault,
   LINK_EFFECTS,
   type LinkEffect,
   type LinkFault,
-} from '../../../engine/control/faults.ts';
-import type { FolderFate } from '../../../engine/control/process-view.ts';
+} from '../../../engine/protocol/control/faults.ts';
+import type { FolderFate } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { readsOnly } from '../../shared/console/command.ts';
+import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import type {
   AttachRequest,
   Bridge,
@@ -20,11 +20,11 @@ import type {
   WorkloadRequest,
 } from '../../shared/contract.ts';
 import { isLesson } from '../../shared/openable.ts';
-import { nodeName } from '../model/appearance.ts';
-import { historyOf, remembered } from '../model/console-history.ts';
-import type { LinkState } from '../model/links.ts';
-import { CLEAR } from '../model/pasted-commands.ts';
-import { saveFile } from '../parts/files.ts';
+import type { LinkState } from '../model/cluster/links.ts';
+import { historyOf, remembered } from '../model/console/console-history.ts';
+import { CLEAR } from '../model/console/pasted-commands.ts';
+import { nodeName } from '../model/text/appearance.ts';
+import { saveFile } from './files.ts';
 import { CONSOLE_ENTRIES_MAX, lookForKeysAgain } from './interface-store.ts';
 import { keyActions } from './key-actions.ts';
 import { LineQueue } from './line-queue.ts';

@@ -1,8 +1,8 @@
 // Backups of all keys, out of the window and back. A restore that ended early goes on from there, in another page too.
 import type { Bridge } from '../../shared/contract.ts';
-import { count } from '../model/figures.ts';
-import { keyWords } from '../model/key-words.ts';
-import { saveFile } from '../parts/files.ts';
+import { count } from '../model/text/format.ts';
+import { keyWords } from '../model/text/keys.ts';
+import { saveFile } from './files.ts';
 import { type BegunRestore, type CheckedBackup, lookForKeysAgain } from './interface-store.ts';
 import { type KeyActionsOptions, type Perform, Stopped, type Work } from './key-work.ts';
 import { unpacked } from './recording.ts';

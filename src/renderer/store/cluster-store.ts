@@ -1,12 +1,17 @@
 // The window's copy of the cluster: one ClusterView, into which batches are reduced once a frame. Asks for a new view when
 // batches are missing, when too many are waiting, and when none has come for a while.
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { withCommitOnMajority } from '../../../engine/tape/log-progress.ts';
-import type { ClusterBatch, ClusterItem, ClusterView, Judgement } from '../../../engine/tape/picture.ts';
-import { follows, reduceBatch } from '../../../engine/tape/reduce.ts';
-import { momentOf, type TimedItem } from '../../../engine/tape/tape-line.ts';
+import type {
+  ClusterBatch,
+  ClusterItem,
+  ClusterView,
+  Judgement,
+} from '../../../engine/analysis/model/cluster-view.ts';
+import { withCommitOnMajority } from '../../../engine/analysis/model/log-progress.ts';
+import { momentOf, type TimedItem } from '../../../engine/analysis/model/recording-line.ts';
+import { follows, reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
-import { nameNodes, namesIn } from '../model/appearance.ts';
+import { nameNodes, namesIn } from '../model/text/appearance.ts';
 
 export type Connection =
   | { state: 'connecting' }

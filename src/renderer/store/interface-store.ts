@@ -1,14 +1,14 @@
 // The state of the window itself: what is selected, open and typed. Nothing here comes from the cluster.
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { ByteString } from '../../../engine/bytes/byte-string.ts';
-import { LOAD_DEFAULTS } from '../../../engine/console/commands.ts';
-import type { ConsoleLine } from '../../../engine/console/line-view.ts';
+import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { LOAD_DEFAULTS } from '../../shared/console/commands.ts';
 import type { CallResult, ConsoleReply, WorkloadRequest } from '../../shared/contract.ts';
-import { HISTORY_LINE_CHARS_MAX, HISTORY_MAX } from '../model/console-history.ts';
-import type { EventKind } from '../model/event-sentences.ts';
-import type { ValueForm } from '../model/key-words.ts';
-import type { Question } from '../why/explanation.ts';
+import { HISTORY_LINE_CHARS_MAX, HISTORY_MAX } from '../model/console/console-history.ts';
+import type { EventKind } from '../model/text/events.ts';
+import type { ValueForm } from '../model/text/keys.ts';
+import type { Question } from '../model/why/explanation.ts';
 import { recall, remember } from './remember.ts';
 
 export type Tab = 'console' | 'keys' | 'members' | 'log' | 'messages' | 'charts' | 'events';

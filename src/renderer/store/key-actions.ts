@@ -1,8 +1,8 @@
 // What the window does with keys.
-import type { ByteString } from '../../../engine/bytes/byte-string.ts';
+import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import type { AttachedTo, CallArgument } from '../../shared/contract.ts';
-import { count } from '../model/figures.ts';
-import { keyWords } from '../model/key-words.ts';
+import { count } from '../model/text/format.ts';
+import { keyWords } from '../model/text/keys.ts';
 import { backupActions } from './backup-actions.ts';
 import { lookForKeysAgain } from './interface-store.ts';
 import { type KeyActionsOptions, keyWork } from './key-work.ts';

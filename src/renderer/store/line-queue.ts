@@ -1,6 +1,6 @@
 // Runs the lines of the console. Commands on keys and pasted lines run one after another. Other typed commands run at once,
 // because the ones before may be waiting for just that, such as a `heal`.
-import { findCommand } from '../../../engine/console/commands.ts';
+import { findCommand } from '../../shared/console/commands.ts';
 
 export class LineQueue {
   readonly #run: (line: string) => Promise<void>;

@@ -2,7 +2,7 @@
 import { createContext, type ReactNode, useContext } from 'react';
 import { useStore } from 'zustand';
 import type { StoreApi } from 'zustand/vanilla';
-import type { ClusterView } from '../../../engine/tape/picture.ts';
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { ABILITIES, type Ability, abilitiesOn } from '../../shared/abilities.ts';
 import type { AttachedTo } from '../../shared/contract.ts';
 import type { Actions } from './actions.ts';

@@ -1,10 +1,10 @@
 // Recordings that people open and save: files of the public format (docs/tape.md).
-import { excerptOf, excerptParts } from '../../../engine/tape/trim-tape.ts';
+import { excerptOf, excerptParts } from '../../../engine/analysis/playback/trim-recording.ts';
 import type { AttachedTo, Bridge } from '../../shared/contract.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
-import { clockTime } from '../model/figures.ts';
-import type { Edges } from '../model/time-range.ts';
-import { dataUrl, saveFile } from '../parts/files.ts';
+import type { Edges } from '../model/playback/time-range.ts';
+import { clockTime } from '../model/text/format.ts';
+import { dataUrl, saveFile } from './files.ts';
 import type { InterfaceStore } from './interface-store.ts';
 import type { Notify } from './notify.ts';
 import { copyOf, openRecording, unpacked } from './recording.ts';

@@ -1,16 +1,17 @@
 // A tape in a file that somebody opened. What is looked at is read from the file when it is wanted.
-import { isGzip } from '../../../engine/bytes/gzip.ts';
+
+import type { ClientsVerdict } from '../../../engine/analysis/checks/recording/recorded-clients.ts';
+import type { ClusterView, Judgement, LessonView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { TapeHeader, TapeVerdict } from '../../../engine/analysis/model/recording-line.ts';
+import { TapeIndex, type TapePlace } from '../../../engine/analysis/playback/recording-index.ts';
+import type { TapeChunk } from '../../../engine/analysis/playback/trim-recording.ts';
+import { ownNames, readTape } from '../../../engine/analysis/recording/reader.ts';
+import { operationsOfLines } from '../../../engine/analysis/timeline/client-operations.ts';
+import type { Outline } from '../../../engine/analysis/timeline/outline.ts';
+import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { operationsOfLines } from '../../../engine/tape/client-operations.ts';
-import type { ClientsVerdict } from '../../../engine/tape/judges/recorded-clients.ts';
-import type { Outline } from '../../../engine/tape/outline.ts';
-import type { ClusterView, Judgement, LessonView } from '../../../engine/tape/picture.ts';
-import { TapeIndex, type TapePlace } from '../../../engine/tape/tape-index.ts';
-import type { TapeHeader, TapeVerdict } from '../../../engine/tape/tape-line.ts';
-import { ownNames, readTape } from '../../../engine/tape/tape-reader.ts';
-import type { TapeChunk } from '../../../engine/tape/trim-tape.ts';
 import { tapeInPage } from '../../shared/tape-page.ts';
-import { namesIn } from '../model/appearance.ts';
+import { namesIn } from '../model/text/appearance.ts';
 import type { TapeSource } from './chunk-cache.ts';
 
 /** A place and the byte of the file at which it begins. */

@@ -1,20 +1,20 @@
 // Decides which moment the whole window shows: live, or a moment of the past, which is read from the tape. The cluster goes on
 // meanwhile.
 import { createStore, type StoreApi } from 'zustand/vanilla';
+import type { NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { TimedItem } from '../../../engine/analysis/model/recording-line.ts';
 import {
   firstLedAt,
   type Outline,
   OutlineBuilder,
   type OutlineGap,
   type OutlineMark,
-} from '../../../engine/tape/outline.ts';
-import type { NodeView } from '../../../engine/tape/picture.ts';
-import type { TimedItem } from '../../../engine/tape/tape-line.ts';
+} from '../../../engine/analysis/timeline/outline.ts';
 import type { Bridge } from '../../shared/contract.ts';
-import { nameNodes } from '../model/appearance.ts';
-import { beginOf, failoversAt } from '../model/failovers-at.ts';
-import { nodesAt } from '../model/logs-at.ts';
-import { type Edges, edgesOf, LIVE_RANGE, revealing, type TimeRange } from '../model/time-range.ts';
+import { beginOf, failoversAt } from '../model/playback/failovers-at.ts';
+import { nodesAt } from '../model/playback/logs-at.ts';
+import { type Edges, edgesOf, LIVE_RANGE, revealing, type TimeRange } from '../model/playback/time-range.ts';
+import { nameNodes } from '../model/text/appearance.ts';
 import { AROUND_MS, type CachedChunk, ChunkCache, type TapeSource } from './chunk-cache.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 import type { Recording } from './recording.ts';

@@ -1,13 +1,13 @@
 // Lists the CLI commands, Redis commands and configuration keys from their definitions in the source.
 import type { Command } from 'commander';
 import { z } from 'zod';
-import { createProgram } from '../../../engine/cli/program.ts';
-import { nodeConfigSchema } from '../../../engine/control/node-config.ts';
-import { RESP_COMMANDS } from '../../../engine/redis/command-table.ts';
-import { addAttach } from '../../../src/main/attach-command.ts';
-import { addPanel } from '../../../src/main/panel-command.ts';
-import { addRehearse } from '../../../src/main/rehearse-command.ts';
-import { addTapePages } from '../../../src/main/tape-page-command.ts';
+import { nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
+import { RESP_COMMANDS } from '../../../engine/replica/api/redis/command-table.ts';
+import { addAttach } from '../../../src/cli/panel/attach-command.ts';
+import { addPanel } from '../../../src/cli/panel/panel-command.ts';
+import { addRehearse } from '../../../src/cli/panel/rehearse-command.ts';
+import { createProgram } from '../../../src/cli/program.ts';
+import { addTapePages } from '../../../src/cli/recordings/tape-page-command.ts';
 
 /** Includes hidden commands and flags, which `--help` omits. */
 export function cliEntries(): string[] {

@@ -1,7 +1,7 @@
 // Lists the fields that CLI commands print with --json, by running each command against a cluster.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freeFirstPort } from '../../free-ports.ts';
+import { freeFirstPort } from '../../support/free-ports.ts';
 import type { ReleaseCluster } from '../release-cluster.ts';
 import { parseJsonLines, runCli } from '../user-files.ts';
 import { fieldPaths } from './field-paths.ts';

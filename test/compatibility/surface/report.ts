@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { program } from '../../cluster/harness.ts';
+import { program } from '../../integration/cluster/harness.ts';
 import { ReleaseCluster } from '../release-cluster.ts';
 import { entryFiles, findInBuild } from './build-files.ts';
 import { cliEntries, configEntries, redisCommandEntries } from './definitions.ts';

@@ -1,5 +1,5 @@
 // Lists the JSON requests that the parser knows and the fields that it reads from each of them.
-import { parseRequest } from '../../../engine/json-lines/request.ts';
+import { parseRequest } from '../../../engine/protocol/json-lines/request.ts';
 import type { Json } from '../node-process.ts';
 
 /** Values for required fields. The parser must accept a request, or it would stop before reading every field. */

@@ -1,0 +1,34 @@
+// Judges the lines of a tape that is read once, in order of time, though they may stand a little out of it: each is kept
+// until no earlier one can come any more.
+import type { Judgement } from '../../model/cluster-view.ts';
+import { CLOCKS_APART_MS, type TapeLine } from '../../model/recording-line.ts';
+import { NodeJudges, partForJudges } from './check-recording.ts';
+
+/** Lines are sorted and judged in batches of at least so many. */
+const LINES_AT_ONCE = 10_000;
+
+export class JudgesInOrder {
+  readonly #judges = new NodeJudges();
+  #kept: { at: number; line: TapeLine }[] = [];
+  #sortAt = LINES_AT_ONCE;
+  #broken: Judgement['broken'] = null;
+
+  /** `at`: milliseconds since 1970, less than CLOCKS_APART_MS before that of any line so far. */
+  add(line: TapeLine, at: number): void {
+    this.#kept.push({ at, line: partForJudges(line) });
+    if (this.#kept.length >= this.#sortAt) this.#judgeBefore(at - CLOCKS_APART_MS);
+  }
+
+  /** After the last line: the first rule that was broken. */
+  end(): Judgement['broken'] {
+    this.#judgeBefore(Number.POSITIVE_INFINITY);
+    return this.#broken;
+  }
+
+  #judgeBefore(limit: number): void {
+    const due = this.#kept.filter(({ at }) => at < limit).sort((left, right) => left.at - right.at);
+    for (const { at, line } of due) this.#broken ??= this.#judges.checkAt(line, at);
+    this.#kept = this.#kept.filter(({ at }) => at >= limit);
+    this.#sortAt = 2 * this.#kept.length + LINES_AT_ONCE;
+  }
+}

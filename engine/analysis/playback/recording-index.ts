@@ -1,0 +1,170 @@
+// Indexes a tape of any length: finds the places from which it can be read, and makes an outline of the whole. Takes its
+// rows one by one and keeps none of them.
+
+import { JudgesInOrder } from '../checks/recording/ordered-checks.ts';
+import { type ClientsVerdict, RecordedClients } from '../checks/recording/recorded-clients.ts';
+import type { ClusterItem, ClusterView, Judgement, LessonView } from '../model/cluster-view.ts';
+import { CLOCKS_APART_MS, type TapeHeader, type TimedItem, type UnderWay } from '../model/recording-line.ts';
+import { TapeError } from '../recording/parse-line.ts';
+import { type NumberedLine, TapeParser, TapeReader } from '../recording/reader.ts';
+import { reduceBatch } from '../reducer/reduce.ts';
+import { ChosenOperations, ClientLines } from '../timeline/client-operations.ts';
+import { type Outline, OutlineBuilder } from '../timeline/outline.ts';
+
+/** Where a reader can begin. */
+export interface TapePlace {
+  /** Milliseconds since 1970. */
+  at: number;
+  /** The picture before this place. Null when the tape has a frame there. */
+  frame: ClusterView | null;
+  /** Belongs to the `frame`. */
+  underWay: readonly UnderWay[];
+  /** Of the last line before it, where the time in between is not on the tape. */
+  endedAt?: number;
+}
+
+/** So much without a picture of its own lies between two places: some 10 ms to read. */
+const ROWS_MAX = 2500;
+const CHARACTERS_MAX = 512 * 1024;
+/** Items that are put into the picture at once. */
+const ITEMS_MAX = 200;
+
+export class TapeIndex {
+  readonly #parser = new TapeParser();
+  readonly #startedAt: number;
+  readonly #told: (item: TimedItem) => void;
+  #reader: TapeReader | null = null;
+  #header: TapeHeader | null = null;
+  #outline: OutlineBuilder | null = null;
+  #view: ClusterView | null = null;
+  #waiting: ClusterItem[] = [];
+  readonly #clients = new ClientLines();
+  readonly #operations = new ChosenOperations();
+  readonly #judges = new JudgesInOrder();
+  readonly #recordedClients = new RecordedClients();
+  /** Of a line that was not understood. It may name a node that only a later header lists. */
+  #failure: TapeError | null = null;
+  #hasFrames = false;
+  #rows = 0;
+  #characters = 0;
+  #latest = Number.NEGATIVE_INFINITY;
+  /** False: the rows must be put in order by `readTape` before they are indexed again. */
+  isOrdered = true;
+  /** The last lesson on the tape, as it was at its end. */
+  lesson: LessonView | null = null;
+
+  /** `startedAt`: of a tape that does not say when it began, in milliseconds since 1970. `told`: hears every item. */
+  constructor(startedAt = 0, told: (item: TimedItem) => void = () => {}) {
+    this.#startedAt = startedAt;
+    this.#told = told;
+  }
+
+  /** The place that this row begins; null when it goes on with the one before. Throws a TapeError. */
+  add(row: string): TapePlace | null {
+    const parsed = this.#parser.parse(row);
+    const reader = this.#reader ?? this.#begin();
+    this.isOrdered &&= this.#parser.isOne;
+    if (parsed === null || !this.isOrdered || this.#failure !== null) return null;
+    const { line } = parsed;
+    const time = reader.timeOf(line);
+    // What clients did is no part of the picture. It may be told late, and counts from where it stands.
+    const at = line.process === undefined ? time : Math.max(time, this.#latest);
+    this.#hasFrames ||= line.frame !== undefined;
+    // Our nodes report a little late, and the frames say what was known when. Lines of others count by their times alone.
+    this.isOrdered = at >= this.#latest - (this.#hasFrames ? CLOCKS_APART_MS : 0);
+    const endedAt = this.#latest;
+    this.#latest = Math.max(this.#latest, at);
+    this.#rows += 1;
+    this.#characters += row.length;
+    const cut = line.isCut === true && endedAt < at && this.#outline !== null ? line.frame : undefined;
+    if (cut !== undefined) this.#outline?.afterCut(cut, { endedAt, at });
+    const place = this.#placeAt(at, line.frame ?? null, reader);
+    const operation = line.process === undefined ? null : this.#clients.add(line, time);
+    if (operation !== null) this.#operations.add(operation);
+    for (const item of this.#itemsOf(reader, parsed)) {
+      this.#told({ at, item });
+      this.#outline?.add(item, at);
+      // One that was closed before its end has nothing to report.
+      if (item.type === 'lesson') this.lesson = item.lesson ?? (this.lesson?.ended ? this.lesson : null);
+      this.#waiting.push(item);
+    }
+    this.#recordedClients.add(parsed);
+    if (line.process === undefined) this.#judges.add(line, at);
+    if (this.#waiting.length >= ITEMS_MAX) this.#picture();
+    return place !== null && cut !== undefined ? { ...place, endedAt } : place;
+  }
+
+  /** Throws a TapeError for a tape without one, and, after the last row, for a line that was not understood. */
+  header(): TapeHeader {
+    if (this.#failure !== null && this.isOrdered) throw this.#failure;
+    if (this.#header !== null) return this.#header;
+    const { header } = this.#parser.tapeOf([]);
+    this.#header = { ...header, startedAt: header.startedAt || this.#startedAt };
+    return this.#header;
+  }
+
+  outline(): Outline {
+    const outline = this.#outline?.outline() ?? { from: 0, to: 0, spans: [], marks: [], gaps: [] };
+    const operations = [...this.#operations.all(), ...this.#clients.unanswered()];
+    return { ...outline, operations, to: Math.max(outline.from, this.#latest) };
+  }
+
+  /** After the last row: the first rule that its nodes have broken. */
+  judgeNodes(): Judgement['broken'] {
+    return this.#judges.end();
+  }
+
+  /** After the last row. */
+  judgeClients(): ClientsVerdict {
+    return this.#recordedClients.verdict(this.header());
+  }
+
+  /** The picture at its end; null for an empty tape. */
+  end(): ClusterView | null {
+    return this.#view === null ? null : this.#picture();
+  }
+
+  #begin(): TapeReader {
+    this.#reader = new TapeReader(this.header());
+    this.#view = this.#reader.begin();
+    return this.#reader;
+  }
+
+  #placeAt(at: number, frame: ClusterView | null, reader: TapeReader): TapePlace | null {
+    const isFirst = this.#outline === null;
+    if (isFirst) this.#outline = OutlineBuilder.from(frame ?? this.#picture(), at);
+    const isNear = this.#rows < ROWS_MAX && this.#characters < CHARACTERS_MAX;
+    if (frame === null && !isFirst && isNear) return null;
+    this.#rows = 0;
+    this.#characters = 0;
+    const place =
+      frame === null
+        ? { at, frame: this.#picture(), underWay: reader.underWay() }
+        : { at, frame: null, underWay: [] };
+    if (frame !== null) {
+      this.#waiting = [];
+      this.#view = frame;
+    }
+    return place;
+  }
+
+  /** With everything that has happened so far. */
+  #picture(): ClusterView {
+    const view = this.#view as ClusterView;
+    if (this.#waiting.length === 0) return view;
+    const at = Math.max(view.at, this.#latest);
+    const batch = { sequence: view.sequence + 1, at, dropped: 0, items: this.#waiting };
+    this.#waiting = [];
+    this.#view = reduceBatch(view, batch);
+    return this.#view;
+  }
+
+  #itemsOf(reader: TapeReader, { number, line }: NumberedLine): ClusterItem[] {
+    try {
+      return reader.items(line);
+    } catch (error) {
+      this.#failure = new TapeError(number, error instanceof Error ? error.message : String(error));
+      return [];
+    }
+  }
+}

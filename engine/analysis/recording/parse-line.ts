@@ -1,0 +1,209 @@
+// One line of text -> one line of the tape, or an error that names the line and the way out.
+import { memberSource } from '../../protocol/bytes/json-source.ts';
+import type { NodeStatus } from '../../protocol/control/node-status.ts';
+import type { ClusterView } from '../model/cluster-view.ts';
+import { foreignStatus } from '../model/external-nodes.ts';
+import {
+  LIVES,
+  TAPE_VERSION,
+  type TapeHeader,
+  type TapeLine,
+  type TapeVerdict,
+  withChanges,
+} from '../model/recording-line.ts';
+import { initialView } from '../reducer/reduce.ts';
+
+export class TapeError extends Error {
+  override readonly name = 'TapeError';
+  /** Counted from 1. */
+  readonly line: number;
+  /** The message without the line. */
+  readonly reason: string;
+  /** The line is not valid JSON, for example because it was cut off. */
+  readonly isSyntax: boolean;
+
+  constructor(line: number, reason: string, isSyntax = false) {
+    super(`line ${line}: ${reason}`);
+    this.line = line;
+    this.reason = reason;
+    this.isSyntax = isSyntax;
+  }
+}
+
+/** Some 100,000 years: calendars and scales end soon after. */
+const TIME_MS_MAX = 4e15;
+
+function isTime(value: unknown): value is number {
+  return typeof value === 'number' && Math.abs(value) <= TIME_MS_MAX;
+}
+
+const HEADER_WANTED = `a tape begins with a header such as {"tape":${TAPE_VERSION},"nodes":["1","2","3"]}`;
+
+/** `number`: of its line; tapes may be put together. */
+export function parseHeader(text: string, number = 1): TapeHeader {
+  if (text.trim() === '') throw new TapeError(number, `it is empty, and ${HEADER_WANTED}`);
+  if (/^<!doctype html/i.test(text)) {
+    throw new TapeError(number, 'this is a web page: open it in a browser, or drop it on the panel');
+  }
+  const header = parseObject(text.replace(/^\uFEFF/, ''), number);
+  if (header.tape === undefined) {
+    throw new TapeError(number, HEADER_WANTED);
+  }
+  if (header.tape !== TAPE_VERSION) {
+    throw new TapeError(
+      number,
+      `this is a tape of version ${JSON.stringify(header.tape)}; version ${TAPE_VERSION} can be read here`,
+    );
+  }
+  const { nodes = [], startedAt = 0, title, source } = header;
+  if (!Array.isArray(nodes) || nodes.some((name) => typeof name !== 'string')) {
+    throw new TapeError(number, '"nodes" must list the names of the nodes as strings');
+  }
+  if (!isTime(startedAt)) {
+    throw new TapeError(number, '"startedAt" must be milliseconds since 1970');
+  }
+  return {
+    ...{ tape: TAPE_VERSION, nodes, startedAt },
+    ...(typeof title === 'string' && { title }),
+    ...(typeof source === 'string' && { source }),
+    ...(header.continues === true && { continues: true }),
+    ...(isVerdict(header.verdict) && { verdict: header.verdict }),
+  };
+}
+
+function isVerdict(value: unknown): value is TapeVerdict {
+  if (typeof value !== 'object' || value === null) return false;
+  const { result, reason, shows, isTimed } = value as Partial<TapeVerdict>;
+  const isShowable = shows === undefined || (isTime(shows?.from) && isTime(shows.to));
+  return (
+    typeof result === 'string' && typeof reason === 'string' && typeof isTimed === 'boolean' && isShowable
+  );
+}
+
+export function isHeader(text: string): boolean {
+  try {
+    return parseHeader(text) !== null;
+  } catch {
+    return false;
+  }
+}
+
+const EMPTY = initialView({ clusterId: '', at: 0, processes: [] });
+
+const TYPES: { readonly [field: string]: 'string' | 'number' | 'object' } = {
+  ...{ n: 'string', role: 'string', life: 'string', reason: 'string', action: 'string', fault: 'string' },
+  ...{
+    term: 'number',
+    commit: 'number',
+    applied: 'number',
+    last: 'number',
+    first: 'number',
+    dropped: 'number',
+  },
+  ...{
+    state: 'string',
+    violation: 'string',
+    to: 'string',
+    type: 'string',
+    body: 'object',
+    status: 'object',
+    event: 'object',
+    nodeProcess: 'object',
+    frame: 'object',
+  },
+};
+
+/** `lastTime`: used when the line has no time of its own. Returns null for a header. */
+export function parseLine(text: string, number: number, lastTime: number): TapeLine | null {
+  const line = parseObject(text, number);
+  if (line.tape !== undefined) return null;
+  const { t = lastTime } = line;
+  if (!isTime(t)) {
+    throw new TapeError(number, '"t" must be milliseconds since the start of the tape');
+  }
+  for (const field in line) {
+    const type = Object.hasOwn(TYPES, field) ? TYPES[field] : undefined;
+    if (type !== undefined && (typeof line[field] !== type || line[field] === null)) {
+      throw new TapeError(number, `"${field}" must be ${type === 'object' ? 'an object' : `a ${type}`}`);
+    }
+  }
+  keepLongIds(line, text);
+  const { life, vote, voters, process, log } = line;
+  const { frame, event, sequence } = line as Partial<TapeLine>;
+  const borrowed =
+    event && sequence === undefined ? 'event' : frame && !Array.isArray(frame.nodes) && 'frame';
+  if (borrowed) {
+    throw new TapeError(number, `"${borrowed}" is a field of Quorumlab’s own nodes: give yours another name`);
+  }
+  // A writer may say in every line how many it has dropped.
+  if (line.dropped === 0) delete line.dropped;
+  // Go's `Leader`.
+  if (typeof line.role === 'string') line.role = line.role.charAt(0).toLowerCase() + line.role.slice(1);
+  if (vote === '' || vote === '-1') throw new TapeError(number, 'a "vote" for nobody is null');
+  if (life !== undefined && !(LIVES as readonly unknown[]).includes(life)) {
+    throw new TapeError(number, `"life" must be one of ${LIVES.join(', ')}`);
+  }
+  if (vote !== undefined && vote !== null && typeof vote !== 'string') {
+    throw new TapeError(number, '"vote" must be the name of a node, or null');
+  }
+  if (voters !== undefined && !isNames(voters)) {
+    throw new TapeError(number, '"voters" must be a list of the names of nodes, and not empty');
+  }
+  if (process !== undefined && typeof process !== 'string' && typeof process !== 'number') {
+    throw new TapeError(number, '"process" must be the name or the number of a client');
+  }
+  if (log !== undefined && !isLog(log)) {
+    throw new TapeError(number, '"log" must be a list of [index, term] or [index, term, hash], by index');
+  }
+  return { ...line, t, ...(frame !== undefined && { frame: completed(frame) }) };
+}
+
+/** Older pictures lack what was added since. */
+function completed(frame: ClusterView): ClusterView {
+  const view = { ...EMPTY, ...frame };
+  const nodes = view.nodes.map((node) => {
+    const whole = (status: NodeStatus | null) =>
+      status ? withChanges(foreignStatus(status.nodeId, node.process, []), status) : null;
+    return { ...node, status: whole(node.status), lastWords: whole(node.lastWords) };
+  });
+  return { ...view, nodes };
+}
+
+function isNames(names: unknown): boolean {
+  return Array.isArray(names) && names.length > 0 && names.every((name) => typeof name === 'string');
+}
+
+function isLog(log: unknown): boolean {
+  let before = 0;
+  return (
+    Array.isArray(log) &&
+    log.every((run: unknown) => {
+      if (!Array.isArray(run) || !Number.isSafeInteger(run[0]) || !Number.isSafeInteger(run[1])) return false;
+      const isNext = run[0] > before;
+      before = run[0];
+      return isNext;
+    })
+  );
+}
+
+function parseObject(text: string, number: number): Record<string, unknown> {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch (error) {
+    throw new TapeError(number, `no JSON: ${error instanceof Error ? error.message : String(error)}`, true);
+  }
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    throw new TapeError(number, 'each line of a tape is a JSON object');
+  }
+  return value as Record<string, unknown>;
+}
+
+/** As numbers, ids above 2^53 would be rounded, and two messages taken for one. */
+function keepLongIds(line: Record<string, unknown>, text: string): void {
+  for (const field of ['send', 'recv', 'reply']) {
+    const id = line[field];
+    if (typeof id === 'number' && Math.abs(id) > Number.MAX_SAFE_INTEGER)
+      line[field] = memberSource(text, field);
+  }
+}

@@ -1,0 +1,300 @@
+// Collects what the events of an election tell: how the old leader was lost, who asked for votes, who granted them, and
+// where each node's log ended.
+import type { Alarm } from '../../protocol/control/node-status.ts';
+import type { LogEnd, NodeId } from '../../raft/types.ts';
+import type { FailoverGap, FeedItem } from '../model/cluster-view.ts';
+import { endsLeadership } from './episode-draft.ts';
+import type { Episode } from './episodes.ts';
+import { delayMsOn, wasCut } from './link-faults.ts';
+
+export interface Answer {
+  at: number;
+  voter: NodeId;
+  granted: boolean;
+  reason: string;
+  /** A rule of engine/SPEC.md. */
+  rule: string;
+  /** Of the voter's log at that time, if it is known. */
+  logEnd: LogEnd | undefined;
+  /** By so much faults slowed the question and this answer, together. */
+  delayMs: number;
+  /** The link back to the candidate was cut. */
+  isLost: boolean;
+}
+
+/** One node asks all others for votes, or for pre-votes before it raises its term. */
+export interface Campaign {
+  at: number;
+  candidate: NodeId;
+  term: number;
+  preVote: boolean;
+  /** Of another program's node, which gives no `reason` and need not record every answer. */
+  isForeign: boolean;
+  reason: string;
+  rule: string;
+  /** Of the candidate's log at that time, if it is known. */
+  logEnd: LogEnd | undefined;
+  answers: readonly Answer[];
+  /** A link of its candidate was slowed when it asked: answers may come when all is over. */
+  isSlowed: boolean;
+  /** An answer came long after another had won. It is not among the `answers`. */
+  isAnsweredLate: boolean;
+  /** Its time ran out, and its candidate began anew. */
+  isRepeated: boolean;
+  /** It became a follower again before it had a majority. `yieldedTo`: who asked at the same time and went first. [E12] */
+  gaveUp: { reason: string; rule: string; yieldedTo: NodeId | null } | null;
+}
+
+/** How a leader ended, and when that was first noticed. */
+export type LeaderEnd =
+  | { how: 'died' | 'stopped'; at: number; reason: string }
+  | { how: 'paused'; at: number }
+  /** `alarm`: of its disk, which made it do so. `isInVain`: another than `target` was elected. */
+  | { how: 'handedOver'; at: number; target: NodeId; alarm: Alarm | null; isInVain?: boolean }
+  /**
+   * It stepped down, because it heard from no majority. `active`: the nodes that it heard, with itself. `toldAt`: when it did so,
+   * which may be after others had noticed.
+   */
+  | { how: 'lostQuorum'; at: number; toldAt: number; active: readonly NodeId[] }
+  /** It heard of a later term. */
+  | { how: 'deposed'; at: number; reason: string }
+  /** The reason is unknown: the others just heard nothing from it. */
+  | { how: 'silent'; at: number };
+
+export interface ElectionFacts {
+  end: LeaderEnd | null;
+  /** In order of time. */
+  campaigns: readonly Campaign[];
+  /** By id. Nodes of other programs may tell that they are candidates, and nothing of their campaigns. */
+  candidates: readonly NodeId[];
+  /** The nodes that voted for the winner, with itself. Empty while nobody has won. */
+  votes: readonly NodeId[];
+  wonAt: number | null;
+  /** The last entry of each node's log, for the nodes that asked or voted. */
+  logEnds: ReadonlyMap<NodeId, LogEnd | undefined>;
+  /** How long clients could not write, as reported last. */
+  failover: FailoverGap | null;
+}
+
+/** Answers take some milliseconds. */
+const LATE_MS = 500;
+
+export function electionFacts(episode: Episode): ElectionFacts {
+  const campaigns: (Campaign & { answers: Answer[] })[] = [];
+  const { linkTroubles: troubles } = episode;
+  const candidates = new Set<NodeId>();
+  const logEnds = new Map<NodeId, LogEnd | undefined>();
+  let winner: NodeId | null = null;
+  let facts: Pick<ElectionFacts, 'votes' | 'wonAt' | 'failover'> = { votes: [], wonAt: null, failover: null };
+  for (const item of episode.items) {
+    if (item.source === 'failover') facts = { ...facts, failover: item.failover };
+    if (item.source !== 'node') continue;
+    const { at, nodeId, event } = item;
+    if (event.type === 'roleChanged' && (event.to === 'candidate' || event.to === 'preCandidate'))
+      candidates.add(nodeId);
+    if (event.type === 'electionStarted') {
+      candidates.add(nodeId);
+      const { term, preVote, reason, rule, logEnd } = event;
+      const former = campaigns.findLast(({ candidate }) => candidate === nodeId);
+      if (former !== undefined && preVote && winner !== nodeId) former.isRepeated = true;
+      campaigns.push({
+        at,
+        candidate: nodeId,
+        term,
+        preVote,
+        isForeign: reason === '',
+        reason,
+        rule,
+        logEnd,
+        answers: [],
+        isSlowed: troubles.some(
+          ({ from, to }) => from === nodeId && delayMsOn(troubles, { from, to, at }) > 0,
+        ),
+        isAnsweredLate: false,
+        isRepeated: false,
+        gaveUp: null,
+      });
+      if (winner === null) logEnds.set(nodeId, logEnd);
+    } else if (event.type === 'voteCast') {
+      const { granted, reason, rule, logEnd } = event;
+      const back = { from: nodeId, to: event.candidate, at };
+      const thereMs = delayMsOn(troubles, { from: event.candidate, to: nodeId, at });
+      const way = { delayMs: thereMs + delayMsOn(troubles, back), isLost: wasCut(troubles, back) };
+      const asked = campaignAnswered(campaigns, event, at - thereMs);
+      // A node that was paused votes late, and changes nothing. Others may still be asked in vain.
+      const isLate = event.candidate === winner || at - (asked?.at ?? at) > LATE_MS;
+      if (winner !== null && isLate) {
+        if (asked !== undefined) asked.isAnsweredLate = true;
+        continue;
+      }
+      asked?.answers.push({ at, voter: nodeId, granted, reason, rule, logEnd, ...way });
+      if (winner === null) logEnds.set(nodeId, logEnd);
+    } else if (event.type === 'roleChanged' && event.to === 'follower' && event.from !== 'leader') {
+      const own = campaigns.findLast(({ candidate }) => candidate === nodeId);
+      const yieldedTo = event.rule === 'E12' ? lastGrantedBy(nodeId, episode.items, at) : null;
+      if (own !== undefined) own.gaveUp ??= { reason: event.reason, rule: event.rule, yieldedTo };
+    } else if (event.type === 'leaderElected') {
+      winner = nodeId;
+      facts = { ...facts, votes: [...event.votes].sort((left, right) => left - right), wonAt: at };
+    }
+  }
+  return {
+    ...{ ...facts, end: endOf(episode, campaigns, facts), campaigns, logEnds },
+    candidates: [...candidates].sort((left, right) => left - right),
+  };
+}
+
+/** On a slow link the question that is answered is not the last one, but the last that had been asked by `sentAt`. */
+function campaignAnswered<Asked extends Campaign>(
+  campaigns: readonly Asked[],
+  vote: Pick<Campaign, 'candidate' | 'term' | 'preVote'>,
+  sentAt: number,
+): Asked | undefined {
+  const alike = campaigns.filter(
+    ({ candidate, term, preVote }) =>
+      candidate === vote.candidate && term === vote.term && preVote === vote.preVote,
+  );
+  // etcd tells the voter's term only. When that is ahead of the candidate's, the term that was asked for is an earlier one.
+  const isJustAsked = ({ candidate, term, preVote, at }: Asked) =>
+    vote.preVote &&
+    preVote &&
+    candidate === vote.candidate &&
+    term < vote.term &&
+    Math.abs(sentAt - at) < LATE_MS;
+  return alike.findLast(({ at }) => at <= sentAt) ?? alike[0] ?? campaigns.findLast(isJustAsked);
+}
+
+function lastGrantedBy(voter: NodeId, items: readonly FeedItem[], until: number): NodeId | null {
+  const granted = items.flatMap((item) =>
+    item.source === 'node' &&
+    item.nodeId === voter &&
+    item.at <= until &&
+    item.event.type === 'voteCast' &&
+    item.event.granted
+      ? item.event.candidate
+      : [],
+  );
+  return granted.at(-1) ?? null;
+}
+
+function endOf(
+  episode: Episode,
+  campaigns: readonly Campaign[],
+  { wonAt, votes }: Pick<ElectionFacts, 'wonAt' | 'votes'>,
+): LeaderEnd | null {
+  const { before, after, cause, items } = episode;
+  if (before === null) return null;
+  // When all have died together, the election begins only after they are back.
+  const since = Math.min(episode.from - WITHIN_MS, cause?.kind === 'outage' ? cause.from : episode.from);
+  const isOlder = (item: FeedItem) =>
+    item.source === 'node' && 'term' in item.event && item.event.term < before.term;
+  const ends = [...(cause?.items ?? []), ...items].flatMap((item) =>
+    item.nodeId === before.leaderId && item.at >= since && !isOlder(item) ? (endIn(item) ?? []) : [],
+  );
+  const hasKept = failedSuccessorIn(episode) !== null;
+  // What befell it after it had stepped down did not end its leadership.
+  const steppedDownAt = ends.find(({ how }) => how === 'lostQuorum')?.at ?? Number.POSITIVE_INFINITY;
+  // Whatever became of the leader afterwards, and though it may have given up waiting.
+  const chosen = campaigns.find(
+    ({ candidate, term, preVote, rule }) =>
+      !preVote && rule === 'E10' && candidate === after?.leaderId && term === after.term,
+  );
+  if (chosen !== undefined) {
+    const at = ends.findLast(({ how }) => how === 'handedOver')?.at ?? chosen.at;
+    return { how: 'handedOver', at, target: chosen.candidate, alarm: alarmOf(episode, before.leaderId, at) };
+  }
+  // Nor did what befell it when it was paused and had been missed.
+  const missed = campaigns[0]?.at ?? Number.POSITIVE_INFINITY;
+  const wasPaused = ends.some(({ how, at }) => how === 'paused' && at <= missed);
+  // Killed between two pauses, it may have been elected again meanwhile. Paused it was in either case.
+  const pauses = ends.flatMap(({ how, at }) => (how === 'paused' ? at : []));
+  const end = ends
+    // Nor did a death after its successor was elected.
+    .filter(({ how, at }) => (how !== 'died' && how !== 'stopped') || at <= (wonAt ?? at) + LATE_MS)
+    .filter(({ how, at }) => how !== 'died' || at < Math.min(...pauses) || at > Math.max(...pauses))
+    .filter(({ at }) => at <= steppedDownAt && (!wasPaused || at <= missed))
+    .filter(({ how }) => how !== 'handedOver' || !hasKept)
+    .sort((left, right) => PRIORITY.indexOf(left.how) - PRIORITY.indexOf(right.how))[0];
+  if (end !== undefined) {
+    const at = Math.min(end.at, noticedAt(end, campaigns, votes.length));
+    if (end.how === 'lostQuorum') return { ...end, at, toldAt: end.at };
+    // It was deposed by what the others did, and not before.
+    if (end.how === 'deposed') return end;
+    if (end.how !== 'handedOver') return { ...end, at };
+    const isInVain = after !== null && after.leaderId !== end.target;
+    return { ...end, at, alarm: alarmOf(episode, before.leaderId, end.at), ...(isInVain && { isInVain }) };
+  }
+  return campaigns.length === 0 ? null : { how: 'silent', at: missed };
+}
+
+/**
+ * The others may notice an end before it is known: nobody grants a vote while it hears a leader [E7]. But a minority that is cut
+ * off does so among itself, and what befalls a process is known at once. `majority`: 0 when that is unknown.
+ */
+function noticedAt({ how, at }: LeaderEnd, campaigns: readonly Campaign[], majority: number): number {
+  const since =
+    how === 'died' || how === 'stopped' || how === 'paused' ? at - LATE_MS : Number.NEGATIVE_INFINITY;
+  const isBacked = ({ answers }: Campaign) =>
+    answers.filter(({ granted }) => granted).length >= Math.max(1, majority - 1);
+  return campaigns.find((campaign) => campaign.at >= since && isBacked(campaign))?.at ?? at;
+}
+
+/** The leader has chosen a successor, and has not stepped down. */
+export function isHandingOver({ items }: Episode, { end }: Pick<ElectionFacts, 'end'>): boolean {
+  return end?.how === 'handedOver' && !items.some(endsLeadership);
+}
+
+/** To whom the leader could not hand over in time; null when it did, or never tried. */
+export function failedSuccessorIn({ items }: Episode): NodeId | null {
+  const ends = items.flatMap((item) =>
+    item.source === 'node' && item.event.type === 'transferEnded' ? item.event : [],
+  );
+  const last = ends.at(-1);
+  return last === undefined || last.completed ? null : last.target;
+}
+
+function alarmOf({ cause, items }: Episode, leaderId: NodeId, until: number): Alarm | null {
+  const raised = [...(cause?.items ?? []), ...items].flatMap(({ source, at, ...item }) =>
+    source === 'node' &&
+    'event' in item &&
+    item.event.type === 'alarmRaised' &&
+    item.nodeId === leaderId &&
+    at <= until
+      ? item.event.alarm
+      : [],
+  );
+  return raised.at(-1) ?? null;
+}
+
+/** What happened to the leader longer before the election did not cause it. */
+const WITHIN_MS = 5000;
+/** When several things happened to the leader, the first of these is the reason. */
+const PRIORITY: readonly LeaderEnd['how'][] = [
+  'died',
+  'stopped',
+  'paused',
+  'handedOver',
+  'lostQuorum',
+  'deposed',
+  'silent',
+];
+
+function endIn(item: FeedItem): LeaderEnd | null {
+  const { at } = item;
+  if (item.source === 'process') {
+    const { state, exit } = item.process;
+    if (state === 'paused') return { how: 'paused', at };
+    if (state === 'unreachable') return { how: 'silent', at };
+    if (state !== 'crashed' && state !== 'stopped') return null;
+    return { how: state === 'crashed' ? 'died' : 'stopped', at, reason: exit?.reason ?? '' };
+  }
+  if (item.source !== 'node') return null;
+  const { event } = item;
+  if (event.type === 'diskFailed') return { how: 'died', at, reason: 'its disk failed' };
+  if (event.type === 'transferStarted') return { how: 'handedOver', at, target: event.target, alarm: null };
+  if (event.type === 'quorumLost') return { how: 'lostQuorum', at, toldAt: at, active: event.active };
+  if (event.type === 'roleChanged' && event.from === 'leader') {
+    return { how: 'deposed', at, reason: event.reason };
+  }
+  return null;
+}

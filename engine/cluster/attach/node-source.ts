@@ -1,0 +1,154 @@
+// Our own nodes on other machines: what they say on their page /status, and the command RAFT TRANSFER, both on their client
+// ports.
+
+import { Agent, get as httpGet, type IncomingMessage } from 'node:http';
+import { connect } from 'node:net';
+import { splitAddress } from '../../client/dial.ts';
+import { lookup } from '../../client/dns-lookup.ts';
+import { plainReason } from '../../client/node-link.ts';
+import { NODE_STATUS_VERSION, type NodeStatus } from '../../protocol/control/node-status.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { type Leader, type MemberSource, OtherCluster } from './member-source.ts';
+
+const ANSWER_MS_MAX = 2_000;
+/** A transfer is answered after an election, which waits for several disks. */
+const TRANSFER_MS_MAX = 10_000;
+/** Members that answer are asked more often than this. */
+const SILENT_MS = 2 * ANSWER_MS_MAX;
+const SAID_CHARS_MAX = 80;
+
+export class NodeSource implements MemberSource {
+  readonly engine = 'quorumlab';
+  readonly #password: string | null;
+  readonly #agent = new Agent({ keepAlive: true, lookup });
+  readonly #named: ReadonlySet<string>;
+  #clusterId: string | null;
+  /** When a member of this cluster has answered last, by `performance.now()`. */
+  #heardAt = 0;
+
+  /**
+   * `password`: of the client ports; null when they have none. `named`: addresses that tell which cluster is meant, unless
+   * `clusterId` does.
+   */
+  constructor(password: string | null, named: readonly string[], clusterId: string | null = null) {
+    this.#clusterId = clusterId;
+    this.#password = password;
+    this.#named = new Set(named);
+  }
+
+  async read(address: string): Promise<NodeStatus> {
+    const { statusCode, text } = await this.#page(address);
+    if (statusCode === 401) {
+      const what = this.#password === null ? 'it asks for a password' : 'the password is wrong';
+      throw new Error(`${address}: ${what}`);
+    }
+    const status = statusCode === 200 ? statusIn(text) : null;
+    if (status === null) {
+      const said = text.trim().slice(0, SAID_CHARS_MAX);
+      throw new Error(
+        `${address}: no node of Quorumlab answers there, but ${statusCode} ${JSON.stringify(said)}`,
+      );
+    }
+    if (status.version !== NODE_STATUS_VERSION) {
+      const which = status.version > NODE_STATUS_VERSION ? 'newer' : 'older';
+      throw new Error(
+        `${address}: its status has a ${which} form than this program reads; use the same version`,
+      );
+    }
+    this.#clusterId ??= status.clusterId;
+    if (status.clusterId !== this.#clusterId) {
+      // It changes when the cluster is reset.
+      const wasReset = this.#named.has(address) && performance.now() - this.#heardAt > SILENT_MS;
+      if (!wasReset) throw new OtherCluster(address);
+      this.#clusterId = status.clusterId;
+    }
+    this.#heardAt = performance.now();
+    return status;
+  }
+
+  nameOf(): null {
+    return null;
+  }
+
+  async moveLeadership({ address }: Leader, to: NodeId): Promise<void> {
+    const login = this.#password === null ? [] : [['AUTH', this.#password]];
+    for (const reply of await exchange(address, [...login, ['RAFT', 'TRANSFER', String(to)]])) {
+      if (reply.startsWith('-')) throw new Error(`${address}: ${reply.replace(/^-(ERR )?/, '')}`);
+    }
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+
+  #page(address: string): Promise<{ statusCode: number; text: string }> {
+    return new Promise((resolve, reject) => {
+      const headers = {
+        // Without a password a node answers only to this name, so that no web page can read it. The address may have another.
+        Host: 'localhost',
+        ...(this.#password !== null && { Authorization: basic(this.#password) }),
+      };
+      const fail = (why: string) => {
+        request.destroy();
+        reject(new Error(`${address}: ${why}`));
+      };
+      const request = httpGet(
+        { ...splitAddress(address), path: '/status', agent: this.#agent, headers },
+        (response: IncomingMessage) => {
+          const chunks: Buffer[] = [];
+          response.on('data', (chunk: Buffer) => chunks.push(chunk));
+          response.on('error', (error) => fail(plainReason(error)));
+          response.on('end', () => {
+            clearTimeout(timer);
+            resolve({ statusCode: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() });
+          });
+        },
+      );
+      const timer = setTimeout(() => fail(`no answer within ${ANSWER_MS_MAX / 1000} s`), ANSWER_MS_MAX);
+      request.on('error', (error: NodeJS.ErrnoException) => {
+        clearTimeout(timer);
+        const isOther = error.code?.startsWith('HPE_') === true;
+        fail(isOther ? 'no node of Quorumlab answers there' : plainReason(error));
+      });
+    });
+  }
+}
+
+/** Unlike `Bearer`, it carries any password, also one that ends in a space. */
+function basic(password: string): string {
+  return `Basic ${Buffer.from(`:${password}`).toString('base64')}`;
+}
+
+/** Null when it is no status. */
+function statusIn(text: string): NodeStatus | null {
+  try {
+    const status = JSON.parse(text) as NodeStatus | null;
+    return typeof status?.version === 'number' && typeof status.nodeId === 'number' ? status : null;
+  } catch {
+    return null; // no JSON
+  }
+}
+
+/** Sends Redis commands on a connection of their own. Resolves to the first line of each reply. */
+function exchange(address: string, commands: readonly (readonly string[])[]): Promise<string[]> {
+  return new Promise((resolve, reject) => {
+    let text = '';
+    const socket = connect({ ...splitAddress(address), lookup });
+    socket.setTimeout(TRANSFER_MS_MAX, () => socket.destroy(new Error('no answer')));
+    socket.write(commands.map(redisCommand).join(''));
+    socket.on('data', (chunk) => {
+      text += chunk.toString();
+      const replies = text.split('\r\n').slice(0, -1);
+      if (replies.length < commands.length) return;
+      socket.end();
+      resolve(replies);
+    });
+    socket.on('error', (error) => reject(new Error(`${address}: ${plainReason(error)}`)));
+    socket.on('close', () => reject(new Error(`${address}: the connection was closed`)));
+  });
+}
+
+function redisCommand(words: readonly string[]): string {
+  const parts = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
+  return `*${words.length}\r\n${parts.join('')}`;
+}

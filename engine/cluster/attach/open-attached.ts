@@ -1,0 +1,135 @@
+// Attaches to a cluster that somebody else has started, from the addresses that a person writes.
+import { readFile } from 'node:fs/promises';
+import { createSecureContext, type SecureContextOptions } from 'node:tls';
+import { type Client, createClient } from '../../client/client.ts';
+import { listedAddresses, splitAddress } from '../../client/dial.ts';
+import type { Route } from '../../client/route.ts';
+import { addressIn } from '../etcd/gateway.ts';
+import { AttachedCluster } from './attached-cluster.ts';
+import { EtcdSource } from './etcd-source.ts';
+import { NodeSource } from './node-source.ts';
+
+export interface AttachTarget {
+  /** `host:port` of our own nodes, or their ports on this machine, or `https://host:port` of members of etcd; with commas between several. */
+  target: string;
+  /** Of etcd: paths of files in PEM. */
+  ca?: string | undefined;
+  certificate?: string | undefined;
+  key?: string | undefined;
+  /** Of etcd. */
+  user?: string | undefined;
+  /** Of the user, or of the client ports of our own nodes. */
+  password?: string | undefined;
+}
+
+export interface Attached {
+  engine: 'quorumlab' | 'etcd';
+  cluster: AttachedCluster;
+  /** Gives JSON values as text. `at`: the address of the only member that it shall use. The caller closes it. */
+  connect(options?: { at?: string; deadlineMs?: number }): Client;
+  close(): void;
+}
+
+const DEADLINE_MS = 10_000;
+const ONE_MEMBER_DEADLINE_MS = 3_000;
+const URL_BEGIN = /^https?:\/\//;
+
+/** Rejects with a sentence when the target cannot be understood, or when none of its addresses answers. */
+export async function openAttached(asked: AttachTarget): Promise<Attached> {
+  const addresses = listedAddresses(asked.target);
+  const urls = addresses.filter((address) => URL_BEGIN.test(address));
+  if (addresses.length === 0) throw new Error('Write host:port, or https://host:port for etcd.');
+  if (urls.length === 0) return openNodes(addresses, asked.password);
+  if (urls.length < addresses.length) throw new Error('Write https:// before each address of etcd.');
+  return openEtcd(urls, asked);
+}
+
+async function openNodes(addresses: readonly string[], password: string | undefined): Promise<Attached> {
+  for (const address of addresses) splitAddress(address);
+  const source = new NodeSource(password ?? null, addresses);
+  const cluster = await AttachedCluster.open(source, addresses).catch(({ message }: Error) => {
+    const isOther = /no node of Quorumlab|connection reset/.test(message);
+    throw new Error(
+      isOther
+        ? `${message} An etcd is written as https://host:port, or with http:// if it speaks no TLS.`
+        : message,
+    );
+  });
+  return attached('quorumlab', cluster, {
+    password,
+    route: (address) => address,
+  });
+}
+
+async function openEtcd(urls: readonly string[], asked: AttachTarget): Promise<Attached> {
+  const [first = ''] = urls;
+  const { protocol } = new URL(first);
+  if (urls.some((url) => new URL(url).username !== '')) {
+    throw new Error('Name the user and the password apart from the address, which is shown and kept.');
+  }
+  const { user, password } = asked;
+  const [ca, certificate, key] = await Promise.all([asked.ca, asked.certificate, asked.key].map(contentOf));
+  mustFit({ ca, cert: certificate, key });
+  const source = new EtcdSource(protocol, { user, password, ca, certificate, key });
+  const cluster = await AttachedCluster.open(source, urls.map(addressIn));
+  return attached('etcd', cluster, {
+    password: source.password,
+    route: (address) => source.localPortOf(address),
+  });
+}
+
+interface Reach {
+  password: string | undefined;
+  route: Route;
+}
+
+function attached(
+  engine: Attached['engine'],
+  cluster: AttachedCluster,
+  { password, route }: Reach,
+): Attached {
+  const answered = () =>
+    cluster.members
+      .filter(({ status }) => status !== null)
+      .sort((left, right) => rankOf(left) - rankOf(right));
+  // It changes when the cluster is reset.
+  const clusterId = () => answered()[0]?.status?.clusterId ?? '';
+  return {
+    ...{ engine, cluster },
+    connect({ at, deadlineMs = at === undefined ? DEADLINE_MS : ONE_MEMBER_DEADLINE_MS } = {}) {
+      // Only members that have answered: another cluster may be at the address of one that has not.
+      const members = answered().filter(({ address }) => (at ?? address) === address);
+      const addresses = members.map(({ address }) => address).filter((address) => route(address) !== null);
+      if (addresses.length === 0) throw new Error('This member cannot be reached from here.');
+      const stay = at !== undefined;
+      // Members of etcd pass requests on unasked.
+      const forward = engine === 'quorumlab';
+      return createClient({ addresses, clusterId, stay, forward, deadlineMs, json: 'text', password, route });
+    },
+    close: () => cluster.close(),
+  };
+}
+
+function rankOf({ process }: AttachedCluster['members'][number]): number {
+  return process.state === 'running' ? 0 : 1;
+}
+
+async function contentOf(path: string | undefined): Promise<string | undefined> {
+  if (path === undefined) return undefined;
+  const content = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+    const why = error.code === 'ENOENT' ? 'there is no such file' : error.message;
+    throw new Error(`${path} cannot be read: ${why}.`);
+  });
+  if (!content.includes('-----BEGIN ')) throw new Error(`${path} is no certificate or key in PEM.`);
+  return content;
+}
+
+/** Otherwise each connection would fail, with the words of OpenSSL. */
+function mustFit(files: SecureContextOptions): void {
+  try {
+    createSecureContext(files);
+  } catch (error) {
+    const why = (error as Error).message.split('::').at(-1);
+    throw new Error(`The certificate and its key cannot be used together: ${why}.`);
+  }
+}

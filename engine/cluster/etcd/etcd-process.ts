@@ -1,0 +1,94 @@
+// Starts etcd, and sees to it that it ends with the process that has started it.
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { guardProcess } from '../local/process-guard.ts';
+
+export const HOW_TO_GET_ETCD =
+  'install it (Debian and Ubuntu: apt install etcd-server; macOS: brew install etcd; all others: https://etcd.io/docs/latest/install), ' +
+  'so that `etcd --version` works';
+
+/** Resolves to the version of the etcd that is installed, such as `3.4.23`. Rejects with a sentence when there is none. */
+export function findEtcd(): Promise<string> {
+  return new Promise((resolve, reject) => {
+    execFile('etcd', ['--version'], { env: environment() }, (error, output) => {
+      const version = /etcd Version: (\d+)\.(\d+)\.(\S+)/.exec(output);
+      if (version === null) {
+        const why =
+          error !== null && 'code' in error && error.code === 'ENOENT'
+            ? 'etcd is not installed'
+            : `etcd cannot be run (${error?.message.trim() ?? 'it does not tell its version'})`;
+        reject(new Error(`${why}: ${HOW_TO_GET_ETCD}`));
+      } else if (Number(version[1]) < 3 || (version[1] === '3' && Number(version[2]) < 4)) {
+        reject(new Error(`etcd ${version.slice(1).join('.')} is too old: 3.4 or later is needed`));
+      } else resolve(version.slice(1).join('.'));
+    });
+  });
+}
+
+export interface EtcdProcessOptions {
+  name: string;
+  dataDir: string;
+  /** The same for all members of the cluster. */
+  clusterId: string;
+  /** Where etcd itself listens, on this machine only. */
+  ports: { client: number; peer: number };
+  /** Where others reach it: `host:port`. */
+  addresses: { client: string; peer: string };
+  /** The first members, by name: their peer addresses. */
+  founders: readonly { name: string; peer: string }[];
+  /** Times its usual times: a heartbeat of 100 ms, and an election timeout of 1 to 2 s. */
+  pace: number;
+  onLine(line: string): void;
+  onExit(end: { code: number | null; signal: NodeJS.Signals | null }): void;
+}
+
+const HOST = '127.0.0.1';
+const HEARTBEAT_MS = 100;
+const ELECTION_MS = 1_000;
+const ELECTION_MS_MAX = 50_000;
+
+export function startEtcd(options: EtcdProcessOptions): ChildProcess {
+  const { name, dataDir, clusterId, ports, addresses, founders, pace, onLine, onExit } = options;
+  const settings = {
+    ...{ name, 'data-dir': dataDir, logger: 'zap', 'log-outputs': 'stderr' },
+    'listen-client-urls': `http://${HOST}:${ports.client}`,
+    'advertise-client-urls': `http://${addresses.client}`,
+    'listen-peer-urls': `http://${HOST}:${ports.peer}`,
+    'initial-advertise-peer-urls': `http://${addresses.peer}`,
+    'initial-cluster': founders.map((founder) => `${founder.name}=http://${founder.peer}`).join(','),
+    'initial-cluster-token': clusterId,
+    'heartbeat-interval': HEARTBEAT_MS * pace,
+    'election-timeout': Math.min(ELECTION_MS_MAX, ELECTION_MS * pace),
+    // The default of etcd 3.5 and later: a member that was cut off disturbs nobody when it is back.
+    'pre-vote': true,
+    // As large as our own nodes take them.
+    ...{ 'max-txn-ops': 10_000, 'max-request-bytes': 10 * 1024 * 1024 },
+    // Otherwise a load fills the store with old revisions, and it refuses writes.
+    ...{ 'auto-compaction-mode': 'revision', 'auto-compaction-retention': 10_000 },
+    // Web pages can find the port. So HTTP needs a host name that none of them knows, and http-proxy.ts gives it.
+    'host-whitelist': clusterId,
+  };
+  const child = spawn(
+    'etcd',
+    Object.entries(settings).map(([flag, value]) => `--${flag}=${value}`),
+    // A group of its own: Ctrl-C must reach it through this process, which then knows that it was asked to stop.
+    { stdio: ['ignore', 'ignore', 'pipe'], env: environment(), detached: true },
+  );
+  const guard = child.pid === undefined ? null : guardProcess(child.pid, 'KILL');
+  createInterface({ input: child.stderr }).on('line', onLine);
+  child.on('error', (error) => onLine(error.message));
+  child.on('close', (code, signal) => {
+    guard?.release();
+    onExit({ code, signal });
+  });
+  return child;
+}
+
+/** Without etcd's own variables, which are settings too. On ARM, etcd 3.4 asks for one. */
+function environment(): NodeJS.ProcessEnv {
+  const kept = Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD_'));
+  return {
+    ...Object.fromEntries(kept),
+    ...(process.arch === 'arm64' ? { ETCD_UNSUPPORTED_ARCH: 'arm64' } : {}),
+  };
+}

@@ -1,0 +1,37 @@
+// The program of a member of etcd, started like that of one of our own nodes: engine/node/main.ts.
+
+import { openControlChannel } from '../../node/control/control-channel.ts';
+import { fail, readConfig, say, serveNode } from '../../node/control/serve-parent.ts';
+import { installHostCodecs } from '../../node/process/host-codecs.ts';
+import { ExitCode } from '../../protocol/control/control.ts';
+import { parseNodeConfig } from '../../protocol/control/node-config.ts';
+import { EtcdNode } from './etcd-node.ts';
+
+async function main(): Promise<void> {
+  const channel = openControlChannel();
+  // etcd ends with this process: cluster/local/process-guard.ts.
+  channel?.onGone(() => process.kill(process.pid, 'SIGKILL'));
+  installHostCodecs(null);
+  const node = await EtcdNode.start(parseNodeConfig(readConfig()), {
+    events: (events) => channel?.send({ type: 'events', events }),
+    log: {
+      info: (fields, message) => say('info', fields, message),
+      warn: (fields, message) => say('warn', fields, message),
+    },
+    ended: ({ code, signal, reason }) => {
+      // Ends by the same signal, so that the parent sees how etcd was killed.
+      if (signal !== null) process.kill(process.pid, signal);
+      else fail(ExitCode.badConfiguration, `etcd ended with code ${code}: ${reason}`);
+    },
+  });
+  serveNode(node, channel, () => process.exit(ExitCode.stopped));
+}
+
+process.on('uncaughtException', (error) => {
+  say('warn', { stack: error.stack }, `stopped by a programmer's error: ${error.message}`);
+  process.exit(ExitCode.programmerError);
+});
+
+main().catch((error: unknown) => {
+  fail(ExitCode.badConfiguration, error instanceof Error ? error.message : String(error));
+});

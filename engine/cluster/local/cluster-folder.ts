@@ -1,0 +1,376 @@
+// The folder of a cluster on this machine: cluster.json, a folder for each node, and their logs. It is locked while it is in
+// use, and only its owner can read it.
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { z } from 'zod';
+import { checkedText, parseChecked } from '../../node/disk/checked-json.ts';
+import { makeEphemeralFolder, removeAbandonedFolders } from '../../node/disk/ephemeral-folder.ts';
+import { lockFolder } from '../../node/disk/folder-lock.ts';
+import { makeFolder } from '../../node/disk/make-folder.ts';
+import { type NodeOwner, readNodeOwner } from '../../node/disk/node-owner.ts';
+import type { FolderFate } from '../../protocol/control/process-view.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { FileSystemError, type FolderLock } from '../../replica/storage/files/file-system.ts';
+
+const CLUSTER_FILE = 'cluster.json';
+/** The same again: nothing else says who has run here, who has left, and where the others look for a node. */
+const CLUSTER_COPY = 'cluster.copy.json';
+
+/** What the nodes of a cluster are: our own, or members of etcd. */
+export const CLUSTER_ENGINES = ['quorumlab', 'etcd'] as const;
+export type ClusterEngine = (typeof CLUSTER_ENGINES)[number];
+
+const clusterFile = z.object({
+  version: z.literal(1),
+  /** Absent: our own nodes. */
+  engine: z.enum(CLUSTER_ENGINES).optional(),
+  clusterId: z.string().min(1).max(100),
+  createdAt: z.string(),
+  /** Nodes that have run in this cluster. If the folder of one of them is empty, its log and votes were lost. */
+  members: z.array(z.int().min(1)).optional(),
+  /** All nodes that the cluster has or had. Absent in older files, which have only the first nodes. */
+  nodes: z
+    .array(
+      z.object({
+        nodeId: z.int().min(1),
+        client: z.int().min(0).max(65_535),
+        peer: z.int().min(0).max(65_535),
+        joined: z.boolean(),
+        told: z.boolean(),
+        present: z.boolean(),
+      }),
+    )
+    .max(1000)
+    .optional(),
+});
+
+/** The format that `quorumlab cluster` wrote at first: `nodes` is their number. */
+const firstClusterFile = z
+  .object({ clusterId: z.string().min(1).max(100), nodes: z.int().min(1).max(9) })
+  .transform(({ clusterId, nodes }): z.infer<typeof clusterFile> => {
+    return { version: 1, clusterId, createdAt: new Date().toISOString(), nodes: founders(nodes) };
+  });
+
+/** A node that the cluster has or had. Ports are 0 until they are chosen. */
+export interface NodeRecord {
+  nodeId: NodeId;
+  client: number;
+  peer: number;
+  /** True when it was added to an existing cluster; false for a founder, one of the cluster's first nodes. */
+  joined: boolean;
+  /**
+   * True when its log has a committed change of members. Then the log says who the members are, and the list that the node
+   * is started with only says where to find them.
+   */
+  told: boolean;
+  /** False when it has left the cluster. Its record is kept, because its id and ports may still be in the logs of others. */
+  present: boolean;
+}
+
+/** Holds the folders of removed nodes that the user wanted to keep. */
+const REMOVED_FOLDER = 'removed';
+
+/** A file in the folder of a node that has lost its data and has not caught up yet: engine/replica/storage/log/memory-mark.ts. */
+const MEMORY_LOST_MARK = 'memory-lost';
+
+export interface ClusterFolder {
+  readonly path: string;
+  readonly ephemeral: boolean;
+  readonly clusterId: string;
+  readonly engine: ClusterEngine;
+  /** In the order of their ids, with those that have left. */
+  readonly nodes: readonly NodeRecord[];
+  /** Adds the record, or replaces the one with the same id. */
+  recordNode(record: NodeRecord): void;
+  /** Records that the node has left. It must not be running. Returns where its folder is now; null when it was deleted. */
+  retire(nodeId: NodeId, fate: FolderFate): string | null;
+  nodeDir(nodeId: NodeId): string;
+  logPath(nodeId: NodeId): string;
+  /** True when the node has run before, so that its folder should have its votes and entries. */
+  isMember(nodeId: NodeId): boolean;
+  noteMember(nodeId: NodeId): void;
+  /** False when the node has lost its data, until it has caught up. */
+  hasMemory(nodeId: NodeId): boolean;
+  /** Empties one node's folder. The node must not be running. */
+  wipe(nodeId: NodeId): void;
+  /**
+   * Begins a new cluster with a new id and the nodes that this one began with. Deletes the folders of all nodes, and of removed ones. No node
+   * may be running.
+   */
+  reset(): void;
+  /** Unlocks the folder. Deletes it when it is ephemeral. */
+  close(): Promise<void>;
+}
+
+export interface ClusterFolderOptions {
+  /** Null: a temporary folder, which `close` deletes. */
+  path: string | null;
+  /** How many nodes a new cluster begins with; 3 when absent. */
+  nodes?: number | undefined;
+  /** Absent: as the folder has it, and our own nodes in a new one. */
+  engine?: ClusterEngine | undefined;
+  /** Tells users how to choose another folder, for errors: `--data-dir DIR`. */
+  wayOut: string;
+}
+
+/** Where the panel keeps its clusters inside its data folder. */
+export const PANEL_FOLDERS: Readonly<Record<ClusterEngine, string>> = {
+  ...{ quorumlab: 'cluster', etcd: join('etcd', 'cluster') },
+};
+
+/**
+ * The folder of the cluster in `dataDir`, whether the panel or the command line has made it. Null when there is none of
+ * `engine`. Without `engine` it may be one of etcd, but not the one that the panel keeps beside its own.
+ */
+export function findClusterIn(dataDir: string, engine?: ClusterEngine): string | null {
+  const places = ['', PANEL_FOLDERS.quorumlab, PANEL_FOLDERS[engine ?? 'quorumlab']];
+  return places.map((place) => join(dataDir, place)).find((place) => hasCluster(place, engine)) ?? null;
+}
+
+/** True also when its file cannot be read: whoever opens the folder is told. */
+function hasCluster(place: string, engine?: ClusterEngine): boolean {
+  try {
+    const found = readClusterFile(place);
+    return found !== null && (engine === undefined || engine === (found.engine ?? 'quorumlab'));
+  } catch {
+    return true;
+  }
+}
+
+/** Another running process has the folder. */
+export class FolderInUse extends Error {}
+
+/** Rejects with a plain message when the folder cannot be made or is in use, or cluster.json cannot be read. */
+export async function openClusterFolder({
+  path,
+  nodes: count = 3,
+  engine: wanted,
+  wayOut,
+}: ClusterFolderOptions): Promise<ClusterFolder> {
+  const ephemeral = path === null;
+  if (ephemeral) void removeAbandonedFolders();
+  const root = path === null ? makeEphemeralFolder() : resolve(path);
+  const lock = await takeFolder(root, wayOut);
+  try {
+    const nodeDir = (nodeId: NodeId) => join(root, `n${nodeId}`);
+    const isEmpty = (nodeId: NodeId) => isEmptyFolder(nodeDir(nodeId));
+    const found = readClusterFile(root);
+    const engine = found === null ? (wanted ?? 'quorumlab') : (found.engine ?? 'quorumlab');
+    if (wanted !== undefined && wanted !== engine) {
+      throw new Error(`${root} belongs to a cluster of ${engine}, not of ${wanted}: ${wayOut}.`);
+    }
+    let facts: ClusterFacts;
+    if (found === null) facts = rebuiltCluster(root, engine, count);
+    else {
+      const nodes = found.nodes ?? founders(count);
+      // An older file has no `members`: nodes with data in their folder have run.
+      const served = nodes.flatMap(({ nodeId }) => (isEmpty(nodeId) ? [] : [nodeId]));
+      facts = { ...found, engine, members: found.members ?? served, nodes };
+      // Every node would refuse its folder: the file is damaged, or that of another cluster.
+      const told = new Set(nodes.flatMap(({ nodeId }) => readNodeOwner(nodeDir(nodeId))?.clusterId ?? []));
+      if (told.size === 1 && !told.has(found.clusterId))
+        throw new Error(
+          `${join(root, CLUSTER_FILE)} names another cluster than the nodes' folders do. ${WITHOUT_CLUSTER_FILE}`,
+        );
+    }
+    // All folders are empty, so no node could tell the others anything: they begin as a new cluster.
+    if (facts.nodes.every(({ nodeId }) => isEmpty(nodeId))) {
+      const nodes = founders(count, facts.nodes);
+      // If its members were ever changed, some that were started by hand may go on with the old id.
+      const mayLiveOn = facts.nodes.some(({ told }) => told);
+      facts = mayLiveOn ? newCluster(root, engine, nodes) : { ...facts, members: [], nodes };
+    }
+    const change = (changes: Partial<ClusterFacts>) => {
+      const changed = { ...facts, ...changes };
+      writeClusterFile(root, changed);
+      // Not before: when writing fails, the next status of the node leads to another try.
+      facts = changed;
+    };
+    const record = (node: NodeRecord) => {
+      const others = facts.nodes.filter(({ nodeId }) => nodeId !== node.nodeId);
+      return [...others, node].sort((left, right) => left.nodeId - right.nodeId);
+    };
+    return {
+      path: root,
+      ephemeral,
+      engine,
+      get clusterId() {
+        return facts.clusterId;
+      },
+      nodeDir,
+      logPath: (nodeId) => join(root, 'logs', `n${nodeId}.log`),
+      isMember: (nodeId) => facts.members.includes(nodeId),
+      noteMember(nodeId) {
+        if (facts.members.includes(nodeId)) return;
+        change({ members: [...facts.members, nodeId].sort((left, right) => left - right) });
+      },
+      get nodes() {
+        return facts.nodes;
+      },
+      recordNode: (node) => change({ nodes: record(node) }),
+      retire(nodeId, fate) {
+        const known = facts.nodes.find((node) => node.nodeId === nodeId);
+        const place = fate === 'setAside' ? setAside(root, nodeDir(nodeId)) : null;
+        if (place === null) rmSync(nodeDir(nodeId), { recursive: true, force: true, maxRetries: 3 });
+        change({
+          members: facts.members.filter((member) => member !== nodeId),
+          ...(known === undefined ? {} : { nodes: record({ ...known, present: false }) }),
+        });
+        return place;
+      },
+      hasMemory: (nodeId) => !isEmpty(nodeId) && !existsSync(join(nodeDir(nodeId), MEMORY_LOST_MARK)),
+      wipe(nodeId) {
+        rmSync(nodeDir(nodeId), { recursive: true, force: true, maxRetries: 3, retryDelay: 50 });
+      },
+      reset() {
+        for (const { nodeId } of facts.nodes) rmSync(nodeDir(nodeId), { recursive: true, force: true });
+        rmSync(join(root, REMOVED_FOLDER), { recursive: true, force: true });
+        // First in memory, because the folders are empty even if writing the new file fails.
+        const foundersCount = facts.nodes.filter(({ joined }) => !joined).length;
+        facts = { ...facts, members: [], nodes: founders(foundersCount, facts.nodes) };
+        facts = newCluster(root, engine, facts.nodes);
+      },
+      async close() {
+        await lock.release();
+        if (ephemeral) rmSync(root, { recursive: true, force: true, maxRetries: 3, retryDelay: 50 });
+      },
+    };
+  } catch (error) {
+    await lock.release();
+    throw error;
+  }
+}
+
+/** What cannot be looked into is not empty: its node will say what is wrong with it, and the others start. */
+function isEmptyFolder(path: string): boolean {
+  try {
+    return readdirSync(path).length === 0;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT';
+  }
+}
+
+async function takeFolder(root: string, wayOut: string): Promise<FolderLock> {
+  await makeFolder(root).catch((error: Error) => {
+    throw new Error(`The folder ${root} cannot be made (${error.message}). Choose another: ${wayOut}.`);
+  });
+  return lockFolder(root).catch((error: unknown) => {
+    if (!(error instanceof FileSystemError)) throw error;
+    if (error.code === 'ELOCKED') throw new FolderInUse(`${root} is ${error.detail}: ${wayOut}.`);
+    if (error.code === 'ENOSPC')
+      throw new Error(`The disk of ${root} is full: make room there, and start again.`);
+    throw new Error(`The folder ${root} cannot be used (${error.code}). Choose another: ${wayOut}.`);
+  });
+}
+
+interface ClusterFacts {
+  engine: ClusterEngine;
+  clusterId: string;
+  createdAt: string;
+  members: readonly NodeId[];
+  nodes: readonly NodeRecord[];
+}
+
+/** The records of a new cluster's nodes, n1 and up. They keep the ports that they had. */
+function founders(count: number, known: readonly NodeRecord[] = []): NodeRecord[] {
+  return Array.from({ length: count }, (_, at) => {
+    const nodeId = at + 1;
+    const { client, peer } = known.find((node) => node.nodeId === nodeId) ?? { client: 0, peer: 0 };
+    return { nodeId, client, peer, joined: false, told: false, present: true };
+  });
+}
+
+/** Null when there is no such folder. */
+function setAside(root: string, folder: string): string | null {
+  if (!existsSync(folder)) return null;
+  const at = new Date().toISOString().replace(/[:.]/g, '-');
+  const place = join(root, REMOVED_FOLDER, `${basename(folder)}-${at}`);
+  mkdirSync(join(root, REMOVED_FOLDER), { recursive: true, mode: 0o700 });
+  renameSync(folder, place);
+  return place;
+}
+
+const WITHOUT_CLUSTER_FILE =
+  'Put back a copy of it. Or move it away and start again: the folders of the nodes have the data.';
+
+type ClusterFile = z.infer<typeof clusterFile>;
+
+/** The copy stands in for a file that is damaged or gone, if it is about the nodes that are here. */
+function readClusterFile(root: string): ClusterFile | null {
+  const file = readOne(join(root, CLUSTER_FILE));
+  if (file !== null && file !== 'damaged') return file;
+  const copy = readOne(join(root, CLUSTER_COPY));
+  if (
+    copy !== null &&
+    copy !== 'damaged' &&
+    ownersIn(root).some(({ clusterId }) => clusterId === copy.clusterId)
+  )
+    return copy;
+  if (file === null) return null;
+  throw new Error(`${join(root, CLUSTER_FILE)} cannot be read or understood. ${WITHOUT_CLUSTER_FILE}`);
+}
+
+function readOne(path: string): ClusterFile | 'damaged' | null {
+  let text: string;
+  try {
+    text = readFileSync(path, 'utf8');
+  } catch (error) {
+    // Without `instanceof Error`, which is false for the system's errors when jest runs this.
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? null : 'damaged';
+  }
+  try {
+    return z.union([clusterFile, firstClusterFile]).parse(parseChecked(text));
+  } catch {
+    return 'damaged';
+  }
+}
+
+/** What the folders of nodes say of themselves. */
+function ownersIn(root: string): NodeOwner[] {
+  return readdirSync(root).flatMap((name) => (/^n\d+$/.test(name) && readNodeOwner(join(root, name))) || []);
+}
+
+/** Without the file and its copy. Throws where the members cannot be told from the folders. */
+function rebuiltCluster(root: string, engine: ClusterEngine, count: number): ClusterFacts {
+  const owners = ownersIn(root);
+  const nodes = founders(owners.find((owner) => owner.founders.length > 0)?.founders.length ?? count);
+  if (owners.some(({ nodeId }) => nodeId > nodes.length)) {
+    throw new Error(
+      `${join(root, CLUSTER_FILE)} is gone, and nodes were added to this cluster: put back a copy of it, or start each of its nodes with quorumlab serve --data-dir.`,
+    );
+  }
+  // If one has run, so may have all: an empty folder has lost its votes, and is not that of a new node.
+  return newCluster(root, engine, nodes, owners.length === 0 ? [] : nodes.map(({ nodeId }) => nodeId));
+}
+
+/** What the nodes' own folders say, when cluster.json is lost. Null when they do not know, or began with other nodes. */
+function clusterIdOf(root: string, nodes: readonly NodeRecord[]): string | null {
+  const owners = nodes.flatMap(({ nodeId }) => readNodeOwner(join(root, `n${nodeId}`)) ?? []);
+  const founders = nodes.map(({ nodeId }) => nodeId).join();
+  const isOurs = ({ clusterId, founders: told }: NodeOwner) =>
+    clusterId === owners[0]?.clusterId && [...told].sort((a, b) => a - b).join() === founders;
+  return owners.every(isOurs) ? (owners[0]?.clusterId ?? null) : null;
+}
+
+function newCluster(
+  root: string,
+  engine: ClusterEngine,
+  nodes: readonly NodeRecord[],
+  members: readonly NodeId[] = [],
+): ClusterFacts {
+  const clusterId = clusterIdOf(root, nodes) ?? randomUUID();
+  const facts = { engine, clusterId, createdAt: new Date().toISOString(), members, nodes };
+  writeClusterFile(root, facts);
+  return facts;
+}
+
+/** Writes a new file and renames it, so that after a crash there is either the old file or the new one. */
+function writeClusterFile(root: string, facts: ClusterFacts): void {
+  const { engine, clusterId, createdAt, members, nodes } = facts;
+  const text = checkedText({ version: 1, engine, clusterId, createdAt, members, nodes }, 2);
+  for (const path of [join(root, CLUSTER_FILE), join(root, CLUSTER_COPY)]) {
+    writeFileSync(`${path}.new`, text, { mode: 0o600, flush: true });
+    renameSync(`${path}.new`, path);
+  }
+}

@@ -1,0 +1,283 @@
+// Starts and stops the stores that are compared: ours and etcd with three processes, Redis with one, and Redis with two
+// replicas; beside them an older build of ours. All sync every write to disk before they acknowledge it, each in a temporary folder of its own.
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import getPort from 'get-port';
+import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
+import { startLocalCluster } from '../../cluster/local/start-local-cluster.ts';
+import { askRedis } from './ask-redis.ts';
+import { endWithThisProcess } from './end-with-this-process.ts';
+import { runEtcdLoad } from './etcd-load.ts';
+import type { LoadResult, LoadShape, OnRefused } from './load.ts';
+import { JSON_LINES, type LoadCodec, RESP, RESP_REPLICATED, runSocketLoad } from './socket-load.ts';
+
+export const STORE_NAMES = ['ours', 'ours-json', 'etcd', 'redis-replicated', 'redis'] as const;
+export type StoreName = (typeof STORE_NAMES)[number] | 'before';
+
+/** Where ours is found. */
+export interface Builds {
+  /** Our built `engine-node.js`. */
+  entry: string;
+  /** A project folder with another build of ours, which is measured as `before`. */
+  before?: string | undefined;
+}
+
+export interface Store {
+  name: StoreName;
+  /** Version, number of processes and protocol, to be printed below a table. */
+  description: string;
+  /** Puts the load on the store. Null when the store cannot be given such a load. */
+  drive(shape: LoadShape, durationMs: number, onRefused?: OnRefused): Promise<LoadResult | null>;
+  /** Null for a store without elections, or that is not asked. */
+  term(): Promise<number | null>;
+  stop(): Promise<void>;
+}
+
+const HOST = '127.0.0.1';
+const READY_MS = 20_000;
+const POLL_MS = 50;
+const STOP_GRACE_MS = 3_000;
+
+export interface ComparedStores {
+  stores: readonly { name: StoreName; description: string }[];
+  /** Stores that are not installed. */
+  skipped: readonly StoreName[];
+}
+
+/** Runs `measure` with all stores of `names` that are installed, and stops them. */
+export async function withStores<Figures extends object>(
+  names: readonly StoreName[],
+  builds: Builds,
+  measure: (stores: readonly Store[]) => Promise<Figures>,
+): Promise<Figures & ComparedStores> {
+  const running: Store[] = [];
+  const skipped: StoreName[] = [];
+  try {
+    for (const name of builds.before === undefined ? names : [...names, 'before' as const]) {
+      const store = await startStore(name, builds);
+      if (store === null) skipped.push(name);
+      else running.push(store);
+    }
+    const stores = running.map(({ name, description }) => ({ name, description }));
+    return { stores, skipped, ...(await measure(running)) };
+  } finally {
+    await Promise.all(running.map((store) => store.stop()));
+  }
+}
+
+/** Null when the store is not installed. */
+async function startStore(name: StoreName, { entry, before = '' }: Builds): Promise<Store | null> {
+  switch (name) {
+    case 'before':
+      return startByCommand(name, join(before, 'out', 'main'));
+    case 'ours':
+      // Builds that are compared are started alike: else the statuses of only one would take time from the load generator.
+      return before === '' ? startOurs(name, entry) : startByCommand(name, dirname(entry));
+    case 'ours-json':
+      return startOurs(name, entry);
+    case 'etcd':
+      return startEtcdStore();
+    case 'redis':
+      return startRedis(name, 0);
+    case 'redis-replicated':
+      return startRedis(name, 2);
+  }
+}
+
+async function startOurs(name: 'ours' | 'ours-json', entry: string): Promise<Store> {
+  const launcher = createChildProcessLauncher({ entryPath: entry });
+  // As often as with `quorumlab cluster`.
+  const settings = () => ({ statusIntervalMs: 200 });
+  const cluster = await startLocalCluster({ nodes: 3, launcher, settings });
+  const { clientAddress: address } = (await cluster.untilLeader()).process;
+  const byJson = name === 'ours-json';
+  return {
+    name,
+    description: `Quorumlab, 3 nodes, ${byJson ? 'JSON lines' : 'RESP'}`,
+    drive: socketDriver(address, byJson ? JSON_LINES : RESP),
+    term: async () => (await cluster.untilLeader()).raft.currentTerm,
+    stop: () => cluster.close(),
+  };
+}
+
+/** By the command line in `folder`, since how nodes are told their settings may have changed. */
+async function startByCommand(name: StoreName, folder: string): Promise<Store> {
+  // It finds free ports by itself.
+  const flags = ['cluster', '--ephemeral', '--json'];
+  const cluster = endWithThisProcess(
+    spawn(process.execPath, [join(folder, 'cli.js'), ...flags], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    }),
+  );
+  const [line] = (await Promise.race([
+    once(createInterface(cluster.stdout), 'line'),
+    once(cluster, 'exit').then(() => {
+      throw new Error(`no cluster of the build in ${folder}`);
+    }),
+  ])) as [string];
+  const { leader, nodes } = JSON.parse(line) as { leader: number; nodes: { id: number; client: string }[] };
+  const address = nodes.find(({ id }) => id === leader)?.client ?? '';
+  return {
+    name,
+    description: `the build in ${folder}, 3 nodes, RESP`,
+    drive: socketDriver(address, RESP),
+    term: async () => null,
+    stop: () => stop(cluster),
+  };
+}
+
+function socketDriver(address: string, codec: LoadCodec): Store['drive'] {
+  return (shape, durationMs, onRefused) => runSocketLoad({ ...shape, address, durationMs, codec, onRefused });
+}
+
+/**
+ * Redis with two replicas comes closest to what ours promises: every process syncs each write, and a write counts when one
+ * replica has it too. But no replica takes over when the first process dies.
+ */
+async function startRedis(name: 'redis' | 'redis-replicated', replicas: number): Promise<Store | null> {
+  const version = await outputOf('redis-server', ['--version']);
+  if (version === null) return null;
+  const ports = await Promise.all(Array.from({ length: 1 + replicas }, () => getPort({ host: HOST })));
+  const [port = 0] = ports;
+  const folder = await mkdtemp(join(tmpdir(), 'quorumlab-redis-'));
+  const servers = ports.map((own, position) =>
+    launch('redis-server', [
+      ...['--port', String(own), '--bind', HOST, '--dir', folder, '--save', '', '--daemonize', 'no'],
+      ...['--appendonly', 'yes', '--appendfsync', 'always', '--loglevel', 'warning'],
+      ...['--appenddirname', `log-${position}`, '--dbfilename', `${position}.rdb`],
+      ...(position === 0 ? [] : ['--replicaof', HOST, String(port)]),
+    ]),
+  );
+  await ready('redis-server', () => canConnect(port));
+  if (replicas > 0) await ready('replicas of redis-server', () => followed(port, replicas));
+  const promise = replicas === 0 ? '1 process' : `${1 + replicas} processes, WAIT 1`;
+  return {
+    name,
+    description: `Redis ${/v=(\S+)/.exec(version)?.[1] ?? ''}, ${promise}, appendfsync always`,
+    drive: socketDriver(`${HOST}:${port}`, replicas === 0 ? RESP : RESP_REPLICATED),
+    term: async () => null,
+    stop: () => stopAll(servers, folder),
+  };
+}
+
+/** True when so many replicas are connected and have all data. */
+async function followed(port: number, replicas: number): Promise<boolean> {
+  const info = await askRedis(port, 'INFO replication\r\n', (reply) =>
+    reply.includes('repl_backlog_histlen'),
+  );
+  return (info.match(/state=online/g) ?? []).length === replicas;
+}
+
+async function startEtcdStore(): Promise<Store | null> {
+  const version = await outputOf('etcd', ['--version']);
+  if (version === null) return null;
+  const ports = await Promise.all(Array.from({ length: 6 }, () => getPort({ host: HOST })));
+  const folder = await mkdtemp(join(tmpdir(), 'quorumlab-etcd-'));
+  const names = ['n1', 'n2', 'n3'];
+  const client = (position: number): string => `http://${HOST}:${ports[position]}`;
+  const peer = (position: number): string => `http://${HOST}:${ports[3 + position]}`;
+  const cluster = names.map((name, position) => `${name}=${peer(position)}`).join(',');
+  const servers = names.map((name, position) =>
+    launch('etcd', [
+      ...['--name', name, '--data-dir', join(folder, name), '--log-level', 'error'],
+      ...['--listen-client-urls', client(position), '--advertise-client-urls', client(position)],
+      ...['--listen-peer-urls', peer(position), '--initial-advertise-peer-urls', peer(position)],
+      ...['--initial-cluster', cluster, '--initial-cluster-state', 'new'],
+    ]),
+  );
+  let leader = '';
+  await ready('etcd', async () => {
+    leader = (await etcdLeader(names.map((_, position) => client(position)))) ?? '';
+    return leader !== '';
+  });
+  return {
+    name: 'etcd',
+    description: `etcd ${/Version: (\S+)/.exec(version)?.[1] ?? ''}, 3 nodes, gRPC on the leader`,
+    term: async () => (await etcdStatus(client(0)))?.term ?? null,
+    drive: async (shape, durationMs, onRefused) =>
+      // A client of etcd does not pipeline. The rows with many clients show what it does with many calls.
+      shape.pipeline > 1 ? null : runEtcdLoad({ ...shape, url: leader, durationMs, onRefused }),
+    stop: () => stopAll(servers, folder),
+  };
+}
+
+async function etcdLeader(urls: readonly string[]): Promise<string | null> {
+  for (const url of urls) {
+    const status = await etcdStatus(url);
+    if (status === null) return null;
+    if (status.leads) return url;
+  }
+  return null;
+}
+
+/** Null while it does not answer. */
+async function etcdStatus(url: string): Promise<{ leads: boolean; term: number } | null> {
+  const response = await fetch(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}' }).catch(
+    () => null,
+  );
+  if (response === null) return null;
+  const { header, leader, raftTerm } = (await response.json()) as {
+    header?: { member_id?: string };
+    leader?: string;
+    raftTerm?: string;
+  };
+  return { leads: leader !== undefined && leader === header?.member_id, term: Number(raftTerm ?? 0) };
+}
+
+function launch(program: string, flags: readonly string[]): ChildProcess {
+  return endWithThisProcess(spawn(program, flags, { stdio: 'ignore' }));
+}
+
+function stop(child: ChildProcess): Promise<void> {
+  return new Promise((resolve) => {
+    if (child.exitCode !== null || child.signalCode !== null) return resolve();
+    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_GRACE_MS);
+    child.once('exit', () => {
+      clearTimeout(timer);
+      resolve();
+    });
+    child.kill('SIGTERM');
+  });
+}
+
+async function stopAll(children: readonly ChildProcess[], folder: string): Promise<void> {
+  await Promise.all(children.map(stop));
+  await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+}
+
+/** Runs a program to its end, and returns its standard output. Null when it is not installed. */
+function outputOf(program: string, flags: readonly string[]): Promise<string | null> {
+  return new Promise((resolve) => {
+    const child = spawn(program, flags, { stdio: ['ignore', 'pipe', 'ignore'] });
+    let output = '';
+    child.stdout.setEncoding('utf8').on('data', (text: string) => {
+      output += text;
+    });
+    child.on('error', () => resolve(null));
+    child.on('close', () => resolve(output));
+  });
+}
+
+function canConnect(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host: HOST, port });
+    socket.once('connect', () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.once('error', () => resolve(false));
+  });
+}
+
+async function ready(what: string, look: () => Promise<boolean>): Promise<void> {
+  const deadline = performance.now() + READY_MS;
+  while (!(await look())) {
+    if (performance.now() > deadline) throw new Error(`${what} was not ready within ${READY_MS} ms`);
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  }
+}

@@ -1,0 +1,81 @@
+// Measures what the panel costs: the same load in turn with nodes that report their status as they do for the panel,
+// and with nodes that do not.
+import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
+import { startLocalCluster } from '../../cluster/local/start-local-cluster.ts';
+import { askRedis } from './ask-redis.ts';
+import { median } from './median.ts';
+import { JSON_LINES, runSocketLoad } from './socket-load.ts';
+
+interface Figures {
+  perSecond: number;
+  /** Processor time of all three nodes for one write. */
+  microseconds: number;
+}
+
+/** Medians over the rounds. */
+export interface WatchedResult {
+  unwatched: Figures;
+  watched: Figures;
+  /** Processor time for one write, watched to unwatched, within a round: the machine changes less in so short a time. */
+  ratio: number;
+}
+
+const STATUS_INTERVAL_MS = 100;
+const SHAPE = { operation: 'set', connections: 64, pipeline: 1, valueBytes: 256 } as const;
+
+export async function measureWatched(options: {
+  /** The node's bundle, `engine-node.js`. */
+  entry: string;
+  rounds: number;
+  durationMs: number;
+  onStep: (what: string) => void;
+}): Promise<WatchedResult> {
+  const { entry, rounds, durationMs, onStep } = options;
+  const launcher = createChildProcessLauncher({ entryPath: entry });
+  const cluster = await startLocalCluster({ nodes: 3, launcher });
+  try {
+    const address = (await cluster.untilLeader()).process.clientAddress;
+    const addresses = cluster.nodes.map(({ view }) => view.clientAddress);
+    const measure = async (intervalMs: number): Promise<Figures> => {
+      await Promise.all(cluster.nodes.map((node) => node.setStatusInterval(intervalMs)));
+      const [before, startedAt] = [await processorSeconds(addresses), performance.now()];
+      const { perSecond } = await runSocketLoad({ ...SHAPE, address, durationMs, codec: JSON_LINES });
+      const writes = (perSecond * (performance.now() - startedAt)) / 1000;
+      return { perSecond, microseconds: (((await processorSeconds(addresses)) - before) * 1e6) / writes };
+    };
+    // Until the code is compiled.
+    await measure(STATUS_INTERVAL_MS);
+    const pairs: { unwatched: Figures; watched: Figures }[] = [];
+    for (let round = 1; round <= rounds; round++) {
+      onStep(`writes, 64 clients, watched and not, round ${round} of ${rounds} …`);
+      pairs.push(
+        round % 2 === 0
+          ? { unwatched: await measure(0), watched: await measure(STATUS_INTERVAL_MS) }
+          : { watched: await measure(STATUS_INTERVAL_MS), unwatched: await measure(0) },
+      );
+    }
+    const medians = (state: 'watched' | 'unwatched'): Figures => ({
+      perSecond: median(pairs.map((pair) => pair[state].perSecond)),
+      microseconds: median(pairs.map((pair) => pair[state].microseconds)),
+    });
+    const ratio = median(
+      pairs.map(({ watched, unwatched }) => watched.microseconds / unwatched.microseconds),
+    );
+    return { unwatched: medians('unwatched'), watched: medians('watched'), ratio };
+  } finally {
+    await cluster.close();
+  }
+}
+
+/** Of these nodes together, since they started. */
+async function processorSeconds(addresses: readonly string[]): Promise<number> {
+  const replies = await Promise.all(
+    addresses.map((address) =>
+      askRedis(Number(address.split(':').at(-1)), 'INFO cpu\r\n', (reply) =>
+        /used_cpu_user:.*\r\n/.test(reply),
+      ),
+    ),
+  );
+  const figures = [...replies.join('').matchAll(/used_cpu_(?:sys|user):([\d.]+)/g)];
+  return figures.reduce((sum, [, seconds]) => sum + Number(seconds), 0);
+}

@@ -1,0 +1,192 @@
+// A simulated disk, and the file system of a process on it. The files are in memory. Each call takes a random time, so that
+// calls may overtake each other, and fails or hangs when the disk does.
+
+import type { Random } from '../../replica/platform/random.ts';
+import {
+  type Done,
+  type FileHandle,
+  type FileSystem,
+  FileSystemError,
+  type FileSystemOperation,
+  type FolderLock,
+  type OpenMode,
+} from '../../replica/storage/files/file-system.ts';
+import { createMemoryFileSystem } from '../../replica/storage/files/memory-file-system.ts';
+import type { SimulatedProcess } from './process.ts';
+import type { World } from './world.ts';
+
+/** Stays when a process ends. */
+export class SimulatedDisk {
+  files = createMemoryFileSystem();
+  /** Syncs take this many times as long. */
+  slowness = 1;
+  /** No file can be created or become longer. */
+  isFull = false;
+  /** Writes and syncs return no earlier. */
+  hungUntil = 0;
+  /** The next write or sync fails. */
+  isFailing = false;
+}
+
+export interface FilesOptions {
+  world: World;
+  process: SimulatedProcess;
+  disk: SimulatedDisk;
+  random: Random;
+  /** Time that a sync takes when nothing is wrong. */
+  syncTime: readonly [min: number, max: number];
+}
+
+const CALL_TIME_MAX = 3;
+const SYNCING: ReadonlySet<FileSystemOperation> = new Set(['sync', 'syncFolder']);
+
+export class SimulatedFiles implements FileSystem {
+  readonly #options: FilesOptions;
+  /** The files of this process. The next process gets a copy. */
+  readonly #files: SimulatedDisk['files'];
+
+  constructor(options: FilesOptions) {
+    this.#options = options;
+    this.#files = options.disk.files;
+  }
+
+  /** Runs the call after a random time. Resolves or rejects as the call does. */
+  call<Value>(operation: FileSystemOperation, path: string, run: () => Promise<Value>): Promise<Value> {
+    return new Promise((resolve, reject) => {
+      this.begin(operation, path, (error) => {
+        this.#options.world.promiseResolves();
+        if (error === null) run().then(resolve, reject);
+        else reject(error);
+      });
+    });
+  }
+
+  begin(operation: FileSystemOperation, path: string, run: (error: FileSystemError | null) => void): void {
+    const { process, disk, random, syncTime } = this.#options;
+    const time = SYNCING.has(operation)
+      ? Math.ceil(random.within(syncTime) * disk.slowness)
+      : 1 + random.below(CALL_TIME_MAX);
+    process.later(time, 'disk', () => this.#run(operation, path, run));
+  }
+
+  #run(operation: FileSystemOperation, path: string, run: (error: FileSystemError | null) => void): void {
+    const { world, process, disk } = this.#options;
+    const isWriting = operation === 'write' || SYNCING.has(operation);
+    const hungFor = isWriting ? disk.hungUntil - world.now() : 0;
+    if (hungFor > 0) {
+      process.later(hungFor, 'disk', () => this.#run(operation, path, run));
+      return;
+    }
+    const fails = isWriting && disk.isFailing;
+    if (fails) disk.isFailing = false;
+    run(fails ? new FileSystemError({ operation, code: 'EIO', path, detail: 'simulated' }) : null);
+  }
+
+  noRoom(operation: FileSystemOperation, path: string): FileSystemError | null {
+    if (!this.#options.disk.isFull) return null;
+    return new FileSystemError({ operation, code: 'ENOSPC', path, detail: 'simulated' });
+  }
+
+  open(path: string, mode: OpenMode): Promise<FileHandle> {
+    return this.call('open', path, async () => {
+      const full = mode === 'create' ? this.noRoom('open', path) : null;
+      if (full !== null) throw full;
+      const sizeBytes = (await this.#files.stat(path))?.sizeBytes ?? 0;
+      return new SimulatedFile(this, await this.#files.open(path, mode), sizeBytes);
+    });
+  }
+
+  rename(from: string, to: string): Promise<void> {
+    return this.call('rename', to, () => this.#files.rename(from, to));
+  }
+
+  unlink(path: string): Promise<void> {
+    return this.call('unlink', path, () => this.#files.unlink(path));
+  }
+
+  readdir(folder: string): Promise<string[]> {
+    return this.call('readdir', folder, () => this.#files.readdir(folder));
+  }
+
+  mkdir(folder: string): Promise<void> {
+    return this.call('mkdir', folder, () => this.#files.mkdir(folder));
+  }
+
+  stat(path: string): Promise<{ sizeBytes: number } | null> {
+    return this.call('stat', path, () => this.#files.stat(path));
+  }
+
+  syncFolder(folder: string): Promise<void> {
+    return this.call('syncFolder', folder, () => this.#files.syncFolder(folder));
+  }
+
+  lockFolder(folder: string): Promise<FolderLock> {
+    return this.call('lock', folder, () => this.#files.lockFolder(folder));
+  }
+}
+
+class SimulatedFile implements FileHandle {
+  readonly path: string;
+  readonly #files: SimulatedFiles;
+  readonly #inner: FileHandle;
+  #sizeBytes: number;
+
+  constructor(files: SimulatedFiles, inner: FileHandle, sizeBytes: number) {
+    this.path = inner.path;
+    this.#files = files;
+    this.#inner = inner;
+    this.#sizeBytes = sizeBytes;
+  }
+
+  #checkRoom(end: number): FileSystemError | null {
+    const full = end > this.#sizeBytes ? this.#files.noRoom('write', this.path) : null;
+    if (full === null) this.#sizeBytes = Math.max(this.#sizeBytes, end);
+    return full;
+  }
+
+  read(into: Uint8Array, position: number): Promise<number> {
+    return this.#files.call('read', this.path, () => this.#inner.read(into, position));
+  }
+
+  write(bytes: Uint8Array, position: number): Promise<void> {
+    return this.#files.call('write', this.path, async () => {
+      const full = this.#checkRoom(position + bytes.length);
+      if (full !== null) throw full;
+      await this.#inner.write(bytes, position);
+    });
+  }
+
+  /** Writes, and syncs a moment later. A power cut between the two tears the write. */
+  writeDurable(buffers: readonly Uint8Array[], position: number, done: Done): void {
+    this.#files.begin('write', this.path, (error) => {
+      let end = position;
+      for (const buffer of buffers) end += buffer.length;
+      const failure = error ?? this.#checkRoom(end);
+      if (failure !== null) {
+        done(failure);
+        return;
+      }
+      let at = position;
+      for (const buffer of buffers) {
+        void this.#inner.write(buffer, at);
+        at += buffer.length;
+      }
+      this.#files.begin('sync', this.path, (syncError) => {
+        if (syncError === null) void this.#inner.sync();
+        done(syncError);
+      });
+    });
+  }
+
+  sync(): Promise<void> {
+    return this.#files.call('sync', this.path, () => this.#inner.sync());
+  }
+
+  truncate(sizeBytes: number): Promise<void> {
+    return this.#files.call('truncate', this.path, () => this.#inner.truncate(sizeBytes));
+  }
+
+  close(): Promise<void> {
+    return this.#files.call('close', this.path, () => this.#inner.close());
+  }
+}

@@ -1,0 +1,59 @@
+// The channel to the parent process, which has started this one: Electron's parent port or Node's IPC. When it closes, the
+// parent is gone.
+import type { NodeMessage, ParentMessage } from '../../protocol/control/control.ts';
+
+export interface ControlChannel {
+  send(message: NodeMessage): void;
+  onMessage(listener: (message: ParentMessage) => void): void;
+  /** Called when the parent has died or closed the channel. */
+  onGone(listener: () => void): void;
+}
+
+/** Electron's `process.parentPort`, as far as it is used here. */
+interface ParentPort {
+  postMessage(message: unknown): void;
+  on(event: 'message', listener: (event: { data: unknown }) => void): void;
+  on(event: 'close', listener: () => void): void;
+}
+
+/** Null when the process was started without such a channel. */
+export function openControlChannel(): ControlChannel | null {
+  const { parentPort } = process as unknown as { parentPort?: ParentPort };
+  if (parentPort !== undefined) {
+    return {
+      send: (message) => parentPort.postMessage(message),
+      onMessage: (listener) => parentPort.on('message', ({ data }) => isMessage(data) && listener(data)),
+      onGone: (listener) => parentPort.on('close', listener),
+    };
+  }
+  if (process.send === undefined) return null;
+  return {
+    send,
+    onMessage: (listener) => void process.on('message', (data) => isMessage(data) && listener(data)),
+    onGone: (listener) => {
+      process.on('disconnect', listener);
+      // It may have died while this process was still starting.
+      if (!process.connected) listener();
+    },
+  };
+}
+
+/** Most messages that wait to be read by the parent, which may be paused or stopped in a debugger. */
+const UNREAD_MAX = 1000;
+let unread = 0;
+
+/** Drops statuses and events when too many wait: another status comes soon, and events have numbers that show a gap. */
+function send(message: NodeMessage): void {
+  const mayBeDropped = message.type === 'status' || message.type === 'events';
+  if (mayBeDropped && unread >= UNREAD_MAX) return;
+  unread++;
+  // An error is ignored: when the parent is gone, `disconnect` says so.
+  process.send?.(message, undefined, undefined, () => {
+    unread--;
+  });
+}
+
+/** Only checks that there is a `type`: the parent is trusted with the rest. Electron and Node.js send other messages too. */
+function isMessage(data: unknown): data is ParentMessage {
+  return typeof data === 'object' && data !== null && 'type' in data && typeof data.type === 'string';
+}

@@ -1,0 +1,220 @@
+// Lets one process at a time use a folder: a file in it holds the pid and start time of the process that has the lock. The
+// lock of a dead process does not count, even if it was killed; nor, on Linux, where the start time is known, does one
+// whose pid belongs to another process by now. A process of another container is known by its socket, and one whose file
+// somebody has deleted by a name in the kernel. Disk faults are not injected here.
+import { randomBytes } from 'node:crypto';
+import fs from 'node:fs';
+import { FileSystemError, type FolderLock, joinPath } from '../../replica/storage/files/file-system.ts';
+import { isListeningIn, listenIn, takeNameOf } from './lock-socket.ts';
+
+const LOCK_NAME = 'lock';
+const CLAIM_NAME = 'lock.claim';
+/** When several processes find the lock of a dead one, it may take a few rounds until one of them has it. */
+const ATTEMPTS_MAX = 5;
+const ZOMBIE = 'zombie';
+
+interface Holder {
+  pid: number;
+  /** See `startOf`; empty where the system does not tell. */
+  startedAt: string;
+  /** Name of its socket in the folder; empty for none. */
+  socket: string;
+  /** Of the folder that it has locked: a copy of the folder, with this lock in it, is not its own. Empty when unknown. */
+  inode: string;
+}
+
+/** Folders that this process has locked, by real path. */
+const heldHere = new Set<string>();
+
+/** Rejects with a FileSystemError, code ELOCKED, when a running process has the folder. */
+export async function lockFolder(folder: string): Promise<FolderLock> {
+  const realFolder = await fs.promises.realpath(folder).catch((error: NodeJS.ErrnoException) => {
+    throw new FileSystemError(
+      { operation: 'lock', code: error.code ?? 'UNKNOWN', path: folder },
+      { cause: error },
+    );
+  });
+  const socket = `${LOCK_NAME}.${randomBytes(6).toString('hex')}`;
+  const self: Holder = {
+    pid: process.pid,
+    startedAt: startOf(process.pid),
+    socket,
+    inode: inodeOf(realFolder),
+  };
+  if (heldHere.has(realFolder)) throw inUse(folder, self);
+  // Before there is a lock that names it: whoever has a lock can be asked.
+  const closeSocket = await listenIn(realFolder, socket);
+  try {
+    await take(folder, realFolder, self);
+  } catch (error) {
+    closeSocket();
+    throw error;
+  }
+  const giveUp = async (): Promise<void> => {
+    await fs.promises.rm(joinPath(realFolder, LOCK_NAME), { force: true });
+    closeSocket();
+  };
+  const returnName = await takeNameOf(realFolder);
+  if (returnName === null) {
+    await giveUp();
+    throw locked(folder, 'in use by a running process whose lock file was deleted; stop it first');
+  }
+  heldHere.add(realFolder);
+  return {
+    release: async () => {
+      if (!heldHere.delete(realFolder)) return;
+      returnName();
+      await giveUp();
+    },
+  };
+}
+
+async function take(folder: string, realFolder: string, self: Holder): Promise<void> {
+  const path = joinPath(realFolder, LOCK_NAME);
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    if (createExclusively(path, self)) return;
+    const text = readText(path);
+    const holder = holderIn(text);
+    if (holder !== null && (await isAlive(realFolder, holder))) throw inUse(folder, holder);
+    if (!mayBeLock(text ?? '')) {
+      throw locked(folder, `${path} is a file of another program; choose another folder, or move it away`);
+    }
+    // The lock belongs to a dead process, or is gone by now. Only the process that creates the claim file may remove it.
+    const claim = joinPath(realFolder, CLAIM_NAME);
+    if (createExclusively(claim, self)) {
+      try {
+        await removeDead(realFolder, path);
+      } finally {
+        fs.rmSync(claim, { force: true });
+      }
+    } else {
+      await removeDead(realFolder, claim);
+    }
+  }
+  throw locked(
+    folder,
+    `several processes are trying to take this folder; try again, or remove ${path} if none runs`,
+  );
+}
+
+/** Removes a file whose process is dead. If it is gone, another process may create a new one at any moment, which stays. */
+async function removeDead(realFolder: string, path: string): Promise<void> {
+  const text = readText(path);
+  const holder = holderIn(text);
+  if (text === null || (holder !== null && (await isAlive(realFolder, holder)))) return;
+  if (readText(path) !== text) return;
+  fs.rmSync(path, { force: true });
+  if (holder !== null && holder.socket !== '')
+    fs.rmSync(joinPath(realFolder, holder.socket), { force: true });
+}
+
+function inUse(folder: string, holder: Holder): FileSystemError {
+  const { pid, startedAt } = holder;
+  if (!isRunning(holder)) {
+    return locked(
+      folder,
+      'in use by a process of another container; stop it first, or choose another folder',
+    );
+  }
+  // Without its start time the process may be another program, which was given the pid of a dead holder.
+  const doubt = startedAt === '' ? `; if it is another program, remove ${joinPath(folder, LOCK_NAME)}` : '';
+  return locked(
+    folder,
+    `in use by the running process ${pid}; stop it first, or choose another folder${doubt}`,
+  );
+}
+
+function locked(folder: string, detail: string): FileSystemError {
+  return new FileSystemError({ operation: 'lock', code: 'ELOCKED', path: folder, detail });
+}
+
+/** False when the file exists. It is linked to its name when it is complete, so nobody reads half of it. */
+function createExclusively(path: string, holder: Holder): boolean {
+  const content = `${JSON.stringify(holder)}\n`;
+  const temporary = `${path}.${holder.socket}`;
+  try {
+    fs.writeFileSync(temporary, content, { mode: 0o600 });
+    try {
+      fs.linkSync(temporary, path);
+    } catch (error) {
+      // The file system has no hard links (FAT). Here a crash may leave an empty file, which counts as no lock.
+      if (!['EPERM', 'ENOTSUP', 'ENOSYS'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+      fs.writeFileSync(path, content, { mode: 0o600, flag: 'wx' });
+    }
+    return true;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'EEXIST') return false;
+    throw new FileSystemError({ operation: 'lock', code: code ?? 'UNKNOWN', path }, { cause: error });
+  } finally {
+    fs.rmSync(temporary, { force: true });
+  }
+}
+
+/** Null when there is no such file. */
+function readText(path: string): string | null {
+  try {
+    return fs.readFileSync(path, 'utf8');
+  } catch {
+    return null;
+  }
+}
+
+/** A power cut leaves the beginning of a lock, or zeros; a flipped bit leaves most of it. */
+function mayBeLock(text: string): boolean {
+  return (
+    text.includes('"startedAt":') ||
+    '{"pid":'.startsWith(text.slice(0, '{"pid":'.length).replaceAll('\0', ''))
+  );
+}
+
+/** Null when it names nobody. */
+function holderIn(text: string | null): Holder | null {
+  try {
+    const parsed: unknown = JSON.parse(text ?? '');
+    if (typeof parsed !== 'object' || parsed === null) return null;
+    const { pid, startedAt, socket, inode } = parsed as Partial<Record<keyof Holder, unknown>>;
+    if (typeof pid !== 'number' || !Number.isInteger(pid) || pid <= 0) return null;
+    const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+    return { pid, startedAt: textOf(startedAt), socket: textOf(socket), inode: textOf(inode) };
+  } catch {
+    return null;
+  }
+}
+
+async function isAlive(realFolder: string, holder: Holder): Promise<boolean> {
+  const isItsFolder = holder.inode === '' || holder.inode === inodeOf(realFolder);
+  return (isItsFolder && isRunning(holder)) || (await isListeningIn(realFolder, holder.socket));
+}
+
+function inodeOf(folder: string): string {
+  return String(fs.statSync(folder, { bigint: true }).ino);
+}
+
+/** False, too, for a process of another container. */
+function isRunning(holder: Holder): boolean {
+  try {
+    process.kill(holder.pid, 0);
+  } catch (error) {
+    // EPERM: the process runs, but belongs to another user.
+    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false;
+  }
+  const startedAt = startOf(holder.pid);
+  if (startedAt === ZOMBIE) return false;
+  return startedAt === '' || holder.startedAt === '' || startedAt === holder.startedAt;
+}
+
+/** When the process started: the boot's id, and clock ticks since then (field 22 of /proc/PID/stat). Empty if unknown. */
+function startOf(pid: number): string {
+  try {
+    const stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8');
+    // The second field is the command in parentheses and may hold spaces: count from its end.
+    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    // Dead, but signals still reach it until its parent has taken its exit code.
+    if (fields[0] === 'Z' || fields[0] === 'X') return ZOMBIE;
+    const ticks = fields[19] ?? '';
+    return `${fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()}:${ticks}`;
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,139 @@
+// Whose log a node's folder holds. A log of another cluster would pass for this one's where terms agree, and acknowledged
+// writes would be missing on one node.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeConfig } from '../../protocol/control/node-config.ts';
+import { members } from '../../raft/quorum.ts';
+import type { Configuration, NodeId } from '../../raft/types.ts';
+import type { Logger } from '../../replica/platform/log.ts';
+import type { ClockNote } from '../../replica/requests/cluster-time.ts';
+import { readNodeOwner, writeNodeOwner } from './node-owner.ts';
+
+/**
+ * The voters with which a log begins that names none, as far as the folder knows them; null: as the settings say. Options change
+ * from start to start, and a node that counted majorities among the wrong voters would make a second cluster. Throws an error that
+ * says what to do where the folder does not know them and the settings must not decide. [M9]
+ */
+export function firstVoters(
+  config: NodeConfig,
+  { hasEntries, hasLostMemory = false }: { hasEntries: boolean; hasLostMemory?: boolean },
+): readonly NodeId[] | null {
+  // One without memory must hear the members of now, and is checked against them before it votes. [E14]
+  if (config.founders !== undefined && !config.join && !hasLostMemory) return config.founders;
+  const { dataDir, peers } = config;
+  const owner = config.wasMember ? null : readNodeOwner(dataDir);
+  if (owner === null) return null;
+  const { founders, grownTo } = owner;
+  if (grownTo !== undefined) {
+    if (grownTo.every((id) => peers.some((peer) => peer.id === id))) return grownTo;
+    throw new Error(
+      `The log in ${dataDir} has lost the entries that say who the members are: name ${names(grownTo)} in --peers`,
+    );
+  }
+  if (founders.length > 0) return config.join ? founders : null;
+  if (config.join) return null;
+  if (!hasEntries) return [];
+  throw new Error(
+    `${dataDir} began with --join, and has not been taken in yet: add --join again. If this node was a member before its files were lost, empty the folder and use --was-member instead`,
+  );
+}
+
+/** To be called with the voters of each configuration that is committed. Damage to the log must not leave a founder alone again. */
+export function noteGrowth({ dataDir }: NodeConfig, voters: readonly NodeId[], log: Logger): void {
+  try {
+    const owner = readNodeOwner(dataDir);
+    if (owner?.founders.length !== 1 || String(owner.grownTo ?? owner.founders) === String(voters)) return;
+    writeNodeOwner(dataDir, { ...owner, grownTo: voters });
+  } catch (error) {
+    log.warn({ error: String(error) }, 'the new members are not noted beside the log');
+  }
+}
+
+/**
+ * Notes the node in its folder at its first start. Later throws an error that says what to do when somebody else is started
+ * there, or a node that would begin with other members than before. `configuration`: as the log has it; null when it does
+ * not say, and the peers are what the cluster begins with.
+ */
+export function claimFolder(config: NodeConfig, configuration: Configuration | null): void {
+  const { clusterId, dataDir, join: joins, nodeId, peers, wasMember } = config;
+  const owner = readNodeOwner(dataDir);
+  if (owner === null) {
+    writeNodeOwner(dataDir, {
+      clusterId,
+      nodeId,
+      founders: joins ? [] : peers.map(({ id }) => id),
+      promiseMs: 0,
+    });
+    return;
+  }
+  if (owner.clusterId !== clusterId || owner.nodeId !== nodeId) {
+    throw new Error(
+      `${dataDir} holds n${owner.nodeId} of the cluster ${owner.clusterId}, not n${nodeId} of ${clusterId}: choose another folder`,
+    );
+  }
+  const { founders } = owner;
+  // What runs a cluster on one machine knows its members, and names nodes that are about to join, too.
+  if (joins || wasMember || founders.length === 0) return;
+  const known = new Set([
+    ...founders,
+    ...(owner.grownTo ?? []),
+    ...(configuration === null ? [] : members(configuration)),
+    ...(configuration?.former ?? []),
+  ]);
+  const strangers = peers.filter(({ id }) => !known.has(id));
+  const missing =
+    configuration === null ? founders.filter((id) => !peers.some((peer) => peer.id === id)) : [];
+  if (strangers.length === 0 && missing.length === 0) return;
+  throw new Error(
+    `${dataDir} belongs to a cluster that began with ${names(founders)}: name these in --peers, and let others in by \`quorumlab member add\`. If the members have changed while this node was down, name the present ones and add --join. For a new cluster, choose another folder`,
+  );
+}
+
+/**
+ * The core waits out its smallest election timeout at every start, because it may have promised as much. If it was longer in
+ * the run before, that time has to pass first. [R6]
+ */
+export async function outlastPromises(
+  config: NodeConfig,
+  log: Logger,
+  wait: (ms: number) => Promise<unknown> = sleep,
+): Promise<void> {
+  const { dataDir, leaseReads, electionTimeoutMs } = config;
+  const owner = readNodeOwner(dataDir);
+  const promiseMs = leaseReads ? electionTimeoutMs[0] : 0;
+  if (owner === null || owner.promiseMs === promiseMs) return;
+  if (owner.promiseMs > promiseMs) {
+    log.warn(
+      { waitMs: owner.promiseMs },
+      'lease reads went by a longer election timeout: waiting for its end',
+    );
+    await wait(owner.promiseMs);
+  }
+  writeNodeOwner(dataDir, { ...owner, promiseMs });
+}
+
+/** Less is no jump of a clock, and not worth a write. */
+const JUMP_MS_MIN = 1000;
+
+/** To be called after `claimFolder`. */
+export function clockNoteOf({ dataDir }: NodeConfig, log: Logger): ClockNote {
+  const ms = readNodeOwner(dataDir)?.clockAheadMs ?? 0;
+  let keptMs = ms;
+  const keep = (clockAheadMs: number): void => {
+    if (Math.abs(clockAheadMs - keptMs) < JUMP_MS_MIN) return;
+    keptMs = clockAheadMs;
+    try {
+      const owner = readNodeOwner(dataDir);
+      if (owner !== null) writeNodeOwner(dataDir, { ...owner, clockAheadMs });
+    } catch (error) {
+      log.warn(
+        { error: String(error) },
+        'a jump of the clock is not noted: after a start of all nodes, keys may end early',
+      );
+    }
+  };
+  return { ms, keep };
+}
+
+function names(ids: readonly NodeId[]): string {
+  return ids.map((id) => `n${id}`).join(', ');
+}

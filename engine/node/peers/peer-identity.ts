@@ -1,0 +1,52 @@
+// The handshake that a node sends, and the checks that both sides make on the other's.
+
+import { encodeHandshake, type Handshake } from '../../protocol/peer/handshake.ts';
+import type { NodeId } from '../../raft/types.ts';
+
+/** A number that tells clusters of the same name apart: see node/disk/cluster-origin.ts. */
+export interface Origin {
+  /** As it is told to peers. */
+  readonly told: number;
+  /** Why a peer that tells this one is refused; null when it is not. */
+  objection(peer: NodeId, theirs: number): string | null;
+  /** From a peer that was not refused. */
+  heard(peer: NodeId, theirs: number): void;
+}
+
+export interface PeerIdentity {
+  nodeId: NodeId;
+  clusterId: string;
+  origin: Origin;
+  /** Shared by all nodes of the cluster; null for none. See peer-secret.ts. */
+  secret: string | null;
+}
+
+interface IntroductionDetails {
+  refusal?: string | null;
+  authentication?: Uint8Array;
+}
+
+const NO_AUTHENTICATION = new Uint8Array(0);
+
+/** The bytes of this node's handshake to `to`. */
+export function handshakeTo(
+  { nodeId, clusterId, origin }: PeerIdentity,
+  to: NodeId,
+  { refusal = null, authentication = NO_AUTHENTICATION }: IntroductionDetails = {},
+): Uint8Array {
+  return encodeHandshake({ clusterId, origin: origin.told, from: nodeId, to, authentication, refusal });
+}
+
+/** Why this node closes the connection after such a handshake; null when it need not. */
+export function objection(identity: PeerIdentity, handshake: Handshake): string | null {
+  const { nodeId, clusterId } = identity;
+  if (handshake.refusal !== null) return `it refused: ${handshake.refusal}`;
+  if (handshake.clusterId !== clusterId) {
+    // Quoted as JSON, so that no control characters from outside get into a log line.
+    const theirs = JSON.stringify(handshake.clusterId);
+    return `node ${handshake.from} is of cluster ${theirs}, node ${nodeId} of ${JSON.stringify(clusterId)}`;
+  }
+  if (handshake.to !== nodeId) return `node ${handshake.to} was expected here, this is node ${nodeId}`;
+  if (handshake.from === nodeId) return `two nodes have the id ${nodeId}`;
+  return identity.origin.objection(handshake.from, handshake.origin);
+}

@@ -1,0 +1,303 @@
+// The link to one peer: an outgoing connection, on which this node sends, and an incoming one, on which the peer sends;
+// and their faults, counters and round trip.
+//
+// When one of the two connections breaks, the other is closed as well. A process that dies breaks both, and the first
+// one to be noticed is enough; and a link that works in one direction only would be worse than none.
+import type { LinkFault } from '../../protocol/control/faults.ts';
+import type { LinkStatus } from '../../protocol/control/node-status.ts';
+import type { Heartbeat, HeartbeatResponse, Message, MessageType } from '../../raft/types.ts';
+import type { Logger } from '../../replica/platform/log.ts';
+import type { PeerAddress, PeerTransportListener } from '../../replica/platform/peers.ts';
+import type { IncomingConnection } from './incoming-connection.ts';
+import { LinkFilter, linkConditions } from './link-filter.ts';
+import { OutgoingConnection } from './outgoing-connection.ts';
+import type { PeerIdentity } from './peer-identity.ts';
+import { RoundTrip } from './round-trip.ts';
+
+/** What the links of one node share. */
+export interface PeerLinkContext {
+  readonly identity: PeerIdentity;
+  readonly listener: PeerTransportListener;
+  readonly random: () => number;
+  readonly log: Logger;
+  readonly queueBytesMax: number;
+  /** Messages were queued: call `flush` soon. */
+  needsFlush(link: PeerLink): void;
+}
+
+const REDIAL_MS_MIN = 20;
+const REDIAL_MS_MAX = 500;
+/** When an incoming connection was silent for so long, a new one from the same peer replaces it. */
+const SILENCE_MS_MAX = 3000;
+
+/** When the queue is full for entries and snapshots, so much is still taken of other messages. */
+const SMALL_MESSAGES_BYTES_MAX = 1024 * 1024;
+
+/**
+ * Leaders have terms from 1 up. A heartbeat of term 0 measures the round trip, and never gets to the core. Its `leaderCommit` is
+ * the sender's origin, which is drawn when the first connections stand already.
+ */
+const PROBE_TERM = 0;
+/**
+ * Probes count from 1. An answer to none says that a long message is arriving: its sender cannot see that once buffers on the way
+ * have taken it, and its heartbeats wait behind it.
+ */
+const STILL_ARRIVING = 0;
+
+export class PeerLink {
+  readonly address: PeerAddress;
+  readonly #context: PeerLinkContext;
+  readonly #outboundFilter: LinkFilter;
+  readonly #inboundFilter: LinkFilter;
+  readonly #roundTrip = new RoundTrip();
+  #outgoing: OutgoingConnection | null = null;
+  #incoming: IncomingConnection | null = null;
+  /** `onConnected` was called and `onDisconnected` not yet. */
+  #up = false;
+  /** The last bytes since the last probe were part of a message. */
+  #isInMessage = false;
+  #failedDials = 0;
+  #lastFailure = '';
+  #redialTimer: NodeJS.Timeout | null = null;
+  #sent: Partial<Record<MessageType, number>> = {};
+  #received: Partial<Record<MessageType, number>> = {};
+  #entriesSent = 0;
+  #bytesSent = 0;
+  #dropped = 0;
+
+  constructor(context: PeerLinkContext, address: PeerAddress) {
+    this.#context = context;
+    this.address = address;
+    const onDropped = (messages: readonly Message[]): void => {
+      for (const message of messages) this.#countDropped(message);
+    };
+    this.#outboundFilter = new LinkFilter({
+      random: context.random,
+      onDropped,
+      release: (messages) => {
+        for (const message of messages) this.#enqueue(message);
+      },
+    });
+    this.#inboundFilter = new LinkFilter({
+      random: context.random,
+      onDropped,
+      release: (messages) => this.#deliver(messages),
+    });
+    this.#dial();
+  }
+
+  /** Why a new connection from the peer is refused now; null when it is not. */
+  objectionToIncoming(): string | null {
+    // Peers send probes all the time, so the other end of a silent connection is gone.
+    if (this.#incoming === null || performance.now() - this.#incoming.heardMs > SILENCE_MS_MAX) return null;
+    return `node ${this.address.id} is already connected, from ${this.#incoming.remoteAddress}`;
+  }
+
+  incomingOpened(connection: IncomingConnection): void {
+    // The peer has begun anew, and its other end of the outgoing connection is as dead as that of the incoming one.
+    if (this.#incoming !== null && this.#up) this.#takeDown('the peer has connected anew', true);
+    this.#incoming?.destroy();
+    this.#incoming = connection;
+    // The peer is up, so connecting to it need not wait any longer.
+    if (this.#redialTimer !== null) {
+      clearTimeout(this.#redialTimer);
+      this.#dial();
+    }
+  }
+
+  incomingClosed(connection: IncomingConnection, reason: string, broken: boolean): void {
+    if (connection !== this.#incoming) return;
+    this.#incoming = null;
+    if (this.#up) this.#takeDown(reason, broken);
+  }
+
+  receive(messages: readonly Message[]): void {
+    this.#isInMessage = false;
+    if (this.#inboundFilter.clear) {
+      this.#deliver(messages);
+      return;
+    }
+    this.#deliver(messages.filter((message) => this.#inboundFilter.admit(message)));
+  }
+
+  /** Part of a message has arrived. */
+  receivePart(): void {
+    this.#isInMessage = this.#inboundFilter.clear;
+    if (this.#isInMessage) this.#context.listener.onBytesMoved?.(this.address.id);
+  }
+
+  send(message: Message): void {
+    if (this.#outboundFilter.clear || this.#outboundFilter.admit(message)) this.#enqueue(message);
+  }
+
+  flush(): void {
+    this.#outgoing?.flush();
+  }
+
+  /** Measures the round trip, and closes a connection that hangs. Called several times a second. */
+  probe(nowMs: number): void {
+    if (this.#outgoing === null || !this.#up) return;
+    const isMoving = this.#outgoing.checkProgress(nowMs);
+    if (isMoving && this.#outboundFilter.clear) this.#context.listener.onBytesMoved?.(this.address.id);
+    if (!this.#up) return;
+    if (this.#isInMessage) this.#answerProbe(STILL_ARRIVING);
+    this.#isInMessage = false;
+    const readRound = this.#roundTrip.nextProbe(nowMs);
+    const { nodeId, origin } = this.#context.identity;
+    this.send({
+      type: 'Heartbeat',
+      from: nodeId,
+      to: this.address.id,
+      term: PROBE_TERM,
+      leaderCommit: origin.told,
+      readRound,
+    });
+  }
+
+  setFaults(faults: readonly LinkFault[]): void {
+    const peer = this.address.id;
+    this.#outboundFilter.setConditions(linkConditions(faults, { peer, direction: 'outbound' }));
+    this.#inboundFilter.setConditions(linkConditions(faults, { peer, direction: 'inbound' }));
+  }
+
+  status(): LinkStatus {
+    return {
+      peer: this.address.id,
+      connected: this.#up,
+      queuedBytes: (this.#outgoing?.queuedBytes ?? 0) + this.#outboundFilter.delayedBytes,
+      sent: { ...this.#sent },
+      received: { ...this.#received },
+      entriesSent: this.#entriesSent,
+      bytesSent: this.#bytesSent,
+      dropped: this.#dropped,
+      roundTripMs: this.#roundTrip.smoothedMs,
+    };
+  }
+
+  /** Closes the connections for good, without calling the listener. */
+  close(): void {
+    this.#up = false;
+    if (this.#redialTimer !== null) clearTimeout(this.#redialTimer);
+    this.#dropConnections();
+  }
+
+  #enqueue(message: Message): void {
+    const outgoing = this.#outgoing;
+    if (outgoing === null || !this.#up || this.#isQueueFull(outgoing, message)) {
+      this.#countDropped(message);
+      return;
+    }
+    this.#bytesSent += outgoing.enqueue(message);
+    this.#context.needsFlush(this);
+    if (isProbe(message)) return;
+    this.#sent[message.type] = (this.#sent[message.type] ?? 0) + 1;
+    if (message.type === 'AppendEntries') this.#entriesSent += message.entries.length;
+  }
+
+  #countDropped(message: Message): void {
+    if (isProbe(message)) return;
+    this.#dropped++;
+    this.#context.listener.onLost?.(message);
+  }
+
+  /**
+   * Entries and snapshots are dropped first, so that elections and heartbeats go on while the peer is slow. Raft sends
+   * again what was dropped.
+   */
+  #isQueueFull(outgoing: OutgoingConnection, message: Message): boolean {
+    const { queuedBytes } = outgoing;
+    const { queueBytesMax } = this.#context;
+    const isBulk = message.type === 'InstallSnapshot' || ('entries' in message && message.entries.length > 0);
+    return queuedBytes >= (isBulk ? queueBytesMax : queueBytesMax + SMALL_MESSAGES_BYTES_MAX);
+  }
+
+  #deliver(messages: readonly Message[]): void {
+    let probes = 0;
+    for (const message of messages) {
+      if (isProbe(message)) {
+        probes++;
+        this.#receiveProbe(message);
+      } else {
+        this.#received[message.type] = (this.#received[message.type] ?? 0) + 1;
+      }
+    }
+    if (probes === messages.length) return;
+    const { listener } = this.#context;
+    listener.onMessages(probes === 0 ? messages : messages.filter((message) => !isProbe(message)));
+  }
+
+  #receiveProbe(probe: Heartbeat | HeartbeatResponse): void {
+    if (probe.type === 'HeartbeatResponse') {
+      if (probe.readRound === STILL_ARRIVING) this.#context.listener.onBytesMoved?.(this.address.id);
+      else this.#roundTrip.answer(probe.readRound, performance.now());
+      return;
+    }
+    const { from: peer, readRound, leaderCommit: theirs } = probe;
+    const { origin } = this.#context.identity;
+    const objection = origin.objection(peer, theirs);
+    if (objection === null) origin.heard(peer, theirs);
+    else if (this.#up) this.#takeDown(objection, false);
+    this.#answerProbe(readRound);
+  }
+
+  #answerProbe(readRound: number): void {
+    const [from, to] = [this.#context.identity.nodeId, this.address.id];
+    this.send({ type: 'HeartbeatResponse', from, to, term: PROBE_TERM, readRound });
+  }
+
+  #dial(): void {
+    this.#redialTimer = null;
+    this.#outgoing = new OutgoingConnection(this.#context.identity, this.address, {
+      onOpen: () => {
+        this.#up = true;
+        this.#failedDials = 0;
+        this.#lastFailure = '';
+        this.#context.listener.onConnected(this.address.id);
+      },
+      onClosed: (reason, broken) => {
+        this.#outgoing = null;
+        if (this.#up) this.#takeDown(reason, broken);
+        else this.#dialFailed(reason);
+      },
+    });
+  }
+
+  #dialFailed(reason: string): void {
+    this.#failedDials++;
+    if (reason !== this.#lastFailure) {
+      this.#lastFailure = reason;
+      const { id, host, port } = this.address;
+      this.#context.log.warn({ peer: id, host, port, reason }, `no connection to node ${id}: ${reason}`);
+    }
+    this.#scheduleDial();
+  }
+
+  #scheduleDial(): void {
+    const ceilingMs = Math.min(REDIAL_MS_MAX, REDIAL_MS_MIN * 2 ** Math.min(this.#failedDials, 10));
+    const waitMs = ceilingMs * (0.5 + this.#context.random() / 2);
+    this.#redialTimer = setTimeout(() => this.#dial(), waitMs).unref();
+  }
+
+  #takeDown(reason: string, broken: boolean): void {
+    this.#up = false;
+    this.#dropConnections();
+    this.#scheduleDial();
+    this.#context.listener.onDisconnected(this.address.id, reason, broken);
+  }
+
+  #dropConnections(): void {
+    this.#outgoing?.destroy();
+    this.#outgoing = null;
+    this.#incoming?.destroy();
+    this.#incoming = null;
+    this.#outboundFilter.drop();
+    this.#inboundFilter.drop();
+    this.#roundTrip.reset();
+  }
+}
+
+function isProbe(message: Message): message is Heartbeat | HeartbeatResponse {
+  return (
+    message.term === PROBE_TERM && (message.type === 'Heartbeat' || message.type === 'HeartbeatResponse')
+  );
+}

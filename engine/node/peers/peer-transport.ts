@@ -1,0 +1,217 @@
+// Sends and receives the messages between nodes over TCP: a port for connections from other nodes, and a link to each.
+import { createServer, type Server, type Socket } from 'node:net';
+import type { LinkFault } from '../../protocol/control/faults.ts';
+import type { LinkStatus } from '../../protocol/control/node-status.ts';
+import type { Handshake } from '../../protocol/peer/handshake.ts';
+import type { Message, NodeId } from '../../raft/types.ts';
+import { type Logger, SILENT_LOG } from '../../replica/platform/log.ts';
+import type {
+  PeerAddress,
+  PeerTransport,
+  PeerTransportCounters,
+  PeerTransportListener,
+} from '../../replica/platform/peers.ts';
+import { IncomingConnection, type IncomingGate } from './incoming-connection.ts';
+import { type Listening, listen } from './listen.ts';
+import { type Origin, objection, type PeerIdentity } from './peer-identity.ts';
+import { PeerLink, type PeerLinkContext } from './peer-link.ts';
+
+export interface PeerTransportOptions {
+  nodeId: NodeId;
+  clusterId: string;
+  origin: Origin;
+  /** Nodes prove to each other that they know it; none when absent. */
+  secret?: string | null | undefined;
+  host: string;
+  port: number;
+  /** When the port is taken, listen on a free one and write that to the log. */
+  replaceTakenPort?: boolean | undefined;
+  peers: readonly PeerAddress[];
+  listener: PeerTransportListener;
+  /** Like Math.random: for the time until the next attempt to connect, and for link faults. */
+  random: () => number;
+  /** Per peer. Beyond it, messages with entries or snapshots are dropped. */
+  queueBytesMax?: number | undefined;
+  log?: Logger | undefined;
+}
+
+const QUEUE_BYTES_MAX = 64 * 1024 * 1024;
+const PROBE_INTERVAL_MS = 200;
+/** Incoming connections without an accepted handshake. */
+const UNIDENTIFIED_MAX = 64;
+/** Refusals are written to the log no more often than this, and counted always. */
+const REFUSAL_LOG_INTERVAL_MS = 1000;
+
+/** Rejects when the port cannot be opened. Connects to the peers in the background. */
+export async function openPeerTransport(options: PeerTransportOptions): Promise<PeerTransport> {
+  const transport = new TcpPeerTransport(options);
+  await transport.open(options);
+  return transport;
+}
+
+class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
+  readonly identity: PeerIdentity;
+  readonly listener: PeerTransportListener;
+  readonly random: () => number;
+  readonly log: Logger;
+  readonly queueBytesMax: number;
+  readonly #server: Server;
+  readonly #links = new Map<NodeId, PeerLink>();
+  readonly #incoming = new Set<IncomingConnection>();
+  #unidentified = 0;
+  #faults: readonly LinkFault[] = [];
+  #listening: Listening | null = null;
+  #probeTimer: NodeJS.Timeout | null = null;
+  #toFlush: PeerLink[] = [];
+  #closed = false;
+  #handshakesRefusedTotal = 0;
+  #malformedTotal = 0;
+  #unaddressedTotal = 0;
+  #refusalLoggedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: PeerTransportOptions) {
+    const { nodeId, clusterId, origin, secret = null } = options;
+    this.identity = { nodeId, clusterId, origin, secret };
+    this.listener = options.listener;
+    this.random = options.random;
+    this.log = options.log ?? SILENT_LOG;
+    this.queueBytesMax = options.queueBytesMax ?? QUEUE_BYTES_MAX;
+    const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 1000 };
+    this.#server = createServer(socketOptions, (socket) => this.#accept(socket));
+  }
+
+  get address(): string {
+    return this.#listening?.address ?? '';
+  }
+
+  async open(options: PeerTransportOptions): Promise<void> {
+    this.#listening = await listen(this.#server, options);
+    this.#server.on('error', (error) => this.log.warn({ error: error.message }, 'peer port'));
+    if (this.#listening.portReplaced) {
+      const { address } = this.#listening;
+      this.log.warn(
+        { wanted: options.port, address },
+        `peer port ${options.port} is taken; listening on ${address}`,
+      );
+    }
+    for (const peer of options.peers) this.addPeer(peer);
+    this.#probeTimer = setInterval(() => {
+      const nowMs = performance.now();
+      for (const link of this.#links.values()) link.probe(nowMs);
+    }, PROBE_INTERVAL_MS).unref();
+  }
+
+  send(messages: readonly Message[]): void {
+    for (const message of messages) {
+      const link = this.#links.get(message.to);
+      if (link === undefined) this.#unaddressedTotal++;
+      else link.send(message);
+    }
+  }
+
+  needsFlush(link: PeerLink): void {
+    if (this.#toFlush.length === 0) process.nextTick(() => this.flush());
+    if (!this.#toFlush.includes(link)) this.#toFlush.push(link);
+  }
+
+  flush(): void {
+    if (this.#toFlush.length === 0) return;
+    const links = this.#toFlush;
+    this.#toFlush = [];
+    for (const link of links) link.flush();
+  }
+
+  addPeer(peer: PeerAddress): void {
+    if (this.#closed || peer.id === this.identity.nodeId) return;
+    const known = this.#links.get(peer.id);
+    if (known !== undefined) {
+      if (known.address.host === peer.host && known.address.port === peer.port) return;
+      known.close();
+    }
+    const link = new PeerLink(this, peer);
+    link.setFaults(this.#faults);
+    this.#links.set(peer.id, link);
+  }
+
+  removePeer(peer: NodeId): void {
+    this.#links.get(peer)?.close();
+    this.#links.delete(peer);
+  }
+
+  setLinkFaults(faults: readonly LinkFault[]): void {
+    this.#faults = faults;
+    for (const link of this.#links.values()) link.setFaults(faults);
+  }
+
+  status(): readonly LinkStatus[] {
+    return [...this.#links.values()].map((link) => link.status());
+  }
+
+  counters(): PeerTransportCounters {
+    return {
+      handshakesRefusedTotal: this.#handshakesRefusedTotal,
+      malformedTotal: this.#malformedTotal,
+      unaddressedTotal: this.#unaddressedTotal,
+    };
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    if (this.#probeTimer !== null) clearInterval(this.#probeTimer);
+    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    this.flush();
+    for (const link of this.#links.values()) link.close();
+    for (const connection of this.#incoming) connection.destroy();
+    await closed;
+  }
+
+  admit(connection: IncomingConnection, handshake: Handshake, proofWrong: string | null): PeerLink | string {
+    const link = this.#links.get(handshake.from);
+    const mismatch = proofWrong ?? objection(this.identity, handshake);
+    if (mismatch === null && link === undefined) this.listener.onUnknownNode?.(handshake.from);
+    const stranger = `node ${handshake.from} is no peer of node ${this.identity.nodeId}`;
+    const refusal = mismatch ?? (link === undefined ? stranger : link.objectionToIncoming());
+    if (link === undefined || refusal !== null) {
+      this.onRefused(refusal ?? stranger, connection.remoteAddress);
+      return refusal ?? stranger;
+    }
+    this.#unidentified--;
+    link.incomingOpened(connection);
+    return link;
+  }
+
+  onMalformed(connection: IncomingConnection, reason: string): void {
+    this.#malformedTotal++;
+    this.#logRefusal(
+      `malformed bytes from ${connection.peer === 0 ? 'an unknown sender' : `node ${connection.peer}`}: ${reason}`,
+      connection.remoteAddress,
+    );
+  }
+
+  onRefused(reason: string, address: string): void {
+    this.#handshakesRefusedTotal++;
+    this.#logRefusal(reason, address);
+  }
+
+  #accept(socket: Socket): void {
+    if (this.#unidentified >= UNIDENTIFIED_MAX) {
+      this.onRefused('too many connections without a handshake', socket.remoteAddress ?? '');
+      socket.destroy();
+      return;
+    }
+    const connection = new IncomingConnection(this.identity, socket, this);
+    this.#incoming.add(connection);
+    this.#unidentified++;
+    socket.once('close', () => {
+      this.#incoming.delete(connection);
+      if (connection.peer === 0) this.#unidentified--;
+    });
+  }
+
+  #logRefusal(reason: string, address: string): void {
+    const nowMs = performance.now();
+    if (nowMs - this.#refusalLoggedMs < REFUSAL_LOG_INTERVAL_MS) return;
+    this.#refusalLoggedMs = nowMs;
+    this.log.warn({ reason, address }, `refused a peer connection: ${reason}`);
+  }
+}

@@ -1,0 +1,23 @@
+// How many files and sockets the system lets this process open. A node that has no more left cannot go on with its log.
+import type { NodeConfig } from '../../protocol/control/node-config.ts';
+import type { Logger } from '../../replica/platform/log.ts';
+import { processLimit } from './process-limit.ts';
+
+/** For the log, snapshots, peers, and connections that are refused. */
+const RESERVED = 256;
+
+/** The same settings with no more connections than the system allows. */
+export function withinOpenFiles(
+  config: NodeConfig,
+  log: Logger,
+  filesMax = processLimit('open files'),
+): NodeConfig {
+  const { limits } = config;
+  const connectionsMax = filesMax === null ? limits.connectionsMax : Math.max(1, filesMax - RESERVED);
+  if (limits.connectionsMax <= connectionsMax) return config;
+  log.warn(
+    { filesMax, connectionsMax },
+    `${connectionsMax} clients at most, and not ${limits.connectionsMax}: the system allows ${filesMax} open files (ulimit -n)`,
+  );
+  return { ...config, limits: { ...limits, connectionsMax } };
+}

@@ -1,0 +1,54 @@
+// Opens the client port, which serves all protocols.
+import type { Server as HttpServer } from 'node:http';
+import { createServer, type Server, type Socket } from 'node:net';
+import type { ByteStream } from '../../replica/platform/byte-stream.ts';
+import type { Logger } from '../../replica/platform/log.ts';
+import type { ClientPort } from '../../replica/requests/client-port.ts';
+import { type Listening, type ListenOptions, listen } from '../peers/listen.ts';
+import { createPagesServer, type HttpPages } from './http-endpoints.ts';
+
+export interface ClientServer {
+  readonly listening: Listening;
+  /** Stops listening, and sends the replies that are ready. Resolves when all connections are closed. */
+  close(): Promise<void>;
+}
+
+/** Rejects when the port cannot be opened. */
+export async function openClientServer(
+  where: ListenOptions,
+  { clients, log }: { clients: ClientPort; log: Logger },
+): Promise<ClientServer> {
+  const server: Server = createServer(
+    // Half-open, because a client may end its side and still wait for replies. Keep-alive finds clients that are gone.
+    { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 },
+    (socket) => clients.accept(socket),
+  );
+  const listening = await listen(server, where);
+  // Without a listener, an error would end the process. It may only be one connection that could not be accepted.
+  server.on('error', (error) => log.warn({ error: error.message }, 'client port'));
+  if (listening.portReplaced) {
+    const { address } = listening;
+    log.warn({ wanted: where.port, address }, `client port ${where.port} is taken; listening on ${address}`);
+  }
+  return {
+    listening,
+    close() {
+      const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+      clients.close();
+      return closed;
+    },
+  };
+}
+
+/** Returns a function that takes over the socket of an HTTP client for `server`, which does not listen itself. */
+export function serveHttp(server: HttpServer): (stream: ByteStream) => void {
+  return (stream) => {
+    server.emit('connection', stream as Socket);
+    // Not before the HTTP parser is ready for the bytes that were put back.
+    process.nextTick(() => stream.resume());
+  };
+}
+
+export function servePages(pages: HttpPages): (stream: ByteStream) => void {
+  return serveHttp(createPagesServer(pages));
+}

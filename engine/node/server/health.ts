@@ -1,0 +1,57 @@
+// What the HTTP pages of a node say: metrics, status, and the checks of /livez and /readyz.
+
+import type { NodeConfig } from '../../protocol/control/node-config.ts';
+import type { NodeStatus } from '../../protocol/control/node-status.ts';
+import type { ClientCounters } from '../../replica/requests/client-counters.ts';
+import { samePassword } from '../../replica/requests/password.ts';
+import type { HealthCheck, HttpPages } from './http-endpoints.ts';
+import type { Metrics } from './metrics.ts';
+
+interface Health {
+  /** For /livez. When one fails, the process should be restarted. */
+  live: readonly HealthCheck[];
+  /** For /readyz. When one fails, the node cannot serve requests now. */
+  ready: readonly HealthCheck[];
+}
+
+interface NodeFacts {
+  status(): NodeStatus;
+  counters(): ClientCounters;
+  hasBacklog(): boolean;
+}
+
+function healthChecks(status: NodeStatus, hasBacklog: boolean): Health {
+  const { alarms, raft } = status;
+  const disk: HealthCheck = {
+    name: 'disk',
+    passed: !alarms.includes('diskHung') && !alarms.includes('noSpace'),
+    message: alarms.includes('noSpace') ? 'the disk is full' : 'a sync hangs',
+  };
+  const leader: HealthCheck = { name: 'leader', passed: raft.leaderId !== 0, message: 'no leader is known' };
+  const applied: HealthCheck = {
+    name: 'applied',
+    passed: !hasBacklog,
+    message: `applied up to ${raft.lastApplied}, committed up to ${raft.commitIndex}`,
+  };
+  return { live: [{ name: 'loop', passed: true }], ready: [leader, disk, applied] };
+}
+
+export function createPages(
+  { nodeId, password }: NodeConfig,
+  { status, counters, hasBacklog }: NodeFacts,
+): HttpPages {
+  let metrics: Promise<Metrics> | null = null;
+  return {
+    metrics: async () => {
+      // Loaded only when somebody asks for the page, because it would make the start of a node a third slower.
+      metrics ??= import('./metrics.ts').then(({ createMetrics }) =>
+        createMetrics(nodeId, status, counters()),
+      );
+      return (await metrics).read();
+    },
+    live: () => healthChecks(status(), hasBacklog()).live,
+    ready: () => healthChecks(status(), hasBacklog()).ready,
+    status,
+    isPassword: password === undefined ? null : (given) => samePassword(given, password),
+  };
+}

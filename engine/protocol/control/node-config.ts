@@ -1,0 +1,190 @@
+// The configuration that a node is started with: its schema, defaults and errors.
+import { z } from 'zod';
+
+const port = z.number().int().min(0).max(65_535);
+const nodeId = z.number().int().min(1).max(65_535);
+/** `host:port`; an IPv6 host stands in brackets. */
+const address = z
+  .string()
+  .regex(/^(\[[0-9a-fA-F:.]+\]|[^\s:[\]]+):\d{1,5}$/, 'must be host:port')
+  // What the log can hold: operations/configuration-codec.ts.
+  .regex(
+    /^[!-~]{0,300}$/,
+    'must be ASCII, 300 characters at most: a name with other letters has a form that begins with xn--',
+  )
+  .refine((text) => Number(text.slice(text.lastIndexOf(':') + 1)) <= 65_535, 'has a port above 65535');
+const count = (min: number, max: number) => z.number().int().min(min).max(max);
+const MIB = 1024 * 1024;
+
+const memberSchema = z.strictObject({ id: nodeId, peer: address, client: address });
+
+/** Every error about one of these limits names its setting. */
+export const limitsSchema = z.strictObject({
+  keyBytesMax: count(1, MIB).default(64 * 1024),
+  valueBytesMax: count(1, 32 * MIB).default(8 * MIB),
+  bulkItemsMax: count(1, 1_000_000).default(10_000),
+  lineBytesMax: count(1024, 48 * MIB).default(17 * MIB),
+  /** Keys that one page of a scan may have. */
+  scanItemsMax: count(1, 100_000).default(10_000),
+  connectionsMax: count(1, 1_000_000).default(10_000),
+  /** Requests of all clients that have no reply yet. At this many bytes, the node reads no further ones for now. [L7] */
+  requestBytesTotalMax: count(64 * 1024, 1024 * MIB).default(4 * MIB),
+  /**
+   * Replies that one client has not read yet. Beyond this, its connection is closed. A client that reads all the time can
+   * have some 2 MiB to come (what is sent before a pause, and the replies to writes that were under way by then), so less
+   * than 4 MiB counts as that.
+   */
+  replyBytesMax: count(64 * 1024, 1024 * MIB)
+    .default(64 * MIB)
+    .transform((bytes) => Math.max(bytes, 4 * MIB)),
+  /**
+   * Keys and values, and 64 bytes more for each key. Above it, this node refuses all writes that store something. Absent:
+   * a sixteenth of the memory, see node/process/memory-share.ts.
+   */
+  keyspaceBytesMax: count(64 * 1024, 1024 * 1024 * MIB).optional(),
+  /** Changes kept in memory for watches. A watch that asks for older ones is answered with COMPACTED. */
+  watchHistoryBytesMax: count(64 * 1024, 4096 * MIB).default(16 * MIB),
+  watchesPerConnectionMax: count(1, 100_000).default(256),
+  uncommittedBytesMax: count(MIB, 4096 * MIB).default(256 * MIB),
+});
+
+function isLoopback(host: string): boolean {
+  return host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
+}
+
+export const nodeConfigSchema = z
+  .strictObject({
+    clusterId: z
+      .string()
+      .min(1)
+      .refine((id) => new TextEncoder().encode(id).length <= 64, 'has at most 64 bytes'),
+    nodeId,
+    /** Folder for this node's files and nothing else. Created when missing. */
+    dataDir: z.string().min(1),
+    /**
+     * Whoever starts the node knows that it took part in the cluster before. If its folder is empty all the same, its
+     * files were lost, and it has no vote before it has caught up. [E14]
+     */
+    wasMember: z.boolean().default(false),
+    /** The voters with which the cluster's log begins, for whoever names further nodes in `peers`. */
+    founders: z.array(nodeId).min(1).optional(),
+    client: z.strictObject({ host: z.string().default('127.0.0.1'), port }),
+    peer: z.strictObject({ host: z.string().default('127.0.0.1'), port }),
+    /**
+     * The members and their addresses, this node included. In a new cluster, the same list on every node. For a node
+     * that joins: itself and one or more present members. Once the log says who the members are, only the addresses in
+     * this list count. [M1] [M10]
+     */
+    peers: z.array(memberSchema).min(1).max(15),
+    /**
+     * Client ports of further nodes, `host:port`, that are asked who the members are when an unknown node connects. For a
+     * node that was away while all whom it knows were replaced. [M10]
+     */
+    seeds: z.array(memberSchema.shape.client).max(15).default([]),
+    /**
+     * This node joins a running cluster: with an empty folder it has no vote, and waits until `member_add` on the leader
+     * takes it in. May stay set afterwards, because the log then says who the members are. [M9]
+     */
+    join: z.boolean().default(false),
+    /** Drawn from [min, max): Raft paper §9.3. */
+    electionTimeoutMs: z.tuple([count(20, 60_000), count(21, 120_000)]).default([150, 300]),
+    heartbeatIntervalMs: count(5, 10_000).default(50),
+    /**
+     * Added to the election timeout while the connection to a silent leader stands, and to the time that a sync may take:
+     * busy machines and disks are slow at times, while the connections of a dead process break at once. So after a
+     * paused leader or a hung disk, this and an election pass before writes go on. [E2] [W11]
+     */
+    leaderPatienceMs: count(0, 60_000).default(850),
+    /**
+     * While its lease holds, the leader serves linearizable reads without asking the others. Safe if the machines' clocks
+     * run equally fast to within a fifth. Works when a majority of the nodes have it. The price: when a leader dies, an
+     * election begins only after an election timeout. [R5] [R6]
+     */
+    leaseReads: z.boolean().default(false),
+    /**
+     * A request that takes longer is answered with TIMEOUT, but not while entries still reach the disks: then it only
+     * waits for its turn. [L7]
+     */
+    requestTimeoutMs: count(50, 600_000).default(5000),
+    /** How often a status goes to the parent process; 0 for never. Under heavy load at most every 250 ms. */
+    statusIntervalMs: count(0, 60_000).default(100),
+    /** Size of a segment file of the log. A larger batch gets a segment of its own size. */
+    logSegmentBytes: count(64 * 1024, 1024 * MIB).default(16 * MIB),
+    /**
+     * When the log has grown by so many bytes, a snapshot is taken and the entries that it covers leave memory. 0: only
+     * on demand.
+     */
+    snapshotLogBytes: count(0, 1024 * 1024 * MIB).default(64 * MIB),
+    /**
+     * So many bytes of the newest entries stay in memory after a snapshot, for followers that are a little behind, and up to
+     * eight times as many while a follower catches up.
+     */
+    snapshotTrailingBytes: count(0, 4096 * MIB).default(32 * MIB),
+    /** Accepted and ignored: `snapshotTrailingBytes` replaces it. */
+    snapshotTrailingEntries: count(0, 100_000_000).optional(),
+    /** Clients must give it before their first request. The same on every node. */
+    password: z.string().min(1).max(512).optional(),
+    /** Nodes prove to each other that they know it. The same on every node. */
+    peerSecret: z.string().min(16).max(512).optional(),
+    limits: limitsSchema.prefault({}),
+  })
+  .refine((config) => config.peers.some((member) => member.id === config.nodeId), {
+    path: ['peers'],
+    message: 'must name this node too',
+  })
+  .refine((config) => new Set(config.peers.map((member) => member.id)).size === config.peers.length, {
+    path: ['peers'],
+    message: 'name a node twice',
+  })
+  .refine((config) => config.electionTimeoutMs[0] < config.electionTimeoutMs[1], {
+    path: ['electionTimeoutMs'],
+    message: 'must be [min, max) with min below max',
+  })
+  .refine((config) => config.heartbeatIntervalMs * 2 <= config.electionTimeoutMs[0], {
+    path: ['heartbeatIntervalMs'],
+    message: 'must be at most half of the smallest election timeout',
+  })
+  .refine((config) => isLoopback(config.client.host) || config.password !== undefined, {
+    path: ['client', 'host'],
+    message: `reaches beyond this machine, where clients need a password: set "password" in the configuration or QUORUMLAB_PASSWORD in the environment, the same on every node; or listen on 127.0.0.1 and connect machines by tunnels (ssh -L)`,
+  })
+  .refine((config) => isLoopback(config.peer.host) || config.peerSecret !== undefined, {
+    path: ['peer', 'host'],
+    message: `reaches beyond this machine, where nodes need a secret that they share: set "peerSecret" in the configuration or QUORUMLAB_PEER_SECRET in the environment, at least 16 characters, the same on every node; or listen on 127.0.0.1 and connect machines by tunnels (ssh -L)`,
+  });
+
+export type NodeConfig = z.output<typeof nodeConfigSchema>;
+/** As it is written: whatever has a default may be left out. */
+export type NodeConfigInput = z.input<typeof nodeConfigSchema>;
+
+export class ConfigError extends Error {
+  override readonly name = 'ConfigError';
+}
+
+/** Throws a ConfigError that names every wrong field. */
+export function parseNodeConfig(input: unknown): NodeConfig {
+  const parsed = nodeConfigSchema.safeParse(input);
+  if (parsed.success) return parsed.data;
+  const faults = parsed.error.issues.map((issue) => `${issue.path.join('.') || 'config'}: ${issue.message}`);
+  throw new ConfigError(`unusable configuration: ${faults.join('; ')}`);
+}
+
+/** Returns a warning for each setting that is accepted but has no effect. */
+export function obsoleteSettingWarnings(config: NodeConfig): string[] {
+  if (config.snapshotTrailingEntries === undefined) return [];
+  return [
+    'warning: the setting snapshotTrailingEntries is ignored. Use snapshotTrailingBytes to limit the log that is kept after a snapshot',
+  ];
+}
+
+/** `host:port` in its parts; an IPv6 host comes without its brackets. */
+export function addressParts(text: string): { host: string; port: number } {
+  const colon = text.lastIndexOf(':');
+  return { host: text.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(text.slice(colon + 1)) };
+}
+
+/** Null when `value` is no such object. Its other fields are ignored. */
+export function parseMemberAddress(value: unknown): z.output<typeof memberSchema> | null {
+  const { id, peer, client } = (value ?? {}) as Record<string, unknown>;
+  return memberSchema.safeParse({ id, peer, client }).data ?? null;
+}

@@ -1,0 +1,239 @@
+// Parses requests on keys into operations of the state machine, whether alone on a line or inside a transaction.
+import {
+  argumentsOf,
+  type Command,
+  type ExpireCondition,
+  type ExpiringItem,
+  type Guard,
+  isKeyOperation,
+  isRead,
+  type KeyOperationName,
+  type KeyValue,
+  type Operation,
+  type Presence,
+  type Relation,
+  ValueKind,
+} from '../operations/command.ts';
+import { bytesOfBase64 } from '../operations/json-value.ts';
+import { refusalOfItems } from '../operations/write-limits.ts';
+import {
+  type Body,
+  boundedKey,
+  expiryOf,
+  flagOf,
+  invalid,
+  keyOf,
+  type ParseContext,
+  Refusal,
+  storedOf,
+  stringBytes,
+  wordOf,
+} from './body.ts';
+import type { AmbiguousCas } from './line.ts';
+import { refuseStrayMembers } from './unknown-fields.ts';
+
+const SIGNED_DECIMAL = /^(?:0|-?[1-9][0-9]{0,18})$/;
+const INT64_MAX = 2n ** 63n - 1n;
+const INT64_MIN = -(2n ** 63n);
+
+function setOf(body: Body, context: ParseContext): Operation {
+  const key = keyOf(body, context);
+  const { value, kind } = storedOf(body.value, { name: 'value', encoding: body.encoding, context });
+  const expiry = expiryOf(body);
+  const when = wordOf<Presence>(body, 'only_if', ['always', 'absent', 'present']);
+  const returnsPrevious = flagOf(body, 'return_previous');
+  if (expiry === null && when === 'always' && !returnsPrevious) return { type: 'set', key, value, kind };
+  return { type: 'setWith', key, value, kind, when, expiry: expiry ?? { type: 'none' }, returnsPrevious };
+}
+
+function casOf(body: Body, context: ParseContext): Operation {
+  const key = keyOf(body, context);
+  if (body.expected === undefined) invalid('"expected" is missing; null means that the key must not exist');
+  // `encoding` also covers `expected`, so it may accompany a value that is not a string.
+  const isShared = body.encoding === 'base64' && body.expected_encoding === undefined;
+  const text = body.expected;
+  const isBase64 = isShared && typeof text === 'string' && bytesOfBase64(text) !== null;
+  const expected =
+    text === null
+      ? null
+      : storedOf(text, { name: 'expected', encoding: isBase64 ? 'base64' : body.expected_encoding, context });
+  const encoding = isShared && typeof body.value !== 'string' ? undefined : body.encoding;
+  const { value, kind } = storedOf(body.value, { name: 'value', encoding, context });
+  const operation = { type: 'cas', key, expected, value, kind } as const;
+  if (isBase64 && encoding !== undefined) context.ambiguous.push({ operation, text });
+  return operation;
+}
+
+/** Makes the operation compare with the text of its `expected` field instead of the decoded bytes. */
+export function expectText({ operation, text }: AmbiguousCas): void {
+  operation.expected = { value: text, kind: ValueKind.bytes };
+}
+
+/** `{"key":k,"value":v}` with its encodings and its end, or `[k,v]`. */
+export function itemOf(item: unknown, what: string, context: ParseContext): ExpiringItem {
+  if (Array.isArray(item)) {
+    if (item.length !== 2) invalid(`${what} must be a pair of key and value`);
+    const key = boundedKey(stringBytes(item[0], undefined, 'key'), context.limits);
+    const source = () => context.second();
+    const { value, kind } = storedOf(item[1], { name: 'value', encoding: undefined, context, source });
+    return { key, value, kind, expiry: { type: 'none' } };
+  }
+  if (typeof item !== 'object' || item === null) invalid(`${what} must be {"key":k,"value":v} or [k,v]`);
+  const body = item as Body;
+  refuseStrayMembers('item', body);
+  const key = keyOf(body, context);
+  const { value, kind } = storedOf(body.value, { name: 'value', encoding: body.encoding, context });
+  return { key, value, kind, expiry: expiryOf(body) ?? { type: 'none' } };
+}
+
+function plainItem({ key, value, kind }: ExpiringItem): KeyValue {
+  return { key, value, kind };
+}
+
+/** Before they are read, which would take long. */
+function refuseTooMany(items: number, { limits }: ParseContext): void {
+  const refusal = refusalOfItems(items, limits);
+  if (refusal !== null) throw new Refusal('TOO_LARGE', refusal);
+}
+
+function bulkSetOf(body: Body, context: ParseContext): Operation {
+  const { items } = body;
+  if (!Array.isArray(items)) invalid('"items" must be an array of objects or pairs');
+  if (items.length === 0) invalid('"items" is empty');
+  refuseTooMany(items.length, context);
+  const read = items.map((item: unknown, at) => itemOf(item, `item ${at}`, context.element('items', at)));
+  const ifAllAbsent = wordOf(body, 'only_if', ['always', 'absent']) === 'absent';
+  if (!ifAllAbsent && read.every((item) => item.expiry.type === 'none')) {
+    return { type: 'bulkSet', items: read.map(plainItem) };
+  }
+  return { type: 'bulkSetWith', items: read, ifAllAbsent };
+}
+
+function incrementOf(body: Body): string {
+  const { by } = body;
+  if (by === undefined) return '1';
+  if (typeof by === 'number') {
+    if (Number.isSafeInteger(by)) return String(by);
+    invalid('"by" must be a whole number; beyond 2^53, write it as a string');
+  }
+  if (typeof by !== 'string' || !SIGNED_DECIMAL.test(by)) invalid('"by" must be a whole number');
+  const value = BigInt(by);
+  if (value > INT64_MAX || value < INT64_MIN) invalid('"by" does not fit 64 bits');
+  return by;
+}
+
+function expireOf(body: Body, context: ParseContext): Operation {
+  const expiry = expiryOf(body);
+  if (expiry === null || expiry.type === 'keep') invalid('"ttl_ms" or "expires_at" is missing');
+  const conditions = {
+    always: 'always',
+    none: 'ifNone',
+    some: 'ifSome',
+    later: 'ifLater',
+    earlier: 'ifEarlier',
+  };
+  const words = ['always', 'none', 'some', 'later', 'earlier'] as const;
+  const when = conditions[wordOf(body, 'only_if', words)] as ExpireCondition;
+  return { type: 'expire', key: keyOf(body, context), expiry, when };
+}
+
+function keyOperationOf(name: KeyOperationName, body: Body, context: ParseContext): Operation {
+  const given = argumentsOf(name).map(({ name: member, range }): [string, unknown] => {
+    const value = body[member];
+    if (range === null) {
+      return [member, storedOf(value, { name: member, encoding: body.encoding, context }).value];
+    }
+    const [min, max] = range;
+    const isInRange = typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
+    return [member, isInRange ? value : invalid(`"${member}" must be a whole number from ${min} to ${max}`)];
+  });
+  return { type: name, key: keyOf(body, context), ...Object.fromEntries(given) } as Operation;
+}
+
+/** Null when `name` is no operation on keys. Throws a Refusal when a member of `body` is wrong. */
+export function operationOf(name: unknown, body: Body, context: ParseContext): Operation | null {
+  const operation = plainOperationOf(name, body, context);
+  if (operation !== null && !isRead(operation.type)) refuseStrayMembers(String(name), body);
+  return operation;
+}
+
+function plainOperationOf(name: unknown, body: Body, context: ParseContext): Operation | null {
+  switch (name) {
+    case 'set':
+      return setOf(body, context);
+    case 'bulk_set':
+      return bulkSetOf(body, context);
+    case 'cas':
+      return casOf(body, context);
+    case 'incr':
+      return { type: 'incr', key: keyOf(body, context), by: incrementOf(body) };
+    case 'expire':
+      return expireOf(body, context);
+    default:
+      return isKeyOperation(name) ? keyOperationOf(name, body, context) : null;
+  }
+}
+
+function transactionOperationOf(item: unknown, what: string, context: ParseContext): Operation {
+  if (typeof item !== 'object' || item === null || Array.isArray(item)) invalid(`${what} must be an object`);
+  const body = item as Body;
+  const name = body.command ?? body.type;
+  if ((body.session ?? body.seq ?? null) !== null)
+    invalid(`${what}: "session" and "seq" are those of the whole txn`);
+  return (
+    operationOf(name, body, context) ??
+    invalid(`${what}: "command" must be an operation on keys, such as set`)
+  );
+}
+
+function guardOf(item: unknown, what: string, context: ParseContext): Guard {
+  if (typeof item !== 'object' || item === null || Array.isArray(item)) invalid(`${what} must be an object`);
+  const body = item as Body;
+  refuseStrayMembers('condition', body);
+  const key = keyOf(body, context);
+  const given = ['value', 'revision', 'exists'].filter((name) => body[name] !== undefined);
+  if (given.length !== 1) invalid(`${what} needs one of "value", "revision" and "exists"`);
+  if (body.exists !== undefined && (body.op ?? '=') !== '=') invalid(`${what}: "exists" takes no "op"`);
+  if (body.exists !== undefined) return { type: 'exists', key, exists: flagOf(body, 'exists') };
+  const relation = wordOf<Relation>(body, 'op', ['=', '!=', '<', '>']);
+  const { revision, value } = body;
+  if (revision !== undefined) {
+    if (
+      typeof revision !== 'number' ||
+      !Number.isSafeInteger(revision) ||
+      revision < 0 ||
+      revision >= 2 ** 48
+    ) {
+      invalid(`${what}: "revision" must be a whole number; 0 is that of a key that does not exist`);
+    }
+    return { type: 'revision', key, relation, revision };
+  }
+  if (value === null) return { type: 'value', key, relation, value: null };
+  return {
+    type: 'value',
+    key,
+    relation,
+    value: storedOf(value, { name: 'value', encoding: body.encoding, context }),
+  };
+}
+
+/** Throws a Refusal when a member of `body` is wrong. */
+export function transactionOf(body: Body, context: ParseContext): Command {
+  refuseStrayMembers('txn', body);
+  const listOf = (name: 'compare' | 'then' | 'else'): readonly unknown[] => {
+    const list = body[name] ?? [];
+    return Array.isArray(list) ? list : invalid(`"${name}" must be an array`);
+  };
+  const [compare, success, failure] = [listOf('compare'), listOf('then'), listOf('else')];
+  refuseTooMany(compare.length + success.length + failure.length, context);
+  if (success.length + failure.length === 0) invalid('a txn without "then" and "else" does nothing');
+  const operations = (list: readonly unknown[], name: 'then' | 'else') =>
+    list.map((item, at) => transactionOperationOf(item, `"${name}" ${at}`, context.element(name, at)));
+  return {
+    type: 'txn',
+    compare: compare.map((item, at) => guardOf(item, `"compare" ${at}`, context.element('compare', at))),
+    success: operations(success, 'then'),
+    failure: operations(failure, 'else'),
+    onFailure: wordOf(body, 'on_failure', ['abort', 'continue']),
+  };
+}

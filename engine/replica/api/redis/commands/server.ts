@@ -1,0 +1,99 @@
+// Commands about the node: INFO, CONFIG, SLOWLOG, TIME, WAIT, ROLE and DEBUG.
+
+import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
+import { addressParts } from '../../../../protocol/control/node-config.ts';
+import { NOT_IN_MULTI, NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
+import { parseWhole } from '../numbers.ts';
+import * as resp from '../reply.ts';
+import type { LocalCommand, RespSession } from '../session.ts';
+import { infoText } from './info.ts';
+import { withSubcommands } from './subcommands.ts';
+
+function local(run: LocalCommand['run']): LocalCommand {
+  return { kind: 'local', run };
+}
+
+const config = withSubcommands('config', {
+  get: (argv, { node, version }) =>
+    resp.map(
+      node.settings.get(argv.slice(2)).map(([name, value]) => [resp.bulk(name), resp.bulk(value)] as const),
+      version,
+    ),
+  set(argv, { node }) {
+    if (argv.length % 2 !== 0) return resp.error("ERR wrong number of arguments for 'config|set' command");
+    const failure = node.settings.set(argv.slice(2));
+    return failure === null ? resp.OK : resp.error(`ERR ${failure}`);
+  },
+  resetstat(_argv, { node }) {
+    node.statsResetAt = node.statTotals();
+    return resp.OK;
+  },
+});
+
+const slowlog = withSubcommands('slowlog', {
+  get(argv, { node }) {
+    const count = parseWhole(argv[2] ?? '10');
+    if (count === null) return NOT_INTEGER;
+    if (count < -1) return resp.error('ERR count should be greater than or equal to -1');
+    return node.slowLog.reply(count);
+  },
+  len: (_argv, { node }) => resp.integer(node.slowLog.length),
+  reset(_argv, { node }) {
+    node.slowLog.clear();
+    return resp.OK;
+  },
+});
+
+/** The leader is a master with its followers and how far they are; a follower is a replica of it. */
+function role({ node }: RespSession): ByteString {
+  const { raft, keyspace } = node;
+  const status = raft.status();
+  if (status.role === 'leader') {
+    const followers = status.progress.map(({ id, matchIndex }) => {
+      const { host, port } = addressParts(node.clientAddressOf(id) ?? ':0');
+      return resp.bulks([host, String(port), String(matchIndex)]);
+    });
+    return resp.array([resp.bulk('master'), resp.integer(status.commitIndex), resp.array(followers)]);
+  }
+  const leader = status.leaderId === 0 ? null : node.clientAddressOf(status.leaderId);
+  const { host, port } = addressParts(leader ?? ':0');
+  return resp.array([
+    resp.bulk('slave'),
+    resp.bulk(host),
+    resp.integer(port),
+    resp.bulk(leader === null ? 'connect' : 'connected'),
+    resp.integer(keyspace.lastApplied),
+  ]);
+}
+
+function time({ node }: RespSession): ByteString {
+  const now = node.wallTime();
+  const seconds = Math.floor(now / 1000);
+  return resp.bulks([String(seconds), String(Math.floor((now - seconds * 1000) * 1000))]);
+}
+
+/** DEBUG SLEEP, with which tests imitate a slow command. Blocks this connection only; Redis would block the server. */
+function debug(argv: readonly ByteString[], session: RespSession): ByteString | null {
+  if (!session.node.process.allowsDebug) {
+    return resp.error(
+      'ERR DEBUG command not allowed. It is for tests, which start a node with QUORUMLAB_DEBUG=1',
+    );
+  }
+  if (session.isExecuting) return NOT_IN_MULTI;
+  const seconds = Number(argv[2]);
+  if (argv[1]?.toLowerCase() !== 'sleep' || !(seconds >= 0) || argv.length !== 3) return SYNTAX_ERROR;
+  const slot = session.reserve(0);
+  session.pauseUntilReplied(slot);
+  session.node.clock.after(Math.min(seconds * 1000, 60_000), () => session.reply(slot, resp.OK));
+  return null;
+}
+
+export const SERVER_COMMANDS: Readonly<Record<string, LocalCommand>> = {
+  info: local((argv, session) => resp.verbatim('txt', infoText(session, argv.slice(1)), session.version)),
+  config,
+  slowlog,
+  time: local((_argv, session) => time(session)),
+  wait: local((argv, session) => session.node.waits.run(argv, session)),
+  role: local((_argv, session) => role(session)),
+  debug: local(debug),
+};

@@ -1,0 +1,47 @@
+// Error replies, with Redis's texts where Redis has such an error.
+import type { ByteString } from '../../../protocol/bytes/byte-string.ts';
+import type { FailedResult, FailureReason } from '../../../protocol/operations/command.ts';
+import { KEYSPACE_FULL, type RequestFailure } from '../../requests/requester.ts';
+import { error } from './reply.ts';
+
+export const DISK_FULL =
+  '-MISCONF the disk of this node is full; nothing was done: free space, or ask another node\r\n';
+export const SYNTAX_ERROR = error('ERR syntax error');
+export const NOT_INTEGER = error('ERR value is not an integer or out of range');
+export const NOT_FLOAT = error('ERR value is not a valid float');
+/** For a command whose reply comes later: EXEC needs all its replies at once. */
+export const NOT_IN_MULTI = error('ERR Command not allowed inside a transaction');
+const TOO_LONG = error('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
+
+const FAILURES: Readonly<Record<string, ByteString>> = {
+  notInteger: NOT_INTEGER,
+  incrementNotInteger: NOT_INTEGER,
+  overflow: error('ERR increment or decrement would overflow'),
+  notFloat: NOT_FLOAT,
+  incrementNotFloat: NOT_FLOAT,
+  notFinite: error('ERR increment would produce NaN or Infinity'),
+  tooLong: TOO_LONG,
+  noSuchKey: error('ERR no such key'),
+} satisfies Record<FailureReason, ByteString>;
+
+export function failureReply(result: FailedResult): ByteString {
+  return FAILURES[result.reason ?? ''] ?? error(`ERR ${result.message}`);
+}
+
+/** The reply for each kind of failure. After TIMEOUT a write may have been applied; all others say that it was not. */
+export type RespFailures = Readonly<Record<RequestFailure, ByteString>>;
+
+export function failureReplies(requestTimeoutMs: number): RespFailures {
+  const after = `in time (setting requestTimeoutMs: ${requestTimeoutMs} ms)`;
+  return {
+    notLeader: '-CLUSTERDOWN no leader is known; nothing was done\r\n',
+    noSpace: DISK_FULL,
+    keyspaceFull: `-OOM ${KEYSPACE_FULL}\r\n`,
+    queueFull: '-TRYAGAIN too many writes wait for the disks already; nothing was done\r\n',
+    notBegun: `-TRYAGAIN the write could not begin ${after}; nothing was done\r\n`,
+    writeLost: '-TIMEOUT leadership was lost, or a snapshot hid the outcome; it may have happened\r\n',
+    writeLate: `-TIMEOUT this node could not confirm the write ${after}: no majority has it on disk, or this node is held up; it may have happened\r\n`,
+    readLost: '-TRYAGAIN leadership was lost before the read was confirmed\r\n',
+    readLate: `-TRYAGAIN this node could not confirm the read ${after}: no majority answers, or this node is held up\r\n`,
+  };
+}

@@ -1,0 +1,48 @@
+// Creates the Raft core of a node from its configuration and what was found on its disk.
+import type { NodeConfig } from '../../protocol/control/node-config.ts';
+import { entryBytes } from '../../raft/log.ts';
+import type { RaftOptions } from '../../raft/options.ts';
+import { Raft } from '../../raft/raft.ts';
+import type { Entry } from '../../raft/types.ts';
+import type { ChangeHistory } from '../kv/change-history.ts';
+import type { Keyspace } from '../kv/keyspace.ts';
+import type { Clock } from '../platform/clock.ts';
+import type { Recovered } from '../storage/types.ts';
+import { raftOptionsOf } from './raft-options.ts';
+
+export interface CoreParts {
+  config: NodeConfig;
+  clock: Clock;
+  recovered: Recovered;
+  keyspace: Keyspace;
+  /** Options that differ from the usual ones. */
+  bounds?: Partial<RaftOptions>;
+}
+
+export function createCore({ config, clock, recovered, keyspace, bounds }: CoreParts): Raft {
+  const options = { ...raftOptionsOf(config, clock, recovered.hasLostMemory), ...bounds };
+  const raft = new Raft(options, {
+    ...recovered,
+    refetchIndex: recovered.lastDurableIndexKnown,
+  });
+  const { history } = keyspace;
+  if (history !== null) beginHistory(history, recovered.entries, raft.commitIndex);
+  return raft;
+}
+
+/**
+ * After a start, the log's entries are applied again and fill the history of changes. It skips the oldest of them: what
+ * has more committed bytes behind it than the history holds would be forgotten again anyway.
+ */
+export function beginHistory(history: ChangeHistory, entries: readonly Entry[], commitIndex: number): void {
+  let bytes = 0;
+  for (let at = entries.length - 1; at >= 0; at--) {
+    const entry = entries[at] as Entry;
+    if (entry.index > commitIndex) continue;
+    if (bytes > history.bytesMax) {
+      history.beginAfter(entry.index);
+      return;
+    }
+    bytes += entryBytes(entry);
+  }
+}

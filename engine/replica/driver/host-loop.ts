@@ -1,0 +1,206 @@
+// Runs the core: once for everything that one turn of the event loop has brought, and carries out each Ready in the order
+// that raft/ready.ts gives.
+
+import type { Raft } from '../../raft/raft.ts';
+import type { Ready, SoftState } from '../../raft/ready.ts';
+import type { Entry, Message, RaftEvent } from '../../raft/types.ts';
+import type { MemberRequests } from '../api/json-lines/member-requests.ts';
+import type { JsonRequests } from '../api/json-lines/requests.ts';
+import type { Watches } from '../api/json-lines/watches.ts';
+import type { RespServer } from '../api/redis/server.ts';
+import type { Clock } from '../platform/clock.ts';
+import type { PeerTransport } from '../platform/peers.ts';
+import type { ClientCounters } from '../requests/client-counters.ts';
+import type { ClientPort } from '../requests/client-port.ts';
+import type { ClusterTime } from '../requests/cluster-time.ts';
+import type { RequestQueue } from '../requests/request-queue.ts';
+import type { LogStore } from '../storage/types.ts';
+import type { EntryTimes } from './entry-times.ts';
+import type { EventRecorder } from './event-recorder.ts';
+import type { HistoryCheck } from './history-check.ts';
+import type { NodeMembers } from './node-members.ts';
+import type { NodeSnapshots } from './node-snapshots.ts';
+
+/** What the loop needs of the parts of a replica. */
+export interface HostLoopParts {
+  clock: Clock;
+  raft: Raft;
+  store: LogStore;
+  queue: Pick<RequestQueue, 'submit' | 'proposed' | 'apply' | 'confirmReads' | 'turnEnds'>;
+  json: Pick<JsonRequests, 'goOn'> & { watches: Pick<Watches, 'applied'> };
+  resp: Pick<RespServer, 'turnEnds'>;
+  clients: Pick<ClientPort, 'flush'>;
+  time: Pick<ClusterTime, 'turnBegins' | 'tell' | 'heard' | 'admit'>;
+  history: Pick<HistoryCheck, 'tell' | 'heard' | 'compare'>;
+  entryTimes: Pick<EntryTimes, 'note' | 'happened'>;
+  events: Pick<EventRecorder, 'record' | 'recordSent' | 'recordReceived'>;
+  members: Pick<NodeMembers, 'follow'> & {
+    requests: Pick<MemberRequests, 'handleEvents' | 'leadershipLost'>;
+  };
+  snapshots: Pick<NodeSnapshots, 'carryOut' | 'answered'>;
+  counters: Pick<ClientCounters, 'leaderChangesTotal'>;
+}
+
+/** How much one turn does at most. What is left out has its default. */
+export interface TurnLimits {
+  turnMsMax?: number;
+  appliedAtOnceMax?: number;
+  /** Of watches: see replica/api/json-lines/watches.ts. */
+  looksMax?: number;
+}
+
+/** After so long, the rest is left for the next turn, so that heartbeats and other clients are heard in between. */
+const TURN_MS_MAX = 25;
+/** Committed entries in one Ready. */
+const APPLIED_AT_ONCE_MAX = 64;
+
+export class HostLoop {
+  readonly #parts: HostLoopParts;
+  #peers: Pick<PeerTransport, 'send' | 'flush'> | null = null;
+  readonly #turnMsMax: number;
+  readonly #appliedAtOnceMax: number;
+  /** Handed to the disk and not durable yet, or waiting for one that is. Oldest first. */
+  #outstanding: { ready: Ready; persists: boolean }[] = [];
+  #turnScheduled = false;
+  #stopped = false;
+  readonly #turn = (): void => this.#runTurn();
+
+  constructor(parts: HostLoopParts, limits: TurnLimits = {}) {
+    this.#parts = parts;
+    this.#turnMsMax = limits.turnMsMax ?? TURN_MS_MAX;
+    this.#appliedAtOnceMax = limits.appliedAtOnceMax ?? APPLIED_AT_ONCE_MAX;
+  }
+
+  /** The core or a client has something to do: runs one turn for all of it, when everything readable has been read. */
+  wake(): void {
+    if (this.#turnScheduled || this.#stopped || this.#peers === null) return;
+    this.#turnScheduled = true;
+    this.#parts.clock.nextTurn(this.#turn);
+  }
+
+  /** The ports are open. Whatever has come before is dealt with now. */
+  start(peers: Pick<PeerTransport, 'send' | 'flush'>): void {
+    this.#peers = peers;
+    this.wake();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#outstanding = [];
+  }
+
+  send(messages: readonly Message[]): void {
+    const { clock, time, history, events } = this.#parts;
+    const sentAt = clock.now();
+    time.tell(messages);
+    history.tell(messages);
+    this.#peers?.send(messages);
+    // At once, before this node writes its own log: followers need longer, for the network comes on top of their disks.
+    this.#peers?.flush();
+    events.recordSent(messages, sentAt);
+  }
+
+  /** Hands messages of other nodes to the core, which answers them in the next turn. */
+  readonly receive = (messages: readonly Message[]): void => {
+    if (this.#stopped) return;
+    const { raft, time, history, events, snapshots } = this.#parts;
+    events.recordReceived(messages);
+    for (const message of messages) {
+      time.heard(message);
+      if (message.type === 'Propose') message.entries = time.admit(message.entries);
+      raft.step(message);
+      if (message.type === 'Heartbeat') history.heard(message);
+      if (message.type === 'InstallSnapshotResponse') snapshots.answered(message);
+    }
+    this.wake();
+  };
+
+  #runTurn(): void {
+    this.#turnScheduled = false;
+    if (this.#stopped) return;
+    const { clock, raft, queue, json, resp, clients, time, entryTimes } = this.#parts;
+    const startedAt = clock.now();
+    entryTimes.note();
+    time.turnBegins();
+    json.goOn();
+    queue.submit();
+    while (raft.hasReady() && !this.#stopped) {
+      this.#carryOut(raft.ready(this.#appliedAtOnceMax));
+      if (clock.now() - startedAt < this.#turnMsMax) continue;
+      this.wake();
+      break;
+    }
+    queue.turnEnds();
+    resp.turnEnds(startedAt);
+    clients.flush();
+    entryTimes.note();
+  }
+
+  #carryOut(ready: Ready): void {
+    const { queue, members, snapshots } = this.#parts;
+    // Before any message to new members is sent. [M1]
+    if (ready.configuration !== null) members.follow();
+    if (ready.events.length > 0) this.#tell(ready.events);
+    if (ready.messages.length > 0) this.send(ready.messages);
+    this.#persist(ready);
+    if (ready.proposed !== null) queue.proposed(ready.proposed);
+    if (ready.committed.length > 0) this.#apply(ready.committed);
+    if (ready.reads.length > 0) queue.confirmReads(ready.reads);
+    if (ready.snapshotsWanted.length > 0 || ready.snapshotChunks.length > 0) {
+      snapshots.carryOut(ready.snapshotsWanted, ready.snapshotChunks);
+    }
+    // Last: a lost leadership fails the writes that still wait, and this Ready may have answered some of them.
+    if (ready.softState !== null) this.#softStateChanged(ready.softState);
+  }
+
+  #tell(happened: readonly RaftEvent[]): void {
+    const { events, entryTimes, members } = this.#parts;
+    for (const event of happened) events.record(event);
+    entryTimes.happened(happened);
+    members.requests.handleEvents(happened);
+  }
+
+  #apply(entries: readonly Entry[]): void {
+    const { clock, raft, store, queue, json, history } = this.#parts;
+    queue.apply(entries, clock.now() + this.#turnMsMax);
+    store.noteCommitted(raft.lastApplied);
+    json.watches.applied();
+    history.compare();
+  }
+
+  #softStateChanged({ role, leaderId }: SoftState): void {
+    const { members, counters } = this.#parts;
+    if (leaderId !== 0) counters.leaderChangesTotal++;
+    if (role !== 'leader') members.requests.leadershipLost();
+  }
+
+  #persist(ready: Ready): void {
+    const persists = ready.hardState !== null || ready.entries.length > 0;
+    if (!persists && this.#outstanding.length === 0) {
+      this.#settle(ready);
+      return;
+    }
+    if (!persists && ready.messagesAfterSync.length === 0) return;
+    this.#outstanding.push({ ready, persists });
+    if (persists)
+      this.#parts.store.append({ hardState: ready.hardState, entries: ready.entries }, this.#durable);
+  }
+
+  /** The oldest batch is durable. Settles it, and those behind it that had nothing to write. */
+  readonly #durable = (): void => {
+    if (this.#stopped) return;
+    let passed = 0;
+    for (const { ready, persists } of this.#outstanding) {
+      if (persists && passed > 0) break;
+      this.#settle(ready);
+      passed++;
+    }
+    this.#outstanding.splice(0, passed);
+    this.wake();
+  };
+
+  #settle(ready: Ready): void {
+    if (ready.messagesAfterSync.length > 0) this.send(ready.messagesAfterSync);
+    this.#parts.raft.advance(ready);
+  }
+}

@@ -1,0 +1,143 @@
+// Puts together what a node does with snapshots: snapshot-taker.ts takes them of its own state, snapshot-sender.ts sends
+// them to followers, snapshot-receiver.ts installs one from the leader.
+
+import type { NodeConfig } from '../../protocol/control/node-config.ts';
+import type { DiskSnapshot, HostEvent } from '../../protocol/control/node-status.ts';
+import type { Raft } from '../../raft/raft.ts';
+import type { InstallSnapshot, InstallSnapshotResponse, Message, NodeId } from '../../raft/types.ts';
+import type { Keyspace } from '../kv/keyspace.ts';
+import type { Clock } from '../platform/clock.ts';
+import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
+import type { LogStore } from '../storage/types.ts';
+import { SnapshotReceiver } from './snapshot-receiver.ts';
+import { type SnapshotProgress, SnapshotSender } from './snapshot-sender.ts';
+import { SnapshotTaker } from './snapshot-taker.ts';
+
+export interface SnapshotSizes {
+  /** Of the chunks in which a snapshot is sent. */
+  chunkBytes: number;
+  /** Of the parts in which the state is written. */
+  stateBlockBytes: number;
+}
+
+export interface NodeSnapshotsOptions {
+  clock: Clock;
+  config: NodeConfig;
+  raft: Raft;
+  store: LogStore;
+  snapshots: SnapshotStore;
+  keyspace: Keyspace;
+  origin?: { readonly value: number } | undefined;
+  sizes?: SnapshotSizes | undefined;
+  send: (messages: readonly Message[]) => void;
+  /** The core was changed: runs a turn of the host loop. */
+  wake: () => void;
+  record: (event: HostEvent) => void;
+}
+
+const CHUNK_BYTES = 1024 * 1024;
+const ANSWER_MS = 1000;
+
+function reasonOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+export class NodeSnapshots {
+  readonly #store: SnapshotStore;
+  readonly #taker: SnapshotTaker;
+  readonly #sender: SnapshotSender;
+  readonly #receiver: SnapshotReceiver;
+
+  constructor(options: NodeSnapshotsOptions) {
+    const { clock, config, raft, store, snapshots, keyspace, record, wake } = options;
+    const { nodeId } = config;
+    const send = (messages: readonly Message[]): void => options.send(messages);
+    const failed = (what: string) => (error: unknown) =>
+      record({ type: 'snapshotFailed', message: `${what}: ${reasonOf(error)}`, rule: 'S2' });
+    this.#store = snapshots;
+    this.#taker = new SnapshotTaker({
+      clock,
+      raft,
+      store,
+      snapshots,
+      keyspace,
+      origin: options.origin,
+      logBytes: config.snapshotLogBytes,
+      trailingBytes: config.snapshotTrailingBytes,
+      stateBlockBytes: options.sizes?.stateBlockBytes,
+      onTaken: (taken) => record({ type: 'snapshotTaken', ...taken, rule: 'S1' }),
+      onFailed: failed('no snapshot was taken'),
+    });
+    this.#sender = new SnapshotSender({
+      clock,
+      nodeId,
+      raft,
+      snapshots,
+      send,
+      chunkBytes: options.sizes?.chunkBytes ?? CHUNK_BYTES,
+      answerMs: ANSWER_MS,
+      onFailed: (follower, error) => failed(`the snapshot for n${follower} was given up`)(error),
+      onUnusable: (error) =>
+        record({
+          type: 'snapshotFailed',
+          message: `a snapshot cannot be sent: ${error.message}`,
+          rule: 'S3',
+        }),
+      takeNew: () => this.#taker.take({ isAnew: true }),
+    });
+    this.#receiver = new SnapshotReceiver({
+      nodeId,
+      raft,
+      store,
+      snapshots,
+      send,
+      restore: (state) => keyspace.restore(state),
+      onInstalled: (installed) => {
+        record({ type: 'snapshotInstalled', ...installed, rule: 'S8' });
+        wake();
+      },
+      onFailed: failed('the snapshot from the leader was not taken in'),
+    });
+  }
+
+  get onDisk(): readonly DiskSnapshot[] {
+    return this.#store.snapshots.map(({ lastIncludedIndex: index, lastIncludedTerm: term, sizeBytes }) => {
+      return { index, term, sizeBytes };
+    });
+  }
+
+  /** Bytes of the snapshot that is being written; null when none is. */
+  get writtenBytes(): number | null {
+    return this.#taker.writtenBytes;
+  }
+
+  progressOf(follower: NodeId): SnapshotProgress | null {
+    return this.#sender.progressOf(follower);
+  }
+
+  /** Takes a snapshot of the present state. Resolves to null when it is durable, and to the error when it has failed. */
+  take(): Promise<unknown> {
+    return this.#taker.take();
+  }
+
+  /** `snapshotsWanted` and `snapshotChunks` of a Ready. */
+  carryOut(wanted: readonly NodeId[], chunks: readonly InstallSnapshot[]): void {
+    for (const follower of wanted) this.#sender.begin(follower);
+    for (const chunk of chunks) this.#receiver.take(chunk);
+  }
+
+  answered(message: InstallSnapshotResponse): void {
+    this.#sender.answered(message);
+  }
+
+  /** Called many times a second. */
+  watch(now: number): void {
+    this.#taker.watch();
+    this.#sender.watch(now);
+  }
+
+  async close(): Promise<void> {
+    this.#sender.close();
+    await Promise.all([this.#receiver.close(), this.#taker.close()]);
+  }
+}

@@ -1,0 +1,122 @@
+// Watches the node's own health: raises and clears alarms, and gives leadership away when the disk hangs or is full.
+
+import type { NodeConfig } from '../../protocol/control/node-config.ts';
+import { isOnlyVoter, members } from '../../raft/quorum.ts';
+import type { Raft } from '../../raft/raft.ts';
+import type { Keyspace } from '../kv/keyspace.ts';
+import { KEYSPACE_FULL } from '../requests/requester.ts';
+import type { LogStore } from '../storage/types.ts';
+import type { Alarms } from './alarms.ts';
+
+export interface WatchdogOptions {
+  config: NodeConfig;
+  raft: Raft;
+  store: LogStore;
+  keyspace: Pick<Keyspace, 'isFull'>;
+  /** Called when a member that had lost its folder has caught up; null for any other. [E14] */
+  onMemoryRestored: (() => void) | null;
+  alarms: Alarms;
+}
+
+/** A disk gets more patience than a silent leader, because its syncs wait for those of other processes. */
+const DISK_PATIENCE = 1.25;
+/** If more time passes between two calls, it was this process that paused, and the rest does not count. */
+const PASSED_MS_MAX = 100;
+
+/** A sync that has returned after an alarm tells for so long what to expect of this disk. */
+const SLOW_MEMORY_MS = 10_000;
+
+/** Keys that come and go at the limit raise one alarm, not many. */
+const FULL_MEMORY_MS = 1000;
+
+const DIVERGED =
+  'its history is not that of the node that leads: files were lost, or put back from another time or cluster. It serves nothing. If the others go on without it, keep a copy of its folder, then empty it';
+
+export class Watchdog {
+  readonly #options: WatchdogOptions;
+  #leaderlessMs = 0;
+  #fullAgoMs = FULL_MEMORY_MS;
+  /** For how long the disk has not moved, without the time in which this process was paused itself. */
+  #stillMs = 0;
+  /** How long the last sync took that raised the alarm and returned all the same, and how long no alarm has been since. */
+  #slow = { tookMs: 0, agoMs: 0 };
+
+  constructor(options: WatchdogOptions) {
+    this.#options = options;
+  }
+
+  /** Called many times a second, with the milliseconds since the last call. */
+  watch(elapsedMs: number): void {
+    const passedMs = Math.min(elapsedMs, PASSED_MS_MAX);
+    this.#leaderlessMs = this.#options.raft.leaderId === 0 ? this.#leaderlessMs + passedMs : 0;
+    this.#watchQuorum();
+    this.#watchDisk(passedMs);
+    this.#fullAgoMs = this.#options.keyspace.isFull ? 0 : this.#fullAgoMs + passedMs;
+    this.#options.alarms.set('storeFull', this.#fullAgoMs < FULL_MEMORY_MS, () => KEYSPACE_FULL);
+    this.#options.alarms.set('diverged', this.#options.raft.hasDiverged, () => DIVERGED);
+  }
+
+  #watchQuorum(): void {
+    const { config, raft, alarms } = this.#options;
+    // A node that is no member needs no leader.
+    const isLong =
+      !raft.hasDiverged &&
+      this.#leaderlessMs > config.electionTimeoutMs[1] * 3 &&
+      members(raft.configuration).includes(config.nodeId);
+    alarms.set(
+      'noQuorum',
+      isLong,
+      () => 'no leader for a while: no majority is in reach, or it refuses its votes',
+    );
+  }
+
+  /** Tells people while this node has no vote, and the log on disk when it has one again. [E11] [E14] */
+  #watchRefetching(): void {
+    const { raft, store, alarms, onMemoryRestored } = this.#options;
+    const changes = alarms.set('refetching', raft.isRefetching, () =>
+      onMemoryRestored !== null
+        ? memoryLostWords(members(raft.configuration).length === 1)
+        : 'entries are lost to corruption; no vote until a leader has sent them again',
+    );
+    if (!changes || raft.isRefetching) return;
+    store.markRefetched();
+    onMemoryRestored?.();
+  }
+
+  /**
+   * A disk that hangs or is full must not stop the cluster: leadership goes to a node whose disk works, and the node does
+   * not campaign meanwhile. The only voter leads on, so that it can be read. [W11] [W12] [E13]
+   */
+  #watchDisk(passedMs: number): void {
+    const { config, raft, store, alarms } = this.#options;
+    const { syncInFlightMs, noSpace } = store.health();
+    const stillBeforeMs = this.#stillMs;
+    this.#stillMs = Math.min(syncInFlightMs, this.#stillMs + passedMs);
+    const hungMs = this.#stillMs;
+    // On a full disk, a write waits for room, and does not hang.
+    const stillMsMax = config.electionTimeoutMs[1] + config.leaderPatienceMs * DISK_PATIENCE;
+    const isHung = !noSpace && hungMs > stillMsMax;
+    const full = 'the disk is full: nothing is acknowledged until there is room';
+    const silent = () => `the disk has given no sign of life for ${Math.round(hungMs)} ms`;
+    const hasChanged = alarms.set('diskHung', isHung, silent);
+    if (hasChanged && !isHung) this.#slow = { tookMs: stillBeforeMs, agoMs: 0 };
+    else if (!isHung) this.#slow.agoMs += passedMs;
+    alarms.set('noSpace', noSpace, () => full);
+    this.#watchRefetching();
+    raft.setEligible(!isHung && !noSpace);
+    if (raft.role !== 'leader' || raft.isTransferring) return;
+    if (isOnlyVoter(raft.configuration, config.nodeId)) return;
+    // While no majority writes without this disk, another leader may need it too, and a slow one would be elected again and
+    // again. But that may also be for a link that is cut, or a snapshot that cannot be read here: it is worth a try
+    // once no write is answered in time anyway.
+    const expectedMs = this.#slow.agoMs < SLOW_MEMORY_MS ? this.#slow.tookMs : 0;
+    const isHopeless = hungMs > Math.max(config.requestTimeoutMs, 2 * expectedMs);
+    if (noSpace || (isHung && raft.isOvertaken(isHopeless))) raft.transferLeadership(0);
+  }
+}
+
+function memoryLostWords(isAlone: boolean): string {
+  if (!isAlone)
+    return 'its folder lost its memory: no vote before it has heard every other node and caught up';
+  return 'its folder lost its memory, and it knows of no other node that could tell: if there never was one, stop it, remove the file memory-lost from its folder, and start it with what is left';
+}

@@ -1,0 +1,46 @@
+// What the request queue needs of a client's connection, and the functions that make the replies.
+
+import type { CommandResult } from '../../protocol/operations/command.ts';
+import type { Keyspace } from '../kv/keyspace.ts';
+
+/** Why a request failed. After `writeLost` and `writeLate`, the write may have been applied or may be applied later. */
+export type RequestFailure =
+  | 'notLeader'
+  | 'noSpace'
+  | 'keyspaceFull'
+  | 'queueFull'
+  | 'notBegun'
+  | 'writeLost'
+  | 'writeLate'
+  | 'readLost'
+  | 'readLate';
+
+/** One connection. The `context` of a request is what its reply needs to know about it. */
+export interface Requester {
+  readonly closed: boolean;
+  /** False: the client reads its replies too slowly, or many wait for an earlier one. The read is postponed then. */
+  hasRoomFor(slot: number): boolean;
+  /** Unanswered writes. This and the next two are counted by the queue. */
+  writesWaiting: number;
+  /** Unanswered reads that wait for a read round. */
+  readsWaiting: number;
+  /** Unanswered reads that wait for a write, of this or another client. */
+  readsBehindWrites: number;
+  reply(slot: number, reply: string): void;
+  fail(slot: number, failure: RequestFailure, context: unknown): void;
+}
+
+/** Makes the reply to a write. One function for each command, not for each request. */
+export type WriteReply<Client, Context> = (result: CommandResult, client: Client, context: Context) => string;
+
+/** Makes the reply to a read from the present state. */
+export type ReadServe<Client, Context> = (keyspace: Keyspace, client: Client, context: Context) => string;
+
+/** The same without types: the queue holds requests of several protocols, and calls each function with its own client. */
+export type AnyServe = (keyspace: Keyspace, client: Requester, context: unknown) => string;
+
+export type AnyReply = (result: CommandResult, client: Requester, context: unknown) => string;
+
+/** For `keyspaceFull`, in every protocol. */
+export const KEYSPACE_FULL =
+  'the keys and values fill the memory that this node gives them (setting keyspaceBytesMax, by default a sixteenth of all); delete some, or raise it';

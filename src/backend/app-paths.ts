@@ -1,0 +1,90 @@
+// Files, folders and flags that the desktop app and the browser host have in common.
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import envPaths from 'env-paths';
+import {
+  CLUSTER_ENGINES,
+  type ClusterEngine,
+  findClusterIn,
+  PANEL_FOLDERS,
+} from '../../engine/cluster/local/cluster-folder.ts';
+
+/** Paths of the built files. `entryDir` is the folder of the program that is running, out/main. */
+export function programFiles(entryDir: string) {
+  return {
+    nodeEntry: join(entryDir, 'engine-node.js'),
+    preload: join(entryDir, '../preload/index.cjs'),
+    rendererDir: join(entryDir, '../renderer'),
+    lessonsDir: join(entryDir, '../../lessons'),
+    packageFile: join(entryDir, '../../package.json'),
+  };
+}
+
+export function readVersion(packageFile: string): string {
+  const content: unknown = JSON.parse(readFileSync(packageFile, 'utf8'));
+  return typeof content === 'object' && content !== null && 'version' in content
+    ? String(content.version)
+    : 'unknown';
+}
+
+/** The platform's folder for application data. */
+function usualDataDir(): string {
+  return envPaths('quorumlab', { suffix: '' }).data;
+}
+
+/** QUORUMLAB_DATA_DIR, or else the usual one. */
+export function defaultDataDir(): string {
+  return resolve(process.env.QUORUMLAB_DATA_DIR || usualDataDir());
+}
+
+/** What `--engine NAME` or `--engine=NAME` asks for. Throws for a name that is none. */
+export function engineFlag(args: readonly string[]): ClusterEngine | undefined {
+  const position = args.findIndex((arg) => arg === '--engine' || arg.startsWith('--engine='));
+  if (position < 0) return undefined;
+  const name = args[position]?.split('=')[1] ?? args[position + 1];
+  const engine = CLUSTER_ENGINES.find((each) => each === name);
+  if (engine === undefined) throw new Error(`--engine must be one of ${CLUSTER_ENGINES.join(', ')}`);
+  return engine;
+}
+
+/** Returns the folder of `--data-dir DIR` or `--data-dir=DIR`, or null. Throws when the folder's name is missing. */
+export function dataDirFlag(args: readonly string[]): string | null {
+  const position = args.findIndex((arg) => arg === '--data-dir' || arg.startsWith('--data-dir='));
+  if (position < 0) return null;
+  const inside = args[position]?.split('=').slice(1).join('=');
+  const dataDir = inside || args[position + 1];
+  if (dataDir === undefined || dataDir.startsWith('--'))
+    throw new Error('--data-dir needs the name of a folder');
+  return resolve(dataDir);
+}
+
+/** Leaves room for the ports of peers, which begin 100 later, and for nodes that are added. */
+const LAST_FIRST_PORT = 65_000;
+
+/**
+ * For panels that run side by side: QUORUMLAB_PORTS is the client port of n1, or `any` for any free ports.
+ * Throws when it is something else.
+ */
+export function wantedPorts(wanted = process.env.QUORUMLAB_PORTS): number | 'any' | undefined {
+  if (!wanted) return undefined;
+  if (wanted === 'any') return wanted;
+  const port = Number(wanted);
+  if (Number.isInteger(port) && port >= 1024 && port <= LAST_FIRST_PORT) return port;
+  throw new Error(`QUORUMLAB_PORTS is the port of n1, from 1024 to ${LAST_FIRST_PORT}, or the word any`);
+}
+
+/** Tells users how to choose another folder, for errors. */
+export const ANOTHER_FOLDER = 'QUORUMLAB_DATA_DIR=DIR, or --ephemeral for a temporary one';
+
+/**
+ * The cluster's folder in `dataDir`: the one that exists, perhaps made by `quorumlab cluster`, or else the panel's own. In a
+ * folder that somebody has chosen it may be one of etcd; in the usual one, that is beside ours and only opened by its name.
+ */
+export function clusterDirIn(dataDir: string, engine?: ClusterEngine): string {
+  const other = engine === undefined && dataDir !== usualDataDir() ? 'etcd' : engine;
+  return (
+    findClusterIn(dataDir, engine) ??
+    findClusterIn(dataDir, other) ??
+    join(dataDir, PANEL_FOLDERS[engine ?? 'quorumlab'])
+  );
+}

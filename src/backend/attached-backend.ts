@@ -1,0 +1,199 @@
+// The host of a window that shows a cluster which somebody else has started. It only reads. What changes the cluster is carried
+// out when a person has permitted it, and nothing here can break a node.
+import { randomUUID } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { leaderOf } from '../../engine/analysis/model/leader.ts';
+import type { Client } from '../../engine/client/client.ts';
+import { changesBetween } from '../../engine/cluster/attach/changes-between.ts';
+import { type Attached, openAttached } from '../../engine/cluster/attach/open-attached.ts';
+import { measureWriteGap } from '../../engine/cluster/failover/write-gap.ts';
+import { wallClockMs } from '../../engine/cluster/local/wall-clock.ts';
+import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
+import type { NodeId } from '../../engine/raft/types.ts';
+import { readsOnly } from '../shared/console/command.ts';
+import { parseConsoleLine } from '../shared/console/grammar.ts';
+import type { AppInfo, AttachRequest, CallArgument, CallChannel, Permitted } from '../shared/contract.ts';
+import { answerCall, type CallHandlers, MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
+import { KeyBrowser } from './clients/key-browser.ts';
+import { KeyTransfers } from './clients/key-transfers.ts';
+import { PanelConsole } from './console/console.ts';
+import { ConsoleWatches } from './console/console-watches.ts';
+import { Recorder } from './recorder/recorder.ts';
+import { TapeRing } from './recorder/recording-ring.ts';
+
+const NOT_OURS = 'Quorumlab did not start this cluster, and breaks nothing in it.';
+const NOT_PERMITTED = 'This changes a cluster that somebody else has started, and nobody has permitted it.';
+
+export interface AttachedHostOptions {
+  request: AttachRequest;
+  /** Of the program that shows the window. */
+  program: Pick<AppInfo, 'host' | 'version' | 'runtime'>;
+  canDetach: boolean;
+}
+
+/** Rejects with a sentence when no member can be reached. */
+export async function createAttachedHost({
+  request,
+  program,
+  canDetach,
+}: AttachedHostOptions): Promise<WindowHost> {
+  const attached = await openAttached(request);
+  const folder = makeEphemeralFolder();
+  const recorder = startRecorder(attached);
+  const tape = new TapeRing({
+    ...{ folder, view: () => recorder.view(), now: wallClockMs },
+    onTrouble: (message) => {
+      const text = `The disk takes no more of the tape, which goes on in memory, a few minutes long: ${message}`;
+      recorder.add({ type: 'userAction', at: wallClockMs(), text, nodeId: null });
+    },
+  });
+  recorder.subscribe((batch) => tape.record(batch, recorder.view()));
+  const client = attached.connect();
+  const info: AppInfo = {
+    ...{ name: 'Quorumlab', ...program, platform: process.platform, dataDir: folder, ephemeral: true },
+    ...{
+      can: [],
+      attached: { id: randomUUID(), engine: attached.engine, target: request.target, canDetach },
+    },
+  };
+  const handlers = createHandlers({ attached, recorder, tape, client, info });
+  let closing: Promise<void> | null = null;
+  const close = async () => {
+    client.close();
+    attached.close();
+    recorder.close();
+    await tape.close();
+    await rm(folder, { recursive: true, force: true });
+  };
+  return {
+    info,
+    call: async (channel, argument) => answerCall(handlers, channel, argument, NOT_OURS),
+    onBatch: (listener) => recorder.subscribeWindow(listener),
+    close: () => {
+      closing ??= close();
+      return closing;
+    },
+    killNow: () => {},
+  };
+}
+
+function startRecorder({ cluster }: Attached): Recorder {
+  const { members } = cluster;
+  let clusterId = members.find(({ status }) => status !== null)?.status?.clusterId ?? '';
+  const recorder = new Recorder({
+    clusterId,
+    processes: members.map(({ process }) => process),
+    now: wallClockMs,
+  });
+  for (const { status } of members) {
+    if (status === null) continue;
+    const { nodeId, sequence } = status;
+    for (const event of changesBetween(null, status))
+      recorder.add({ type: 'event', event: { nodeId, sequence, at: wallClockMs(), event } });
+    recorder.add({ type: 'status', status });
+  }
+  cluster.follow({
+    onAnswer: (told, at) => {
+      if (told !== clusterId) recorder.add({ type: 'cluster', clusterId: told, at });
+      clusterId = told;
+    },
+    onProcess: (process) => recorder.add({ type: 'process', process }),
+    onStatus: (status) => recorder.add({ type: 'status', status }),
+    onEvents: (events) => {
+      for (const event of events) recorder.add({ type: 'event', event });
+    },
+    onGone: (nodeId) => recorder.add({ type: 'nodeGone', nodeId }),
+  });
+  return recorder;
+}
+
+interface Parts {
+  attached: Attached;
+  recorder: Recorder;
+  tape: TapeRing;
+  client: Client;
+  info: AppInfo;
+}
+
+function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
+  const { attached, recorder, tape, client, info } = parts;
+  const addressOf = (nodeId: NodeId) => {
+    const member = attached.cluster.members.find(({ process }) => process.nodeId === nodeId);
+    if (member === undefined) throw new Error('There is no such member.');
+    return member.address;
+  };
+  const mustBePermitted = <Asked extends Permitted>(asked: Asked): Asked => {
+    if (asked.permitted === undefined) throw new Error(NOT_PERMITTED);
+    if (asked.permitted !== info.attached?.id) throw new Error(MEANT_FOR_ANOTHER);
+    return asked;
+  };
+  const watches = new ConsoleWatches({
+    client: () => client,
+    onLines: (watchId, lines, ended) => recorder.add({ type: 'watch', watchId, lines, ended }),
+  });
+  const panelConsole = new PanelConsole({
+    ...{ client: () => client, watches, view: () => recorder.view() },
+    clientAt: (nodeId) => attached.connect({ at: addressOf(nodeId) }),
+    perform: async () => {
+      throw new Error(NOT_OURS);
+    },
+    onAcknowledged: () => {},
+  });
+  const keys = new KeyBrowser({
+    client: () => client,
+    clientAt: (nodeId) => attached.connect({ at: addressOf(nodeId) }),
+  }).handlers();
+  const transfers = new KeyTransfers(() => client).handlers();
+  return {
+    'app:info': () => info,
+    'cluster:view': () => recorder.view(),
+    'console:execute': ({ line, permitted }) => {
+      const parsed = parseConsoleLine(line);
+      if (parsed.ok && parsed.command !== null && !readsOnly(parsed.command)) mustBePermitted({ permitted });
+      return panelConsole.execute(line);
+    },
+    ...keys,
+    'keys:write': (asked) => keys['keys:write'](mustBePermitted(asked)),
+    'keys:delete': (asked) => keys['keys:delete'](mustBePermitted(asked)),
+    ...transfers,
+    'restore:write': (asked) => transfers['restore:write'](mustBePermitted(asked)),
+    'node:entries': () => {
+      throw new Error('Members show their entries only to the program that has started them.');
+    },
+    'node:lead': async (asked) => {
+      await lead(parts, mustBePermitted(asked));
+      return undefined;
+    },
+    'tape:outline': () => tape.outline(),
+    'tape:chunk': ({ at }) => {
+      recorder.flush();
+      return tape.chunk(at);
+    },
+  };
+}
+
+let gaps = 0;
+
+async function lead(
+  { attached, recorder }: Parts,
+  { nodeId, probeKey }: CallArgument<'node:lead'>,
+): Promise<void> {
+  const { cluster } = attached;
+  const { leader } = cluster;
+  const term = cluster.members.find(({ process }) => process.nodeId === leader?.nodeId)?.status?.raft
+    .currentTerm;
+  recorder.add({ type: 'userAction', at: wallClockMs(), text: 'Asked to lead', nodeId });
+  const move = () => cluster.moveLeadership(nodeId);
+  if (probeKey === null) return move();
+  const gap = await measureWriteGap(() => attached.connect(), probeKey, move);
+  const now = leaderOf(recorder.view())?.status;
+  recorder.add({
+    type: 'failover',
+    failover: {
+      ...{ id: ++gaps, ...gap, gapMs: gap.firstAcknowledgedAt - gap.lastAcknowledgedAt },
+      ...{ measuredFrom: 'acknowledgement', cause: 'leadership was moved' },
+      ...{ fromLeader: leader?.nodeId ?? 0, fromTerm: term ?? 0 },
+      ...{ toLeader: now?.nodeId ?? null, toTerm: now?.raft.currentTerm ?? null },
+    },
+  });
+}

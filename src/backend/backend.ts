@@ -1,0 +1,37 @@
+// What answers a window: the panel's own cluster, or one that somebody else has started.
+import type { ClusterBatch } from '../../engine/analysis/model/cluster-view.ts';
+import type { AppInfo, CallArgument, CallChannel, CallResult } from '../shared/contract.ts';
+import { parseCallArgument } from '../shared/contract-schemas.ts';
+
+/** The window may still be at work on the cluster that it showed before. */
+export const MEANT_FOR_ANOTHER = 'This was meant for the cluster that was left. Nothing was changed.';
+
+export interface WindowHost {
+  readonly info: AppInfo;
+  /** Parses the argument, then does it. Rejects with a plain message. */
+  call<C extends CallChannel>(channel: C, argument: unknown): Promise<CallResult<C>>;
+  /** Returns the unsubscribe. */
+  onBatch(listener: (batch: ClusterBatch) => void): () => void;
+  /** Called when another cluster is shown from now on. Absent: it is always the same. Returns the unsubscribe. */
+  onSwitched?(listener: () => void): () => void;
+  /** Stops what was started, and closes connections and files. Safe to call twice. */
+  close(): Promise<void>;
+  /** For the last moment of a process: SIGKILL to all nodes that were started, without waiting. */
+  killNow(): void;
+}
+
+export type CallHandlers<Channel extends CallChannel> = {
+  [C in Channel]: (argument: CallArgument<C>) => Promise<CallResult<C>> | CallResult<C>;
+};
+
+/** `refusal`: why a call has no handler. */
+export async function answerCall<C extends CallChannel>(
+  handlers: Partial<CallHandlers<CallChannel>>,
+  channel: C,
+  argument: unknown,
+  refusal = 'The panel has started this cluster itself.',
+): Promise<CallResult<C>> {
+  const handler = handlers[channel];
+  if (handler === undefined) throw new Error(refusal);
+  return handler(parseCallArgument(channel, argument));
+}

@@ -1,0 +1,67 @@
+// Finds out for the failover stopwatch whether the cluster works again, without writing to it.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import type { Client } from '../../../engine/client/client.ts';
+import type { ProbeAnswer } from '../../../engine/cluster/failover/failover-stopwatch.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+const LOOK_INTERVAL_MS = 20;
+/** By then a new leader has committed an entry, over a slow link too. */
+const SETTLED_MS = 2000;
+
+export interface FailoverProbeOptions {
+  isEtcd: boolean;
+  client: () => Pick<Client, 'get'>;
+  view: () => Pick<ClusterView, 'nodes'>;
+  /** Milliseconds since 1970. */
+  now: () => number;
+  /** This node has answered a read that no client has asked for. */
+  onRead: (nodeId: NodeId) => void;
+}
+
+export class FailoverProbe {
+  readonly #options: FailoverProbeOptions;
+  /** The term of the leader that was seen last, and since when. */
+  #seen = { term: 0, at: 0 };
+
+  constructor(options: FailoverProbeOptions) {
+    this.#options = options;
+  }
+
+  /** Rejects when nothing shows within the time that the cluster works. `lostTerm`: that of the leader who is missed. */
+  ask(deadlineMs: number, lostTerm: number): Promise<ProbeAnswer> {
+    const { isEtcd, view, now } = this.#options;
+    if (!isEtcd) return this.#read(deadlineMs);
+    // etcd 3.4 drops a read that reaches a new leader before its first commit, and holds back all others for seven seconds.
+    const term = leaderOf(view())?.status?.raft.currentTerm;
+    if (term !== undefined && term !== this.#seen.term) this.#seen = { term, at: now() };
+    const mayRead = term === lostTerm || (term !== undefined && now() - this.#seen.at >= SETTLED_MS);
+    return Promise.any([this.#nextCommit(deadlineMs), ...(mayRead ? [this.#read(deadlineMs)] : [])]);
+  }
+
+  async #read(deadlineMs: number): Promise<ProbeAnswer> {
+    const { client, now, onRead } = this.#options;
+    const startedAt = now();
+    // Reads of one key are passed to etcd one after the other, and would all be late.
+    const { receipt } = await client().get(`probe at ${startedAt}`, { deadlineMs });
+    if (receipt.nodeId !== null) onRead(receipt.nodeId);
+    return { startedAt, at: now(), nodeId: receipt.nodeId };
+  }
+
+  /** As exact as statuses are frequent. */
+  async #nextCommit(deadlineMs: number): Promise<ProbeAnswer> {
+    const { view, now } = this.#options;
+    const startedAt = now();
+    const before = Math.max(
+      ...view().nodes.map(({ status, lastWords }) => (status ?? lastWords)?.raft.commitIndex ?? 0),
+    );
+    for (let waitedMs = 0; waitedMs < deadlineMs; waitedMs += LOOK_INTERVAL_MS) {
+      await sleep(LOOK_INTERVAL_MS, undefined, { ref: false });
+      const leader = leaderOf(view())?.status;
+      if (leader && leader.raft.commitIndex > before)
+        return { startedAt, at: Math.max(startedAt, leader.at), nodeId: leader.nodeId };
+    }
+    throw new Error('nothing was committed');
+  }
+}

@@ -1,0 +1,185 @@
+// The keys of the cluster for the tab Keys. The window asks for one page or one batch at a time, so it sees how far long work
+// is, and ends it by not going on.
+
+import type { Client } from '../../../engine/client/client.ts';
+import {
+  type ByteString,
+  byteStringFromText,
+  bytesFromByteString,
+  readByteString,
+  textFromByteString,
+} from '../../../engine/protocol/bytes/byte-string.ts';
+import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
+import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
+import { decodeCursor, encodeCursor } from '../../../engine/protocol/json-lines/scan-cursor.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { CallArgument, CallResult } from '../../shared/contract.ts';
+import {
+  type KeyRecord,
+  type KeyRow,
+  PATTERN_CHARACTERS,
+  PREVIEW_BYTES_MAX,
+  SHOWN_BYTES_MAX,
+  type StoredBytes,
+} from '../../shared/key-view.ts';
+
+const PREVIEW_CHARACTERS_MAX = 160;
+/** The user would not wait longer for a list. */
+const DEADLINE_MS = 3_000;
+/** Few enough for a busy node to go on with its other work between two batches. */
+const BATCH_KEYS = 2000;
+
+export interface KeyBrowserOptions {
+  /** Gives JSON values as text. */
+  client: () => Client;
+  /** The same, of one node alone. The caller must close it. */
+  clientAt: (nodeId: NodeId) => Client;
+}
+
+export class KeyBrowser {
+  readonly #options: KeyBrowserOptions;
+
+  constructor(options: KeyBrowserOptions) {
+    this.#options = options;
+  }
+
+  /** Answers the calls of src/shared/contract.ts that are about keys. */
+  handlers() {
+    return {
+      'keys:list': (asked: CallArgument<'keys:list'>) => this.list(asked),
+      'keys:read': (asked: CallArgument<'keys:read'>) => this.read(asked),
+      'keys:write': (asked: CallArgument<'keys:write'>) => this.write(asked),
+      'keys:count': (asked: CallArgument<'keys:count'>) => this.count(asked),
+      'keys:delete': (asked: CallArgument<'keys:delete'>) => this.deleteBatch(asked),
+    };
+  }
+
+  async list({ filter, after, limit }: CallArgument<'keys:list'>): Promise<CallResult<'keys:list'>> {
+    const { items, next } = await this.#page(filter, after, limit);
+    return { rows: items.map(rowOf), next };
+  }
+
+  async read({ key, nodeId }: CallArgument<'keys:read'>): Promise<KeyRecord | null> {
+    if (nodeId === null) {
+      const how = { consistency: 'linearizable', bytesMax: SHOWN_BYTES_MAX } as const;
+      return recordOf(this.#options.client(), key, how);
+    }
+    const client = this.#options.clientAt(nodeId);
+    try {
+      return await recordOf(client, key, { consistency: 'stale', bytesMax: PREVIEW_BYTES_MAX });
+    } finally {
+      client.close();
+    }
+  }
+
+  async write({ key, value, revision }: CallArgument<'keys:write'>): Promise<CallResult<'keys:write'>> {
+    const name = bytesFromByteString(key);
+    const operation =
+      value === null
+        ? ({ command: 'delete', key: name } as const)
+        : ({ command: 'set', key: name, value: clientValue(value), keepTtl: true } as const);
+    const { succeeded } = await this.#options
+      .client()
+      .txn({ compare: [{ key: name, revision }], success: [operation] });
+    return { written: succeeded };
+  }
+
+  async count({ filter, after }: CallArgument<'keys:count'>): Promise<CallResult<'keys:count'>> {
+    if (filter === '' && after === null) {
+      const { index, node } = await this.#page(filter, after, 1);
+      // Our nodes know how many there are without a look at each; etcd says null. A node that is cut off may know another number.
+      const { status } = await this.#options.client().status({ address: node });
+      if (typeof status.keys === 'number') return { count: status.keys, next: null, revision: index };
+    }
+    const { items, next, index } = await this.#page(filter, after, BATCH_KEYS);
+    return { count: items.length, next, revision: index };
+  }
+
+  /** Keys that changed after `revision` stay, because the user has not seen them in this state. */
+  async deleteBatch(asked: CallArgument<'keys:delete'>): Promise<CallResult<'keys:delete'>> {
+    const { items, next } = await this.#page(asked.filter, asked.after, BATCH_KEYS);
+    const deleted = await this.#deleteUnchanged(items.filter(({ revision }) => revision <= asked.revision));
+    return { deleted, kept: items.length - deleted, next };
+  }
+
+  /** Goes on by halves when one of them has changed since it was read, or when etcd takes fewer at a time. */
+  async #deleteUnchanged(items: readonly ReplyItem[]): Promise<number> {
+    if (items.length === 0) return 0;
+    const compare = items.map(({ key, revision }) => ({ key, revision }));
+    const success = items.map(({ key }) => ({ command: 'delete', key }) as const);
+    try {
+      const { succeeded } = await this.#options.client().txn({ compare, success });
+      if (succeeded) return items.length;
+    } catch (error) {
+      if (!(error instanceof Error) || !/too many operations/.test(error.message)) throw error;
+    }
+    if (items.length === 1) return 0;
+    const half = Math.ceil(items.length / 2);
+    return (
+      (await this.#deleteUnchanged(items.slice(0, half))) + (await this.#deleteUnchanged(items.slice(half)))
+    );
+  }
+
+  async #page(filter: string, after: ByteString | null, limit: number) {
+    const chosen = PATTERN_CHARACTERS.test(filter) ? { match: filter } : { prefix: filter };
+    const cursor = after === null ? undefined : encodeCursor(after);
+    const page = await this.#options.client().scanPage({ ...chosen, cursor, limit, deadlineMs: DEADLINE_MS });
+    const next = page.cursor === null ? null : decodeCursor(page.cursor);
+    return { items: page.items, next, index: page.receipt.index ?? 0, node: page.receipt.node };
+  }
+}
+
+async function recordOf(
+  client: Client,
+  key: ByteString,
+  { consistency, bytesMax }: { consistency: 'linearizable' | 'stale'; bytesMax: number },
+): Promise<KeyRecord | null> {
+  const name = bytesFromByteString(key);
+  const how = { consistency, deadlineMs: DEADLINE_MS };
+  const [{ found, value, revision }, { expiresAt }] = await Promise.all([
+    client.get(name, how),
+    client.ttl(name, how),
+  ]);
+  if (!found) return null;
+  const stored = storedBytes(value);
+  const valueBytes = stored.bytes.length;
+  const shown =
+    valueBytes > bytesMax ? { bytes: beginningOf(stored.bytes, bytesMax), isJson: false } : stored;
+  return { ...shown, valueBytes, revision: revision ?? 0, expiresAt };
+}
+
+/** Up to so many bytes, without a part of a character of UTF-8 at the end. */
+function beginningOf(bytes: ByteString, bytesMax: number): ByteString {
+  let end = bytesMax;
+  while (end > bytesMax - 4 && /[\x80-\xbf]/.test(bytes.charAt(end))) end -= 1;
+  return bytes.slice(0, end);
+}
+
+function keyBytes(key: ReplyItem['key']): ByteString {
+  return typeof key === 'string' ? byteStringFromText(key) : readByteString(key);
+}
+
+function storedBytes(value: ReplyValue): StoredBytes {
+  if (value instanceof Uint8Array) return { bytes: readByteString(value), isJson: false };
+  if (typeof value === 'string') return { bytes: byteStringFromText(value), isJson: false };
+  return { bytes: byteStringFromText(String(value)), isJson: true };
+}
+
+function clientValue({ bytes, isJson }: StoredBytes): Uint8Array | JsonText {
+  const text = isJson ? textFromByteString(bytes) : null;
+  return text === null ? bytesFromByteString(bytes) : new JsonText(text);
+}
+
+function rowOf({ key, value, revision, expiresAt }: ReplyItem): KeyRow {
+  const { bytes } = storedBytes(value);
+  const preview = value instanceof Uint8Array ? hexOf(bytes) : String(value).slice(0, PREVIEW_CHARACTERS_MAX);
+  return { key: keyBytes(key), preview, valueBytes: bytes.length, revision, expiresAt };
+}
+
+function hexOf(bytes: ByteString): string {
+  const first = Array.from(bytes.slice(0, PREVIEW_CHARACTERS_MAX / 4), (byte) =>
+    byte.charCodeAt(0).toString(16).padStart(2, '0'),
+  );
+  return first.join(' ');
+}

@@ -1,0 +1,127 @@
+// Backups through the window, in the format of `quorumlab backup`. The window takes or gives one piece after the other, so it
+// knows how far the work is, and ends it by not going on. Several pages of a browser may do so at the same time.
+
+import {
+  type BackupProgress,
+  type BackupSummary,
+  checkBackup,
+  itemsOf,
+  takeBackup,
+} from '../../../engine/client/backup-file.ts';
+import type { Client } from '../../../engine/client/client.ts';
+import { type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
+import { byteStringFromText, readByteString } from '../../../engine/protocol/bytes/byte-string.ts';
+import type { CallArgument, CallResult } from '../../shared/contract.ts';
+import { readLines } from '../read-lines.ts';
+
+export class KeyTransfers {
+  readonly #client: () => Client;
+  readonly #backups = new Transfers<{ pieces: AsyncGenerator<string>; progress: BackupProgress }>();
+  readonly #checks = new Transfers<SentFile<BackupSummary>>();
+  readonly #restores = new Transfers<SentFile<RestoreProgress>>();
+
+  constructor(client: () => Client) {
+    this.#client = client;
+  }
+
+  /** Of its calls in src/shared/contract.ts. */
+  handlers() {
+    return {
+      'backup:next': (asked: CallArgument<'backup:next'>) => this.#next(asked),
+      'restore:check': ({ id, text }: CallArgument<'restore:check'>) =>
+        this.#checks.of(id, () => new SentFile(checkBackup)).send(text),
+      'restore:write': (asked: CallArgument<'restore:write'>) => this.#write(asked),
+    };
+  }
+
+  async #next({ id }: CallArgument<'backup:next'>): Promise<CallResult<'backup:next'>> {
+    const { pieces, progress } = this.#backups.of(id, () => {
+      const begun = { keys: 0, keysTotal: 0 };
+      return { pieces: takeBackup(this.#client(), (now) => Object.assign(begun, now)), progress: begun };
+    });
+    const { value, done } = await pieces.next();
+    return { text: done === true ? null : value, ...progress };
+  }
+
+  async #write({ id, text, from }: CallArgument<'restore:write'>): Promise<CallResult<'restore:write'>> {
+    const begin = () =>
+      new SentFile<RestoreProgress>((lines, onProgress) =>
+        restoreItems(this.#client(), itemsOf(lines), { from, onProgress }),
+      );
+    const restore = this.#restores.of(id, begin);
+    // What was written before an error is told with it: the restore goes on from there.
+    const [end, more] = await restore.send(text).then(
+      (result) => [result, {}] as const,
+      (error: Error) => [null, { trouble: error.message }] as const,
+    );
+    const done = end ?? restore.progress;
+    if (done === null) return { keys: 0, replaced: 0, replacedFirst: [], reached: from, ...more };
+    const replacedFirst = done.replacedFirst.map((key) =>
+      typeof key === 'string' ? byteStringFromText(key) : readByteString(key),
+    );
+    return { ...done, replacedFirst, ...more };
+  }
+}
+
+/** As many as there can be pages. */
+const TRANSFERS_MAX = 32;
+
+/** Those under way, by their ids. */
+class Transfers<T> {
+  readonly #all = new Map<string, T>();
+
+  of(id: string, begin: () => T): T {
+    const found = this.#all.get(id) ?? begin();
+    this.#all.delete(id);
+    this.#all.set(id, found);
+    // What nobody has asked for longest was stopped.
+    const [oldest] = this.#all.keys();
+    if (this.#all.size > TRANSFERS_MAX && oldest !== undefined) this.#all.delete(oldest);
+    return found;
+  }
+}
+
+/** Work on the lines of a file that comes in pieces. */
+class SentFile<T> {
+  progress: T | null = null;
+  #give: (text: string | null) => void = () => {};
+  #onAsked: () => void = () => {};
+  #piece = this.#nextPiece();
+  readonly #result: Promise<T>;
+
+  constructor(work: (lines: AsyncIterable<string>, show: (progress: T) => void) => Promise<T>) {
+    this.#result = work(readLines(this.#pieces()), (progress) => {
+      this.progress = progress;
+    });
+    // `send` reports the error.
+    this.#result.catch(() => undefined);
+  }
+
+  /**
+   * Resolves when the work is done with the piece, so that nothing goes on behind the back of a window that stops. `text` null
+   * is the end of the file, and gives the result.
+   */
+  async send(text: string | null): Promise<T | null> {
+    const asked = new Promise<void>((resolve) => {
+      this.#onAsked = resolve;
+    });
+    this.#give(text);
+    if (text === null) return await this.#result;
+    await Promise.race([asked, this.#result]);
+    return null;
+  }
+
+  #nextPiece(): Promise<string | null> {
+    return new Promise((resolve) => {
+      this.#give = resolve;
+    });
+  }
+
+  async *#pieces(): AsyncGenerator<Uint8Array, void, undefined> {
+    for (let text = await this.#piece; text !== null; text = await this.#piece) {
+      this.#piece = this.#nextPiece();
+      yield Buffer.from(text);
+      this.#onAsked();
+    }
+  }
+}

@@ -1,0 +1,62 @@
+// The clients that the panel itself uses. A reset replaces them, so that requests to the old cluster are not repeated in the
+// new one.
+import { type Client, createClient } from '../../../engine/client/client.ts';
+import type { ClientOptions } from '../../../engine/client/options.ts';
+import { pacedDeadlineMs, type Timing } from '../cluster/timing.ts';
+
+const CONSOLE_DEADLINE_MS = 10_000;
+/** Shorter, because only one node is asked. */
+const ONE_NODE_DEADLINE_MS = 3_000;
+
+/** The cluster as it is now. Its id keeps clients from another one, which may take the port of a dead node. */
+export type OwnCluster = () => Pick<ClientOptions, 'addresses' | 'clusterId'>;
+
+export class PanelClients {
+  readonly #cluster: OwnCluster;
+  readonly #observe: (client: Client) => Client;
+  readonly #timing: () => Timing;
+  /** For what people do. */
+  #client: Client;
+  /** For measuring failovers. On connections of its own, so that its reads do not wait behind large values. */
+  #probe: Client;
+
+  /** `observe`: sees what a person does with it. */
+  constructor(cluster: OwnCluster, observe: (client: Client) => Client, timing: () => Timing) {
+    this.#cluster = cluster;
+    this.#observe = observe;
+    this.#timing = timing;
+    [this.#client, this.#probe] = this.#create();
+  }
+
+  readonly client = (): Client => this.#client;
+  readonly probe = (): Client => this.#probe;
+
+  /** Creates a client that uses only one node. The caller must close it. */
+  at(address: string): Client {
+    const deadlineMs = pacedDeadlineMs(ONE_NODE_DEADLINE_MS, this.#timing());
+    return createClient({ ...this.#cluster(), addresses: [address], stay: true, deadlineMs, json: 'text' });
+  }
+
+  /** Tells the clients about a node, because the ones that they know may be removed in time. */
+  meet(address: string): void {
+    for (const client of [this.#client, this.#probe]) client.ping({ address }).catch(() => undefined);
+  }
+
+  renew(): void {
+    this.close();
+    [this.#client, this.#probe] = this.#create();
+  }
+
+  close(): void {
+    for (const client of [this.#client, this.#probe]) client.close();
+  }
+
+  #create(): [Client, Client] {
+    const cluster = this.#cluster();
+    // The pace may change between two calls.
+    const deadlineMs = () => pacedDeadlineMs(CONSOLE_DEADLINE_MS, this.#timing());
+    // Values are shown as they are stored, with all their digits.
+    const client = createClient({ ...cluster, deadlineMs, json: 'text' });
+    return [this.#observe(client), createClient(cluster)];
+  }
+}

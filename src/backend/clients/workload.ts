@@ -1,0 +1,198 @@
+// The load generator: clients that write and read at a given rate. Counts which operations succeeded, failed or have an
+// unknown outcome.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { WorkloadStatus } from '../../../engine/analysis/model/cluster-view.ts';
+import { type Client, createClient } from '../../../engine/client/client.ts';
+import { ClientError } from '../../../engine/client/client-error.ts';
+import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { WorkloadRequest } from '../../shared/contract.ts';
+import { loadKey, loadKeysCount } from './load-keys.ts';
+import type { OwnCluster } from './panel-clients.ts';
+
+/** Clients beyond so many share connections: the panel's process has one thread for all of them. */
+const CONNECTIONS_MAX = 8;
+/** Of the values of all clients together: that thread encodes them, and serves nobody else meanwhile. */
+const MIB_UNDER_WAY_MAX = 32;
+const PACE_INTERVAL_MS = 4;
+/** After an outage, operations that could not begin are not made up for, except those of so many milliseconds. */
+const BURST_MS_MAX = 50;
+const REPORT_INTERVAL_MS = 250;
+const PAUSE_AFTER_FAILURE_MS = 50;
+
+export interface WorkloadOptions {
+  cluster: OwnCluster;
+  observe: (client: Client) => Client;
+  /** Like Math.random: chooses keys, and between reading and writing. */
+  random: () => number;
+  onStatus: (status: WorkloadStatus) => void;
+  /** Each acknowledged write. */
+  onAcknowledged: (ack: Acknowledgement) => void;
+}
+
+export class Workload {
+  readonly #options: WorkloadOptions;
+  #run: Run | null = null;
+  /** With those that were stopped, until their last operation has ended. */
+  readonly #underWay = new Set<Run>();
+  #startsCount = 0;
+  /** Resolves when the last load was stopped and none of its operations is under way. */
+  ended: Promise<void> = Promise.resolve();
+
+  constructor(options: WorkloadOptions) {
+    this.#options = options;
+  }
+
+  /** The load that is running: another object for each. */
+  get current(): object | null {
+    return this.#run;
+  }
+
+  /** Replaces a load that is running. Its counters begin at zero. Throws for one that is too heavy, and changes nothing. */
+  start(request: WorkloadRequest): void {
+    const clientsMax = Math.floor((MIB_UNDER_WAY_MAX * 2 ** 20) / request.valueBytes);
+    if (request.clients > clientsMax) {
+      throw new Error(
+        `The panel has at most ${MIB_UNDER_WAY_MAX} MiB of values under way: take up to ${clientsMax} clients, or smaller values.`,
+      );
+    }
+    this.stop();
+    const number = ++this.#startsCount;
+    // The last operations of the load before may still end, and would tell that it has stopped.
+    const onStatus = (status: WorkloadStatus) => {
+      if (number === this.#startsCount) this.#options.onStatus(status);
+    };
+    const run = new Run({ ...this.#options, onStatus }, request);
+    this.#run = run;
+    this.ended = run.ended;
+    this.#underWay.add(run);
+    void run.ended.then(() => this.#underWay.delete(run));
+  }
+
+  /** No new operation begins; those under way are still counted. */
+  stop(): void {
+    this.#run?.stop();
+    this.#run = null;
+  }
+
+  /** To be called before a reset. Gives up operations that are under way, so that none reaches the new cluster. */
+  abandon(): void {
+    for (const run of this.#underWay) run.abandon();
+    this.#run = null;
+  }
+}
+
+class Run {
+  readonly #options: WorkloadOptions;
+  readonly #request: WorkloadRequest;
+  readonly #clients: Client[];
+  readonly #value: string;
+  readonly #paceTimer: NodeJS.Timeout;
+  readonly #reportTimer: NodeJS.Timeout;
+  #running = true;
+  readonly ended: Promise<void>;
+  readonly #counts = { acknowledged: 0, failed: 0, unknown: 0 };
+  /** Operations that may begin now. */
+  #tokens = 0;
+  #pacedAt = performance.now();
+  #waiting: (() => void)[] = [];
+
+  constructor(options: WorkloadOptions, request: WorkloadRequest) {
+    this.#options = options;
+    this.#request = request;
+    this.#value = 'v'.repeat(request.valueBytes);
+    this.#clients = Array.from({ length: Math.min(request.clients, CONNECTIONS_MAX) }, () =>
+      options.observe(createClient(options.cluster())),
+    );
+    this.#paceTimer = setInterval(() => this.#pace(), PACE_INTERVAL_MS);
+    this.#reportTimer = setInterval(() => this.#report(), REPORT_INTERVAL_MS);
+    this.#report();
+    const loops = Array.from({ length: request.clients }, (_, position) => this.#loop(position));
+    this.ended = Promise.all(loops).then(() => this.#finish());
+  }
+
+  stop(): void {
+    this.#running = false;
+    clearInterval(this.#paceTimer);
+    clearInterval(this.#reportTimer);
+    for (const wake of this.#waiting.splice(0)) wake();
+    this.#report();
+  }
+
+  abandon(): void {
+    this.stop();
+    this.#finish();
+  }
+
+  #report(): void {
+    this.#options.onStatus({ ...this.#request, ...this.#counts, running: this.#running });
+  }
+
+  #finish(): void {
+    for (const client of this.#clients) client.close();
+  }
+
+  async #loop(position: number): Promise<void> {
+    const client = this.#clients[position % this.#clients.length];
+    if (client === undefined) return;
+    while (this.#running) {
+      await this.#turn();
+      if (!this.#running) return;
+      try {
+        await this.#operate(client);
+        this.#count('acknowledged');
+      } catch (error) {
+        if (!(error instanceof ClientError)) throw error;
+        if (error.code === 'CLOSED') return;
+        this.#count(error.outcome === 'unknown' ? 'unknown' : 'failed');
+        await sleep(PAUSE_AFTER_FAILURE_MS);
+      }
+    }
+  }
+
+  async #operate(client: Client): Promise<void> {
+    const { random } = this.#options;
+    const key = loadKey(Math.floor(random() * loadKeysCount(this.#request.valueBytes)));
+    if (random() >= this.#request.writeRatio) {
+      await client.get(key);
+      return;
+    }
+    const startedAt = wallClockMs();
+    const { receipt } = await client.set(key, this.#value);
+    this.#options.onAcknowledged({
+      startedAt,
+      at: wallClockMs(),
+      nodeId: receipt.nodeId,
+      term: receipt.term,
+    });
+  }
+
+  #count(outcome: 'acknowledged' | 'failed' | 'unknown'): void {
+    this.#counts[outcome] += 1;
+    // After the stop there are no regular reports, but operations that were under way still count.
+    if (!this.#running) this.#report();
+  }
+
+  /** Resolves when this client may begin its next operation. */
+  #turn(): Promise<void> | undefined {
+    if (this.#request.ratePerSecond === 0) return undefined;
+    if (this.#tokens >= 1) {
+      this.#tokens -= 1;
+      return undefined;
+    }
+    return new Promise((resolve) => {
+      this.#waiting.push(resolve);
+    });
+  }
+
+  #pace(): void {
+    const now = performance.now();
+    const { ratePerSecond } = this.#request;
+    const burstMax = Math.max(1, (ratePerSecond * BURST_MS_MAX) / 1000);
+    this.#tokens = Math.min(burstMax, this.#tokens + (ratePerSecond * (now - this.#pacedAt)) / 1000);
+    this.#pacedAt = now;
+    const ready = this.#waiting.splice(0, Math.floor(this.#tokens));
+    this.#tokens -= ready.length;
+    for (const wake of ready) wake();
+  }
+}

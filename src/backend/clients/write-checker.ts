@@ -1,0 +1,182 @@
+// Writes keys of its own all the time, remembers which writes were acknowledged, and reads them back to find lost ones. Its keys
+// can be removed at the end.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Client } from '../../../engine/client/client.ts';
+import { ClientError } from '../../../engine/client/client-error.ts';
+import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+
+const WRITERS_COUNT = 4;
+const WRITE_INTERVAL_MS = 15;
+const DELETES_IN_ONE_MAX = 100;
+const STOP_MS_MIN = 100;
+const RESTS_AFTER_MS = 60_000;
+
+export type WriteCheckerClient = Pick<Client, 'get' | 'set' | 'scan' | 'txn' | 'close'>;
+
+export interface WriteCheckerOptions {
+  client: WriteCheckerClient;
+  /** All keys begin with it. */
+  prefix: string;
+  /** Each acknowledged write. */
+  onAcknowledged: (ack: Acknowledgement) => void;
+}
+
+export interface WriteCounts {
+  acknowledged: number;
+  /** Acknowledged, and not there when read back. */
+  lost: number;
+  /** Writes whose answer never came, and how many of them are there. */
+  unknown: { count: number; written: number };
+}
+
+export class WriteChecker {
+  readonly #options: WriteCheckerOptions;
+  readonly #acknowledged = new Map<string, string>();
+  readonly #unknown = new Map<string, string>();
+  /** Keys of somebody else that look like its own. They are left alone. */
+  readonly #foreign = new Set<string>();
+  #writesCount = 0;
+  /** When writing began. Time in which nothing was sent is no stop. */
+  #startedAt = 0;
+  #writers: readonly Promise<void>[] = [];
+  /** When the last acknowledged write was sent and answered, in milliseconds since 1970; null before the first. */
+  lastAcknowledged: { startedAt: number; at: number } | null = null;
+  #isStarted = false;
+  #rests = false;
+  readonly #stops: { from: number; ms: number }[] = [];
+
+  constructor(options: WriteCheckerOptions) {
+    this.#options = options;
+  }
+
+  get isWriting(): boolean {
+    return this.#isStarted && !this.#rests;
+  }
+
+  get acknowledged(): number {
+    return this.#acknowledged.size;
+  }
+
+  get unknown(): number {
+    return this.#unknown.size;
+  }
+
+  /** In milliseconds since 1970. Infinite while it rests. */
+  get writesSince(): number {
+    return this.isWriting ? this.#startedAt : Number.POSITIVE_INFINITY;
+  }
+
+  /** The times in which no write was acknowledged, also one that has not ended. Leaves out those under `shortestMs`. */
+  stops(shortestMs = STOP_MS_MIN): readonly { from: number; ms: number }[] {
+    const last = this.lastAcknowledged?.at;
+    const from = Math.max(last ?? 0, this.writesSince);
+    const present = last === undefined ? [] : [{ from, ms: wallClockMs() - from }];
+    return [...this.#stops, ...present].filter(({ ms }) => ms >= shortestMs);
+  }
+
+  start(): void {
+    if (this.#isStarted) return;
+    this.#isStarted = true;
+    this.#startedAt = wallClockMs();
+    this.#writers = Array.from({ length: WRITERS_COUNT }, () => this.#keepWriting());
+  }
+
+  /** Resolves when every write has its answer. */
+  async stop(): Promise<void> {
+    this.#isStarted = false;
+    await Promise.all(this.#writers);
+  }
+
+  /** Rests when `read` takes more than a minute: a reader may leave his lesson open for days. */
+  async restDuring(read: () => void | Promise<void>): Promise<void> {
+    const timer = setTimeout(() => {
+      this.#rests = true;
+    }, RESTS_AFTER_MS);
+    try {
+      await read();
+    } finally {
+      clearTimeout(timer);
+      if (this.#rests) this.#startedAt = wallClockMs();
+      this.#rests = false;
+    }
+  }
+
+  async readBack(): Promise<WriteCounts> {
+    // Copies, because the scan may miss writes that are acknowledged while it runs.
+    const acknowledged = [...this.#acknowledged];
+    const unknown = [...this.#unknown];
+    const found = new Map<unknown, unknown>();
+    for await (const { key, value } of this.#options.client.scan({ prefix: this.#options.prefix })) {
+      found.set(key, value);
+    }
+    const isThere = ([key, value]: [string, string]) => found.get(key) === value;
+    return {
+      acknowledged: acknowledged.length,
+      lost: acknowledged.length - acknowledged.filter(isThere).length,
+      unknown: { count: unknown.length, written: unknown.filter(isThere).length },
+    };
+  }
+
+  async removeKeys(deadlineMs?: number): Promise<void> {
+    const { client, prefix } = this.#options;
+    const keys: string[] = [];
+    for await (const { key, value } of client.scan({ prefix, deadlineMs })) {
+      if (typeof key !== 'string') continue;
+      const own = this.#nthWrite(Number(key.slice(prefix.length)));
+      if (key !== own.key) continue;
+      if (value === own.value) keys.push(key);
+      else this.#foreign.add(key);
+    }
+    await deleteKeys(client, keys, deadlineMs);
+  }
+
+  #noteStop(at: number): void {
+    const from = Math.max(this.lastAcknowledged?.at ?? at, this.#startedAt);
+    if (at - from >= STOP_MS_MIN) this.#stops.push({ from, ms: at - from });
+  }
+
+  #nthWrite(number: number): { key: string; value: string } {
+    return { key: `${this.#options.prefix}${String(number).padStart(5, '0')}`, value: `write ${number}` };
+  }
+
+  async #keepWriting(): Promise<void> {
+    while (this.#isStarted) {
+      if (this.#rests) {
+        await sleep(WRITE_INTERVAL_MS);
+        continue;
+      }
+      this.#writesCount += 1;
+      const { key, value } = this.#nthWrite(this.#writesCount);
+      if (this.#foreign.has(key)) continue;
+      const startedAt = wallClockMs();
+      try {
+        const { receipt } = await this.#options.client.set(key, value);
+        const at = wallClockMs();
+        this.#acknowledged.set(key, value);
+        this.#noteStop(at);
+        this.lastAcknowledged = { startedAt, at };
+        // This read is only for LiveJudge, which checks the answer if there is one.
+        void this.#options.client.get(key).catch(() => {});
+        this.#options.onAcknowledged({ startedAt, at, nodeId: receipt.nodeId, term: receipt.term });
+      } catch (error) {
+        if (!(error instanceof ClientError)) throw error;
+        if (error.outcome === 'unknown') this.#unknown.set(key, value);
+      }
+      await sleep(WRITE_INTERVAL_MS);
+    }
+  }
+}
+
+/** A hundred at a time. The deadline is that of each time. */
+export async function deleteKeys(
+  client: Pick<Client, 'txn'>,
+  keys: readonly string[],
+  deadlineMs?: number,
+): Promise<void> {
+  for (let from = 0; from < keys.length; from += DELETES_IN_ONE_MAX) {
+    const some = keys.slice(from, from + DELETES_IN_ONE_MAX);
+    const success = some.map((key) => ({ command: 'delete', key }) as const);
+    await client.txn({ success }, { deadlineMs });
+  }
+}

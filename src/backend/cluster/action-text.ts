@@ -1,0 +1,22 @@
+// What a person did to a node, in words for the feed.
+import type { NodeAction } from '../../../engine/protocol/control/control.ts';
+import { type LinkFault, linkEffectWords } from '../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+export function actionWords(action: NodeAction, nodeId: NodeId): string {
+  switch (action.kind) {
+    case 'stepDown':
+      return `Asked n${nodeId} to hand leadership ${action.target ? `to n${action.target}` : 'over'}`;
+    case 'campaign':
+      return `Asked n${nodeId} to campaign`;
+    case 'powerCut':
+      return `Cut the power of n${nodeId}`;
+    case 'snapshot':
+      return `Asked n${nodeId} for a snapshot`;
+  }
+}
+
+export function linkWords(nodeId: NodeId, { peer, direction, effect }: LinkFault): string {
+  const arrow = { both: '–', outbound: '→', inbound: '←' }[direction];
+  return `n${nodeId} ${arrow} n${peer} ${linkEffectWords(effect)}`;
+}

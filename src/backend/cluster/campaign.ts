@@ -1,0 +1,30 @@
+// Starts an election when the user asks for one. While there is a leader that works, the others refuse their votes. Then the
+// user gets an error that says so.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Supervisor } from './supervisor.ts';
+
+/** A successful election takes much less time. */
+const OUTCOME_MS_MAX = 600;
+const LOOK_INTERVAL_MS = 20;
+
+/** Rejects when the old leader still leads afterwards. */
+export async function campaign(
+  { supervisor, view }: { supervisor: Pick<Supervisor, 'act'>; view: () => ClusterView },
+  nodeId: NodeId,
+): Promise<void> {
+  const leads = () => leaderOf(view())?.process.nodeId ?? null;
+  const before = leads();
+  await supervisor.act(nodeId, { kind: 'campaign' });
+  const deadline = performance.now() + OUTCOME_MS_MAX;
+  while (leads() === before && performance.now() < deadline) {
+    await sleep(LOOK_INTERVAL_MS);
+  }
+  if (before === null || leads() !== before) return;
+  throw new Error(
+    `n${nodeId} asked for votes, and was refused: n${before} leads and is well [E7]. ` +
+      `To make n${nodeId} lead, let n${before} hand over: step-down leader n${nodeId}.`,
+  );
+}

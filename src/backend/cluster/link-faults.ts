@@ -1,0 +1,31 @@
+// Which links a partition cuts, and the same fault as seen from the other end of its link.
+import type { LinkFault } from '../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+const OPPOSITE = { inbound: 'outbound', outbound: 'inbound', both: 'both' } as const;
+
+/** Every link between nodes of different groups. A single group stands against the rest of `all`. Throws when there is none. */
+export function cutsBetween(
+  groups: readonly (readonly NodeId[])[],
+  all: readonly NodeId[],
+): { from: NodeId; to: NodeId }[] {
+  const [only, ...others] = groups;
+  const rest = all.filter((id) => !only?.includes(id));
+  const sides = only !== undefined && others.length === 0 ? [only, rest] : groups;
+  if (new Set(sides.flat()).size < sides.flat().length) throw new Error('A node can be on one side only.');
+  const cuts = sides.flatMap((side, position) =>
+    sides.slice(position + 1).flatMap((other) => side.flatMap((from) => other.map((to) => ({ from, to })))),
+  );
+  if (cuts.length === 0) throw new Error('Nothing to cut: name the nodes of one side, as in partition n1.');
+  return cuts;
+}
+
+/** The fault that cuts both directions of the link to `peer`. */
+export function cutLink(peer: NodeId): LinkFault {
+  return { id: `cut-n${peer}`, peer, direction: 'both', effect: { kind: 'cut' } };
+}
+
+/** What the peer has to do so that the link behaves as if `nodeId` had the fault. */
+export function atOtherEnd(nodeId: NodeId, { direction, effect }: LinkFault): LinkFault {
+  return { id: `${effect.kind}-n${nodeId}`, peer: nodeId, direction: OPPOSITE[direction], effect };
+}

@@ -1,0 +1,91 @@
+// Opens the folder of the panel's cluster, and chooses the ports of its nodes.
+import { findEtcd } from '../../../engine/cluster/etcd/etcd-process.ts';
+import {
+  type ClusterEngine,
+  type ClusterFolder,
+  FolderInUse,
+  openClusterFolder,
+  PANEL_FOLDERS,
+} from '../../../engine/cluster/local/cluster-folder.ts';
+import { choosePorts, type NodePorts, type PortWishes } from '../../../engine/cluster/local/node-ports.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { ANOTHER_FOLDER } from '../app-paths.ts';
+
+/** Members of etcd keep the ports that they began with: not those of our own nodes, beside which they are often started. */
+const ETCD_FIRST_PORT = 7011;
+
+export interface WantedCluster {
+  /** Null: a temporary folder, which is deleted at the end. */
+  dataDir: string | null;
+  /** When another program has that folder: a temporary one. */
+  orTemporary?: boolean;
+  /** Absent: as the folder has it, and our own nodes in a new one. */
+  engine?: ClusterEngine | undefined;
+  /** The number of nodes of a new cluster; 3 when absent. */
+  nodes?: number;
+  /** For panels that run side by side: the client port of n1, or any free ports. Absent: the usual ones. */
+  ports?: number | 'any' | undefined;
+}
+
+export interface OpenCluster {
+  folder: ClusterFolder;
+  /** Where nodes go, also those that are added later. */
+  wishes: Pick<PortWishes, 'anyPorts' | 'firstPort'>;
+  ports: readonly NodePorts[];
+  choosePorts: () => Promise<readonly NodePorts[]>;
+  /** Of the last choice: see ChosenPorts. */
+  notes: () => readonly string[];
+  /** Nodes that could not get back the ports where others look for them. */
+  moved: () => readonly NodePorts[];
+}
+
+/** Rejects when the folder is in use or unusable, and when it is one of etcd that cannot run here. */
+export async function openCluster({
+  dataDir,
+  orTemporary = false,
+  nodes,
+  engine,
+  ports,
+}: WantedCluster): Promise<OpenCluster> {
+  // A folder that was chosen may hold a cluster of etcd alone.
+  const isFound = engine === undefined && dataDir?.endsWith(PANEL_FOLDERS.etcd);
+  const wayOut = `${ANOTHER_FOLDER}${isFound ? ', or --engine quorumlab for our own nodes' : ''}`;
+  const open = (path: string | null) => openClusterFolder({ path, nodes, engine, wayOut });
+  const folder = await open(dataDir).catch((error: unknown) => {
+    if (orTemporary && error instanceof FolderInUse) return open(null);
+    throw error;
+  });
+  const isOther = folder.ephemeral && dataDir !== null;
+  const usual = folder.engine === 'etcd' ? ETCD_FIRST_PORT : undefined;
+  // The cluster of the other program may come back to the usual ports.
+  const wishes = ports === 'any' || isOther ? { anyPorts: true } : { firstPort: ports ?? usual };
+  const why = isOther ? [`Another program has ${dataDir}: this cluster is a temporary one`] : [];
+  let notes: readonly string[] = [];
+  const moved = new Set<NodeId>();
+  const choose = async () => {
+    const chosen = await choosePorts(folder, wishes);
+    if (folder.engine === 'etcd') await mustRunEtcd(chosen.moved);
+    notes = [...why, ...chosen.notes];
+    for (const { nodeId } of chosen.moved) moved.add(nodeId);
+    return chosen.ports;
+  };
+  try {
+    return {
+      ...{ folder, wishes, ports: await choose(), choosePorts: choose, notes: () => notes },
+      moved: () => folder.nodes.filter(({ nodeId }) => moved.has(nodeId)),
+    };
+  } catch (error) {
+    await folder.close();
+    throw error;
+  }
+}
+
+async function mustRunEtcd(moved: readonly NodePorts[]): Promise<void> {
+  await findEtcd();
+  if (moved.length === 0) return;
+  const names = moved.map(({ nodeId }) => `n${nodeId}`).join(', ');
+  throw new Error(
+    `The ports where members of etcd look for ${names} are taken. End what uses them, or start this one first: ` +
+      'our own nodes go to other ports.',
+  );
+}

@@ -1,0 +1,463 @@
+// Starts and stops the panel's nodes, makes and ends faults, and reports each user action to the feed.
+
+import { LocalCluster, type LocalClusterOptions } from '../../../engine/cluster/local/local-cluster.ts';
+import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
+import type { NodePorts } from '../../../engine/cluster/local/node-ports.ts';
+import type { NodeAction } from '../../../engine/protocol/control/control.ts';
+import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
+import {
+  type DiskFault,
+  diskFaultWords,
+  type LinkFault,
+  type NodeFaults,
+} from '../../../engine/protocol/control/faults.ts';
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { FolderFate, ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { CorruptedRecordView } from '../../shared/contract.ts';
+import { actionWords, linkWords } from './action-text.ts';
+import { WholeVoters } from './intact-voters.ts';
+import { atOtherEnd, cutLink, cutsBetween } from './link-faults.ts';
+import { NodeChanges } from './node-changes.ts';
+import {
+  paced,
+  type Timing,
+  timingSettings,
+  timingWords,
+  USUAL_TIMING,
+  withoutPace,
+  withPace,
+} from './timing.ts';
+
+export interface SupervisorOptions extends Omit<LocalClusterOptions, 'settings'> {
+  /** Like Math.random: for the bits and bytes that faults hit. */
+  random?: () => number;
+  listener: ManagedNodeListener & {
+    /** Called right before the user kills or pauses a node, or cuts its power. */
+    onDisruption(nodeId: NodeId): void;
+    /** After a reset: a new cluster with this id begins, without data. */
+    onCluster(clusterId: string): void;
+    /** The node was removed. */
+    onGone(nodeId: NodeId): void;
+  };
+}
+
+export class Supervisor {
+  readonly #beingWiped = new Set<ManagedNode>();
+  readonly #wholeVoters = new WholeVoters();
+  readonly #options: SupervisorOptions;
+  readonly #cluster: LocalCluster;
+  readonly #changes = new NodeChanges();
+  #resetting = false;
+  #timing = USUAL_TIMING;
+
+  constructor(options: SupervisorOptions) {
+    this.#options = options;
+    const settings = (nodeId: NodeId) => timingSettings(this.#timing, nodeId);
+    const onProcess = (process: ProcessView): void => {
+      if (process.state === 'starting') this.#wholeVoters.starting(process.nodeId);
+      const { pace } = this.#timing;
+      options.listener.onProcess(pace === 1 ? process : { ...process, pace });
+    };
+    const onStatus = (status: NodeStatus): void => {
+      this.#wholeVoters.heard(status);
+      options.listener.onStatus(status);
+    };
+    this.#cluster = new LocalCluster({
+      ...options,
+      settings,
+      listener: { ...options.listener, onProcess, onStatus },
+    });
+  }
+
+  get #nodes(): readonly ManagedNode[] {
+    return this.#cluster.nodes;
+  }
+
+  get nodeIds(): readonly NodeId[] {
+    return this.#nodes.map((node) => node.nodeId);
+  }
+
+  /** Members that somebody has started by hand. Links to them can be broken, at the panel's end. */
+  get outsiders(): readonly NodeId[] {
+    return (this.#options.outsiders?.() ?? []).map(({ id }) => id);
+  }
+
+  get timing(): Timing {
+    return this.#timing;
+  }
+
+  processes(): ProcessView[] {
+    return this.#nodes.map((node) => node.view);
+  }
+
+  /** Starts all; resolves once each serves or has failed. What failed is shown as a crashed node, not thrown. */
+  async startAll(): Promise<void> {
+    await this.#cluster.startAll().catch(() => undefined);
+    await this.#setPace();
+  }
+
+  /** Starts a new node with an empty folder, which is not a member yet. Resolves once it serves. */
+  async addNode(ports: NodePorts): Promise<void> {
+    if (this.nodeIds.includes(ports.nodeId)) throw new Error(`There is an n${ports.nodeId} already.`);
+    this.mustNotReset();
+    const node = this.#cluster.join(ports);
+    this.#options.listener.onProcess(node.view);
+    await this.#start(node);
+  }
+
+  /** Ends the process and forgets the node; resolves to where its folder is now. It must not be a member any more. */
+  async removeNode(nodeId: NodeId, fate: FolderFate): Promise<string | null> {
+    const mustBeSame = this.#changes.guard(nodeId);
+    // It has left the members already, so this cannot be refused because it is just being started.
+    await this.#changes.settled(nodeId);
+    mustBeSame();
+    const node = this.#node(nodeId);
+    this.mustNotReset();
+    return this.#changes.run(nodeId, async (mustGoOn) => {
+      if (node.alive) await node.stop();
+      mustGoOn();
+      const place = this.#options.folder.retire(nodeId, fate);
+      this.#forget(node);
+      return place;
+    });
+  }
+
+  /** Resolves once the process is known to be dead. The signal is sent before this returns. */
+  kill(nodeId: NodeId): Promise<void> {
+    const node = this.#node(nodeId);
+    this.#options.listener.onDisruption(nodeId);
+    // Before its death, whose time is that of the signal.
+    if (node.alive) this.#tell(`SIGKILL sent to ${node.name}`, nodeId);
+    node.kill();
+    return node.gone();
+  }
+
+  pause(nodeId: NodeId): void {
+    const node = this.#node(nodeId);
+    this.#options.listener.onDisruption(nodeId);
+    node.pause();
+    this.#tell(`Paused ${node.name} (SIGSTOP)`, nodeId);
+  }
+
+  resume(nodeId: NodeId): void {
+    const node = this.#node(nodeId);
+    node.resume();
+    this.#tell(`Resumed ${node.name} (SIGCONT)`, nodeId);
+  }
+
+  async stop(nodeId: NodeId): Promise<void> {
+    const node = this.#node(nodeId);
+    this.#tell(`Stopping ${node.name}`, nodeId);
+    await node.stop();
+  }
+
+  /** A running node is stopped gracefully first. Resolves once the new process serves. */
+  async restart(nodeId: NodeId): Promise<void> {
+    const node = this.#node(nodeId);
+    this.mustNotReset();
+    await this.#changes.run(nodeId, async (mustGoOn) => {
+      this.#tell(`${node.alive ? 'Restarting' : 'Starting'} ${node.name}`, nodeId);
+      if (node.alive) await node.stop();
+      mustGoOn();
+      await this.#start(node);
+    });
+  }
+
+  /** The seed decides what becomes of unsynced bytes. Resolves once the process is dead. */
+  async powerCut(nodeId: NodeId, seed = this.#drawSeed()): Promise<void> {
+    const node = this.#node(nodeId);
+    this.#options.listener.onDisruption(nodeId);
+    this.#tell(`Cut the power of ${node.name} (seed ${seed})`, nodeId);
+    await node.cutPower(seed);
+  }
+
+  /** All nodes that run, at the same moment. A paused one cannot obey: it is killed, which loses no more. */
+  async powerCutAll(seed = this.#drawSeed()): Promise<void> {
+    const nodes = this.#nodes.filter((node) => node.alive);
+    if (nodes.length === 0) throw new Error('No node is running.');
+    this.#tell(`Cut the power of ${nodes.map(({ name }) => name).join(', ')} at once (seed ${seed})`, null);
+    for (const { nodeId } of nodes) this.#options.listener.onDisruption(nodeId);
+    const outcomes = await Promise.allSettled(
+      nodes.map(async (node) => {
+        if (node.view.state === 'running') return node.cutPower(seed + node.nodeId);
+        node.kill();
+        return node.gone();
+      }),
+    );
+    throwFailures(outcomes);
+  }
+
+  /** Flips a bit of a record on disk. The node may be running, and finds the damage at its next start. */
+  async corruptRecord(
+    nodeId: NodeId,
+    { index, seed = this.#drawSeed() }: { index?: number | undefined; seed?: number | undefined },
+  ): Promise<CorruptedRecordView> {
+    const node = this.#node(nodeId);
+    const flip = () => node.corruptRecord({ index, seed });
+    const record = await this.#changes.run(nodeId, flip).catch((error: Error) => {
+      throw new Error(`Nothing was corrupted on ${node.name}: ${error.message}`);
+    });
+    this.#wholeVoters.damaged(nodeId);
+    const where = `bit ${record.bit} at offset ${record.offsetBytes} of ${record.file}`;
+    const when = node.alive ? '; it shows when the node starts again' : '';
+    this.#tell(`Corrupted entry ${record.index} on ${node.name}'s disk (${where})${when}`, nodeId);
+    return record;
+  }
+
+  /** Kills the node, empties its folder and leaves it stopped. Refused while another node has lost its data, too. */
+  async wipe(nodeId: NodeId): Promise<void> {
+    const node = this.#node(nodeId);
+    const { folder, listener } = this.#options;
+    this.#othersMustRemember(node);
+    this.mustNotReset();
+    this.#beingWiped.add(node);
+    const wiped = this.#changes.run(nodeId, async (mustGoOn) => {
+      listener.onDisruption(nodeId);
+      if (node.alive) node.kill();
+      await node.gone();
+      mustGoOn();
+      folder.wipe(nodeId);
+      node.noteWiped();
+      this.#tell(`Wiped the folder of ${node.name}`, nodeId);
+    });
+    await wiped.finally(() => this.#beingWiped.delete(node));
+  }
+
+  #othersMustRemember(node: ManagedNode): void {
+    const { folder } = this.#options;
+    // One that was never taken in has nothing to remember, and will never catch up.
+    const members = this.#nodes.filter(
+      (other) => other !== node && !this.#wholeVoters.isOutside(other.nodeId),
+    );
+    const forgetful = members.filter(
+      (other) => this.#beingWiped.has(other) || !folder.hasMemory(other.nodeId),
+    );
+    if (forgetful.length === 0) {
+      if (this.#wholeVoters.canDoWithout(node.nodeId, this.nodeIds)) return;
+      throw new Error(
+        `Without the memory of ${node.name} no majority would be left, and the cluster would stop for good. Add a voter first, restart damaged nodes and let them catch up, or reset the cluster.`,
+      );
+    }
+    throw new Error(
+      `${forgetful.map(({ name }) => name).join(' and ')} has no memory yet. Without that of ${node.name} no majority would ` +
+        'remember what was acknowledged, and none of it could be trusted again. Let it catch up first, or reset the cluster.',
+    );
+  }
+
+  /** Rejects, saying why, when the node does not run. */
+  async readEntries(nodeId: NodeId, from: number, count: number): Promise<EntriesRead> {
+    return this.#node(nodeId).readEntries(from, count);
+  }
+
+  async act(nodeId: NodeId, action: NodeAction): Promise<void> {
+    if (action.kind === 'stepDown' && action.target !== undefined) this.#mustBeKnown(action.target);
+    const node = this.#node(nodeId);
+    // A snapshot is answered when it is taken, and the events would have it before it was asked for.
+    const isLong = action.kind === 'snapshot' && node.alive;
+    if (isLong) this.#tell(actionWords(action, nodeId), nodeId);
+    await node.act(action);
+    if (!isLong) this.#tell(actionWords(action, nodeId), nodeId);
+  }
+
+  /** A fault with the id of one in force replaces it. */
+  async applyDisk(nodeId: NodeId, fault: DiskFault): Promise<void> {
+    const node = this.#node(nodeId);
+    const disk = [...node.faults.disk.filter(({ id }) => id !== fault.id), fault];
+    await node.setFaults({ ...node.faults, disk });
+    if (fault.effect.kind === 'bitFlip') this.#wholeVoters.damaged(nodeId);
+    this.#tell(`Disk fault on n${nodeId}: ${diskFaultWords(fault)}`, nodeId);
+  }
+
+  /** A fault with the id of one in force replaces it. In a slowed cluster, its delay is slowed too. */
+  async applyLink(nodeId: NodeId, asked: LinkFault): Promise<void> {
+    if (this.outsiders.includes(nodeId)) {
+      this.#mustHaveOwnEnd(nodeId, asked.peer);
+      return this.applyLink(asked.peer, atOtherEnd(nodeId, asked));
+    }
+    const node = this.#node(nodeId);
+    const fault = { ...asked, effect: paced(asked.effect, this.#timing) };
+    if (fault.peer === nodeId) throw new Error('A link joins two different nodes.');
+    this.#mustBeKnown(fault.peer);
+    const links = [...node.faults.links.filter(({ id }) => id !== fault.id), fault];
+    await node.setFaults({ ...node.faults, links });
+    this.#tell(`Link ${linkWords(nodeId, fault)}`, nodeId);
+  }
+
+  async removeFault(nodeId: NodeId, faultId: string): Promise<void> {
+    const node = this.#node(nodeId);
+    const disk = node.faults.disk.filter(({ id }) => id !== faultId);
+    const links = node.faults.links.filter(({ id }) => id !== faultId);
+    if (disk.length + links.length === node.faults.disk.length + node.faults.links.length) {
+      throw new Error(`n${nodeId} has no fault "${faultId}" in force.`);
+    }
+    await node.setFaults({ disk, links });
+    this.#tell(`Removed the fault ${faultId} from n${nodeId}`, nodeId);
+  }
+
+  async clearFaults(nodeId: NodeId): Promise<void> {
+    const node = this.#node(nodeId);
+    await node.setFaults(this.#paced(node, { disk: [], links: [] }));
+    this.#tell(`Removed all faults from n${nodeId}`, nodeId);
+  }
+
+  /** Cuts every link between nodes of different groups. Nodes in no group keep all their links. */
+  async partition(groups: readonly (readonly NodeId[])[]): Promise<void> {
+    for (const nodeId of groups.flat()) this.#mustBeKnown(nodeId);
+    const cuts = cutsBetween(groups, [...this.nodeIds, ...this.outsiders]);
+    for (const { nodeId, peer } of cuts.map((cut) => this.#fromRunningEnd(cut)))
+      await this.applyLink(nodeId, cutLink(peer));
+  }
+
+  /** Removes all faults, resumes paused nodes and starts dead ones. What cannot be healed is told in the error. */
+  async heal(): Promise<void> {
+    this.mustNotReset();
+    this.#tell('Heal all', null);
+    const outcomes = await Promise.allSettled(this.#nodes.map((node) => this.#healNode(node)));
+    throwFailures(outcomes);
+  }
+
+  /** Kills all nodes, empties their folders and starts a new cluster on the same ports. `beforeStart`: in between. */
+  reset(beforeStart = () => {}): Promise<void> {
+    return this.#startAnew('Reset: all keys are being removed', 'to delete all data', () => {
+      this.#timing = USUAL_TIMING;
+      this.#backToFounders();
+      this.#wholeVoters.forget();
+      this.#options.listener.onCluster(this.#options.folder.clusterId);
+      beforeStart();
+    });
+  }
+
+  /** Restarts all nodes: they read their timing only at the start, and one that is faster would depose every leader. */
+  async setTiming(timing: Timing): Promise<void> {
+    const [outsider] = this.outsiders;
+    if (outsider !== undefined && timing.pace !== 1) {
+      throw new Error(
+        `n${outsider} was not started by this panel, and would keep its pace. Remove it first.`,
+      );
+    }
+    return this.#startAnew(timingWords(timing), 'to start with another timing', () => {
+      this.#timing = timing;
+    });
+  }
+
+  async #startAnew(why: string, purpose: string, prepare: () => void): Promise<void> {
+    this.mustNotReset();
+    this.#resetting = true;
+    try {
+      this.#tell(why, null);
+      this.#changes.end();
+      await this.#cluster.kill(purpose);
+      prepare();
+      await this.startAll();
+    } finally {
+      this.#resetting = false;
+    }
+  }
+
+  /** Graceful end of all nodes, with SIGKILL for what does not follow. */
+  async stopAll(): Promise<void> {
+    this.#changes.end();
+    await this.#cluster.stopAll();
+  }
+
+  /** SIGKILL to all, at once and without waiting: also for a process that is about to exit. */
+  killAll(): void {
+    this.#cluster.killAll();
+  }
+
+  async #start(node: ManagedNode): Promise<void> {
+    const mustGoOn = this.#changes.guard(node.nodeId);
+    await this.#cluster.start(node);
+    mustGoOn();
+    await this.#setPace();
+  }
+
+  async #setPace(): Promise<void> {
+    if (this.#timing.pace === 1) return;
+    // A new process has no delays yet, and a new member is new to the others.
+    const running = this.#nodes.filter(({ view }) => view.state === 'running');
+    await Promise.allSettled(running.map((each) => each.setFaults(this.#paced(each, each.faults))));
+  }
+
+  #paced({ nodeId }: ManagedNode, faults: NodeFaults): NodeFaults {
+    return withPace(faults, this.#timing, { nodeId, nodeIds: this.nodeIds });
+  }
+
+  /** Kept small: a person may type it again. */
+  #drawSeed(): number {
+    return Math.floor((this.#options.random ?? Math.random)() * 1_000_000);
+  }
+
+  mustNotReset(): void {
+    if (this.#resetting)
+      throw new Error('The cluster is being reset, or started at another pace: wait until it is up.');
+  }
+
+  #forget(node: ManagedNode): void {
+    this.#cluster.forget(node);
+    this.#options.listener.onGone(node.nodeId);
+  }
+
+  /** Nodes that were added go, founders that had left are back. */
+  #backToFounders(): void {
+    const { folder, listener } = this.#options;
+    folder.reset();
+    const founders = folder.nodes;
+    for (const node of this.#nodes) {
+      if (founders.some(({ nodeId }) => nodeId === node.nodeId)) node.forgetStarts();
+      else this.#forget(node);
+    }
+    for (const founder of founders) {
+      if (this.nodeIds.includes(founder.nodeId)) continue;
+      listener.onProcess(this.#cluster.add(founder).view);
+    }
+  }
+
+  async #healNode(node: ManagedNode): Promise<void> {
+    // Whatever is being done with it ends first: only then can be seen what is left to heal.
+    await this.#changes.settled(node.nodeId);
+    if (node.ending) await node.gone();
+    if (!node.alive) return this.restart(node.nodeId);
+    if (node.view.state === 'paused') this.resume(node.nodeId);
+    const { disk, links } = withoutPace(node.faults);
+    if (disk.length + links.length > 0) await this.clearFaults(node.nodeId);
+  }
+
+  /** A dead or paused node takes no orders, and its link can as well be cut at the other end. */
+  #fromRunningEnd({ from, to }: { from: NodeId; to: NodeId }): { nodeId: NodeId; peer: NodeId } {
+    this.#mustHaveOwnEnd(from, to);
+    const runs = (id: NodeId) =>
+      this.#nodes.some(({ nodeId, view }) => nodeId === id && view.state === 'running');
+    if (runs(from)) return { nodeId: from, peer: to };
+    if (runs(to)) return { nodeId: to, peer: from };
+    throw new Error(
+      `Nothing was cut: the link n${from}–n${to} needs a running node at one end. Resume or restart one.`,
+    );
+  }
+
+  #node(nodeId: NodeId): ManagedNode {
+    if (this.outsiders.includes(nodeId)) throw new Error(`n${nodeId} was not started by this panel.`);
+    return this.#cluster.node(nodeId);
+  }
+
+  #mustBeKnown(nodeId: NodeId): void {
+    if (!this.outsiders.includes(nodeId)) this.#node(nodeId);
+  }
+
+  #mustHaveOwnEnd(from: NodeId, to: NodeId): void {
+    if (!this.outsiders.includes(from) || !this.outsiders.includes(to)) return;
+    throw new Error(`Neither n${from} nor n${to} was started by this panel, so it cannot break their link.`);
+  }
+
+  #tell(text: string, nodeId: NodeId | null): void {
+    this.#options.listener.onRemark(text, nodeId);
+  }
+}
+
+function throwFailures(outcomes: readonly PromiseSettledResult<unknown>[]): void {
+  const failures = outcomes.flatMap((outcome) =>
+    outcome.status === 'rejected' ? [String(outcome.reason?.message ?? outcome.reason)] : [],
+  );
+  if (failures.length > 0) throw new Error(failures.join(' '));
+}

@@ -1,0 +1,93 @@
+// How fast a cluster is. At pace 20 everything between its nodes takes twenty times longer, so that elections can be
+// watched: the settings with which they start, and a delay on every link.
+
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { LinkEffect, LinkFault, NodeFaults } from '../../../engine/protocol/control/faults.ts';
+import { type NodeConfigInput, nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
+import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+export interface Timing {
+  /** From 1, which is as fast as the machine, to PACE_MAX. */
+  pace: number;
+  /** Election timeouts in milliseconds, before the pace, of nodes that do not draw theirs at random. */
+  timeouts: Readonly<Record<NodeId, number>>;
+}
+
+export const USUAL_TIMING: Timing = { pace: 1, timeouts: {} };
+
+/** The delay of each message at pace 1, as between two cities. Multiplied by the pace. */
+const MESSAGE_MS = 20;
+/** An election and the write that waited for it take at most so many messages in a row. */
+const MESSAGES_MAX = 16;
+const DELAY_MS_MAX = 60_000;
+
+export function timingSettings({ pace, timeouts }: Timing, nodeId: NodeId): Partial<NodeConfigInput> {
+  const usual = nodeConfigSchema.shape;
+  const times = (ms: number) => ms * pace;
+  const own = timeouts[nodeId];
+  const [min, max] = own === undefined ? usual.electionTimeoutMs.parse(undefined) : [own, own + 1];
+  return {
+    electionTimeoutMs: [times(min), times(max)],
+    heartbeatIntervalMs: times(usual.heartbeatIntervalMs.parse(undefined)),
+    leaderPatienceMs: times(usual.leaderPatienceMs.parse(undefined)),
+    requestTimeoutMs: times(usual.requestTimeoutMs.parse(undefined)),
+  };
+}
+
+/** The same faults, and the delay of each message that this node sends. */
+export function withPace(
+  faults: NodeFaults,
+  { pace }: Timing,
+  { nodeId, nodeIds }: { nodeId: NodeId; nodeIds: readonly NodeId[] },
+): NodeFaults {
+  const others = pace === 1 ? [] : nodeIds.filter((id) => id !== nodeId);
+  const delays = others.map(
+    (peer): LinkFault => ({
+      ...{ id: `${PACE_FAULT}n${peer}`, peer, direction: 'outbound' },
+      effect: { kind: 'delay', delayMs: MESSAGE_MS * pace, jitterMs: 0 },
+    }),
+  );
+  return { ...faults, links: [...withoutPace(faults).links, ...delays] };
+}
+
+/** Multiplies the delays of a link fault by the pace. Otherwise they would not be noticed in a slow cluster. */
+export function paced(effect: LinkEffect, { pace }: Timing): LinkEffect {
+  if (effect.kind !== 'delay') return effect;
+  const longer = (ms: number) => Math.min(DELAY_MS_MAX, ms * pace);
+  return { ...effect, delayMs: longer(effect.delayMs), jitterMs: longer(effect.jitterMs) };
+}
+
+/** How long to wait for an answer in a slowed cluster, if at pace 1 it is `deadlineMs`. */
+export function pacedDeadlineMs(deadlineMs: number, { pace }: Timing, messages = MESSAGES_MAX): number {
+  return pace === 1 ? deadlineMs : deadlineMs + messages * MESSAGE_MS * pace;
+}
+
+/** Removes the delays that make the pace, because they are not shown as faults. */
+export function withoutPace(faults: NodeFaults): NodeFaults {
+  return { ...faults, links: faults.links.filter(({ id }) => !id.startsWith(PACE_FAULT)) };
+}
+
+export function statusWithoutPace(status: NodeStatus): NodeStatus {
+  return { ...status, faults: withoutPace(status.faults) };
+}
+
+/** Null when nothing else has changed. */
+export function eventWithoutPace(told: NodeEvent, view: () => ClusterView): NodeEvent | null {
+  if (told.event.type !== 'faultsChanged') return told;
+  const faults = withoutPace(told.event.faults);
+  const before = view().nodes.find(({ process }) => process.nodeId === told.nodeId);
+  const had = (before?.disk.length ?? 0) + (before?.links.length ?? 0);
+  const isOther = faults.disk.length + faults.links.length + had > 0;
+  return isOther ? { ...told, event: { ...told.event, faults } } : null;
+}
+
+export function timingWords({ pace, timeouts }: Timing): string {
+  const own = Object.entries(timeouts).map(([id, ms]) => `n${id} waits ${ms * pace} ms for a leader`);
+  const speed =
+    pace === 1
+      ? 'as fast as it is'
+      : `${pace} times slower, and each message between nodes takes ${MESSAGE_MS * pace} ms`;
+  return [`All nodes start anew: the cluster is ${speed}`, ...own].join('; ');
+}

@@ -1,0 +1,105 @@
+// Members of the panel's cluster that somebody has started by hand. They are asked like those of an attached cluster, so that
+// the picture has all who vote.
+
+import type { AttachedListener } from '../../../engine/cluster/attach/attached-cluster.ts';
+import { NodeSource } from '../../../engine/cluster/attach/node-source.ts';
+import { AskedMember } from '../../../engine/cluster/attach/polled-member.ts';
+import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
+
+/** When one of the panel's nodes tells one of these, an outsider may have come, gone or been elected. */
+const TIDINGS: readonly NodeEvent['event']['type'][] = [
+  'leaderChanged',
+  'roleChanged',
+  'peerConnected',
+  'peerDisconnected',
+];
+
+export class Outsiders {
+  readonly #listener: AttachedListener;
+  readonly #members = new Map<NodeId, AskedMember>();
+  readonly #ownIds: () => readonly NodeId[];
+  /** Nodes of the panel that have left, and which one that is behind may still list. */
+  readonly #left = new Set<NodeId>();
+  #source: NodeSource | null = null;
+  /** How new the list of members is that counts. */
+  #listed = { term: 0, index: 0 };
+  #addresses: readonly MemberAddress[] = [];
+  #isClosed = false;
+
+  /** `ownIds`: the nodes that the panel runs. */
+  constructor(listener: AttachedListener, ownIds: () => readonly NodeId[]) {
+    this.#listener = listener;
+    this.#ownIds = ownIds;
+  }
+
+  /** To be told what the panel's own nodes say. It passes all of it on. */
+  readonly ofOwnNodes: AttachedListener = {
+    onProcess: (process) => this.#listener.onProcess(process),
+    onStatus: (status) => {
+      this.#listener.onStatus(status);
+      this.#followMembers(status);
+    },
+    onEvents: (events) => {
+      this.#listener.onEvents(events);
+      if (!events.some(({ event }) => TIDINGS.includes(event.type))) return;
+      for (const member of this.#members.values()) member.urge();
+    },
+    onGone: (nodeId) => {
+      this.#left.add(nodeId);
+      this.#listener.onGone(nodeId);
+    },
+  };
+
+  get addresses(): MemberAddress[] {
+    return this.#addresses.filter(({ id }) => this.#members.has(id));
+  }
+
+  /** A node that is behind the others changes nothing. */
+  #followMembers({ members, raft, clusterId }: NodeStatus): void {
+    const told = { term: raft.lastLogTerm, index: raft.configurationIndex };
+    const isOlder = (told.term - this.#listed.term || told.index - this.#listed.index) < 0;
+    if (this.#isClosed || isOlder || members.length === 0) return;
+    this.#listed = told;
+    this.#addresses = members.map(({ id, client, peer }) => ({ id, client, peer }));
+    for (const nodeId of this.#members.keys())
+      if (members.every(({ id }) => id !== nodeId)) this.#drop(nodeId);
+    for (const { id, client } of members) {
+      if (this.#left.has(id) || this.#ownIds().includes(id)) continue;
+      const known = this.#members.get(id);
+      if (known === undefined) this.#meet(id, client, clusterId);
+      else if (known.process.state === 'unreachable' && known.address !== client) {
+        known.change({ clientAddress: client });
+      }
+    }
+  }
+
+  /** A new cluster begins. */
+  forget(): void {
+    for (const nodeId of this.#members.keys()) this.#drop(nodeId);
+    this.#source?.close();
+    this.#source = null;
+    this.#listed = { term: 0, index: 0 };
+    this.#left.clear();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const member of this.#members.values()) member.close();
+    this.#source?.close();
+  }
+
+  #meet(nodeId: NodeId, address: string, clusterId: string): void {
+    this.#source ??= new NodeSource(null, [], clusterId);
+    const member = new AskedMember({ nodeId, address, source: this.#source, listener: this.#listener });
+    this.#members.set(nodeId, member);
+    // It is shown with its first answer, or the lack of one: nobody here has seen it start.
+    member.follow();
+  }
+
+  #drop(nodeId: NodeId): void {
+    this.#members.get(nodeId)?.close();
+    this.#members.delete(nodeId);
+    this.#listener.onGone(nodeId);
+  }
+}

@@ -1,0 +1,202 @@
+// The console's commands that break, heal and change a cluster of the panel, through the supervisor.
+
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
+import { counted } from '../../shared/console/counted.ts';
+import type { WorkloadRequest } from '../../shared/contract.ts';
+import { campaign } from '../cluster/campaign.ts';
+import { END_IT, type MemberChanges } from '../cluster/member-changes.ts';
+import type { Supervisor } from '../cluster/supervisor.ts';
+import { commandRefusal } from '../cluster/unsupported.ts';
+import { type ClusterCommand, done, nodeOf } from './console.ts';
+import { memberLines } from './console-status.ts';
+
+export interface ClusterCommandsOptions {
+  engine: ClusterEngine;
+  supervisor: Supervisor;
+  changes: MemberChanges;
+  view: () => ClusterView;
+  startWorkload: (request: WorkloadRequest) => void;
+  stopWorkload: () => void;
+  setPace: (pace: number) => Promise<void>;
+  reset: () => Promise<void>;
+}
+
+type MemberCommand = Extract<ConsoleCommand, { type: 'memberAdd' | 'memberPromote' | 'memberRemove' }>;
+
+/** Of all nodes at once. */
+type WholeCommand = Extract<ConsoleCommand, { type: 'heal' | 'pace' | 'reset' }>;
+
+export class ClusterCommands {
+  readonly #options: ClusterCommandsOptions;
+
+  constructor(options: ClusterCommandsOptions) {
+    this.#options = options;
+  }
+
+  /** Rejects with what the cluster refused. */
+  async perform(command: ClusterCommand): Promise<ConsoleLine[]> {
+    const { supervisor, engine } = this.#options;
+    const refusal = commandRefusal(engine, command);
+    if (refusal !== null) throw new Error(refusal);
+    switch (command.type) {
+      case 'memberAdd':
+      case 'memberPromote':
+      case 'memberRemove':
+        return this.#members(command);
+      case 'heal':
+      case 'pace':
+      case 'reset':
+        return this.#everything(command);
+      case 'partition':
+        await supervisor.partition(
+          command.groups.map((group) => group.map((target) => this.#nodeOf(target))),
+        );
+        return done('Partitioned; heal brings the links back');
+      case 'link': {
+        const { direction, effect } = command;
+        const [from, to] = [this.#nodeOf(command.from), this.#nodeOf(command.to)];
+        await supervisor.applyLink(from, { id: `${effect.kind}-n${to}`, peer: to, direction, effect });
+        return done(`Link n${from} – n${to} is faulty; heal brings it back`);
+      }
+      case 'fault': {
+        const nodeId = this.#nodeOf(command.target);
+        await supervisor.applyDisk(nodeId, command.fault);
+        return done(`${command.fault.id} is in force on n${nodeId}`);
+      }
+      case 'faultClear': {
+        const nodeId = this.#nodeOf(command.target);
+        await supervisor.clearFaults(nodeId);
+        return done(`n${nodeId} has no faults any more`);
+      }
+      case 'powerCut': {
+        if (command.target === null) {
+          await supervisor.powerCutAll(command.seed ?? undefined);
+          return done(`All ${this.#nodesWord()} are without power; heal starts them again`);
+        }
+        const nodeId = this.#nodeOf(command.target);
+        await supervisor.powerCut(nodeId, command.seed ?? undefined);
+        return done(`n${nodeId} is without power; restart n${nodeId} starts it`);
+      }
+      case 'corrupt': {
+        const nodeId = this.#nodeOf(command.target);
+        const index = command.index ?? undefined;
+        const { file, offsetBytes, bit, ...record } = await supervisor.corruptRecord(nodeId, { index });
+        const place = `bit ${bit} at offset ${offsetBytes} of ${file}`;
+        return [
+          ...done(`Entry ${record.index} on n${nodeId}'s disk is corrupt: ${place}`),
+          { tone: 'note', text: `It shows when the node starts: restart n${nodeId}` },
+        ];
+      }
+      case 'load': {
+        const { type: _, ...request } = command;
+        this.#options.startWorkload(request);
+        const rate = request.ratePerSecond === 0 ? 'as fast as they go' : `${request.ratePerSecond} a second`;
+        return done(`Load: ${counted(request.clients, 'client')}, ${rate}; load stop ends it`);
+      }
+      case 'loadStop':
+        this.#options.stopWorkload();
+        return done('Load stopped');
+      case 'stepDown': {
+        const nodeId = this.#nodeOf(command.target);
+        await supervisor.act(nodeId, { kind: 'stepDown', target: command.successor ?? undefined });
+        return done(`n${nodeId} hands leadership over`);
+      }
+      default:
+        return this.#node(command.type, this.#nodeOf(command.target));
+    }
+  }
+
+  async #everything(command: WholeCommand): Promise<ConsoleLine[]> {
+    const { supervisor, setPace, reset } = this.#options;
+    switch (command.type) {
+      case 'heal':
+        await supervisor.heal();
+        return done(`All faults removed, all ${this.#nodesWord()} up`);
+      case 'pace':
+        supervisor.mustNotReset();
+        if (command.factor === supervisor.timing.pace) return done(`The pace is ${command.factor} already`);
+        this.#options.changes.mustBeIdle('Another pace starts all nodes anew');
+        await setPace(command.factor);
+        return done(
+          command.factor === 1
+            ? 'The cluster is as fast as it was'
+            : `The cluster is ${command.factor} times slower; pace 1 ends that`,
+        );
+      case 'reset':
+        await reset();
+        return done('A new, empty cluster is up');
+    }
+  }
+
+  async #members(command: MemberCommand): Promise<ConsoleLine[]> {
+    const { changes, view } = this.#options;
+    switch (command.type) {
+      case 'memberAdd': {
+        const nodeId = await changes.add(command.nodeId ?? undefined);
+        return [...done(`n${nodeId} has caught up and votes`), ...memberLines(view())];
+      }
+      case 'memberPromote':
+        await changes.promote(command.nodeId);
+        return [...done(`n${command.nodeId} votes now`), ...memberLines(view())];
+      case 'memberRemove': {
+        const nodeId = this.#nodeOf(command.target);
+        const isOutsider = this.#options.supervisor.outsiders.includes(nodeId);
+        await changes.remove(nodeId, command.folder);
+        const folder = command.folder === 'delete' ? 'its folder is deleted' : 'its folder is set aside';
+        const rest = isOutsider ? END_IT : `its process has stopped and ${folder}`;
+        return [...done(`n${nodeId} has left; ${rest}`), ...memberLines(view())];
+      }
+    }
+  }
+
+  async #node(
+    verb: 'kill' | 'pause' | 'resume' | 'restart' | 'stop' | 'campaign' | 'snapshot' | 'wipe',
+    nodeId: NodeId,
+  ): Promise<ConsoleLine[]> {
+    const { supervisor } = this.#options;
+    switch (verb) {
+      case 'kill':
+        await supervisor.kill(nodeId);
+        return done(`SIGKILL sent to n${nodeId}: its process is dead`);
+      case 'pause':
+        supervisor.pause(nodeId);
+        return done(`n${nodeId} is frozen; resume n${nodeId} wakes it`);
+      case 'resume':
+        supervisor.resume(nodeId);
+        return done(`n${nodeId} goes on`);
+      case 'restart':
+        await supervisor.restart(nodeId);
+        return done(`n${nodeId} is up`);
+      case 'stop':
+        await supervisor.stop(nodeId);
+        return done(`n${nodeId} is stopped`);
+      case 'campaign':
+        await campaign(this.#options, nodeId);
+        return done(`n${nodeId} campaigns`);
+      case 'snapshot':
+        await supervisor.act(nodeId, { kind: 'snapshot' });
+        return done(`n${nodeId} was asked for a snapshot; the feed tells what became of it`);
+      case 'wipe':
+        await supervisor.wipe(nodeId);
+        return [
+          ...done(`n${nodeId} is stopped and its folder is empty`),
+          {
+            tone: 'note',
+            text: `restart n${nodeId}: it has no vote until it has heard all others and caught up`,
+          },
+        ];
+    }
+  }
+
+  #nodesWord(): string {
+    return this.#options.supervisor.outsiders.length === 0 ? 'nodes' : 'nodes of the panel';
+  }
+
+  #nodeOf(target: NodeTarget): NodeId {
+    return nodeOf(this.#options.view(), target);
+  }
+}

@@ -1,0 +1,84 @@
+// The output of the console commands `status` and `member list`.
+
+import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import { entriesBehind } from '../../../engine/analysis/model/lag.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import {
+  followedLeader,
+  majorityWords,
+  membershipOf,
+  membersOf,
+  votingSides,
+} from '../../../engine/analysis/model/membership.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+
+export function statusLines(view: ClusterView): ConsoleLine[] {
+  const leader = leaderOf(view) ?? followedLeader(view);
+  const term = leader?.status?.raft.role === 'leader' ? ` in term ${leader.status.raft.currentTerm}` : '';
+  const up = view.nodes.filter((node) => node.process.state === 'running').length;
+  const head =
+    leader === null
+      ? `Nobody leads; ${up} of ${view.nodes.length} nodes run`
+      : `${nameOf(leader.process)} leads${term}; ${up} of ${view.nodes.length} nodes run`;
+  return [{ tone: 'note', text: head }, ...view.nodes.map(statusLine)];
+}
+
+/** With what its own cluster calls it: commands take the number. */
+function nameOf({ nodeId, name }: ProcessView): string {
+  return name === undefined || name === `n${nodeId}` ? `n${nodeId}` : `n${nodeId} (${name})`;
+}
+
+function statusLine({ process, status }: NodeView): ConsoleLine {
+  const name = nameOf(process);
+  if (status === null) {
+    const isSilent =
+      process.state === 'starting' || process.state === 'running' || process.state === 'paused';
+    const why = isSilent ? 'it has not told anything yet' : (process.exit?.reason ?? 'not started yet');
+    return { tone: 'table', text: `${name}  ${process.state}  ${why}` };
+  }
+  const { role, currentTerm, commitIndex, lastApplied, lastIndex } = status.raft;
+  const last = status.etcd === undefined ? `last ${lastIndex}  ` : '';
+  const hasVote = !status.alarms.includes('refetching');
+  const part = status.raft.configuration.learners.includes(process.nodeId) ? 'learner' : role;
+  const shown = process.state === 'running' ? (hasVote ? part : 'no vote yet') : process.state;
+  const text =
+    `${name}  ${shown.padEnd(12)} term ${currentTerm}  ${last}commit ${commitIndex}  ` +
+    `applied ${lastApplied}  pid ${process.pid || '–'}  ${process.clientAddress}`;
+  return { tone: 'table', text };
+}
+
+const MEMBERSHIP_WORDS = {
+  voter: 'votes',
+  incoming: 'gets a vote',
+  outgoing: 'loses its vote',
+  learner: 'learner, no vote',
+  outside: 'no member',
+} as const;
+
+export function memberLines(view: ClusterView): ConsoleLine[] {
+  const members = membersOf(view);
+  const sides = votingSides(view, members);
+  const progress = leaderOf(view)?.status?.raft.progress ?? [];
+  const up = sides.map((side) => `${side.up} up`).join(' and ');
+  const isJoint = members.votersOutgoing.length > 0 ? '; the change under way needs both' : '';
+  const known = [...members.voters, ...members.votersOutgoing, ...members.learners];
+  const ids = new Set([...known, ...view.nodes.map(({ process }) => process.nodeId)]);
+  return [
+    { tone: 'note', text: `A majority is ${majorityWords(sides)}, ${up}${isJoint}` },
+    ...[...ids]
+      .sort((left, right) => left - right)
+      .map((nodeId): ConsoleLine => {
+        const node = view.nodes.find(({ process }) => process.nodeId === nodeId);
+        const follower = progress.find(({ id }) => id === nodeId);
+        const behind = follower === undefined ? null : entriesBehind(view, follower);
+        const lag =
+          behind === null || behind === 0
+            ? ''
+            : `  ${behind.toLocaleString('en-US')} ${behind === 1 ? 'entry' : 'entries'} behind`;
+        const where = node === undefined ? '' : `${node.process.state}  ${node.process.clientAddress}`;
+        const words = MEMBERSHIP_WORDS[membershipOf(members, nodeId)];
+        return { tone: 'table', text: `n${nodeId}  ${words.padEnd(16)}  ${where}${lag}` };
+      }),
+  ];
+}

@@ -1,0 +1,37 @@
+// An answer of the console, and values and keys as people read them in it.
+
+import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import type { Receipt } from '../../../engine/client/call.ts';
+import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
+
+export interface Answer {
+  lines: ConsoleLine[];
+  receipt: Receipt | null;
+  ok?: boolean;
+}
+
+export function shownValue(value: ReplyValue): string {
+  if (value instanceof Uint8Array) return bytesText(value);
+  return value instanceof JsonText ? value.text : JSON.stringify(value);
+}
+
+const HEX_DIGITS = '0123456789abcdef';
+
+/** As redis-cli shows bytes: `"\\xff\\x00"`. */
+function bytesText(bytes: Uint8Array): string {
+  // Without a string for each byte: there may be millions.
+  const text = Buffer.alloc(4 * bytes.length, '\\x00');
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes[at] as number;
+    text[4 * at + 2] = HEX_DIGITS.charCodeAt(byte >> 4);
+    text[4 * at + 3] = HEX_DIGITS.charCodeAt(byte & 15);
+  }
+  return `"${text.toString('latin1')}"`;
+}
+
+/** Quoted when it could be taken for something else. */
+export function shownKey(key: string | Uint8Array): string {
+  if (key instanceof Uint8Array) return bytesText(key);
+  return /^[\x21\x23-\x7e\u00a1-\uffff]+$/.test(key) ? key : JSON.stringify(key);
+}

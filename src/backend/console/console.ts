@@ -1,0 +1,155 @@
+// Carries out console commands about keys, through engine/client as any program would, and passes on what changes the cluster.
+// Answers in lines for people; every failure says what can be done.
+
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import type { Receipt } from '../../../engine/client/call.ts';
+import type { Client } from '../../../engine/client/client.ts';
+import { ClientError } from '../../../engine/client/client-error.ts';
+import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
+import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import { helpLines } from '../../shared/console/help.ts';
+import type { ConsoleReply } from '../../shared/contract.ts';
+import { errorWords } from '../cluster/error-text.ts';
+import { answerKeyCommand, isKeyCommand, type KeyCommand } from './console-keys.ts';
+import { memberLines, statusLines } from './console-status.ts';
+import type { ConsoleWatches } from './console-watches.ts';
+
+export interface ConsoleOptions {
+  /** Returns the client of the present cluster. After a reset there is a new one. */
+  client: () => Client;
+  /** Creates a client that uses only this node. The caller must close it. */
+  clientAt: (nodeId: NodeId) => Client;
+  watches: ConsoleWatches;
+  view: () => ClusterView;
+  /** Carries out what changes the cluster itself. */
+  perform: (command: ClusterCommand) => Promise<ConsoleLine[]>;
+  /** Each write that was acknowledged to the console. */
+  onAcknowledged: (ack: Acknowledgement) => void;
+}
+
+/** What is not about keys, and changes something. */
+export type ClusterCommand = Exclude<
+  ConsoleCommand,
+  KeyCommand | { type: 'watch' | 'unwatch' | 'at' | 'help' | 'status' | 'memberList' }
+>;
+
+export class PanelConsole {
+  readonly #options: ConsoleOptions;
+
+  constructor(options: ConsoleOptions) {
+    this.#options = options;
+  }
+
+  /** Never rejects for what a person wrote or a cluster refused: that is a reply. */
+  async execute(line: string): Promise<ConsoleReply> {
+    const parsed = parseConsoleLine(line);
+    if (!parsed.ok) return { ok: false, lines: [{ tone: 'error', text: parsed.message }], receipt: null };
+    if (parsed.command === null) return { ok: true, lines: [], receipt: null };
+    try {
+      if (parsed.command.type === 'watch') return await this.#watch(parsed.command);
+      if (isKeyCommand(parsed.command)) return await this.#keys(parsed.command, this.#options.client());
+      if (parsed.command.type === 'at') return await this.#at(parsed.command);
+      const lines = await this.#other(parsed.command);
+      return { ok: true, lines, receipt: null };
+    } catch (error) {
+      const text = error instanceof Error ? error.message : String(error);
+      return { ok: false, lines: [{ tone: 'error', text }], receipt: null };
+    }
+  }
+
+  async #watch(command: Extract<ConsoleCommand, { type: 'watch' }>): Promise<ConsoleReply> {
+    const { watchId, from } = await this.#options.watches.begin(command);
+    const what = command.key ?? (command.prefix === null ? 'every key' : `${command.prefix}*`);
+    const since =
+      from === null
+        ? 'no node takes it yet, since nobody leads; it begins by itself'
+        : `from revision ${from} on`;
+    const star = what.endsWith('**') ? '. Its prefix ends with a star: leave that out to watch more' : '';
+    const text = `Watch ${watchId}: ${what}, ${since}; unwatch ${watchId} ends it${star}`;
+    return { ok: true, lines: [{ tone: 'note', text }], receipt: null, watchId };
+  }
+
+  async #at({ target, command }: Extract<ConsoleCommand, { type: 'at' }>): Promise<ConsoleReply> {
+    if (!isKeyCommand(command)) throw new Error('Only commands about keys can be sent to one node.');
+    const client = this.#options.clientAt(nodeOf(this.#options.view(), target));
+    try {
+      return await this.#keys(command, client);
+    } finally {
+      client.close();
+    }
+  }
+
+  async #keys(command: KeyCommand, client: Client): Promise<ConsoleReply> {
+    const startedAt = wallClockMs();
+    try {
+      const { lines, receipt, ok = true } = await answerKeyCommand(client, command);
+      // Reads have no term.
+      if (receipt !== null && receipt.term !== null) {
+        const { nodeId, term } = receipt;
+        this.#options.onAcknowledged({ startedAt, at: wallClockMs(), nodeId, term });
+      }
+      return { ok, lines, receipt: receipt === null ? null : shownReceipt(receipt) };
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error;
+      return { ok: false, lines: errorLines(error, this.#options.view()), receipt: null };
+    }
+  }
+
+  async #other(
+    command: Exclude<ConsoleCommand, KeyCommand | { type: 'watch' | 'at' }>,
+  ): Promise<ConsoleLine[]> {
+    switch (command.type) {
+      case 'help':
+        return helpLines(command.topic);
+      case 'status':
+        return statusLines(this.#options.view());
+      case 'memberList':
+        return memberLines(this.#options.view());
+      case 'unwatch': {
+        const count = this.#options.watches.end(command.watchId);
+        return done(count === 0 ? 'No watch runs' : count === 1 ? 'The watch ends' : `${count} watches end`);
+      }
+      default:
+        return this.#options.perform(command);
+    }
+  }
+}
+
+/** Throws when there is no such node at the moment. */
+export function nodeOf(view: ClusterView, target: NodeTarget): NodeId {
+  if (target.kind === 'node') return target.nodeId;
+  const leader = leaderOf(view);
+  if (target.kind === 'follower') {
+    const followers = view.nodes.filter((node) => node !== leader && node.process.state === 'running');
+    const follower = followers.find(({ process }) => process.isElsewhere === undefined) ?? followers[0];
+    if (follower === undefined)
+      throw new Error('No running node follows at the moment. Name a node, as in n1.');
+    return follower.process.nodeId;
+  }
+  if (leader === null) throw new Error('Nobody leads at the moment. Name a node, as in n1, or see status.');
+  return leader.process.nodeId;
+}
+
+export function done(text: string): ConsoleLine[] {
+  return [{ tone: 'ok', text }];
+}
+
+function shownReceipt({ nodeId, index, term, attempts, elapsedMs }: Receipt): ConsoleReply['receipt'] {
+  // 0: the node that answered has not told its id yet.
+  return { node: nodeId ?? 0, index, term, attempts, elapsedMs };
+}
+
+function errorLines(error: ClientError, view: ClusterView): ConsoleLine[] {
+  if (error.code === 'CLOSED') return [{ tone: 'error', text: 'The cluster was reset before it answered.' }];
+  const message = errorWords(error, view);
+  const lines: ConsoleLine[] = [{ tone: 'error', text: `${error.code}: ${message}` }];
+  if (error.outcome === 'unknown' && !message.includes('Read the key')) {
+    lines.push({ tone: 'note', text: 'Unknown, not failed: read the key to see whether it was written.' });
+  }
+  return lines;
+}

@@ -1,0 +1,240 @@
+// Runs a lesson on the panel's cluster. The console carries out its commands, and a client of its own writes all the time and
+// counts lost writes.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClusterView, LessonTally } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { type Client, createClient } from '../../../engine/client/client.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import {
+  type ClusterRequests,
+  lossWords,
+  STOP_MS,
+  type WriteReport,
+} from '../../shared/lessons/expectation.ts';
+import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { type LessonCluster, type LessonEvent, runLesson } from '../../shared/lessons/run-lesson.ts';
+import { holdsLoadKeys, removeLoadKeys } from '../clients/load-keys.ts';
+import { WriteChecker, type WriteCheckerOptions } from '../clients/write-checker.ts';
+import { pacedDeadlineMs, type Timing } from '../cluster/timing.ts';
+import type { PanelConsole } from '../console/console.ts';
+import type { LiveJudge } from '../recorder/live-checker.ts';
+
+export const LESSON_PREFIX = 'lesson:';
+const LEADER_WITHIN_MS = 30_000;
+const CLEANING_MS_MAX = 10_000;
+const CLIENT_DEADLINE_MS = 5_000;
+/** Messages in a row between two acknowledgements: to a follower and back for the write before, and again for this one. */
+const WRITE_MESSAGES = 4;
+/** Followers learn of the last commit within this time. */
+const HEARTBEAT_MS = 100;
+
+export interface PerformLessonOptions {
+  view: () => ClusterView;
+  panelConsole: Pick<PanelConsole, 'execute'>;
+  judge: Pick<LiveJudge, 'observe' | 'violation'>;
+  timing: () => Timing;
+  setTiming: (timing: Timing) => Promise<void>;
+  onAcknowledged: WriteCheckerOptions['onAcknowledged'];
+  /** Ends the lesson early. Then performLesson rejects. */
+  signal?: AbortSignal;
+}
+
+export interface LessonEnd {
+  /** True when every expectation held, and no write was lost that the lesson does not mean to lose. */
+  held: boolean;
+  tally: LessonTally;
+}
+
+/** Rejects when the cluster has no leader to begin with. */
+export async function performLesson(
+  lesson: Lesson,
+  options: PerformLessonOptions,
+  tell: (event: LessonEvent) => void | Promise<void>,
+): Promise<LessonEnd> {
+  mustBeWhole(options.view());
+  const timing = newTiming(lesson, options.timing());
+  if (timing !== null) await options.setTiming(timing);
+  const { view, panelConsole, onAcknowledged, signal } = options;
+  const pace = () => options.timing().pace;
+  const client = clientOf(options);
+  const writeChecker = new WriteChecker({ client, prefix: LESSON_PREFIX, onAcknowledged });
+  let lost: WriteReport['lost'] = null;
+  const readBack = async () => {
+    lost = await writeChecker.readBack().then(
+      (counts) => counts.lost,
+      () => null,
+    );
+    return null;
+  };
+  const cluster: LessonCluster = {
+    ...{ view, now: wallClockMs, pace, readBack },
+    wait: (ms) => {
+      signal?.throwIfAborted();
+      return sleep(ms);
+    },
+    ...clusterRequests(options, writeChecker),
+    execute: (line) => panelConsole.execute(line),
+    writes: () => {
+      const { lastAcknowledged, writesSince, acknowledged, unknown } = writeChecker;
+      return { lastAcknowledged, writesSince, acknowledged, unknown, lost };
+    },
+  };
+  try {
+    await untilReady(cluster);
+    await writeChecker.removeKeys();
+    writeChecker.start();
+    // The first step begins with a client that writes.
+    const endsAt = cluster.now() + CLIENT_DEADLINE_MS * cluster.pace();
+    while (writeChecker.lastAcknowledged === null) {
+      if (cluster.now() > endsAt) {
+        throw new Error(
+          'A lesson begins with a cluster that takes writes, and this one takes none. Heal it first.',
+        );
+      }
+      await cluster.wait(5);
+    }
+    const wasAsExpected = await runLesson(lesson, cluster, (event) =>
+      writeChecker.restDuring(() => tell(event)),
+    );
+    const stops = writeChecker.stops(pacedDeadlineMs(STOP_MS, options.timing(), WRITE_MESSAGES));
+    const endedAt = cluster.now();
+    // Without a leader nothing could be read, and waiting for that takes minutes in a slowed cluster.
+    if (leaderOf(view()) === null) lost = null;
+    else await readBack();
+    const { acknowledged, unknown } = writeChecker;
+    const tally = { acknowledged, unknown, lost, stops };
+    if (!wasAsExpected || lesson.loses || (lost ?? 0) === 0) return { held: wasAsExpected, tally };
+    const [text, instead] = ['nothing lost', lossWords(tally)];
+    const at = cluster.now();
+    const outcome = { text, held: false, afterMs: at - endedAt, instead };
+    await tell({ step: lesson.steps.length, type: 'expected', at, written: text, outcome });
+    return { held: false, tally };
+  } finally {
+    const stopped = writeChecker.stop();
+    const isLed = leaderOf(view()) !== null;
+    if (!isLed) client.close();
+    // Otherwise writes that are under way would come after the removal.
+    await stopped;
+    if (isLed) await writeChecker.removeKeys(CLEANING_MS_MAX * pace()).catch(() => {});
+    client.close();
+  }
+}
+
+/** For a lesson that ended without a leader, and could not remove its keys. `load`: those of a load too. */
+export async function removeLessonKeys(options: PerformLessonOptions, { load = false } = {}): Promise<void> {
+  const client = clientOf(options);
+  const writeChecker = new WriteChecker({ client, prefix: LESSON_PREFIX, onAcknowledged: () => {} });
+  await writeChecker.removeKeys(CLEANING_MS_MAX * options.timing().pace).catch(() => {});
+  if (load) await removeLoadKeys(client).catch(() => {});
+  client.close();
+}
+
+/** Whether there may be keys of a load before a lesson, which are the user's. True when nobody can tell. */
+export async function mayHoldLoadKeys(options: PerformLessonOptions): Promise<boolean> {
+  const client = clientOf(options);
+  return holdsLoadKeys(client)
+    .catch(() => true)
+    .finally(() => client.close());
+}
+
+function clientOf({ view, judge, timing }: PerformLessonOptions): Client {
+  const { nodes, clusterId } = view();
+  const addresses = nodes.map(({ process }) => process.clientAddress);
+  return judge.observe(
+    createClient({ addresses, clusterId, deadlineMs: CLIENT_DEADLINE_MS * timing().pace }),
+  );
+}
+
+/** The lesson's timing. Null when it is the present one: another one restarts all nodes. */
+export function newTiming(lesson: Lesson, { pace, timeouts }: Timing): Timing | null {
+  const wanted = { pace: lesson.pace ?? pace, timeouts: lesson.timeouts };
+  return JSON.stringify(wanted) === JSON.stringify({ pace, timeouts }) ? null : wanted;
+}
+
+function clusterRequests(
+  { view, panelConsole, judge, timing, signal }: PerformLessonOptions,
+  writeChecker: WriteChecker,
+): Omit<ClusterRequests, 'readBack'> {
+  return {
+    judgeAnswers: async () => judge.violation,
+    tryToRead: async (node) => {
+      const isThere = view().nodes.some(({ process }) => `n${process.nodeId}` === node);
+      if (node !== undefined && !isThere) return `there is no ${node}`;
+      const read = `get ${LESSON_PREFIX}`;
+      const { ok } = await panelConsole.execute(node === undefined ? read : `at ${node} ${read}`);
+      return ok ? `${node ?? 'the cluster'} answered a read` : null;
+    },
+    compareKeys: async () => {
+      await writeChecker.stop();
+      try {
+        await sleep(HEARTBEAT_MS * timing().pace);
+        return await differenceOf(view());
+      } finally {
+        // Another expectation may have seen the end of the lesson first.
+        if (!signal?.aborted) writeChecker.start();
+      }
+    },
+  };
+}
+
+/** Asks each node for its own keys. Returns how two nodes differ, or null. */
+async function differenceOf({ nodes }: ClusterView): Promise<string | null> {
+  const silent = nodes.find(({ process }) => process.state !== 'running');
+  if (silent !== undefined) return `n${silent.process.nodeId} is ${silent.process.state}`;
+  const contents = await Promise.all(
+    nodes.map(async ({ process }) => {
+      const client = createClient({ addresses: [process.clientAddress], stay: true, json: 'text' });
+      return { name: `n${process.nodeId}`, keys: await keysOf(client).finally(() => client.close()) };
+    }),
+  ).catch((error: Error) => error.message);
+  if (typeof contents === 'string') return contents;
+  const [first, ...others] = contents;
+  for (const { name, keys } of others) {
+    const all = new Set([...(first?.keys.keys() ?? []), ...keys.keys()]);
+    const key = [...all].find((each) => first?.keys.get(each) !== keys.get(each));
+    if (key !== undefined)
+      return `${first?.name} and ${name} differ in ${key}; a load must be stopped before`;
+  }
+  return null;
+}
+
+async function keysOf(client: Client): Promise<Map<string, string>> {
+  const keys = new Map<string, string>();
+  for await (const { key, ...rest } of client.scan({ consistency: 'stale' })) {
+    keys.set(String(key), JSON.stringify(rest));
+  }
+  return keys;
+}
+
+/** Nothing was done: the cluster is as it was. */
+export class LessonRefused extends Error {}
+
+/** What is broken is the user's: a lesson would not tell it from its own, and heal it at its end. */
+function mustBeWhole({ nodes }: ClusterView): void {
+  const down = nodes.find(({ process }) => ['paused', 'crashed', 'stopped'].includes(process.state));
+  if (down !== undefined) {
+    const { nodeId, state } = down.process;
+    throw new LessonRefused(
+      `A lesson begins with every node up, and n${nodeId} is ${state}. Heal the cluster first.`,
+    );
+  }
+  const faulty = nodes.find(({ disk, links }) => disk.length + links.length > 0);
+  if (faulty !== undefined) {
+    const { nodeId } = faulty.process;
+    throw new LessonRefused(
+      `A lesson begins without faults, and n${nodeId} has some. Heal the cluster first.`,
+    );
+  }
+}
+
+async function untilReady(cluster: LessonCluster): Promise<void> {
+  const endsAt = cluster.now() + LEADER_WITHIN_MS * cluster.pace();
+  const areUp = () =>
+    cluster.view().nodes.every(({ process, status }) => process.state === 'running' && status !== null);
+  while (leaderOf(cluster.view()) === null || !areUp()) {
+    if (cluster.now() > endsAt) {
+      throw new Error('A lesson begins with a leader, and with every node up. Heal the cluster first.');
+    }
+    await cluster.wait(20);
+  }
+}

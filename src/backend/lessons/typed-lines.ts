@@ -1,0 +1,58 @@
+// Remembers for a while what the user types into the console, so that it can become a lesson.
+
+import { Playback } from '../../../engine/analysis/playback/playback.ts';
+import { excerptOf } from '../../../engine/analysis/playback/trim-recording.ts';
+import { readTape } from '../../../engine/analysis/recording/reader.ts';
+import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { ConsoleReply } from '../../shared/contract.ts';
+import { draftLesson, type TypedLine } from '../../shared/lessons/draft-lesson.ts';
+import type { Supervisor } from '../cluster/supervisor.ts';
+import type { PanelConsole } from '../console/console.ts';
+import type { TapeRing } from '../recorder/recording-ring.ts';
+
+const REMEMBERED_MS = 15 * 60_000;
+const LINES_MAX = 100;
+
+export interface TypedLinesOptions {
+  panelConsole: Pick<PanelConsole, 'execute'>;
+  tape: Pick<TapeRing, 'chunk'>;
+  supervisor: Pick<Supervisor, 'timing'>;
+  engine: ClusterEngine;
+}
+
+export class TypedLines {
+  readonly #options: TypedLinesOptions;
+  #lines: readonly TypedLine[] = [];
+
+  constructor(options: TypedLinesOptions) {
+    this.#options = options;
+  }
+
+  async execute(line: string): Promise<ConsoleReply> {
+    const { panelConsole, supervisor } = this.#options;
+    const from = wallClockMs();
+    const reply = await panelConsole.execute(line);
+    const typed = { line, ok: reply.ok, from, to: wallClockMs(), pace: supervisor.timing.pace };
+    this.#lines = [...this.#lines, typed].slice(-LINES_MAX);
+    return reply;
+  }
+
+  /** With another cluster begins another lesson, and its tape. */
+  forget(): void {
+    this.#lines = [];
+  }
+
+  /** The text of a file. Rejects when there was nothing to repeat. */
+  async lesson(): Promise<string> {
+    const now = wallClockMs();
+    const lately = this.#lines.filter(({ from }) => from > now - REMEMBERED_MS);
+    const { tape, engine } = this.#options;
+    const texts = await excerptOf((at) => tape.chunk(at), { from: lately[0]?.from ?? now, to: now });
+    const playback = new Playback(readTape(texts.join('')));
+    return draftLesson(lately, {
+      ...{ viewAt: (at) => playback.viewAt(at), now },
+      canSetTimeouts: engine !== 'etcd',
+    });
+  }
+}

@@ -1,0 +1,104 @@
+// Wraps a client, and reports its operations: each that was answered, so that LiveJudge can check it, and how each ended.
+
+import type { Receipt } from '../../../engine/client/call.ts';
+import type { Client } from '../../../engine/client/client.ts';
+import { ClientError } from '../../../engine/client/client-error.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
+import type { AnsweredOperation } from './client-checker.ts';
+import type { EndedOperation } from './slow-operations.ts';
+
+/** By method: whether it always has an entry of its own in the log. */
+const IS_WRITE: Readonly<Record<string, boolean>> = {
+  ...{ get: false, ttl: false, scanPage: false, txn: false },
+  ...{ set: true, delete: true, bulkSet: true, incr: true, cas: true, expire: true, persist: true },
+};
+
+interface Answer {
+  receipt: Receipt;
+  revision?: number | null;
+  /** False: the key stays as it was. */
+  written?: boolean;
+  success?: boolean | null;
+}
+
+type Method = (...parameters: readonly unknown[]) => Promise<Answer>;
+
+export interface Observer {
+  answered: (operation: AnsweredOperation, receipt: Receipt) => void;
+  ended: (operation: EndedOperation) => void;
+}
+
+export function observedClient(client: Client, observer: Observer): Client {
+  const methods = new Map<string | symbol, unknown>();
+  return new Proxy(client, {
+    get(target, name) {
+      const known = methods.get(name);
+      if (known !== undefined) return known;
+      const member: unknown = Reflect.get(target, name, target);
+      if (typeof member !== 'function') return member;
+      const method = member.bind(target) as Method;
+      const observed = observedMethod(method, String(name), observer);
+      methods.set(name, observed);
+      return observed;
+    },
+  });
+}
+
+function observedMethod(method: Method, name: string, { answered, ended }: Observer): Method {
+  if (name !== 'run' && IS_WRITE[name] === undefined) return method;
+  return async (...parameters) => {
+    const startedAt = wallClockMs();
+    const end = (outcome: EndedOperation['outcome']) =>
+      ended({
+        from: startedAt,
+        to: wallClockMs(),
+        outcome,
+        isRead: name === 'get',
+        words: () => wordsOf(name, parameters[0]),
+      });
+    const answer = await method(...parameters).catch((error: unknown) => {
+      const isAnswer = error instanceof ClientError && error.code !== 'CLOSED';
+      if (isAnswer) end(error.outcome === 'unknown' ? 'unknown' : 'failed');
+      throw error;
+    });
+    end('ok');
+    const { index } = answer.receipt;
+    if (index !== null) {
+      const { key, ...of } = name === 'run' ? given(parameters[0], answer) : called(name, parameters[0]);
+      answered(
+        { ...of, startedAt, at: wallClockMs(), index, key: keyOf(of.what, key, answer) },
+        answer.receipt,
+      );
+    }
+    return answer;
+  };
+}
+
+/** Without values, which are nobody's business who is sent the recording. */
+function wordsOf(name: string, first: unknown): string {
+  const { command, key } =
+    name === 'run' ? (first as { command: string; key?: unknown }) : { command: name, key: first };
+  // As the console names them.
+  const word = command.replace('scanPage', 'scan');
+  return typeof key === 'string' ? `${word} ${key}` : word;
+}
+
+type Asked = Pick<AnsweredOperation, 'what' | 'isWrite'> & { key: unknown };
+
+function called(name: string, key: unknown): Asked {
+  return { what: name, isWrite: IS_WRITE[name] === true, key };
+}
+
+/** For methods that take the operation as data. It is a write when the answer has a term. */
+function given(operation: unknown, { receipt }: Answer): Asked {
+  const { command, ...rest } = operation as TransactionOperation;
+  return { what: command, isWrite: receipt.term !== null, key: 'key' in rest ? rest.key : null };
+}
+
+function keyOf(what: string, key: unknown, { revision, written, success }: Answer): AnsweredOperation['key'] {
+  if ((what !== 'get' && what !== 'set') || typeof key !== 'string') return null;
+  if (what === 'get') return { name: key, revision: revision ?? null };
+  const isUnchanged = written === false || success === false;
+  return typeof revision !== 'number' || isUnchanged ? null : { name: key, revision };
+}

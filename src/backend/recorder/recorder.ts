@@ -1,0 +1,168 @@
+// Collects what nodes and clients say, keeps the current ClusterView through the same reducer that the window
+// uses, and hands out batches: one a frame, bounded, counting what was thrown away.
+
+import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { inTime } from '../../../engine/analysis/model/recording-line.ts';
+import { RateSampler, SAMPLE_INTERVAL_MS } from '../../../engine/analysis/reducer/rate-sampler.ts';
+import { initialView, reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+const FRAME_MS = 16;
+/** Statuses alone wait for those of the other nodes, which come at the same moments. Two rounds of them are one picture. */
+const STATUSES_MS = 150;
+/**
+ * What has no news waits for the batch that the next sample brings about anyway. Each batch costs the window some milliseconds,
+ * which is most of what it does while it is idle.
+ */
+const NO_NEWS_MS = SAMPLE_INTERVAL_MS + 100;
+/** Events and samples of one batch; a window cannot tell more apart in a frame, and the feed keeps no more. */
+export const BATCH_EVENTS_MAX = 500;
+
+export interface RecorderOptions {
+  clusterId: string;
+  processes: readonly ProcessView[];
+  /** Milliseconds since the epoch. */
+  now: () => number;
+}
+
+export class Recorder {
+  readonly #now: () => number;
+  readonly #sampler = new RateSampler();
+  readonly #listeners = new Set<(batch: ClusterBatch, hasNews: boolean) => void>();
+  #view: ClusterView;
+  #items: ClusterItem[] = [];
+  #eventsCount = 0;
+  #dropped = 0;
+  #frameTimer: NodeJS.Timeout | null = null;
+  #frameDelayMs = 0;
+  readonly #sampleTimer: NodeJS.Timeout;
+
+  constructor({ clusterId, processes, now }: RecorderOptions) {
+    this.#now = now;
+    this.#view = initialView({ clusterId, at: now(), processes });
+    this.#sampleTimer = setInterval(() => this.#sample(), SAMPLE_INTERVAL_MS);
+    this.#sampleTimer.unref();
+  }
+
+  /** Up to date with everything that was added. */
+  view(): ClusterView {
+    this.flush();
+    return this.#view;
+  }
+
+  /** Returns the unsubscribe. */
+  subscribe(listener: (batch: ClusterBatch) => void): () => void {
+    return this.#listen((batch) => listener(batch));
+  }
+
+  /** The same for a window: of a batch without news it needs only the last status of each node. */
+  subscribeWindow(listener: (batch: ClusterBatch) => void): () => void {
+    return this.#listen((batch, hasNews) => listener(hasNews ? batch : withLastStatuses(batch)));
+  }
+
+  #listen(listener: (batch: ClusterBatch, hasNews: boolean) => void): () => void {
+    this.#listeners.add(listener);
+    return () => {
+      this.#listeners.delete(listener);
+    };
+  }
+
+  add(said: ClusterItem): void {
+    const item = said.type === 'event' ? { ...said, event: inTime(said.event, this.#now()) } : said;
+    if (item.type === 'status') this.#sampler.status(item.status);
+    if (item.type === 'event' || item.type === 'sample') {
+      if (this.#eventsCount < BATCH_EVENTS_MAX) this.#eventsCount += 1;
+      else if (!this.#makeRoom()) return;
+    }
+    if (item.type === 'status') this.#replaceStatus(item.status);
+    else this.#items.push(item);
+    this.#flushWithin(this.#delayMsOf(item));
+  }
+
+  /** Drops one event: the oldest of a pre-vote, or else (false) the one that was to be added. */
+  #makeRoom(): boolean {
+    this.#dropped += 1;
+    const oldest = this.#items.findIndex(isOfPreVote);
+    if (oldest !== -1) this.#items.splice(oldest, 1);
+    return oldest !== -1;
+  }
+
+  #delayMsOf(item: ClusterItem): number {
+    if (item.type !== 'status') return item.type === 'sample' ? NO_NEWS_MS : FRAME_MS;
+    const { nodeId, raft } = item.status;
+    const known = this.#view.nodes.find(({ process }) => process.nodeId === nodeId)?.status?.raft;
+    const isCalm = raft.role === 'leader' || raft.electionElapsedMs * 4 < raft.electionTimeoutMs;
+    const isSame = raft.lastIndex === known?.lastIndex && raft.lastApplied === known.lastApplied;
+    return isCalm && isSame ? NO_NEWS_MS : STATUSES_MS;
+  }
+
+  /** See `RateSampler.probed`. */
+  probed(nodeId: NodeId): void {
+    this.#sampler.probed(nodeId);
+  }
+
+  #flushWithin(delayMs: number): void {
+    if (this.#frameTimer !== null && this.#frameDelayMs <= delayMs) return;
+    if (this.#frameTimer !== null) clearTimeout(this.#frameTimer);
+    this.#frameDelayMs = delayMs;
+    this.#frameTimer = setTimeout(() => this.flush(), delayMs);
+  }
+
+  /** Sends what is waiting now instead of with the next frame. */
+  flush(): void {
+    if (this.#frameTimer !== null) clearTimeout(this.#frameTimer);
+    this.#frameTimer = null;
+    if (this.#items.length === 0 && this.#dropped === 0) return;
+    const batch: ClusterBatch = {
+      sequence: this.#view.sequence + 1,
+      at: this.#now(),
+      dropped: this.#dropped,
+      items: this.#items,
+    };
+    this.#items = [];
+    this.#eventsCount = 0;
+    this.#dropped = 0;
+    this.#view = reduceBatch(this.#view, batch);
+    const hasNews = this.#frameDelayMs < NO_NEWS_MS;
+    for (const listener of [...this.#listeners]) listener(batch, hasNews);
+  }
+
+  close(): void {
+    clearInterval(this.#sampleTimer);
+    this.flush();
+    this.#listeners.clear();
+  }
+
+  /** When the last item is an older status of the same node, the new one replaces it. */
+  #replaceStatus(status: NodeStatus): void {
+    const last = this.#items.at(-1);
+    if (last?.type === 'status' && last.status.nodeId === status.nodeId) this.#items.pop();
+    this.#items.push({ type: 'status', status });
+  }
+
+  #sample(): void {
+    this.flush();
+    const sample = this.#sampler.sample(this.#view, this.#now());
+    if (sample !== null) this.add({ type: 'sample', sample });
+  }
+}
+
+/** A node that was paused answers hundreds at once, and only the last of them brings an election. */
+function isOfPreVote(item: ClusterItem): boolean {
+  if (item.type !== 'event') return false;
+  const { event } = item.event;
+  if (event.type === 'voteCast') return event.preVote;
+  return (
+    (event.type === 'messageSent' || event.type === 'messageReceived') && event.message.startsWith('PreVote')
+  );
+}
+
+function withLastStatuses(batch: ClusterBatch): ClusterBatch {
+  const last = new Map(
+    batch.items.flatMap((item) => (item.type === 'status' ? [[item.status.nodeId, item]] : [])),
+  );
+  const items = batch.items.filter((item) => item.type !== 'status' || last.get(item.status.nodeId) === item);
+  return { ...batch, items };
+}

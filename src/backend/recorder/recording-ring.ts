@@ -1,0 +1,242 @@
+// The tape of the panel's cluster, on disk: the last two hours or 256 MiB, if nothing else is wanted, and the first broken promise.
+// Each file of it begins with the whole picture, so that any moment is found by reading one of them.
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { gunzip, gzip } from 'node:zlib';
+import type { ClusterBatch, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import {
+  TAPE_VERSION,
+  type TapeHeader,
+  type TapeLine,
+} from '../../../engine/analysis/model/recording-line.ts';
+import type { TapeChunk } from '../../../engine/analysis/playback/trim-recording.ts';
+import { TapeWriter } from '../../../engine/analysis/recording/writer.ts';
+import { type Outline, OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
+
+export interface TapeLimits {
+  /** How far back it reaches. */
+  durationMs: number;
+  bytes: number;
+  /** A new file is begun after so long, or so many bytes behind its picture. */
+  fileMs: number;
+  fileBytes: number;
+  /** So much is kept of what the disk does not take. */
+  memoryBytes: number;
+}
+
+const MIB = 1024 * 1024;
+const LIMITS: TapeLimits = {
+  durationMs: 2 * 3_600_000,
+  bytes: 256 * MIB,
+  fileMs: 60_000,
+  // Whoever jumps to a moment waits until its file, and near an end the next one, is read and parsed. The picture is about as large.
+  fileBytes: MIB / 4,
+  memoryBytes: 32 * MIB,
+};
+/** So much before and after the witnesses of a broken promise is kept. */
+const EVIDENCE_MS = 10_000;
+
+interface TapeFile {
+  path: string;
+  /** Milliseconds since 1970. */
+  from: number;
+  /** Where the next one begins; null while it is being written. */
+  to: number | null;
+  /** Bytes on disk, compressed. While it has its `text`, the characters of that. */
+  size: number;
+  /** Of the picture with which it begins. */
+  pictureSize: number;
+  /** The lines as long as they are not on disk, and of the file that is being written. */
+  text: string[] | null;
+}
+
+export interface TapeRingOptions {
+  /** Made when missing; tapes of former sessions in it are removed. */
+  folder: string;
+  view: () => ClusterView;
+  /** Milliseconds since 1970. */
+  now: () => number;
+  /** The disk takes no more: of what is recorded from now on, only the last minutes are kept. */
+  onTrouble: (message: string) => void;
+  /** Of everything that is recorded; `at`: milliseconds since 1970. */
+  onLine?: (line: TapeLine, at: number) => void;
+  limits?: Partial<TapeLimits> | undefined;
+}
+
+export class TapeRing {
+  readonly #options: TapeRingOptions;
+  readonly #limits: TapeLimits;
+  readonly #header: TapeHeader;
+  readonly #writer: TapeWriter;
+  #outline: OutlineBuilder;
+  #files: TapeFile[] = [];
+  /** Older files, which show how the first promise was broken. */
+  #evidence: TapeFile[] = [];
+  #number = 0;
+  /** Work on the disk, one after the other. */
+  #disk: Promise<void>;
+  #hasTrouble = false;
+
+  constructor(options: TapeRingOptions) {
+    this.#options = options;
+    this.#limits = { ...LIMITS, ...options.limits };
+    const view = options.view();
+    const startedAt = options.now();
+    const nodes = view.nodes.map(({ process }) => String(process.nodeId));
+    this.#header = { tape: TAPE_VERSION, source: 'quorumlab', nodes, startedAt, continues: true };
+    this.#writer = new TapeWriter(startedAt);
+    this.#outline = OutlineBuilder.from(view, startedAt);
+    this.#disk = this.#empty();
+    this.#begin(view);
+  }
+
+  /** A batch and the picture in which it is. */
+  record(batch: ClusterBatch, view: ClusterView): void {
+    const current = this.#files.at(-1);
+    if (current === undefined) return;
+    for (const item of batch.items) {
+      const line = this.#writer.line(item, batch.at);
+      if (line === null) continue;
+      this.#outline.add(item, this.#header.startedAt + line.t);
+      this.#tell(current, line);
+    }
+    if (batch.dropped > 0) {
+      this.#tell(current, { t: Math.max(0, batch.at - this.#header.startedAt), dropped: batch.dropped });
+    }
+    const { fileMs, fileBytes } = this.#limits;
+    if (current.size - current.pictureSize < fileBytes && batch.at - current.from < fileMs) return;
+    // Also what the disk did not take before.
+    for (const file of this.#all) if (file.text !== null) this.#store(file);
+    this.#begin(view);
+    this.#forget(batch.at, view);
+  }
+
+  outline(): Outline {
+    return { ...this.#outline.outline(), to: this.#options.now() };
+  }
+
+  /** A tape that begins with the whole picture and holds `at`, or the next one where that is forgotten. */
+  async chunk(at: number): Promise<TapeChunk> {
+    const { from, to, path, text } = this.#all.find((file) => file.to === null || at < file.to) as TapeFile;
+    if (text !== null) return { from, to, text: `${text.join('\n')}\n` };
+    // In one piece: each further one would wait for a turn of the event loop.
+    return { from, to, text: String(await promisify(gunzip)(await readFile(path), { chunkSize: MIB })) };
+  }
+
+  /** To be called after a reset. Deletes everything that was recorded. */
+  clear(): void {
+    const view = this.#options.view();
+    for (const { path } of this.#all) this.#later(() => rm(path, { force: true }));
+    this.#evidence = [];
+    this.#files = [];
+    this.#outline = OutlineBuilder.from(view, this.#options.now());
+    this.#begin(view);
+  }
+
+  /** The last file is on disk then. */
+  async close(): Promise<void> {
+    const current = this.#files.at(-1);
+    if (current !== undefined) this.#store(current);
+    await this.#disk;
+  }
+
+  /** In order of time. */
+  get #all(): TapeFile[] {
+    return [...this.#evidence, ...this.#files].sort((left, right) => left.from - right.from);
+  }
+
+  #begin(view: ClusterView): void {
+    this.#number += 1;
+    const name = `${String(this.#number).padStart(6, '0')}.tape.jsonl.gz`;
+    const from = this.#options.now();
+    const before = this.#files.at(-1);
+    if (before !== undefined) before.to = from;
+    const file: TapeFile = {
+      ...{ path: join(this.#options.folder, name), from, to: null, size: 0, pictureSize: 0 },
+      text: [JSON.stringify(this.#header)],
+    };
+    this.#files.push(file);
+    this.#add(file, this.#writer.frame({ ...view, at: file.from }));
+    file.pictureSize = file.size;
+  }
+
+  #tell(file: TapeFile, line: TapeLine): void {
+    this.#options.onLine?.(line, this.#header.startedAt + line.t);
+    this.#add(file, line);
+  }
+
+  #add(file: TapeFile, line: TapeLine): void {
+    const text = JSON.stringify(line);
+    file.text?.push(text);
+    file.size += text.length + 1;
+  }
+
+  #store(file: TapeFile): void {
+    this.#later(async () => {
+      if (file.text === null) return;
+      const packed = await promisify(gzip)(`${file.text.join('\n')}\n`, { level: 1 });
+      // Somebody may have tidied up.
+      await mkdir(this.#options.folder, { recursive: true, mode: 0o700 });
+      await writeFile(file.path, packed, { mode: 0o600 });
+      if (file !== this.#files.at(-1)) Object.assign(file, { text: null, size: packed.length });
+      this.#hasTrouble &&= this.#files.slice(0, -1).some(({ text }) => text !== null);
+    });
+  }
+
+  #forget(now: number, { judgement }: ClusterView): void {
+    const { durationMs, bytes, memoryBytes } = this.#limits;
+    while (this.#files.length > 1) {
+      const [oldest, next] = this.#files as [TapeFile, TapeFile];
+      if (sizeOf(this.#files) <= bytes && now - next.from <= durationMs) break;
+      this.#drop(oldest, judgement);
+    }
+    // What is not on disk is in memory, and must be little. Older files that are on disk stay.
+    const waiting = this.#files.slice(0, -1).filter(({ text }) => text !== null);
+    let inMemory = sizeOf(waiting);
+    for (const file of waiting) {
+      if (inMemory <= memoryBytes) break;
+      inMemory -= file.size;
+      this.#drop(file, judgement);
+    }
+    this.#outline.forgetBefore(this.#files[0]?.from ?? now);
+  }
+
+  /** Unless it shows how the first promise was broken. */
+  #drop(file: TapeFile, judgement: ClusterView['judgement']): void {
+    this.#files = this.#files.filter((other) => other !== file);
+    const { from = Number.NaN, to = Number.NaN } = judgement?.broken ?? {};
+    const isNear = (at: number) =>
+      file.from - EVIDENCE_MS <= at && at <= (file.to ?? file.from) + EVIDENCE_MS;
+    if (isNear(from) || isNear(to)) {
+      this.#evidence.push(file);
+      return;
+    }
+    file.text = null;
+    this.#later(() => rm(file.path, { force: true }));
+  }
+
+  async #empty(): Promise<void> {
+    const { folder } = this.#options;
+    try {
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      const old = (await readdir(folder)).filter((name) => /^\d{6,}\.tape\.jsonl(\.gz)?$/.test(name));
+      await Promise.all(old.map((name) => rm(join(folder, name), { force: true })));
+    } catch (error) {
+      this.#trouble(error);
+    }
+  }
+
+  #later(work: () => Promise<void>): void {
+    this.#disk = this.#disk.then(work).catch((error: unknown) => this.#trouble(error));
+  }
+
+  #trouble(error: unknown): void {
+    if (!this.#hasTrouble) this.#options.onTrouble(error instanceof Error ? error.message : String(error));
+    this.#hasTrouble = true;
+  }
+}
+
+function sizeOf(files: readonly TapeFile[]): number {
+  return files.reduce((sum, { size }) => sum + size, 0);
+}

@@ -1,0 +1,79 @@
+// Lets the window attach to a cluster that somebody else has started, and go back. The panel's own cluster goes on meanwhile.
+import type { ClusterBatch } from '../../engine/analysis/model/cluster-view.ts';
+import type { AttachRequest, CallChannel, CallResult } from '../shared/contract.ts';
+import { parseCallArgument } from '../shared/contract-schemas.ts';
+import { MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
+
+type Batches = (batch: ClusterBatch) => void;
+
+export interface SwitchableHostOptions {
+  /** Of the panel's own cluster. */
+  own: WindowHost;
+  /** Rejects with a sentence when no member can be reached. */
+  attach: (request: AttachRequest) => Promise<WindowHost>;
+}
+
+export function createSwitchableHost({ own, attach }: SwitchableHostOptions): WindowHost {
+  let current = own;
+  let attempt = 0;
+  const subscribed = new Map<Batches, () => void>();
+  const switched = new Set<() => void>();
+  const show = (next: WindowHost) => {
+    const before = current;
+    current = next;
+    for (const [listener, unsubscribe] of subscribed) {
+      unsubscribe();
+      subscribed.set(listener, next.onBatch(listener));
+    }
+    for (const listener of switched) listener();
+    if (before !== own) void before.close();
+  };
+  const attachTo = async (request: AttachRequest | undefined) => {
+    attempt += 1;
+    const mine = attempt;
+    if (request === undefined) return;
+    const next = await attach(request);
+    if (mine === attempt) return show(next);
+    await next.close();
+    throw new Error('This was given up.');
+  };
+  const call = async (channel: CallChannel, argument: unknown): Promise<unknown> => {
+    if (channel === 'cluster:attach') await attachTo(parseCallArgument(channel, argument));
+    else if (channel === 'cluster:detach') {
+      if (current !== own) show(own);
+    } else {
+      // One that somebody else has started knows its own permissions.
+      if (current.info.attached === null && isPermitted(argument)) throw new Error(MEANT_FOR_ANOTHER);
+      return current.call(channel, argument);
+    }
+    return undefined;
+  };
+  return {
+    get info() {
+      return current.info;
+    },
+    call: <C extends CallChannel>(channel: C, argument: unknown) =>
+      call(channel, argument) as Promise<CallResult<C>>,
+    onBatch(listener) {
+      subscribed.set(listener, current.onBatch(listener));
+      return () => {
+        subscribed.get(listener)?.();
+        subscribed.delete(listener);
+      };
+    },
+    onSwitched(listener) {
+      switched.add(listener);
+      return () => switched.delete(listener);
+    },
+    async close() {
+      if (current !== own) await current.close();
+      await own.close();
+    },
+    killNow: () => own.killNow(),
+  };
+}
+
+/** Only what changes a cluster that somebody else has started needs a permission. */
+function isPermitted(argument: unknown): boolean {
+  return (argument as { permitted?: unknown } | null | undefined)?.permitted !== undefined;
+}

@@ -1,0 +1,76 @@
+// Carries the calls of src/shared/contract.ts over one WebSocket.
+import type { RawData, WebSocket } from 'ws';
+import { z } from 'zod';
+import { isCallChannel } from '../../shared/channels.ts';
+import type { AnswerMessage, PushMessage } from '../../shared/wire-messages.ts';
+import type { WindowHost } from '../backend.ts';
+
+/** The largest call. The console's longest line fits. */
+export const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
+/**
+ * While more than this waits to be sent, batches are left out. The window sees the gap in their numbers, and asks for the whole
+ * view.
+ */
+const QUEUED_BYTES_MAX = 4 * 1024 * 1024;
+const CALLS_PENDING_MAX = 200;
+
+const callMessage = z.strictObject({
+  id: z.int().min(0),
+  channel: z.string().max(100),
+  argument: z.unknown().optional(),
+});
+
+export function serveOverSocket(socket: WebSocket, host: WindowHost): void {
+  let pendingCount = 0;
+  const send = (message: AnswerMessage | PushMessage) => {
+    if (socket.readyState === socket.OPEN) socket.send(JSON.stringify(message));
+  };
+  const unsubscribe = host.onBatch((payload) => {
+    if (socket.bufferedAmount <= QUEUED_BYTES_MAX) send({ push: 'cluster:batch', payload });
+  });
+  const stopReloading = host.onSwitched?.(() => send({ push: 'cluster:switched', payload: null }));
+  socket.on('message', async (data) => {
+    const call = parseCall(data);
+    if (call === null) {
+      socket.close(1008, 'This is not a call.');
+      return;
+    }
+    if (pendingCount >= CALLS_PENDING_MAX) {
+      send({ id: call.id, ok: false, message: 'Too many calls are waiting already.' });
+      return;
+    }
+    pendingCount += 1;
+    const reply = await answer(host, call);
+    pendingCount -= 1;
+    try {
+      send(reply);
+    } catch (error) {
+      send({ id: call.id, ok: false, message: `The answer cannot be sent: ${(error as Error).message}.` });
+    }
+  });
+  socket.on('close', () => {
+    unsubscribe();
+    stopReloading?.();
+  });
+  // Without a listener an error would end the process. `close` follows.
+  socket.on('error', () => undefined);
+}
+
+function parseCall(data: RawData): z.infer<typeof callMessage> | null {
+  try {
+    const parsed = callMessage.safeParse(JSON.parse(data.toString()));
+    return parsed.success ? parsed.data : null;
+  } catch {
+    return null;
+  }
+}
+
+async function answer(host: WindowHost, call: z.infer<typeof callMessage>): Promise<AnswerMessage> {
+  const { id, channel, argument } = call;
+  try {
+    if (!isCallChannel(channel)) throw new Error(`There is no call "${channel}".`);
+    return { id, ok: true, result: await host.call(channel, argument) };
+  } catch (error) {
+    return { id, ok: false, message: error instanceof Error ? error.message : String(error) };
+  }
+}

@@ -1,0 +1,195 @@
+// bench: measures a cluster of three nodes on this machine, and in the same run other stores that are installed. Compare the
+// ratios between them: the figures themselves depend on the machine and on what else it does.
+
+import { writeFile } from 'node:fs/promises';
+import { cpus } from 'node:os';
+import { Argument, type Command, InvalidArgumentError } from 'commander';
+import { findEtcd } from '../../../engine/cluster/etcd/etcd-process.ts';
+import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import { compare, SHAPES } from '../../../engine/harness/bench/comparison.ts';
+import { measureFailovers } from '../../../engine/harness/bench/failover.ts';
+import { measureProfile } from '../../../engine/harness/bench/profile.ts';
+import { measureRecovery, recoveryItem } from '../../../engine/harness/bench/recovery.ts';
+import { redisBytesPerKey } from '../../../engine/harness/bench/redis-memory.ts';
+import { STORE_NAMES, type StoreName } from '../../../engine/harness/bench/stores.ts';
+import { measureVolume, VALUES_KIB } from '../../../engine/harness/bench/volume.ts';
+import { measureWatched } from '../../../engine/harness/bench/watched.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { integer } from '../common/client-options.ts';
+import { CliExitCode } from '../common/exit-code.ts';
+import { findNodeEntry } from '../common/node-entry.ts';
+import { printJson, remark } from '../common/terminal.ts';
+import { type BenchFigures, type FailoverFigures, printBench } from './bench-report.ts';
+
+interface BenchFlags {
+  seconds: number;
+  rounds: number;
+  warmUp: number;
+  kills: number;
+  keys: number;
+  busy: number;
+  values: readonly number[];
+  stores: StoreName[];
+  before?: string;
+  json?: boolean;
+  out?: string;
+}
+
+const OPERATIONS = { writes: 'set', reads: 'get', mixed: 'mixed' } as const;
+const TOPICS = [
+  'all',
+  'writes',
+  'reads',
+  'mixed',
+  'failover',
+  'recovery',
+  'watched',
+  'volume',
+  'profile',
+] as const;
+type Topic = (typeof TOPICS)[number];
+const VALUE_BYTES = 100;
+const CALM_MS = 4_000;
+
+export function addBench(program: Command): void {
+  program
+    .command('bench', { hidden: true })
+    .addArgument(new Argument('[what]').choices(TOPICS).default('all'))
+    .description('measure a cluster of three nodes on this machine, beside etcd and Redis')
+    .option('--seconds <n>', 'how long each load runs', positiveInteger, 3)
+    .option('--rounds <n>', 'each figure is the median of so many, stores taking turns', positiveInteger, 3)
+    .option('--warm-up <n>', 'seconds that each store is driven before the first figure', wholeNumber, 16)
+    .option('--kills <n>', 'leaders to kill for the failover', positiveInteger, 100)
+    .option('--keys <n>', 'keys of 100 bytes for the recovery', positiveInteger, 1_000_000)
+    .option('--busy <n>', 'busy loops that compete for the processors, for volume', wholeNumber, 0)
+    .option('--values <kib>', 'sizes of the values in KiB, for volume', sizes, VALUES_KIB)
+    .option('--stores <names>', `which of ${STORE_NAMES.join(', ')}`, storeNames, [...STORE_NAMES])
+    .option('--before <folder>', 'a project folder with an older build, driven beside the others as `before`')
+    .option('--out <file>', 'write the figures as JSON into a file too')
+    .option('--json', 'print the figures as one line of JSON')
+    .addHelpText(
+      'after',
+      `
+Every store runs in a temporary folder and syncs every write before it acknowledges it: ours and etcd three
+processes with every write on a majority; Redis as one process with two replicas of which one must have a write (WAIT
+1), and as one process alone. One generator drives them all. A store that is not installed is left out by name. Each is
+warmed up before its first figure: half of the time with writes, half with reads, 64 clients.
+
+  writes, reads, mixed   operations a second and their latency, by number of clients
+  failover               the leader killed with SIGKILL: last acknowledgement before to first one after, ours and etcd's
+  recovery               a million keys: restart from log and from snapshot, longest wait during a snapshot, memory
+  watched                the cost of reporting to a panel
+  volume                 values of 4 KiB to 1 MiB, 16 and 200 clients: terms, refusals, bytes a second; not part of all
+  profile                where a node's time goes, per operation; not part of all
+
+Examples:
+  quorumlab bench writes --seconds 5
+  quorumlab bench writes --stores ours,redis --rounds 5
+  quorumlab bench writes --stores ours --before ../yesterday --rounds 9
+  quorumlab bench volume --busy 8 --stores ours,etcd,redis-replicated
+  quorumlab bench failover --kills 20`,
+    )
+    .action(async (topic: Topic, flags: BenchFlags) => {
+      // Unlike a signal, `exit` runs the handlers that end the processes which were started.
+      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+        process.once(signal, () => process.exit(CliExitCode.interrupted));
+      }
+      const figures = await measure(topic, flags);
+      if (flags.json === true) printJson(figures);
+      else printBench(figures);
+      if (flags.out === undefined) return;
+      await writeFile(flags.out, `${JSON.stringify(figures, null, 2)}\n`).catch((error: Error) => {
+        throw new UsageError(`--out: ${error.message}`);
+      });
+    });
+}
+
+const positiveInteger = integer(1, 999_999_999);
+const wholeNumber = integer(0, 999_999_999);
+
+function sizes(text: string): number[] {
+  return text.split(',').map((size) => positiveInteger(size));
+}
+
+function storeNames(text: string): StoreName[] {
+  return text.split(',').map((name) => {
+    const known = STORE_NAMES.find((each) => each === name.trim());
+    if (known === undefined) throw new InvalidArgumentError(`no store ${name}: ${STORE_NAMES.join(', ')}`);
+    return known;
+  });
+}
+
+async function measure(topic: Topic, flags: BenchFlags): Promise<BenchFigures> {
+  const [processor] = cpus();
+  const machine = { cores: cpus().length, model: processor?.model ?? 'unknown', node: process.version };
+  const figures: BenchFigures = { machine, at: new Date().toISOString() };
+  const entry = findNodeEntry();
+  const { rounds, stores, before } = flags;
+  const durationMs = flags.seconds * 1000;
+  const warmUpMs = flags.warmUp * 1000;
+  const shapes = SHAPES.filter(
+    ({ operation }) =>
+      topic === 'all' || (topic in OPERATIONS && OPERATIONS[topic as 'writes'] === operation),
+  );
+  if (shapes.length > 0) {
+    figures.comparison = await compare({
+      ...{ entry, before },
+      stores,
+      shapes,
+      rounds,
+      durationMs,
+      warmUpMs,
+      onStep: remark,
+    });
+  }
+  if (topic === 'all' || topic === 'failover') {
+    if (stores.includes('ours')) figures.failover = await measureFailover('quorumlab', entry, flags.kills);
+    const hasEtcd = stores.includes('etcd') && (await isEtcdInstalled());
+    if (hasEtcd) figures.failoverOfEtcd = await measureFailover('etcd', entry, flags.kills);
+  }
+  if (topic === 'all' || topic === 'recovery') {
+    const { keys } = flags;
+    const recovery = await measureRecovery({
+      entry,
+      keys,
+      valueBytes: VALUE_BYTES,
+      calmMs: CALM_MS,
+      onStep: remark,
+    });
+    const redis = await redisBytesPerKey(keys, (position) => recoveryItem(position, VALUE_BYTES));
+    figures.recovery = { ...recovery, redisBytesPerKey: redis };
+  }
+  if (topic === 'all' || topic === 'watched') {
+    figures.watched = await measureWatched({ entry, rounds, durationMs, onStep: remark });
+  }
+  if (topic === 'volume') {
+    const { busy: busyLoops, values: valuesKib } = flags;
+    figures.volume = await measureVolume({ entry, stores, valuesKib, durationMs, busyLoops, onStep: remark });
+  }
+  if (topic === 'profile') figures.profile = await measureProfile({ entry, durationMs, onStep: remark });
+  return figures;
+}
+
+async function isEtcdInstalled(): Promise<boolean> {
+  return findEtcd().then(
+    () => true,
+    (error: Error) => {
+      remark(`etcd is left out: ${error.message}`);
+      return false;
+    },
+  );
+}
+
+async function measureFailover(
+  engine: ClusterEngine,
+  entry: string,
+  kills: number,
+): Promise<FailoverFigures> {
+  const onGap = (gapMs: number, kill: number) =>
+    remark(`${engine}, kill ${kill} of ${kills}: ${gapMs.toFixed(0)} ms`);
+  const gapsMs = await measureFailovers({ engine, entry, kills, onGap });
+  const sorted = [...gapsMs].sort((a, b) => a - b);
+  const at = (share: number): number =>
+    sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
+  return { kills, medianMs: at(0.5), p99Ms: at(0.99), worstMs: at(1), gapsMs };
+}

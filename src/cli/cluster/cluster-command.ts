@@ -1,0 +1,380 @@
+// cluster: runs a cluster on this machine without the panel.
+import { type Command, Option } from 'commander';
+import { findEtcd } from '../../../engine/cluster/etcd/etcd-process.ts';
+import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
+import {
+  type ClusterEngine,
+  type ClusterFolder,
+  findClusterIn,
+  openClusterFolder,
+} from '../../../engine/cluster/local/cluster-folder.ts';
+import { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
+import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
+import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
+import { choosePorts, FIRST_PORT, HOST, type NodePorts } from '../../../engine/cluster/local/node-ports.ts';
+import { TapeFile } from '../../../engine/cluster/local/recording-file.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import { SentinelServer } from '../../../engine/cluster/sentinel/sentinel-server.ts';
+import { LAST_RESORT } from '../../../engine/protocol/control/last-resort.ts';
+import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { integer } from '../common/client-options.ts';
+import { pc } from '../common/colours.ts';
+import { engineOption } from '../common/engine-option.ts';
+import { CliExitCode, UnavailableError } from '../common/exit-code.ts';
+import { findNodeEntry } from '../common/node-entry.ts';
+import { plainTable } from '../common/plain-table.ts';
+import { stopSignals, whenNpmEnds } from '../common/stop-signals.ts';
+import { goOnWithoutOutput, printJson, printLine, remark } from '../common/terminal.ts';
+import { describeEvent } from './event-text.ts';
+import { Restarts } from './restarts.ts';
+
+interface ClusterFlags {
+  nodes?: number;
+  basePort?: number;
+  dataDir?: string;
+  ephemeral?: true;
+  restart?: true;
+  engine?: ClusterEngine;
+  tape?: string;
+  json?: true;
+  as?: 'sentinel';
+  sentinelPort?: number;
+  masterName: string;
+}
+
+const SENTINEL_PORT = 26_379;
+const DATA_DIRS: Readonly<Record<ClusterEngine, string>> = {
+  ...{ quorumlab: 'quorumlab-data', etcd: 'quorumlab-etcd-data' },
+};
+const LEADER_DEADLINE_MS = 30_000;
+const STATUS_INTERVAL_MS = 200;
+
+export function addCluster(program: Command): void {
+  program
+    .command('cluster')
+    .description('run a whole cluster on this machine, each node a process of its own')
+    .option('-n, --nodes <count>', 'how many nodes (default: 3, or as the folder has)', integer(1, 9))
+    .addOption(
+      new Option('-p, --base-port <port>', 'client ports from here up, peer ports 100 higher').argParser(
+        integer(1, 65_000),
+      ),
+    )
+    .option('--data-dir <dir>', `where the data lives (default: ${DATA_DIRS.quorumlab})`)
+    .addOption(engineOption())
+    .option('--ephemeral', 'keep the data in a temporary folder, removed at the end')
+    .option('--restart', 'start a node that dies again; without it, it stays dead')
+    .option('--tape <file>', 'record what the nodes say, for `quorumlab tape`; replaces the file')
+    .addOption(
+      new Option('--as <what>', 'also answer as a Redis Sentinel, which tells clients who leads').choices([
+        'sentinel',
+      ]),
+    )
+    .addOption(
+      new Option('--sentinel-port <port>', `where the sentinel answers (default: ${SENTINEL_PORT})`)
+        .argParser(integer(0, 65_535))
+        .implies({ as: 'sentinel' }),
+    )
+    .addOption(
+      new Option('--master-name <name>', 'what its clients call the cluster')
+        .default('mymaster')
+        .implies({ as: 'sentinel' }),
+    )
+    .option('--json', 'print one line of JSON once a leader is elected, and nothing else')
+    .addHelpText(
+      'after',
+      `
+Runs until Ctrl-C or SIGTERM, which stop every node. However this process dies, its nodes end with it.
+Without --base-port the clients' ports are ${FIRST_PORT} and up, or free ones where those are taken.
+The panel opens the same folders: QUORUMLAB_DATA_DIR=./data npm start
+
+Examples:
+  quorumlab cluster --ephemeral
+  quorumlab cluster --data-dir ./data --restart
+  quorumlab cluster --ephemeral --tape monday.tape.jsonl
+  quorumlab cluster --ephemeral --engine etcd          etcdctl and quorumlab reach it on the same ports
+  quorumlab cluster --ephemeral --base-port 9001 --json
+      {"nodes":[{"id":1,"pid":4711,"client":"127.0.0.1:9001","peer":"127.0.0.1:9101"},…],"leader":1}
+
+Then, in another terminal:
+  quorumlab status
+  quorumlab set greeting hello
+  kill -9 <pid of the leader>          and watch another one take over
+
+Exit codes: 0 stopped by you, 2 a port or folder is unusable, 3 it did not start or every node died.`,
+    )
+    .action((flags: ClusterFlags) => runCluster(flags));
+}
+
+async function runCluster(flags: ClusterFlags): Promise<void> {
+  if (flags.ephemeral && flags.dataDir !== undefined) {
+    throw new UsageError('--ephemeral and --data-dir contradict each other: choose one');
+  }
+  goOnWithoutOutput();
+  // First of all, so that Ctrl-C during the start stops the nodes that are running already.
+  const stop = stopRequest();
+  const launcher = createChildProcessLauncher({ entryPath: findNodeEntry() });
+  const folder = await openFolder(flags);
+  try {
+    if (folder.engine === 'etcd' && flags.as === 'sentinel') {
+      throw new UsageError('a Redis Sentinel cannot tell of etcd, which speaks no Redis: leave out --as');
+    }
+    if (folder.engine === 'etcd') await findEtcd().catch(unavailable);
+    const ports = await portsFor(folder, flags);
+    if (!stop.isWanted()) await superviseUntilStopped(flags, { folder, ports, launcher, stop });
+  } finally {
+    await folder.close();
+  }
+}
+
+function unavailable(error: Error): never {
+  throw new UnavailableError(error.message);
+}
+
+async function openFolder({
+  ephemeral,
+  engine,
+  dataDir = DATA_DIRS[engine ?? 'quorumlab'],
+  nodes,
+}: ClusterFlags): Promise<ClusterFolder> {
+  // One of the other engine is refused when it is opened.
+  const path = ephemeral
+    ? null
+    : (findClusterIn(dataDir, engine) ??
+      findClusterIn(dataDir, engine === undefined ? 'etcd' : undefined) ??
+      dataDir);
+  const folder = await openClusterFolder({
+    path,
+    nodes,
+    engine,
+    wayOut: '--data-dir DIR',
+  }).catch((error: Error) => {
+    throw new UsageError(error.message);
+  });
+  const present = folder.nodes.filter((node) => node.present).length;
+  if (nodes === undefined || nodes === present) return folder;
+  await folder.close();
+  throw new UsageError(
+    `${folder.path} belongs to a cluster of ${present} nodes: leave out --nodes, or choose another --data-dir`,
+  );
+}
+
+async function portsFor(folder: ClusterFolder, { basePort }: ClusterFlags): Promise<readonly NodePorts[]> {
+  const { ports, notes, taken, moved } = await choosePorts(folder, { firstPort: basePort });
+  const which = taken.length === 1 ? `port ${taken[0]} is taken` : `ports ${taken.join(', ')} are taken`;
+  if (basePort !== undefined && taken.length > 0) {
+    throw new UsageError(`${which}: choose another --base-port, or leave it out to get free ones`);
+  }
+  if (moved.length > 0) {
+    const names = moved.map(({ nodeId }) => `n${nodeId}`).join(', ');
+    throw new UsageError(`${which}, where the others look for ${names}: end what uses it`);
+  }
+  for (const note of notes) remark(note);
+  return ports;
+}
+
+interface Parts {
+  folder: ClusterFolder;
+  ports: readonly NodePorts[];
+  launcher: NodeLauncher;
+  stop: StopRequest;
+}
+
+async function superviseUntilStopped(
+  flags: ClusterFlags,
+  { folder, ports, launcher, stop }: Parts,
+): Promise<void> {
+  const started = performance.now();
+  const output = new ClusterOutput(flags.json === true);
+  const tape = flags.tape === undefined ? null : await createTape(flags.tape, ports);
+  const restarts = new Restarts((node) => cluster.start(node));
+  let sentinel: SentinelServer | null = null;
+  const cluster: LocalCluster = new LocalCluster({
+    ...{ folder, ports, launcher, settings: () => ({ statusIntervalMs: STATUS_INTERVAL_MS }) },
+    choosePorts: () => portsFor(folder, flags),
+    listener: {
+      onProcess: (view) => {
+        tape?.add({ type: 'process', process: view });
+        if (view.state === 'crashed' && output.isUp && !stop.isWanted()) ended(view);
+        else output.process(view);
+      },
+      onStatus: (status) => {
+        tape?.add({ type: 'status', status });
+        sentinel?.look();
+      },
+      onEvents: (events) => {
+        for (const event of events) tape?.add({ type: 'event', event });
+        output.events(events);
+      },
+      onRemark: (text) => remark(text),
+    },
+  });
+  const ended = (view: ProcessView): void => {
+    const restartsAgain = flags.restart === true;
+    output.death(view, restartsAgain);
+    if (restartsAgain) restarts.schedule(cluster.node(view.nodeId));
+    else if (cluster.nodes.every(({ alive }) => !alive)) {
+      remark('no node is left');
+      stop.request(CliExitCode.unavailable);
+    }
+  };
+  try {
+    // Ctrl-C ends the wait for the start.
+    await Promise.race([startUp(cluster), stop.wanted]);
+    output.isUp = true;
+    if (process.env.QUORUMLAB_PASSWORD)
+      remark('these nodes ask for no password: QUORUMLAB_PASSWORD is for quorumlab serve');
+    for (const { alive, view } of cluster.nodes) if (!alive && !stop.isWanted()) ended(view);
+    if (!stop.isWanted() && flags.as === 'sentinel') sentinel = await startSentinel(cluster, flags);
+    if (!stop.isWanted()) {
+      const where = sentinel === null ? {} : { sentinel: `${HOST}:${sentinel.port}` };
+      if (flags.json) printJson({ nodes: cluster.nodes.map(rowOf), leader: cluster.leaderId, ...where });
+      else introduce(cluster, { folder, elapsedMs: performance.now() - started });
+      if (!flags.json && sentinel !== null)
+        printLine(`Redis Sentinel: ${where.sentinel}, master ${flags.masterName}`);
+    }
+    await stop.wanted;
+  } finally {
+    restarts.end();
+    sentinel?.close();
+    if (!flags.json) remark('stopping …');
+    await cluster.stopAll();
+    await tape?.close().catch((error: Error) => remark(`not all of it is on the tape: ${error.message}`));
+  }
+}
+
+async function createTape(path: string, ports: readonly NodePorts[]): Promise<TapeFile> {
+  const nodeIds = ports.map(({ nodeId }) => nodeId);
+  const onFailure = ({ message }: Error) => remark(`the tape ends here, the cluster goes on: ${message}`);
+  return TapeFile.create({
+    ...{ path, title: 'quorumlab cluster', nodeIds, onFailure },
+    ...{ startedAt: wallClockMs(), now: wallClockMs },
+  }).catch((error: Error) => {
+    throw new UsageError(`--tape: ${error.message}`);
+  });
+}
+
+async function startSentinel(
+  cluster: LocalCluster,
+  { sentinelPort: port = SENTINEL_PORT, masterName }: ClusterFlags,
+): Promise<SentinelServer> {
+  const look = () => cluster.directory;
+  return SentinelServer.listen({ host: HOST, port, masterName, look }).catch((error: Error) => {
+    throw new UsageError(`${error.message}: choose another --sentinel-port`);
+  });
+}
+
+async function startUp(cluster: LocalCluster): Promise<void> {
+  try {
+    await cluster.startAll().catch((error: Error) => {
+      // One damaged folder is what the others are there for.
+      const running = cluster.nodes.filter(({ alive }) => alive);
+      if (running.length * 2 <= cluster.nodes.length || /EADDRINUSE/.test(error.message)) throw error;
+    });
+    const isLed = () => cluster.leaderId !== 0;
+    await cluster.until('a leader', () => isLed() || memoryLoss(cluster) !== null, LEADER_DEADLINE_MS);
+    // A member that runs elsewhere may still lead them.
+    if (!isLed()) process.stderr.write(`${memoryLoss(cluster)}\n`);
+    await cluster.until('a leader', isLed, LEADER_DEADLINE_MS);
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    throw new UnavailableError(memoryLoss(cluster) ?? (error as Error).message);
+  }
+}
+
+/** In words, when the nodes that may vote are no majority [E14]; else null. */
+function memoryLoss({ nodes }: LocalCluster): string | null {
+  const lost = nodes.filter(({ status }) => status?.alarms.includes('refetching'));
+  if (lost.length === 0 || (nodes.length - lost.length) * 2 > nodes.length) return null;
+  return (
+    `${lost.map(({ nodeId }) => `n${nodeId}`).join(', ')} lost entries and cannot vote: no majority has its memory. ` +
+    `Where a log is only damaged, quorumlab wal repair lets its node vote: repair one at a time, no more than it takes. Else ${LAST_RESORT}.`
+  );
+}
+
+interface StopRequest {
+  wanted: Promise<void>;
+  isWanted(): boolean;
+  request(exitCode: number): void;
+}
+
+/** The request to stop comes from a signal, or from this command itself when no node is left. */
+function stopRequest(): StopRequest {
+  let resolve: () => void = () => {};
+  let wanted = false;
+  const promise = new Promise<void>((done) => {
+    resolve = done;
+  });
+  const request = (exitCode: number): void => {
+    if (wanted) return;
+    wanted = true;
+    process.exitCode = exitCode;
+    resolve();
+  };
+  for (const signal of stopSignals()) {
+    process.on(signal, () => request(CliExitCode.ok));
+  }
+  whenNpmEnds(() => request(CliExitCode.ok));
+  return { wanted: promise, isWanted: () => wanted, request };
+}
+
+/** Prints what happens in the cluster. With `isQuiet`, only the deaths of nodes, to standard error. */
+class ClusterOutput {
+  /** All nodes have started. Before that, it is normal that they find empty folders and cannot reach each other. */
+  isUp = false;
+  readonly #isQuiet: boolean;
+
+  constructor(isQuiet: boolean) {
+    this.#isQuiet = isQuiet;
+  }
+
+  process({ nodeId, state, pid, clientAddress }: ProcessView): void {
+    if (state === 'running') this.#say(nodeId, `up, process ${pid}, clients ${clientAddress}`);
+  }
+
+  events(events: readonly NodeEvent[]): void {
+    for (const { nodeId, event, at } of events) {
+      if (!this.isUp && event.type === 'recovery' && event.lostBytes === 0) continue;
+      const text = describeEvent(event);
+      if (text !== null) this.#say(nodeId, text, at);
+    }
+  }
+
+  death({ nodeId, exit }: ProcessView, restarts: boolean): void {
+    const how = exit?.signal == null ? `ended: ${exit?.reason}` : `was ${exit.reason}`;
+    if (this.#isQuiet) process.stderr.write(`n${nodeId} ${how}${restarts ? ', restarting' : ''}\n`);
+    else this.#say(nodeId, pc.red(`${how}${restarts ? '; restarting' : '; it stays dead'}`));
+  }
+
+  #say(nodeId: NodeId, text: string, at = Date.now()): void {
+    if (this.#isQuiet) return;
+    printLine(`${pc.dim(new Date(at).toISOString().slice(11, 23))}  ${pc.bold(`n${nodeId}`)}  ${text}`);
+  }
+}
+
+function rowOf({ nodeId, view }: ManagedNode): { id: number; pid: number; client: string; peer: string } {
+  return { id: nodeId, pid: view.pid, client: view.clientAddress, peer: view.peerAddress };
+}
+
+function introduce(
+  cluster: LocalCluster,
+  { folder, elapsedMs }: { folder: ClusterFolder; elapsedMs: number },
+): void {
+  const { leader } = cluster;
+  const nodes = cluster.nodes.map(rowOf);
+  const rows = nodes.map(({ id, pid, client, peer }) => {
+    if (!cluster.node(id).alive) return [`n${id}`, '–', client, peer, pc.red('down')];
+    const leads = id === leader?.nodeId;
+    const role = leads ? pc.green(`leader, term ${leader.raft.currentTerm}`) : pc.cyan('follower');
+    return [`n${id}`, pid, client, peer, role];
+  });
+  printLine(`\n${plainTable(['node', 'pid', 'clients', 'peers', 'role'], rows)}\n`);
+  const endpoints = nodes.map((node) => node.client).join(',');
+  printLine(
+    `Up in ${Math.round(elapsedMs)} ms. Data: ${folder.path}${folder.ephemeral ? ' (removed at the end)' : ''}`,
+  );
+  printLine(`Try: ${pc.bold(`quorumlab set greeting hello -e ${endpoints}`)}   Stop: Ctrl-C`);
+  if (folder.engine === 'etcd') printLine(`And: ${pc.bold(`etcdctl --endpoints ${endpoints} get greeting`)}`);
+}

@@ -1,0 +1,76 @@
+// Decides whether a node with an empty data directory, started without --new-cluster, belongs to a new cluster. [E14]
+//
+// The node may be a member that lost its votes and entries. Any vote or entry that mattered is known to another member, so the
+// node may start only if every peer reports, after this start began, that it has no history. Until then the node runs no Raft
+// core, leaves its peer port closed and writes nothing to disk.
+//
+// A node that has all reports also waits until its peers have theirs. Otherwise a majority could elect a leader first, and a
+// slower peer would see that term as history.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeConfig } from '../../../engine/protocol/control/node-config.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { askPeerHistory, type PeerHistory } from './serve-peer-history.ts';
+import { openWaitingPort } from './serve-waiting-port.ts';
+
+const POLL_INTERVAL_MS = 100;
+
+export interface BootstrapOptions {
+  signal: AbortSignal;
+  /** Called when the node begins to wait, and again when the missing peers change. */
+  onWaiting(message: string): void;
+}
+
+/** Resolves when the node may start as an initial member, or when `signal` aborts. Throws a UsageError if a peer has history. */
+export async function awaitNewCluster(
+  config: NodeConfig,
+  { signal, onWaiting }: BootstrapOptions,
+): Promise<void> {
+  const others = config.peers.filter(({ id }) => id !== config.nodeId);
+  if (others.length === 0) return;
+  /** The peers that did not report in the latest round. Stays empty after the first complete round. */
+  let unreported: NodeId[] = others.map(({ id }) => id);
+  const ready = new Set<NodeId>();
+  let lastMessage = '';
+  const closePort = await openWaitingPort(config, () => unreported);
+  try {
+    while (!signal.aborted) {
+      const round = await Promise.all(
+        others.map(async (peer) => ({ ...peer, history: await askPeerHistory(peer, config) })),
+      );
+      if (unreported.length > 0) {
+        const used = round.find(({ history }) => history.type === 'some');
+        if (used !== undefined) throw existingClusterError(config, used.id);
+        unreported = round.filter(({ history }) => history.type === 'unknown').map(({ id }) => id);
+      }
+      if (unreported.length === 0) {
+        for (const { id, history } of round) if (isReady(history)) ready.add(id);
+        if (ready.size === others.length) return;
+      }
+      const missing = round
+        .filter(({ id }) => (unreported.length > 0 ? unreported.includes(id) : !ready.has(id)))
+        .map(({ id, client, history }) => `n${id} at ${client} (${reasonOf(history)})`);
+      const message = `${config.dataDir} is empty. Waiting for every peer to report that it has no history either. Missing: ${missing.join(', ')}`;
+      if (message !== lastMessage) onWaiting(message);
+      lastMessage = message;
+      await sleep(POLL_INTERVAL_MS);
+    }
+  } finally {
+    await closePort();
+  }
+}
+
+/** After a complete round, a peer with history has gained it since this start began: it is running the new cluster. */
+function isReady(history: PeerHistory): boolean {
+  return history.type === 'some' || (history.type === 'none' && history.isReady);
+}
+
+function reasonOf(history: PeerHistory): string {
+  return history.type === 'unknown' ? history.reason : 'it has not reached all of its peers yet';
+}
+
+function existingClusterError({ dataDir }: NodeConfig, peer: NodeId): UsageError {
+  return new UsageError(
+    `${dataDir} is empty, but n${peer} belongs to an existing cluster. If this node is a member and its files were lost, add --was-member, with all members in --peers: it catches up before it votes. If this node is new to the cluster, add --join`,
+  );
+}

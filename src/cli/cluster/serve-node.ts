@@ -1,0 +1,172 @@
+// Runs one node in this process until a signal stops it.
+import { readdirSync } from 'node:fs';
+import { createClient } from '../../../engine/client/client.ts';
+import { readNodeOwner } from '../../../engine/node/disk/node-owner.ts';
+import { startNode } from '../../../engine/node/node.ts';
+import { formatAddress } from '../../../engine/node/peers/listen.ts';
+import { installHostCodecs } from '../../../engine/node/process/host-codecs.ts';
+import {
+  ConfigError,
+  type NodeConfig,
+  type NodeConfigInput,
+  parseNodeConfig,
+} from '../../../engine/protocol/control/node-config.ts';
+import type { MemberAddress } from '../../../engine/raft/types.ts';
+import { FILES_OF_A_NODE } from '../../../engine/replica/storage/log/memory-mark.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { pc } from '../common/colours.ts';
+import { CliExitCode } from '../common/exit-code.ts';
+import { whenAskedToStop, whenNpmEnds } from '../common/stop-signals.ts';
+import { goOnWithoutOutput, printJson, printLine, remark } from '../common/terminal.ts';
+import { describeEvent } from './event-text.ts';
+import { awaitNewCluster } from './serve-bootstrap.ts';
+
+const ASK_MS_MAX = 2000;
+
+/** Throws a UsageError when a setting, a port or the folder cannot be used. `isNewCluster`: the folder has not been used. */
+export async function serveNode(
+  input: NodeConfigInput,
+  flags: { json: boolean; isNewCluster: boolean },
+): Promise<void> {
+  const settings = checked(input);
+  const config = { ...settings, wasMember: hasLostFiles(settings, flags.isNewCluster) };
+  const isFirstStart = !config.wasMember && filesOfNode(config.dataDir)?.length === 0;
+  if (isFirstStart && config.join) await refuseVoter(config);
+  installHostCodecs(config);
+  goOnWithoutOutput();
+  process.on('uncaughtException', (error) => {
+    remark(`stopped by a programmer's error: ${error.stack}`);
+    process.exit(CliExitCode.internal);
+  });
+  const say = (text: string, at = Date.now()): void => {
+    if (!flags.json) printLine(`${pc.dim(new Date(at).toISOString().slice(11, 23))}  ${text}`);
+  };
+  // Ctrl-C during the start stops the node as soon as it has started. A second one ends the process at once.
+  const stopped = stopSignal();
+  const announce = announcer(config, flags.json);
+  if (isFirstStart && !config.join && !flags.isNewCluster) {
+    const stopping = new AbortController();
+    void stopped.then(() => stopping.abort());
+    const { client, peer } = config;
+    await awaitNewCluster(config, {
+      signal: stopping.signal,
+      onWaiting: (message) => {
+        // A script may wait for this line before it starts the next node.
+        announce(formatAddress(client.host, client.port), formatAddress(peer.host, peer.port));
+        remark(message);
+      },
+    });
+    if (stopping.signal.aborted) return;
+  }
+  const node = await startNode(config, {
+    events: (events) => {
+      for (const { at, event } of events) {
+        const text = describeEvent(event);
+        if (text !== null) say(text, at);
+        if (
+          event.type === 'recovery' &&
+          event.rule === 'W1' &&
+          !flags.isNewCluster &&
+          (config.join || !isFirstStart)
+        )
+          say('if it was a member: stop it, empty its folder again, and start it with --was-member', at);
+      }
+    },
+    fatal: (code, message) => {
+      remark(message);
+      // Time for the message to be written.
+      setTimeout(() => process.exit(code), 20);
+    },
+    log: { info: () => {}, warn: (_fields, message) => remark(message) },
+  }).catch((error: unknown) => {
+    throw new UsageError(error instanceof Error ? error.message : String(error));
+  });
+  announce(node.clientAddress, node.peerAddress);
+  const signal = await stopped;
+  if (!flags.json) remark('stopping …');
+  await node.stop(signal);
+  // Node.js would wait for a file operation that never ends. Nothing that was acknowledged is lost. [W11]
+  if (node.diskHangs) process.kill(process.pid, 'SIGKILL');
+  process.exitCode = CliExitCode.ok;
+}
+
+/** Returns a function that prints, on its first call only, that the node is up. */
+function announcer({ nodeId, dataDir }: NodeConfig, json: boolean): (client: string, peer: string) => void {
+  let isAnnounced = false;
+  return (client, peer) => {
+    if (isAnnounced) return;
+    isAnnounced = true;
+    if (json) printJson({ id: nodeId, pid: process.pid, client, peer });
+    else printLine(`n${nodeId} is up: clients ${client}, peers ${peer}, data ${dataDir}. Stop: Ctrl-C`);
+  };
+}
+
+/** Returns true if --was-member applies: the data directory is empty. Throws if the flags contradict the directory. [E14] */
+function hasLostFiles({ dataDir, wasMember, peers }: NodeConfig, isNewCluster: boolean): boolean {
+  const files = filesOfNode(dataDir);
+  // Of a folder that cannot be read, the start says why.
+  if (files === null) return false;
+  if (files.length > 0) {
+    const isOwned = readNodeOwner(dataDir) !== null;
+    const isLone = isNewCluster || files.length === 1;
+    if (!isOwned && isLone && files.includes('node.json')) {
+      throw new UsageError(
+        `${dataDir} has a node.json that is damaged or another program's: give an empty folder`,
+      );
+    }
+    if (!isNewCluster || !isOwned) return false;
+    // Beside new nodes, its entries would pass for theirs.
+    throw new UsageError(
+      `${dataDir} has been used: leave --new-cluster out to go on with it. For a new cluster, every node needs an empty folder`,
+    );
+  }
+  if (wasMember && peers.length < 2) {
+    throw new UsageError(
+      '--was-member fetches the log from the others: name all present members in --peers. If there are none, the data is lost: begin anew with --new-cluster',
+    );
+  }
+  return wasMember;
+}
+
+/**
+ * Nobody gets a vote before it has the log [M5]: a voter with an empty folder has lost it, and is no newcomer. Members that do not
+ * answer in time do not hold up the start.
+ */
+async function refuseVoter({ nodeId, peers, password, dataDir }: NodeConfig): Promise<void> {
+  const others = peers.filter(({ id }) => id !== nodeId);
+  const saysVoter = async ({ client: address }: MemberAddress): Promise<boolean> => {
+    const client = createClient({ addresses: [address], stay: true, password: password ?? undefined });
+    const list = await client.members.list({ address, deadlineMs: ASK_MS_MAX }).catch(() => null);
+    client.close();
+    return list?.members.some(({ id, role }) => id === nodeId && role !== 'learner') ?? false;
+  };
+  if (!(await Promise.all(others.map(saysVoter))).includes(true)) return;
+  throw new UsageError(
+    `n${nodeId} is a voter of this cluster already, and ${dataDir} is empty. If its files were lost, use --was-member in place of --join, with all members in --peers. A new node needs an --id that was never used`,
+  );
+}
+
+/** Null for a folder that cannot be read. */
+function filesOfNode(folder: string): string[] | null {
+  try {
+    return readdirSync(folder).filter((name) => FILES_OF_A_NODE.test(name));
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? [] : null;
+  }
+}
+
+function stopSignal(): Promise<NodeJS.Signals> {
+  return new Promise((resolve) => {
+    whenAskedToStop(resolve);
+    whenNpmEnds(() => resolve('SIGTERM'));
+  });
+}
+
+function checked(input: NodeConfigInput): NodeConfig {
+  try {
+    return parseNodeConfig(input);
+  } catch (error) {
+    if (error instanceof ConfigError) throw new UsageError(error.message);
+    throw error;
+  }
+}

@@ -1,0 +1,49 @@
+// testbed: offers clusters over HTTP, for the tests of other programs.
+import type { Command } from 'commander';
+import { TestbedServer } from '../../../engine/cluster/testing/http-server.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { integer } from '../common/client-options.ts';
+import { whenNpmEnds } from '../common/stop-signals.ts';
+import { printJson, remark } from '../common/terminal.ts';
+
+export function addTestbed(program: Command): void {
+  program
+    .command('testbed')
+    .description('give tests in any language real clusters to break, over HTTP')
+    .option('-p, --port <port>', 'where it listens, on this machine alone', integer(0, 65_535), 0)
+    .addHelpText(
+      'after',
+      `
+Prints one line of JSON, {"url":"http://127.0.0.1:…"}, and runs until it is stopped, or until a pipe that is its standard
+input is closed, as when your tests die. Its clusters end with it.
+
+  POST /clusters                {"nodes":3}        {"id":"1","addresses":[…],"leader":2,"leader_address":"…"}
+  POST /clusters/1/kill         {"node":"leader"}  also pause, cut-off, cut-power, fill-disk,
+                                                   slow-disk and slow-links with {"delay_ms":200}
+  POST /clusters/1/heal         {}                 ends every fault, starts what is dead
+  GET /clusters/1, DELETE /clusters/1
+
+Send content-type: application/json.`,
+    )
+    .action(async ({ port }: { port: number }) => {
+      let stop = (): void => {};
+      const stopped = new Promise<void>((resolve) => {
+        stop = resolve;
+      });
+      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, stop);
+      whenNpmEnds(stop);
+      const testbed = await TestbedServer.listen(port).catch((error: Error) => {
+        throw new UsageError(`port ${port}: ${error.message}`);
+      });
+      printJson({ url: testbed.url });
+      // When tests are killed, standard input ends, because it is a pipe from them. It may also be empty from the start: then it
+      // ends before the first request, and that means nothing.
+      const { stdin } = process;
+      stdin.on('error', () => {}).on('end', () => testbed.wasAsked && stop());
+      if (!stdin.isTTY) stdin.resume();
+      await stopped;
+      remark('stopping …');
+      stdin.destroy();
+      await testbed.close();
+    });
+}

@@ -1,0 +1,167 @@
+// The options of all commands that talk to a cluster, such as --endpoints, --deadline and --json.
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Client, createClient } from '../../../engine/client/client.ts';
+import { listedAddresses, splitAddress } from '../../../engine/client/dial.ts';
+import type { WriteOptions } from '../../../engine/client/options.ts';
+import { isUuid } from '../../../engine/protocol/json-lines/client-id.ts';
+import { parseSessionName } from '../../../engine/protocol/operations/session-name.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { UnavailableError } from './exit-code.ts';
+import { printsReplies } from './terminal.ts';
+
+export const ENDPOINTS_DEFAULT = '127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003';
+
+export interface CommonFlags {
+  endpoints: readonly string[];
+  deadline: number;
+  json?: true;
+}
+
+export interface WriteFlags extends CommonFlags {
+  session?: string;
+  client?: string;
+  seq?: number;
+}
+
+export interface ReadFlags extends CommonFlags {
+  stale?: true;
+}
+
+export function parseEndpoints(text: string): string[] {
+  const endpoints = listedAddresses(text);
+  if (endpoints.some(isUrl)) return endpoints;
+  if (endpoints.length === 0) throw new InvalidArgumentError('write host:port,host:port,…');
+  for (const endpoint of endpoints) {
+    try {
+      splitAddress(endpoint);
+    } catch (error) {
+      throw new InvalidArgumentError((error as Error).message);
+    }
+  }
+  return endpoints;
+}
+
+/** Members of etcd are named by URLs. */
+export function isUrl(endpoint: string): boolean {
+  return /^https?:\/\//.test(endpoint);
+}
+
+/** Returns a parser for integers from `min` to `max`. It throws commander's InvalidArgumentError. */
+export function integer(min: number, max = Number.MAX_SAFE_INTEGER): (text: string) => number {
+  return (text) => {
+    const value = Number(text);
+    if (text.trim() === '' || !Number.isSafeInteger(value) || value < min || value > max) {
+      const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
+      throw new InvalidArgumentError(`it must be an integer ${range}`);
+    }
+    return value;
+  };
+}
+
+export function withClientOptions(command: Command): Command {
+  return command
+    .addOption(
+      new Option(
+        '-e, --endpoints <addresses>',
+        'client ports of the nodes: host:port, or a port on this machine; etcd: https://host:port',
+      )
+        .env('QUORUMLAB_ENDPOINTS')
+        .default(parseEndpoints(ENDPOINTS_DEFAULT), ENDPOINTS_DEFAULT)
+        .argParser(parseEndpoints),
+    )
+    .option('-d, --deadline <ms>', 'how long it may take, retries included', integer(1, 3_600_000), 5_000)
+    .option('--json', 'print exactly one line of JSON');
+}
+
+export function withReadOptions(command: Command): Command {
+  return withClientOptions(command).option(
+    '--stale',
+    'let any node answer from what it has: fast, works without a leader, may be old',
+  );
+}
+
+export function withWriteOptions(command: Command): Command {
+  return withClientOptions(command)
+    .option(
+      '--session <id>',
+      'of an open session (quorumlab session): repeated with the same --session and --seq, the write applies once',
+    )
+    .option(
+      '--client <uuid>',
+      'a client ID to use in place of --session; --seq must increase with each write',
+    )
+    .option('--seq <n>', 'sequence number of the write within its --session or --client', integer(0));
+}
+
+/** Runs `use` with a client, and closes the client afterwards. */
+export async function withClient<T>(flags: CommonFlags, use: (client: Client) => Promise<T>): Promise<T> {
+  printsReplies();
+  if (flags.endpoints.some(isUrl)) return withEtcd(flags, use);
+  const client = createClient({
+    addresses: flags.endpoints,
+    deadlineMs: flags.deadline,
+    password: process.env.QUORUMLAB_PASSWORD || undefined,
+    json: 'text',
+  });
+  try {
+    return await use(client);
+  } finally {
+    client.close();
+  }
+}
+
+/** The code for it is loaded only when it is used. */
+async function withEtcd<T>(
+  { endpoints, deadline: deadlineMs }: CommonFlags,
+  use: (client: Client) => Promise<T>,
+): Promise<T> {
+  const { openAttached } = await import('../../../engine/cluster/attach/open-attached.ts');
+  const attached = await openAttached({ target: endpoints.join(','), ...etcdAccess() }).catch(
+    (error: Error) => {
+      throw new UnavailableError(error.message.replace(/\.$/, ''));
+    },
+  );
+  // Its members are asked on, so that requests find the next leader.
+  const ignore = () => {};
+  attached.cluster.follow({ onProcess: ignore, onStatus: ignore, onEvents: ignore, onGone: ignore });
+  const client = attached.connect({ deadlineMs });
+  try {
+    return await use(client);
+  } finally {
+    client.close();
+    attached.close();
+  }
+}
+
+/**
+ * From the variables that etcdctl reads too, so that nobody has to say it twice. The certificates are paths. `as`: the user, with
+ * or without `:password`, as etcdctl takes it.
+ */
+export function etcdAccess(as = process.env.ETCDCTL_USER ?? '') {
+  const { ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_PASSWORD } = process.env;
+  const [user, ...rest] = as.split(':');
+  return {
+    ca: ETCDCTL_CACERT || undefined,
+    certificate: ETCDCTL_CERT || undefined,
+    key: ETCDCTL_KEY || undefined,
+    user: user || undefined,
+    password: rest.length > 0 ? rest.join(':') : ETCDCTL_PASSWORD || undefined,
+  };
+}
+
+export function writeOptions(flags: WriteFlags): WriteOptions {
+  const { session: id, client, seq } = flags;
+  if (client !== undefined) {
+    if (id !== undefined) throw new UsageError('give either --session or --client, not both');
+    if (seq === undefined) throw new UsageError('--client needs --seq');
+    if (!isUuid(client))
+      throw new UsageError(`--client: "${client}" is not a UUID. Create one with uuidgen.`);
+    return { session: { client, seq } };
+  }
+  if (id === undefined && seq === undefined) return {};
+  if (id === undefined || seq === undefined) throw new UsageError('--session and --seq belong together');
+  if (parseSessionName(id) === null) {
+    throw new UsageError(`--session: "${id}" is none that \`quorumlab session\` printed`);
+  }
+  return { session: { id, seq } };
+}

@@ -1,0 +1,77 @@
+// The exit codes of the command line, and the errors that lead to them.
+import { ClientError } from '../../../engine/client/client-error.ts';
+import type { Outcome } from '../../../engine/protocol/json-lines/client.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+
+export const CliExitCode = {
+  ok: 0,
+  /** The answer is no: there is no such key, its value is another one, or there is no leader. */
+  negative: 1,
+  /** An option, an argument or a file is wrong. Nothing was done. */
+  usage: 2,
+  /** No node could serve the request. Nothing was done. */
+  unavailable: 3,
+  /** The reply was lost. The write may have been applied. */
+  unknown: 4,
+  /** Ctrl-C, after which the command said how to go on. */
+  interrupted: 130,
+  /** A bug in this program. */
+  internal: 70,
+} as const;
+
+export const EXIT_CODES_HELP = `
+Exit codes:
+  0  done, and the answer is yes
+  1  the answer is no: no such key, another value, nobody leads
+  2  the command makes no sense, or a node refused it as wrong; nothing was done
+  3  no node could serve it in time; nothing was done
+  4  the reply was lost, or could not be printed: the write may have happened`;
+
+/** The command was right but could not be carried out. Nothing was done. */
+export class UnavailableError extends Error {
+  override readonly name = 'UnavailableError';
+}
+
+export interface ErrorReport {
+  exitCode: number;
+  code: string;
+  message: string;
+  outcome: Outcome;
+}
+
+/** Codes of requests that would fail again if they were repeated without a change. */
+export const WRONG_REQUESTS: ReadonlySet<string> = new Set([
+  'INVALID_ARGUMENT',
+  'INVALID_JSON',
+  'TOO_LARGE',
+  'UNKNOWN_COMMAND',
+]);
+
+/** The message and the exit code for anything that was thrown. */
+export function reportError(error: unknown): ErrorReport {
+  if (error instanceof UsageError) {
+    return { exitCode: CliExitCode.usage, code: 'USAGE', message: error.message, outcome: 'definite' };
+  }
+  if (error instanceof UnavailableError) {
+    return {
+      exitCode: CliExitCode.unavailable,
+      code: 'UNAVAILABLE',
+      message: error.message,
+      outcome: 'definite',
+    };
+  }
+  if (error instanceof ClientError) {
+    const { code, outcome } = error;
+    const message = code === 'UNAUTHENTICATED' ? passwordAdvice() : error.message;
+    if (outcome !== 'definite') return { exitCode: CliExitCode.unknown, code, message, outcome };
+    const exitCode = WRONG_REQUESTS.has(code) ? CliExitCode.usage : CliExitCode.unavailable;
+    return { exitCode, code, message, outcome };
+  }
+  const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return { exitCode: CliExitCode.internal, code: 'INTERNAL', message, outcome: 'definite' };
+}
+
+function passwordAdvice(): string {
+  const isSet = Boolean(process.env.QUORUMLAB_PASSWORD);
+  return `the nodes ask for a password: ${isSet ? 'the one in QUORUMLAB_PASSWORD is wrong' : 'set QUORUMLAB_PASSWORD'}`;
+}

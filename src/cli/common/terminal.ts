@@ -1,0 +1,121 @@
+// Prints results to standard output (one line of JSON with --json), and remarks and errors to standard error.
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import type { Receipt } from '../../../engine/client/call.ts';
+import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import { pc } from './colours.ts';
+import { CliExitCode, type ErrorReport } from './exit-code.ts';
+
+const output = new AbortController();
+/** Aborted when the reader has closed standard output, so that a command that only prints can end. */
+export const outputClosed: AbortSignal = output.signal;
+
+let mustPrint = true;
+let exitCodeWithoutOutput: number = CliExitCode.usage;
+
+/** Without this, a reader that closes the pipe early, as `| head` does, would end the program with an error. */
+export function tolerateClosedPipes(): void {
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    // EIO: the terminal is gone.
+    if (mustPrint && error.code !== 'EPIPE' && error.code !== 'EIO') {
+      process.stderr.write(`The output cannot be written, and is not whole: ${error.message}\n`);
+      process.exit(exitCodeWithoutOutput);
+    }
+    output.abort();
+  });
+  // What cannot be told to anybody is no reason to end.
+  process.stderr.on('error', () => {});
+}
+
+/** From now on, output that fails is a lost reply: a script must not take a write for one that did nothing. */
+export function printsReplies(): void {
+  exitCodeWithoutOutput = CliExitCode.unknown;
+}
+
+/** For programs that serve others and only tell about it: they go on when their output goes to a disk that is full. */
+export function goOnWithoutOutput(): void {
+  mustPrint = false;
+}
+
+/** Writes the text, and waits until there is room for more. Returns false when the reader has closed standard output. */
+export async function writeOut(text: string): Promise<boolean> {
+  if (!outputClosed.aborted && !process.stdout.write(text)) {
+    // Rejects when the pipe is closed.
+    await once(process.stdout, 'drain', { signal: outputClosed }).catch(() => {});
+  }
+  return !outputClosed.aborted;
+}
+
+const PROGRESS_INTERVAL_MS = 250;
+
+/** Shows progress in one line on standard error, which is overwritten each time. Does nothing unless that is a terminal. */
+export function showProgress(): { show(text: string): void; end(): void } {
+  const { stderr } = process;
+  if (!stderr.isTTY) return { show: () => {}, end: () => {} };
+  let shownAt = performance.now();
+  let isShown = false;
+  const clear = '\r\x1b[K';
+  return {
+    show(text) {
+      if (performance.now() - shownAt < PROGRESS_INTERVAL_MS) return;
+      shownAt = performance.now();
+      isShown = true;
+      stderr.write(`${clear}${pc.dim(text)}`);
+    },
+    end: () => void (isShown && stderr.write(clear)),
+  };
+}
+
+export function printLine(text: string): void {
+  process.stdout.write(`${text}\n`);
+}
+
+/** As `JSON.stringify`, which cannot write a bigint or JsonText with all their digits. */
+export function toJson(value: object): string {
+  const texts: string[] = [];
+  const mark = randomUUID();
+  const json = JSON.stringify(value, (_name, member: unknown) =>
+    typeof member === 'bigint' || member instanceof JsonText
+      ? `${mark}${texts.push(String(member)) - 1}`
+      : member,
+  );
+  if (texts.length === 0) return json;
+  return json.replaceAll(new RegExp(`"${mark}(\\d+)"`, 'g'), (_, at: string) => texts[Number(at)] ?? '');
+}
+
+export function printJson(value: object): void {
+  printLine(toJson(value));
+}
+
+/** Prints a value unchanged, also when it is bytes, and then a line end. */
+export function printValue(value: string | Uint8Array): void {
+  process.stdout.write(value);
+  process.stdout.write('\n');
+}
+
+export function remark(text: string): void {
+  process.stderr.write(`${pc.dim(text)}\n`);
+}
+
+export function printError(report: ErrorReport, { json }: { json: boolean }): void {
+  if (json) {
+    const { exitCode, ...error } = report;
+    printJson({ error, exitCode });
+    return;
+  }
+  process.stderr.write(`${pc.red(report.outcome === 'unknown' ? 'unknown:' : 'error:')} ${report.message}\n`);
+}
+
+/** `n2 127.0.0.1:7002 · index 41, term 3 · 1.8 ms`, with the number of attempts if it took more than one. */
+export function describeReceipt(receipt: Receipt): string {
+  const node = receipt.nodeId === null ? receipt.node : `n${receipt.nodeId} ${receipt.node}`;
+  const parts = [node];
+  if (receipt.index !== null) {
+    parts.push(
+      receipt.term === null ? `index ${receipt.index}` : `index ${receipt.index}, term ${receipt.term}`,
+    );
+  }
+  if (receipt.attempts > 1) parts.push(`${receipt.attempts} attempts`);
+  parts.push(`${receipt.elapsedMs.toFixed(1)} ms`);
+  return parts.join(' · ');
+}

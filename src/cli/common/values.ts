@@ -1,0 +1,85 @@
+// Reads values from arguments and standard input, as text or, with --parse, as JSON. Prints the values of replies.
+import { isUtf8 } from 'node:buffer';
+import type { Command } from 'commander';
+import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
+import {
+  type ClientValue,
+  keyFields,
+  type ReplyValue,
+} from '../../../engine/protocol/json-lines/client-value.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+
+export interface ValueFlags {
+  parse?: true;
+}
+
+export function withValueOption(command: Command): Command {
+  return command.option('--parse', 'values are JSON: numbers, lists and objects keep their kind');
+}
+
+export function parseValue(text: string, flags: ValueFlags): ClientValue {
+  if (!flags.parse) return text;
+  try {
+    JSON.parse(text);
+  } catch (error) {
+    throw new UsageError(`--parse: ${JSON.stringify(text)} is no JSON: ${(error as Error).message}`);
+  }
+  return new JsonText(text);
+}
+
+/** Text and bytes stay as they are; other values become JSON. */
+export function shownValue(value: ReplyValue): string | Uint8Array {
+  if (typeof value === 'string' || value instanceof Uint8Array) return value;
+  return typeof value === 'bigint' || value instanceof JsonText ? String(value) : JSON.stringify(value);
+}
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
+const CONTROLS = /[\u0000-\u001f\u007f-\u009f]/;
+
+/** A value in one line: bytes as base64, and text with control characters, which could change the terminal, in quotes. */
+export function shownInline(value: ReplyValue): string {
+  const shown = shownValue(value);
+  if (typeof shown !== 'string') return `base64:${Buffer.from(shown).toString('base64')}`;
+  if (!CONTROLS.test(shown)) return shown;
+  const quoted = JSON.stringify(shown);
+  return quoted.replace(/[\u007f-\u009f]/g, (control) => `\\u00${control.charCodeAt(0).toString(16)}`);
+}
+
+/** A value as members of JSON output. Bytes become base64. */
+export function valueMembers(value: ReplyValue): { value: unknown; encoding?: 'base64' } {
+  if (!(value instanceof Uint8Array)) return { value };
+  return { value: Buffer.from(value).toString('base64'), encoding: 'base64' };
+}
+
+export function itemMembers({ key, value, revision, expiresAt }: ReplyItem): Record<string, unknown> {
+  const end = expiresAt === null ? {} : { expires_at: expiresAt };
+  return { ...keyFields(key), ...valueMembers(value), revision, ...end };
+}
+
+/** Decodes UTF-8, without a byte order mark. Throws a UsageError for other bytes, instead of replacing them. */
+export function textOf(bytes: Uint8Array, what: string): string {
+  if (!isUtf8(bytes)) throw new UsageError(`${what} holds bytes that are no UTF-8 text`);
+  return new TextDecoder().decode(bytes);
+}
+
+/** Reads all of standard input. Throws a UsageError when that is a terminal. */
+export async function readStandardInput(what: string): Promise<Buffer> {
+  if (process.stdin.isTTY)
+    throw new UsageError(`${what} is missing: give it as an argument or on standard input`);
+  return readWhole(process.stdin, what);
+}
+
+const INPUT_BYTES_MAX = 256 * 1024 * 1024;
+
+/** Throws a UsageError for more than any node accepts, because an input may have no end. */
+export async function readWhole(input: AsyncIterable<Uint8Array>, what: string): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of input) {
+    bytes += chunk.length;
+    if (bytes > INPUT_BYTES_MAX) throw new UsageError(`${what} is over 256 MiB, more than any node takes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,246 @@
+// backup and restore: every key of a cluster into one file, and back.
+
+import { randomUUID } from 'node:crypto';
+import { createReadStream, createWriteStream } from 'node:fs';
+import { mkdir, realpath, rename, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { type Command, InvalidArgumentError } from 'commander';
+import {
+  type BackupProgress,
+  checkBackup,
+  itemsOf,
+  takeBackup,
+  writeBackup,
+} from '../../../engine/client/backup-file.ts';
+import type { Client } from '../../../engine/client/client.ts';
+import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
+import { type RestorePoint, type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
+import { readLines } from '../../backend/read-lines.ts';
+import { counted } from '../../shared/console/counted.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { type CommonFlags, withClient, withClientOptions } from '../common/client-options.ts';
+import { CliExitCode, EXIT_CODES_HELP, WRONG_REQUESTS } from '../common/exit-code.ts';
+import { removeAtEnd } from '../common/remove-at-end.ts';
+import { whenAskedToStop } from '../common/stop-signals.ts';
+import { printJson, printLine, remark, showProgress, writeOut } from '../common/terminal.ts';
+import { shownInline } from '../common/values.ts';
+
+export function addBackup(program: Command): void {
+  withClientOptions(
+    program
+      .command('backup')
+      .description('write every key into a file, as of one moment, while the cluster goes on')
+      .argument('[file]', 'standard output when it is left out'),
+  )
+    .addHelpText(
+      'after',
+      `
+All keys are those of one revision, which the first line names, whatever is written meanwhile. The file is JSON
+Lines, one key each with value, kind and end. It appears when it is whole; one that is there is replaced then.
+When the node that gives it is lost, a file is begun anew; standard output cannot be, and ends with exit code 3.
+
+Examples:
+  quorumlab backup monday.jsonl
+  quorumlab backup | gzip > monday.jsonl.gz
+  quorumlab backup | quorumlab restore -e 127.0.0.1:8001      copy to another cluster
+${EXIT_CODES_HELP}`,
+    )
+    .action(backUp);
+}
+
+async function backUp(name: string | undefined, flags: CommonFlags): Promise<void> {
+  const file = name === '-' ? undefined : name;
+  if (flags.json && file === undefined) {
+    throw new UsageError('--json says how it went, and the backup itself is on standard output: name a file');
+  }
+  const done = await withClient(flags, async (client) => {
+    const progress = showProgress();
+    const show = ({ keys, keysTotal }: BackupProgress) => progress.show(share('backed up', keys, keysTotal));
+    try {
+      return await (file === undefined
+        ? toStandardOutput(takeBackup(client, show))
+        : toFile(file, client, show));
+    } finally {
+      progress.end();
+    }
+  });
+  if (done === null) return;
+  const { keys, revision } = done;
+  if (flags.json) printJson({ file, keys, revision });
+  else remark(`${counted(keys, 'key')} as of revision ${revision}`);
+}
+
+type Backup = ReturnType<typeof takeBackup>;
+type Done = { keys: number; revision: number };
+
+/** Null when the reader has closed standard output. */
+async function toStandardOutput(backup: Backup): Promise<Done | null> {
+  for (;;) {
+    const step = await backup.next();
+    if (step.done === true) return step.value;
+    if (!(await writeOut(step.value))) return null;
+  }
+}
+
+async function toFile(file: string, client: Client, show: (progress: BackupProgress) => void): Promise<Done> {
+  try {
+    const there = await stat(file).catch(() => null);
+    if (there !== null && !there.isFile()) {
+      // A pipe or a device cannot be replaced, and what was written cannot be taken back: so there is only one try.
+      const write = (pieces: AsyncIterable<string>) => pipeline(pieces, createWriteStream(file));
+      return await writeBackup(client, write, { onProgress: show, beginningsMax: 1 });
+    }
+    // Of a link, the file that it points to is replaced.
+    const target = there === null ? file : await realpath(file);
+    const partial = `${target}.${process.pid}.partial`;
+    removeAtEnd(partial);
+    const write = (pieces: AsyncIterable<string>) =>
+      pipeline(pieces, createWriteStream(partial, { mode: 0o600, flush: true }));
+    const done = await writeBackup(client, write, { onProgress: show });
+    await rename(partial, target);
+    return done;
+  } catch (error) {
+    if (error instanceof ClientError) throw error;
+    throw new UsageError(`cannot write ${file}: ${(error as Error).message}`);
+  }
+}
+
+export function addRestore(program: Command): void {
+  withClientOptions(
+    program
+      .command('restore')
+      .description('put the keys of a backup back')
+      .argument('[file]', 'standard input when it is left out'),
+  )
+    .option('--from <place>', 'go on with the same file and cluster where a restore ended early', placeOf)
+    .addHelpText(
+      'after',
+      `
+The whole file is checked before anything is written. Keys that are there already are replaced, and counted; keys
+that the backup does not name stay. Values, kinds and ends come back as they were: a key whose end has passed is
+gone. It goes in steps of 1,000 keys; when it ends half-way, by an error or Ctrl-C, it says what it has replaced and
+how to go on.
+
+Examples:
+  quorumlab restore monday.jsonl
+  gunzip < monday.jsonl.gz | quorumlab restore
+${EXIT_CODES_HELP}`,
+    )
+    .action(async (name: string | undefined, flags: RestoreFlags) => {
+      const file = name === '-' ? undefined : name;
+      if (file === undefined && process.stdin.isTTY)
+        throw new UsageError('name a file, or give the backup on standard input');
+      const there = file === undefined ? null : await stat(file).catch(() => null);
+      if (file !== undefined && !there?.isFIFO()) return restore(file, flags);
+      // The backup is read twice, to check it and to restore it, so a pipe is copied into a file first.
+      const folder = join(tmpdir(), `quorumlab-restore-${randomUUID()}`);
+      removeAtEnd(folder);
+      const copy = join(folder, 'backup.jsonl');
+      try {
+        await mkdir(folder, { mode: 0o700 });
+        const source = file === undefined ? process.stdin : createReadStream(file);
+        await pipeline(source, createWriteStream(copy, { mode: 0o600 }));
+      } catch (error) {
+        throw new UsageError(
+          `the backup cannot be copied (${(error as Error).message}): name a file, or a folder with room in TMPDIR. Nothing was restored`,
+        );
+      }
+      await restore(copy, flags);
+    });
+}
+
+interface RestoreFlags extends CommonFlags {
+  from?: RestorePoint & { backup: number | null };
+}
+
+/** `12000@8123@412`: keys that are written, the revision before them, and that of the backup. */
+function placeOf(text: string): RestorePoint & { backup: number | null } {
+  const [, keys, began, backup] = /^(\d{1,15})@(\d{1,16})(?:@(\d{1,16}))?$/.exec(text) ?? [];
+  if (keys === undefined) throw new InvalidArgumentError('it is what the restore that ended said');
+  return { done: Number(keys), began: Number(began), backup: backup === undefined ? null : Number(backup) };
+}
+
+async function restore(file: string, flags: RestoreFlags): Promise<void> {
+  const lines = () => readLines(createReadStream(file));
+  const {
+    keys: keysTotal,
+    revision,
+    takenAt,
+  } = await checkBackup(lines()).catch((error: Error) => {
+    throw new UsageError(`${error.message}. Nothing was restored`);
+  });
+  const { backup = null, done: before = 0 } = flags.from ?? {};
+  if ((backup !== null && backup !== revision) || before > keysTotal) {
+    throw new UsageError('--from belongs to another file. Nothing was restored');
+  }
+  const progress = showProgress();
+  const stop = new AbortController();
+  whenAskedToStop(() => stop.abort());
+  let reached: RestoreProgress | null = null;
+  const done = await withClient(flags, (client) =>
+    restoreItems(client, itemsOf(lines()), {
+      ...{ from: flags.from, signal: stop.signal },
+      onProgress(now) {
+        reached = now;
+        progress.show(share('restored', now.reached.done, keysTotal));
+      },
+    }),
+  )
+    .catch((error: unknown) => {
+      if (!(error instanceof ClientError) || (reached === null && error.outcome !== 'unknown')) throw error;
+      const why = withoutWayOut(error);
+      if (reached === null)
+        throw new ClientError(`${why}. Some keys may be restored: give the same command again`, error);
+      const condition = WRONG_REQUESTS.has(error.code) ? 'Once the nodes take that, go' : 'Go';
+      const { leftOut } = reached;
+      const without = leftOut === undefined ? '' : `. ${leftOutWords(leftOut)}`;
+      const message = `${partWords(reached, keysTotal)}, then: ${why}. ${condition} on ${wayOn(reached, revision)}${without}`;
+      throw new ClientError(message, { ...error, outcome: 'unknown' });
+    })
+    .finally(() => progress.end());
+  const { keys, replaced, reached: end } = done;
+  const isWhole = end.done === keysTotal;
+  if (!isWhole) process.exitCode = CliExitCode.interrupted;
+  if (flags.json) {
+    const place = isWhole ? {} : { from: placeWords(end, revision) };
+    printJson({ keys, replaced, left_out: done.leftOut?.keys ?? 0, revision, taken_at: takenAt, ...place });
+    return;
+  }
+  if (isWhole) printLine(`OK ${keys}`);
+  if (done.leftOut !== undefined) remark(leftOutWords(done.leftOut));
+  if (!isWhole) {
+    remark(`${partWords(done, keysTotal)}. Go on ${wayOn(done, revision)}`);
+    return;
+  }
+  remark(`as of revision ${revision}, taken ${takenAt}`);
+  remark(replacedWords(done));
+}
+
+function placeWords({ done, began }: RestorePoint, backup: number): string {
+  return `${done}@${began}@${backup}`;
+}
+
+function wayOn({ reached }: RestoreProgress, backup: number): string {
+  return `with the same file and --from ${placeWords(reached, backup)}`;
+}
+
+function partWords(progress: RestoreProgress, keysTotal: number): string {
+  const of = `${counted(progress.reached.done, 'key')} of ${keysTotal.toLocaleString('en-US')}`;
+  return `${of} are restored, ${replacedWords(progress)}`;
+}
+
+function leftOutWords({ keys, first, why }: NonNullable<RestoreProgress['leftOut']>): string {
+  return `${counted(keys, 'key')} stayed out, the first of them ${shownInline(first) || '""'}: ${why}`;
+}
+
+function replacedWords({ replaced, replacedFirst }: RestoreProgress): string {
+  if (replaced === 0) return 'no key was there before';
+  const names = replacedFirst.map(shownInline).join(', ');
+  return `${counted(replaced, 'key')} replaced: ${names}${replaced > replacedFirst.length ? ', …' : ''}`;
+}
+
+function share(done: string, keys: number, keysTotal: BackupProgress['keysTotal']): string {
+  return `${done} ${counted(keys, 'key')} of ${keysTotal.toLocaleString('en-US')}`;
+}

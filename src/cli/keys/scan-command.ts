@@ -1,0 +1,95 @@
+// scan: lists keys in order.
+import type { Command } from 'commander';
+import { itemLine } from '../../../engine/client/backup-file.ts';
+import type { Client } from '../../../engine/client/client.ts';
+import { ClientError } from '../../../engine/client/client-error.ts';
+import type { ScanOptions } from '../../../engine/client/options.ts';
+import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
+import { SCAN_LIMIT_DEFAULT, SCAN_OPTIONS, type ValuesOf } from '../../shared/console/options.ts';
+import { type ReadFlags, withClient, withReadOptions } from '../common/client-options.ts';
+import { EXIT_CODES_HELP } from '../common/exit-code.ts';
+import { withOptions } from '../common/option-table.ts';
+import { remark, toJson, writeOut } from '../common/terminal.ts';
+import { itemMembers, shownInline } from '../common/values.ts';
+
+type ScanFlags = ReadFlags &
+  ValuesOf<typeof SCAN_OPTIONS> & { all?: true; cursor?: string; keys?: true; lines?: true };
+
+const PAGE_ITEMS = 1000;
+
+export function addScan(program: Command): void {
+  const command = program
+    .command('scan')
+    .description('list keys and values in key order')
+    .argument('[prefix]', 'only keys that begin with it');
+  withOptions(withReadOptions(command), SCAN_OPTIONS, { limit: 'n' })
+    .option('--all', 'as many as there are')
+    .option('--cursor <cursor>', 'go on where a scan stopped')
+    .option('--keys', 'print keys only')
+    .option('--lines', 'print one line of JSON for each item, which bulk-set reads')
+    .addHelpText(
+      'after',
+      `
+Pages of ${PAGE_ITEMS} items are each read at one moment; keys written between two pages may or may not appear.
+
+Examples:
+  quorumlab scan                       the first 100 keys
+  quorumlab scan user: --keys
+  quorumlab scan --match 'user:*:name'
+  quorumlab scan --start a --end b --all
+  quorumlab scan user: --all --lines | quorumlab bulk-set -e 127.0.0.1:8001
+                                       copy some keys; for all of them: quorumlab backup
+${EXIT_CODES_HELP}`,
+    )
+    .action(async (prefix: string | undefined, flags: ScanFlags) => {
+      await withClient(flags, async (client) => {
+        const items: ReplyItem[] = [];
+        let left = flags.all ? Number.POSITIVE_INFINITY : (flags.limit ?? SCAN_LIMIT_DEFAULT);
+        let cursor = flags.cursor;
+        do {
+          const page = await readPage(client, pageOptions(prefix, flags, { cursor, left }));
+          left -= page.items.length;
+          cursor = page.cursor ?? undefined;
+          if (flags.json) items.push(...page.items);
+          else if (!(await writeOut(page.items.map((item) => `${showItem(item, flags)}\n`).join('')))) return;
+        } while (cursor !== undefined && left > 0);
+        if (flags.json) await printItems(items, cursor ?? null);
+        else if (cursor !== undefined) remark(`there are more: --all, or go on with --cursor ${cursor}`);
+      });
+    });
+}
+
+/** As one line of JSON, in pieces: the whole may be longer than a string can be. */
+async function printItems(items: readonly ReplyItem[], cursor: string | null): Promise<void> {
+  await writeOut('{"items":[');
+  for (const [at, item] of items.entries()) {
+    if (!(await writeOut(`${at === 0 ? '' : ','}${toJson(itemMembers(item))}`))) return;
+  }
+  await writeOut(`],"cursor":${JSON.stringify(cursor)}}\n`);
+}
+
+/** Nodes that are set to give fewer items at a time choose the size themselves. */
+async function readPage(client: Client, options: ScanOptions): ReturnType<Client['scanPage']> {
+  try {
+    return await client.scanPage(options);
+  } catch (error) {
+    if (!(error instanceof ClientError) || error.code !== 'TOO_LARGE') throw error;
+    return await client.scanPage({ ...options, limit: undefined });
+  }
+}
+
+function pageOptions(
+  prefix: string | undefined,
+  flags: ScanFlags,
+  { cursor, left }: { cursor: string | undefined; left: number },
+): ScanOptions {
+  const { match, start, end, stale } = flags;
+  const consistency = stale ? 'stale' : 'linearizable';
+  return { prefix, match, start, end, cursor, limit: Math.min(PAGE_ITEMS, left), consistency };
+}
+
+function showItem(item: ReplyItem, flags: ScanFlags): string {
+  if (flags.lines) return itemLine(item);
+  const key = shownInline(item.key);
+  return flags.keys ? key : `${key}\t${shownInline(item.value)}`;
+}

@@ -1,0 +1,85 @@
+// The members of a cluster as each of them sees it, for a terminal.
+
+import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import { otherLeaderOf } from '../../../engine/analysis/model/disagreement.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { followedLeader, spareVoters, votingSides } from '../../../engine/analysis/model/membership.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { pc } from '../common/colours.ts';
+import { type Cell, plainTable } from '../common/plain-table.ts';
+
+type View = Pick<ClusterView, 'nodes'>;
+
+const HEAD = ['member', 'address', 'follows', 'term', 'committed', 'applied', 'store', 'alarms'];
+const MIB = 1024 * 1024;
+
+export function membersTable(view: View): string {
+  const nameOf = (nodeId: NodeId) => {
+    const name = view.nodes.find(({ process }) => process.nodeId === nodeId)?.process.name;
+    return name ?? (nodeId === 0 ? 'nobody' : `n${nodeId}`);
+  };
+  const rows = view.nodes.map((node) => rowOf(view, node, nameOf));
+  return `${plainTable(HEAD, rows)}\n\n${summary(view, nameOf)}`;
+}
+
+/** One object a member, for --json. */
+export function membersJson(view: View): object {
+  const spare = spareVoters(view);
+  return {
+    leader: (leaderOf(view) ?? followedLeader(view))?.process.nodeId ?? null,
+    can_lose: spare === null ? null : Math.max(0, spare),
+    members: view.nodes.map((node) => {
+      const { process, status } = node;
+      const named = { id: process.nodeId, name: process.name ?? null, address: process.clientAddress };
+      if (status === null) return { ...named, reachable: false, error: process.exit?.reason ?? null };
+      const { role, currentTerm, leaderId, commitIndex, lastApplied } = status.raft;
+      return {
+        ...{ ...named, reachable: true, role, term: currentTerm, follows: leaderId || null },
+        ...{ agrees: otherLeaderOf(view, node) === null, committed: commitIndex, applied: lastApplied },
+        ...{ store_bytes: storeBytes(node), alarms: status.alarms },
+      };
+    }),
+  };
+}
+
+function rowOf(view: View, node: NodeView, nameOf: (nodeId: NodeId) => string): Cell[] {
+  const { process, status } = node;
+  const name = nameOf(process.nodeId);
+  if (status === null) {
+    const why = process.exit?.reason ?? 'no answer';
+    return [name, process.clientAddress, { content: pc.red(why), colSpan: HEAD.length - 2 }];
+  }
+  const { role, currentTerm, leaderId, commitIndex, lastApplied } = status.raft;
+  const follows = role === 'leader' ? 'leads' : nameOf(leaderId);
+  const isOther = otherLeaderOf(view, node) !== null;
+  const troubles = status.etcd?.errors.length ? status.etcd.errors : status.alarms;
+  return [
+    name,
+    process.clientAddress,
+    isOther ? pc.red(`${follows} (disagrees)`) : role === 'leader' ? pc.green(follows) : follows,
+    currentTerm,
+    commitIndex,
+    lastApplied,
+    sizeWords(storeBytes(node)),
+    troubles.length === 0 ? '–' : pc.red(troubles.join(', ')),
+  ];
+}
+
+function sizeWords(bytes: number): string {
+  return bytes < MIB ? `${Math.ceil(bytes / 1024)} KiB` : `${(bytes / MIB).toFixed(1)} MiB`;
+}
+
+function storeBytes({ status }: NodeView): number {
+  return status?.etcd?.storeBytes ?? status?.disk.bytes ?? 0;
+}
+
+function summary(view: View, nameOf: (nodeId: NodeId) => string): string {
+  const sides = votingSides(view);
+  const spare = spareVoters(view, sides);
+  const leader = leaderOf(view) ?? followedLeader(view);
+  if (spare !== null && spare < 0) return pc.red('No majority is up: nothing can be written');
+  const leads =
+    leader === null ? pc.yellow('Nobody leads') : pc.green(`${nameOf(leader.process.nodeId)} leads`);
+  if (spare === null) return `${leads}. Some members cannot be reached from here`;
+  return `${leads}. You can lose ${spare === 0 ? 'no more' : `${spare} more`} of ${sides[0]?.voters.length ?? 0}`;
+}

@@ -1,0 +1,43 @@
+// Writes the recording of a rehearsal, as a tape and as an HTML page. Of several runs it keeps the last that failed, or else the last.
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { writePage } from '../recordings/tape-page.ts';
+
+export interface RehearsalFilesOptions {
+  tape?: string | undefined;
+  report?: string | undefined;
+  /** The folder of the built window. */
+  rendererDir: string;
+}
+
+export class RehearsalFiles {
+  readonly #options: RehearsalFilesOptions;
+  #hasFailure = false;
+
+  constructor(options: RehearsalFilesOptions) {
+    this.#options = options;
+  }
+
+  /** Whether a run that ended so would be written. */
+  wants(held: boolean): boolean {
+    const { tape, report } = this.#options;
+    return (tape !== undefined || report !== undefined) && !(held && this.#hasFailure);
+  }
+
+  async write(text: string, held: boolean): Promise<void> {
+    if (!this.wants(held)) return;
+    const { tape, report, rendererDir } = this.#options;
+    this.#hasFailure ||= !held;
+    if (tape !== undefined) await writeFile(tape, text);
+    if (report === undefined) return;
+    const folder = await mkdtemp(join(tmpdir(), 'quorumlab-report-'));
+    try {
+      const file = join(folder, 'rehearsal.tape.jsonl');
+      await writeFile(file, text);
+      await writePage({ file, rendererDir, output: report });
+    } finally {
+      await rm(folder, { recursive: true, force: true });
+    }
+  }
+}

@@ -1,0 +1,249 @@
+// Runs lessons, each on a new cluster, and prints whether everything was as expected.
+import { randomInt } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { tallyWords } from '../../../engine/analysis/model/lesson-text.ts';
+import { excerptOf } from '../../../engine/analysis/playback/trim-recording.ts';
+import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
+import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import { VERSION } from '../../../engine/protocol/control/version.ts';
+import { lessonRefusal } from '../../backend/cluster/unsupported.ts';
+import { lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
+import { createPanelHost } from '../../backend/local-backend.ts';
+import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';
+import { repliedLines } from '../../shared/lessons/replied-lines.ts';
+import type { LessonEvent } from '../../shared/lessons/run-lesson.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { pc } from '../common/colours.ts';
+import { CliExitCode, UnavailableError } from '../common/exit-code.ts';
+import { findNodeEntry } from '../common/node-entry.ts';
+import { whenNpmEnds } from '../common/stop-signals.ts';
+import { printJson, printLine, remark } from '../common/terminal.ts';
+import { isSameFile } from '../recordings/write-output.ts';
+import { RehearsalFiles } from './rehearsal-files.ts';
+
+/** A recording begins so long before the first step, and ends so long after the last one. */
+const AROUND_MS = 500;
+
+export interface RehearseFlags {
+  all?: true;
+  repeat: number;
+  pace?: number;
+  seed?: number;
+  engine?: ClusterEngine;
+  tape?: string;
+  report?: string;
+  json?: true;
+  /** The folder of the built-in lessons. */
+  lessonsDir: string;
+  /** The folder of the built window. */
+  rendererDir: string;
+}
+
+export async function rehearse(name: string | undefined, flags: RehearseFlags): Promise<void> {
+  if (flags.all && name !== undefined) {
+    throw new UsageError(`--all takes those that come along, and not ${name}: name it alone.`);
+  }
+  const names = flags.all ? await lessonNames(flags.lessonsDir) : name === undefined ? [] : [name];
+  if (names.length === 0) return list(flags);
+  // All lessons are read first, so that an error in one is found before the first begins.
+  const all = await Promise.all(names.map(async (each) => ({ name: each, lesson: await load(each, flags) })));
+  const lessons = all.filter(({ name: each, lesson }) => canBeTaken(each, lesson, flags));
+  for (const file of [flags.tape, flags.report]) {
+    if (file === undefined) continue;
+    if (await isSameFile(name ?? '', file))
+      throw new UsageError(`${file} is the lesson, and would be overwritten: choose another name`);
+    // Tried before anything runs, because a wrong path would cost the verdict. Nothing is overwritten yet.
+    await writeFile(file, '', { flag: 'a' }).catch((error: Error) => {
+      throw new UsageError(`${file} cannot be written: ${error.message}`);
+    });
+  }
+  if (await isSameFile(flags.tape ?? '', flags.report ?? ''))
+    throw new UsageError('--tape and --report name the same file: choose another name for one');
+  const firstSeed = flags.seed ?? randomInt(1_000_000);
+  const files = new RehearsalFiles(flags);
+  whenNpmEnds(() => process.kill(process.pid, 'SIGTERM'));
+  let failures = 0;
+  for (const { name: each, lesson } of lessons) {
+    const times: Times = new Map();
+    try {
+      for (let round = 1; round <= flags.repeat; round++) {
+        const held = await takeLesson(each, lesson, {
+          ...{ flags, files, times },
+          seed: firstSeed + round - 1,
+          isQuiet: round > 1,
+        }).catch((error: Error) => {
+          throw new UnavailableError(`${each} could not be taken: ${error.message}`);
+        });
+        if (!held) failures += 1;
+        if (flags.repeat > 1 && !flags.json)
+          remark(
+            `${each}, ${round} of ${flags.repeat}: ${held ? 'as expected' : `not as expected (--seed ${firstSeed + round - 1})`}`,
+          );
+      }
+    } finally {
+      if (flags.repeat > 1) printSpread(each, times, flags);
+    }
+  }
+  const runs = lessons.length * flags.repeat;
+  if (flags.json) printJson({ event: 'verdict', runs, failures });
+  else
+    printLine(
+      failures === 0 ? pc.green('All was as expected.') : pc.red(`${failures} of ${runs} not as expected.`),
+    );
+  if (failures > 0) process.exitCode = CliExitCode.negative;
+}
+
+/** Of all lessons, those that make no sense on this engine are left out; one that was asked for is an error. */
+function canBeTaken(name: string, lesson: Lesson, { all, engine = 'quorumlab' }: RehearseFlags): boolean {
+  const refusal = lessonRefusal(engine, lesson);
+  if (refusal === null) return true;
+  if (!all) throw new UsageError(`${name} cannot be taken on ${engine}: ${refusal}`);
+  remark(`${name} is left out: ${refusal}`);
+  return false;
+}
+
+async function list(flags: RehearseFlags): Promise<void> {
+  for (const name of await lessonNames(flags.lessonsDir)) {
+    const { title, about } = await load(name, flags);
+    if (flags.json) printJson({ name, title, about });
+    else printLine(`${pc.bold(name.padEnd(24))} ${title}. ${pc.dim(about)}`);
+  }
+}
+
+async function load(name: string, flags: RehearseFlags): Promise<Lesson> {
+  const isFile = /[\\/]|\.ya?ml$/.test(name);
+  const reading = isFile ? readFile(name, 'utf8') : readLesson(flags.lessonsDir, name);
+  const text = await reading.catch((error: Error) => {
+    throw new UsageError(
+      isFile ? `${name} cannot be read: ${error.message}` : `${error.message}, or name a file`,
+    );
+  });
+  try {
+    return parseLesson(text);
+  } catch (error) {
+    if (error instanceof LessonError) throw new UsageError(`${name}, ${error.message}`);
+    throw error;
+  }
+}
+
+/** The milliseconds that an expectation took in each run. By step and text as written, because steps may expect the same. */
+type Times = Map<string, { step: number; text: string; all: number[] }>;
+
+interface Run {
+  flags: RehearseFlags;
+  files: RehearsalFiles;
+  times: Times;
+  isQuiet: boolean;
+  seed: number;
+}
+
+async function takeLesson(
+  name: string,
+  lesson: Lesson,
+  { flags, files, times, isQuiet, seed }: Run,
+): Promise<boolean> {
+  const host = await createPanelHost({
+    ...{
+      launcher: createChildProcessLauncher({ entryPath: findNodeEntry() }),
+      dataDir: null,
+      nodes: lesson.nodes,
+    },
+    ...{ host: 'browser', version: VERSION, runtime: `Node.js ${process.versions.node}`, ports: 'any' },
+    ...{ lessonsDir: flags.lessonsDir, seed, engine: flags.engine },
+  });
+  process.once('exit', host.killNow);
+  const stop = () => void host.close().finally(() => process.exit(130));
+  process.once('SIGINT', stop).once('SIGTERM', stop);
+  let startedAt = 0;
+  let lastStep: LessonEvent[] = [];
+  if (flags.json) printJson({ lesson: name, event: 'begin', seed });
+  else if (!isQuiet) printLine(`${pc.bold(lesson.title)}  ${pc.dim(`${lesson.about} (seed ${seed})`)}`);
+  try {
+    await host.started;
+    const paced = { ...lesson, pace: flags.pace ?? lesson.pace };
+    const { held, tally } = await host.rehearse(paced, (event) => {
+      startedAt ||= beginOf(event) - AROUND_MS;
+      if (event.type === 'expected' && event.outcome.held) note(times, event);
+      // An answer belongs to an earlier step.
+      if (event.type !== 'answered') {
+        lastStep = [...lastStep.filter(({ step }) => step === event.step), event];
+      }
+      if (flags.json) printJson({ lesson: name, event: event.type, ...event, type: undefined });
+      else if (!isQuiet) printLine(eventText(event));
+    });
+    if (isQuiet && !held && !flags.json) for (const event of lastStep) printLine(eventText(event));
+    if (flags.json) printJson({ lesson: name, event: 'tally', ...tally });
+    else if (!isQuiet) printLine(`\n${tallyWords(tally)}`);
+    if (files.wants(held)) {
+      const part = { from: startedAt, to: wallClockMs() + AROUND_MS };
+      const texts = await excerptOf((at) => host.call('tape:chunk', { at }), part);
+      await files.write(titled(texts.join(''), lesson.title), held).catch((error: Error) => {
+        remark(`The recording could not be written: ${error.message}`);
+        process.exitCode = CliExitCode.usage;
+      });
+    }
+    return held;
+  } finally {
+    process.off('SIGINT', stop).off('SIGTERM', stop).off('exit', host.killNow);
+    await host.close();
+  }
+}
+
+/** When that began of which an event tells: commands and expectations are told when they are over. */
+function beginOf(event: LessonEvent): number {
+  if (event.type === 'expected') return event.at - event.outcome.afterMs;
+  return event.type === 'done' ? event.at : wallClockMs();
+}
+
+/** A tape says in its first line what it is called. */
+function titled(tape: string, title: string): string {
+  const end = tape.indexOf('\n');
+  return JSON.stringify({ ...JSON.parse(tape.slice(0, end)), title }) + tape.slice(end);
+}
+
+function note(times: Times, { step, written, outcome }: Extract<LessonEvent, { type: 'expected' }>): void {
+  const name = `${step} ${written}`;
+  times.set(name, { step, text: written, all: [...(times.get(name)?.all ?? []), outcome.afterMs] });
+}
+
+function eventText(event: LessonEvent): string {
+  switch (event.type) {
+    case 'said':
+      return `\n${event.text}`;
+    case 'asked': {
+      const { ask, options } = event.question;
+      const numbered = options.map((option, position) => `\n    ${position + 1}  ${option}`);
+      return `\n${pc.cyan('?')} ${ask}${numbered.join('')}`;
+    }
+    case 'answered': {
+      const { options, answer, because } = event.question;
+      return `${pc.cyan('!')} ${answer}  ${options[answer - 1]}. ${because}`;
+    }
+    case 'done': {
+      const reply = repliedLines(event).map(({ text }) => `\n  ${event.ok ? text : pc.yellow(text)}`);
+      return `${pc.dim('>')} ${event.line}${reply.join('')}`;
+    }
+    case 'expected': {
+      const { text, held, afterMs, instead } = event.outcome;
+      const when = `after ${Math.round(afterMs)} ms`;
+      if (held) return `  ${pc.green('✓')} ${text}  ${pc.dim(when)}`;
+      return `  ${pc.red('✗')} ${text}: ${when} ${instead}`;
+    }
+  }
+}
+
+function printSpread(name: string, times: Times, { json }: RehearseFlags): void {
+  for (const { step, text, all } of times.values()) {
+    const sorted = all.toSorted((left, right) => left - right);
+    const at = (share: number) =>
+      Math.round(sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? 0);
+    const spread = { min: at(0), median: at(0.5), max: at(1), count: sorted.length };
+    if (json) printJson({ lesson: name, event: 'times', step, text, ...spread });
+    else
+      printLine(
+        `  step ${step}: ${text.padEnd(28)} ${spread.min} · ${spread.median} · ${spread.max} ms ${pc.dim(`(least, median, most of ${spread.count})`)}`,
+      );
+  }
+}

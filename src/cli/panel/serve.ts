@@ -1,0 +1,137 @@
+// The browser host: serves the panel to a browser on this machine, over a cluster of its own or one that somebody else has
+// started. For machines without a display or without Electron.
+import { resolve } from 'node:path';
+import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
+import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import {
+  clusterDirIn,
+  defaultDataDir,
+  type programFiles,
+  readVersion,
+  wantedPorts,
+} from '../../backend/app-paths.ts';
+import { createAttachedHost } from '../../backend/attached-backend.ts';
+import type { WindowHost } from '../../backend/backend.ts';
+import { createPanelHost } from '../../backend/local-backend.ts';
+import { createSwitchableHost } from '../../backend/switchable-backend.ts';
+import { type PanelServer, startPanelServer } from '../../backend/web/panel-server.ts';
+import type { AppInfo, AttachRequest } from '../../shared/contract.ts';
+import { UnavailableError } from '../common/exit-code.ts';
+import { openBrowser } from '../common/open-browser.ts';
+import { whenAskedToStop, whenNpmEnds } from '../common/stop-signals.ts';
+import { printJson, printLine } from '../common/terminal.ts';
+
+const EXIT_FAILED = 1;
+
+export interface PageFlags {
+  port?: number;
+  open: boolean;
+  json?: true;
+}
+
+export interface PanelFlags extends PageFlags {
+  dataDir?: string;
+  ephemeral?: true;
+  engine?: ClusterEngine;
+  /** Minutes. */
+  history: number;
+  historyMib: number;
+}
+
+type ProgramFiles = ReturnType<typeof programFiles>;
+
+/** Called before the start has finished, so that Ctrl-C during the start also stops the nodes and deletes temporary data. */
+function stopOnSignals(starting: Promise<WindowHost>, serving: { server: PanelServer | null }): void {
+  let isAsked = false;
+  let host: WindowHost | null = null;
+  starting.then(
+    (started) => {
+      host = started;
+    },
+    () => {},
+  );
+  const stop = async (signal: string) => {
+    if (isAsked) return;
+    isAsked = true;
+    if (signal === 'SIGINT' && host?.info.attached == null) process.stderr.write('\nStopping the nodes …\n');
+    serving.server?.close();
+    // If the host could not start, `main` reports that.
+    await starting.then((started) => started.close()).catch(() => {});
+    process.exit(0);
+  };
+  whenAskedToStop(
+    (signal) => void stop(signal),
+    () => process.exit(EXIT_FAILED),
+  );
+  whenNpmEnds(() => void stop('SIGTERM'));
+  // The nodes must end with this process. They also watch for its end themselves.
+  process.on('exit', () => host?.killNow());
+}
+
+/** Resolves when the panel can be opened. Signals end the process, and its nodes with it. */
+export async function servePanel(flags: PanelFlags, files: ProgramFiles): Promise<void> {
+  const program = programOf(files);
+  const starting = createPanelHost({
+    launcher: createChildProcessLauncher({ entryPath: files.nodeEntry }),
+    dataDir: flags.ephemeral ? null : clusterDirIn(resolve(flags.dataDir ?? defaultDataDir()), flags.engine),
+    ...program,
+    engine: flags.engine,
+    ports: wantedPorts(),
+    lessonsDir: files.lessonsDir,
+    history: { durationMs: flags.history * 60_000, bytes: flags.historyMib * 1024 * 1024 },
+  });
+  await serveHost(starting, flags, files);
+}
+
+/** The same over a cluster that somebody else has started. */
+export async function serveAttached(
+  flags: PageFlags,
+  request: AttachRequest,
+  files: ProgramFiles,
+): Promise<void> {
+  const program = programOf(files);
+  await serveHost(createAttachedHost({ request, program, canDetach: false }), flags, files);
+}
+
+function programOf(files: ProgramFiles): Pick<AppInfo, 'host' | 'version' | 'runtime'> {
+  const runtime = `Node.js ${process.versions.node}`;
+  return { host: 'browser', version: readVersion(files.packageFile), runtime };
+}
+
+async function serveHost(first: Promise<WindowHost>, flags: PageFlags, files: ProgramFiles): Promise<void> {
+  const program = programOf(files);
+  const starting = first.then((own) =>
+    createSwitchableHost({
+      own,
+      attach: (request) => createAttachedHost({ request, program, canDetach: true }),
+    }),
+  );
+  const serving: { server: PanelServer | null } = { server: null };
+  stopOnSignals(starting, serving);
+  const host = await starting.catch(cannotServe);
+  try {
+    const server = await startPanelServer({
+      ...{ host, rendererDir: files.rendererDir, port: flags.port ?? null },
+    });
+    serving.server = server;
+    const { dataDir, ephemeral, attached } = host.info;
+    if (flags.json) {
+      printJson({ url: server.url, pid: process.pid, ...(attached === null ? { dataDir } : { attached }) });
+      return;
+    }
+    printLine(`Quorumlab panel: ${server.url}`);
+    const what =
+      attached === null
+        ? `Data: ${dataDir}${ephemeral ? ' (removed at the end)' : ''} · Ctrl-C stops`
+        : `Attached to ${attached.target}, reading only · Ctrl-C ends`;
+    printLine(what);
+    if (flags.open) openBrowser(server.url);
+  } catch (error) {
+    await host.close();
+    cannotServe(error);
+  }
+}
+
+function cannotServe(error: unknown): never {
+  throw new UnavailableError(error instanceof Error ? error.message : String(error));
+}

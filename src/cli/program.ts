@@ -1,0 +1,111 @@
+// Puts the command line together from its commands, and turns errors into messages and exit codes.
+import { Command, CommanderError } from 'commander';
+import { VERSION } from '../../engine/protocol/control/version.ts';
+import { UsageError } from '../shared/usage-error.ts';
+import { addBench } from './cluster/bench-command.ts';
+import { addCluster } from './cluster/cluster-command.ts';
+import { addMember } from './cluster/member-command.ts';
+import { addServe } from './cluster/serve-command.ts';
+import { addStatus } from './cluster/status-command.ts';
+import { addTestbed } from './cluster/testbed-command.ts';
+import { CliExitCode, EXIT_CODES_HELP, reportError } from './common/exit-code.ts';
+import { printError } from './common/terminal.ts';
+import { addCompletion } from './completion-command.ts';
+import { addBackup, addRestore } from './keys/backup-command.ts';
+import { addBulkSet } from './keys/bulk-set-command.ts';
+import { addKeyCommands } from './keys/key-commands.ts';
+import { addScan } from './keys/scan-command.ts';
+import { addSession } from './keys/session-command.ts';
+import { addTxn } from './keys/txn-command.ts';
+import { addWatch } from './keys/watch-command.ts';
+import { addTape } from './recordings/tape-command.ts';
+import { addSnapshot } from './storage/snapshot-command.ts';
+import { addWal } from './storage/wal-command.ts';
+
+/** `more` adds commands that are not in src/cli. */
+export function createProgram(more: readonly ((program: Command) => void)[] = []): Command {
+  const program = new Command('quorumlab')
+    .description(
+      'A replicated key-value store over Raft: durable, linearizable, and made to be watched and broken.',
+    )
+    .version(VERSION, '-V, --version')
+    // Or a value that begins with -V would print the version, and end well without being written.
+    .enablePositionalOptions()
+    .showHelpAfterError('(quorumlab <command> --help shows how)')
+    .showSuggestionAfterError()
+    .exitOverride()
+    .addHelpText(
+      'after',
+      `
+Start here:
+  quorumlab                            the panel, with a cluster of its own
+  quorumlab cluster --ephemeral        three nodes on this machine
+  quorumlab set greeting hello         in another terminal
+  quorumlab get greeting
+  quorumlab status
+
+Every command explains itself with --help, and prints one line of JSON with --json.
+QUORUMLAB_ENDPOINTS says where the nodes are, if not on ports 7001 to 7003 of this machine.
+${EXIT_CODES_HELP}`,
+    );
+  addCluster(program);
+  addServe(program);
+  addStatus(program);
+  addMember(program);
+  addKeyCommands(program);
+  addTxn(program);
+  addSession(program);
+  addBulkSet(program);
+  addScan(program);
+  addBackup(program);
+  addRestore(program);
+  addWatch(program);
+  addTape(program);
+  addTestbed(program);
+  addBench(program);
+  addWal(program);
+  addSnapshot(program);
+  for (const add of more) add(program);
+  addCompletion(program);
+  return program;
+}
+
+function withSubcommands(command: Command): Command[] {
+  return [command, ...command.commands.flatMap(withSubcommands)];
+}
+
+/** Runs one command line, and sets `process.exitCode`. Never rejects. */
+export async function run(program: Command, argv: readonly string[]): Promise<void> {
+  const json = argv.includes('--json');
+  const silence = { writeErr: () => {} };
+  for (const command of withSubcommands(program)) {
+    if (json) command.configureOutput(silence);
+    command.exitOverride();
+  }
+  try {
+    requireText(argv);
+    await program.parseAsync([...argv], { from: 'user' });
+  } catch (error) {
+    if (error instanceof CommanderError) {
+      // commander also throws after it has printed the help or the version.
+      if (error.exitCode === 0) return;
+      process.exitCode = CliExitCode.usage;
+      const message = error.message.replace(/^error: /, '');
+      if (json)
+        printError({ ...reportError(error), code: 'USAGE', message, exitCode: CliExitCode.usage }, { json });
+      return;
+    }
+    const report = reportError(error);
+    process.exitCode = report.exitCode;
+    printError(report, { json });
+  }
+}
+
+/** Node.js replaces bytes that are not UTF-8 by U+FFFD. The command would then read or write another key or value. */
+function requireText(argv: readonly string[]): void {
+  if (!argv.some((argument) => argument.includes('\ufffd'))) return;
+  throw new UsageError(
+    'an argument holds bytes that are no UTF-8 text. Give such a value on standard input, and such a key in base64, ' +
+      'as in: quorumlab txn \'{"then":[{"command":"get","key":"/w==","key_encoding":"base64"}]}\'',
+  );
+}

@@ -1,0 +1,75 @@
+// Finds a tape by its path or the name of a built-in recording, and checks that the window can play it.
+import { createReadStream, existsSync } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { TapeIndex } from '../../../engine/analysis/playback/recording-index.ts';
+import { type NumberedLine, TapeParser } from '../../../engine/analysis/recording/reader.ts';
+import { readLines } from '../../backend/read-lines.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+
+export interface TapeName {
+  /** A path, or the name of a built-in recording. */
+  file: string;
+  /** The folder of the built window. */
+  rendererDir: string;
+}
+
+const SUFFIX = '.tape.jsonl.gz';
+
+interface RowReader extends Pick<TapeIndex, 'header' | 'isOrdered'> {
+  add(row: string): unknown;
+}
+
+/** A file of that name goes before a built-in recording. */
+export function pathOfTape({ file, rendererDir }: TapeName): string {
+  const shipped = join(rendererDir, 'recordings', `${basename(file)}${SUFFIX}`);
+  return !existsSync(file) && existsSync(shipped) ? shipped : file;
+}
+
+/** Returns the path of the tape, which may be compressed. Throws a UsageError when there is no such file, or it is no tape. */
+export async function findTape(name: TapeName): Promise<string> {
+  const found = await stat(pathOfTape(name)).catch(() => null);
+  if (found !== null && !found.isFile() && !found.isDirectory()) {
+    throw new UsageError(`cannot play ${name.file}: a pipe can be read only once. Write it to a file first`);
+  }
+  const { path } = await readTapeFile(name, () => new TapeIndex());
+  return path;
+}
+
+/** The same, and the reader that was given the rows in order of time. */
+export async function readTapeFile<Reader extends RowReader>(
+  { file, rendererDir }: TapeName,
+  newReader: () => Reader,
+): Promise<{ path: string; reader: Reader }> {
+  const path = pathOfTape({ file, rendererDir });
+  try {
+    if (!existsSync(path)) {
+      const names = (await readdir(join(rendererDir, 'recordings'))).map((name) => basename(name, SUFFIX));
+      throw new Error(`there is no such file; ${names.join(', ')} come along`);
+    }
+    const reader = await feed(newReader(), readLines(createReadStream(path)));
+    return { path, reader: reader.isOrdered ? reader : await feed(newReader(), sortedRows(path)) };
+  } catch (error) {
+    throw new UsageError(`cannot play ${file}: ${error instanceof Error ? error.message : error}`);
+  }
+}
+
+/** Throws a TapeError for what is no tape. */
+async function feed<Reader extends RowReader>(reader: Reader, rows: AsyncIterable<string>): Promise<Reader> {
+  for await (const row of rows) reader.add(row);
+  reader.header();
+  return reader;
+}
+
+/** Of a file that holds the tapes of several nodes, one after the other. */
+async function* sortedRows(path: string): AsyncIterable<string> {
+  const parser = new TapeParser();
+  const lines: NumberedLine[] = [];
+  for await (const row of readLines(createReadStream(path))) {
+    const line = parser.parse(row);
+    if (line !== null) lines.push(line);
+  }
+  const tape = parser.tapeOf(lines);
+  yield JSON.stringify(tape.header);
+  for (const { line } of tape.lines) yield JSON.stringify(line);
+}

@@ -1,0 +1,119 @@
+// tape: judges the recording of a cluster. engine/analysis does the work.
+
+import { createReadStream } from 'node:fs';
+import type { Command } from 'commander';
+import {
+  judgeTape,
+  partForJudges,
+  type TapeVerdict,
+} from '../../../engine/analysis/checks/recording/check-recording.ts';
+import { type Finding, RULES } from '../../../engine/analysis/checks/recording/rules.ts';
+import type { TapeLine } from '../../../engine/analysis/model/recording-line.ts';
+import { TapeError } from '../../../engine/analysis/recording/parse-line.ts';
+import { type NumberedLine, type Tape, TapeParser } from '../../../engine/analysis/recording/reader.ts';
+import { readLines } from '../../backend/read-lines.ts';
+import { counted } from '../../shared/console/counted.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { printJson, printLine, remark } from '../common/terminal.ts';
+
+const EXIT_CODES = { ok: 0, violation: 1, undecided: 2 } as const;
+
+export function addTape(program: Command): void {
+  const tape = program
+    .command('tape')
+    .description('judge and play what was recorded of a cluster, of ours or any other');
+  const rules = Object.entries(RULES).map(([rule, what]) => `  ${rule.padEnd(20)}${what}`);
+  tape
+    .command('judge')
+    .argument('<file>', 'the tape, or the name of one that comes along; - for standard input')
+    .description('say which of the promises of Raft was broken first, and where')
+    .option('--json', 'print the verdict as one line of JSON')
+    .addHelpText(
+      'after',
+      `
+A tape is one JSON object a line; term and role are enough to begin with:
+  {"tape":1,"nodes":["1","2","3"]}
+  {"t":0.5,"n":"1","term":3,"role":"leader"}
+docs/tape.md has the whole format.
+
+Rules:
+${rules.join('\n')}
+
+Examples:
+  quorumlab tape judge cluster.tape.jsonl
+
+Exit codes:
+  0  ok: nothing on the tape breaks a rule; rules that it says too little about are named
+  1  violation: the rule and the lines that show it
+  2  undecided, or no tape; the reason is shown`,
+    )
+    .action(async (file: string, { json }: { json?: boolean }) => {
+      try {
+        const tape = await readParts(file);
+        const verdict = judgeTape(tape);
+        const exitCode = EXIT_CODES[verdict.verdict];
+        process.exitCode = exitCode;
+        if (json) printJson({ ...toJson(verdict), exitCode });
+        else for (const line of describe(verdict, tape)) printLine(line);
+      } catch (error) {
+        if (!(error instanceof TapeError)) throw error;
+        process.exitCode = 2;
+        if (json) printJson({ verdict: 'invalid', reason: error.message, exitCode: 2 });
+        else printLine(`no tape: ${error.message}`);
+      }
+    });
+}
+
+/** Keeps only what the judges need of each line. */
+async function readParts(file: string): Promise<Tape> {
+  const parser = new TapeParser();
+  const lines: NumberedLine[] = [];
+  try {
+    for await (const row of readLines(file === '-' ? process.stdin : createReadStream(file))) {
+      const parsed = parser.parse(row);
+      if (parsed !== null) lines.push({ number: parsed.number, line: partForJudges(parsed.line) });
+    }
+  } catch (error) {
+    if (error instanceof TapeError) throw error;
+    throw new UsageError(`cannot read ${file}: ${error instanceof Error ? error.message : error}`);
+  }
+  if (parser.cutOff !== null)
+    remark(`the last line is left out, as one that was cut off: ${parser.cutOff.message}`);
+  return parser.tapeOf(lines);
+}
+
+function toJson({ findings, reason, ...rest }: TapeVerdict): object {
+  const [first, ...others] = findings;
+  return { ...rest, ...first, ...(others.length > 0 && { others }), ...(reason !== null && { reason }) };
+}
+
+function describe(verdict: TapeVerdict, tape: Tape): string[] {
+  const { findings, notSeen, operations, dropped, reason } = verdict;
+  const lines = [`${verdict.verdict}${reason === null ? '' : `: ${reason}`}`];
+  const texts = new Map(tape.lines.map(({ number, line }) => [number, line]));
+  for (const finding of findings) lines.push('', ...describeFinding(finding, texts));
+  if (findings.length > 0) lines.push('');
+  const clients = tape.lines.some(({ line }) => line.process !== undefined)
+    ? `${counted(operations, 'operation')} of clients judged`
+    : 'none with what clients wrote and read';
+  lines.push(`${counted(tape.lines.length, 'line')}, ${clients}`);
+  if (notSeen.length > 0) lines.push(`not seen: ${notSeen.join(', ')}`);
+  if (dropped > 0)
+    lines.push(`${dropped} lines are missing, and what they may have said is held against nobody`);
+  return lines;
+}
+
+const WITNESSES_SHOWN_MAX = 20;
+const LINE_SHOWN_MAX = 160;
+
+function describeFinding(
+  { rule, message, witnesses }: Finding,
+  lines: ReadonlyMap<number, TapeLine>,
+): string[] {
+  const shown = witnesses.slice(0, WITNESSES_SHOWN_MAX).map((number) => {
+    const text = JSON.stringify(lines.get(number) ?? null);
+    return `  line ${number}  ${text.length > LINE_SHOWN_MAX ? `${text.slice(0, LINE_SHOWN_MAX)}…` : text}`;
+  });
+  const more = witnesses.length - shown.length;
+  return [`${rule}: ${message}`, ...shown, ...(more > 0 ? [`  and ${more} more`] : [])];
+}

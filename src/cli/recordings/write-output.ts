@@ -1,0 +1,19 @@
+// Writes a file that was made from a tape.
+import { stat, writeFile } from 'node:fs/promises';
+import { UsageError } from '../../shared/usage-error.ts';
+
+/** Throws a UsageError when the file cannot be written, or is the tape itself. */
+export async function writeOutput(tape: string, output: string, text: string): Promise<void> {
+  if (await isSameFile(tape, output)) {
+    throw new UsageError(`${output} is the file that is read: write to another one`);
+  }
+  await writeFile(output, text).catch((error: Error) => {
+    throw new UsageError(`cannot write ${output}: ${error.message}`);
+  });
+}
+
+/** Also through a link. False when one of them is not there. */
+export async function isSameFile(left: string, right: string): Promise<boolean> {
+  const [one, other] = await Promise.all([left, right].map((path) => stat(path).catch(() => null)));
+  return one != null && one.ino === other?.ino && one.dev === other.dev;
+}

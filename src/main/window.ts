@@ -1,0 +1,108 @@
+// Creates the window of the desktop app, and restricts what its page can do: it runs in a sandbox, loads only the app's own
+// files, and cannot navigate, open windows or get permissions.
+import { app, BrowserWindow, nativeTheme, protocol, session } from 'electron';
+import { contentSecurityPolicy, staticFile } from '../backend/web/static-files.ts';
+import type { SavedFile } from '../shared/contract.ts';
+import type { OpenedFiles } from './opened-files.ts';
+import { rememberedPlace, rememberPlace } from './window-state.ts';
+
+const SCHEME = 'quorumlab';
+const ORIGIN = `${SCHEME}://panel`;
+
+/** Set by electron-vite's development server, which serves the window with hot reload. */
+const developmentUrl = app.isPackaged ? undefined : process.env.ELECTRON_RENDERER_URL;
+
+/** To be called before the app is ready. */
+export function registerWindowScheme(): void {
+  protocol.registerSchemesAsPrivileged([
+    { scheme: SCHEME, privileges: { standard: true, secure: true, supportFetchAPI: true } },
+  ]);
+}
+
+/** To be called when the app is ready. Serves the window's files, with a content security policy, and those that were opened. */
+export function serveWindowFiles(rendererDir: string, opened: OpenedFiles): void {
+  protocol.handle(SCHEME, async (request) => {
+    const { host, pathname } = new URL(request.url);
+    if (host !== 'panel' || request.method !== 'GET') return new Response(null, { status: 404 });
+    const openedFile = await opened.response(pathname);
+    if (openedFile !== null) return openedFile;
+    const { status, headers, body } = await staticFile(rendererDir, pathname);
+    return new Response(body, {
+      status,
+      headers: { ...headers, 'Content-Security-Policy': contentSecurityPolicy([]) },
+    });
+  });
+}
+
+/** Keeps every page from navigating, opening windows and embedding others. */
+export function guardWebContents(): void {
+  app.on('web-contents-created', (_event, contents) => {
+    contents.on('will-navigate', (event) => event.preventDefault());
+    contents.on('will-redirect', (event) => event.preventDefault());
+    contents.on('will-attach-webview', (event) => event.preventDefault());
+    contents.setWindowOpenHandler(() => ({ action: 'deny' }));
+  });
+}
+
+/** The console copies long values. */
+const PERMITTED = 'clipboard-sanitized-write';
+
+/** A page that has lived so long is loaded again when its process dies. */
+const LIFE_MS_MIN = 5000;
+
+/** `folder` keeps where the window was. */
+export function createWindow(preloadPath: string, folder: string): BrowserWindow {
+  const place = rememberedPlace(folder);
+  session.defaultSession.setPermissionRequestHandler((_contents, permission, answer) =>
+    answer(permission === PERMITTED),
+  );
+  session.defaultSession.setPermissionCheckHandler((_contents, permission) => permission === PERMITTED);
+  const window = new BrowserWindow({
+    title: 'Quorumlab',
+    ...(place?.bounds ?? { width: 1440, height: 900 }),
+    minWidth: 1100,
+    minHeight: 700,
+    show: false,
+    autoHideMenuBar: true,
+    // Shown until the page has been painted.
+    backgroundColor: nativeTheme.shouldUseDarkColors ? '#0d1117' : '#ffffff',
+    webPreferences: {
+      preload: preloadPath,
+      sandbox: true,
+      contextIsolation: true,
+      nodeIntegration: false,
+      webviewTag: false,
+      spellcheck: false,
+      // Otherwise Electron slows down a minimized window, which would then fall behind.
+      backgroundThrottling: false,
+    },
+  });
+  if (place?.isMaximized) window.maximize();
+  window.on('close', () => rememberPlace(window, folder));
+  window.webContents.session.on('will-download', (_event, item) => {
+    const name = item.getFilename();
+    item.once('done', (_done, state) => {
+      const saved: SavedFile = { name, path: state === 'completed' ? item.getSavePath() : null };
+      if (!window.isDestroyed()) window.webContents.send('file:saved', saved);
+    });
+  });
+  // The cluster and its tape are in this process, and outlive the page. One that dies at once would only die again.
+  let loadedAt = performance.now();
+  window.webContents.on('render-process-gone', (_event, { reason }) => {
+    if (reason === 'clean-exit' || window.isDestroyed() || performance.now() - loadedAt < LIFE_MS_MIN) return;
+    loadedAt = performance.now();
+    window.webContents.reload();
+  });
+  window.once('ready-to-show', () => window.show());
+  return window;
+}
+
+export function loadWindow(window: BrowserWindow): Promise<void> {
+  return window.loadURL(developmentUrl ?? `${ORIGIN}/index.html`);
+}
+
+/** True when the address is that of the panel's own page. */
+export function isWindowUrl(url: string): boolean {
+  const allowed = developmentUrl === undefined ? ORIGIN : new URL(developmentUrl).origin;
+  return url === allowed || url.startsWith(`${allowed}/`);
+}

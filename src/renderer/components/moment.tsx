@@ -1,0 +1,20 @@
+// A time of day that takes the whole window there.
+import { clockTime } from '../model/text/format.ts';
+import { usePanel } from '../store/panel-context.tsx';
+
+/** `at`: milliseconds since 1970. */
+export function Moment({ at }: { at: number }) {
+  const { tape } = usePanel();
+  const words = clockTime(at);
+  return (
+    <button
+      type="button"
+      className="moment"
+      aria-label={`Show ${words}`}
+      title="Shows the window as it was then"
+      onClick={() => void tape.goTo(at)}
+    >
+      <time dateTime={new Date(at).toISOString()}>{words}</time>
+    </button>
+  );
+}

@@ -1,0 +1,45 @@
+// A canvas that is painted anew with each render, in CSS pixels and in the colours of the theme.
+import { useEffect, useMemo, useRef } from 'react';
+import type { Size } from '../model/cluster/topology-layout.ts';
+import { useTheme } from './theme.ts';
+
+/** The font of all texts on canvases. */
+export const CANVAS_FONT = '"Inter", "Segoe UI", system-ui, sans-serif';
+
+/** `colour`: the value of a name of tokens.css. */
+type Paint = (brush: CanvasRenderingContext2D, colour: (token: string) => string) => void;
+
+export function useCanvas({ width, height }: Size, paint: Paint) {
+  const canvas = useRef<HTMLCanvasElement>(null);
+  const theme = useTheme();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the colours are the theme's.
+  const colour = useMemo(() => {
+    const known = new Map<string, string>();
+    return (token: string): string => {
+      const value = known.get(token) ?? resolvedColour(token);
+      known.set(token, value);
+      return value;
+    };
+  }, [theme]);
+  useEffect(() => {
+    const element = canvas.current;
+    if (element === null || width <= 0 || height <= 0) return;
+    const brush = element.getContext('2d');
+    if (brush === null) return;
+    const ratio = (window.devicePixelRatio || 1) * (element.currentCSSZoom || 1);
+    const [across, down] = [Math.round(width * ratio), Math.round(height * ratio)];
+    if (element.width !== across) element.width = across;
+    if (element.height !== down) element.height = down;
+    brush.setTransform(ratio, 0, 0, ratio, 0, 0);
+    brush.clearRect(0, 0, width, height);
+    paint(brush, colour);
+  });
+  return canvas;
+}
+
+/** A token may stand for another one. */
+export function resolvedColour(token: string): string {
+  const value = getComputedStyle(document.documentElement).getPropertyValue(token).trim();
+  const other = /^var\((--[\w-]+)\)$/.exec(value)?.[1];
+  return other === undefined ? value : resolvedColour(other);
+}

@@ -1,0 +1,82 @@
+// Moves the leadership of an attached cluster to one of its members, and measures how long nothing can be written meanwhile.
+import { Crown } from 'lucide-react';
+import { useState } from 'react';
+import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
+import { membersOf } from '../../../../engine/analysis/model/membership.ts';
+import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
+import { Button } from '../../components/button.tsx';
+import { Confirm } from '../../components/confirm.tsx';
+import { nodeName } from '../../model/text/appearance.ts';
+import { useActions, useAttached, useTape, useView } from '../../store/panel-context.tsx';
+import { showsOwnCluster } from '../../store/tape-cursor.ts';
+import { CommandLine } from './command-line.tsx';
+import { moveCommand } from './move-command.ts';
+
+const PROBE_KEY = 'quorumlab-probe';
+
+/** Only where the panel has not started the cluster, and for members that can lead. */
+export function LeadHere({ process: { nodeId, state } }: { process: ProcessView }) {
+  const attached = useAttached();
+  const isOwn = useTape(showsOwnCluster);
+  const [isAsking, setAsking] = useState(false);
+  const canLead = useView(
+    (view) =>
+      (leaderOf(view)?.process.nodeId ?? nodeId) !== nodeId && membersOf(view).voters.includes(nodeId),
+  );
+  if (attached === null || !isOwn || !canLead || state !== 'running') return null;
+  return (
+    <>
+      <Button
+        size="small"
+        className="node-lead"
+        aria-label={`Let ${nodeName(nodeId)} lead`}
+        onClick={() => setAsking(true)}
+      >
+        <Crown size={13} /> <span>Lead here…</span>
+      </Button>
+      {isAsking ? <LeadDialog nodeId={nodeId} onClose={() => setAsking(false)} /> : null}
+    </>
+  );
+}
+
+function LeadDialog({ nodeId, onClose }: { nodeId: number; onClose: () => void }) {
+  const actions = useActions();
+  const attached = useAttached();
+  const leaderId = useView((view) => leaderOf(view)?.process.nodeId ?? 0);
+  const command = useView((view) => moveCommand(view, nodeId, attached));
+  const [isMeasured, setMeasured] = useState(false);
+  const [key, setKey] = useState(PROBE_KEY);
+  const name = nodeName(nodeId);
+  return (
+    <Confirm
+      confirmation={{
+        title: `Let ${name} lead?`,
+        description: `${nodeName(leaderId)} hands leadership over. Nothing can be written for a moment.`,
+        details: [],
+        confirm: `Let ${name} lead`,
+        cancel: 'Leave it as it is',
+        onConfirm: () => void actions.lead(nodeId, isMeasured ? key || PROBE_KEY : null),
+      }}
+      onClose={onClose}
+    >
+      <CommandLine text={command} />
+      <label className="mt-4 flex items-center gap-2">
+        <input type="checkbox" checked={isMeasured} onChange={(event) => setMeasured(event.target.checked)} />
+        Measure for how long nothing can be written
+      </label>
+      {isMeasured ? (
+        <label className="mt-2 ml-5.5 grid gap-1 text-dim">
+          By writing this key some hundred times. It must not exist yet, and is deleted at the end.
+          <input
+            className="field font-mono"
+            aria-label="The key that is written"
+            spellCheck={false}
+            placeholder={PROBE_KEY}
+            value={key}
+            onChange={(event) => setKey(event.target.value)}
+          />
+        </label>
+      ) : null}
+    </Confirm>
+  );
+}

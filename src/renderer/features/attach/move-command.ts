@@ -1,0 +1,21 @@
+// How a person would move leadership from a terminal.
+
+import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { AttachedTo } from '../../../shared/contract.ts';
+
+export function moveCommand(
+  view: Pick<ClusterView, 'nodes'>,
+  nodeId: NodeId,
+  attached: Pick<AttachedTo, 'engine' | 'target'> | null,
+): string {
+  const address = leaderOf(view)?.process.clientAddress ?? '';
+  if (attached?.engine === 'etcd') {
+    const member = view.nodes.find(({ process }) => process.nodeId === nodeId)?.status?.etcd?.memberId ?? '';
+    const scheme = attached.target.startsWith('https:') ? 'https://' : '';
+    return `etcdctl --endpoints ${scheme}${address} move-leader ${member}`;
+  }
+  const colon = address.lastIndexOf(':');
+  return `redis-cli -h ${address.slice(0, colon)} -p ${address.slice(colon + 1)} RAFT TRANSFER ${nodeId}`;
+}

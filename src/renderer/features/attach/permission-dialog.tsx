@@ -1,0 +1,31 @@
+// Before something changes a cluster that somebody else has started: what will be carried out, and where.
+import { Confirm } from '../../components/confirm.tsx';
+import { useAttached, useInterface, usePanel } from '../../store/panel-context.tsx';
+import { CommandLine } from './command-line.tsx';
+
+export function PermissionDialog() {
+  const { ui } = usePanel();
+  const attached = useAttached();
+  const permission = useInterface((state) => state.permission);
+  if (permission === null) return null;
+  const { command, answer } = permission;
+  return (
+    <Confirm
+      confirmation={{
+        title: 'Change this cluster?',
+        description: `You are attached to ${attached?.target}, which others may rely on.`,
+        details: [],
+        confirm: 'Change it',
+        cancel: 'Leave it as it is',
+        onConfirm: () => answer(true),
+      }}
+      onClose={() => {
+        ui.setState({ permission: null });
+        // Without effect after a yes.
+        answer(false);
+      }}
+    >
+      <CommandLine text={command} />
+    </Confirm>
+  );
+}

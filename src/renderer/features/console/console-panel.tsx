@@ -1,0 +1,101 @@
+// The console tab: what was asked and answered, and the prompt below it.
+import { useEffect, useLayoutEffect, useRef } from 'react';
+import type { Ability } from '../../../shared/abilities.ts';
+import { useActions, useInterface, useLiveAbilities } from '../../store/panel-context.tsx';
+import { ConsoleEntryView } from './console-entry.tsx';
+import { ConsolePrompt } from './console-prompt.tsx';
+
+const EXAMPLES: readonly { line: string; needs?: Ability }[] = [
+  // Nothing is offered that would write into a cluster of somebody else.
+  { line: 'set greeting "hello world"', needs: 'processes' },
+  { line: 'get greeting', needs: 'processes' },
+  { line: 'status' },
+  { line: 'kill leader', needs: 'processes' },
+  { line: 'partition n1 | n2 n3', needs: 'links' },
+  { line: 'member add', needs: 'members' },
+  { line: 'scan' },
+  { line: 'watch' },
+  { line: 'help' },
+];
+
+export function ConsolePanel() {
+  const entries = useInterface((state) => state.consoleEntries);
+  const output = useRef<HTMLDivElement>(null);
+  const stick = useRef(true);
+  const lastTop = useRef(0);
+  useLayoutEffect(() => {
+    const element = output.current;
+    if (element !== null && stick.current && entries.length > 0) element.scrollTop = element.scrollHeight;
+  }, [entries]);
+  // The tab may have been hidden while answers came, and the window may shrink.
+  useEffect(() => {
+    const element = output.current;
+    if (element === null) return;
+    const observer = new ResizeObserver(() => {
+      if (stick.current) element.scrollTop = element.scrollHeight;
+    });
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, []);
+  return (
+    <div className="flex h-full flex-col bg-sunken font-mono">
+      {/* biome-ignore-start lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard. */}
+      <div
+        ref={output}
+        role="log"
+        aria-label="Console output"
+        data-testid="console-output"
+        tabIndex={0}
+        className="selectable min-h-0 flex-1 overflow-y-auto px-4 py-2.5"
+        onScroll={(event) => {
+          const { scrollTop, scrollHeight, clientHeight } = event.currentTarget;
+          // Lines that wrap anew move it too, but not up.
+          const hasMovedUp = scrollTop < lastTop.current;
+          lastTop.current = scrollTop;
+          stick.current = scrollHeight - scrollTop - clientHeight < 24 || (stick.current && !hasMovedUp);
+        }}
+      >
+        {entries.length === 0 ? <Welcome /> : null}
+        {entries.map((entry) => (
+          <ConsoleEntryView key={entry.id} entry={entry} />
+        ))}
+      </div>
+      {/* biome-ignore-end lint/a11y/noNoninteractiveTabindex: see above. */}
+      <ConsolePrompt
+        onRun={() => {
+          stick.current = true;
+        }}
+      />
+    </div>
+  );
+}
+
+function Welcome() {
+  const actions = useActions();
+  const can = useLiveAbilities();
+  const examples = EXAMPLES.filter(({ needs }) => needs === undefined || can.includes(needs));
+  return (
+    <div className="font-sans">
+      <p className="text-title font-medium">Talk to the cluster</p>
+      <p className="mb-2 text-dim">
+        {can.includes('processes')
+          ? 'Commands for keys, nodes and faults.'
+          : 'What would change something asks first.'}{' '}
+        Tab completes, ↑ recalls, several pasted lines run one after another.
+      </p>
+      <div className="flex flex-wrap gap-1.5">
+        {examples.map(({ line }) => (
+          <button
+            key={line}
+            type="button"
+            className="button font-mono"
+            data-size="small"
+            onClick={() => void actions.execute(line)}
+          >
+            {line}
+          </button>
+        ))}
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,155 @@
+// The prompt: the line being written, what could complete it, and the signature of its command.
+import { useId } from 'react';
+import { hintConsoleLine } from '../../../shared/console/completion.ts';
+import { pastedCommands } from '../../model/console/pasted-commands.ts';
+import { count } from '../../model/text/format.ts';
+import { useActions, useCluster } from '../../store/panel-context.tsx';
+import { CONSOLE_INPUT_ID } from './focus-console.ts';
+import { type Prompt, usePrompt } from './use-prompt.ts';
+
+const CANDIDATES_SHOWN = 12;
+/** An input field gets slow with longer text. Pasted lines that end with a line break do not go through the field. */
+const PROMPT_CHARS_MAX = 100_000;
+
+export function ConsolePrompt({ onRun }: { onRun: () => void }) {
+  const prompt = usePrompt(onRun);
+  const { notify } = useActions();
+  const isPast = useCluster(({ pastAt }) => pastAt !== null);
+  const listId = useId();
+  const hintId = useId();
+  const shown = prompt.candidates.slice(0, CANDIDATES_SHOWN);
+  return (
+    <div className="shrink-0 border-t border-line bg-surface">
+      {isPast ? (
+        <p role="status" className="border-b border-line px-4 py-1 font-sans text-small text-accent">
+          The window shows the past. What you write here is for the cluster as it is now.
+        </p>
+      ) : null}
+      {shown.length > 0 ? <Candidates id={listId} prompt={prompt} shown={shown} /> : null}
+      <div className="flex items-center gap-2 px-4">
+        <span className="text-accent" aria-hidden="true">
+          ›
+        </span>
+        <input
+          ref={prompt.input}
+          id={CONSOLE_INPUT_ID}
+          className="selectable h-9 min-w-0 flex-1 bg-transparent outline-none placeholder:text-faint"
+          data-testid="console-input"
+          data-takes-escape={prompt.text !== '' || prompt.waiting > 0}
+          aria-label="Console"
+          aria-describedby={hintId}
+          role="combobox"
+          aria-expanded={shown.length > 0}
+          aria-controls={listId}
+          aria-autocomplete="list"
+          aria-activedescendant={prompt.chosen >= 0 ? `${listId}-${prompt.chosen}` : undefined}
+          autoCapitalize="off"
+          autoComplete="off"
+          autoCorrect="off"
+          spellCheck={false}
+          placeholder="set key value"
+          value={prompt.text}
+          onChange={(event) =>
+            prompt.change(event.target.value, event.target.selectionStart ?? event.target.value.length)
+          }
+          onSelect={(event) => prompt.move(event.currentTarget.selectionStart ?? 0)}
+          onKeyDown={(event) => onKey(event, prompt)}
+          onDrop={(event) => {
+            const { length } = event.dataTransfer.getData('text');
+            if (length <= PROMPT_CHARS_MAX) return;
+            event.preventDefault();
+            notify('This is too long for the prompt', tooLongWords(length));
+          }}
+          onPaste={(event) => {
+            const pasted = event.clipboardData.getData('text');
+            // The line end of a single one is that of the place where it was copied.
+            const isLines = pasted.trimEnd().includes('\n') || (pasted.includes('\n') && prompt.text === '');
+            if (!isLines && pasted.length <= PROMPT_CHARS_MAX) return;
+            event.preventDefault();
+            if (!isLines) return notify('This is too long for the prompt', tooLongWords(pasted.length));
+            const commands = prompt.text.trim() === '' ? pastedCommands(pasted) : BEGUN;
+            if (typeof commands === 'string') notify('Nothing of the paste was run', commands);
+            else prompt.runAll(commands);
+          }}
+        />
+        <span id={hintId} className="max-w-[55%] truncate font-sans text-small text-faint">
+          {prompt.waiting > 0 ? (
+            `${prompt.waiting} more lines, Esc stops them`
+          ) : (
+            <Signature prompt={prompt} />
+          )}
+        </span>
+      </div>
+    </div>
+  );
+}
+
+const BEGUN =
+  'Several lines do not go into a command that is begun. Empty the prompt to run them; a value of several lines is written in Keys.';
+
+function tooLongWords(length: number): string {
+  return (
+    `It takes ${count(PROMPT_CHARS_MAX)} characters, and these are ${count(length)}. ` +
+    'In a terminal, quorumlab set KEY < FILE takes a longer value.'
+  );
+}
+
+function onKey(event: React.KeyboardEvent<HTMLInputElement>, prompt: Prompt): void {
+  if (event.nativeEvent.isComposing) return;
+  if (event.key === 'Enter') prompt.submit();
+  else if (event.key === 'ArrowUp') prompt.recall('older');
+  else if (event.key === 'ArrowDown') prompt.recall('newer');
+  else if (event.key === 'Escape') prompt.cancel();
+  else if (event.key === 'Tab') {
+    if (!prompt.complete(event.shiftKey ? -1 : 1)) return;
+  } else return;
+  event.preventDefault();
+}
+
+function Candidates({ id, prompt, shown }: { id: string; prompt: Prompt; shown: readonly string[] }) {
+  const more = prompt.candidates.length - shown.length;
+  return (
+    <div
+      id={id}
+      role="listbox"
+      aria-label="Completions"
+      className="flex flex-wrap gap-1 border-b border-line px-4 py-1.5"
+    >
+      {shown.map((candidate, position) => (
+        <button
+          key={candidate}
+          id={`${id}-${position}`}
+          type="button"
+          role="option"
+          aria-selected={position === prompt.chosen}
+          tabIndex={-1}
+          className={`rounded-sm px-1.5 ${position === prompt.chosen ? 'bg-accent-fill text-on-accent' : 'bg-raised text-dim hover:text-text'}`}
+          onMouseDown={(event) => event.preventDefault()}
+          onClick={() => prompt.choose(position)}
+        >
+          {candidate}
+        </button>
+      ))}
+      {more > 0 ? <span className="px-1 font-sans text-small text-faint">and {more} more</span> : null}
+    </div>
+  );
+}
+
+function Signature({ prompt }: { prompt: Prompt }) {
+  const hint = hintConsoleLine(prompt.text, prompt.cursor);
+  if (hint === null) return prompt.text === '' ? 'Tab completes, ↑ recalls' : null;
+  return (
+    <>
+      <span className="font-mono">
+        {hint.command.name}
+        {hint.arguments.map((argument, position) => (
+          <span key={argument} className={position === hint.active ? 'font-semibold text-text' : ''}>
+            {' '}
+            {argument}
+          </span>
+        ))}
+      </span>
+      <span className="ml-2">{hint.command.summary}</span>
+    </>
+  );
+}

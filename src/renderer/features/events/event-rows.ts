@@ -1,0 +1,94 @@
+// The rows of the events tab: each episode is one, and those that are unfolded show what they are made of.
+
+import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { EpisodeKind } from '../../../../engine/analysis/timeline/episode-draft.ts';
+import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { headlineOf } from '../../model/text/episodes.ts';
+import { type EventKind, isEcho, type Sentence, sentenceOf } from '../../model/text/events.ts';
+
+export interface EventRow {
+  type: 'event';
+  item: FeedItem;
+  sentence: Sentence;
+  /** How many events of the episode this row stands for. */
+  times: number;
+  /** There may have been more: not all events of its episode are kept. */
+  isAtLeast: boolean;
+  episode: Episode;
+}
+
+export interface EpisodeRow {
+  type: 'episode';
+  episode: Episode;
+  headline: Pick<Sentence, 'text' | 'tone'>;
+  isOpen: boolean;
+}
+
+export type Row = EventRow | EpisodeRow;
+
+export interface RowFilter {
+  hidden: readonly EventKind[];
+  search: string;
+  /** Ids of episodes that the user has folded or unfolded. */
+  unfolded: ReadonlySet<number>;
+}
+
+const KINDS: Record<Exclude<EpisodeKind, 'other'>, EventKind> = {
+  election: 'election',
+  outage: 'process',
+  fault: 'fault',
+  members: 'members',
+};
+
+/** Feed items never change, so each is put into words once. */
+const sentences = new WeakMap<FeedItem, Sentence>();
+
+function wordsOf(item: FeedItem): Sentence {
+  const sentence = sentences.get(item) ?? sentenceOf(item);
+  sentences.set(item, sentence);
+  return sentence;
+}
+
+export function rowsOf(
+  episodes: readonly Episode[],
+  { hidden, search, unfolded }: RowFilter,
+): readonly Row[] {
+  const wanted = search.trim().toLowerCase();
+  return episodes.flatMap((episode): readonly Row[] => {
+    if (episode.kind !== 'other' && hidden.includes(KINDS[episode.kind])) return [];
+    const events = folded(episode).filter(({ sentence }) => !hidden.includes(sentence.kind));
+    const [only] = events;
+    if (only === undefined) return [];
+    const found = wanted === '' ? events : events.filter((row) => textOf(row).includes(wanted));
+    if (episode.kind === 'other' && events.length === 1) return found;
+    const headline = headlineOf(episode);
+    const isFound = headline.text.toLowerCase().includes(wanted);
+    if (found.length === 0 && !isFound) return [];
+    // What was searched for is shown at once.
+    const isOpen = unfolded.has(episode.id) !== (wanted !== '' && !isFound);
+    const shown = isFound ? events : found;
+    return [{ type: 'episode', episode, headline, isOpen }, ...(isOpen ? shown : [])];
+  });
+}
+
+function textOf({ item, sentence }: EventRow): string {
+  const who = item.nodeId === null ? '' : nodeName(item.nodeId);
+  return `${who} ${sentence.text} ${sentence.rule ?? ''}`.toLowerCase();
+}
+
+/** Joins events of one node with the same text into one row. */
+function folded(episode: Episode): readonly EventRow[] {
+  const rows = new Map<string, EventRow>();
+  const isAtLeast = episode.items.some(({ isAfterGap }) => isAfterGap);
+  const told = episode.items.filter((item) => !isEcho(item));
+  // Candidates of other programs tell nothing else.
+  for (const item of told.length > 0 ? told : episode.items) {
+    const sentence = wordsOf(item);
+    const key = `${item.nodeId} ${sentence.text}`;
+    const same = rows.get(key);
+    if (same === undefined) rows.set(key, { type: 'event', item, sentence, times: 1, isAtLeast, episode });
+    else same.times += 1;
+  }
+  return [...rows.values()];
+}

@@ -1,0 +1,126 @@
+// What a member of etcd says about itself. It tells less than our own nodes, and other things: only those stand here.
+import type { ReactNode } from 'react';
+import type {
+  EtcdFigures,
+  FollowerProgress,
+  LinkStatus,
+  NodeStatus,
+} from '../../../../engine/protocol/control/node-status.ts';
+import { NodeTag } from '../../components/node-tag.tsx';
+import { nodeName } from '../../model/text/appearance.ts';
+import { bytes, count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
+import { WhyLeader } from '../why/why-leader.tsx';
+import { Facts, Section } from './section.tsx';
+
+/** Under load a follower is always some entries behind; only staying behind is worth a colour. */
+const LATE_MS = 250;
+
+export function EtcdSections({ status, etcd }: { status: NodeStatus; etcd: EtcdFigures }) {
+  const { raft, disk, keyspace, links } = status;
+  const leader =
+    raft.leaderId === 0 ? (
+      'unknown'
+    ) : (
+      <span key="leader">
+        {nodeName(raft.leaderId)} <WhyLeader nodeId={raft.leaderId} />
+      </span>
+    );
+  return (
+    <>
+      <Section title="Raft">
+        <Facts
+          facts={[
+            ['Term', count(raft.currentTerm)],
+            ['Leader', leader],
+            ['Commit', count(raft.commitIndex)],
+            ['Applied', count(raft.lastApplied)],
+          ]}
+        />
+      </Section>
+      {raft.progress.length === 0 ? null : <Followers progress={raft.progress} />}
+      <Section title="Store" aside={`etcd ${etcd.version}`}>
+        <Facts
+          facts={[
+            ['Revision', count(keyspace.revision)],
+            ['File', bytes(etcd.storeBytes)],
+            ['In use', bytes(etcd.storeBytesInUse)],
+            ...(etcd.quotaBytes === null ? [] : [['Limit', bytes(etcd.quotaBytes)] as const]),
+          ]}
+        />
+        <p className="mt-1 flex justify-between text-faint">
+          Member <span className="selectable font-medium text-text">{etcd.memberId}</span>
+        </p>
+        {etcd.errors.map((error) => (
+          <p key={error} className="mt-1 text-bad">
+            {error}
+          </p>
+        ))}
+      </Section>
+      <Section title="Write-ahead log">
+        <Facts
+          facts={[
+            ['Syncs', count(disk.syncsTotal)],
+            ['Sync p50', latency(disk.syncP50Ms)],
+            ['Sync p99', latency(disk.syncP99Ms)],
+          ]}
+        />
+      </Section>
+      <Links links={links} />
+    </>
+  );
+}
+
+function Followers({ progress }: { progress: readonly FollowerProgress[] }) {
+  return (
+    <Table title="Followers" aside="asked one by one" columns={['Node', 'Applied', 'Lag', 'Late by']}>
+      {progress.map(({ id, matchIndex, lagEntries, lagMs }) => (
+        <tr key={id} className="align-baseline">
+          <td className="text-left">
+            <NodeTag nodeId={id} />
+          </td>
+          <td className="font-medium">{matchIndex === 0 ? UNKNOWN : count(matchIndex)}</td>
+          <td>{matchIndex === 0 ? UNKNOWN : count(lagEntries)}</td>
+          <td className={lagMs > LATE_MS ? 'font-medium text-warn' : 'text-dim'}>
+            {lagMs === 0 ? UNKNOWN : milliseconds(lagMs)}
+          </td>
+        </tr>
+      ))}
+    </Table>
+  );
+}
+
+function Links({ links }: { links: readonly LinkStatus[] }) {
+  return (
+    <Table title="Links" aside="sent by this node" columns={['To', 'Connection', 'Round trip', 'Bytes']}>
+      {links.map(({ peer, connected, roundTripMs, bytesSent }) => (
+        <tr key={peer} className="align-baseline">
+          <td className="text-left">
+            <NodeTag nodeId={peer} />
+          </td>
+          <td className={connected ? 'text-dim' : 'text-bad'}>{connected ? 'open' : 'down'}</td>
+          <td>{roundTripMs === null || !connected ? UNKNOWN : milliseconds(roundTripMs)}</td>
+          <td>{bytes(bytesSent)}</td>
+        </tr>
+      ))}
+    </Table>
+  );
+}
+
+function Table(props: { title: string; aside: string; columns: readonly string[]; children: ReactNode }) {
+  return (
+    <Section title={props.title} aside={props.aside}>
+      <table className="w-full text-right">
+        <thead>
+          <tr className="text-small text-faint">
+            {props.columns.map((column, at) => (
+              <th key={column} scope="col" className={`font-normal ${at === 0 ? 'text-left' : ''}`}>
+                {column}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>{props.children}</tbody>
+      </table>
+    </Section>
+  );
+}

@@ -1,0 +1,148 @@
+// The right column: everything the selected node said about itself.
+import { Radio } from 'lucide-react';
+import { useEffect, useRef } from 'react';
+import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import { EmptyState } from '../../components/empty-state.tsx';
+import { RoleGlyph } from '../../components/role-glyph.tsx';
+import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { currentLeader } from '../../model/cluster/health.ts';
+import {
+  APPEARANCE_STYLES,
+  appearanceOf,
+  briefName,
+  isAppearance,
+  isDown,
+  nodeName,
+} from '../../model/text/appearance.ts';
+import { useCluster, useInterface, usePanel, useView } from '../../store/panel-context.tsx';
+import { WhyCard } from '../why/why-card.tsx';
+import { AlarmsSection, LogSection, RecoverySection, SnapshotsSection } from './disk-sections.tsx';
+import { EtcdSections } from './etcd-sections.tsx';
+import { FaultsSection, LastWordsNote, LinksSection, ProcessSection } from './node-sections.tsx';
+import { EntriesSection, HardStateSection, ProgressSection, SoftStateSection } from './raft-sections.tsx';
+
+/** Figures that change all the time are updated once a second, so that an idle window is not drawn again and again. */
+const FIGURES_MS = 1000;
+
+function useNode(selected: NodeId | null): NodeView | undefined {
+  const last = useRef<{ node: NodeView; at: number; news: string } | null>(null);
+  return useCluster(({ view, pastAt }) => {
+    const node = view?.nodes.find(({ process }) => process.nodeId === selected) ?? view?.nodes[0];
+    if (node === undefined || view === null || pastAt !== null) return node;
+    const { process, status, disk, links } = node;
+    const { role, currentTerm, votedFor, leaderId, lastIndex, commitIndex } = status?.raft ?? {};
+    const raft = [role, currentTerm, votedFor, leaderId, lastIndex, commitIndex];
+    const news = JSON.stringify([process, raft, status?.alarms, disk, links]);
+    if (last.current?.news === news && view.at - last.current.at < FIGURES_MS) return last.current.node;
+    last.current = { node, at: view.at, news };
+    return node;
+  });
+}
+
+export function Inspector() {
+  const selected = useInterface((state) => state.selectedNode);
+  const { ui } = usePanel();
+  const leaderId = useView((view) => currentLeader(view)?.process.nodeId ?? null);
+  useEffect(() => {
+    if (selected === null && leaderId !== null) ui.setState({ selectedNode: leaderId });
+  }, [ui, selected, leaderId]);
+  const why = useInterface((state) => state.why);
+  const node = useNode(selected);
+  return (
+    <aside className="flex h-full min-w-0 flex-col bg-surface" aria-label="Inspector" data-testid="inspector">
+      <NodePicker selected={why === null ? (node?.process.nodeId ?? 0) : 0} />
+      <ScrollRegion
+        // Another answer is read from its top.
+        key={`${why?.episode.id} ${why?.item?.id}`}
+        label={why === null ? 'Details of the selected node' : 'Why it happened'}
+        className="min-h-0 flex-1 overflow-y-auto"
+      >
+        {why !== null ? (
+          <WhyCard asked={why} />
+        ) : node === undefined ? (
+          <EmptyState icon={<Radio size={20} />} title="No node yet" />
+        ) : (
+          <NodeDetails key={node.process.nodeId} node={node} />
+        )}
+      </ScrollRegion>
+    </aside>
+  );
+}
+
+function NodePicker({ selected }: { selected: NodeId }) {
+  const { ui } = usePanel();
+  // As text, so that the picker is drawn when a sign changes and not with every status.
+  const signs = useView((view) =>
+    view.nodes.map((node) => `${node.process.nodeId}:${appearanceOf(node)}`).join(' '),
+  );
+  const many = signs.split(' ').length > 4;
+  return (
+    <fieldset aria-label="Node to inspect" className="min-w-0 shrink-0 border-b border-line px-2">
+      <div className="flex flex-wrap">
+        {signs.split(' ').map((sign) => {
+          const [id = '', appearance] = sign.split(':');
+          if (!isAppearance(appearance)) return null;
+          const nodeId = Number(id);
+          const current = nodeId === selected;
+          return (
+            <button
+              key={nodeId}
+              type="button"
+              aria-pressed={current}
+              aria-label={`Inspect ${nodeName(nodeId)}, ${APPEARANCE_STYLES[appearance].word.toLowerCase()}`}
+              title={nodeName(nodeId)}
+              className={`flex h-[35px] items-center border-b-2 font-medium whitespace-nowrap ${many ? 'gap-1 px-1' : 'gap-1.5 px-2.5'} ${current ? 'border-accent text-text' : 'border-transparent text-dim hover:text-text'}`}
+              onClick={() => ui.setState({ selectedNode: nodeId, why: null })}
+            >
+              <RoleGlyph appearance={appearance} size={14} />
+              {briefName(nodeId)}
+            </button>
+          );
+        })}
+      </div>
+    </fieldset>
+  );
+}
+
+function NodeDetails({ node }: { node: NodeView }) {
+  const status = node.status ?? node.lastWords;
+  if (status === null) {
+    return (
+      <>
+        <EmptyState icon={<Radio size={20} />} title={`${nodeName(node.process.nodeId)} has not spoken yet`}>
+          A node reports ten times a second as soon as it has read its log.
+        </EmptyState>
+        <ProcessSection process={node.process} status={null} />
+      </>
+    );
+  }
+  const past = node.status === null;
+  return (
+    <>
+      {isDown(node) ? <LastWordsNote process={node.process} /> : null}
+      <AlarmsSection node={node} />
+      <FaultsSection node={node} />
+      <RecoverySection node={node} />
+      {status.etcd === undefined ? (
+        <>
+          <HardStateSection status={status} />
+          <SoftStateSection status={status} />
+          <EntriesSection status={status} />
+          {past || isForeign(status) ? null : <ProgressSection raft={status.raft} />}
+          {isForeign(status) ? null : (
+            <>
+              <LogSection disk={status.disk} keyspace={status.keyspace} />
+              <SnapshotsSection nodeId={node.process.nodeId} disk={status.disk} />
+              <LinksSection links={status.links} />
+            </>
+          )}
+        </>
+      ) : (
+        <EtcdSections status={status} etcd={status.etcd} />
+      )}
+      <ProcessSection process={node.process} status={node.status} />
+    </>
+  );
+}

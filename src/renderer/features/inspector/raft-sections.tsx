@@ -1,0 +1,181 @@
+// What the node's Raft says: hard state, soft state, and a leader's view of its followers.
+
+import { isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
+import { entriesBehind } from '../../../../engine/analysis/model/lag.ts';
+import type {
+  FollowerProgress,
+  NodeStatus,
+  RaftStatus,
+} from '../../../../engine/protocol/control/node-status.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import { NodeTag } from '../../components/node-tag.tsx';
+import { briefName, nodeName } from '../../model/text/appearance.ts';
+import {
+  bytes,
+  count,
+  listed,
+  milliseconds,
+  shortCount,
+  toldCount,
+  UNKNOWN,
+} from '../../model/text/format.ts';
+import { useView } from '../../store/panel-context.tsx';
+import { WhyLeader } from '../why/why-leader.tsx';
+import { Progress } from './disk-sections.tsx';
+import { Facts, Section } from './section.tsx';
+
+/** Under load a follower is always some entries behind; only staying behind is worth a colour. */
+const LATE_MS = 250;
+
+export function HardStateSection({ status }: { status: NodeStatus }) {
+  const { raft } = status;
+  const noVote = isForeign(status) ? UNKNOWN : 'nobody';
+  return (
+    <Section title="Hard state" aside={hardStateWords(raft.hardStateSynced)}>
+      <Facts
+        facts={[
+          ['Term', count(raft.currentTerm)],
+          ['Voted for', raft.votedFor === 0 ? noVote : briefName(raft.votedFor)],
+        ]}
+      />
+    </Section>
+  );
+}
+
+/** It may be ahead of the disk, and keeps entries for followers that the disk has only in a snapshot. */
+export function EntriesSection({ status }: { status: NodeStatus }) {
+  const { firstIndex, lastIndex, lastLogTerm } = status.raft;
+  return (
+    <Section title="Log" aside={isForeign(status) ? undefined : 'in memory'}>
+      <Facts
+        facts={[
+          ['First index', count(firstIndex)],
+          ['Last index', toldCount(status, lastIndex)],
+          ['Last term', lastLogTerm === 0 && lastIndex > 0 ? UNKNOWN : toldCount(status, lastLogTerm)],
+        ]}
+      />
+    </Section>
+  );
+}
+
+export function SoftStateSection({ status }: { status: NodeStatus }) {
+  const { raft } = status;
+  const granted = raft.votes.filter((vote) => vote.granted).map((vote) => nodeName(vote.id));
+  const campaigns = raft.role === 'candidate' || raft.role === 'preCandidate';
+  return (
+    <Section title="Soft state" aside="in memory">
+      <Facts
+        facts={[
+          ['Leader', raft.leaderId === 0 ? 'unknown' : <LeaderOf key="leader" nodeId={raft.leaderId} />],
+          ['Commit', toldCount(status, raft.commitIndex)],
+          ['Timeout', raft.electionTimeoutMs === 0 ? UNKNOWN : milliseconds(raft.electionTimeoutMs)],
+          ['Applied', toldCount(status, raft.lastApplied)],
+          ...(campaigns ? [['Votes', granted.length === 0 ? 'none yet' : listed(granted)] as const] : []),
+          ...(raft.leadTransferee === 0 ? [] : [['Hands to', nodeName(raft.leadTransferee)] as const]),
+        ]}
+      />
+    </Section>
+  );
+}
+
+function LeaderOf({ nodeId }: { nodeId: NodeId }) {
+  return (
+    <>
+      {briefName(nodeId)} <WhyLeader nodeId={nodeId} />
+    </>
+  );
+}
+
+export function ProgressSection({ raft }: { raft: RaftStatus }) {
+  if (raft.role !== 'leader') return null;
+  return (
+    <Section title="Followers" aside="as this leader sees them">
+      <table className="w-full text-right [&_:is(td,th):not(:first-child)]:pl-1">
+        <thead>
+          <tr className="text-small text-faint">
+            <th scope="col" className="text-left font-normal">
+              Node
+            </th>
+            <th scope="col" className="text-left font-normal">
+              State
+            </th>
+            <th scope="col" className="font-normal">
+              Match
+            </th>
+            <th scope="col" className="font-normal">
+              Next
+            </th>
+            <th scope="col" className="font-normal">
+              In flight
+            </th>
+            <th scope="col" className="font-normal">
+              Lag
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {raft.progress.map((follower) => (
+            <FollowerRow key={follower.id} follower={follower} />
+          ))}
+        </tbody>
+      </table>
+    </Section>
+  );
+}
+
+/** A row has room for one figure of this length. */
+const LONG = 100_000;
+
+function nextWords({ matchIndex, nextIndex }: FollowerProgress): string {
+  return matchIndex < LONG || nextIndex < matchIndex
+    ? count(nextIndex)
+    : `+${shortCount(nextIndex - matchIndex)}`;
+}
+
+function FollowerRow({ follower }: { follower: FollowerProgress }) {
+  const silent = !follower.recentActive;
+  const isKnown = follower.matchIndex > 0;
+  const lag = useView((view) => entriesBehind(view, follower));
+  const behind = follower.lagMs > 0 ? ` · ${milliseconds(follower.lagMs)}` : '';
+  return (
+    <>
+      <tr className="align-baseline" title={`${bytes(follower.inflightBytes)} in flight${behind}`}>
+        <td className="text-left">
+          <NodeTag nodeId={follower.id} />
+        </td>
+        <td className={`text-left ${silent ? 'text-bad' : 'text-dim'}`}>
+          {silent ? 'silent' : follower.state}
+        </td>
+        <td className="font-medium">{isKnown ? count(follower.matchIndex) : UNKNOWN}</td>
+        <td title={count(follower.nextIndex)}>{nextWords(follower)}</td>
+        <td>{follower.inflightMessages === 0 ? UNKNOWN : count(follower.inflightMessages)}</td>
+        <td className={follower.lagMs > LATE_MS ? 'font-medium text-warn' : 'text-dim'}>
+          {lag === null ? UNKNOWN : (lag < LONG ? count : shortCount)(lag)}
+        </td>
+      </tr>
+      {follower.snapshot === null ? null : <SnapshotRow id={follower.id} {...follower.snapshot} />}
+    </>
+  );
+}
+
+/** What it needs is no longer in the leader's log: it gets a snapshot, and this is how far that is. */
+function SnapshotRow({ id, sentBytes, totalBytes }: { id: number; sentBytes: number; totalBytes: number }) {
+  return (
+    <tr>
+      <td />
+      <td colSpan={5} className="pb-1 text-left">
+        <span className="flex justify-between text-small text-dim">
+          <span>Snapshot on its way</span>
+          <span>
+            {bytes(sentBytes)} of {bytes(totalBytes)}
+          </span>
+        </span>
+        <Progress label={`Snapshot to ${nodeName(id)}`} done={sentBytes} total={totalBytes} />
+      </td>
+    </tr>
+  );
+}
+
+function hardStateWords(isSynced: boolean | null): string {
+  return isSynced === null ? 'just changed' : isSynced ? 'on disk' : 'waits for the disk';
+}

@@ -1,0 +1,163 @@
+// The list of keys. Only rows in sight exist: all have one height, so their places need no measuring, however many there are.
+// They move as one block, a few rows at a time: what a fast scroll costs is the layout of rows that changed.
+import { LoaderCircle, SearchX, Timer } from 'lucide-react';
+import { type KeyboardEvent, useEffect, useState, useSyncExternalStore } from 'react';
+import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.ts';
+import type { KeyRow } from '../../../shared/key-view.ts';
+import { Button } from '../../components/button.tsx';
+import { EmptyState } from '../../components/empty-state.tsx';
+import { useWallTime } from '../../components/use-now.ts';
+import { bytes } from '../../model/text/format.ts';
+import { endWords, keyWords } from '../../model/text/keys.ts';
+import type { KeyList } from './key-list.ts';
+
+const ROW_PX = 24;
+/** The block moves by so many rows, and has as many to spare above and below what is in sight. */
+const STEP_ROWS = 4;
+/** The next page is fetched when so few rows are left below. */
+const LOAD_AHEAD_ROWS = 300;
+/** Rows that are only flown over are not read again. */
+const REST_MS = 100;
+
+export interface KeyRowsProps {
+  list: KeyList;
+  /** Of the place for the rows, in pixels. */
+  height: number;
+  /** Null: nothing is read again. */
+  changes: string | null;
+  selected: ByteString | null;
+  onSelect: (key: ByteString) => void;
+}
+
+/** Another list needs another `key`: it begins at its top. */
+export function KeyRows({ list, height, changes, selected, onSelect }: KeyRowsProps) {
+  useSyncExternalStore(list.subscribe, () => list.version);
+  const [topStep, setTopStep] = useState(0);
+  // What comes after an empty list is seen from its top.
+  if (list.rows.length === 0 && topStep !== 0) setTopStep(0);
+  const lastStep = Math.floor(Math.max(0, list.rows.length - 1) / STEP_ROWS);
+  const first = Math.max(0, Math.min(topStep, lastStep) - 1) * STEP_ROWS;
+  const last = Math.min(list.rows.length, first + Math.ceil(height / ROW_PX) + 3 * STEP_ROWS);
+  const isShort = list.hasMore && list.trouble === null && last + LOAD_AHEAD_ROWS > list.rows.length;
+  // Each time, because one page may have brought too few.
+  useEffect(() => {
+    if (isShort) void list.more();
+  });
+  // Rows may have changed while they were out of sight, too.
+  useEffect(() => {
+    if (changes === null) return;
+    const timer = setTimeout(() => void list.refresh(first, last - first + STEP_ROWS), REST_MS);
+    return () => clearTimeout(timer);
+  }, [list, changes, first, last]);
+  const shown = list.rows.slice(first, last);
+  const now = useWallTime(
+    1000,
+    shown.some(({ expiresAt }) => expiresAt !== null),
+  );
+  const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
+    if (event.key !== 'ArrowDown' && event.key !== 'ArrowUp') return;
+    event.preventDefault();
+    const next = list.step(selected, event.key === 'ArrowDown' ? 1 : -1);
+    if (next === null) return;
+    onSelect(next.row.key);
+    keepInSight(event.currentTarget, next.at);
+  };
+  if (list.rows.length === 0) return <NoRows list={list} />;
+  return (
+    <div
+      role="listbox"
+      tabIndex={0}
+      aria-label="Keys"
+      data-testid="keys"
+      className="key-list"
+      onKeyDown={onKeyDown}
+      onScroll={({ currentTarget }) => setTopStep(Math.floor(currentTarget.scrollTop / ROW_PX / STEP_ROWS))}
+    >
+      <div className="relative" style={{ height: (list.rows.length + (list.hasMore ? 1 : 0)) * ROW_PX }}>
+        <div className="absolute inset-x-0" style={{ top: first * ROW_PX }}>
+          {shown.map((row, at) => (
+            // biome-ignore lint/suspicious/noArrayIndexKey: rows out of sight are used again for those that come, which is cheaper than new ones.
+            <Row key={at} row={row} now={now} isSelected={row.key === selected} onSelect={onSelect} />
+          ))}
+        </div>
+        {list.hasMore ? <RowsToCome list={list} /> : null}
+      </div>
+    </div>
+  );
+}
+
+/** In place of the row behind the last one. */
+function RowsToCome({ list }: { list: KeyList }) {
+  const place = { top: list.rows.length * ROW_PX, height: ROW_PX };
+  return (
+    <div className="absolute inset-x-0 flex items-center gap-3 px-3 text-dim" style={place}>
+      <span className="truncate" title={list.trouble ?? ''}>
+        {list.trouble ?? 'Looking for more …'}
+      </span>
+      {list.trouble === null ? null : (
+        <Button size="small" onClick={() => void list.more()}>
+          Try again
+        </Button>
+      )}
+    </div>
+  );
+}
+
+function keepInSight(element: HTMLElement, row: number): void {
+  const top = row * ROW_PX;
+  const highest = top + ROW_PX - element.clientHeight;
+  if (element.scrollTop > top) element.scrollTop = top;
+  else if (element.scrollTop < highest) element.scrollTop = highest;
+}
+
+function Row(props: { row: KeyRow; now: number; isSelected: boolean; onSelect: (key: ByteString) => void }) {
+  const { row, now, isSelected, onSelect } = props;
+  const ends = endWords(row.expiresAt, now);
+  return (
+    // biome-ignore lint/a11y/useKeyWithClickEvents: the list takes the arrow keys.
+    <div
+      role="option"
+      tabIndex={-1}
+      aria-selected={isSelected}
+      className="key-row"
+      onClick={() => onSelect(row.key)}
+    >
+      <span className="truncate">{keyWords(row.key)}</span>
+      <span className="truncate text-dim">{row.preview}</span>
+      {ends === null ? (
+        <span>{bytes(row.valueBytes)}</span>
+      ) : (
+        <span title={`It ends in ${ends}`}>
+          <Timer size={11} aria-label="ends in" /> {ends}
+        </span>
+      )}
+    </div>
+  );
+}
+
+function NoRows({ list }: { list: KeyList }) {
+  if (list.trouble !== null) {
+    return (
+      <EmptyState
+        icon={<SearchX size={20} />}
+        title="The keys cannot be read now"
+        action={<Button onClick={() => void list.more()}>Try again</Button>}
+      >
+        {list.trouble}
+      </EmptyState>
+    );
+  }
+  if (list.hasMore) {
+    return <EmptyState icon={<LoaderCircle size={20} className="animate-spin" />} title="Looking for keys" />;
+  }
+  return list.filter === '' ? (
+    <EmptyState icon={<SearchX size={20} />} title="There are no keys">
+      Type <code className="font-mono">set colour blue</code>, or put a load on.
+    </EmptyState>
+  ) : (
+    <EmptyState icon={<SearchX size={20} />} title="No key fits">
+      A filter is how keys begin, or a pattern: <code className="font-mono">*</code>,{' '}
+      <code className="font-mono">?</code>, <code className="font-mono">[a-z]</code>.
+    </EmptyState>
+  );
+}

@@ -1,0 +1,262 @@
+// The keys of the cluster: a list that is as long as it likes, and everything about one of them.
+import { Download, Ellipsis, KeyRound, Plus, RotateCw, Trash2, Upload, X } from 'lucide-react';
+import { useMemo, useState } from 'react';
+import { PATTERN_CHARACTERS } from '../../../shared/key-view.ts';
+import { Button, IconButton } from '../../components/button.tsx';
+import { Confirm } from '../../components/confirm.tsx';
+import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
+import { EmptyState } from '../../components/empty-state.tsx';
+import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
+import { useSize } from '../../components/use-size.ts';
+import { count } from '../../model/text/format.ts';
+import { restoredWords } from '../../store/backup-actions.ts';
+import { pickFile } from '../../store/files.ts';
+import { type KeyWork, lookForKeysAgain } from '../../store/interface-store.ts';
+import {
+  useActions,
+  useAttached,
+  useCluster,
+  useInterface,
+  usePanel,
+  useView,
+} from '../../store/panel-context.tsx';
+import { DeleteKeys } from './delete-keys.tsx';
+import { KeyDetails } from './key-details.tsx';
+import { useKeyDraft } from './key-draft.ts';
+import { KeyEditor } from './key-editor.tsx';
+import { KeyList } from './key-list.ts';
+import { KeyRows } from './key-rows.tsx';
+import { useChanges } from './use-changes.ts';
+
+export function KeysPanel() {
+  const { tape } = usePanel();
+  const isPast = useCluster(({ pastAt }) => pastAt !== null);
+  if (!isPast) return <Keys />;
+  return (
+    <EmptyState
+      icon={<KeyRound size={20} />}
+      title="Keys are shown live only"
+      action={<Button onClick={() => tape.live()}>Back to live</Button>}
+    >
+      The rest of the window shows the past. What the log held then stands under the nodes.
+    </EmptyState>
+  );
+}
+
+function Keys() {
+  const { ui } = usePanel();
+  const { listKeys } = useActions();
+  const filter = useInterface((state) => state.keyFilter);
+  const selected = useInterface((state) => state.selectedKey);
+  const isWriting = useInterface((state) => state.isWritingNewKey);
+  const { draft, begin } = useKeyDraft(null);
+  const [isDeleting, setDeleting] = useState(false);
+  const changes = useChanges();
+  const place = useSize<HTMLDivElement>();
+  // Whatever a pattern fits, etcd looks at all keys: in a cluster of somebody else only when a person asks, or changes keys.
+  const isOnDemand = useAttached() !== null && PATTERN_CHARACTERS.test(filter);
+  const looks = useInterface(({ keyLooks }) => (isOnDemand ? keyLooks : 0));
+  // biome-ignore lint/correctness/useExhaustiveDependencies: another look is another list.
+  const list = useMemo(() => new KeyList(filter, listKeys), [filter, listKeys, looks]);
+  const write = () => {
+    if (draft === null) begin(null);
+    ui.setState({ isWritingNewKey: true });
+  };
+  return (
+    <div className="keys">
+      <div className="flex min-w-0 flex-col border-r border-line">
+        <Head
+          filter={filter}
+          onLookAgain={isOnDemand ? () => lookForKeysAgain(ui) : null}
+          onWrite={write}
+          onDelete={() => setDeleting(true)}
+        />
+        <WorkLine />
+        <div ref={place.ref} className="min-h-0 flex-1 overflow-y-auto">
+          <KeyRows
+            key={`${looks} ${filter}`}
+            list={list}
+            height={place.size.height}
+            changes={isOnDemand ? null : changes}
+            selected={selected}
+            onSelect={(key) => ui.setState({ selectedKey: key, isWritingNewKey: false })}
+          />
+        </div>
+      </div>
+      {isWriting && draft !== null ? (
+        <KeyEditor
+          name={null}
+          current={null}
+          onClose={(written) =>
+            ui.setState({ isWritingNewKey: false, selectedKey: written ?? ui.getState().selectedKey })
+          }
+        />
+      ) : selected === null ? (
+        <EmptyState icon={<KeyRound size={20} />} title="No key is selected">
+          Choose one to see its value, and what each node has of it.
+        </EmptyState>
+      ) : (
+        <KeyDetails key={selected} name={selected} changes={changes} />
+      )}
+      <RestoreDialog />
+      {isDeleting ? <DeleteKeys list={list} onClose={() => setDeleting(false)} /> : null}
+    </div>
+  );
+}
+
+interface HeadProps {
+  filter: string;
+  /** Null: the list follows changes by itself. */
+  onLookAgain: (() => void) | null;
+  onWrite: () => void;
+  onDelete: () => void;
+}
+
+function Head(props: HeadProps) {
+  const { ui } = usePanel();
+  const actions = useActions();
+  // etcd does not tell how many there are.
+  const isCounted = useView(({ nodes }) => nodes.every(({ status }) => status?.etcd === undefined));
+  // A node that is cut off or paused says how many there were.
+  const total = useView(({ nodes }) => {
+    const told = nodes.flatMap(({ status }) => status?.keyspace ?? []);
+    return told.sort((one, other) => other.revision - one.revision)[0]?.keys ?? 0;
+  });
+  const isBusy = useInterface(({ keyWork }) => keyWork !== null && keyWork.stop !== null);
+  const entries: readonly MenuEntry[] = [
+    {
+      ...({ kind: 'item', label: 'Back up all keys', icon: <Download size={14} /> } as const),
+      disabled: isBusy,
+      onSelect: () => void actions.backUpKeys(),
+    },
+    {
+      ...({ kind: 'item', label: 'Restore a backup…', icon: <Upload size={14} /> } as const),
+      disabled: isBusy,
+      onSelect: () => pickFile((file) => void actions.checkBackup(file)),
+    },
+    { kind: 'separator', id: 'delete' },
+    {
+      ...({ kind: 'item', tone: 'danger', icon: <Trash2 size={14} /> } as const),
+      label: props.filter === '' ? 'Delete all keys…' : `Delete all that fit ${props.filter}`,
+      disabled: isBusy || (isCounted && total === 0),
+      onSelect: props.onDelete,
+    },
+  ];
+  return (
+    <div className="flex h-9 shrink-0 items-center gap-1 border-b border-line px-3">
+      <input
+        className="field min-w-0 flex-1 font-mono"
+        placeholder="user:   or   *:name"
+        title="How keys begin, or a pattern with * ? [a-z]"
+        aria-label="Filter keys: how they begin, or a pattern"
+        maxLength={1000}
+        spellCheck={false}
+        value={props.filter}
+        onChange={(event) => ui.setState({ keyFilter: event.target.value })}
+        {...emptiedByEscape(props.filter, (keyFilter) => ui.setState({ keyFilter }))}
+      />
+      <span className="shrink-0 px-1.5 text-small text-faint" data-testid="keys-total">
+        {isCounted ? `${count(total)} ${total === 1 ? 'key' : 'keys'}` : ''}
+      </span>
+      {props.onLookAgain === null ? null : (
+        <IconButton
+          name="Look again"
+          size="small"
+          kind="quiet"
+          icon={<RotateCw size={14} />}
+          onClick={props.onLookAgain}
+        />
+      )}
+      <IconButton
+        name="New key"
+        size="small"
+        kind="quiet"
+        icon={<Plus size={14} />}
+        onClick={props.onWrite}
+      />
+      <MenuButton label="All keys" align="end" entries={entries}>
+        <Button size="small" kind="quiet" data-shape="icon" aria-label="Back up, restore, delete many">
+          <Ellipsis size={14} />
+        </Button>
+      </MenuButton>
+    </div>
+  );
+}
+
+/** The backup is whole; nothing of it is written yet. */
+function RestoreDialog() {
+  const { ui } = usePanel();
+  const actions = useActions();
+  const checked = useInterface((state) => state.checkedBackup);
+  if (checked === null) return null;
+  const { keys, takenAt } = checked;
+  const { keys: restored } = actions.restoredOf(checked);
+  return (
+    <Confirm
+      confirmation={{
+        title: `Restore ${count(keys)} ${keys === 1 ? 'key' : 'keys'}?`,
+        description: `As they were on ${new Date(takenAt).toLocaleString()}.`,
+        details: [
+          ...(restored === 0 ? [] : [`It goes on behind the ${count(restored)} that are restored already.`]),
+          'Keys that are there already are replaced, and counted. All others stay.',
+        ],
+        confirm: 'Restore them',
+        cancel: 'Not now',
+        onConfirm: () => void actions.restoreKeys(checked),
+      }}
+      onClose={() => ui.setState({ checkedBackup: null })}
+    />
+  );
+}
+
+/** Long work on keys: how far it is, and how it ended. */
+function WorkLine() {
+  const actions = useActions();
+  const begun = useBegunRestore();
+  const work = useInterface((state) => state.keyWork) ?? begun;
+  if (work === null) return null;
+  const { words, share, stop, goOn } = work;
+  return (
+    <div role="status" className="relative flex shrink-0 items-center gap-2 border-b border-line px-3 py-1">
+      <span className="selectable min-w-0 flex-1 break-words">{words}</span>
+      {goOn === undefined ? null : (
+        <Button size="small" onClick={goOn}>
+          Go on
+        </Button>
+      )}
+      {stop === null ? (
+        <IconButton
+          name="Close"
+          size="small"
+          kind="quiet"
+          icon={<X size={13} />}
+          onClick={actions.closeKeyWork}
+        />
+      ) : (
+        <Button size="small" onClick={stop}>
+          Stop
+        </Button>
+      )}
+      {share === null ? null : (
+        <span
+          className="absolute bottom-0 left-0 h-0.5 bg-accent"
+          style={{ width: `${Math.min(100, share * 100)}%` }}
+        />
+      )}
+    </div>
+  );
+}
+
+/** A restore in this cluster whose page is gone. */
+function useBegunRestore(): KeyWork | null {
+  const actions = useActions();
+  const clusterId = useView((view) => view.clusterId);
+  const begun = useInterface((state) => state.begunRestore);
+  if (begun === null || begun.clusterId !== clusterId) return null;
+  const { restored, keys, fileName } = begun;
+  return {
+    words: `${restoredWords(restored, keys)} To go on, choose ${fileName} again.`,
+    ...{ share: null, stop: null },
+    goOn: () => pickFile((file) => void actions.checkBackup(file, true)),
+  };
+}

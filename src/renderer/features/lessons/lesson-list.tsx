@@ -1,0 +1,92 @@
+// Which lessons there are, what each shows, and which were taken. One from a file is opened here too.
+import { Check, Download, FolderOpen } from 'lucide-react';
+import { Dialog } from 'radix-ui';
+import { useEffect, useState } from 'react';
+import type { LessonBrief } from '../../../shared/contract.ts';
+import { Button } from '../../components/button.tsx';
+import { pickFile } from '../../store/files.ts';
+import { useActions, useInterface, usePanel } from '../../store/panel-context.tsx';
+import { takenLessons } from './taken-lessons.ts';
+
+export function LessonList() {
+  const { ui } = usePanel();
+  const open = useInterface((state) => state.overlay === 'lessons');
+  const close = () => ui.setState({ overlay: null });
+  return (
+    <Dialog.Root open={open} onOpenChange={(next) => (next ? undefined : close())}>
+      <Dialog.Portal>
+        <Dialog.Overlay className="backdrop" />
+        <Dialog.Content className="dialog floating lesson-list">
+          <Dialog.Title className="text-figure font-semibold">Lessons</Dialog.Title>
+          <Dialog.Description className="mt-1 text-dim">
+            Each is done to your cluster, asks what will happen before it does, and heals what it broke.
+          </Dialog.Description>
+          <Lessons close={close} />
+        </Dialog.Content>
+      </Dialog.Portal>
+    </Dialog.Root>
+  );
+}
+
+function Lessons({ close }: { close: () => void }) {
+  const actions = useActions();
+  const [lessons, setLessons] = useState<readonly LessonBrief[]>([]);
+  const [failure, setFailure] = useState<string | null>(null);
+  const taken = takenLessons();
+  const [pace, setPace] = useState('');
+  useEffect(() => {
+    actions.lessons().then(setLessons, (error: Error) => setFailure(error.message));
+  }, [actions]);
+  const start = async (which: Parameters<typeof actions.startLesson>[0]) => {
+    const slower = pace === '' ? {} : { pace: Number(pace) };
+    if (await actions.startLesson({ ...which, ...slower })) close();
+  };
+  return (
+    <>
+      {failure === null ? null : <p className="mt-3 text-bad">{failure}</p>}
+      <label className="mt-3 flex items-center gap-2 whitespace-nowrap text-dim">
+        Speed of the cluster
+        <select className="field min-w-0" value={pace} onChange={(event) => setPace(event.target.value)}>
+          <option value="">as the lesson says</option>
+          <option value="1">as fast as it is</option>
+          <option value="5">5 times slower</option>
+          <option value="20">20 times slower, to watch votes</option>
+          <option value="50">50 times slower</option>
+        </select>
+      </label>
+      <ul className="my-3 max-h-[56vh] overflow-y-auto" data-testid="lessons">
+        {lessons.map(({ name, title, about, steps, refusal }) => (
+          <li key={name}>
+            <button
+              type="button"
+              className="lesson-choice"
+              disabled={refusal !== null}
+              onClick={() => void start({ name })}
+            >
+              <span className="font-semibold">{title}</span>
+              <span className="flex items-center gap-1 text-faint">
+                {taken.includes(title) ? <Check size={13} className="text-good" aria-label="taken" /> : null}
+                {steps} steps
+              </span>
+              <span className="col-span-2 text-dim">{about}</span>
+              {refusal === null ? null : <span className="col-span-2 text-faint">Not here: {refusal}.</span>}
+            </button>
+          </li>
+        ))}
+      </ul>
+      <div className="flex items-center gap-2">
+        <Button
+          onClick={() => pickFile((file) => void file.text().then((text) => start({ text })), '.yaml,.yml')}
+        >
+          <FolderOpen size={13} /> From a file…
+        </Button>
+        <Button onClick={() => void actions.saveLesson()}>
+          <Download size={13} /> Save what I typed
+        </Button>
+        <Button className="ml-auto" onClick={close}>
+          Close
+        </Button>
+      </div>
+    </>
+  );
+}

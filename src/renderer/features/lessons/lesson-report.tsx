@@ -1,0 +1,63 @@
+// A rehearsal in a recording: its verdict and each step with its time. A click shows the cluster at that moment.
+import { X } from 'lucide-react';
+import type { LessonView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { tallyWords } from '../../../../engine/analysis/model/lesson-text.ts';
+import { Button, IconButton } from '../../components/button.tsx';
+import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { milliseconds } from '../../model/text/format.ts';
+import { usePanel, useTape } from '../../store/panel-context.tsx';
+import { Line } from './lesson-lines.tsx';
+
+export function LessonReport({ lesson: { title, lines, ended } }: { lesson: LessonView }) {
+  const { tape } = usePanel();
+  const shown = useTape(({ at }) => lines.findLastIndex((line) => line.at <= (at ?? 0)));
+  const start = lines[0]?.at ?? 0;
+  const close = () => {
+    const { recording } = tape.store.getState();
+    if (recording !== null) tape.store.setState({ recording: { ...recording, lesson: null } });
+  };
+  return (
+    <aside className="lesson" aria-label="Rehearsal" data-testid="rehearsal">
+      <header className="lesson-head">
+        <h2 className="min-w-0 flex-1 truncate text-figure font-semibold">{title}</h2>
+        <IconButton
+          kind="quiet"
+          name="Close"
+          hint="Show the selected node instead"
+          icon={<X size={15} />}
+          onClick={close}
+        />
+      </header>
+      <ScrollRegion label="What was rehearsed" className="lesson-lines selectable">
+        <p className="lesson-ending" data-held={ended?.held ?? false}>
+          {ended === null
+            ? 'It did not come to its end.'
+            : ended.held
+              ? 'All was as expected.'
+              : 'Not as expected.'}
+        </p>
+        {ended?.tally === undefined ? null : <p>{tallyWords(ended.tally)}</p>}
+        {ended?.tally?.stops.map(({ from, ms }) => (
+          <Button key={from} onClick={() => void tape.goTo(from)}>
+            No writes for {milliseconds(ms)}
+          </Button>
+        ))}
+        <ol>
+          {lines.map((line, position) => (
+            <li
+              // biome-ignore lint/suspicious/noArrayIndexKey: they do not change
+              key={position}
+              className="report-line"
+              aria-current={position === shown ? 'step' : undefined}
+            >
+              <button type="button" className="report-time" onClick={() => void tape.goTo(line.at)}>
+                {((line.at - start) / 1000).toFixed(1)} s
+              </button>
+              <Line line={line} isOpen={false} />
+            </li>
+          ))}
+        </ol>
+      </ScrollRegion>
+    </aside>
+  );
+}

@@ -1,0 +1,174 @@
+// What an entry is and what has become of it, node by node.
+import type { EntryMoment } from '../../../../engine/protocol/control/entry-view.ts';
+import { NodeTag } from '../../components/node-tag.tsx';
+import { nodeName } from '../../model/text/appearance.ts';
+import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';
+import { useAttached, useCluster, useTape } from '../../store/panel-context.tsx';
+import { showsOwnCluster } from '../../store/tape-cursor.ts';
+import {
+  commitMs,
+  type EntryHistory,
+  historyAt,
+  isFromBeginning,
+  type LifeRow,
+  withoutGuesses,
+} from './entry-life.ts';
+import { committedWords, isCommitted, type Logs, termAt } from './node-logs.ts';
+import type { Chosen } from './paint-log.ts';
+import { useEntry, usePastHistory } from './use-entry.ts';
+
+export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; chosen: Chosen }) {
+  const log = logs.nodes.find((other) => other.nodeId === nodeId);
+  const term = log === undefined ? null : termAt(log, index);
+  if (log === undefined || term === null) {
+    return (
+      <>
+        <Title index={index} />
+        <p className="text-dim">
+          {log !== undefined && index > 0 && index < log.firstIndex
+            ? `It is in the snapshot of ${nodeName(nodeId)}, and no longer in its log.`
+            : `${nodeName(nodeId)} has no such entry.`}
+        </p>
+      </>
+    );
+  }
+  const holders = logs.nodes.filter((other) => termAt(other, index) === term).map((other) => other.nodeId);
+  return (
+    <>
+      <Title index={index} term={term} />
+      <Facts
+        {...{ index, term, holders }}
+        keepers={[...holders, ...logs.nodes.flatMap((each) => (index < each.firstIndex ? each.nodeId : []))]}
+        nodeIds={logs.nodes.map((each) => each.nodeId)}
+        isCommitted={isCommitted(logs, log, index)}
+      />
+    </>
+  );
+}
+
+function Title({ index, term }: { index: number; term?: number }) {
+  return (
+    <div className="flex items-baseline justify-between">
+      <h2 className="text-title font-semibold">Entry {count(index)}</h2>
+      {term === undefined || term === 0 ? null : <span className="text-dim">term {term}</span>}
+    </div>
+  );
+}
+
+interface FactsProps {
+  index: number;
+  term: number;
+  holders: readonly number[];
+  /** With those that have it in a snapshot. */
+  keepers: readonly number[];
+  /** All are asked: in the past, those that held it then may have it only in their snapshots by now. */
+  nodeIds: readonly number[];
+  isCommitted: boolean | null;
+}
+
+function Facts({ index, term, holders, keepers, nodeIds, isCommitted }: FactsProps) {
+  const at = useCluster(({ pastAt }) => pastAt);
+  const entry = useEntry((at === null ? holders : nodeIds).join(' '), index, term);
+  const past = usePastHistory(holders, index);
+  const silence = useSilence();
+  // The nodes say what they know now.
+  const said = entry && withoutGuesses(at === null ? entry : historyAt(entry, at), keepers);
+  const history = past === null || past.firstAt === null ? (said ?? past) : past;
+  const firstAt = history?.firstAt ?? null;
+  const author = useTape(
+    ({ outline }) => outline?.spans.findLast((span) => span.role === 'leader' && span.term === term)?.nodeId,
+  );
+  const tookMs = history ? commitMs(history, author) : null;
+  // Newer than what the nodes say of their logs ten times a second.
+  const { committed, rows = [] } = past ?? said ?? {};
+  const isDone = isCommitted || committed !== undefined;
+  const after = isDone && tookMs !== null ? ` after ${milliseconds(tookMs)}` : '';
+  const having = rows.flatMap(({ nodeId, received }) => (received === undefined ? [] : nodeId));
+  const where = listed([...new Set([...holders, ...having])].sort((a, b) => a - b).map(nodeName));
+  const facts = `${committedWords(isDone || isCommitted)}${after}, on ${where}.`;
+  return (
+    <>
+      {entry ? (
+        <p className="selectable my-1 max-h-24 overflow-y-auto font-mono break-words">{entry.words}</p>
+      ) : null}
+      <p className="text-dim">
+        {entry ? `${bytes(entry.sizeBytes)}, ${facts}` : `${facts[0]?.toUpperCase()}${facts.slice(1)}`}
+        {entry === null ? ` ${silence}` : ''}
+      </p>
+      {silence === NOT_TOLD || entry === undefined || history === null ? null : firstAt === null ? (
+        <p className="mt-2 text-dim">{SUMMED_UP}</p>
+      ) : (
+        <Life
+          history={{ ...history, rows: history.rows.filter(({ nodeId }) => nodeIds.includes(nodeId)) }}
+          firstAt={firstAt}
+          isWhole={isFromBeginning(history, author)}
+        />
+      )}
+    </>
+  );
+}
+
+/** What to say of an entry whose words nobody has told. */
+export function useSilence(): string {
+  const isOwn = useTape(showsOwnCluster);
+  const isAttached = useAttached() !== null;
+  if (!isOwn) return NOT_RECORDED;
+  return isAttached ? NOT_TOLD : GONE;
+}
+
+const GONE = 'What it holds is not known: no running node has it in its log now.';
+const NOT_TOLD = 'Members say what it holds, and when it came, only to the program that has started them.';
+const NOT_RECORDED = 'Recordings do not hold what entries say.';
+const SUMMED_UP =
+  'Its times are summed up. Nodes keep them for a minute, and not over a restart; the timeline has those of the second after an election or a fault.';
+
+const STEPS = ['sent', 'received', 'synced', 'acknowledged', 'applied'] as const satisfies (keyof LifeRow)[];
+
+/** Sooner than this no node has lost its folder and is back. */
+const LATE_MS = 500;
+
+function Life({ history, firstAt, isWhole }: { history: EntryHistory; firstAt: number; isWhole: boolean }) {
+  const isLate = history.rows.some(({ received }) => (received ?? firstAt) - firstAt > LATE_MS);
+  return (
+    <table className="mt-2 w-full text-right">
+      <caption className="mb-1 text-left text-small text-faint">
+        Milliseconds since {isWhole ? 'it was proposed' : 'the first step that is still known'}
+        {isLate
+          ? '. A node that got it late, or again after losing it, tells of the copy that it has now'
+          : ''}
+      </caption>
+      <thead>
+        <tr className="text-small text-faint">
+          <th scope="col" className="text-left font-normal">
+            Node
+          </th>
+          {STEPS.map((step) => (
+            <th key={step} scope="col" className="pl-2 font-normal">
+              {step}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {history.rows.map((row) => (
+          <tr key={row.nodeId}>
+            <td className="text-left">
+              <NodeTag nodeId={row.nodeId} />
+            </td>
+            {STEPS.map((step) => (
+              <td key={step}>{momentWords(row[step], firstAt)}</td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+/** Empty when it has not happened, `yes` when its time is unknown, or else milliseconds after the first. */
+function momentWords(moment: EntryMoment | undefined, firstAt: number): string {
+  if (moment === undefined) return '';
+  if (moment === null) return 'yes';
+  const ms = moment - firstAt;
+  return ms >= 100 ? count(ms) : ms.toFixed(ms >= 10 ? 1 : 2);
+}

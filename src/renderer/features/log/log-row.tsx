@@ -1,0 +1,68 @@
+// One index in the log tab: the term that each node has there, and what the entry says.
+import { Popover } from 'radix-ui';
+import { count } from '../../model/text/format.ts';
+import { useSilence } from './entry-card.tsx';
+import { EntryPopoverContent } from './entry-popover.tsx';
+import { entryWords, isCommitted, type Logs, type NodeLog, termAt, termColour } from './node-logs.ts';
+import { findEntry, type LogPage } from './use-log-page.ts';
+
+export interface LogRowProps {
+  index: number;
+  logs: Logs;
+  colours: ReadonlyMap<number, number>;
+  page: LogPage | null;
+}
+
+export function LogRow(props: LogRowProps) {
+  const { index, logs, page } = props;
+  const silence = useSilence();
+  const terms = [...new Set(logs.nodes.flatMap((log) => termAt(log, index) ?? []))].sort((a, b) => b - a);
+  const entries = new Set(terms.flatMap((term) => findEntry(page?.entries ?? [], index, term) ?? []));
+  const isConflict = terms.filter((term) => term !== 0).length > 1;
+  const said = [...entries].map(({ term, words }) => (isConflict ? `term ${term}: ${words}` : words));
+  const isRead = page !== null && index >= page.from && index < page.from + page.count;
+  return (
+    <tr data-last-committed={index === logs.commitIndex}>
+      <th scope="row">{count(index)}</th>
+      {logs.nodes.map((log) => (
+        <td key={log.nodeId}>
+          <Cell {...props} log={log} />
+        </td>
+      ))}
+      {said.length > 0 ? (
+        <td className="selectable font-mono">
+          <div className="grid auto-cols-fr grid-flow-col gap-3">
+            {said.map((words) => (
+              <span key={words} className="truncate" title={words}>
+                {words}
+              </span>
+            ))}
+          </div>
+        </td>
+      ) : (
+        <td className="text-faint">{isRead ? silence : ''}</td>
+      )}
+    </tr>
+  );
+}
+
+function Cell({ index, logs, colours, log }: LogRowProps & { log: NodeLog }) {
+  if (index < log.firstIndex) return <span className="log-snapshot" title="In its snapshot" />;
+  const term = termAt(log, index);
+  if (term === null) return null;
+  const chosen = { nodeId: log.nodeId, index };
+  return (
+    <Popover.Root>
+      <Popover.Trigger
+        className="log-cell"
+        aria-label={entryWords(logs, chosen)}
+        data-committed={isCommitted(logs, log, index) === true}
+        data-dead={log.isDead}
+        style={{ ['--term' as string]: `var(${termColour(colours, term)})` }}
+      >
+        {term === 0 ? '' : term}
+      </Popover.Trigger>
+      <EntryPopoverContent logs={logs} chosen={chosen} />
+    </Popover.Root>
+  );
+}

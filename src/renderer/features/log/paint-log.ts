@@ -1,0 +1,207 @@
+// Paints the logs as cells. Committed is solid, the rest is pale with an edge, and what a dead node held has a broken
+// edge: none of it is told by its colour alone.
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import { CANVAS_FONT } from '../../components/use-canvas.ts';
+import { count } from '../../model/text/format.ts';
+import { type CellGrid, LABEL_CELLS, type LogWindow } from './log-window.ts';
+import { type LogPart, type Logs, type NodeLog, partsOf, termColour } from './node-logs.ts';
+
+export interface Chosen {
+  nodeId: NodeId;
+  index: number;
+}
+
+export interface LogScene {
+  logs: Logs;
+  window: LogWindow;
+  grid: CellGrid;
+  /** From one node's cells to the next one's, in pixels. */
+  rowHeight: number;
+  /** By term, counted from 1. */
+  termColours: ReadonlyMap<number, number>;
+  chosen: Chosen | null;
+}
+
+type Brush = CanvasRenderingContext2D;
+type Colour = (token: string) => string;
+
+/** The indexes stand above the cells. */
+export const RULER_PX = 17;
+const GAP_PX = 2;
+
+export function paintLog(brush: Brush, colour: Colour, scene: LogScene): void {
+  const { logs, grid, rowHeight } = scene;
+  const width = grid.columns * grid.pitch;
+  brush.save();
+  brush.beginPath();
+  brush.rect(0, 0, width + 1, RULER_PX + logs.nodes.length * rowHeight + 4);
+  brush.clip();
+  paintRuler(brush, colour, scene);
+  const cells = cellsOf(scene);
+  const shown = {
+    from: cells[0]?.first ?? 0,
+    to: (cells.at(-1)?.first ?? 0) + scene.window.entriesPerCell - 1,
+  };
+  logs.nodes.forEach((log, row) => {
+    const top = RULER_PX + row * rowHeight;
+    const parts = partsOf(log, shown);
+    for (const cell of cells) paintCell(brush, colour, scene, { log, top, parts, ...cell });
+    paintSnapshotEdge(brush, colour, scene, { log, top });
+  });
+  paintCommitLine(brush, colour, scene);
+  brush.restore();
+}
+
+interface Cell {
+  /** Its first entry. */
+  first: number;
+  left: number;
+  width: number;
+}
+
+function cellsOf({ window: { from, entriesPerCell }, grid }: LogScene): Cell[] {
+  const firstCell = Math.floor(from / entriesPerCell);
+  return Array.from({ length: grid.columns + 1 }, (_, position) => {
+    const first = (firstCell + position) * entriesPerCell;
+    const left = ((first - from) / entriesPerCell) * grid.pitch;
+    return { first, left: left + GAP_PX / 2, width: grid.pitch - GAP_PX };
+  });
+}
+
+export function xOfEntry(index: number, { from, entriesPerCell }: LogWindow, { pitch }: CellGrid): number {
+  return ((index - from) / entriesPerCell) * pitch;
+}
+
+function paintRuler(brush: Brush, colour: Colour, scene: LogScene): void {
+  const step = scene.window.entriesPerCell * LABEL_CELLS;
+  brush.font = `10.5px ${CANVAS_FONT}`;
+  brush.textBaseline = 'middle';
+  brush.fillStyle = colour('--faint');
+  const { columns, pitch } = scene.grid;
+  for (const { first, left } of cellsOf(scene)) {
+    if (first % step !== 0 || first <= 0) continue;
+    const words = count(first);
+    const isWhole = left + brush.measureText(words).width < columns * pitch;
+    if (isWhole) brush.fillText(words, left + 1, RULER_PX / 2 - 0.5);
+  }
+}
+
+interface PlacedCell extends Cell {
+  log: NodeLog;
+  top: number;
+  /** Of the whole row. */
+  parts: readonly LogPart[];
+}
+
+function partsIn(parts: readonly LogPart[], from: number, to: number): LogPart[] {
+  const inside = parts.filter(({ first, last }) => first <= to && last >= from);
+  return inside.map((part) => ({
+    ...part,
+    first: Math.max(part.first, from),
+    last: Math.min(part.last, to),
+  }));
+}
+
+function paintCell(brush: Brush, colour: Colour, scene: LogScene, cell: PlacedCell): void {
+  const { window, rowHeight, chosen } = scene;
+  const { log, first, left, top, width } = cell;
+  const height = rowHeight - (rowHeight < 8 ? 1 : 3);
+  const last = first + window.entriesPerCell - 1;
+  if (last < 1) return;
+  const parts = partsIn(cell.parts, first, last);
+  brush.lineWidth = 1;
+  if (last < log.firstIndex) {
+    brush.fillStyle = colour('--line-strong');
+    brush.fillRect(left - GAP_PX / 2, top + height / 2 - 1.5, width + GAP_PX, 3);
+  } else if (parts.length === 0) {
+    brush.strokeStyle = colour('--line');
+    brush.globalAlpha = 0.6;
+    roundedPath(brush, { left, top, width, height });
+    brush.stroke();
+    brush.globalAlpha = 1;
+  }
+  for (const part of parts) {
+    const share = (index: number) => ((index - first) / window.entriesPerCell) * width;
+    const box = {
+      left: left + share(part.first),
+      top,
+      width: share(part.last + 1) - share(part.first),
+      height,
+    };
+    paintPart(brush, colour, scene, { part, box, log });
+  }
+  if (chosen?.nodeId !== log.nodeId || chosen.index < first || chosen.index > last) return;
+  brush.strokeStyle = colour('--focus');
+  brush.lineWidth = 2;
+  roundedPath(brush, { left: left - 1, top: top - 1, width: width + 2, height: height + 2 });
+  brush.stroke();
+}
+
+interface Box {
+  left: number;
+  top: number;
+  width: number;
+  height: number;
+}
+
+function paintPart(
+  brush: Brush,
+  colour: Colour,
+  { termColours, window }: LogScene,
+  { part, box, log }: { part: LogPart; box: Box; log: NodeLog },
+): void {
+  const { isDead, runs } = log;
+  const paint = colour(termColour(termColours, part.term));
+  brush.fillStyle = paint;
+  brush.strokeStyle = paint;
+  brush.globalAlpha = part.committed ? (isDead ? 0.5 : 0.92) : 0.2;
+  roundedPath(brush, box);
+  brush.fill();
+  brush.globalAlpha = 1;
+  if (isDead || !part.committed) {
+    brush.setLineDash(isDead ? [3, 2] : []);
+    brush.stroke();
+    brush.setLineDash([]);
+  }
+  const isFirst = part.first === Math.ceil(window.from) || runs.some(({ first }) => first === part.first);
+  if (window.entriesPerCell > 1 || !isFirst || part.term === 0) return;
+  // The first entry of a term that is in sight tells its number.
+  const words = String(part.term);
+  brush.font = `600 ${box.height > 14 ? 10.5 : 9}px ${CANVAS_FONT}`;
+  if (brush.measureText(words).width + 4 > box.width || box.height < 10) return;
+  brush.textAlign = 'center';
+  brush.fillStyle = part.committed && !isDead ? colour('--surface') : colour('--text');
+  brush.fillText(words, box.left + box.width / 2, box.top + box.height / 2 + 0.5);
+  brush.textAlign = 'left';
+}
+
+function roundedPath(brush: Brush, { left, top, width, height }: Box): void {
+  brush.beginPath();
+  // Edges on half pixels are sharp.
+  brush.roundRect(left + 0.5, top + 0.5, Math.max(0.5, width - 1), height - 1, Math.min(3, width / 3));
+}
+
+/** A wedge that points back at what the snapshot has, while the log still has that too. */
+function paintSnapshotEdge(
+  brush: Brush,
+  colour: Colour,
+  { window, grid, rowHeight }: LogScene,
+  { log, top }: Pick<PlacedCell, 'log' | 'top'>,
+): void {
+  if (log.snapshotIndex < log.firstIndex) return;
+  const x = xOfEntry(log.snapshotIndex + 1, window, grid) - GAP_PX;
+  const height = rowHeight - (rowHeight < 8 ? 1 : 3);
+  brush.beginPath();
+  brush.moveTo(x, top);
+  brush.lineTo(x - Math.min(7, height), top + height / 2);
+  brush.lineTo(x, top + height);
+  brush.fillStyle = colour('--text');
+  brush.fill();
+}
+
+function paintCommitLine(brush: Brush, colour: Colour, { logs, window, grid, rowHeight }: LogScene): void {
+  if (logs.commitIndex === 0) return;
+  const x = xOfEntry(logs.commitIndex + 1, window, grid);
+  brush.fillStyle = colour('--text');
+  brush.fillRect(x - 1, RULER_PX - 4, 2, logs.nodes.length * rowHeight + 5);
+}

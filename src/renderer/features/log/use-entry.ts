@@ -1,0 +1,57 @@
+// What is known of an entry: from the nodes, and in the past also from the tape.
+import { useEffect, useState } from 'react';
+import { entryLives } from '../../../../engine/analysis/timeline/entry-timings.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import { useActions, useCluster, useView } from '../../store/panel-context.tsx';
+import { useReadItems } from '../messages/use-messages.ts';
+import { type EntryHistory, historyOf, type KnownEntry, knownEntry } from './entry-life.ts';
+
+const AGAIN_MS = 400;
+/** At least so far back an entry is looked for on the tape. */
+const BACK_MS = 20_000;
+/** Nodes tell of an entry within this time. */
+const LATE_MS = 1000;
+
+/** Up to the moment that is shown. Null while the window is live: then the nodes know as much. */
+export function usePastHistory(holders: readonly NodeId[], index: number): EntryHistory | null {
+  const at = useCluster(({ pastAt }) => pastAt);
+  const nodes = useView((view) => (at === null ? null : view.nodes));
+  // In steps, so that not every frame reads the tape.
+  const from = at === null ? 0 : (Math.floor(at / BACK_MS) - 1) * BACK_MS;
+  const to = at === null ? 0 : (Math.floor(at / LATE_MS) + 2) * LATE_MS;
+  const items = useReadItems(from, to);
+  if (at === null || nodes === null) return null;
+  return historyOf(entryLives(nodes, items, { index, holders, at }));
+}
+
+/**
+ * Asks the nodes, again and again as long as something is going to happen to the entry. `holders`: node ids, separated by
+ * blanks. Undefined before the answer; null when no node has the entry any more.
+ */
+export function useEntry(holders: string, index: number, term: number): KnownEntry | null | undefined {
+  const { readEntries } = useActions();
+  const [known, setKnown] = useState<KnownEntry | null>();
+  useEffect(() => {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let isWanted = true;
+    const ask = async () => {
+      const ids: NodeId[] = holders.split(' ').map(Number);
+      const answers = await Promise.allSettled(
+        ids.map(async (nodeId) => ({ nodeId, read: await readEntries(nodeId, { from: index, count: 1 }) })),
+      );
+      if (!isWanted) return;
+      const entry = knownEntry(
+        answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : [])),
+        { index, term },
+      );
+      setKnown(entry);
+      if (entry?.isUnderWay) timer = setTimeout(() => void ask(), AGAIN_MS);
+    };
+    void ask();
+    return () => {
+      isWanted = false;
+      clearTimeout(timer);
+    };
+  }, [readEntries, holders, index, term]);
+  return known;
+}

@@ -1,0 +1,97 @@
+// Which part of the log is shown, and which entry is chosen. The end is followed until the user scrolls, and stands still
+// while an entry is chosen.
+import { useEffect, useRef, useState } from 'react';
+import { useTape, useView } from '../../store/panel-context.tsx';
+import {
+  type CellGrid,
+  followScale,
+  followWindow,
+  type LogWindow,
+  revealing,
+  scrolledWindow,
+  windowAround,
+  zoomedWindow,
+} from './log-window.ts';
+import { endsOf, type Logs } from './node-logs.ts';
+import type { Chosen } from './paint-log.ts';
+
+interface Stay {
+  window: LogWindow;
+  /** False when the window moved only to show the chosen entry: then it ends with the choice. */
+  isScrolled: boolean;
+}
+
+export type LogView = ReturnType<typeof useLogWindow>;
+
+export function useLogWindow(logs: Logs, grid: CellGrid) {
+  const [stay, setStay] = useState<Stay | null>(null);
+  const [chosen, setChosen] = useState<Chosen | null>(null);
+  const recording = useTape((state) => state.recording);
+  const replays = useTape((state) => state.replays);
+  const clusterId = useView((view) => view.clusterId);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: another tape has another log, and a replay is about its end.
+  useEffect(() => {
+    setStay(null);
+    setChosen(null);
+  }, [recording, clusterId, replays]);
+  const scale = useRef(1);
+  scale.current = followScale(useEntryRate(), grid, scale.current);
+  const ends = endsOf(logs);
+  // In the past the log may not reach so far yet.
+  const isThere = stay !== null && stay.window.from <= ends.lastIndex;
+  const end = followWindow(ends.lastIndex, scale.current, grid);
+  const cutIndex = useTruncation();
+  const followed = cutIndex !== null && cutIndex < end.from ? windowAround(cutIndex, grid) : end;
+  const window = isThere ? stay.window : followed;
+  const look = (wanted: LogWindow) => {
+    const next = scrolledWindow(wanted, ends, grid);
+    setStay(next === null ? null : { window: next, isScrolled: true });
+  };
+  const choose = (next: Chosen) => {
+    const index = Math.min(ends.lastIndex, Math.max(1, next.index));
+    setChosen({ ...next, index });
+    setStay({ window: revealing(window, index, grid), isScrolled: stay?.isScrolled ?? false });
+  };
+  return {
+    ...{ window, ends, chosen, choose, isFollowing: stay === null || !stay.isScrolled },
+    unchoose: () => {
+      setChosen(null);
+      if (stay?.isScrolled === false) setStay(null);
+    },
+    follow: () => {
+      setChosen(null);
+      setStay(null);
+    },
+    scroll: (cells: number) => look({ ...window, from: window.from + cells * window.entriesPerCell }),
+    zoom: (direction: 1 | -1, share: number) => look(zoomedWindow(window, grid, direction, share)),
+    /** Shows it among its neighbours, one entry a cell. */
+    goTo: (next: Chosen) => {
+      const index = Math.min(ends.lastIndex, Math.max(1, next.index));
+      setChosen({ ...next, index });
+      setStay({ window: windowAround(index, grid), isScrolled: true });
+    },
+  };
+}
+
+/** So long before and after a log is cut back, that place is shown. */
+const TRUNCATION_MS = 50;
+/** At a higher speed it would only flash. */
+const TRUNCATION_SPEED_MAX = 0.1;
+
+/** The first index that a node removes at about the past moment that is shown; null when none does. */
+function useTruncation(): number | null {
+  return useTape(({ at, plays, speed, outline }) => {
+    if (at === null || (plays && speed > TRUNCATION_SPEED_MAX)) return null;
+    for (const mark of outline?.marks ?? []) {
+      const isNear = Math.abs(mark.at - at) <= TRUNCATION_MS;
+      if (isNear && mark.source === 'node' && mark.event.type === 'logTruncated') return mark.event.fromIndex;
+    }
+    return null;
+  });
+}
+
+/** Entries a second as the window shows them; 0 while a past moment is shown. */
+function useEntryRate(): number {
+  const speed = useTape((state) => (state.at === null ? 1 : state.plays ? state.speed : 0));
+  return useView(({ samples }) => samples.at(-1)?.writesPerSecond ?? 0) * speed;
+}

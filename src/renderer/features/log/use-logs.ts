@@ -1,0 +1,21 @@
+// The logs of the nodes at the moment that is shown.
+import { useRef } from 'react';
+import { isEtcd } from '../../../../engine/analysis/model/external-nodes.ts';
+import { useView } from '../../store/panel-context.tsx';
+import { type Logs, logsOf } from './node-logs.ts';
+
+/** False for etcd, which tells nothing about its log. */
+export function useHasLogs(): boolean {
+  return !useView(isEtcd);
+}
+
+/** Returns the same object until a log has changed, so that not every status causes a redraw. */
+export function useLogs(): Logs {
+  const previous = useRef<{ logs: Logs; text: string }>(null);
+  return useView((view) => {
+    const logs = logsOf(view);
+    const text = JSON.stringify(logs);
+    if (previous.current?.text !== text) previous.current = { logs, text };
+    return previous.current.logs;
+  });
+}

@@ -1,0 +1,110 @@
+// The cluster as each member sees it, side by side: whom it follows, and how far it is. What differs from the leader stands out.
+
+import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { otherLeaderOf } from '../../../../engine/analysis/model/disagreement.ts';
+import { isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
+import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
+import { NodeTag } from '../../components/node-tag.tsx';
+import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { alarmWords } from '../../model/text/alarms.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { bytes, count, latency, milliseconds, toldCount, UNKNOWN } from '../../model/text/format.ts';
+import { useView } from '../../store/panel-context.tsx';
+
+const HEAD = [
+  'Member',
+  'Address',
+  'Follows',
+  'Term',
+  'Committed',
+  'Applied',
+  'Sync',
+  'Round trips',
+  'Store',
+  'Alarms',
+];
+
+export function MembersPanel() {
+  const view = useView((current) => current);
+  return (
+    <ScrollRegion label="The members, as each sees the cluster" className="h-full overflow-auto px-4 py-2">
+      <table className="members" data-testid="members">
+        <thead>
+          <tr>
+            {HEAD.map((title) => (
+              <th key={title} scope="col">
+                {title}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {view.nodes.map((node) => (
+            <Member key={node.process.nodeId} view={view} node={node} />
+          ))}
+        </tbody>
+      </table>
+    </ScrollRegion>
+  );
+}
+
+function Member({ view, node }: { view: ClusterView; node: NodeView }) {
+  const { process, status } = node;
+  const head = (
+    <>
+      <th scope="row">
+        <NodeTag nodeId={process.nodeId} />
+      </th>
+      <td className="selectable">{process.clientAddress || UNKNOWN}</td>
+    </>
+  );
+  if (status === null) {
+    return (
+      <tr>
+        {head}
+        <td colSpan={HEAD.length - 2} className="text-bad">
+          {process.exit === null ? 'has not spoken yet' : process.exit.reason || 'died'}
+        </td>
+      </tr>
+    );
+  }
+  const { raft, disk, alarms, etcd } = status;
+  const term = leaderOf(view)?.status?.raft.currentTerm;
+  const isOther = otherLeaderOf(view, node) !== null;
+  // etcd has more alarms than ours, and its own words for them.
+  const troubles = etcd?.errors.length ? etcd.errors : alarms.map(alarmWords);
+  return (
+    <tr data-disagrees={isOther}>
+      {head}
+      <td data-differs={isOther}>{followsWords(node)}</td>
+      <td data-differs={term !== undefined && term !== raft.currentTerm}>{count(raft.currentTerm)}</td>
+      <td>{toldCount(status, raft.commitIndex)}</td>
+      <td>{toldCount(status, raft.lastApplied)}</td>
+      <td>{latency(disk.syncP50Ms)}</td>
+      <td>{tripWords(node)}</td>
+      <td title={etcd?.quotaBytes == null ? undefined : `of ${bytes(etcd.quotaBytes)} at most`}>
+        {isForeign(status) ? UNKNOWN : bytes(etcd?.storeBytes ?? disk.bytes)}
+      </td>
+      <td className={troubles.length === 0 ? 'text-faint' : 'text-bad'}>
+        {troubles.join('; ') || (isForeign(status) ? UNKNOWN : 'none')}
+      </td>
+    </tr>
+  );
+}
+
+function followsWords({ process, status }: NodeView): string {
+  if (process.state === 'paused') return 'is paused';
+  if (status?.raft.role === 'leader') return 'leads';
+  return status?.raft.leaderId ? nodeName(status.raft.leaderId) : 'nobody';
+}
+
+/** To the other members, from the quickest to the slowest. */
+function tripWords({ process, status }: NodeView): string {
+  if (process.state === 'paused') return UNKNOWN;
+  const trips = (status?.links ?? []).flatMap(({ connected, roundTripMs }) =>
+    connected && roundTripMs !== null ? roundTripMs : [],
+  );
+  if (trips.length === 0) return UNKNOWN;
+  const [least, most] = [Math.min(...trips), Math.max(...trips)].map(milliseconds);
+  return least === most ? (least ?? UNKNOWN) : `${least} to ${most}`;
+}

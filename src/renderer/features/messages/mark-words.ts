@@ -1,0 +1,92 @@
+// Says what is known of a mark in the diagram: a message between two nodes, or what a client asked for.
+
+import type { Arrow } from '../../../../engine/analysis/diagram/message-arrows.ts';
+import { messageWords } from '../../../../engine/analysis/diagram/message-text.ts';
+import type { Bar } from '../../../../engine/analysis/diagram/operation-bars.ts';
+import type { ClientOperation } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { clockTime, count, milliseconds } from '../../model/text/format.ts';
+
+export type Mark = Arrow | Bar;
+
+export interface MarkWords {
+  title: string;
+  /** What became of it. */
+  fate: string;
+  fields: readonly (readonly [name: string, value: string])[];
+}
+
+/** Whether two drawings show the same by them. They are made anew all the time, and more may be known of it by then. */
+export function isSame(left: Mark, right: Mark): boolean {
+  if ('message' in left) return 'message' in right && isSameMessage(left.message, right.message);
+  if ('message' in right) return false;
+  const [one, other] = [left.operation, right.operation];
+  return one.client === other.client && one.from === other.from && one.words === other.words;
+}
+
+function isSameMessage(left: TapeMessage, right: TapeMessage): boolean {
+  const contentOf = ({ from, to, type, term, body }: TapeMessage) =>
+    JSON.stringify([from, to, type, term, body]);
+  const isAtOnce =
+    left.sentAt === null || right.sentAt === null
+      ? left.receivedAt === right.receivedAt
+      : left.sentAt === right.sentAt;
+  return isAtOnce && contentOf(left) === contentOf(right);
+}
+
+/** `isTimed`: false where times tell only the order. */
+export function wordsOf(mark: Mark, isTimed: boolean): MarkWords {
+  return 'message' in mark ? ofMessage(mark.message) : ofOperation(mark.operation, isTimed);
+}
+
+/** Title and fate in one line. A title may be a question. */
+export function lineOf({ title, fate }: MarkWords): string {
+  return `${title}${title.endsWith('?') ? '' : '.'} ${fate}`;
+}
+
+function ofMessage(message: TapeMessage): MarkWords {
+  const title = `${nodeName(message.from)} to ${nodeName(message.to)}: ${messageWords(message)}`;
+  return { title, fate: wayWords(message), fields: fieldsOf(message) };
+}
+
+function wayWords({ from, to, sentAt, receivedAt, lost, delayMs }: TapeMessage): string {
+  if (lost)
+    return receivedAt === null ? 'It never arrived.' : `It was lost before ${nodeName(to)} could read it.`;
+  const slow = delayMs === 0 ? '' : ` The link was slowed by ${milliseconds(delayMs)}.`;
+  if (sentAt === null) return `${nodeName(from)} has not told when it sent this.${slow}`;
+  if (receivedAt === null) return `${nodeName(to)} has not told whether it arrived.${slow}`;
+  return `It took ${milliseconds(receivedAt - sentAt)}.`;
+}
+
+function fieldsOf({ type, term, body, sentAt, receivedAt, lost }: TapeMessage): MarkWords['fields'] {
+  const fields = Object.entries(body).filter(([name]) => name !== 'wall' && name !== 'term');
+  return [
+    ['message', type],
+    ['term', term === 0 ? 'unknown' : count(term)],
+    ...fields.map(([name, value]): [string, string] => [
+      name,
+      typeof value === 'number' ? count(value) : value ? 'yes' : 'no',
+    ]),
+    ['sent', sentAt === null ? 'unknown' : clockTime(sentAt)],
+    ['received', receivedAt !== null ? clockTime(receivedAt) : lost ? 'never' : 'unknown'],
+  ];
+}
+
+function ofOperation(operation: ClientOperation, isTimed: boolean): MarkWords {
+  const { client, words, from, to, outcome, isWitness } = operation;
+  const took = isTimed && to !== null ? `It took ${milliseconds(to - from)}` : 'It was done';
+  const fate = { ok: took, failed: 'It did not happen', unknown: 'Nobody knows whether it happened' }[
+    outcome
+  ];
+  return {
+    title: `${client}: ${words}`,
+    fate: `${fate}.${isWitness ? ' It is one of those that no order explains.' : ''}`,
+    fields: isTimed
+      ? [
+          ['asked', clockTime(from)],
+          [outcome === 'unknown' ? 'given up' : 'answered', to === null ? 'never' : clockTime(to)],
+        ]
+      : [],
+  };
+}

@@ -1,0 +1,78 @@
+// The marks of the timeline in a few words, and in the colours and shapes that tell them apart.
+
+import type { MarkKind, OutlineMark } from '../../../../engine/analysis/timeline/outline.ts';
+import type { NodeEvent } from '../../../../engine/protocol/control/node-status.ts';
+import { alarmWords } from '../../model/text/alarms.ts';
+import { isDown, nodeName } from '../../model/text/appearance.ts';
+
+export interface MarkStyle {
+  shape: 'diamond' | 'cross' | 'triangle' | 'square' | 'circle' | 'bar';
+  /** A name of tokens.css. */
+  colour: string;
+  /** Where there is no room for all, the lowest keeps its words. */
+  rank: number;
+}
+
+export function markStyle(mark: OutlineMark): MarkStyle {
+  const isAlive = mark.source === 'process' && !isDown(mark);
+  return isAlive ? { shape: 'circle', colour: '--paused', rank: 4 } : MARK_STYLES[mark.kind];
+}
+
+const MARK_STYLES: Record<MarkKind, MarkStyle> = {
+  process: { shape: 'cross', colour: '--dead', rank: 0 },
+  election: { shape: 'diamond', colour: '--leader', rank: 1 },
+  fault: { shape: 'triangle', colour: '--warn', rank: 2 },
+  members: { shape: 'circle', colour: '--accent', rank: 3 },
+  you: { shape: 'bar', colour: '--dim', rank: 4 },
+  log: { shape: 'square', colour: '--faint', rank: 5 },
+};
+
+const PROCESS_WORDS = {
+  starting: 'starts',
+  running: 'runs',
+  paused: 'paused',
+  crashed: 'died',
+  stopped: 'stopped',
+  unreachable: 'does not answer',
+} as const;
+
+/** `n1 leads term 5` */
+export function markWords(mark: OutlineMark): string {
+  if (mark.source === 'userAction') return mark.text;
+  const name = nodeName(mark.nodeId);
+  if (mark.source === 'process') return `${name} ${PROCESS_WORDS[mark.process.state]}`;
+  return eventWords(name, mark.event);
+}
+
+function eventWords(name: string, event: NodeEvent['event']): string {
+  switch (event.type) {
+    case 'leaderElected':
+      return `${name} leads term ${event.term}`;
+    case 'electionStarted':
+      return `${name} asks for votes`;
+    case 'quorumLost':
+      return `${name} lost its majority`;
+    case 'transferStarted':
+      return `${name} hands over to ${nodeName(event.target)}`;
+    case 'faultsChanged':
+      return event.faults.disk.length + event.faults.links.length > 0
+        ? `${name} has a fault`
+        : `${name} healed`;
+    case 'alarmRaised':
+      return `${name}: ${alarmWords(event.alarm)}`;
+    case 'diskFailed':
+      return `${name}'s disk failed`;
+    case 'snapshotFailed':
+      return `${name}'s snapshot failed`;
+    case 'logTruncated':
+      return `${name} removed entries`;
+    case 'recovery':
+      return event.rule === 'W1' ? `${name} began with an empty folder` : `${name} recovered its log`;
+    case 'snapshotInstalled':
+      return `${name} took over a snapshot`;
+    case 'configurationChanged':
+      return 'the members changed';
+    default:
+      return name;
+  }
+}

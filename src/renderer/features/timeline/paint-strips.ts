@@ -1,0 +1,205 @@
+// Paints the strips on a canvas. A role is told by the height and the texture of its strip as well as by its colour: a
+// leader fills it, a follower is a narrow band, a candidate is striped, a dead node is a broken line.
+
+import { ROLE_COLOURS } from '../../../../engine/analysis/diagram/space-time-scale.ts';
+import type { OutlineGap, OutlineSpan } from '../../../../engine/analysis/timeline/outline.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import { CANVAS_FONT } from '../../components/use-canvas.ts';
+import { type Edges, ticksOf } from '../../model/playback/time-range.ts';
+import { briefName } from '../../model/text/appearance.ts';
+import { clockTime, milliseconds } from '../../model/text/format.ts';
+import { type MarkStyle, markStyle, markWords } from './mark-text.ts';
+import { GUTTER_PX, MARGIN_PX, type PlacedMark, type Places, xOf } from './strip-places.ts';
+
+export interface Scene {
+  places: Places;
+  edges: Edges;
+  /** The last moment there is. */
+  end: number;
+  nodes: ReadonlyMap<NodeId, readonly OutlineSpan[]>;
+  gaps: readonly OutlineGap[];
+  marks: readonly PlacedMark[];
+  /** The value of a name of tokens.css. */
+  colour: (token: string) => string;
+}
+
+type Brush = CanvasRenderingContext2D;
+
+/** `brush` draws in CSS pixels. */
+export function paintStrips(brush: Brush, scene: Scene): void {
+  const { places, nodes } = scene;
+  paintAxis(brush, scene);
+  let top = 2;
+  let namesEnd = 0;
+  for (const [nodeId, spans] of nodes) {
+    brush.fillStyle = scene.colour('--dim');
+    brush.font = `500 ${places.pitch > 10 ? 11 : 9}px ${CANVAS_FONT}`;
+    brush.textBaseline = 'middle';
+    // Of many nodes, some have their names.
+    if (top >= namesEnd) {
+      brush.fillText(briefName(nodeId), 12, top + places.pitch / 2);
+      namesEnd = top + Math.max(10, places.pitch) - 0.1;
+    }
+    brush.save();
+    brush.beginPath();
+    brush.rect(GUTTER_PX, 0, places.width - GUTTER_PX - MARGIN_PX, places.height);
+    brush.clip();
+    paintNode(brush, scene, spans, top);
+    brush.restore();
+    top += places.pitch;
+  }
+  const taken = scene.gaps.flatMap((gap) => paintGap(brush, scene, gap) ?? []);
+  paintMarks(brush, scene, taken);
+}
+
+function paintNode(brush: Brush, scene: Scene, spans: readonly OutlineSpan[], top: number): void {
+  const { edges, end, places } = scene;
+  const height = places.pitch < 10 ? places.pitch * 0.8 : places.pitch - 3;
+  const first = Math.max(
+    0,
+    spans.findLastIndex(({ at }) => at <= edges.from),
+  );
+  for (let position = first; position < spans.length; position++) {
+    const span = spans[position] as OutlineSpan;
+    if (span.at > edges.to) break;
+    if (span.role === 'gone') continue;
+    const left = xOf(Math.max(span.at, edges.from), edges, places.width);
+    const right = xOf(Math.min(spans[position + 1]?.at ?? end, edges.to), edges, places.width);
+    // What took a moment is seen all the same, but for the moment before a node's first start.
+    const widthMin = span.role === 'follower' || position === 0 ? 0 : 1.5;
+    const width = Math.max(right - left, widthMin);
+    brush.fillStyle = scene.colour(`--${ROLE_COLOURS[span.role]}`);
+    paintRole(brush, span, { left, top, width, height });
+    if (span.role === 'leader') paintTerm(brush, scene, span.term, { left, top, width, height });
+  }
+}
+
+interface Box {
+  left: number;
+  top: number;
+  width: number;
+  height: number;
+}
+
+function paintRole(brush: Brush, { role }: OutlineSpan, { left, top, width, height }: Box): void {
+  const middle = top + height / 2;
+  const dashes = (dash: number, gap: number, from: number, thick: number) => {
+    // The pattern stands on the canvas, so that it does not crawl while its strip grows.
+    for (let x = left - (left % (dash + gap)); x < left + width; x += dash + gap) {
+      const begin = Math.max(left, x);
+      brush.fillRect(begin, from, Math.min(left + width, x + dash) - begin, thick);
+    }
+  };
+  // A hair of room, so that two terms of one leader are two strips.
+  const solid = width > 4 ? width - 1 : width;
+  const narrow = role === 'dead' ? 4 : 6;
+  if (role === 'follower') brush.fillRect(left, middle - height / 5, solid, (2 * height) / 5);
+  else if (role === 'paused') dashes(2, 2, middle - height / 5, (2 * height) / 5);
+  else if (role === 'starting') dashes(2, 3, middle - 1, 2);
+  else if (role === 'leader' || width < narrow) brush.fillRect(left, top, solid, height);
+  else if (role === 'dead') dashes(5, 3, middle - 1, 2);
+  else dashes(3, 2, top, height);
+}
+
+function paintTerm(brush: Brush, scene: Scene, term: number, { left, top, width, height }: Box): void {
+  if (scene.places.pitch <= 10) return;
+  brush.font = `600 9.5px ${CANVAS_FONT}`;
+  const words = width > 52 ? `term ${term}` : String(term);
+  if (brush.measureText(words).width + 8 > width) return;
+  brush.fillStyle = scene.colour('--surface');
+  brush.fillText(words, left + 5, top + height / 2 + 0.5);
+}
+
+interface Room {
+  left: number;
+  right: number;
+}
+
+/** Clients could not write. Returns where it says so, if there is room for it. */
+function paintGap(brush: Brush, scene: Scene, { from, to }: OutlineGap): Room | null {
+  const { places, edges, end, colour, marks } = scene;
+  if (from > edges.to || (to ?? end) < edges.from) return null;
+  const left = xOf(Math.max(from, edges.from), edges, places.width);
+  const width = Math.max(2, xOf(Math.min(to ?? end, edges.to), edges, places.width) - left);
+  brush.fillStyle = colour('--bad');
+  brush.globalAlpha = 0.16;
+  brush.fillRect(left, 0, width, places.rowsEnd);
+  brush.globalAlpha = 1;
+  brush.fillRect(left, places.rowsEnd - 1, width, 2);
+  const words = `no writes for ${milliseconds((to ?? end) - from)}`;
+  brush.font = `600 10px ${CANVAS_FONT}`;
+  const right = left + width - 5;
+  const room = { left: right - brush.measureText(words).width - 4, right };
+  if (room.left < left || marks.some(({ x }) => room.left - 5 < x && x < right + 5)) return null;
+  brush.fillText(words, room.left + 4, places.rowsEnd + 9);
+  return room;
+}
+
+/** `written`: where words stand already. */
+function paintMarks(brush: Brush, { places, marks, colour }: Scene, written: readonly Room[]): void {
+  const middle = places.rowsEnd + 9;
+  brush.font = `10.5px ${CANVAS_FONT}`;
+  const taken = [...written, ...marks.map(({ x }) => ({ left: x - 4, right: x + 4 }))];
+  const isFree = (left: number, right: number) =>
+    right < places.width - 2 && taken.every((other) => other.right <= left || right <= other.left);
+  for (const { x, facts } of marks) paintGlyph(brush, markStyle(facts.mark), { x, middle, colour });
+  brush.fillStyle = colour('--dim');
+  // Beyond this there is no room for words anyway.
+  if (marks.length > 120) return;
+  const byRank = [...marks].sort((a, b) => markStyle(a.facts.mark).rank - markStyle(b.facts.mark).rank);
+  for (const { x, facts } of byRank) {
+    const words = markWords(facts.mark);
+    const [left, right] = [x + 6, x + 10 + brush.measureText(words).width];
+    if (!isFree(left, right)) continue;
+    taken.push({ left, right });
+    brush.fillText(words, left + 1, middle + 0.5);
+  }
+}
+
+function paintGlyph(
+  brush: Brush,
+  { shape, colour: token }: MarkStyle,
+  { x, middle, colour }: { x: number; middle: number; colour: Scene['colour'] },
+): void {
+  const half = 3.5;
+  brush.fillStyle = colour(token);
+  brush.strokeStyle = colour(token);
+  brush.lineWidth = 2;
+  brush.beginPath();
+  if (shape === 'cross') {
+    brush.moveTo(x - half, middle - half);
+    brush.lineTo(x + half, middle + half);
+    brush.moveTo(x + half, middle - half);
+    brush.lineTo(x - half, middle + half);
+    brush.stroke();
+    return;
+  }
+  if (shape === 'circle') brush.arc(x, middle, half, 0, 2 * Math.PI);
+  else if (shape === 'bar') brush.rect(x - 1, middle - 4, 2, 8);
+  else if (shape === 'square') brush.rect(x - 3, middle - 3, 6, 6);
+  else {
+    const corners = shape === 'diamond' ? [0, -4.5, 4.5, 0, 0, 4.5, -4.5, 0] : [0, -4, 4.5, 4, -4.5, 4];
+    for (let corner = 0; corner < corners.length; corner += 2) {
+      brush.lineTo(x + (corners[corner] ?? 0), middle + (corners[corner + 1] ?? 0));
+    }
+  }
+  brush.fill();
+}
+
+const TICK_PX = 96;
+
+function paintAxis(brush: Brush, { places, edges, colour }: Scene): void {
+  const { stepMs, ticks } = ticksOf(edges, Math.max(1, places.width / TICK_PX));
+  brush.font = `10px ${CANVAS_FONT}`;
+  brush.textBaseline = 'middle';
+  for (const at of ticks) {
+    const x = xOf(at, edges, places.width);
+    brush.fillStyle = colour('--line');
+    brush.fillRect(Math.round(x), 0, 1, places.height - 12);
+    const words = clockTime(at).slice(0, stepMs >= 60_000 ? 5 : stepMs >= 1000 ? 8 : 12);
+    const half = brush.measureText(words).width / 2;
+    if (x - half < GUTTER_PX - 12 || x + half > places.width) continue;
+    brush.fillStyle = colour('--faint');
+    brush.fillText(words, x - half, places.height - 6);
+  }
+}

@@ -1,0 +1,98 @@
+// Where everything stands on the strips: moments across, nodes down. Pixels.
+
+import type { MarkFacts } from '../../../../engine/analysis/timeline/filter.ts';
+import type { Outline, OutlineSpan } from '../../../../engine/analysis/timeline/outline.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { Edges } from '../../model/playback/time-range.ts';
+import { markStyle } from './mark-text.ts';
+
+/** Left of the strips stand the nodes' names, right of them is room for the cursor's handle. */
+export const GUTTER_PX = 46;
+export const MARGIN_PX = 12;
+export const MARKS_PX = 17;
+export const AXIS_PX = 15;
+
+export interface Places {
+  width: number;
+  /** Of one node's strip, with the room below it. */
+  pitch: number;
+  rowsEnd: number;
+  marksEnd: number;
+  height: number;
+}
+
+/** Recordings may have hundreds of nodes, and the rest of the window needs its room. */
+const ROWS_PX_MAX = 100;
+
+export function placesFor(nodes: number, width: number): Places {
+  const pitch = nodes <= 3 ? 14 : nodes <= 5 ? 12 : Math.min(10, ROWS_PX_MAX / nodes);
+  const rowsEnd = 2 + pitch * Math.max(1, nodes);
+  const marksEnd = rowsEnd + MARKS_PX;
+  return { width, pitch, rowsEnd, marksEnd, height: marksEnd + AXIS_PX };
+}
+
+export function xOf(at: number, { from, to }: Edges, width: number): number {
+  return GUTTER_PX + ((at - from) / (to - from)) * Math.max(1, width - GUTTER_PX - MARGIN_PX);
+}
+
+/** From 0 at the left edge of the strips to 1 at the right one. */
+export function shareAt(x: number, width: number): number {
+  return Math.min(1, Math.max(0, (x - GUTTER_PX) / Math.max(1, width - GUTTER_PX - MARGIN_PX)));
+}
+
+/** Each node's spans, in order of time. */
+export function spansByNode({ spans }: Pick<Outline, 'spans'>): ReadonlyMap<NodeId, readonly OutlineSpan[]> {
+  const byNode = new Map<NodeId, OutlineSpan[]>();
+  for (const span of spans) {
+    const known = byNode.get(span.nodeId);
+    if (known === undefined) byNode.set(span.nodeId, [span]);
+    else known.push(span);
+  }
+  return new Map([...byNode].sort(([left], [right]) => left - right));
+}
+
+/** Without nodes that were removed before the time that is shown, or came after it. `present`: those that are in the picture. */
+export function nodesWithin<Spans extends readonly OutlineSpan[]>(
+  byNode: ReadonlyMap<NodeId, Spans>,
+  { from, to }: Edges,
+  present: readonly NodeId[],
+): ReadonlyMap<NodeId, Spans> {
+  const isSeen = ([nodeId, spans]: [NodeId, Spans]) => {
+    const last = spans.at(-1);
+    const isBefore = (last?.role === 'dead' || last?.role === 'gone') && last.at < from;
+    return present.includes(nodeId) || (!isBefore && (spans[0]?.at ?? 0) <= to);
+  };
+  return new Map([...byNode].filter(isSeen));
+}
+
+export interface PlacedMark {
+  x: number;
+  facts: MarkFacts;
+}
+
+const MARKS_APART_PX = 5;
+
+/** Of marks that would lie on each other the most telling one, from left to right. */
+export function placeMarks(marks: readonly MarkFacts[], edges: Edges, width: number): PlacedMark[] {
+  const placed: PlacedMark[] = [];
+  for (const facts of marks) {
+    const { at } = facts.mark;
+    if (at < edges.from || at > edges.to) continue;
+    const x = xOf(at, edges, width);
+    const last = placed.at(-1);
+    if (last === undefined || x - last.x >= MARKS_APART_PX) placed.push({ x, facts });
+    else if (markStyle(facts.mark).rank < markStyle(last.facts.mark).rank)
+      placed[placed.length - 1] = { x, facts };
+  }
+  return placed;
+}
+
+export function nearestMark(placed: readonly PlacedMark[], x: number, withinPx = 7): PlacedMark | null {
+  let nearest: PlacedMark | null = null;
+  for (const mark of placed) {
+    const distance = Math.abs(mark.x - x);
+    if (distance <= withinPx && distance < Math.abs((nearest?.x ?? Number.NEGATIVE_INFINITY) - x))
+      nearest = mark;
+  }
+  return nearest;
+}

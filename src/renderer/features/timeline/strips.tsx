@@ -1,0 +1,185 @@
+// The strips under the window, and the pointer on them: drag to go back, turn the wheel to see less or more, drag the
+// axis to move it.
+import { type PointerEvent, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
+import type { MarkFacts } from '../../../../engine/analysis/timeline/filter.ts';
+import { useCanvas } from '../../components/use-canvas.ts';
+import { useSize } from '../../components/use-size.ts';
+import { useWheel } from '../../components/use-wheel.ts';
+import { type Edges, edgesOf, moved, type TimeRange, zoomed } from '../../model/playback/time-range.ts';
+import { clockTime } from '../../model/text/format.ts';
+import { usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import type { TapeCursor } from '../../store/tape-cursor.ts';
+import { markWords } from './mark-text.ts';
+import { paintStrips } from './paint-strips.ts';
+import {
+  GUTTER_PX,
+  MARGIN_PX,
+  nearestMark,
+  nodesWithin,
+  type PlacedMark,
+  type Places,
+  placeMarks,
+  placesFor,
+  shareAt,
+  spansByNode,
+  xOf,
+} from './strip-places.ts';
+
+export function Strips({ marks }: { marks: readonly MarkFacts[] }) {
+  const { tape } = usePanel();
+  const outline = useTape((state) => state.outline);
+  const range = useTape((state) => state.range);
+  const { ref, size } = useSize<HTMLDivElement>();
+  const end = useEnd(tape, range);
+  const from = outline?.from ?? end;
+  const edges = useMemo(() => edgesOf(range, { from, to: end }), [range, from, end]);
+  const byNode = useMemo(() => spansByNode(outline ?? { spans: [] }), [outline]);
+  const present = useView((view) => view.nodes.map(({ process }) => process.nodeId).join(' '));
+  const nodes = useMemo(
+    () => nodesWithin(byNode, edges, present.split(' ').map(Number)),
+    [byNode, edges, present],
+  );
+  const places = useMemo(() => placesFor(nodes.size, size.width), [nodes.size, size.width]);
+  const placed = useMemo(() => placeMarks(marks, edges, places.width), [marks, edges, places.width]);
+  const canvas = useCanvas(places, (brush, colour) =>
+    paintStrips(brush, { places, edges, end, nodes, gaps: outline?.gaps ?? [], marks: placed, colour }),
+  );
+  const pointer = usePointer(tape, { places, edges, placed });
+  useWheel(ref, (event, element) => onWheel(event, element, tape));
+  return (
+    <div
+      ref={ref}
+      className="strips"
+      style={{ height: places.height }}
+      data-on={pointer.on}
+      {...pointer.handlers}
+    >
+      <canvas ref={canvas} style={{ width: places.width, height: places.height }} />
+      {places.width > 0 ? <Cursor edges={edges} now={end} places={places} /> : null}
+      {pointer.mark === null ? null : <MarkTip {...pointer.mark} width={places.width} />}
+    </div>
+  );
+}
+
+/** The last moment there is: it moves on only while that can be seen. */
+function useEnd(tape: TapeCursor, { spanMs, to }: TimeRange): number {
+  const [end, setEnd] = useState(() => tape.edges().to);
+  const outline = useTape((state) => state.outline);
+  const follows = to === null;
+  // biome-ignore lint/correctness/useExhaustiveDependencies: what has just happened is shown at once.
+  useLayoutEffect(() => setEnd(tape.edges().to), [tape, outline, to]);
+  const hasMarks = (outline?.marks.at(-1)?.at ?? 0) > end - spanMs;
+  // Without a mark in sight, nothing moves but the axis.
+  const everyMs = hasMarks ? Math.min(1000, Math.max(100, spanMs / 120)) : 1000;
+  useEffect(() => {
+    if (!follows) return;
+    const timer = setInterval(() => setEnd(tape.edges().to), everyMs);
+    return () => clearInterval(timer);
+  }, [tape, follows, everyMs]);
+  return end;
+}
+
+function Cursor({ edges, now, places }: { edges: Edges; now: number; places: Places }) {
+  const at = useTape((state) => state.at);
+  const isLive = at === null;
+  const x = xOf(at ?? now, edges, places.width);
+  if (x < GUTTER_PX - 1 || x > places.width - MARGIN_PX + 1) return null;
+  return (
+    <div
+      className="strips-cursor"
+      data-live={isLive}
+      style={{ transform: `translateX(${x}px)` }}
+      aria-hidden="true"
+    />
+  );
+}
+
+function MarkTip({ x, facts, width }: PlacedMark & { width: number }) {
+  return (
+    <div
+      className="tooltip strips-tip"
+      aria-hidden="true"
+      style={x > width / 2 ? { right: width - x + 6 } : { left: x + 6 }}
+    >
+      <span className="text-faint">{clockTime(facts.mark.at)}</span> {markWords(facts.mark)}
+    </div>
+  );
+}
+
+interface Drag {
+  does: 'scrub' | 'move';
+  /** Where it began, and what was shown then. */
+  x: number;
+  range: TimeRange;
+  wasLive: boolean;
+}
+
+function usePointer(
+  tape: TapeCursor,
+  { places, edges, placed }: { places: Places; edges: Edges; placed: readonly PlacedMark[] },
+) {
+  const drag = useRef<Drag | null>(null);
+  const [mark, setMark] = useState<PlacedMark | null>(null);
+  const [on, setOn] = useState<'strips' | 'axis'>('strips');
+  const momentAt = (x: number) => edges.from + shareAt(x, places.width) * (edges.to - edges.from);
+  const scrub = (x: number) => {
+    // A drag that began live goes back to live at the right end.
+    if (drag.current?.wasLive && x > places.width - MARGIN_PX) return tape.live();
+    void tape.goTo(momentAt(x));
+  };
+  const handlers = {
+    onPointerDown: (event: PointerEvent<HTMLElement>) => {
+      if (event.button !== 0) return;
+      const { x, y } = positionIn(event.currentTarget, event);
+      const { range, at } = tape.store.getState();
+      const does = y > places.marksEnd ? 'move' : 'scrub';
+      drag.current = { does, x, range, wasLive: at === null };
+      event.currentTarget.setPointerCapture?.(event.pointerId);
+      if (does === 'move') return;
+      tape.pause();
+      const hit = y > places.rowsEnd ? nearestMark(placed, x) : null;
+      if (hit === null) scrub(x);
+      else void tape.goTo(hit.facts.mark.at);
+    },
+    onPointerMove: (event: PointerEvent<HTMLElement>) => {
+      const { x, y } = positionIn(event.currentTarget, event);
+      const { current } = drag;
+      if (current === null) {
+        if (y <= places.marksEnd) tape.expect(momentAt(x));
+        setOn(y > places.marksEnd ? 'axis' : 'strips');
+        setMark(y > places.rowsEnd - 2 && y <= places.marksEnd ? nearestMark(placed, x) : null);
+      } else if (current.does === 'scrub') {
+        if (Math.abs(x - current.x) >= 1) scrub(x);
+      } else {
+        const share = (current.x - x) / Math.max(1, places.width - GUTTER_PX - MARGIN_PX);
+        tape.showRange(moved(current.range, share * (edges.to - edges.from), tape.edges()));
+      }
+    },
+    onPointerUp: () => {
+      drag.current = null;
+    },
+    onPointerLeave: () => setMark(null),
+  };
+  return { handlers, mark, on };
+}
+
+/** In the element's own pixels, which are larger in presenter mode. */
+function positionIn(element: HTMLElement, { clientX, clientY }: { clientX: number; clientY: number }) {
+  const { left, top } = element.getBoundingClientRect();
+  const zoom = element.currentCSSZoom || 1;
+  return { x: (clientX - left) / zoom, y: (clientY - top) / zoom };
+}
+
+function onWheel(event: WheelEvent, element: HTMLElement, tape: TapeCursor): void {
+  const { range } = tape.store.getState();
+  const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey;
+  if (isSideways) {
+    const share = (event.deltaX || event.deltaY) / element.clientWidth;
+    tape.showRange(moved(range, share * range.spanMs, tape.edges()));
+    return;
+  }
+  const share = shareAt(positionIn(element, event).x, element.clientWidth);
+  // A pinch arrives as a wheel with Ctrl, in smaller steps.
+  const factor = Math.exp(event.deltaY * (event.ctrlKey ? 0.01 : 0.002));
+  tape.showRange(zoomed(range, factor, share, tape.edges()));
+}

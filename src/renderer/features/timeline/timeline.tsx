@@ -1,0 +1,50 @@
+// The foot of the window: what every node was and what happened, and the cursor that all views follow.
+import type { KeyboardEvent } from 'react';
+import { usePast } from '../../components/use-past.ts';
+import { usePanel, useTape } from '../../store/panel-context.tsx';
+import { TIMELINE_ID } from './focus-timeline.ts';
+import { Strips } from './strips.tsx';
+import { TimelineHead } from './timeline-head.tsx';
+import { onTimelineKey } from './timeline-keys.ts';
+import { useMarks } from './use-marks.ts';
+
+export function Timeline() {
+  const { tape } = usePanel();
+  const marks = useMarks();
+  const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
+    const isWriting = event.target instanceof HTMLInputElement;
+    if (isWriting || event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
+    const isSlider = event.target instanceof Element && event.target.getAttribute('role') === 'slider';
+    if (onTimelineKey(event, { tape, isSlider, fits: marks.fits })) event.preventDefault();
+  };
+  return (
+    <section className="timeline" aria-label="Timeline" onKeyDown={onKeyDown}>
+      <TimelineHead marks={marks} />
+      <Slider>
+        <Strips marks={marks.fitting} />
+      </Slider>
+    </section>
+  );
+}
+
+function Slider({ children }: { children: React.ReactNode }) {
+  const { tape } = usePanel();
+  const past = usePast();
+  const at = useTape((state) => state.at);
+  const { from, to } = tape.edges();
+  return (
+    <div
+      role="slider"
+      tabIndex={0}
+      aria-label="Moment shown"
+      aria-valuemin={0}
+      aria-valuemax={Math.round(to - from)}
+      aria-valuenow={Math.round((at ?? to) - from)}
+      aria-valuetext={past === null ? 'Live' : `${past.clock}, ${past.when}`}
+      id={TIMELINE_ID}
+      data-testid="timeline"
+    >
+      {children}
+    </div>
+  );
+}

@@ -1,0 +1,102 @@
+// Shows whether the cluster has broken a promise of Raft so far. A click on a broken one shows the moment.
+import { Shield, ShieldAlert, ShieldCheck } from 'lucide-react';
+import type { Judgement } from '../../../../engine/analysis/model/cluster-view.ts';
+import { Button } from '../../components/button.tsx';
+import { Hint } from '../../components/hint.tsx';
+import { count, shortCount } from '../../model/text/format.ts';
+import { useActions, useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+
+type Broken = NonNullable<Judgement['broken']>;
+
+export function JudgementBadge() {
+  const judgement = useView((view) => view.judgement ?? null);
+  const recording = useTape((tape) => tape.recording);
+  // The warning stays whatever moment the user looks at: that of the break is before the verdict.
+  const live = useCluster(({ broken }) => broken);
+  const broken = judgement?.broken ?? (recording === null ? live : recording.broken);
+  if (broken !== null) return <Alarm broken={broken} />;
+  if (judgement !== null)
+    return <Linearizable operations={judgement.operations} whom="console, load and Kill the leader" />;
+  const clients = recording?.clients ?? null;
+  if (clients === null) return null;
+  if (clients.result === 'ok')
+    return <Linearizable operations={clients.operations} whom="the clients of this recording" />;
+  const way = clients.result === 'undecided' ? '; quorumlab tape judge says more' : '';
+  return (
+    <Lamp
+      label="Clients"
+      value="not judged"
+      what={`What clients saw is not judged: ${clients.reason}${way}`}
+      isGood={false}
+    />
+  );
+}
+
+function Linearizable({ operations, whom }: { operations: number; whom: string }) {
+  const judged = `${count(operations)} ${operations === 1 ? 'operation' : 'operations'}`;
+  const what = operations === 0 ? 'No answer was judged yet' : `${judged} of ${whom}: linearizable`;
+  const value = `${shortCount(operations)} ${operations === 1 ? 'op' : 'ops'}`;
+  return <Lamp label="Linearizable" value={value} what={what} isGood={operations > 0} />;
+}
+
+const NODES_AGREE =
+  'Nothing that the nodes said about leaders, votes, terms and logs contradicts what they said elsewhere.';
+
+function Lamp({
+  label,
+  value,
+  what,
+  isGood,
+}: {
+  label: string;
+  value: string;
+  what: string;
+  isGood: boolean;
+}) {
+  const hasNodes = useView(({ nodes }) => nodes.length > 0);
+  return (
+    <output
+      className="whitespace-nowrap"
+      title={hasNodes ? `${what}. ${NODES_AGREE}` : what}
+      data-testid="promises"
+    >
+      <span className="sr-only">{what}</span>
+      <span aria-hidden="true" className="block text-small leading-3.5 text-faint">
+        {label}
+      </span>
+      <span
+        aria-hidden="true"
+        className={`flex items-center gap-1 leading-4.5 ${isGood ? 'text-good' : 'text-faint'}`}
+      >
+        {isGood ? <ShieldCheck size={13} /> : <Shield size={13} />} {value}
+      </span>
+    </output>
+  );
+}
+
+/** The timeline shows so much more on both sides, as a share of the time from `from` to `to`. */
+const ROOM = 0.1;
+
+function Alarm({ broken }: { broken: Broken }) {
+  const { tape } = usePanel();
+  const { notify, openEvidence } = useActions();
+  const { from, to, message } = broken;
+  const show = async () => {
+    await openEvidence(broken);
+    const first = { label: 'Show what it breaks', go: () => void tape.goTo(from) };
+    const isThere = from !== to && from >= tape.edges().from;
+    notify('Broken promise', `${message}.`, isThere ? first : undefined);
+    await tape.goTo(to);
+    // Log and messages go there too, wherever they were scrolled to.
+    tape.store.setState(({ replays }) => ({ replays: replays + 1 }));
+    const room = Math.max(500, (to - from) * ROOM);
+    tape.showRange({ spanMs: to - from + 2 * room, to: to + room });
+  };
+  return (
+    <Hint text={`${message}. Shows the moment.`}>
+      <Button kind="danger" aria-label="Broken promise" onClick={() => void show()} data-testid="promises">
+        <ShieldAlert size={14} /> Broken<span className="narrow:hidden">promise</span>
+      </Button>
+    </Hint>
+  );
+}

@@ -1,0 +1,118 @@
+// The window's keyboard. Whatever is typed belongs to the console, wherever the focus is, unless a field or a menu
+// takes it: so no single key ever does anything to the cluster.
+import { useEffect } from 'react';
+import { type Panel, usePanel } from '../../store/panel-context.tsx';
+import { CONSOLE_INPUT_ID, focusConsole } from '../console/focus-console.ts';
+
+/** `live`: only where there is a cluster. */
+export const SHORTCUTS: readonly { keys: readonly string[]; does: string; live?: true }[] = [
+  { keys: ['any text'], does: 'Is written in the console', live: true },
+  { keys: ['Ctrl/⌘', 'K'], does: 'Every action by its name' },
+  { keys: ['?'], does: 'This list' },
+  { keys: ['Tab'], does: 'Completes in the console, else goes on', live: true },
+  { keys: ['↑', '↓'], does: 'Earlier lines of the console', live: true },
+  { keys: ['Esc'], does: 'Empties the line, closes what is open; else back to live', live: true },
+  { keys: [',', '.'], does: 'In the timeline: the mark before, the next mark' },
+  { keys: ['Space'], does: 'In the timeline: plays, stands still' },
+  { keys: ['Shift', 'F10'], does: 'Actions and faults of the node in focus', live: true },
+];
+
+const FIELDS = 'input, textarea, select, [contenteditable]';
+const OPEN = '[role="menu"], [role="dialog"], [role="alertdialog"]';
+/** A card that asks nothing lets typed text pass, and closes when the focus has left it. */
+const ASKING = `:is(${OPEN}):not([data-only-tells])`;
+
+/** A space so soon after a letter is text. */
+const LINE_PAUSE_MS_MAX = 3000;
+
+export function useShortcuts(): void {
+  const panel = usePanel();
+  useEffect(() => {
+    let letterAt = Number.NEGATIVE_INFINITY;
+    const onKey = (event: KeyboardEvent) => {
+      if (event.defaultPrevented || event.isComposing) return;
+      // The space of `help kill n1` would close a dialog, and the rest of the line be carried out.
+      const isInLine = event.key === ' ' && event.timeStamp - letterAt < LINE_PAUSE_MS_MAX;
+      if (isInLine && isButtonOfDialog(event.target)) event.preventDefault();
+      else if (event.key !== ' ' && event.key.length === 1) letterAt = event.timeStamp;
+      if ((event.ctrlKey || event.metaKey) && !event.altKey && event.key.toLowerCase() === 'k') {
+        event.preventDefault();
+        const { overlay } = panel.ui.getState();
+        panel.ui.setState({ overlay: overlay === 'palette' ? null : 'palette' });
+        return;
+      }
+      if (event.target instanceof HTMLButtonElement) onButton(panel, event, event.target);
+      const isSlider = event.target instanceof HTMLInputElement && event.target.type === 'range';
+      if (isWriting(event) && !isTaken(isSlider ? null : event.target, ASKING)) write(panel, event);
+    };
+    /** Before anything else, so that a tooltip under the pointer does not take the key for itself. */
+    const onEscape = (event: KeyboardEvent) => {
+      if (event.key !== 'Escape' || event.isComposing || isOpen() || takesEscape(event.target)) return;
+      const { at, range } = panel.tape.store.getState();
+      if (at === null && range.to === null) panel.ui.setState({ why: null });
+      else panel.tape.live();
+    };
+    window.addEventListener('keydown', onEscape, { capture: true });
+    document.addEventListener('keydown', onKey);
+    return () => {
+      window.removeEventListener('keydown', onEscape, { capture: true });
+      document.removeEventListener('keydown', onKey);
+    };
+  }, [panel]);
+}
+
+/** A button keeps the focus after a click, and keys that were meant otherwise must not press it again. */
+function onButton({ ui, tape }: Panel, event: KeyboardEvent, button: HTMLButtonElement): void {
+  if (event.key === 'Enter' && event.repeat) event.preventDefault();
+  // Within a tab, the arrow scrolls.
+  if (event.key !== 'ArrowUp' || isOpen() || button.closest('[role="tabpanel"]') !== null) return;
+  if (!tape.store.getState().hasLive) return;
+  event.preventDefault();
+  focusConsole(ui);
+  document.getElementById(CONSOLE_INPUT_ID)?.dispatchEvent(new KeyboardEvent('keydown', event));
+}
+
+/** The key stands for a character, or begins one: an accent that waits for its letter, an input method, a paste. */
+function isWriting(event: KeyboardEvent): boolean {
+  if (event.getModifierState('AltGraph')) return event.key.length === 1;
+  if (event.ctrlKey || event.metaKey) return event.key.toLowerCase() === 'v' && !event.altKey;
+  if (event.altKey) return false;
+  // The space bar presses the button and scrolls the list that have the focus.
+  if (event.key === ' ') return event.target === document.body;
+  return event.key.length === 1 || event.key === 'Dead' || event.key === 'Process';
+}
+
+/** Someone writes elsewhere, or something is open that must be answered first. */
+export function isTaken(target: EventTarget | null, overlays = OPEN): boolean {
+  return (target instanceof Element && target.closest(FIELDS) !== null) || isOpen(overlays);
+}
+
+function isButtonOfDialog(target: EventTarget | null): boolean {
+  return (
+    target instanceof HTMLButtonElement && target.closest('[role="dialog"], [role="alertdialog"]') !== null
+  );
+}
+
+function isOpen(overlays = OPEN): boolean {
+  return document.querySelector(overlays) !== null;
+}
+
+/** A line of the console or a filter is emptied first, and the editor of a key closed. */
+function takesEscape(target: EventTarget | null): boolean {
+  return target instanceof Element && target.closest('[data-takes-escape="true"]') !== null;
+}
+
+/** Moves the focus and lets the key go on: the browser writes it where the focus is by then. */
+function write({ ui, tape }: Panel, event: KeyboardEvent): void {
+  const isFirst = ui.getState().consoleText === '';
+  if (isFirst && event.key === '?') {
+    event.preventDefault();
+    ui.setState({ overlay: 'shortcuts' });
+    return;
+  }
+  // A page that carries a recording has no console.
+  if (!tape.store.getState().hasLive) return;
+  focusConsole(ui);
+  // No command begins with a slash, and many people know it as the way to a prompt.
+  if (isFirst && event.key === '/') event.preventDefault();
+}

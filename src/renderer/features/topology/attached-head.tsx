@@ -1,0 +1,32 @@
+// In place of the first button while the window shows a cluster that somebody else has started: which one, and the way back.
+import { Cable } from 'lucide-react';
+import { Button } from '../../components/button.tsx';
+import { milliseconds } from '../../model/text/format.ts';
+import { useActions, useAttached, useView } from '../../store/panel-context.tsx';
+
+export function AttachedHead() {
+  const actions = useActions();
+  const attached = useAttached();
+  const gapMs = useView((view) => view.failovers.at(-1)?.gapMs ?? null);
+  if (attached === null) return <div className="flex-1" />;
+  const { engine, target, canDetach } = attached;
+  return (
+    <div className="experiment" data-testid="attached">
+      {canDetach ? (
+        <Button onClick={() => void actions.detach()}>
+          <Cable size={14} /> Detach
+        </Button>
+      ) : null}
+      <div className="experiment-words">
+        <p className="experiment-headline">
+          Attached to {target} {engine === 'etcd' ? '(etcd)' : ''}
+        </p>
+        <p className="text-dim">
+          {gapMs === null
+            ? 'The window only reads. What would change something asks first.'
+            : `Leadership moved: nothing could be written for ${milliseconds(gapMs)}.`}
+        </p>
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,37 @@
+// Which messages are between two nodes at one moment of the past, and how far they have come.
+import { beginOf, endOf, type TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
+
+export interface MessageUnderWay {
+  message: TapeMessage;
+  /** 0: it has just left; 1: it is there. */
+  share: number;
+}
+
+/** Messages that are sent all the time, and are not shown. */
+const HIDDEN: ReadonlySet<TapeMessage['type']> = new Set([
+  ...(['Heartbeat', 'HeartbeatResponse', 'ReadIndex', 'ReadIndexResponse'] as const),
+]);
+/** A lost message disappears after this share of its way. */
+const LOST_SHARE = 0.5;
+
+/**
+ * The newest on each way from node to node. Between processes of one machine a message takes a fraction of a
+ * millisecond: each is drawn for `legibleMs` at least, of the tape's time, so that it can be read.
+ */
+export function messagesUnderWay(
+  messages: readonly TapeMessage[],
+  at: number,
+  legibleMs: number,
+): MessageUnderWay[] {
+  const newest = new Map<string, MessageUnderWay>();
+  for (const message of messages) {
+    const begin = beginOf(message);
+    if (begin > at || HIDDEN.has(message.type)) continue;
+    const end = Math.max(endOf(message), begin + legibleMs);
+    if (end < at) continue;
+    const share = end === begin ? 1 : (at - begin) / (end - begin);
+    const key = `${message.from} ${message.to}`;
+    newest.set(key, { message, share: message.lost ? share * LOST_SHARE : share });
+  }
+  return [...newest.values()];
+}

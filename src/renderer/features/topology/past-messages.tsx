@@ -1,0 +1,65 @@
+// The messages between the nodes as they were at the moment that is shown. Live ones are flight-layer.tsx's.
+import type { TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
+import { linkStates } from '../../model/cluster/links.ts';
+import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
+import { useCluster, useTape, useView } from '../../store/panel-context.tsx';
+import { useMessages } from '../messages/use-messages.ts';
+import { messagesUnderWay } from './messages-in-flight.ts';
+import { placeSigns } from './sign.ts';
+
+/** So long can a message be read while the past plays. */
+const LEGIBLE_MS = 700;
+/** Faster than this nobody reads anything. */
+const SPEED_MAX = 0.5;
+
+/** Whether messages are shown: the labels of links make room for them. */
+export function useShowsMessages(): boolean {
+  const isPast = useCluster((state) => state.pastAt !== null);
+  return useTape(({ speed }) => speed <= SPEED_MAX) && isPast;
+}
+
+export function PastMessages({ layout }: { layout: TopologyLayout }) {
+  const at = useCluster((state) => state.pastAt);
+  const speed = useTape((state) => state.speed);
+  return at === null || speed > SPEED_MAX ? null : <Messages at={at} speed={speed} layout={layout} />;
+}
+
+function Messages({ at, speed, layout }: { at: number; speed: number; layout: TopologyLayout }) {
+  const legibleMs = LEGIBLE_MS * speed;
+  const { messages: all } = useMessages({ from: at - legibleMs, to: at }, { operations: false });
+  // Among many small cards they would cover what matters, and entries are seen to flow anyway.
+  const isTight = layout.nodes.length > 3 && ['small', 'tiny'].includes(layout.card.density);
+  const messages = isTight ? all.filter(({ type }) => !type.startsWith('AppendEntries')) : all;
+  const faulty = linkStates(useView(({ nodes }) => nodes)).filter(({ faults }) => faults.length > 0);
+  const labels = layout.links.flatMap(({ a, b, middle }) =>
+    faulty.some((link) => link.a === a && link.b === b) ? middle : [],
+  );
+  return (
+    <div className="topology-layer topology-signs" aria-hidden="true" data-testid="past-messages">
+      {placeSigns(messagesUnderWay(messages, at, legibleMs), layout, labels).map(
+        ({ message, words, x, y }) => (
+          <div
+            key={`${message.from} ${message.to}`}
+            className="flight"
+            data-filled={isAnswer(message)}
+            style={{ transform: `translate(${x}px, ${y}px)`, ['--sign' as string]: colourOf(message) }}
+          >
+            {words}
+          </div>
+        ),
+      )}
+    </div>
+  );
+}
+
+function isAnswer({ type }: TapeMessage): boolean {
+  return type.endsWith('Response');
+}
+
+function colourOf({ type, body, lost }: TapeMessage): string {
+  if (lost || body.voteGranted === false || body.success === false) return 'var(--dead)';
+  if (type === 'PreVote') return 'var(--pre-candidate)';
+  if (type === 'RequestVote') return 'var(--candidate)';
+  if (type === 'AppendEntriesResponse') return 'var(--follower)';
+  return 'var(--leader)';
+}

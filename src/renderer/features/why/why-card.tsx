@@ -1,0 +1,128 @@
+// Answers one question in the inspector: what happened, with its figures, what would have come of something else, what
+// clients saw, and the rules behind it.
+import { RotateCcw, X } from 'lucide-react';
+import { type ReactNode, useRef } from 'react';
+import { useShallow } from 'zustand/react/shallow';
+import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import { Button, IconButton } from '../../components/button.tsx';
+import { standstillOf } from '../../model/cluster/unavailability.ts';
+import { episodesIn } from '../../model/playback/feed-episodes.ts';
+import { headlineOf } from '../../model/text/episodes.ts';
+import { explain } from '../../model/why/explain.ts';
+import type { Explanation, Question } from '../../model/why/explanation.ts';
+import { useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import { WhySteps } from './why-steps.tsx';
+
+export function WhyCard({ asked }: { asked: Question }) {
+  const { ui, tape } = usePanel();
+  const { episode, explanation } = useAnswer(asked);
+  const tapeFrom = useTape(({ recording, outline }) => (recording?.all ?? outline)?.from ?? 0);
+  if (explanation === null) return null;
+  const { question, answer, steps, otherwise, clients } = explanation;
+  // What the old leader did when it came back may be long after an election.
+  const to =
+    (asked.item === null && episode.kind === 'election' ? episode.to : null) ??
+    steps.at(-1)?.at ??
+    episode.from;
+  return (
+    <article aria-label={question} data-testid="why" className="selectable flex flex-col gap-4 px-4 py-3">
+      <header>
+        <div className="flex items-start gap-2">
+          <h2 className="min-w-0 flex-1 text-figure font-semibold text-balance break-words">{question}</h2>
+          <IconButton
+            name="Close"
+            hint="Back to the node"
+            kind="quiet"
+            size="small"
+            icon={<X size={14} />}
+            onClick={() => ui.setState({ why: null })}
+          />
+        </div>
+        {answer === null ? null : <p className="mt-1 text-dim">{answer}</p>}
+      </header>
+      <Part title="What happened">
+        <WhySteps steps={steps} />
+      </Part>
+      {otherwise === null ? null : <Part title={otherwise.title}>{otherwise.text}</Part>}
+      {clients === null ? null : <Part title="For clients">{clients}</Part>}
+      {to < tapeFrom ? (
+        <p className="text-dim">This was before the timeline begins, and cannot be shown again.</p>
+      ) : (
+        <div>
+          <Button onClick={() => void tape.replaySlowly({ from: steps[0]?.at ?? episode.from, to })}>
+            <RotateCcw size={13} aria-hidden="true" /> Show it again, slowly
+          </Button>
+        </div>
+      )}
+      {asked.item === null || episode.kind === 'other' ? null : <Whole episode={episode} />}
+    </article>
+  );
+}
+
+/** Updated while the episode grows. It tells what was known at the latest moment that was shown since it was asked. */
+function useAnswer(asked: Question): { episode: Episode; explanation: Explanation | null } {
+  const at = useCluster(({ pastAt }) => pastAt ?? Number.POSITIVE_INFINITY);
+  const feed = useView((view) => view.feed);
+  const experiment = useView((view) => view.experiment);
+  const standstill = useView(useShallow(standstillOf));
+  const judged = useView((view) => view.judgement?.broken ?? null);
+  const broken = useTape(({ recording }) => recording?.broken) ?? judged;
+  const last = useRef<{ asked: Question; at: number; episode: Episode; explanation: Explanation | null }>(
+    null,
+  );
+  const episodes = episodesIn(feed);
+  const same = episodes.filter((other) => isSame(other, asked.episode));
+  // One episode may end in the moment in which the next begins.
+  const episode =
+    same.find(({ items }) => isAlike(items[0], asked.episode.items[0])) ?? same[0] ?? asked.episode;
+  const kept = last.current?.asked === asked ? last.current : null;
+  if (kept !== null && at < kept.at) return kept;
+  const explanation = explain({ ...asked, episode }, { episodes, experiment, standstill, broken });
+  last.current = { asked, at, episode, explanation };
+  return last.current;
+}
+
+/** Compares by content, because the same items may have other ids on the tape. */
+function isSame(left: Episode, right: Episode): boolean {
+  const [first] = right.items;
+  // On a tape without times everything happens at once.
+  if (left.after !== null && right.after !== null && left.after.term !== right.after.term) return false;
+  if (left.kind !== right.kind || first === undefined) return false;
+  return left.items.some((item) => isAlike(item, first));
+}
+
+function isAlike(left: FeedItem | undefined, right: FeedItem | undefined): boolean {
+  // The report of a gap's end replaces that of its beginning.
+  if (left?.source === 'failover' && right?.source === 'failover')
+    return left.failover.id === right.failover.id && left.failover.fromTerm === right.failover.fromTerm;
+  const whatOf = (item: FeedItem) =>
+    `${item.nodeId} ${item.source === 'node' ? item.event.type : item.source}`;
+  return !!left && !!right && Math.abs(left.at - right.at) < 0.01 && whatOf(left) === whatOf(right);
+}
+
+function Part({ title, children }: { title: string; children: ReactNode }) {
+  return (
+    <section>
+      <h3 className="mb-1 font-semibold">{title}</h3>
+      <div className="text-dim">{children}</div>
+    </section>
+  );
+}
+
+/** From an event to what it was part of. */
+function Whole({ episode }: { episode: Episode }) {
+  const { ui } = usePanel();
+  return (
+    <section className="border-t border-line pt-3">
+      <p className="text-faint">Part of</p>
+      <button
+        type="button"
+        className="text-left text-accent hover:underline"
+        onClick={() => ui.setState({ why: { episode, item: null } })}
+      >
+        {headlineOf(episode).text}
+      </button>
+    </section>
+  );
+}

@@ -1,0 +1,32 @@
+// From a node that leads to the election that it won.
+
+import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import { episodesIn } from '../../model/playback/feed-episodes.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { usePanel, useView } from '../../store/panel-context.tsx';
+
+/** Clusters elsewhere may have longer names, for which there is no room. */
+const NAME_CHARS_MAX = 4;
+
+/** Nothing while another node leads, or when its election is too long ago to be known. */
+export function WhyLeader({ nodeId }: { nodeId: NodeId }) {
+  const { ui, cluster } = usePanel();
+  const isKnown = useView(({ feed }) => feed.findLast(isElection)?.nodeId === nodeId);
+  if (!isKnown) return null;
+  const name = nodeName(nodeId);
+  const ask = () => {
+    const episodes = episodesIn(cluster.store.getState().view?.feed ?? []);
+    const episode = episodes.findLast(({ after }) => after?.leaderId === nodeId);
+    if (episode !== undefined) ui.setState({ why: { episode, item: null } });
+  };
+  return (
+    <button type="button" className="shrink-0 font-medium text-accent hover:underline" onClick={ask}>
+      {name.length <= NAME_CHARS_MAX ? `Why ${name}?` : 'Why?'}
+    </button>
+  );
+}
+
+function isElection(item: FeedItem): boolean {
+  return item.source === 'node' && item.event.type === 'leaderElected';
+}

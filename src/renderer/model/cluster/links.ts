@@ -1,0 +1,145 @@
+// The state of the link between two nodes, put together from the faults that each end says it has.
+
+import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import {
+  type LinkEffect,
+  type LinkFault,
+  linkEffectWords,
+  sumOfLinkEffects,
+} from '../../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+
+/** One direction of a link, as the faults on both of its ends shape it. */
+export interface LaneState {
+  from: NodeId;
+  to: NodeId;
+  cut: boolean;
+  /** What becomes of its messages; empty when it is whole. */
+  effects: readonly LinkEffect[];
+}
+
+export interface LinkState {
+  /** The lower id first. */
+  a: NodeId;
+  b: NodeId;
+  forward: LaneState;
+  backward: LaneState;
+  /** Faults on this link and the node that has each, for healing it. */
+  faults: readonly { nodeId: NodeId; fault: LinkFault }[];
+  /** The better of both ends' smoothed round trips in milliseconds, to two figures; null while neither measured one. */
+  roundTripMs: number | null;
+  /** Whether each end has a process that could suffer a fault, running or paused. */
+  hasProcess: { a: boolean; b: boolean };
+  /** Whether each end runs, so that something can flow. */
+  runs: { a: boolean; b: boolean };
+  /** Either end says that its connection to the other stands. */
+  connected: boolean;
+}
+
+/** `faulty`: something else than a cut. */
+export type LinkCondition = 'whole' | 'faulty' | 'halfCut' | 'cut';
+
+/** With more nodes, the links would hide each other. */
+const NODES_WITH_ALL_LINKS_MAX = 10;
+
+/** Unordered pairs of nodes, in the order of their ids: every one, or of many nodes those that say something. */
+export function linkStates(nodes: readonly NodeView[]): LinkState[] {
+  const isShown = (left: NodeView, right: NodeView) =>
+    nodes.length <= NODES_WITH_ALL_LINKS_MAX || isTelling(left, right) || isTelling(right, left);
+  return nodes.flatMap((left, position) =>
+    nodes.slice(position + 1).flatMap((right) => (isShown(left, right) ? linkState(left, right) : [])),
+  );
+}
+
+/** It leads, or its link to the other one has a fault. */
+function isTelling({ status, links }: NodeView, { process }: NodeView): boolean {
+  return status?.raft.role === 'leader' || links.some(({ peer }) => peer === process.nodeId);
+}
+
+function linkState(left: NodeView, right: NodeView): LinkState {
+  const a = left.process.nodeId;
+  const b = right.process.nodeId;
+  const faults = [
+    ...left.links.filter(({ peer }) => peer === b).map((fault) => ({ nodeId: a, fault })),
+    ...right.links.filter(({ peer }) => peer === a).map((fault) => ({ nodeId: b, fault })),
+  ];
+  const trips = [roundTrip(left, right), roundTrip(right, left)].filter((trip) => trip !== null);
+  return {
+    a,
+    b,
+    forward: laneState(a, b, faults),
+    backward: laneState(b, a, faults),
+    faults,
+    roundTripMs: trips.length > 0 ? Number(Math.min(...trips).toPrecision(2)) : null,
+    hasProcess: { a: hasProcess(left), b: hasProcess(right) },
+    runs: { a: left.process.state === 'running', b: right.process.state === 'running' },
+    connected: isConnected(left, b) || isConnected(right, a),
+  };
+}
+
+function laneState(from: NodeId, to: NodeId, faults: LinkState['faults']): LaneState {
+  const inForce = faults.filter(
+    ({ nodeId, fault: { direction } }) =>
+      direction === 'both' || direction === (nodeId === from ? 'outbound' : 'inbound'),
+  );
+  const effects = sumOfLinkEffects(inForce.map(({ fault }) => fault.effect));
+  return { from, to, cut: effects.some(({ kind }) => kind === 'cut'), effects };
+}
+
+function hasProcess({ process }: NodeView): boolean {
+  return process.state === 'running' || process.state === 'paused';
+}
+
+/** Smaller changes of a round trip are not shown. A share of the value before. */
+const ROUND_TRIP_CHANGE_MIN = 0.3;
+
+/**
+ * `next`, with every link that did not change as the object it was in `previous`. `keepsFigures`: other round trips are
+ * not shown yet.
+ */
+export function reuseLinks(
+  previous: readonly LinkState[],
+  next: readonly LinkState[],
+  keepsFigures = false,
+): readonly LinkState[] {
+  return next.map((link) => {
+    const old = previous.find(({ a, b }) => a === link.a && b === link.b);
+    if (old === undefined) return link;
+    const [was, is] = [old.roundTripMs, link.roundTripMs];
+    const isKept =
+      was !== null && is !== null && (keepsFigures || Math.abs(is - was) < was * ROUND_TRIP_CHANGE_MIN);
+    const same = isKept ? { ...link, roundTripMs: was } : link;
+    return JSON.stringify(old) === JSON.stringify(same) ? old : link;
+  });
+}
+
+function isConnected(node: NodeView, peer: NodeId): boolean {
+  if (node.process.state !== 'running') return false;
+  // Simulated nodes and those of other programs do not report their links, and etcd does only in its metrics.
+  if (node.status?.links.length === 0) return true;
+  return node.status?.links.some((link) => link.peer === peer && link.connected) === true;
+}
+
+/** Only a leader's heartbeats make round trips, so an old figure outlives its leadership and its connection. etcd probes all. */
+function roundTrip({ process, status }: NodeView, peer: NodeView): number | null {
+  if (process.state !== 'running' || peer.process.state === 'paused' || status === null) return null;
+  if (status.raft.role !== 'leader' && status.etcd === undefined) return null;
+  const link = status.links.find((candidate) => candidate.peer === peer.process.nodeId);
+  return link?.connected === true ? link.roundTripMs : null;
+}
+
+export function linkCondition(link: LinkState): LinkCondition {
+  if (link.forward.cut && link.backward.cut) return 'cut';
+  if (link.forward.cut || link.backward.cut) return 'halfCut';
+  return link.faults.length > 0 ? 'faulty' : 'whole';
+}
+
+/** The ends of the links that are cut both ways. */
+export function cutPairs(links: readonly LinkState[]): [NodeId, NodeId][] {
+  return links.filter((link) => linkCondition(link) === 'cut').map(({ a, b }) => [a, b]);
+}
+
+/** Such as "slowed by 20 ms, loses 5 %". */
+export function linkFaultsInWords({ forward, backward }: LinkState): string {
+  return [...new Set([...forward.effects, ...backward.effects].map(linkEffectWords))].join(', ');
+}

@@ -1,0 +1,297 @@
+// Describes an episode in one line: its result, or what is happening while it has not ended.
+
+import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import {
+  electionFacts,
+  failedSuccessorIn,
+  isHandingOver,
+  type LeaderEnd,
+} from '../../../../engine/analysis/timeline/election-facts.ts';
+import { isUndoing } from '../../../../engine/analysis/timeline/episode-draft.ts';
+import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
+import { WIPED } from '../../../../engine/protocol/control/process-view.ts';
+import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
+import { alarmWords } from './alarms.ts';
+import { nodeName } from './appearance.ts';
+import { heardWords, type Sentence, sentenceOf } from './events.ts';
+import { linkFaultWords } from './faults.ts';
+import { atPace, duration, listed, milliseconds } from './format.ts';
+import { sidesWords } from './partition.ts';
+
+export type Headline = Pick<Sentence, 'text' | 'tone'>;
+
+export function headlineOf(episode: Episode): Headline {
+  switch (episode.kind) {
+    case 'election':
+      return electionHeadline(episode);
+    case 'outage':
+      return outageHeadline(episode);
+    case 'fault':
+      return faultHeadline(episode);
+    case 'members':
+      return membersHeadline(episode);
+    case 'other':
+      return repeatedHeadline(episode);
+  }
+}
+
+/** Of events of one kind and one node, such as its snapshots. */
+function repeatedHeadline({ items }: Episode): Headline {
+  const last = items.at(-1);
+  if (last === undefined) return { text: '', tone: 'plain' };
+  const { text, tone } = sentenceOf(last);
+  if (items.length === 1 || last.source !== 'node') return { text, tone };
+  return { text: `${nodeName(last.nodeId)}, the last of several: ${text}`, tone };
+}
+
+/** `12.3 s`, `3 min 4 s` */
+export function spanWords(ms: number): string {
+  return ms < 60_000 ? milliseconds(ms) : duration(ms);
+}
+
+/** Goes on after the leader's name: `was paused`. */
+export function endWords(end: LeaderEnd, cause: Episode | null): string {
+  switch (end.how) {
+    case 'died':
+      if (end.reason === '') return 'died';
+      return /^killed/.test(end.reason) ? `was ${end.reason}` : `died: ${firstReason(end.reason)}`;
+    case 'stopped':
+      return 'was stopped';
+    case 'paused':
+      return 'was paused';
+    case 'handedOver': {
+      const why = end.alarm === null ? '' : `: ${alarmWords(end.alarm)}`;
+      return `${end.isInVain ? 'tried to hand' : 'handed'} over to ${nodeName(end.target)}${why}`;
+    }
+    case 'lostQuorum': {
+      const heard = heardWords(end.active);
+      return `${cause?.kind === 'fault' ? `${troubleWords(cause)}: it ` : ''}was answered by ${heard} for an election timeout`;
+    }
+    case 'deposed':
+      // Other programs do not tell why.
+      return end.reason || 'stepped down';
+    case 'silent':
+      return 'was not heard any more';
+  }
+}
+
+/** What a fault did to a leader that then heard no majority. Goes on after its name. */
+export function troubleWords({ faults }: Episode): string {
+  const kinds = faults.flatMap(({ links }) => links.map(({ effect }) => effect.kind));
+  if (kinds.length === 0) return 'had trouble with its disk';
+  return kinds.every((kind) => kind === 'cut') ? 'was cut off' : 'had bad links';
+}
+
+/** Reasons go from the general to what the system said, with a colon between. */
+function firstReason(reason: string): string {
+  return reason.split(': ')[0] ?? reason;
+}
+
+function electionHeadline(episode: Episode): Headline {
+  const { before, after, to, cause } = episode;
+  const { end, failover, candidates } = electionFacts(episode);
+  const later = end?.how === 'deposed' && after !== null && to !== null && end.at > to ? ' afterwards' : '';
+  const why =
+    before === null || end === null ? '' : `. ${nodeName(before.leaderId)} ${endWords(end, cause)}${later}`;
+  if (after !== null) {
+    const gapMs = failover?.measuredFrom === 'acknowledgement' ? failover.gapMs : null;
+    const gap = gapMs === null ? '' : `. No writes for ${spanWords(gapMs)}${atPace(failover ?? {})}`;
+    return {
+      text: `${nodeName(after.leaderId)} leads term ${after.term}${after.leaderId === before?.leaderId ? why.replace('. ', '. Before that, ') : why}${gap}`,
+      tone: 'good',
+    };
+  }
+  const successor = failedSuccessorIn(episode);
+  if (to !== null && before !== null && candidates.length === 0) {
+    const what = successor === null ? 'was not replaced' : `could not hand over to ${nodeName(successor)}`;
+    return { text: `${nodeName(before.leaderId)} ${what}, and leads on`, tone: 'plain' };
+  }
+  const asked = `${listed(candidates.map(nodeName))} asked for votes`;
+  if (to === null && !episode.isLost) return { text: asked, tone: 'warn' };
+  if (to === null && before !== null && end?.how === 'handedOver' && isHandingOver(episode, { end }))
+    return { text: `${nodeName(before.leaderId)} is handing over to ${nodeName(end.target)}`, tone: 'warn' };
+  if (to === null) return { text: `Nobody leads${why}`, tone: 'bad' };
+  const leads = before === null ? '' : `. ${nodeName(before.leaderId)} leads on`;
+  return { text: `${asked} in vain${leads}`, tone: 'plain' };
+}
+
+/** What an outage began with: a first start, a pause, or the end of a process. */
+export function outageBegin({ items }: Episode): 'start' | 'pause' | 'end' {
+  const first = items.find((item) => item.source === 'process')?.process;
+  if (first === undefined || first.state === 'crashed' || first.state === 'unreachable') return 'end';
+  if (first.state === 'stopped') return first.exit === null ? 'start' : 'end';
+  return first.state === 'paused' ? 'pause' : 'start';
+}
+
+const OUTAGE_STATES = {
+  ...{ crashed: 'down', stopped: 'down', unreachable: 'out of reach' },
+  ...{ paused: 'paused', starting: 'starting', running: 'running' },
+} as const;
+
+/** How each node of an outage is at its last item. One that runs is back only when it follows a leader. */
+export function outageStates({ items, nodes, to }: Episode) {
+  const states = items
+    .filter(({ at }) => at <= (to ?? at))
+    .flatMap((item) =>
+      item.source === 'process' && nodes.includes(item.nodeId)
+        ? [[item.nodeId, OUTAGE_STATES[item.process.state]] as const]
+        : [],
+    );
+  return new Map(states.sort(([left], [right]) => left - right));
+}
+
+/** Of an outage that is over: those that never ran again, because they were removed. */
+export function removedIn(episode: Episode): readonly NodeId[] {
+  return [...outageStates(episode)].flatMap(([id, state]) => (state === 'running' ? [] : id));
+}
+
+/** `for 3 s`, until its process ran again: it may have found a leader, at `to`, much later. Several come back at different times. */
+export function outageSpan(episode: Episode, to: number): string {
+  const { items, from, nodes } = episode;
+  // What was near an outage may have been before it.
+  const changes = items.filter(({ source, at }) => source === 'process' && at <= to);
+  const last = changes.at(-1);
+  const ranAt = last?.source === 'process' && last.process.state === 'running' ? last.at : to;
+  const span = spanWords(ranAt - (changes[0]?.at ?? from));
+  if (nodes.length !== 1) return `(the last was back after ${span})`;
+  const { length: times } = deathsIn(episode, to);
+  return times > 1 ? `${times} times within ${span}` : `for ${span}`;
+}
+
+/** `n2 and n3 are down: power cut. n1 was away, and is running again by now` */
+function openOutageWords(episode: Episode): string {
+  const states = [...outageStates(episode)];
+  const sentences = [...new Set(Object.values(OUTAGE_STATES))].flatMap((state) => {
+    const ids = states.flatMap(([id, its]) => (its === state ? id : []));
+    if (ids.length === 0) return [];
+    const [is, was] = ids.length === 1 ? ['is', 'was'] : ['are', 'were'];
+    if (state === 'starting' || state === 'running')
+      return `${namesOf(ids)} ${was} away, and ${is} ${state} again by now`;
+    // Why it went down, and why it did not come up again.
+    const lasts = ids.flatMap((id) => {
+      const own = episode.items.filter((item) => item.source === 'process' && item.nodeId === id);
+      const ran = own.findLastIndex((item) => item.source === 'process' && item.process.state === 'running');
+      return [own[ran + 1], own.at(-1)];
+    });
+    return `${namesOf(ids)} ${is} ${state}${state === 'paused' ? '' : reasonsIn(lasts)}`;
+  });
+  return sentences.join('. ');
+}
+
+/** Why these processes ended, behind a colon; empty where that is not told. */
+function reasonsIn(items: readonly (FeedItem | undefined)[]): string {
+  const exits = items.flatMap((item) => (item?.source === 'process' ? (item.process.exit ?? []) : []));
+  const reasons = [...new Set(exits.flatMap(({ reason }) => firstReason(reason) || []))];
+  return reasons.length === 0 ? '' : `: ${reasons.join(', ')}`;
+}
+
+function outageHeadline(episode: Episode): Headline {
+  const { nodes, items, to } = episode;
+  const first = items.find((item) => item.source === 'process');
+  const names = namesOf(nodes);
+  const begin = outageBegin(episode);
+  const [is, was] = nodes.length === 1 ? ['is', 'was'] : ['are', 'were'];
+  if (begin === 'start')
+    return { text: to === null ? `${names} ${is} starting` : `${names} started`, tone: 'good' };
+  if (to === null) return { text: openOutageWords(episode), tone: 'bad' };
+  const state = first?.process.state;
+  const hasDied = items.some((item) => item.source === 'process' && item.process.state === 'crashed');
+  const paused = hasDied ? 'paused and then down' : 'paused';
+  const how = state === 'unreachable' ? 'out of reach' : begin === 'pause' ? paused : 'down';
+  // Before a pause, the exit is that of an earlier process.
+  const firsts = [...outageStates(episode).keys()].map((id) =>
+    items.find(({ source, nodeId }) => source === 'process' && nodeId === id),
+  );
+  const why = begin === 'pause' ? '' : reasonsIn(nodes.length === 1 ? deathsIn(episode, to) : firsts);
+  const wiped = items.flatMap((item) =>
+    item.source === 'process' && item.process.state === 'stopped' && item.process.exit?.reason === WIPED
+      ? item.nodeId
+      : [],
+  );
+  const emptied = wiped.length === 0 ? '' : `. The folder of ${namesOf(wiped)} was emptied`;
+  const removed = namesOf(removedIn(episode));
+  if (removed !== '')
+    return { text: `${names} ${was} ${how}${why}. ${removed} left the cluster`, tone: 'plain' };
+  return { text: `${names} ${was} ${how} ${outageSpan(episode, to)}${why}${emptied}`, tone: 'plain' };
+}
+
+/** A node may run in between, and die again before it has found a leader. */
+function deathsIn({ items }: Episode, to: number): readonly FeedItem[] {
+  const changes = items.flatMap((item) => (item.source === 'process' && item.at <= to ? item : []));
+  const isEnd = (at: number) => /crashed|stopped/.test(changes[at]?.process.state ?? '');
+  return changes.filter((_, at) => isEnd(at) && !isEnd(at - 1));
+}
+
+function faultHeadline({ faults, from, to }: Episode): Headline {
+  const told = new Map<NodeId, Set<string>>();
+  for (const { nodeId, disk, links } of faults) {
+    for (const words of [...disk.map(diskFaultWords), ...links.map(linkFaultWords)])
+      told.set(nodeId, (told.get(nodeId) ?? new Set<string>()).add(words));
+  }
+  const what =
+    partitionWords(faults) ??
+    [...told].map(([nodeId, words]) => `${nodeName(nodeId)}: ${[...words].join(', ')}`).join('; ');
+  if (to === null) return { text: what, tone: 'bad' };
+  return { text: `${what}. Over after ${spanWords(to - from)}`, tone: 'plain' };
+}
+
+/** Where links were cut between sides, and nothing else was done. */
+function partitionWords(faults: Episode['faults']): string | null {
+  const links = faults.flatMap(({ nodeId, links: own }) => own.map((link) => ({ ...link, nodeId })));
+  const isCut = links.every(({ effect, direction }) => effect.kind === 'cut' && direction === 'both');
+  if (!isCut || faults.some(({ disk }) => disk.length > 0)) return null;
+  const sides = sidesWords(links.map(({ nodeId, peer }) => [nodeId, peer]));
+  return sides && `${sides}: the links between are cut`;
+}
+
+export interface MemberChange {
+  voters: readonly NodeId[];
+  joined: readonly NodeId[];
+  /** Also learners that never got their vote. */
+  left: readonly NodeId[];
+  isUndone: boolean;
+}
+
+/** What an episode of members has come to so far. */
+export function memberChangeIn({ items, to }: Episode): MemberChange {
+  const events = items.flatMap((item) =>
+    item.source === 'node' && item.event.type === 'configurationChanged' ? item.event : [],
+  );
+  const configurations = events.map(({ configuration }) => configuration);
+  const last = events.at(-1);
+  const { voters = [], learners = [] } = last?.configuration ?? {};
+  const isMember = (id: NodeId) => voters.includes(id) || learners.includes(id);
+  const came = [...new Set(configurations.flatMap(joining))];
+  return {
+    voters,
+    joined: came.filter(isMember),
+    left: [...new Set([...configurations.flatMap(leaving), ...came.filter((id) => !isMember(id))])],
+    isUndone: to !== null && last !== undefined && isUndoing(last),
+  };
+}
+
+function membersHeadline(episode: Episode): Headline {
+  const { voters, joined, left, isUndone } = memberChangeIn(episode);
+  const vote = `${namesOf(voters)} ${voters.length === 1 ? 'votes' : 'vote'}`;
+  if (isUndone) return { text: `A change of members was undone: ${vote}`, tone: 'plain' };
+  const isOver = episode.to !== null;
+  const told = (ids: readonly NodeId[], verb: string, past: string) =>
+    ids.length === 0 ? [] : [`${namesOf(ids)} ${isOver ? past : ids.length > 1 ? verb : `${verb}s`}`];
+  const changes = [...told(joined, 'join', 'joined'), ...told(left, 'leave', 'left')];
+  const what = changes.length === 0 ? 'The members changed' : changes.join(', ');
+  return { text: `${what}: ${vote}`, tone: isOver ? 'good' : 'warn' };
+}
+
+function joining({ learners, voters, votersOutgoing }: Configuration): readonly NodeId[] {
+  const added = votersOutgoing.length === 0 ? [] : voters.filter((id) => !votersOutgoing.includes(id));
+  return [...learners, ...added];
+}
+
+function leaving({ voters, votersOutgoing }: Configuration): readonly NodeId[] {
+  return votersOutgoing.filter((id) => !voters.includes(id));
+}
+
+function namesOf(nodes: readonly NodeId[]): string {
+  return listed([...new Set(nodes)].sort((left, right) => left - right).map(nodeName));
+}

@@ -1,0 +1,112 @@
+// Keys and values as people read and write them: text, JSON and hex.
+import {
+  type ByteString,
+  byteStringFromText,
+  textFromByteString,
+} from '../../../../engine/protocol/bytes/byte-string.ts';
+import { compact } from '../../../../engine/protocol/bytes/json-source.ts';
+import type { StoredBytes } from '../../../shared/key-view.ts';
+import { duration } from './format.ts';
+
+/** Deeper levels are not indented further: the text would grow with the square of the depth. */
+const INDENTS_MAX = 20;
+
+export type ValueForm = 'text' | 'json' | 'hex';
+
+const HEX_BYTES_A_LINE = 16;
+
+/** Of each end of a key. To lay out 64 KB in several scripts takes the browser seconds. */
+const END_CHARACTERS_MAX = 250;
+
+/** The key, in quotes when it could be misread; a long one without its middle. Bytes that are no text are shown as `\xff`. */
+export function keyWords(key: ByteString): string {
+  const words = wholeKeyWords(key);
+  if (words.length <= 2 * END_CHARACTERS_MAX) return words;
+  return `${words.slice(0, END_CHARACTERS_MAX)} … ${words.slice(-END_CHARACTERS_MAX)}`;
+}
+
+function wholeKeyWords(key: ByteString): string {
+  const text = textFromByteString(key);
+  if (text === null) return key.replace(/[^\x20-\x7e]/g, (byte) => `\\x${hex(byte)}`);
+  return /^[^\s\p{C}"]+( [^\s\p{C}"]+)*$/u.test(text) ? text : JSON.stringify(text);
+}
+
+/** How a value is shown at first. */
+export function usualForm({ bytes, isJson }: StoredBytes): ValueForm {
+  return isJson ? 'json' : textFromByteString(bytes) === null ? 'hex' : 'text';
+}
+
+/** Null: the value cannot be shown so. */
+export function valueText({ bytes }: StoredBytes, form: ValueForm): string | null {
+  if (form === 'hex') return hexLines(bytes);
+  const text = textFromByteString(bytes);
+  if (form === 'text' || text === null) return text;
+  return isJsonText(text) ? indented(text) : null;
+}
+
+/**
+ * What is to be stored for what a person wrote. A string says what is wrong with it. `isJson`: whether the key holds JSON, which
+ * its form does not change; null: it is new, and the form decides.
+ */
+export function storedFrom(
+  text: string,
+  form: ValueForm,
+  isJson: boolean | null = null,
+): StoredBytes | string {
+  const bytes = form === 'hex' ? bytesOfHex(text) : byteStringFromText(text);
+  if (bytes === null) return 'Hex is two digits for each byte, from 00 to ff.';
+  if (form !== 'json' && isJson !== true) return { bytes, isJson: false };
+  const json = textFromByteString(bytes);
+  if (json === null || !isJsonText(json)) {
+    return form === 'json' ? 'This is no JSON yet.' : 'The key holds JSON, and this is none yet.';
+  }
+  return { bytes: byteStringFromText(compact(json)), isJson: isJson ?? true };
+}
+
+/** `59 s`; null for a key without an end. `now`: milliseconds since 1970. */
+export function endWords(expiresAt: number | null, now: number): string | null {
+  if (expiresAt === null) return null;
+  return expiresAt <= now ? 'ends now' : duration(expiresAt - now);
+}
+
+function isJsonText(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false; // a SyntaxError: not JSON
+  }
+}
+
+function bytesOfHex(text: string): ByteString | null {
+  const digits = text.replace(/\s+/g, '');
+  if (!/^([0-9a-f]{2})*$/i.test(digits)) return null;
+  return digits.replace(/../g, (pair) => String.fromCharCode(Number.parseInt(pair, 16)));
+}
+
+function hex(byte: string): string {
+  return byte.charCodeAt(0).toString(16).padStart(2, '0');
+}
+
+function hexLines(bytes: ByteString): string {
+  const lines: string[] = [];
+  for (let at = 0; at < bytes.length; at += HEX_BYTES_A_LINE) {
+    lines.push(Array.from(bytes.slice(at, at + HEX_BYTES_A_LINE), hex).join(' '));
+  }
+  return lines.join('\n');
+}
+
+/** JSON with a line for each member. JSON.parse and JSON.stringify would change long numbers. */
+function indented(json: string): string {
+  let depth = 0;
+  const line = () => `\n${'  '.repeat(Math.min(depth, INDENTS_MAX))}`;
+  return json.replace(/"(?:[^"\\]|\\.)*"|\s+|\[\s*\]|\{\s*\}|[[\]{},:]/g, (token) => {
+    if (token.startsWith('"')) return token;
+    if (token.trim() === '') return '';
+    if (token === ',') return `,${line()}`;
+    if (token === ':') return ': ';
+    if (token.length > 1) return token.replace(/\s+/g, '');
+    depth += token === '[' || token === '{' ? 1 : -1;
+    return token === '[' || token === '{' ? `${token}${line()}` : `${line()}${token}`;
+  });
+}

@@ -1,0 +1,273 @@
+// Describes an election step by step: how the old leader was lost, who asked for votes, what the others answered, and who won.
+
+import {
+  type Answer,
+  type Campaign,
+  type ElectionFacts,
+  failedSuccessorIn,
+  type LeaderEnd,
+} from '../../../../engine/analysis/timeline/election-facts.ts';
+import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
+import { nodeName } from '../text/appearance.ts';
+import { endWords, spanWords, troubleWords } from '../text/episodes.ts';
+import { sentenceOf } from '../text/events.ts';
+import { count, listed } from '../text/format.ts';
+import type { Step } from './explanation.ts';
+
+const RULES_OF_ENDS: Partial<Record<LeaderEnd['how'], string>> = {
+  handedOver: 'E10',
+  lostQuorum: 'E8',
+  deposed: 'E1',
+};
+
+export function electionSteps(episode: Episode, facts: ElectionFacts): readonly Step[] {
+  const { before, after, cause } = episode;
+  const { end, campaigns, wonAt, votes } = facts;
+  const steps: Step[] = failedSuccessorIn(episode) === null ? [] : transferSteps(episode);
+  if (before !== null && end?.how === 'lostQuorum' && cause?.kind === 'fault') {
+    const name = nodeName(before.leaderId);
+    steps.push(
+      {
+        at: cause.from,
+        nodeId: null,
+        text: `${name} led term ${before.term}, and ${troubleWords(cause)}.`,
+        rules: [],
+      },
+      {
+        at: end.toldAt,
+        nodeId: null,
+        text: `${name} ${endWords(end, null)}, and stepped down.`,
+        rules: ['E8'],
+      },
+    );
+  } else if (before !== null && end !== null && (end.how !== 'silent' || cause?.kind === 'outage')) {
+    const text = `${nodeName(before.leaderId)} led term ${before.term}, and ${endWords(end, cause)}.`;
+    // A member elsewhere does not tell why.
+    const rule = end.how === 'deposed' && end.reason === '' ? undefined : RULES_OF_ENDS[end.how];
+    steps.push({ at: end.at, nodeId: null, text, rules: rule === undefined ? [] : [rule] });
+  }
+  const isShortened = episode.items.some(({ isAfterGap }) => isAfterGap);
+  for (const { campaign, times } of folded(campaigns)) {
+    const hasWon = campaign.candidate === after?.leaderId && campaign.term === after.term;
+    steps.push(
+      campaignStep(
+        campaign,
+        isShortened && times > 1 ? Number.POSITIVE_INFINITY : times,
+        hasWon ? votes : [],
+      ),
+    );
+  }
+  if (after !== null && wonAt !== null) {
+    const name = nodeName(after.leaderId);
+    // Members of clusters elsewhere do not tell who voted for them.
+    const had = votes.length === 0 ? '' : ` had the votes of ${listed(votes.map(nodeName))}, a majority, and`;
+    const text = `${name}${had} led term ${after.term}.`;
+    steps.push({ at: wonAt, nodeId: null, text, rules: ['E4'] });
+  }
+  return steps.sort((one, other) => one.at - other.at);
+}
+
+function transferSteps({ items }: Episode): Step[] {
+  return items.flatMap((item) =>
+    item.source === 'node' && (item.event.type === 'transferStarted' || item.event.type === 'transferEnded')
+      ? { at: item.at, nodeId: item.nodeId, text: `${sentenceOf(item).text}.`, rules: ['E10'] }
+      : [],
+  );
+}
+
+/** Positive: `left` is ahead. [E5] */
+export function compareLogs(left: LogEnd, right: LogEnd): number {
+  return left.term - right.term || left.index - right.index;
+}
+
+/** What `own` has and `other` lacks: `entry 775`, `3 entries`. */
+export function moreWords(own: LogEnd, other: LogEnd): string {
+  if (own.term !== other.term) return `entries of term ${own.term}`;
+  const more = own.index - other.index;
+  return more === 1 ? `entry ${count(own.index)}` : `${count(more)} entries`;
+}
+
+interface Folded {
+  campaign: Campaign;
+  times: number;
+}
+
+/** Joins campaigns of one node for one term that got the same answers. */
+function folded(campaigns: readonly Campaign[]): readonly Folded[] {
+  const known = new Map<string, Folded>();
+  for (const campaign of campaigns) {
+    const { candidate, term, preVote, answers } = campaign;
+    const told = answers.map(({ voter, granted, rule }) => `${voter} ${granted} ${rule}`).sort();
+    const key = [candidate, term, preVote, gaveUpWords(campaign), ...new Set(told)].join(', ');
+    const same = known.get(key);
+    if (same === undefined) known.set(key, { campaign, times: 1 });
+    else same.times += 1;
+  }
+  return [...known.values()];
+}
+
+/** `votes`: those that made the candidate leader; empty when they did not. */
+function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[]): Step {
+  const { at, candidate, term, preVote, answers, reason, rule, logEnd } = campaign;
+  const name = nodeName(candidate);
+  // Who is cut off goes on asking, also when this is long over.
+  const often =
+    times === 1
+      ? ''
+      : times === Number.POSITIVE_INFINITY || (times > 5 && answers.length === 0)
+        ? ' again and again'
+        : ` ${count(times)} times`;
+  const upTo = !logEnd?.index ? '' : `, with a log up to entry ${count(logEnd.index)}`;
+  const what = preVote
+    ? `asked${often} whether it could win term ${term}`
+    : `asked${often} for votes in term ${term}${upTo}`;
+  const why = preVote
+    ? whyAsked(name, times > 1 && reason.startsWith('no majority') ? '' : reason)
+    : rule === 'E10'
+      ? `Told by the leader to take over, ${name}`
+      : name;
+  const refusals = answers.filter(({ granted }) => !granted);
+  const rules = [...(preVote ? [rule, 'E6'] : ['E5']), ...refusals.map((answer) => answer.rule)];
+  const gaveUp = gaveUpWords(campaign);
+  if (gaveUp !== '' && campaign.gaveUp !== null) rules.push(campaign.gaveUp.rule);
+  return {
+    ...{ at, nodeId: null, rules: [...new Set(rules)] },
+    text: `${why} ${what}. ${answersWords(campaign, votes)}${slowWords(campaign)}${gaveUp}`,
+  };
+}
+
+/** Why nothing came of a yes. Those that are told here may have arrived too late, or never. */
+function gaveUpWords({ candidate, answers, gaveUp, isRepeated }: Campaign): string {
+  if (!answers.some(({ granted }) => granted)) return '';
+  if (gaveUp === null) return isRepeated ? ` ${inVainWords(nodeName(candidate), answers)}.` : '';
+  const { reason, yieldedTo } = gaveUp;
+  const why =
+    yieldedTo === null
+      ? reason.replace(/^heard/, 'it heard')
+      : `${nodeName(yieldedTo)} was asking too, and went first`;
+  return ` ${nodeName(candidate)} gave up before it had heard yes from a majority${why && `: ${why}`}.`;
+}
+
+function inVainWords(name: string, answers: readonly Answer[]): string {
+  const granted = answers.filter((answer) => answer.granted);
+  const lost = [...new Set(granted.flatMap(({ voter, isLost }) => (isLost ? nodeName(voter) : [])))];
+  if (lost.length > 0) return `What ${listed(lost)} said was lost on a cut link`;
+  const delayMs = Math.max(...granted.map((answer) => answer.delayMs));
+  if (delayMs < SOON_MS) return `That was no majority, or did not reach ${name} in time`;
+  return `${name} got no further before its time ran out: a slowed link held question and answer back for ${spanWords(delayMs)}`;
+}
+
+/** A step has the time of its question. Answers that come later than this say so. */
+const SOON_MS = 100;
+
+/** On a busy machine, a voter may have had the question for a while before it came to it. */
+function slowWords({ at, answers, preVote, isForeign }: Campaign): string {
+  const firsts = answers.filter((answer) => answers.find(({ voter }) => voter === answer.voter) === answer);
+  const last = firsts.at(-1);
+  if (last === undefined || last.at - at <= SOON_MS) return '';
+  const [whom, later] = [
+    firsts.length === 1 ? nodeName(last.voter) : 'the last of them',
+    spanWords(last.at - at),
+  ];
+  // Other programs may record an answer only when it is back.
+  if (isForeign) return ` The answer of ${whom} is recorded ${later} later.`;
+  const rule =
+    preVote || last.delayMs > 0
+      ? ''
+      : ' A candidate sends it only when the new term is on its own disk, and the link takes its time too.';
+  return ` The question was taken up by ${whom} ${later} later.${rule}`;
+}
+
+/** Up to the verb: `n1 heard from no leader for an election timeout and`. */
+function whyAsked(name: string, reason: string): string {
+  if (reason === '') return name;
+  if (reason === 'asked to campaign') return `${name} was ${reason} and`;
+  if (reason.startsWith('no majority')) return `${name} tried again and`;
+  return reason.startsWith('heard') ? `${name} ${reason} and` : `${capital(reason)}: ${name}`;
+}
+
+function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
+  const { answers, preVote } = campaign;
+  // Other programs need not record every message.
+  if (answers.length === 0 && campaign.isForeign) return 'No answer is recorded.';
+  if (answers.length === 0 && counted.length === 1) return 'It is the only voter.';
+  if (answers.length === 0 && campaign.isSlowed) return 'No answer came in time. Its links were slowed.';
+  if (answers.length === 0) return campaign.isAnsweredLate ? 'No answer came in time.' : 'Nobody answered.';
+  const granted = answers.filter((answer) => answer.granted);
+  const hasAgreed = ({ voter }: Answer) => granted.some((answer) => answer.voter === voter);
+  const isLast = (answer: Answer) => answers.findLast(({ voter }) => voter === answer.voter) === answer;
+  const refused = answers.filter((answer) => !answer.granted && (isLast(answer) || hasAgreed(answer)));
+  // A vote leaves a node only when it is on its disk.
+  const isLate = ({ voter }: Answer) => !preVote && counted.length > 0 && !counted.includes(voter);
+  granted.sort((one, other) => Number(isLate(one)) - Number(isLate(other)));
+  const yes = together(granted, (answer, voters) => {
+    if (preVote) return `${listed(voters)} said yes.`;
+    if (isLate(answer) && answer.isLost)
+      return `${listed(voters)} agreed as well, but that was lost on a cut link.`;
+    return isLate(answer)
+      ? `${listed(voters)} agreed as well, but others made a majority without that.`
+      : voteWords(voters, answer, campaign);
+  });
+  const no = together(refused, (answer, voters) => {
+    const [names, why] = [listed(voters), refusalWords(answer, campaign)];
+    if (!hasAgreed(answer))
+      return `${names} refused: ${why}.${answer.isLost ? ' That was lost on a cut link.' : ''}`;
+    return isLast(answer) ? `Later ${names} refused: ${why}.` : `Before that ${names} had refused: ${why}.`;
+  });
+  return [...yes, ...no].join(' ');
+}
+
+/** The voter's own words would mislead here: they tell its belief as a fact, and "its log" is the candidate's. */
+export function refusalWords(
+  { rule, reason, logEnd: own }: Pick<Answer, 'rule' | 'reason' | 'logEnd'>,
+  { candidate, logEnd, term }: Pick<Campaign, 'candidate' | 'logEnd' | 'term'>,
+): string {
+  if (rule === 'E6') return `term ${term} had begun there already`;
+  // About itself a voter is not mistaken.
+  if (rule === 'E7') return reason.startsWith('it ') ? reason : `as far as was known there, ${reason}`;
+  if (rule !== 'E5' || !own || !logEnd || compareLogs(own, logEnd) <= 0) return reason;
+  return behindWords(candidate, logEnd, own);
+}
+
+function behindWords(candidate: NodeId, logEnd: LogEnd, own: LogEnd): string {
+  const end = ({ index, term }: LogEnd) => `entry ${count(index)} of term ${term}`;
+  return `${nodeName(candidate)}’s log ${logEnd.index === 0 ? 'is empty' : `ends with ${end(logEnd)}`}, behind the voter’s ${end(own)}`;
+}
+
+/** One sentence for all voters of whom the same is to be said. */
+function together(
+  answers: readonly Answer[],
+  say: (answer: Answer, voters: readonly string[]) => string,
+): string[] {
+  const sentences = answers.map((answer) => {
+    const alike = answers.filter((other) => say(other, []) === say(answer, []));
+    return say(answer, [...new Set(alike.map(({ voter }) => voter))].sort((a, b) => a - b).map(nodeName));
+  });
+  return [...new Set(sentences)];
+}
+
+function voteWords(
+  voters: readonly string[],
+  { logEnd: own }: Answer,
+  { candidate, logEnd }: Campaign,
+): string {
+  const voted = `${listed(voters)} voted for it`;
+  if (!own || !logEnd) return `${voted}.`;
+  if (compareLogs(logEnd, own) < 0)
+    return `${voted}, which Raft forbids: ${behindWords(candidate, logEnd, own)}.`;
+  if (logEnd.index === 0) return `${voted}.`;
+  const [ends, has] =
+    voters.length === 1 ? ['its own log ends', 'it has'] : ['their own logs end', 'they have'];
+  if (own.index === 0) return `${voted}: ${has} no entry yet, and so none that ${nodeName(candidate)} lacks.`;
+  if (compareLogs(logEnd, own) === 0) return `${voted}: ${ends} with the same entry.`;
+  if (own.term < logEnd.term) {
+    const theirs = `that of ${nodeName(candidate)} in term ${logEnd.term}`;
+    return `${voted}: ${ends} in term ${own.term}, ${theirs}.${own.index > logEnd.index ? ' The later term counts, not the length.' : ''}`;
+  }
+  return `${voted}: ${ends} with entry ${count(own.index)}, so ${has} nothing that ${nodeName(candidate)} lacks.`;
+}
+
+export function capital(text: string): string {
+  return `${text[0]?.toUpperCase() ?? ''}${text.slice(1)}`;
+}

@@ -1,0 +1,344 @@
+// Explains an outage, a fault or a change of members: what followed from it, and why the others could go on.
+
+import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import { electionFacts } from '../../../../engine/analysis/timeline/election-facts.ts';
+import { NEAR_MS } from '../../../../engine/analysis/timeline/episode-draft.ts';
+import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import { isDown, nodeName } from '../text/appearance.ts';
+import {
+  headlineOf,
+  memberChangeIn,
+  outageBegin,
+  outageSpan,
+  outageStates,
+  removedIn,
+} from '../text/episodes.ts';
+import { isEcho, logWords, sentenceOf } from '../text/events.ts';
+import { count, listed } from '../text/format.ts';
+import { type Context, type Explanation, episodesDuring, leadsStill, type Step } from './explanation.ts';
+import { liarsIn } from './lying-disks.ts';
+
+export function explainOutage(episode: Episode, context: Context): Explanation {
+  const { nodes, to } = episode;
+  const { standstill } = context;
+  const states = outageStates(episode);
+  const away = [...states].flatMap(([id, state]) => (state === 'running' ? [] : id));
+  const names = listed((to === null && away.length > 0 ? away : nodes).map(nodeName));
+  const common = { steps: stepsOf(episode, context), otherwise: null, clients: null };
+  if (outageBegin(episode) === 'start') {
+    const answer =
+      'Each reads its log, connects to the others and waits for a leader. If none speaks, whoever has a vote asks for those of the others.';
+    return { ...common, question: `What did ${names} do first?`, answer };
+  }
+  if (to !== null) return { ...common, ...howItEnded(episode, to, context) };
+  if (away.length === 0) {
+    const answer = `A leader to follow${standstill === null ? '' : `, and there is none: ${standstill.reason}`}.`;
+    return { ...common, question: `What ${nodes.length === 1 ? 'does' : 'do'} ${names} wait for?`, answer };
+  }
+  const successor = whoTookOver(episode, context);
+  const isSilent = away.every((id) => states.get(id) === 'out of reach');
+  if (isSilent && (successor === null || standstill !== null))
+    return { ...common, question: `What has become of ${names}?`, answer: silenceWords(context) };
+  if (standstill !== null) {
+    const answer = `A write must reach the disks of a majority, but ${standstill.reason}.`;
+    const otherwise = {
+      title: 'Had they acknowledged writes all the same',
+      text: 'The others, once they are back, could elect a leader that has never heard of them.',
+    };
+    return { ...common, question: `Why can nobody write without ${names}?`, answer, otherwise };
+  }
+  return { ...common, ...(successor ?? whoLeadsWithout(names, context)) };
+}
+
+function silenceWords({ standstill }: Context): string {
+  const writes =
+    standstill === null
+      ? 'Writes go on either way, as long as a majority works together.'
+      : 'If all who are silent are down, no majority is left, and nobody can write.';
+  return `No answer comes here. That does not tell a member that is down from one that only this window cannot reach. ${writes}`;
+}
+
+/** Null unless a leader was among them, and has been replaced. */
+function whoTookOver(
+  episode: Episode,
+  { episodes }: Context,
+): Pick<Explanation, 'question' | 'answer'> | null {
+  // A leader that is stopped hands over first.
+  const isIts = ({ before, cause, to }: Episode) =>
+    episode.nodes.includes(before?.leaderId ?? 0) &&
+    (cause?.id === episode.id || Math.abs(episode.from - (to ?? 0)) < NEAR_MS);
+  const { before, after } = episodes.findLast((other) => other.after !== null && isIts(other)) ?? {};
+  if (!before || !after) return null;
+  const answer = `${nodeName(after.leaderId)}${after.leaderId === before.leaderId ? ' itself' : ''}, in term ${after.term}.`;
+  return { question: `Who took over from ${nodeName(before.leaderId)}?`, answer };
+}
+
+/** Of an outage that goes on while a majority is up. */
+function whoLeadsWithout(
+  names: string,
+  context: Context,
+): Pick<Explanation, 'question' | 'answer' | 'otherwise'> {
+  const { episodes } = context;
+  const open = episodes.findLast((other) => other.isLost && other.to === null);
+  // A candidate that was paused may win its term after a later one has begun.
+  const termOf = ({ after }: Episode) => after?.term ?? 0;
+  const last = episodes
+    .filter(termOf)
+    .sort((left, right) => termOf(left) - termOf(right))
+    .at(-1);
+  const leaderId = open?.before?.leaderId ?? last?.after?.leaderId ?? 0;
+  const isAway = episodes.some(
+    (other) => other.to === null && outageStates(other).get(leaderId) === 'paused',
+  );
+  if (open === undefined && !isAway && (last === undefined || leadsStill(last, context))) {
+    const answer = 'A write is done when a majority has it on disk. Nobody waits for the others.';
+    const otherwise = {
+      title: 'Had the leader gone instead',
+      text: 'As many would be left, a majority: if they reach each other, they elect one of themselves. Writes would stop until then.',
+    };
+    return { question: `Why do writes go on without ${names}?`, answer, otherwise };
+  }
+  const answer =
+    open !== undefined && electionFacts(open).candidates.length > 0
+      ? 'The others are electing one of themselves. Writes wait until then.'
+      : 'Nobody has asked for votes yet: the others do when their connection to it breaks, or after an election timeout.';
+  const question = leaderId === 0 ? 'Who is going to lead?' : `Who takes over from ${nodeName(leaderId)}?`;
+  return { question, answer, otherwise: null };
+}
+
+function howItEnded(
+  episode: Episode,
+  to: number,
+  { episodes }: Context,
+): Pick<Explanation, 'question' | 'answer'> {
+  const { nodes, items } = episode;
+  const names = listed([...outageStates(episode).keys()].map(nodeName));
+  const removed = listed(removedIn(episode).map(nodeName));
+  if (removed !== '') {
+    const answer = `The others removed ${removed} from the members: nobody waits for a node that has left.`;
+    return { question: `What became of ${names}?`, answer };
+  }
+  const question = `How did ${names} come back?`;
+  const span = `${names} ${nodes.length === 1 ? 'was' : 'were'} away ${outageSpan(episode, to)}.`;
+  const started = items.findLast((item) => item.source === 'node' && item.event.type === 'started');
+  if (started?.source !== 'node' || started.event.type !== 'started' || nodes.length > 1)
+    return { question, answer: span };
+  const hasWon = episodes.some((other) => other.after?.leaderId === started.nodeId && other.to === to);
+  const then = hasWon ? 'was elected with that' : catchUpWords(started, to, episodes);
+  return {
+    question,
+    answer: `${span} It had ${logWords(started.event.lastIndex)} on its disk, and ${then}.`,
+  };
+}
+
+/** A snapshot that a node takes over so soon after it has found its leader is one that it lacked when it started. */
+const CATCH_UP_MS = 5000;
+
+function catchUpWords(started: FeedItem, backAt: number, episodes: readonly Episode[]): string {
+  for (const item of episodes.flatMap(({ items }) => items)) {
+    if (item.source !== 'node' || item.event.type !== 'snapshotInstalled') continue;
+    if (item.nodeId !== started.nodeId || item.at < started.at || item.at > backAt + CATCH_UP_MS) continue;
+    const { from, index } = item.event;
+    return `got the snapshot of ${nodeName(from)} up to entry ${count(index)}: the entries that it lacked were in that log no more`;
+  }
+  return 'gets from its leader whatever it lacks';
+}
+
+export function explainFault(episode: Episode, context: Context): Explanation {
+  const disks = faultyIn([episode], 'disk');
+  const links = faultyIn([episode], 'links');
+  const ofLinks = `on ${listed(links)} links`;
+  const where =
+    disks.length === 0 ? ofLinks : `with ${listed(disks)} disk${links.length === 0 ? '' : ` and ${ofLinks}`}`;
+  const during = episodesDuring(episode, context);
+  const isOfOthers = ({ nodes }: Episode) => nodes.some((id) => !episode.nodes.includes(id));
+  const isAlone =
+    faultyIn([episode, ...during], 'disk').length === 1 &&
+    !during.some((other) => other.kind === 'outage' && other.cause?.id !== episode.id && isOfOthers(other));
+  const rule =
+    disks.length === 0 || isAlone || during.some(({ cause }) => cause?.id === episode.id)
+      ? ''
+      : ' More than one node was in trouble, and a write waits until a majority has it on disk.';
+  const { standstill } = context;
+  const now = episode.to === null && standstill !== null ? ` Writes wait now: ${standstill.reason}.` : '';
+  return {
+    question: `What came of the trouble ${where}?`,
+    answer:
+      liarsIn([episode]).length > 0
+        ? lieOutcome(episode, context)
+        : `${faultOutcome(episode, context)}${now || rule}`,
+    steps: stepsOf(episode, context),
+    otherwise: deposed(episode, effectsOf(episode, context)),
+    clients: null,
+  };
+}
+
+/** Whose disks or links: `n1’s`. */
+function faultyIn(episodes: readonly Episode[], where: 'disk' | 'links'): readonly string[] {
+  const ids = episodes.flatMap(({ faults }) =>
+    faults.flatMap((told) => (told[where].length > 0 ? told.nodeId : [])),
+  );
+  return [...new Set(ids)].map((id) => `${nodeName(id)}’s`);
+}
+
+function lieOutcome({ from }: Episode, { broken }: Context): string {
+  const rule =
+    'Nobody notices a sync that lies until the power is cut. Then writes can be gone that were acknowledged because of it.';
+  return broken === null || broken.to < from
+    ? rule
+    : `${rule} A promise was broken afterwards: ${broken.message}.`;
+}
+
+function faultOutcome(episode: Episode, context: Context): string {
+  const told = (episodes: readonly Episode[]) =>
+    episodes.map((each) => `${headlineOf(each).text}.`).join(' ');
+  const effects = effectsOf(episode, context);
+  if (effects.length > 0) return told(effects);
+  const elections = episodesDuring(episode, context).filter(({ kind }) => kind === 'election');
+  if (elections.length > 0) return `It came together with something else. ${told(elections.slice(-1))}`;
+  if (episode.to === null && context.standstill !== null) return 'No other leader has been elected.';
+  const so = episode.to === null ? 'So far it has brought no election' : 'It brought no election';
+  return `${so}: for that, a majority must miss its leader for a whole election timeout.`;
+}
+
+/** Where a leader heard no majority any more, and another one was elected while the fault lasted. */
+function deposed({ to: healedAt }: Episode, effects: readonly Episode[]): Explanation['otherwise'] {
+  const election = effects.find(
+    (effect) => effect.after !== null && electionFacts(effect).end?.how === 'lostQuorum',
+  );
+  if (election === undefined || election.before === null || election.after === null) return null;
+  const [old, next] = [nodeName(election.before.leaderId), nodeName(election.after.leaderId)];
+  if (old === next || (healedAt !== null && healedAt <= (election.to ?? 0))) return null;
+  return {
+    title: `Had ${old} gone on answering`,
+    text: `Its clients could have read what others had long changed through ${next}.`,
+  };
+}
+
+export function explainMembers(episode: Episode): Explanation {
+  // Every node tells of every change.
+  const steps = firstOfEach(ownSteps(episode), ({ text }) => text);
+  return { ...membersWords(episode), steps, clients: null };
+}
+
+const ONE_IS_SAFE =
+  'With one node more or less, any majority of the old members shares a node with any majority of the new ones (thesis §4.1).';
+const SEVERAL_ARE_NOT =
+  'With several in one step, a majority of the old members and one of the new ones could decide apart from each other.';
+const BOTH_ARE_ASKED =
+  'Nodes learn of a change one after the other, so for a while the old members and the new ones are both asked.';
+
+function membersWords(episode: Episode): Pick<Explanation, 'question' | 'answer' | 'otherwise'> {
+  const { joined, isUndone } = memberChangeIn(episode);
+  if (isUndone) {
+    const answer =
+      'Its entry was not committed, and a later leader had another in its place. A node goes by the newest configuration in its log, so the one before is in force again.';
+    return { question: 'Why did the members not change?', answer, otherwise: null };
+  }
+  // etcd takes one step. Of members that are only asked, the step in between may have been missed.
+  const joints = episode.items
+    .flatMap((item) =>
+      item.source === 'node' && item.event.type === 'configurationChanged' ? item.event.configuration : [],
+    )
+    .filter(({ votersOutgoing }) => votersOutgoing.length > 0);
+  const wasJoint = joints.length > 0;
+  if (joined.length > 0) {
+    const text = 'Writes that need its vote would have waited until it had the whole log.';
+    return {
+      question: 'Why does a new node not vote at once?',
+      answer: `Whoever is new gets the log first, and then its vote.${wasJoint ? ` ${BOTH_ARE_ASKED}` : ''}`,
+      otherwise: { title: 'Had it voted at once', text },
+    };
+  }
+  if (!wasJoint) {
+    const answer = `A change is an entry of the log, and one is under way at a time. ${ONE_IS_SAFE}`;
+    const otherwise = { title: 'Had several changed at once', text: SEVERAL_ARE_NOT };
+    return { question: 'How can the members change while they work?', answer, otherwise };
+  }
+  const isOneByOne = joints.every(({ voters, votersOutgoing }) => votersOutgoing.length - voters.length <= 1);
+  const text = isOneByOne
+    ? `Here that would have been safe too. ${ONE_IS_SAFE} ${SEVERAL_ARE_NOT}`
+    : SEVERAL_ARE_NOT;
+  const isSeveral = new Set(joints.map(({ voters }) => String(voters))).size > 1;
+  const otherwise = {
+    title: isSeveral ? 'Had each change taken one step' : 'Had they changed in one step',
+    text,
+  };
+  return { question: 'Why do the members change in two steps?', answer: BOTH_ARE_ASKED, otherwise };
+}
+
+function effectsOf(episode: Episode, { episodes }: Context): readonly Episode[] {
+  return episodes.filter(({ cause }) => cause?.id === episode.id);
+}
+
+function stepsOf(episode: Episode, context: Context): readonly Step[] {
+  const effects = effectsOf(episode, context).map((effect) => ({
+    // An election is told by its result.
+    ...{
+      at: (effect.after === null ? null : effect.to) ?? effect.from,
+      nodeId: null,
+      text: `${headlineOf(effect).text}.`,
+      rules: [],
+      about: effect,
+    },
+  }));
+  const steps = [...ownSteps(episode), ...effects].sort((left, right) => left.at - right.at);
+  // A slow disk raises its alarm with every sync, each time after a few milliseconds more or less.
+  return firstOfEach(steps, ({ nodeId, text }) => `${nodeId} ${text.replace(/of life for .*/, '')}`);
+}
+
+function ownSteps({ kind, items }: Episode): readonly Step[] {
+  const told = items.filter((item, position) => !isEcho(item) && !isDetail(item, items, position));
+  // What a person did to a node is left out, because its effect is a step already.
+  const isDone = (item: FeedItem) =>
+    item.source === 'userAction' && item.nodeId !== null && kind !== 'members';
+  return told
+    .filter((item) => !isDone(item))
+    .map((item) => {
+      const { text, rule } = sentenceOf(item);
+      return {
+        at: item.at,
+        nodeId: item.nodeId,
+        text: /[.!?]$/.test(text) ? text : `${text}.`,
+        rules: rule === null ? [] : [rule],
+      };
+    });
+}
+
+/** Another item says it too, or says more. */
+function isDetail(item: FeedItem, items: readonly FeedItem[], position: number): boolean {
+  if (item.source === 'process') {
+    const former = items
+      .slice(0, position)
+      .findLast(({ source, nodeId }) => source === 'process' && nodeId === item.nodeId);
+    const isResumed =
+      item.process.state === 'running' && former?.source === 'process' && former.process.state === 'paused';
+    return item.process.state !== 'paused' && !isResumed && (item.process.exit === null || !isDown(item));
+  }
+  if (item.source !== 'node') return false;
+  if (item.event.type !== 'faultsChanged') return 'peer' in item.event;
+  const next = items.slice(position + 1).find((other) => faultsIn(other) !== null);
+  if (next?.nodeId !== item.nodeId || next.at - item.at >= TOGETHER_MS) return false;
+  const before = items
+    .slice(0, position)
+    .findLast((other) => other.nodeId === item.nodeId && faultsIn(other) !== null);
+  // On the way up, or on the way down.
+  const count = faultsIn(item) ?? 0;
+  return (faultsIn(next) ?? 0) > count || (before !== undefined && (faultsIn(before) ?? 0) > count);
+}
+
+/** How many faults the node has now; null for other items. */
+function faultsIn(item: FeedItem): number | null {
+  if (item.source !== 'node' || item.event.type !== 'faultsChanged') return null;
+  const { disk, links } = item.event.faults;
+  return disk.length + links.length;
+}
+
+/** Links of one partition are cut one after the other. */
+const TOGETHER_MS = 1000;
+
+/** Leaves out steps with the key of an earlier one. */
+function firstOfEach(steps: readonly Step[], keyOf: (step: Step) => string): readonly Step[] {
+  const keys = new Set<string>();
+  return steps.filter((step) => !keys.has(keyOf(step)) && keys.add(keyOf(step)));
+}

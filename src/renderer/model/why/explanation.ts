@@ -1,0 +1,70 @@
+// What a card says: a question of this case, the answer, what happened with its figures, and the rules at work.
+
+import type { ClusterView, FeedItem, Judgement } from '../../../../engine/analysis/model/cluster-view.ts';
+import { endsLeadership } from '../../../../engine/analysis/timeline/episode-draft.ts';
+import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { Standstill } from '../cluster/unavailability.ts';
+
+/** The user asks why: about a whole episode, or one event of it. */
+export interface Question {
+  episode: Episode;
+  item: FeedItem | null;
+}
+
+export interface Step {
+  /** Milliseconds since 1970. */
+  at: number;
+  /** Who did it; null where the text names them. */
+  nodeId: NodeId | null;
+  text: string;
+  /** Of engine/SPEC.md */
+  rules: readonly string[];
+  /** What it tells of, where that has a card of its own. */
+  about?: Episode;
+  /** It began before the first step, and stands behind that. */
+  isOlder?: boolean;
+}
+
+export interface Explanation {
+  question: string;
+  /** One or two sentences; null where the steps say it all. */
+  answer: string | null;
+  steps: readonly Step[];
+  /** What would have come of something else, as far as it follows from the facts. */
+  otherwise: { title: string; text: string } | null;
+  /** What clients noticed. */
+  clients: string | null;
+}
+
+/**
+ * What an explanation may look up beside the episode: the others, the last experiment, what keeps the cluster from writing now,
+ * and the promise that the judges have found broken.
+ */
+export interface Context {
+  episodes: readonly Episode[];
+  standstill: Standstill | null;
+  experiment: ClusterView['experiment'];
+  broken: Judgement['broken'];
+}
+
+/** An election is wanted from its leader's end on, though nobody may be able to ask for votes then. */
+export function beginOf({ from, cause }: Episode): number {
+  return cause?.kind === 'outage' ? Math.min(from, cause.from) : from;
+}
+
+/** The others that went on at some time during this one. */
+export function episodesDuring(episode: Episode, { episodes }: Context): readonly Episode[] {
+  const endOf = ({ to }: Episode) => to ?? Number.POSITIVE_INFINITY;
+  return episodes.filter(
+    (other) => other.id !== episode.id && beginOf(other) < endOf(episode) && beginOf(episode) < endOf(other),
+  );
+}
+
+/** Whether the winner of this election has no successor, and has neither stepped down nor died since. */
+export function leadsStill({ after, to }: Episode, { episodes }: Context): boolean {
+  if (after === null) return false;
+  const isEnd = (item: FeedItem) =>
+    item.nodeId === after.leaderId && item.at >= (to ?? 0) && endsLeadership(item);
+  return !episodes.some((other) => (other.after?.term ?? 0) > after.term || other.items.some(isEnd));
+}

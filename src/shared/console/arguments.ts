@@ -1,0 +1,101 @@
+// Turns the words of a console line into the arguments of a command. Wrong ones get an error that shows how to write them.
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { CommandHelp, NodeTarget } from './command.ts';
+import { argumentText, signatureOf } from './commands.ts';
+import type { Word } from './line.ts';
+import { flagOf, type OptionTable, type ValuesOf } from './options.ts';
+
+/** Thrown for a wrong line. parseConsoleLine catches it, and returns its message. */
+export class Refusal extends Error {}
+
+export function refuse(message: string): never {
+  throw new Refusal(message);
+}
+
+export function wrongArguments(help: CommandHelp, why: string): never {
+  return refuse(`${why} Usage: ${signatureOf(help)}. Example: ${help.examples[0]}`);
+}
+
+/** Separates options (`--name value` or `--name=value`) from the other words. Of an option given twice, the last counts. */
+export function splitOptions<Table extends OptionTable>(
+  help: CommandHelp,
+  words: readonly Word[],
+  table: Table,
+): { plain: Word[]; options: ValuesOf<Table> } {
+  const plain: Word[] = [];
+  const options: Record<string, unknown> = {};
+  for (let position = 0; position < words.length; position += 1) {
+    const word = words[position];
+    if (word === undefined) break;
+    if (word.quoted || !word.text.startsWith('--')) {
+      plain.push(word);
+      continue;
+    }
+    const written = word.equals < 0 ? word.text : word.text.slice(0, word.equals);
+    const [name, option] =
+      Object.entries(table).find(([each]) => flagOf(each) === written.toLowerCase()) ??
+      wrongArguments(help, `There is no option ${written}.`);
+    let given = word.equals < 0 ? '' : word.text.slice(word.equals + 1);
+    if (word.equals < 0 && option.takes !== undefined) {
+      position += 1;
+      given = words[position]?.text ?? '';
+    }
+    options[name] =
+      option.read(given) ??
+      option.read(given.replace(/^(["'])(.*)\1$/, '$2')) ??
+      wrongArguments(help, `${written} takes ${option.expects}.`);
+  }
+  return { plain, options: options as ValuesOf<Table> };
+}
+
+/** Refuses fewer than `countMin` or more than `countMax` arguments. */
+export function checkCount(
+  help: CommandHelp,
+  words: readonly Word[],
+  countMin: number,
+  countMax: number,
+): void {
+  if (words.length < countMin) needsMore(help, words.length);
+  if (words.length > countMax) {
+    const extra = words[countMax]?.text ?? '';
+    wrongArguments(
+      help,
+      countMax === 0 ? `${help.name} takes nothing.` : `"${extra}" is more than ${help.name} takes.`,
+    );
+  }
+}
+
+export function textOf(help: CommandHelp, word: Word | undefined): string {
+  return word?.text ?? needsMore(help);
+}
+
+/** `given`: the number of arguments that are there. */
+function needsMore(help: CommandHelp, given?: number): never {
+  const missing = given === undefined ? undefined : help.arguments[given];
+  return wrongArguments(help, `${help.name} needs ${missing ? argumentText(missing) : 'more'}.`);
+}
+
+export function numberOf(help: CommandHelp, word: Word | undefined, max: number): number {
+  const text = word?.text.replace(/(ms|%)$/, '') ?? '';
+  const number = /^\d+(\.\d+)?$/.test(text) ? Number(text) : Number.NaN;
+  if (!(number <= max)) wrongArguments(help, `"${word?.text ?? ''}" is not a number from 0 to ${max}.`);
+  return number;
+}
+
+export function wholeOf(help: CommandHelp, word: Word, max: number): number {
+  const number = numberOf(help, word, max);
+  if (!Number.isInteger(number)) wrongArguments(help, `"${word.text}" is not a whole number.`);
+  return number;
+}
+
+export function targetOf(help: CommandHelp, text = ''): NodeTarget {
+  const name = text.toLowerCase();
+  if (name === 'leader' || name === 'follower') return { kind: name };
+  return { kind: 'node', nodeId: nodeOf(help, text, 'leader, follower, n1, n2, n3 …') };
+}
+
+export function nodeOf(help: CommandHelp, text: string, known = 'n1, n2, n3 …'): NodeId {
+  const match = /^n?([1-9]\d{0,5})$/i.exec(text);
+  if (match === null) wrongArguments(help, `"${text}" is not a node: write ${known}`);
+  return Number(match?.[1]);
+}

@@ -1,0 +1,253 @@
+// Parses a console line into a ConsoleCommand, or into an error message that shows how to write it. Whether a node exists is
+// checked later, when the command is carried out.
+import { editDistance } from '../../../engine/protocol/bytes/edit-distance.ts';
+import {
+  figureOfFault,
+  isNamedDiskFault,
+  LINK_EFFECTS,
+  type LinkEffect,
+  namedDiskFault,
+} from '../../../engine/protocol/control/faults.ts';
+import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
+import {
+  checkCount,
+  nodeOf,
+  numberOf,
+  Refusal,
+  refuse,
+  splitOptions,
+  targetOf,
+  wholeOf,
+  wrongArguments,
+} from './arguments.ts';
+import type { CommandHelp, ConsoleCommand, NodeTarget } from './command.ts';
+import { COMMAND_HELP, FAULT_CHOICES, findCommand, LOAD_DEFAULTS } from './commands.ts';
+import { OPERATION_COMMANDS } from './key-commands.ts';
+import { parseOperations, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
+import { splitWords, type Word } from './line.ts';
+import { LOAD_OPTIONS } from './options.ts';
+
+const SEED_MAX = 2 ** 32 - 1;
+/** Of a word that is no command. */
+const SHOWN_CHARS_MAX = 100;
+/** Room for the largest bulk-set. */
+const WORDS_MAX = 25_000;
+/** They are all sent at once. */
+const OPERATIONS_MAX = 1000;
+
+/** `command` is null for an empty line or a comment (`# …`). */
+export type ParsedLine = { ok: true; command: ConsoleCommand | null } | { ok: false; message: string };
+
+export function parseConsoleLine(line: string): ParsedLine {
+  const words = splitWords(line);
+  const [first, ...rest] = words;
+  if (first === undefined || first.text.startsWith('#')) return { ok: true, command: null };
+  try {
+    if (words.length > WORDS_MAX)
+      refuse(`A line has at most ${WORDS_MAX} words: type less at a time, or put a long value in quotes.`);
+    if (words.some((word) => word.open)) refuse('A quote is still open: close it, or escape it as \\".');
+    const glued = words.find(
+      (word, position) =>
+        position > 0 && word.start === words[position - 1]?.end && !/^;/.test(word.quoted ? '' : word.text),
+    );
+    if (glued) refuse(`Put a space after the closing quote, before "${glued.text}".`);
+    const help = findCommand(first.text);
+    if (help === null) return { ok: false, message: unknownCommand(first.text) };
+    return { ok: true, command: parseCommand(help, rest) };
+  } catch (error) {
+    if (error instanceof Refusal) return { ok: false, message: error.message };
+    throw error;
+  }
+}
+
+function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  if (OPERATION_COMMANDS.includes(help)) {
+    const operations = parseOperations(help, words);
+    if (operations.length > OPERATIONS_MAX)
+      refuse(`${help.name} takes at most ${OPERATIONS_MAX} keys in a line.`);
+    return { type: 'operations', operations };
+  }
+  const linkEffect = Object.values(LINK_EFFECTS).find(({ command }) => command === help.name);
+  if (linkEffect !== undefined) return parseLinkEffect(help, linkEffect, words);
+  switch (help.name) {
+    case 'txn':
+      return parseTransaction(help, words);
+    case 'watch':
+      return parseWatch(help, words);
+    case 'unwatch': {
+      checkCount(help, words, 0, 1);
+      return { type: 'unwatch', watchId: words[0] ? wholeOf(help, words[0], SEED_MAX) : null };
+    }
+    case 'scan':
+      return parseScan(help, words);
+    case 'kill':
+    case 'pause':
+    case 'resume':
+    case 'restart':
+    case 'stop':
+    case 'campaign':
+    case 'snapshot':
+    case 'wipe': {
+      checkCount(help, words, 1, 1);
+      return { type: help.name, target: targetOf(help, words[0]?.text) };
+    }
+    case 'step-down': {
+      checkCount(help, words, 0, 2);
+      const target: NodeTarget = words[0] ? targetOf(help, words[0]?.text) : { kind: 'leader' };
+      return { type: 'stepDown', target, successor: words[1] ? nodeOf(help, words[1].text) : null };
+    }
+    case 'partition':
+      return { type: 'partition', groups: groupsOf(help, words) };
+    case 'fault':
+      return parseFault(help, words);
+    case 'fill':
+      checkCount(help, words, 1, 1);
+      return { type: 'fault', target: targetOf(help, words[0]?.text), fault: namedDiskFault('disk-full') };
+    case 'power-cut': {
+      checkCount(help, words, 1, 2);
+      const isAll = words[0]?.text.toLowerCase() === 'all';
+      const target = isAll ? null : targetOf(help, words[0]?.text);
+      return { type: 'powerCut', target, seed: words[1] ? wholeOf(help, words[1], SEED_MAX) : null };
+    }
+    case 'corrupt':
+      return parseCorrupt(help, words);
+    case 'member':
+      return parseMember(help, words);
+    case 'load':
+      return parseLoad(help, words);
+    case 'at':
+      return parseAt(help, words);
+    case 'pace': {
+      checkCount(help, words, 1, 1);
+      const factor = Number(words[0]?.text);
+      if (!Number.isInteger(factor) || factor < 1 || factor > PACE_MAX) {
+        wrongArguments(help, `The pace is a whole number from 1 to ${PACE_MAX}.`);
+      }
+      return { type: 'pace', factor };
+    }
+    case 'help':
+      checkCount(help, words, 0, 1);
+      return { type: 'help', topic: words[0]?.text ?? null };
+    case 'status':
+    case 'ping':
+    case 'heal':
+    case 'reset':
+      checkCount(help, words, 0, 0);
+      return { type: help.name };
+    default:
+      return refuse(`${help.name} is listed but cannot be parsed.`);
+  }
+}
+
+function parseAt(help: CommandHelp, [node, name, ...words]: readonly Word[]): ConsoleCommand {
+  const inner = findCommand(name?.text ?? '');
+  if (inner === null || inner.group !== 'keys' || inner.name.endsWith('watch')) {
+    return wrongArguments(help, 'After the node comes a command about keys.');
+  }
+  return { type: 'at', target: targetOf(help, node?.text), command: parseCommand(inner, words) };
+}
+
+function parseCorrupt(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  checkCount(help, words, 1, 2);
+  const index = words[1] ? Number(words[1].text) : null;
+  if (index !== null && !(Number.isSafeInteger(index) && index >= 1)) {
+    wrongArguments(help, `"${words[1]?.text}" is no entry: name it by its index, a whole number from 1.`);
+  }
+  return { type: 'corrupt', target: targetOf(help, words[0]?.text), index };
+}
+
+function parseLinkEffect(
+  help: CommandHelp,
+  { figures, of }: (typeof LINK_EFFECTS)[LinkEffect['kind']],
+  words: readonly Word[],
+): ConsoleCommand {
+  const oneWay = words.some((word) => word.text === '--one-way');
+  const plain = words.filter((word) => word.text !== '--one-way');
+  const needed = figures.filter(({ optional }) => !optional).length;
+  checkCount(help, plain, 2 + needed, 2 + figures.length);
+  const [first, second, ...rest] = plain;
+  const [from, to] = [targetOf(help, first?.text), targetOf(help, second?.text)];
+  if (nameOf(from) === nameOf(to)) wrongArguments(help, 'A link joins two different nodes.');
+  const given = rest.map((word, at) => numberOf(help, word, figures[at]?.max ?? 0));
+  return { type: 'link', from, to, direction: oneWay ? 'outbound' : 'both', effect: of(...given) };
+}
+
+function parseFault(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  checkCount(help, words, 2, 3);
+  const target = targetOf(help, words[0]?.text);
+  const name = words[1]?.text.toLowerCase() ?? '';
+  const isClear = name === 'clear';
+  if (!isClear && !isNamedDiskFault(name)) {
+    return refuse(`No fault is called "${name}". There are: ${FAULT_CHOICES.join(', ')}.`);
+  }
+  const range = isClear ? undefined : figureOfFault(name);
+  if (words[2] !== undefined && range === undefined) wrongArguments(help, `${name} takes no number.`);
+  if (isClear) return { type: 'faultClear', target };
+  const figure = words[2] && range && numberOf(help, words[2], range.max);
+  return { type: 'fault', target, fault: namedDiskFault(name, figure) };
+}
+
+function parseMember(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  const isDelete = (word: Word) => word.text.toLowerCase() === '--delete';
+  const [verb, node, ...rest] = words.filter((word) => !isDelete(word));
+  const name = verb?.text.toLowerCase() ?? 'list';
+  if (rest.length > 0) wrongArguments(help, 'One node at a time.');
+  if (words.some(isDelete) && name !== 'remove') wrongArguments(help, '--delete goes with remove.');
+  switch (name) {
+    case 'list':
+      if (node !== undefined) wrongArguments(help, 'member list takes nothing.');
+      return { type: 'memberList' };
+    case 'add':
+      return { type: 'memberAdd', nodeId: node === undefined ? null : nodeOf(help, node.text) };
+    case 'promote':
+      if (node === undefined) wrongArguments(help, 'Name the learner that shall vote.');
+      return { type: 'memberPromote', nodeId: nodeOf(help, node?.text ?? '') };
+    case 'remove': {
+      if (node === undefined) wrongArguments(help, 'Name the node that shall go.');
+      const folder = words.some(isDelete) ? 'delete' : 'setAside';
+      return { type: 'memberRemove', target: targetOf(help, node?.text), folder };
+    }
+    default:
+      return wrongArguments(help, `"${verb?.text}" is not list, add, promote or remove.`);
+  }
+}
+
+function parseLoad(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  const { plain, options } = splitOptions(help, words, LOAD_OPTIONS);
+  checkCount(help, plain, 0, 1);
+  const rate = plain[0]?.text.toLowerCase() ?? '';
+  if (rate === 'stop' || Number.parseFloat(rate) === 0) return { type: 'loadStop' };
+  const asked = () => (rate === 'max' ? 0 : numberOf(help, plain[0], 1_000_000));
+  const ratePerSecond = plain.length === 0 ? LOAD_DEFAULTS.ratePerSecond : asked();
+  const { clients = LOAD_DEFAULTS.clients, bytes = LOAD_DEFAULTS.valueBytes, writes = 100 } = options;
+  return { type: 'load', ratePerSecond, clients, valueBytes: bytes, writeRatio: writes / 100 };
+}
+
+function groupsOf(help: CommandHelp, words: readonly Word[]): NodeTarget[][] {
+  const groups = words
+    .map((word) => word.text)
+    .join(' ')
+    .split('|')
+    .map((group) => group.split(/[\s,]+/).filter((text) => text !== ''))
+    .map((group) => group.map((text) => targetOf(help, text)));
+  if (groups.some((group) => group.length === 0)) wrongArguments(help, 'Each side of | needs a node.');
+  const all = groups.flat().map(nameOf);
+  if (new Set(all).size < all.length) wrongArguments(help, 'A node can be on one side only.');
+  return groups;
+}
+
+function nameOf(target: NodeTarget): string {
+  return target.kind === 'node' ? `n${target.nodeId}` : target.kind;
+}
+
+function unknownCommand(name: string): string {
+  const near = COMMAND_HELP.map((help) => help.name)
+    .filter((known) => Math.abs(known.length - name.length) <= 2)
+    .map((known) => ({ known, distance: editDistance(name.toLowerCase(), known) }))
+    .sort((a, b) => a.distance - b.distance)[0];
+  // For short words fewer letters may differ: any two words of two letters have a distance of at most 2.
+  const isNear = near !== undefined && near.distance <= Math.min(2, name.length / 2);
+  const suggestion = isNear ? ` Did you mean "${near.known}"?` : '';
+  const shown = name.length > SHOWN_CHARS_MAX ? `${name.slice(0, SHOWN_CHARS_MAX)}…` : name;
+  return `There is no command "${shown}".${suggestion} Type help for all of them.`;
+}

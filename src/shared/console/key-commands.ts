@@ -1,0 +1,130 @@
+// The commands about keys, as data. The command line has the operations among them too.
+import { argumentsOf, isKeyOperation, OPERATIONS } from '../../../engine/protocol/operations/command.ts';
+import type { ArgumentHelp, CommandHelp } from './command.ts';
+import {
+  CAS_OPTIONS,
+  optionArguments,
+  SCAN_LIMIT_DEFAULT,
+  SCAN_OPTIONS,
+  SET_OPTIONS,
+  WATCH_OPTIONS,
+} from './options.ts';
+
+const key: ArgumentHelp = { name: 'key', kind: 'text' };
+const value: ArgumentHelp = { name: 'value', kind: 'text' };
+
+/** Those that the catalogue has in words. One that takes nothing but a key takes several. */
+const OF_ONE_KEY = Object.entries(OPERATIONS).flatMap(([name, entry]): CommandHelp[] => {
+  if (!isKeyOperation(name) || !('summary' in entry)) return [];
+  const { summary, example } = entry;
+  const aliases = name === 'delete' ? ['del'] : [];
+  const further = argumentsOf(name).map((argument) => ({ name: argument.name, kind: 'text' }) as const);
+  const all: ArgumentHelp[] = further.length === 0 ? [{ ...key, repeated: true }] : [key, ...further];
+  return [{ name, aliases, group: 'keys', arguments: all, summary, examples: [example] }];
+});
+
+/** What can be done to keys, alone or inside a transaction. */
+export const OPERATION_COMMANDS: readonly CommandHelp[] = [
+  ...OF_ONE_KEY,
+  {
+    name: 'set',
+    aliases: [],
+    group: 'keys',
+    arguments: [key, value, ...optionArguments(SET_OPTIONS)],
+    summary:
+      'Writes a value; answers once a majority has it on disk. --ttl: the key ends then; --only-if: when there is no such key, or one.',
+    examples: [
+      "set greeting 'hello world'",
+      'set session:7 ada --ttl 30m',
+      'set lock me --only-if absent --ttl 10s',
+      `set user:1 '{"name": "Ada"}'`,
+    ],
+  },
+  {
+    name: 'bulk-set',
+    aliases: ['bulk_set', 'mset'],
+    group: 'keys',
+    arguments: [{ name: 'key=value', kind: 'text', repeated: true }],
+    summary: 'Writes several keys as one log entry: all or nothing.',
+    examples: ['bulk-set a=1 b=2 c="three words here"'],
+  },
+  {
+    name: 'incr',
+    aliases: [],
+    group: 'keys',
+    arguments: [key, { name: 'by', kind: 'number', optional: true }],
+    summary: 'Adds to a whole number; a missing key counts as 0.',
+    examples: ['incr visits', 'incr visits 10', 'incr stock -1'],
+  },
+  {
+    name: 'cas',
+    aliases: [],
+    group: 'keys',
+    arguments: [
+      key,
+      { name: 'expected', kind: 'text', optional: true },
+      { name: 'new', kind: 'text' },
+      ...optionArguments(CAS_OPTIONS),
+    ],
+    summary:
+      'Writes only if the value is the expected one; --absent: only if there is none. As set does, it takes an end away.',
+    examples: ['cas lock me --absent', 'cas lock me you'],
+  },
+  {
+    name: 'expire',
+    aliases: [],
+    group: 'keys',
+    arguments: [key, { name: 'duration', kind: 'text' }],
+    summary: 'Lets a key end after a while: 500ms, 30s, 5m, 2h, 7d.',
+    examples: ['expire session:7 30s'],
+  },
+];
+
+export const KEY_COMMANDS: readonly CommandHelp[] = [
+  ...OPERATION_COMMANDS,
+  {
+    name: 'scan',
+    aliases: [],
+    group: 'keys',
+    arguments: [{ name: 'prefix', kind: 'text', optional: true }, ...optionArguments(SCAN_OPTIONS)],
+    summary: `Lists keys and values in byte order, ${SCAN_LIMIT_DEFAULT} unless told.`,
+    examples: ['scan', 'scan user: --limit 10', 'scan --match user:*:name'],
+  },
+  {
+    name: 'ping',
+    aliases: [],
+    group: 'keys',
+    arguments: [],
+    summary: 'Asks whether the cluster answers its clients.',
+    examples: ['ping'],
+  },
+  {
+    name: 'txn',
+    aliases: ['transaction'],
+    group: 'keys',
+    arguments: [{ name: 'if conditions then operations else operations', kind: 'text', repeated: true }],
+    summary:
+      'Does one list of operations or the other, all in one log entry. Conditions are joined by and: k = v, k != v, k < v, k > v, k exists, k missing, k revision = 12; operations by a semicolon. Numbers compare as numbers, unless they are in quotes. In a paste, indent its further lines.',
+    examples: [
+      'txn if lock missing then set lock me --ttl 30s; incr holders else get lock',
+      'txn if a = 1 and b exists then set a 2; delete b',
+      'txn then incr x; incr y',
+    ],
+  },
+  {
+    name: 'watch',
+    aliases: [],
+    group: 'keys',
+    arguments: [{ name: 'prefix', kind: 'text', optional: true }, ...optionArguments(WATCH_OPTIONS)],
+    summary: 'Shows every change of keys as it is committed, in order, until unwatch.',
+    examples: ['watch', 'watch user:', 'watch greeting --key', 'watch user: --from 120'],
+  },
+  {
+    name: 'unwatch',
+    aliases: [],
+    group: 'keys',
+    arguments: [{ name: 'number', kind: 'number', optional: true }],
+    summary: 'Ends a watch, or all of them.',
+    examples: ['unwatch', 'unwatch 2'],
+  },
+];

@@ -1,0 +1,295 @@
+// Parses the commands on keys: single operations, transactions and watches.
+
+import { JSON_NUMBER, JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import type {
+  CasCommand,
+  KeyOperation,
+  SetCommand,
+  TransactionCondition,
+  TransactionOperation,
+} from '../../../engine/protocol/json-lines/client-operation.ts';
+import type { ClientValue } from '../../../engine/protocol/json-lines/client-value.ts';
+import {
+  argumentsOf,
+  isKeyOperation,
+  isRead,
+  type KeyOperationName,
+} from '../../../engine/protocol/operations/command.ts';
+import { checkCount, Refusal, splitOptions, textOf, wrongArguments } from './arguments.ts';
+import type { CommandHelp, ConsoleCommand } from './command.ts';
+import { findCommand } from './commands.ts';
+import { parseDuration } from './durations.ts';
+import { OPERATION_COMMANDS } from './key-commands.ts';
+import type { Word } from './line.ts';
+import {
+  CAS_OPTIONS,
+  DURATION,
+  SCAN_LIMIT_DEFAULT,
+  SCAN_OPTIONS,
+  SET_OPTIONS,
+  type ValuesOf,
+  WATCH_OPTIONS,
+} from './options.ts';
+
+/** Of a transaction, between semicolons. */
+const PARTS_MAX = 25_000;
+const INT64_CHARS_MAX = String(-(2n ** 63n)).length;
+
+export function parseOperations(help: CommandHelp, words: readonly Word[]): TransactionOperation[] {
+  const { name } = help;
+  if (isKeyOperation(name)) return parseKeyOperation(help, name, words);
+  switch (name) {
+    case 'set':
+      return [parseSet(help, words)];
+    case 'bulk-set':
+      checkCount(help, words, 1, Infinity);
+      if (words.slice(0, -1).some(({ text, quoted }) => !quoted && text.endsWith(';')))
+        wrongArguments(help, 'Pairs stand apart by spaces: a value that ends with ; needs quotes.');
+      return [{ command: 'bulk_set', items: words.map((word) => pairOf(help, word)) }];
+    case 'incr': {
+      checkCount(help, words, 1, 2);
+      const by = words[1]?.text ?? '1';
+      if (by.length > INT64_CHARS_MAX) wrongArguments(help, 'A step is a whole number of at most 64 bits.');
+      if (!/^[+-]?\d+$/.test(by)) wrongArguments(help, `"${by}" is not a whole number.`);
+      return [{ command: 'incr', key: textOf(help, words[0]), by: BigInt(by) }];
+    }
+    case 'cas': {
+      const { plain, options } = splitOptions(help, words, CAS_OPTIONS);
+      const count = options.absent ? 2 : 3;
+      checkCount(help, plain, count, count);
+      const [key, ...values] = plain.map(({ text }) => text);
+      return [accepted(help, casOperation(key as string, values, options))];
+    }
+    case 'expire':
+      checkCount(help, words, 2, 2);
+      return [
+        { command: 'expire', key: textOf(help, words[0]), ttlMs: durationOf(help, textOf(help, words[1])) },
+      ];
+    default:
+      return wrongArguments(help, `${name} is nothing that is done to a key.`);
+  }
+}
+
+function parseKeyOperation(
+  help: CommandHelp,
+  name: KeyOperationName,
+  words: readonly Word[],
+): TransactionOperation[] {
+  const further = argumentsOf(name);
+  checkCount(help, words, 1 + further.length, further.length === 0 ? Infinity : 1 + further.length);
+  if (further.length === 0) refuseWhatIsNoKey(help, words);
+  if (further.length === 0) return words.map(({ text: key }) => ({ command: name, key }) as KeyOperation);
+  const given = further.map((argument, at) => {
+    const text = textOf(help, words[at + 1]);
+    if (argument.range === null) return [argument.name, text];
+    const number = /^-?\d+$/.test(text) ? Number(text) : Number.NaN;
+    const [min, max] = argument.range;
+    if (!(number >= min && number <= max)) {
+      wrongArguments(help, `"${text}" is not a whole number from ${min} to ${max}.`);
+    }
+    return [argument.name, number];
+  });
+  return [{ command: name, key: textOf(help, words[0]), ...Object.fromEntries(given) }];
+}
+
+const CONDITION = /^((only-)?if(-.*)?|unless|when|where|[!=<>]?=)$/i;
+const NO_FURTHER_KEY = /^(#|\/\/|--|;|[<>!&|]|(and|or|then|else)$)|=/i;
+
+/** Behind a first key: what begins a comment, an option, a condition or another command. `delete` would take all of it for keys. */
+function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
+  const isOperation = (text: string) => OPERATION_COMMANDS.some((each) => each === findCommand(text));
+  for (const [at, { text, quoted }] of words.entries()) {
+    const goesOn = at < words.length - 1 && /[;,]$/.test(text);
+    const beginsOther = at > 0 && (NO_FURTHER_KEY.test(text) || CONDITION.test(text) || isOperation(text));
+    if (!quoted && (goesOn || beginsOther))
+      wrongArguments(help, `${help.name} takes only keys: if "${text}" is one, put it in quotes.`);
+  }
+}
+
+/** Operations, of words that a shell has cut. A string says what is wrong with them. */
+export function parseArguments(help: CommandHelp, words: readonly string[]): TransactionOperation[] | string {
+  const quoted = { start: 0, end: 0, quoted: true, open: false, equals: -1 };
+  // The shell has taken the quotes away that would tell a key from a condition.
+  const condition =
+    !isRead(help.name) && help.arguments[0]?.repeated && words.slice(1).find((word) => CONDITION.test(word));
+  if (condition)
+    return `${help.name} takes only keys: a condition needs txn, and a key "${condition}" a command of its own.`;
+  try {
+    return parseOperations(
+      help,
+      words.map((text) => ({ ...quoted, text })),
+    );
+  } catch (error) {
+    if (error instanceof Refusal) return error.message;
+    throw error;
+  }
+}
+
+const OPTION_OF_REDIS = /^(?:[EP]X(?:AT)?|[NX]X|KEEPTTL|GET)$/i;
+
+function parseSet(help: CommandHelp, words: readonly Word[]): TransactionOperation {
+  // The key and the value come first: either may look like an option.
+  const { plain, options } = splitOptions(help, words.slice(2), SET_OPTIONS);
+  if (OPTION_OF_REDIS.test(plain[0]?.text ?? ''))
+    wrongArguments(help, 'Options begin with --, and a value with spaces needs quotes.');
+  if (plain.length > 0) wrongArguments(help, 'A value with spaces needs quotes.');
+  checkCount(help, words, 2, Infinity);
+  return accepted(help, setOperation(textOf(help, words[0]), textOf(help, words[1]), options));
+}
+
+function accepted<Operation>(help: CommandHelp, operation: Operation | string): Operation {
+  return typeof operation === 'string' ? wrongArguments(help, operation) : operation;
+}
+
+/** For the command line too, whose values need not be text. Options have the names that the operation has for them. */
+export function setOperation(
+  key: string,
+  value: ClientValue,
+  { ttl: ttlMs, ...others }: ValuesOf<typeof SET_OPTIONS>,
+): SetCommand | string {
+  if (ttlMs !== undefined && others.keepTtl) return 'A key keeps its end or gets another one, not both.';
+  return { command: 'set', key, value, ttlMs, ...others };
+}
+
+/** `values`: the expected one, unless the key must be absent, and the new one. */
+export function casOperation(
+  key: string,
+  values: readonly ClientValue[],
+  { absent }: ValuesOf<typeof CAS_OPTIONS>,
+): CasCommand | string {
+  if (values.length !== (absent ? 1 : 2)) {
+    return absent
+      ? 'With --absent there is one value, the new one.'
+      : 'It takes the expected value and the new one.';
+  }
+  const [expected = null] = absent ? [] : values;
+  return { command: 'cas', key, expected, value: values.at(-1) ?? null };
+}
+
+function durationOf(help: CommandHelp, given: string): number {
+  return parseDuration(given) ?? wrongArguments(help, `"${given}" is not ${DURATION}.`);
+}
+
+function pairOf(help: CommandHelp, word: Word): { key: string; value: string } {
+  if (word.equals < 1) wrongArguments(help, `"${word.text}" is not key=value.`);
+  if (!word.quoted && word.text.startsWith('--'))
+    wrongArguments(help, `${help.name} has no options: a key that begins with -- needs quotes.`);
+  return { key: word.text.slice(0, word.equals), value: word.text.slice(word.equals + 1) };
+}
+
+export function parseScan(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  const { plain, options } = splitOptions(help, words, SCAN_OPTIONS);
+  checkCount(help, plain, 0, 1);
+  return { type: 'scan', prefix: plain[0]?.text ?? '', limit: SCAN_LIMIT_DEFAULT, ...options };
+}
+
+export function parseWatch(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  const { plain, options } = splitOptions(help, words, WATCH_OPTIONS);
+  checkCount(help, plain, options.key ? 1 : 0, 1);
+  const name = plain[0]?.text ?? null;
+  const which = options.key ? { prefix: null, key: name } : { prefix: name, key: null };
+  return { type: 'watch', ...which, fromRevision: options.from ?? null };
+}
+
+/** Parses `[if CONDITION and CONDITION …] then OPERATION; OPERATION … [else OPERATION; …]`. */
+export function parseTransaction(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  const parts = words.reduce(
+    (sum, { text, quoted }) => sum + (quoted ? 0 : text.split(';', PARTS_MAX).length - 1),
+    1,
+  );
+  if (parts >= PARTS_MAX) wrongArguments(help, `A transaction has fewer than ${PARTS_MAX} parts here.`);
+  const tokens = words.flatMap(splitSemicolons);
+  const clauses = new Map<string, Word[]>();
+  let clause: Word[] | null = null;
+  for (const word of tokens) {
+    const name = word.quoted ? '' : word.text.toLowerCase();
+    if (beginsClause(name, clauses)) {
+      clause = [];
+      clauses.set(name, clause);
+    } else if (clause === null) wrongArguments(help, 'A transaction begins with if or then.');
+    else clause.push(word);
+  }
+  if (!clauses.has('then')) wrongArguments(help, 'then is missing, and what is to be done.');
+  const isAnd = (word: Word) => !word.quoted && word.text.toLowerCase() === 'and';
+  const conditions = clauses.get('if') ?? [];
+  const isDangling = (word: Word, at: number) =>
+    isAnd(word) && (at === 0 || isAnd(conditions[at + 1] ?? word));
+  if (conditions.some(isDangling)) wrongArguments(help, 'A condition is missing beside and.');
+  const compare = splitAt(conditions, isAnd).map((condition) => conditionOf(help, condition));
+  const success = operationsOf(help, clauses.get('then'));
+  const failure = operationsOf(help, clauses.get('else'));
+  if (success.length + failure.length === 0) wrongArguments(help, 'There is nothing to do.');
+  if (clauses.has('if') && compare.length === 0) wrongArguments(help, 'There is no condition behind if.');
+  if (clauses.has('else') && compare.length === 0) wrongArguments(help, 'Without if, else is never done.');
+  return { type: 'txn', request: { compare, success, failure } };
+}
+
+/** Each clause can come once, and only in this order. Otherwise the word is something else, such as a key named `then`. */
+function beginsClause(name: string, clauses: ReadonlyMap<string, unknown>): boolean {
+  if (name === 'if') return clauses.size === 0;
+  if (name === 'then') return !clauses.has('then');
+  return name === 'else' && clauses.has('then') && !clauses.has('else');
+}
+
+/** Makes each semicolon outside of quotes a word of its own. */
+function splitSemicolons(word: Word): Word[] {
+  if (word.quoted) return [word];
+  const { beginsLine: _first, ...inLine } = word;
+  const parts = word.text.split(/(;)/).filter((text) => text !== '');
+  return parts.map((text, at) => ({ ...(at === 0 ? word : inLine), text, equals: text.indexOf('=') }));
+}
+
+/** Splits the words at those for which `isBreak` is true. Empty parts are left out. */
+function splitAt(words: readonly Word[] = [], isBreak: (word: Word) => boolean): Word[][] {
+  const parts: Word[][] = [[]];
+  for (const word of words) {
+    if (!word.quoted && isBreak(word)) parts.push([]);
+    else parts.at(-1)?.push(word);
+  }
+  return parts.filter((part) => part.length > 0);
+}
+
+function operationsOf(help: CommandHelp, words: readonly Word[] = []): TransactionOperation[] {
+  // A line end ends an operation too: `delete` would take the next lines for its keys.
+  const ended = words.flatMap((word) =>
+    word.beginsLine ? [{ ...word, text: ';', quoted: false }, word] : word,
+  );
+  return splitAt(ended, (word) => /^;+$/.test(word.text)).flatMap(([name, ...rest]) => {
+    const operation = findCommand(name?.text ?? '');
+    if (operation !== null && OPERATION_COMMANDS.includes(operation)) return parseOperations(operation, rest);
+    const known = OPERATION_COMMANDS.map((each) => each.name).join(', ');
+    return wrongArguments(help, `"${name?.text}" cannot stand in a transaction: ${known} can.`);
+  });
+}
+
+function conditionOf(help: CommandHelp, words: readonly Word[]): TransactionCondition {
+  const [keyWord, middle, last, ...rest] = words;
+  const key = textOf(help, keyWord);
+  const word = middle?.text.toLowerCase();
+  if (rest.length === 0 && last === undefined && (word === 'exists' || word === 'missing')) {
+    return { key, exists: word === 'exists' };
+  }
+  if (word === 'revision') {
+    const revision = Number(rest[0]?.text);
+    const op = relationOf(last?.text);
+    if (rest.length === 1 && op !== null && Number.isSafeInteger(revision) && revision >= 0) {
+      return { key, op, revision };
+    }
+  }
+  const op = relationOf(middle?.text);
+  if (op !== null && last !== undefined && rest.length === 0) {
+    if (!last.quoted && last.text === 'nil' && (op === '=' || op === '!='))
+      return { key, exists: op === '!=' };
+    const isNumber = !last.quoted && JSON_NUMBER.test(last.text);
+    return { key, op, value: isNumber ? new JsonText(last.text) : last.text };
+  }
+  const written = words.map((part) => part.text).join(' ');
+  return wrongArguments(
+    help,
+    `"${written}" is not a condition: write k = v, k exists, k missing or k revision = 12.`,
+  );
+}
+
+function relationOf(text: string | undefined): '=' | '!=' | '<' | '>' | null {
+  return text === '=' || text === '!=' || text === '<' || text === '>' ? text : null;
+}

@@ -1,0 +1,38 @@
+// What an operation on keys gave, in words: alone or in a transaction, on the command line or in the console.
+
+import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
+import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
+import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
+import { describeDuration } from './durations.ts';
+
+/** A note says that there was nothing to read, or that nothing was done. `operation`: what was asked for, if that is known. */
+export function resultLine(
+  result: TransactionResult,
+  shown: (value: ReplyValue) => string,
+  operation?: TransactionOperation,
+): ConsoleLine {
+  const { error, success, value, revision, count, length, exists, ttlMs } = result;
+  if (error !== null) return { tone: 'error', text: `${error.code}: ${error.message}` };
+  if (success === true && operation?.command === 'set' && operation.returnPrevious) {
+    return { tone: 'value', text: value === null ? '(nil)' : shown(value) };
+  }
+  if (success === true) return { tone: 'ok', text: count === null ? 'OK' : `OK, ${count} keys` };
+  if (success === false) {
+    const isThere = revision !== null || count !== null;
+    const why = isThere ? 'what is there stays as it was' : 'there is no such key';
+    const instead = value === null ? why : `the value is ${shown(value)}`;
+    // As after an incr: the number 1 is not the text "1".
+    const isAlike = operation?.command === 'cas' && value !== null && operation.expected === shown(value);
+    if (isAlike && typeof value !== 'string')
+      return {
+        tone: 'note',
+        text: `Not done: ${instead} as JSON, not as text. A txn compares numbers as numbers`,
+      };
+    return { tone: 'note', text: `Not done: ${instead}` };
+  }
+  if (length !== null) return { tone: 'value', text: String(length) };
+  if (exists === true) return { tone: 'value', text: ttlMs === null ? 'no end' : describeDuration(ttlMs) };
+  if (revision === null) return { tone: 'note', text: '(nil)' };
+  return { tone: 'value', text: shown(value) };
+}

@@ -1,0 +1,138 @@
+// Makes a lesson from what was typed into the console: the same commands, each with the expectations that came true after it.
+import { stringify } from 'yaml';
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import type { ConsoleCommand } from '../console/command.ts';
+import { parseConsoleLine } from '../console/grammar.ts';
+import { highestTerm, type Observation, parseExpectation } from './expectation.ts';
+import { TIMEOUT_MS } from './parse-lesson.ts';
+import { numbersIn, repeatableLines } from './repeatable-lines.ts';
+
+export interface TypedLine {
+  line: string;
+  /** False when the command was refused. */
+  ok: boolean;
+  /** When it began and when its answer came: milliseconds since 1970. */
+  from: number;
+  to: number;
+  /** The cluster was so many times slower than usual when it was done. */
+  pace: number;
+}
+
+/** At pace 1, as all times here. */
+const LOOK_INTERVAL_MS = 50;
+/** What happens later than this is no effect of the command. */
+const WATCHED_MS_MAX = 15_000;
+/** `no election` is expected only if the user has waited so long without one. */
+const CALM_MS = 2_000;
+const DEADLINES_S = [2, 5, 10, 20, 30, 60];
+const ALARMS = ['noSpace', 'diskHung', 'refetching', 'noQuorum'].map((alarm) => `alarm ${alarm}`);
+/** Commands that change nothing, or nothing that a lesson could repeat. */
+const LEFT_OUT: readonly ConsoleCommand['type'][] = [
+  ...(['help', 'status', 'ping', 'memberList', 'watch', 'unwatch', 'reset'] as const),
+];
+
+export interface DraftOptions {
+  /** The picture at a moment. */
+  viewAt: (at: number) => ClusterView;
+  /** Up to when. */
+  now: number;
+  /** Whether lessons on this cluster can have `timeouts`. */
+  canSetTimeouts: boolean;
+}
+
+/** The text of a lesson's file. Throws when nothing was typed. */
+export function draftLesson(
+  typed: readonly TypedLine[],
+  { viewAt, now, canSetTimeouts }: DraftOptions,
+): string {
+  const lines = typed.filter(({ line }) => {
+    const type = typeOf(line);
+    return type !== null && !LEFT_OUT.includes(type);
+  });
+  const [first] = lines;
+  if (first === undefined) {
+    throw new Error('Nothing was typed that a lesson could repeat. Type into the console what shall happen.');
+  }
+  const repeatable = repeatableLines(lines, viewAt);
+  const steps: { do: string[]; expect?: string[] }[] = [];
+  let waiting: string[] = [];
+  for (const [position, each] of lines.entries()) {
+    const until = Math.min(lines[position + 1]?.from ?? now, each.to + WATCHED_MS_MAX * each.pace);
+    waiting.push(repeatable[position] ?? each.line);
+    const expect = cameTrue(each, { viewAt, until });
+    if (expect.length === 0) continue;
+    steps.push({ do: waiting, expect });
+    waiting = [];
+  }
+  if (waiting.length > 0) steps.push({ do: waiting });
+  const begin = viewAt(first.from);
+  const nodes = begin.nodes.length;
+  const hasNumbers = repeatable.some((line) => numbersIn(line).length > 0);
+  const timeouts = hasNumbers && canSetTimeouts ? timeoutsOf(begin) : undefined;
+  const about = 'What was typed into the console, and what came of it.';
+  const say = '$leader leads in term $term.';
+  return stringify(
+    { title: 'My lesson', about, nodes, timeouts, steps: [{ say }, ...steps] },
+    { lineWidth: 0 },
+  );
+}
+
+/** With them the same node leads at the beginning. Undefined with nodes that were added: a file has none for these. */
+function timeoutsOf(view: ClusterView): Record<string, number> | undefined {
+  const leader = leaderOf(view);
+  const { nodes } = view;
+  if (leader === null || nodes.some(({ process }) => process.nodeId > nodes.length)) return undefined;
+  const [soon, late] = TIMEOUT_MS;
+  return Object.fromEntries(nodes.map((node) => [`n${node.process.nodeId}`, node === leader ? soon : late]));
+}
+
+/** Null when the line makes no sense. */
+function typeOf(line: string): ConsoleCommand['type'] | null {
+  const parsed = parseConsoleLine(line);
+  return parsed.ok ? (parsed.command?.type ?? null) : null;
+}
+
+/** The expectations that became true after this command, and before the next. */
+function cameTrue(
+  { line, ok, from, to, pace }: TypedLine,
+  { viewAt, until }: { viewAt: (at: number) => ClusterView; until: number },
+): string[] {
+  if (!ok) return ['refused'];
+  const before = viewAt(from);
+  const term = highestTerm(before);
+  const since = { from, at: to, leader: leaderOf(before)?.process.nodeId ?? null, term };
+  const isTrue = (text: string, view: ClusterView) => holds(text, { view, now: view.at, since, pace });
+  const within = (at: number) => `within ${deadline((at - to) / pace)}s`;
+  // Another pace starts all nodes anew, and then any of them may lead.
+  const isNewPace = typeOf(line) === 'pace';
+  const known = isNewPace ? ['a leader', 'all level'] : ['new leader', 'all level', ...ALARMS];
+  const open = new Set(known.filter((text) => isNewPace || !isTrue(text, before)));
+  const cameTrueAt = new Map<string, number>();
+  for (let at = to; at <= until; at += LOOK_INTERVAL_MS * pace) {
+    const view = viewAt(at);
+    for (const text of known.filter((each) => !cameTrueAt.has(each))) {
+      if (!isTrue(text, view)) open.add(text);
+      else if (open.has(text)) cameTrueAt.set(text, at);
+    }
+  }
+  const expect = [...cameTrueAt].map(([text, at]) => `${text} ${within(at)}`);
+  const answered = viewAt(until).failovers.findLast(
+    ({ id }) => !before.failovers.some((gap) => gap.id === id),
+  );
+  if (answered?.firstAcknowledgedAt) expect.push(`writes ${within(answered.firstAcknowledgedAt)}`);
+  const isCalm = until - to >= CALM_MS * pace && highestTerm(viewAt(until)) === term;
+  return expect.length === 0 && isCalm ? [`no election for ${CALM_MS / 1000}s`] : expect;
+}
+
+function holds(text: string, seen: Pick<Observation, 'view' | 'now' | 'since' | 'pace'>): boolean {
+  const expectation = parseExpectation(text);
+  const writes = { lastAcknowledged: null, writesSince: 0, acknowledged: 0, unknown: 0, lost: null };
+  const nothing = { former: null, newest: null, reply: null, problem: null };
+  return !('error' in expectation) && expectation.holds({ ...seen, writes, ...nothing }) === true;
+}
+
+/** The next longer deadline of DEADLINES_S, with time to spare for a busy machine. */
+function deadline(ms: number): number {
+  return DEADLINES_S.find((seconds) => seconds * 1000 >= ms * 3 + 1000) ?? 60;
+}

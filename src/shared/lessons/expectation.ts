@@ -1,0 +1,322 @@
+// What a step of a lesson expects of the cluster, such as `new leader within 1s` or `no election for 3s`. This is checked on the
+// ClusterView that the window draws, and on what a client sees that writes all the time.
+
+import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeId, Role } from '../../../engine/raft/types.ts';
+
+export interface Expectation {
+  /** As it was written. */
+  text: string;
+  /** `within`: true once before so many milliseconds have passed. `for`: true all that time. */
+  time: { kind: 'within' | 'for'; ms: number };
+  /** For what the ClusterView does not tell: asks the cluster itself, before each call of `holds`. The result is `problem`. */
+  inquire?: ((requests: ClusterRequests) => Promise<string | null>) | undefined;
+  /** Called again and again. Null while it cannot be decided. */
+  holds(seen: Observation): boolean | null;
+  /** What was seen instead, in words, when the expectation has failed. */
+  instead(seen: Observation): string;
+}
+
+/** What some expectations ask the cluster itself. Each resolves to the problem in words, or to null. */
+export interface ClusterRequests {
+  /** Reads back every write that was acknowledged to the lesson's client. WriteReport has the result. */
+  readBack(): Promise<null>;
+  /** Whether all nodes have the same keys and values. The lesson's client does not write meanwhile. */
+  compareKeys(): Promise<string | null>;
+  /** Whether the answers to all clients of the panel are linearizable. */
+  judgeAnswers(): Promise<string | null>;
+  /** Whether a read is refused, by this node or, without one, by the whole cluster. */
+  tryToRead(node: string | undefined): Promise<string | null>;
+}
+
+/** What is known at one moment, and since the last step that did something. */
+export interface Observation {
+  view: ClusterView;
+  /** Milliseconds since 1970. */
+  now: number;
+  /** When its commands began and when they were done, and who led in which term before. */
+  since: { from: number; at: number; leader: NodeId | null; term: number };
+  /** Who led before the present leader; null when nobody did in this lesson. */
+  former: NodeId | null;
+  /** The node that was added last; without one the highest id. */
+  newest: NodeId | null;
+  writes: WriteReport;
+  /** What the console said to the step's last command; null before the first. */
+  reply: { ok: boolean; text: string } | null;
+  /** The cluster is so many times slower than usual. */
+  pace: number;
+  /** The result of `inquire`. */
+  problem: string | null;
+}
+
+/** What the lesson's own client saw, which writes a key every few milliseconds and remembers each answer. */
+export interface WriteReport {
+  /** When the last write was acknowledged, and when it was sent; null before the first. */
+  lastAcknowledged: { startedAt: number; at: number } | null;
+  /** Since when it has written without a rest. Infinite while it rests. */
+  writesSince: number;
+  acknowledged: number;
+  unknown: number;
+  /** Acknowledged, and not there when all were read back the last time; null: they were not read back yet. */
+  lost: number | null;
+}
+
+const WITHIN_MS = 10_000;
+const LEVEL_MS = 250;
+/** Writes have stopped when none is acknowledged for so long. Shorter gaps are normal on a busy machine. */
+export const STOP_MS = 250;
+const UNIT_MS = { ms: 1, s: 1000, min: 60_000 } as const;
+
+/** A reply does not change any more. */
+const AT_ONCE: Expectation['time'] = { kind: 'for', ms: 0 };
+
+interface Kind {
+  /** For people who write lessons. */
+  example: string;
+  pattern: RegExp;
+  /** When it says no time of its own. */
+  time?: Expectation['time'];
+  inquire?(requests: ClusterRequests, match: RegExpExecArray): Promise<string | null>;
+  holds(seen: Observation, match: RegExpExecArray): boolean | null;
+  instead(seen: Observation, match: RegExpExecArray): string;
+}
+
+const ROLES: Readonly<Record<string, Role>> = {
+  leads: 'leader',
+  follows: 'follower',
+  campaigns: 'candidate',
+};
+const STATES: Readonly<Record<string, readonly string[]>> = {
+  up: ['running'],
+  dead: ['crashed', 'stopped'],
+  paused: ['paused'],
+};
+
+const NO_PROBLEM = {
+  holds: ({ problem }: Observation) => problem === null,
+  instead: ({ problem }: Observation) => problem ?? 'it held in between',
+};
+
+/** All expectations. docs/lessons.md lists the examples; a test compares them. */
+export const EXPECTATIONS: readonly Kind[] = [
+  {
+    example: 'new leader within 1s',
+    pattern: /^new leader$/,
+    holds: ({ view, since }) => {
+      const leader = leaderOf(view);
+      return leader !== null && leader.process.nodeId !== since.leader && termOf(leader) > since.term;
+    },
+    instead: ({ view, since }) =>
+      leaderOf(view)?.process.nodeId === since.leader
+        ? `n${since.leader} leads as before`
+        : leaderWords(view),
+  },
+  {
+    example: 'a leader within 5s',
+    pattern: /^(a|some) leader$/,
+    holds: ({ view }) => leaderOf(view) !== null,
+    instead: ({ view }) => leaderWords(view),
+  },
+  {
+    example: 'no election for 3s',
+    pattern: /^no election$/,
+    time: { kind: 'for', ms: 3000 },
+    holds: ({ view, since }) => highestTerm(view) <= since.term,
+    instead: ({ view, since }) => `the term rose from ${since.term} to ${highestTerm(view)}`,
+  },
+  {
+    example: 'n2 leads within 2s',
+    pattern: /^n(\d+) (leads|follows|campaigns)$/,
+    holds: ({ view }, [, id, verb = '']) => {
+      const role = roleOf(nodeOf(view, id));
+      return role === ROLES[verb] || (verb === 'campaigns' && role === 'preCandidate');
+    },
+    instead: ({ view }, [, id]) => nodeWords(view, id),
+  },
+  {
+    example: 'n2 is dead',
+    pattern: /^n(\d+) is (up|dead|paused)$/,
+    holds: ({ view }, [, id, state = '']) =>
+      STATES[state]?.includes(nodeOf(view, id)?.process.state ?? '') ?? false,
+    instead: ({ view }, [, id]) => nodeWords(view, id),
+  },
+  {
+    example: 'writes within 1s',
+    pattern: /^writes$/,
+    holds: (seen) => {
+      const last = seen.writes.lastAcknowledged;
+      if (quietMs(seen) >= STOP_MS * seen.pace) return false;
+      return last !== null && last.startedAt >= seen.since.at ? true : null;
+    },
+    instead: (seen) => `no write was acknowledged for ${Math.round(quietMs(seen))} ms`,
+  },
+  {
+    example: 'no writes for 2s',
+    pattern: /^no writes$/,
+    time: { kind: 'for', ms: 2000 },
+    // One that was under way when the step began may still be answered.
+    holds: ({ writes: { lastAcknowledged }, since }) =>
+      lastAcknowledged === null || lastAcknowledged.startedAt < since.at,
+    instead: () => 'a write was acknowledged',
+  },
+  {
+    example: 'all level within 10s',
+    pattern: /^all level$/,
+    holds: ({ view, pace }) => {
+      const leader = leaderOf(view);
+      const areUp = view.nodes.every(({ process, status }) => process.state === 'running' && status !== null);
+      if (leader?.status == null || !areUp) return false;
+      const { progress, logTerms } = leader.status.raft;
+      // Time behind counts from when this leader was elected, so whoever lacks an entry from before that is behind.
+      const [ownFrom] = logTerms.at(-1) ?? [1];
+      return view.nodes.every((node) => {
+        const known = progress.find(({ id }) => id === node.process.nodeId);
+        const isLevel = known?.recentActive && known.matchIndex >= ownFrom && known.lagMs < LEVEL_MS * pace;
+        return node === leader || isLevel === true;
+      });
+    },
+    instead: ({ view }) => {
+      const down = view.nodes.filter(({ process }) => process.state !== 'running');
+      if (down.length > 0)
+        return down.map(({ process }) => `n${process.nodeId} is ${process.state}`).join(', ');
+      const behind = leaderOf(view)?.status?.raft.progress.filter(({ lagEntries }) => lagEntries > 0) ?? [];
+      return (
+        behind.map(({ id, lagEntries }) => `n${id} is ${lagEntries} entries behind`).join(', ') ||
+        leaderWords(view)
+      );
+    },
+  },
+  {
+    example: 'alarm diskHung on n2 within 2s',
+    pattern: /^alarm (noSpace|diskHung|refetching|noQuorum)(?: on n(\d+))?$/,
+    holds: ({ view }, [, alarm, id]) => alarmed(view, alarm as Alarm, id).length > 0,
+    instead: ({ view }) => {
+      const alarms = view.nodes.flatMap(({ status }) =>
+        (status?.alarms ?? []).map((alarm) => `${alarm} on n${status?.nodeId}`),
+      );
+      return alarms.length === 0 ? 'there is no alarm' : `there is ${alarms.join(', ')}`;
+    },
+  },
+  {
+    example: 'damage found',
+    pattern: /^damage found$/,
+    // A node says it while it starts, which is before the command that starts it is done.
+    holds: ({ view, since }) =>
+      view.nodes.some(({ recovery }) => recovery.some(({ rule, at }) => rule === 'W8' && at >= since.from)),
+    instead: () => 'no node has found a damaged record in its log',
+  },
+  {
+    example: 'refused',
+    pattern: /^refused$/,
+    time: AT_ONCE,
+    holds: ({ reply }) => reply?.ok === false,
+    instead: ({ reply }) => (reply === null ? 'nothing was asked' : `it was done: ${reply.text}`),
+  },
+  {
+    example: 'answer blue',
+    pattern: /^answer (.+)$/,
+    time: AT_ONCE,
+    holds: ({ reply }, [, value = '']) => reply?.text === value || reply?.text === JSON.stringify(value),
+    instead: ({ reply }) => (reply === null ? 'nothing was asked' : `the answer was ${reply.text}`),
+  },
+  {
+    example: 'reads refused on n2 within 5s',
+    pattern: /^reads refused(?: on (n\d+))?$/,
+    inquire: (requests, [, node]) => requests.tryToRead(node),
+    ...NO_PROBLEM,
+  },
+  {
+    example: 'keys equal within 10s',
+    pattern: /^keys equal$/,
+    inquire: (requests) => requests.compareKeys(),
+    ...NO_PROBLEM,
+  },
+  {
+    example: 'linearizable',
+    pattern: /^linearizable$/,
+    inquire: (requests) => requests.judgeAnswers(),
+    ...NO_PROBLEM,
+  },
+  {
+    example: 'nothing lost',
+    pattern: /^nothing lost$/,
+    inquire: (requests) => requests.readBack(),
+    holds: ({ writes: { lost } }) => (lost === null ? null : lost === 0),
+    instead: ({ writes }) => lossWords(writes),
+  },
+];
+
+/** Returns an error that lists all expectations when the text is not one of them. */
+export function parseExpectation(text: string): Expectation | { error: string } {
+  const [, words = '', kind, amount, unit] =
+    /^(.*?)(?:\s+(within|for)\s+(\d+(?:\.\d+)?)\s*(ms|s|min))?$/.exec(text.trim().replace(/\s+/g, ' ')) ?? [];
+  for (const known of EXPECTATIONS) {
+    const match = known.pattern.exec(words);
+    if (match === null) continue;
+    const said =
+      kind === undefined
+        ? null
+        : // Whether nothing happens within two seconds is known after them.
+          { kind: known.time?.kind ?? (kind as 'within' | 'for'), ms: Number(amount) * UNIT_MS[unit as 's'] };
+    const usual = known.time ?? { kind: 'within', ms: WITHIN_MS };
+    const time = said === null || known.time === AT_ONCE ? usual : said;
+    return {
+      text,
+      time,
+      inquire: known.inquire && ((requests) => known.inquire?.(requests, match) ?? Promise.resolve(null)),
+      holds: (seen) => known.holds(seen, match),
+      instead: (seen) => known.instead(seen, match),
+    };
+  }
+  const examples = EXPECTATIONS.map(({ example }) => example).join('; ');
+  return { error: `"${text}" is nothing that can be expected. There are: ${examples}.` };
+}
+
+export function lossWords({ lost, acknowledged }: Pick<WriteReport, 'lost' | 'acknowledged'>): string {
+  return lost === null
+    ? 'the writes could not be read back'
+    : `${lost} of ${acknowledged} acknowledged writes are gone`;
+}
+
+export function highestTerm({ nodes }: ClusterView): number {
+  return Math.max(0, ...nodes.map(termOf));
+}
+
+/** Null unless the node runs: a paused one has said long ago what it was. */
+export function roleOf(node: NodeView | undefined): Role | null {
+  return node?.process.state === 'running' ? (node.status?.raft.role ?? null) : null;
+}
+
+function termOf({ status, lastWords }: NodeView): number {
+  return (status ?? lastWords)?.raft.currentTerm ?? 0;
+}
+
+function nodeOf({ nodes }: ClusterView, id: string | undefined): NodeView | undefined {
+  return nodes.find(({ process }) => process.nodeId === Number(id));
+}
+
+/** Since the last acknowledged write, or since the commands or the client's last rest when it is older. */
+function quietMs({ writes: { lastAcknowledged, writesSince }, since, now }: Observation): number {
+  return Math.max(0, now - Math.max(since.at, writesSince, lastAcknowledged?.at ?? 0));
+}
+
+function alarmed({ nodes }: ClusterView, alarm: Alarm, id: string | undefined): readonly NodeView[] {
+  return nodes.filter(
+    ({ process, status }) =>
+      status?.alarms.includes(alarm) && (id === undefined || process.nodeId === Number(id)),
+  );
+}
+
+function leaderWords(view: ClusterView): string {
+  const leader = leaderOf(view);
+  return leader === null ? 'nobody leads' : `n${leader.process.nodeId} leads term ${termOf(leader)}`;
+}
+
+function nodeWords(view: ClusterView, id: string | undefined): string {
+  const node = nodeOf(view, id);
+  if (node === undefined) return `there is no n${id}`;
+  const role = node.status === null ? '' : `, ${node.status.raft.role} of term ${termOf(node)}`;
+  return `n${id} is ${node.process.state}${role}`;
+}

@@ -1,0 +1,39 @@
+// A lesson as data. The window takes its reader through the steps, and `quorumlab rehearse` runs them as a test, both on a real
+// cluster.
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+export interface Lesson {
+  title: string;
+  /** What it shows, in a sentence. */
+  about: string;
+  /** Nodes at its beginning. */
+  nodes: number;
+  /** The cluster is made so many times slower. Null: its speed stays as it is. */
+  pace: number | null;
+  /** Fixed election timeouts in milliseconds, to be multiplied by the pace. Other nodes draw theirs at random. */
+  timeouts: Readonly<Record<NodeId, number>>;
+  /** It is about lost writes. Otherwise one that is lost fails the lesson. */
+  loses: boolean;
+  steps: readonly Step[];
+}
+
+/** The parts of a step happen in this order: say, question, do, expect. */
+export interface Step {
+  /** In the file, from 1. */
+  line: number;
+  /** May hold `$names`: see texts.ts. */
+  say: string | null;
+  question: Question | null;
+  /** Console lines, one after the other. */
+  do: readonly string[];
+  /** As they are written: parseExpectation. */
+  expect: readonly string[];
+}
+
+export interface Question {
+  ask: string;
+  options: readonly string[];
+  /** The right one, counted from 1. */
+  answer: number;
+  because: string;
+}

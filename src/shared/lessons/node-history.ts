@@ -1,0 +1,23 @@
+// Who leads, who led before, and which node was added last, from pictures of a cluster in their order.
+
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+export class NodeHistory {
+  /** Who leads, or led last. Null before the first leader. */
+  leader: NodeId | null = null;
+  /** Who led before that. */
+  former: NodeId | null = null;
+  /** Without one that was added, the highest id. */
+  newest: NodeId | null = null;
+  #nodeIds: readonly NodeId[] = [];
+
+  observe(view: ClusterView): void {
+    const leader = leaderOf(view)?.process.nodeId ?? this.leader;
+    if (leader !== this.leader) [this.former, this.leader] = [this.leader, leader];
+    const nodeIds = view.nodes.map(({ process }) => process.nodeId);
+    this.newest = nodeIds.findLast((id) => !this.#nodeIds.includes(id)) ?? this.newest;
+    this.#nodeIds = nodeIds;
+  }
+}

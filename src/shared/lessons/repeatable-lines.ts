@@ -1,0 +1,89 @@
+// Typed lines for a cluster in which other nodes lead and follow: `kill n1` becomes `kill leader` if n1 led at that moment.
+
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { findCommand } from '../console/commands.ts';
+import { parseConsoleLine } from '../console/grammar.ts';
+import { NodeHistory } from './node-history.ts';
+import { idsInState, sampleText } from './texts.ts';
+
+const NODE = /\bn\d+\b/gi;
+
+/** `ok`: false when it was refused. `from`: when it was typed. `viewAt`: the picture at a moment. */
+export function repeatableLines(
+  typed: readonly { line: string; ok: boolean; from: number }[],
+  viewAt: (at: number) => ClusterView,
+): string[] {
+  const history = new NodeHistory();
+  const founders = viewAt(typed[0]?.from ?? 0).nodes.map(({ process }) => process.nodeId);
+  const named = typed.map(({ line, ok, from }) => {
+    const view = viewAt(from);
+    history.observe(view);
+    const text = ok ? shortened(line, view) : line;
+    const names = numbersIn(text).map((node) => [node, roleName(node, { view, history, founders })] as const);
+    const hasFaults = view.nodes.some(({ disk, links }) => disk.length + links.length > 0);
+    return { line, text, names: new Map(names), hasFaults };
+  });
+  const all = named.flatMap(({ names }) => [...names]);
+  const followers = new Set(all.flatMap(([node, name]) => (name === 'follower' ? [node] : [])));
+  // Without faults one follower is like another. With them, `follower` would mean the same one twice.
+  const isClear =
+    followers.size === 1 ||
+    !named.some(({ names, hasFaults }) => hasFaults && [...names.values()].includes('follower'));
+  return named.map(({ line, text, names }) => {
+    if ([...names.values()].some((name) => name === null || (name === 'follower' && !isClear))) return line;
+    const end = nodesEndIn(text);
+    const general = text.slice(0, end).replace(NODE, (node) => names.get(node) ?? node) + text.slice(end);
+    return parseConsoleLine(sampleText(general)).ok ? general : line;
+  });
+}
+
+/** The nodes that a line calls by their numbers, as n1. */
+export function numbersIn(line: string): readonly string[] {
+  return line.slice(0, nodesEndIn(line)).match(NODE) ?? [];
+}
+
+/** What a lesson can call this node at the moment; null: only by its number. */
+function roleName(
+  node: string,
+  { view, history, founders }: { view: ClusterView; history: NodeHistory; founders: readonly NodeId[] },
+): string | null {
+  const nodeId = Number(node.slice(1));
+  if (nodeId === leaderOf(view)?.process.nodeId) return 'leader';
+  if (nodeId === history.newest && !founders.includes(nodeId)) return '$newest';
+  if (idsInState(view, 'crashed', 'stopped').includes(nodeId)) return '$dead';
+  if (idsInState(view, 'paused').includes(nodeId)) return '$paused';
+  if (nodeId === history.former) return '$former';
+  return idsInState(view, 'running').includes(nodeId) ? 'follower' : null;
+}
+
+/** Says the same with fewer nodes. */
+function shortened(line: string, { nodes }: ClusterView): string {
+  const parsed = parseConsoleLine(line);
+  const command = parsed.ok ? parsed.command : null;
+  switch (command?.type) {
+    case 'partition': {
+      const [one = [], other = [], ...more] = command.groups;
+      // One group alone is cut off from the rest.
+      if (more.length > 0 || one.length + other.length < nodes.length) return line;
+      const [left = '', right = ''] = line.trim().replace(/^\S+/, '').split('|');
+      return `partition ${(other.length > 0 && other.length < one.length ? right : left).trim()}`;
+    }
+    // The next one to be added has another number, and so may the successor.
+    case 'memberAdd':
+      return 'member add';
+    case 'stepDown':
+      return 'step-down leader';
+    default:
+      return line;
+  }
+}
+
+/** The part of a line that may name nodes ends here. After it, n1 is a key or a value. */
+function nodesEndIn(line: string): number {
+  const [at] = /^\s*at\s+\S+/i.exec(line) ?? [];
+  if (at !== undefined) return at.length;
+  const [verb = ''] = line.trim().split(/\s/);
+  return findCommand(verb)?.group === 'keys' ? 0 : line.length;
+}

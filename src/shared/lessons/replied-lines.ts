@@ -1,0 +1,31 @@
+// What a lesson shows of a command's reply.
+
+import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import { readsOnly } from '../console/command.ts';
+import { parseConsoleLine } from '../console/grammar.ts';
+
+const LINES_MAX = 20;
+/** The whole lesson is sent and recorded anew with each line. */
+const LINE_CHARS_MAX = 1000;
+
+/**
+ * All of a refusal, and of what was read as much as fits. Of a change only values: the window shows what else it does to the
+ * cluster.
+ */
+export function repliedLines({
+  line,
+  ok,
+  lines,
+}: {
+  line: string;
+  ok: boolean;
+  lines: readonly ConsoleLine[];
+}): readonly ConsoleLine[] {
+  const parsed = parseConsoleLine(line);
+  const isRead = !ok || (parsed.ok && parsed.command !== null && readsOnly(parsed.command));
+  const all = (isRead ? lines : lines.filter(({ tone }) => tone === 'value')).map(({ tone, text }) => ({
+    ...{ tone, text: text.length > LINE_CHARS_MAX ? `${text.slice(0, LINE_CHARS_MAX)} …` : text },
+  }));
+  if (all.length <= LINES_MAX) return all;
+  return [...all.slice(0, LINES_MAX), { tone: 'note', text: `… ${all.length - LINES_MAX} more lines` }];
+}

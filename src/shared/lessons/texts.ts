@@ -1,0 +1,140 @@
+// The names such as `$leader` that the texts of a lesson may have. They are replaced by what really happened.
+
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { ProcessState } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { highestTerm, type Observation, roleOf } from './expectation.ts';
+
+interface Name {
+  means: string;
+  value(seen: Observation): string;
+}
+
+const UNKNOWN = 'unknown';
+const count = (value: number) => value.toLocaleString('en-US');
+const nodes = (ids: readonly number[]) =>
+  listed([...ids].sort((a, b) => a - b).map((id) => `n${id}`)) || 'nobody';
+
+/** Without the `$`. docs/lessons.md lists them; a test compares the two. */
+export const NAMES: Readonly<Record<string, Name>> = {
+  leader: { means: 'who leads now', value: ({ view }) => nodes(leadersOf(view)) },
+  former: {
+    means: 'who led before that',
+    value: ({ former }) => (former === null ? 'nobody' : `n${former}`),
+  },
+  term: { means: 'the highest term', value: ({ view }) => count(highestTerm(view)) },
+  followers: {
+    means: 'who follows',
+    value: ({ view }) =>
+      nodes(view.nodes.filter((node) => roleOf(node) === 'follower').map(({ process }) => process.nodeId)),
+  },
+  dead: {
+    means: 'whose process has ended',
+    value: ({ view }) => nodes(idsInState(view, 'crashed', 'stopped')),
+  },
+  paused: { means: 'whose process is frozen', value: ({ view }) => nodes(idsInState(view, 'paused')) },
+  newest: {
+    means: 'the node that was added last',
+    value: ({ newest }) => nodes(newest === null ? [] : [newest]),
+  },
+  committed: {
+    means: 'the highest committed entry',
+    value: ({ view }) =>
+      count(
+        Math.max(
+          0,
+          ...view.nodes.map(({ status, lastWords }) => (status ?? lastWords)?.raft.commitIndex ?? 0),
+        ),
+      ),
+  },
+  holders: {
+    means: 'who has that entry',
+    value: ({ view }) => {
+      const logs = view.nodes.flatMap(({ status, lastWords }) => status ?? lastWords ?? []);
+      const index = Math.max(0, ...logs.map(({ raft }) => raft.commitIndex));
+      const terms = logs.map(({ raft }) => (raft.commitIndex === index ? termAt(raft, index) : null));
+      const term = terms.find((known) => known !== null);
+      // A leader that was cut off may have another entry in its place. Snapshots hold only what is committed.
+      const holds = ({ raft }: NodeStatus) =>
+        raft.commitIndex === index ||
+        (raft.lastIndex >= index && (term === undefined || termAt(raft, index) === term));
+      return nodes(logs.filter(holds).map(({ nodeId }) => nodeId));
+    },
+  },
+  gap: {
+    means: 'how long clients could not write at the last failover',
+    value: ({ view }) => {
+      const gapMs = view.failovers.at(-1)?.gapMs;
+      return gapMs == null
+        ? UNKNOWN
+        : gapMs >= 1000
+          ? `${(gapMs / 1000).toFixed(1)} s`
+          : `${Math.round(gapMs)} ms`;
+    },
+  },
+  acknowledged: {
+    means: "writes acknowledged to the lesson's own client",
+    value: ({ writes }) => count(writes.acknowledged),
+  },
+  unknown: { means: 'writes whose answer never came', value: ({ writes }) => count(writes.unknown) },
+  lost: {
+    means: 'acknowledged writes that were gone when last read back',
+    value: ({ writes }) => (writes.lost === null ? UNKNOWN : count(writes.lost)),
+  },
+};
+
+const NODE_NAMES = ['leader', 'former', 'dead', 'paused', 'newest'];
+const NODES_NAMES = ['followers', 'holders'];
+
+/** `$leader leads` -> `n2 leads`. */
+export function fillText(text: string, seen: Observation): string {
+  return replaceNames(text, (name) => NAMES[name]?.value(seen) ?? '');
+}
+
+/** The same for a command, which takes one node: the first of several that are dead or paused. */
+export function fillCommand(text: string, seen: Observation): string {
+  return replaceNames(text, (name) => {
+    const value = NAMES[name]?.value(seen) ?? '';
+    return NODE_NAMES.includes(name) ? value.replace(/\W.*$/, '') : value;
+  });
+}
+
+/** The text as it may be once its names are filled in: whether it makes sense can be told before anything has happened. */
+export function sampleText(text: string): string {
+  return replaceNames(text, (name) =>
+    NODE_NAMES.includes(name) ? 'n1' : NODES_NAMES.includes(name) ? 'n1 and n2' : `<${name}>`,
+  );
+}
+
+/** Other words with a `$` stay as they are, because a value may have one. */
+function replaceNames(text: string, nameValue: (name: string) => string): string {
+  return text.replace(/\$([a-z]+)/gi, (written, name: string) =>
+    Object.hasOwn(NAMES, name) ? nameValue(name) : written,
+  );
+}
+
+/** The first name in a text that is not one of NAMES, or null. */
+export function unknownName(text: string): string | null {
+  for (const [, name = ''] of text.matchAll(/\$([a-z]+)/gi)) if (!Object.hasOwn(NAMES, name)) return name;
+  return null;
+}
+
+/** Null when the entry is in a snapshot by now. */
+function termAt({ logTerms }: NodeStatus['raft'], index: number): number | null {
+  return logTerms.findLast(([first]) => first <= index)?.[1] ?? null;
+}
+
+export function idsInState({ nodes }: ClusterView, ...states: readonly ProcessState[]): readonly NodeId[] {
+  return nodes.flatMap(({ process }) => (states.includes(process.state) ? [process.nodeId] : []));
+}
+
+function leadersOf(view: Observation['view']): readonly number[] {
+  const leader = leaderOf(view);
+  return leader === null ? [] : [leader.process.nodeId];
+}
+
+function listed(words: readonly string[]): string {
+  return words.length <= 1 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
+}

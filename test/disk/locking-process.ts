@@ -1,6 +1,0 @@
-// Locks the folder that it is given, says so, and stays.
-import { lockFolder } from '../../engine/disk/folder-lock.ts';
-
-await lockFolder(process.argv[2] ?? '');
-console.log('locked');
-process.stdin.resume();

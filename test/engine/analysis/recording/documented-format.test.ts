@@ -1,0 +1,36 @@
+// Does docs/tape.md tell the truth? Its examples are judged, each against the verdict written beside it, and played.
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { judgeTape } from '../../../../engine/analysis/checks/recording/check-recording.ts';
+import { RULES } from '../../../../engine/analysis/checks/recording/rules.ts';
+import { Playback } from '../../../../engine/analysis/playback/playback.ts';
+import { TapeError } from '../../../../engine/analysis/recording/parse-line.ts';
+import { readTape } from '../../../../engine/analysis/recording/reader.ts';
+
+const document = readFileSync(new URL('../../../../docs/tape.md', import.meta.url), 'utf8');
+const examples = Array.from(document.matchAll(/```json (\w+)\n(.*?)```/gs), ([, verdict, text = '']) => {
+  return { verdict, text };
+});
+
+function verdictOf(text: string): string {
+  try {
+    const tape = readTape(text);
+    new Playback(tape).viewAt(Number.MAX_SAFE_INTEGER);
+    const { verdict, findings } = judgeTape(tape);
+    return findings[0]?.rule ?? verdict;
+  } catch (error) {
+    if (error instanceof TapeError) return 'invalid';
+    throw error;
+  }
+}
+
+test.each(examples)('example %#: $verdict', ({ verdict, text }) => {
+  expect(verdictOf(text)).toBe(verdict);
+});
+
+test('every rule is described, and every verdict has an example', () => {
+  for (const rule of Object.keys(RULES)) expect(document).toContain(`| \`${rule}\` |`);
+  expect(examples.map(({ verdict }) => verdict)).toEqual(
+    expect.arrayContaining(['ok', 'undecided', 'invalid', 'linearizable']),
+  );
+});

@@ -1,0 +1,319 @@
+// [K11] Backup and restore from end to end, without sockets: a state machine and its replies on one side, the client's
+// encoding, the file and its reading on the other.
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import {
+  checkBackup,
+  itemLine,
+  itemsOf,
+  readItem,
+  takeBackup,
+  writeBackup,
+} from '../../../engine/client/backup-file.ts';
+import type { BackupPage, Client } from '../../../engine/client/client.ts';
+import { refusedLocally } from '../../../engine/client/client-error.ts';
+import { type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
+import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import { encodeRequest, type OkReply, parseReply } from '../../../engine/protocol/json-lines/client.ts';
+import { valueFields } from '../../../engine/protocol/json-lines/client-value.ts';
+import { DEFAULT_JSON_LIMITS } from '../../../engine/protocol/json-lines/line.ts';
+import { writeReply } from '../../../engine/protocol/json-lines/reply.ts';
+import { parseRequest } from '../../../engine/protocol/json-lines/request.ts';
+import type { Expiry, Operation, StoredValue } from '../../../engine/protocol/operations/command.ts';
+import { encodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
+import { Backups } from '../../../engine/replica/api/json-lines/backups.ts';
+import { Keyspace } from '../../../engine/replica/kv/keyspace.ts';
+import type { ScanItem } from '../../../engine/replica/kv/records/key-record.ts';
+import { byteString } from '../protocol/operations/arbitraries.ts';
+import { checkProperty } from '../replica/storage/check-property.ts';
+
+const OPEN = { closed: false };
+
+/** As much of a node, and of the client that talks to it, as a backup needs. */
+class OneNode {
+  readonly keyspace = new Keyspace();
+  readonly #backups = new Backups(this.keyspace, () => 0);
+
+  write(command: Operation, time = 0): void {
+    const { data } = encodeProposal({ command, session: null, ...(time === 0 ? {} : { time }) });
+    this.keyspace.apply(this.keyspace.lastApplied + 1, 1, data);
+  }
+
+  readonly client: Pick<Client, 'backup' | 'txn'> = {
+    backup: () => this.#backup(),
+    txn: (request) => {
+      if (request instanceof JsonText) throw new Error('not in this test');
+      const parsed = parseRequest(encodeRequest({ command: 'txn', ...request }).trimEnd());
+      if (parsed.type !== 'write') throw new Error(JSON.stringify(parsed));
+      const { data } = encodeProposal(parsed.proposal);
+      const reply = okOf(writeReply(null, this.keyspace.apply(this.keyspace.lastApplied + 1, 1, data)));
+      const receipt = { node: '', nodeId: 1, index: 1, term: 1, attempts: 1, elapsedMs: 1 };
+      return Promise.resolve({ succeeded: true, results: reply.results ?? [], receipt });
+    },
+  };
+
+  async *#backup(): AsyncGenerator<BackupPage> {
+    let reply = okOf(this.#backups.begin(null, OPEN, 0));
+    for (;;) {
+      yield { revision: reply.revision ?? 0, count: reply.count ?? 0, items: reply.items ?? [] };
+      if (reply.cursor === null) return;
+      reply = okOf(this.#backups.continue(null, OPEN, reply.cursor, 0));
+    }
+  }
+
+  /** All that a client can see, but for revisions: they are the log's. */
+  dump(): Omit<ScanItem, 'revision'>[] {
+    const range = { prefix: '', start: '', end: null, after: null, limit: 1e9 };
+    return this.keyspace.scan(range).items.map(({ revision: _, ...rest }) => rest);
+  }
+}
+
+function okOf(line: string): OkReply {
+  const reply = parseReply(line, 'text');
+  if (reply?.status !== 'ok') throw new Error(line);
+  return reply;
+}
+
+async function linesOf(node: OneNode, whenPaged: () => void = () => {}): Promise<string[]> {
+  const pieces: string[] = [];
+  for await (const piece of takeBackup(node.client)) {
+    pieces.push(piece);
+    whenPaged();
+  }
+  return pieces.join('').trimEnd().split('\n');
+}
+
+async function* each(lines: readonly string[]): AsyncGenerator<string> {
+  yield* lines;
+}
+
+const NOW = 1_000_000;
+const json = fc.oneof(
+  fc
+    .jsonValue({ maxDepth: 3 })
+    .filter((value) => typeof value !== 'string')
+    .map((value) => JSON.stringify(value)),
+  fc.constantFrom(
+    '9007199254740993',
+    '-12345678901234567890',
+    '1.0',
+    '1e400',
+    '-0',
+    '{"b":1,"1":2}',
+    '{"a":1,"a":[2,{"n":9007199254740993}]}',
+    '["\\u0041","\\ud800","grün\u2028"]',
+    `${'['.repeat(9000)}${']'.repeat(9000)}`,
+  ),
+);
+const stored: fc.Arbitrary<StoredValue> = fc.oneof(
+  byteString().map((value): StoredValue => ({ value, kind: 0 })),
+  json.map((text): StoredValue => ({ value: Buffer.from(text).toString('latin1'), kind: 1 })),
+);
+const expiry = fc.oneof(
+  fc.constant<Expiry>({ type: 'none' }),
+  fc.integer({ min: NOW - 5, max: NOW + 5 }).map((ms): Expiry => ({ type: 'at', ms })),
+);
+const states = fc.array(fc.tuple(byteString(), stored, expiry), { maxLength: 12 });
+
+test('any state comes back as it was: keys of any bytes, values of every kind, ends', async () => {
+  await checkProperty(
+    fc.asyncProperty(states, async (keys) => {
+      const from = new OneNode();
+      for (const [key, value, end] of keys) {
+        from.write(
+          { type: 'setWith', key, ...value, when: 'always', expiry: end, returnsPrevious: false },
+          NOW,
+        );
+      }
+      const lines = await linesOf(from);
+      expect(await checkBackup(each(lines))).toMatchObject({ keys: from.dump().length });
+      const to = new OneNode();
+      const first = await restoreItems(to.client, itemsOf(each(lines)));
+      expect(first).toMatchObject({ keys: from.dump().length, replaced: 0, replacedFirst: [] });
+      expect(to.dump()).toEqual(from.dump());
+      // Once more changes nothing, and says so.
+      const { keys: count, replaced } = await restoreItems(to.client, itemsOf(each(lines)));
+      expect(replaced).toBe(count);
+      expect((await linesOf(to)).slice(1)).toEqual(lines.slice(1));
+    }),
+  );
+});
+
+test('a backup is of one revision, whatever is written between its pages', async () => {
+  const node = new OneNode();
+  const long = 'x'.repeat(100_000);
+  for (let at = 0; at < 20; at++) node.write({ type: 'set', key: `k${at}`, value: long, kind: 0 });
+  const before = node.dump();
+  let pages = 0;
+  const lines = await linesOf(node, () => {
+    pages++;
+    for (let at = 0; at < 20; at++) node.write({ type: 'set', key: `k${at}`, value: 'later', kind: 0 });
+    node.write({ type: 'delete', key: 'k9' });
+    node.write({ type: 'set', key: `new${pages}`, value: '', kind: 0 });
+  });
+  expect(pages).toBeGreaterThan(4);
+  expect(JSON.parse(lines[0] ?? '')).toMatchObject({ revision: 20 });
+  const to = new OneNode();
+  await restoreItems(to.client, itemsOf(each(lines)));
+  expect(to.dump()).toEqual(before);
+});
+
+test('a restore that ended early goes on, and does not take its own keys for older ones', async () => {
+  const from = new OneNode();
+  for (let at = 1000; at < 4500; at++) from.write({ type: 'set', key: `k${at}`, value: 'v', kind: 0 });
+  const lines = await linesOf(from);
+  const to = new OneNode();
+  for (const key of ['k1000', 'k1001', 'k4000']) to.write({ type: 'set', key, value: 'old', kind: 0 });
+  const stop = new AbortController();
+  const first = await restoreItems(to.client, itemsOf(each(lines)), {
+    signal: stop.signal,
+    onProgress: () => stop.abort(),
+  });
+  expect(first).toMatchObject({ keys: 1000, replaced: 2, replacedFirst: ['k1000', 'k1001'] });
+  expect(first.reached).toEqual({ done: 1000, began: 3 });
+  // As if the last keys had been written, and the reply been lost.
+  const before = { ...first.reached, done: 500 };
+  const second = await restoreItems(to.client, itemsOf(each(lines)), { from: before });
+  expect(second).toMatchObject({ keys: 3000, replaced: 1, replacedFirst: ['k4000'] });
+  expect(second.reached).toEqual({ done: 3500, began: 3 });
+  expect((await linesOf(to)).slice(1)).toEqual(lines.slice(1));
+});
+
+test('a restore leaves out the keys that etcd does not take, and ends when it takes none', async () => {
+  const from = new OneNode();
+  for (const at of ['', ...Array(200).keys()]) {
+    from.write({ type: 'set', key: `${at}`, value: 'v', kind: 0 });
+  }
+  const lines = await linesOf(from);
+  const to = new OneNode();
+  let isFull = false;
+  const client: Pick<Client, 'txn'> = {
+    txn: async (request) => {
+      const { success = [] } = request instanceof JsonText ? {} : request;
+      const hasNoKey = success.some((operation) => 'key' in operation && operation.key === '');
+      if (isFull) throw refusedLocally('NO_SPACE', 'etcdserver: mvcc: database space exceeded');
+      if (success.length > 128)
+        throw refusedLocally('INVALID_ARGUMENT', 'etcdserver: too many operations in txn request');
+      if (hasNoKey) throw refusedLocally('INVALID_ARGUMENT', 'etcdserver: key is not provided');
+      return to.client.txn(request);
+    },
+  };
+  const told: RestoreProgress[] = [];
+  const onProgress = (now: RestoreProgress) => {
+    told.push(now);
+    isFull = now.keys > 100;
+  };
+  const restored = restoreItems(client, itemsOf(each(lines)), { onProgress });
+  await expect(restored).rejects.toMatchObject({ code: 'NO_SPACE' });
+  const last = told.at(-1);
+  expect(last?.leftOut).toEqual({ keys: 1, first: '', why: 'etcdserver: key is not provided' });
+  expect(last?.reached.done).toBe(to.dump().length + 1);
+  isFull = false;
+  const rest = await restoreItems(client, itemsOf(each(lines)), { from: last?.reached });
+  expect(rest).toMatchObject({ replaced: 0, reached: { done: 201 } });
+  expect(to.dump()).toHaveLength(200);
+});
+
+test('a node that is lost in the middle: a file is begun anew, and no other error is tried again', async () => {
+  const node = new OneNode();
+  for (let at = 0; at < 8; at++)
+    node.write({ type: 'set', key: `k${at}`, value: 'x'.repeat(100_000), kind: 0 });
+  const lost = refusedLocally('UNAVAILABLE', 'connection reset');
+  let losses = 2;
+  const client: Pick<Client, 'backup'> = {
+    async *backup() {
+      for await (const page of node.client.backup()) {
+        yield page;
+        if (losses-- > 0) throw lost;
+      }
+    },
+  };
+  let text = '';
+  const write = async (pieces: AsyncIterable<string>) => {
+    text = '';
+    for await (const piece of pieces) text += piece;
+  };
+  expect(await writeBackup(client, write)).toEqual({ keys: 8, revision: 8 });
+  expect(await checkBackup(each(text.trimEnd().split('\n')))).toMatchObject({ keys: 8 });
+  losses = 1;
+  await expect(writeBackup(client, write, { beginningsMax: 1 })).rejects.toBe(lost);
+  const full = () => Promise.reject(new Error('ENOSPC'));
+  await expect(writeBackup(client, full)).rejects.toThrow('ENOSPC');
+});
+
+test('a page that got lost ends the backup, and so does a long silence; the view is given back', () => {
+  const node = new OneNode();
+  for (let at = 0; at < 8; at++)
+    node.write({ type: 'set', key: `k${at}`, value: 'x'.repeat(100_000), kind: 0 });
+  const backups = new Backups(node.keyspace, () => 0);
+  const { cursor } = okOf(backups.begin(null, OPEN, 0));
+  backups.continue(null, OPEN, String(cursor), 0);
+  expect(parseReply(backups.continue(null, OPEN, String(cursor), 0))).toMatchObject({ code: 'REFUSED' });
+  const slow = okOf(backups.begin(null, OPEN, 20_000)).cursor;
+  backups.expire(45_000);
+  const next = okOf(backups.continue(null, OPEN, String(slow), 45_000)).cursor;
+  backups.expire(80_000);
+  expect(parseReply(backups.continue(null, OPEN, String(next), 80_000))).toMatchObject({ code: 'REFUSED' });
+  // There is room for four. Who has asked for no page in a while makes way, first of all who is gone.
+  const gone = { closed: true };
+  const begun = [OPEN, gone, OPEN, OPEN].map((client) => okOf(backups.begin(null, client, 80_000)).cursor);
+  expect(parseReply(backups.begin(null, OPEN, 82_000))).toMatchObject({ code: 'UNAVAILABLE' });
+  expect(parseReply(backups.begin(null, OPEN, 84_000))).toMatchObject({ status: 'ok' });
+  const goesOn = (at: number) => parseReply(backups.continue(null, OPEN, String(begun[at]), 84_000));
+  expect([goesOn(0), goesOn(1)]).toMatchObject([{ status: 'ok' }, { code: 'REFUSED' }]);
+  // After a restart of its node, say, a cursor names nobody else's backup.
+  const [before, after] = [0.1, 0.2].map((random) => new Backups(node.keyspace, () => random)) as [
+    Backups,
+    Backups,
+  ];
+  after.begin(null, OPEN, 0);
+  const old = okOf(before.begin(null, OPEN, 0)).cursor;
+  expect(parseReply(after.continue(null, OPEN, String(old), 0))).toMatchObject({ code: 'REFUSED' });
+});
+
+describe('a file that is not whole is refused by its line, before anything is written', () => {
+  const head = '{"format":"quorumlab-backup","version":1,"revision":1,"taken_at":"now"}';
+  test.each([
+    [[], 'line 1: the file is empty'],
+    [['{"key":"a","value":1}'], 'line 1: this is no file of `quorumlab backup`'],
+    [[head.replace('"version":1', '"version":2')], 'line 1: a backup of version 2'],
+    [[head, '{"key":"a","value":1}'], 'line 2: the backup is cut off here'],
+    [
+      [head, '{"key":"a","value":1}', '{"end":true,"keys":2}'],
+      'line 3: 2 keys are announced, and 1 are there',
+    ],
+    [[head, '{"key":"a","value":', '{"end":true,"keys":1}'], 'line 2: it is no JSON'],
+    [[head, '', '{"key":"a","value":"AB==","encoding":"base64"}'], 'line 3: "value" is not base64'],
+    [[head, '{"key":"?","key_encoding":"base64","value":1}'], 'line 2: "key" is not base64'],
+    [[head, '{"key":"a","value":"x","encoding":"hex"}'], 'line 2: the encoding must be "base64"'],
+    [[head, '{"key":"a","value":1,"expires_at":"soon"}'], 'line 2: "expires_at" must be a whole number'],
+    [[head, '{"end":true,"keys":0}', head], 'line 3: something follows the end'],
+  ])('%j', async (lines, message) => {
+    await expect(checkBackup(each(lines))).rejects.toThrow(message);
+  });
+});
+
+test.each(['1.0', '0.0000001', '-0', '{"price":19.90,"10":"x","2":"y"}', '{"a":1,"a":2}', '["\\u0041\\/"]'])(
+  'JSON is read from the file as it is written there: %s',
+  (text) => {
+    const line = itemLine({ key: 'k', value: new JsonText(text), expiresAt: null });
+    expect(readItem(line)).toEqual(['k', new JsonText(text), {}]);
+    expect(String(readItem(line)[1])).toBe(text);
+  },
+);
+
+test('text that JSON makes six times as long goes as base64', () => {
+  const value = '\u0001'.repeat(2 * 1024 * 1024);
+  const line = itemLine({ key: 'k', value, expiresAt: null });
+  expect(line.length).toBeLessThan(3 * 1024 * 1024);
+  const [key, bytes] = readItem(line);
+  expect(key).toBe('k');
+  expect(Buffer.from(value).equals(bytes as Uint8Array)).toBe(true);
+});
+
+test('[K11] the longest key with the longest JSON fits into a line, though every byte is escaped', () => {
+  const { keyBytesMax, valueBytesMax, lineBytesMax } = DEFAULT_JSON_LIMITS;
+  const value = new JsonText(JSON.stringify(['"'.repeat(valueBytesMax / 2 - 2)]));
+  const item = { key: '\u0001'.repeat(keyBytesMax), ...valueFields(value) };
+  expect(JSON.stringify({ command: 'bulk_set', items: [item] }).length).toBeLessThan(lineBytesMax);
+});

@@ -1,0 +1,91 @@
+// Another cluster takes the port of a node that died: its leader would acknowledge anything.
+import { afterEach, expect, test } from 'vitest';
+import { createClient } from '../../../engine/client/client.ts';
+import type { ClientOptions } from '../../../engine/client/options.ts';
+import { followerStatus, leaderStatus, ScriptedNode } from './scripted-node.ts';
+
+const open: (() => Promise<void> | void)[] = [];
+
+afterEach(async () => {
+  for (const close of open.splice(0).reverse()) await close();
+});
+
+async function nodeOf(clusterId: string, status: object, port = 0): Promise<ScriptedNode> {
+  const node = new ScriptedNode(({ command, id }) =>
+    command === 'status'
+      ? { origin: 1, ...status, id, cluster_id: clusterId }
+      : { status: 'ok', id, value: clusterId, revision: clusterId.length },
+  );
+  await node.start(port);
+  open.push(() => node.kill());
+  return node;
+}
+
+/** A client that has heard a leader and its follower, and a stranger in the leader's place. */
+async function replaceLeader(options: Partial<ClientOptions> = {}, name = 'other') {
+  const [leader, follower] = [await nodeOf('ours', leaderStatus(1)), await nodeOf('ours', followerStatus(2))];
+  const client = createClient({ addresses: [leader.address, follower.address], sessions: false, ...options });
+  open.push(() => client.close());
+  for (const { address } of [leader, follower]) await client.ping({ address });
+  await leader.kill();
+  return { client, follower, stranger: await nodeOf(name, { ...leaderStatus(1), origin: 2 }, leader.port) };
+}
+
+test('it is sent nothing while a node of the first cluster answers', async () => {
+  const { client, follower, stranger } = await replaceLeader();
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  await expect(client.ping({ address: stranger.address })).rejects.toThrow('a node of another cluster');
+  expect(stranger.requests).toEqual([]);
+  await follower.kill();
+  expect((await client.get('k')).value).toBe('other');
+});
+
+test('nor when the client has only heard of that node, and neither is a watch', async () => {
+  const next = await nodeOf('ours', { ...followerStatus(2), members: [] });
+  const first = await nodeOf('ours', { ...leaderStatus(1), members: [{ client: next.address }] });
+  const client = createClient({ addresses: [first.address] });
+  open.push(() => client.close());
+  await client.get('k');
+  await first.kill();
+  const stranger = await nodeOf('other', leaderStatus(1), first.port);
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  expect(stranger.requests).toEqual([]);
+  expect(await client.watch().started).toBe('ours'.length);
+});
+
+test('nor when it has the same name, and another origin', async () => {
+  const { client, stranger } = await replaceLeader({}, 'ours');
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  expect(stranger.requests).toEqual([]);
+});
+
+test('a client that has heard nobody yet asks any node that it is told to', async () => {
+  const [named, other] = [await nodeOf('ours', leaderStatus(1)), await nodeOf('ours', followerStatus(2))];
+  const client = createClient({ addresses: [named.address] });
+  open.push(() => client.close());
+  expect((await client.ping({ address: other.address })).receipt.node).toBe(other.address);
+});
+
+test('and never when the cluster is named', async () => {
+  const { client, follower, stranger } = await replaceLeader({ clusterId: 'ours' });
+  await follower.kill();
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  await expect(client.ping({ address: stranger.address })).rejects.toThrow('a node of another cluster');
+  expect(stranger.requests).toEqual([]);
+});
+
+test('a founder without entries is a stranger, and one that has all is not, though it never heard the origin', async () => {
+  const first = await nodeOf('ours', { ...leaderStatus(1), commitIndex: 5 });
+  const follower = await nodeOf('ours', followerStatus(2));
+  const client = createClient({ addresses: [first.address, follower.address] });
+  open.push(() => client.close());
+  await client.get('k');
+  await first.kill();
+  const founder = { ...leaderStatus(1), origin: undefined, founding: true };
+  const stranger = await nodeOf('ours', { ...founder, lastIndex: 1 }, first.port);
+  await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
+  expect(stranger.requests).toEqual([]);
+  await stranger.kill();
+  await nodeOf('ours', { ...founder, lastIndex: 6 }, first.port);
+  expect((await client.get('k')).receipt.node).toBe(first.address);
+});

@@ -1,0 +1,20 @@
+// A new cluster beside one that runs, and has a dead node.
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import { choosePorts, HOST } from '../../../../engine/cluster/local/node-ports.ts';
+import { freeBlock } from '../../../support/free-ports.ts';
+
+test('the ports of the dead node are left to its cluster', async () => {
+  const firstPort = await freeBlock([0, 1, 2, 100, 101, 102]);
+  for (const offset of [1, 101]) {
+    const other = createServer().listen(firstPort + offset, HOST);
+    onTestFinished(() => void other.close());
+    await once(other, 'listening');
+  }
+  const record = { client: 0, peer: 0, joined: false, told: false, present: true };
+  const nodes = [1, 2, 3].map((nodeId) => ({ nodeId, ...record }));
+  const { ports, notes } = await choosePorts({ nodes, engine: 'quorumlab' }, { firstPort });
+  expect(ports.filter(({ client }) => client === firstPort || client === firstPort + 2)).toEqual([]);
+  expect(notes).toEqual([expect.stringContaining('as if by another cluster')]);
+});

@@ -1,0 +1,135 @@
+// Two processes never hold one folder, and a dead one holds nothing.
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { lockFolder } from '../../../../engine/node/disk/folder-lock.ts';
+
+const LOCKING = fileURLToPath(new URL('./locking-process.ts', import.meta.url));
+
+let folder = '';
+let child: ChildProcess | null = null;
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'quorumlab-lock-'));
+});
+
+afterEach(async () => {
+  child?.kill('SIGKILL');
+  child = null;
+  await rm(folder, { recursive: true, force: true });
+});
+
+/** Another living process, which the lock file is made to name. */
+async function livingProcess(): Promise<number> {
+  child = spawn(process.execPath, ['-e', 'process.stdin.resume(); console.log("up")'], {
+    stdio: ['pipe', 'pipe', 'ignore'],
+  });
+  if (child.stdout !== null) await once(child.stdout, 'data');
+  return child.pid ?? 0;
+}
+
+async function startOf(pid: number): Promise<string> {
+  const fields = (await readFile(`/proc/${pid}/stat`, 'utf8')).split(') ')[1]?.split(' ') ?? [];
+  return `${(await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()}:${fields[19]}`;
+}
+
+it('is held once, also within one process, and given back', async () => {
+  const lock = await lockFolder(folder);
+  await expect(lockFolder(folder)).rejects.toMatchObject({ code: 'ELOCKED' });
+  await lock.release();
+  await (await lockFolder(folder)).release();
+  expect(await readdir(folder)).toEqual([]);
+});
+
+it('names the living process that holds it, and the way out', async () => {
+  const pid = await livingProcess();
+  await writeFile(join(folder, 'lock'), JSON.stringify({ pid, startedAt: '' }));
+  await expect(lockFolder(folder)).rejects.toThrow(`in use by the running process ${pid}; stop it first`);
+  await expect(lockFolder(folder)).rejects.toThrow(
+    `if it is another program, remove ${join(folder, 'lock')}`,
+  );
+});
+
+it('is not held in a copy of the folder', async () => {
+  const lock = await lockFolder(folder);
+  const copy = await mkdtemp(join(folder, 'copy-'));
+  await writeFile(join(copy, 'lock'), await readFile(join(folder, 'lock')));
+  await (await lockFolder(copy)).release();
+  await lock.release();
+});
+
+it('is free again once its holder was killed', async () => {
+  const pid = await livingProcess();
+  await writeFile(join(folder, 'lock'), JSON.stringify({ pid, startedAt: '' }));
+  child?.kill('SIGKILL');
+  if (child !== null) await once(child, 'exit');
+  await (await lockFolder(folder)).release();
+});
+
+it.runIf(process.platform === 'linux')(
+  'is not held by another process that was given the same pid',
+  async () => {
+    const pid = await livingProcess();
+    const startedAt = await startOf(pid);
+    await writeFile(join(folder, 'lock'), JSON.stringify({ pid, startedAt }));
+    await expect(lockFolder(folder)).rejects.toMatchObject({ code: 'ELOCKED' });
+    await writeFile(join(folder, 'lock'), JSON.stringify({ pid, startedAt: `${startedAt}0` }));
+    await (await lockFolder(folder)).release();
+  },
+);
+
+it.runIf(process.platform === 'linux')(
+  'is held by a process that cannot be seen from here, until that one is dead',
+  async () => {
+    child = spawn(process.execPath, ['--import', 'tsx', LOCKING, folder], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
+    if (child.stdout !== null) await once(child.stdout, 'data');
+    // From another container, its pid is that of nobody or of somebody else.
+    const lock = JSON.parse(await readFile(join(folder, 'lock'), 'utf8')) as object;
+    await writeFile(join(folder, 'lock'), JSON.stringify({ ...lock, pid: process.pid }));
+    await expect(lockFolder(folder)).rejects.toThrow('in use by a process of another container');
+    child.kill('SIGKILL');
+    await once(child, 'exit');
+    await (await lockFolder(folder)).release();
+    expect(await readdir(folder)).toEqual([]);
+  },
+);
+
+it.runIf(process.platform === 'linux')('is still held when somebody has deleted its files', async () => {
+  child = spawn(process.execPath, ['--import', 'tsx', LOCKING, folder], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  if (child.stdout !== null) await once(child.stdout, 'data');
+  for (const name of await readdir(folder)) await rm(join(folder, name));
+  await expect(lockFolder(folder)).rejects.toThrow('whose lock file was deleted; stop it first');
+  expect(await readdir(folder)).toEqual([]);
+  child.kill('SIGKILL');
+  await once(child, 'exit');
+  await (await lockFolder(folder)).release();
+});
+
+it.each(['', '{"p', '{"pid":12', 'z"pid":1,"startedAt":""}', '\0'.repeat(90)])(
+  'takes over from a torn lock: %j',
+  async (text) => {
+    await writeFile(join(folder, 'lock'), text);
+    await (await lockFolder(folder)).release();
+  },
+);
+
+it('leaves a file of that name alone that is no lock', async () => {
+  await writeFile(join(folder, 'lock'), 'the code is 4711');
+  await expect(lockFolder(folder)).rejects.toThrow('is a file of another program');
+  expect(await readFile(join(folder, 'lock'), 'utf8')).toBe('the code is 4711');
+});
+
+it('of many that find a stale lock at once, one gets it', async () => {
+  await writeFile(join(folder, 'lock'), '');
+  const attempts = await Promise.allSettled(Array.from({ length: 8 }, () => lockFolder(folder)));
+  expect(attempts.filter((attempt) => attempt.status === 'fulfilled')).toHaveLength(1);
+});

@@ -1,0 +1,112 @@
+// A folder goes on with the node, the cluster and the founders that it began with.
+import { mkdtempSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import {
+  claimFolder,
+  firstVoters,
+  noteGrowth,
+  outlastPromises,
+} from '../../../../engine/node/disk/folder-owner.ts';
+import type { NodeConfig } from '../../../../engine/protocol/control/node-config.ts';
+import type { Configuration } from '../../../../engine/raft/types.ts';
+import { RecordingLog } from '../peers/peer-fixture.ts';
+
+let dataDir: string;
+
+beforeEach(async () => {
+  dataDir = await mkdtemp(join(tmpdir(), 'quorumlab-owner-'));
+});
+
+afterEach(() => rm(dataDir, { recursive: true, force: true }));
+
+function config(ids: readonly number[], more: Partial<NodeConfig> = {}): NodeConfig {
+  const peers = ids.map((id) => ({ id, peer: `h:${id}`, client: `h:${id}` }));
+  const node = { nodeId: 1, clusterId: 'one', dataDir, peers, join: false, wasMember: false };
+  return { ...node, ...more } as NodeConfig;
+}
+
+function members(...voters: number[]): Configuration {
+  return { voters, votersOutgoing: [], learners: [] };
+}
+
+test('another cluster and another node are refused', () => {
+  claimFolder(config([1, 2, 3]), null);
+  claimFolder(config([1, 2, 3]), null);
+  const start = (more: Partial<NodeConfig>) => () => claimFolder(config([1, 2, 3], more), null);
+  expect(start({ clusterId: 'other' })).toThrow('holds n1 of the cluster one');
+  expect(start({ nodeId: 2 })).toThrow('not n2 of one: choose another folder');
+});
+
+test('who was alone does not become one of three by its options, nor one of three alone', () => {
+  claimFolder(config([1]), null);
+  for (const log of [null, members(1)]) {
+    expect(() => claimFolder(config([1, 2, 3]), log)).toThrow(/began with n1: .*member add/);
+  }
+  // Once they are members, they may be named.
+  claimFolder(config([1, 2, 3]), members(1, 2, 3));
+  // Also when they have left again: nobody changes the settings for that.
+  claimFolder(config([1, 2, 3]), { ...members(1, 2), former: [3] });
+});
+
+test('who has missed changes of the members comes back with --join, and never alone', () => {
+  claimFolder(config([1, 2, 3]), null);
+  expect(() => claimFolder(config([1, 4, 5]), null)).toThrow('name the present ones and add --join');
+  expect(() => claimFolder(config([1]), null)).toThrow('name these in --peers');
+  claimFolder(config([1, 4, 5], { join: true }), null);
+  // The log knows them: the list only says where they are.
+  claimFolder(config([1]), members(1, 4, 5));
+});
+
+test('[M9] a founder keeps its vote under --join, and who began by joining is asked once it has entries', () => {
+  claimFolder(config([1, 2, 3]), null);
+  expect(firstVoters(config([1, 2, 3, 4], { join: true }), { hasEntries: true })).toEqual([1, 2, 3]);
+  const joiner = { dataDir: mkdtempSync(join(dataDir, 'joiner-')) };
+  claimFolder(config([1, 2, 3], { ...joiner, join: true }), null);
+  expect(firstVoters(config([1, 2, 3], joiner), { hasEntries: false })).toEqual([]);
+  expect(() => firstVoters(config([1, 2, 3], joiner), { hasEntries: true })).toThrow(
+    /--join again.*--was-member/,
+  );
+});
+
+test('who began alone is not alone again when its log has lost the changes of members', () => {
+  claimFolder(config([1]), null);
+  noteGrowth(config([1]), [1, 2], new RecordingLog());
+  expect(() => firstVoters(config([1]), { hasEntries: true })).toThrow('name n1, n2 in --peers');
+  expect(firstVoters(config([1, 2]), { hasEntries: true })).toEqual([1, 2]);
+  claimFolder(config([1, 2]), null);
+});
+
+test('who runs the whole cluster names whom it wants', () => {
+  claimFolder(config([1, 2]), null);
+  claimFolder(config([1, 2, 3], { wasMember: true }), null);
+});
+
+test('[R6] a start with shorter promises waits for the end of the longer ones, also when it is repeated', async () => {
+  claimFolder(config([1]), null);
+  const waited = async (leaseReads: boolean, electionTimeoutMs: [number, number], dies = false) => {
+    const waits: number[] = [];
+    const wait = async (ms: number) => {
+      waits.push(ms);
+      if (dies) throw new Error('killed');
+    };
+    const start = outlastPromises(config([1], { leaseReads, electionTimeoutMs }), new RecordingLog(), wait);
+    await start.catch(() => undefined);
+    return waits;
+  };
+  expect(await waited(true, [2000, 3000])).toEqual([]);
+  expect(await waited(true, [2000, 3000])).toEqual([]);
+  expect(await waited(true, [150, 300], true)).toEqual([2000]);
+  expect(await waited(true, [150, 300])).toEqual([2000]);
+  expect(await waited(true, [150, 300])).toEqual([]);
+  expect(await waited(false, [150, 300])).toEqual([150]);
+  expect(await waited(false, [150, 300])).toEqual([]);
+});
+
+test('[M9] founders that are given vote, whoever else is named, unless the node must ask the members of now', () => {
+  const named = config([1, 2, 3, 4, 5], { wasMember: true, founders: [1, 2, 3] });
+  expect(firstVoters(named, { hasEntries: true })).toEqual([1, 2, 3]);
+  expect(firstVoters(named, { hasEntries: false, hasLostMemory: true })).toBeNull();
+});

@@ -1,0 +1,126 @@
+// Files that somebody has put back from another time or cluster fit by index and term. The nodes must notice all the same.
+import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
+import { verifyLog } from '../../../engine/replica/storage/log/log-inspect.ts';
+import { eventually, TestCluster, type TestNode } from './harness.ts';
+import { ask } from './raw-connection.ts';
+import { cli } from './run-cli.ts';
+
+const GET = { command: 'get', key: 'a' };
+
+let cluster: TestCluster;
+let scratch: string;
+
+beforeEach(async () => {
+  scratch = await mkdtemp(join(tmpdir(), 'quorumlab-old-files-'));
+  cluster = await TestCluster.start({ config: { requestTimeoutMs: 1000 } });
+});
+
+afterEach(async () => {
+  await cluster.stop();
+  await rm(scratch, { recursive: true, force: true });
+});
+
+const copyOf = (node: TestNode) => join(scratch, `n${node.id}`);
+
+/** Kills, for a leader that is stopped would hand over and use up a term. */
+async function killAll(): Promise<void> {
+  await Promise.all(cluster.nodes.map((node) => node.kill()));
+}
+
+async function startAll(nodes: readonly TestNode[] = cluster.nodes): Promise<void> {
+  await Promise.all(nodes.map((node) => node.start()));
+}
+
+/** Copies all folders when `a` is `old`; then it becomes `new`, and `last` takes a snapshot. Leaves the nodes dead. */
+async function copyAndGoOn(last: TestNode): Promise<void> {
+  const client = cluster.client();
+  await client.set('a', 'old');
+  await cluster.converged();
+  await killAll();
+  // A lock is a socket, which cannot be copied.
+  const filter = (path: string) => !basename(path).startsWith('lock');
+  for (const node of cluster.nodes) await cp(node.dataDir, copyOf(node), { recursive: true, filter });
+  await startAll();
+  for (let count = 0; count < 20; count++) await client.set('a', 'new');
+  await cluster.converged();
+  await last.act({ kind: 'snapshot' });
+  await killAll();
+}
+
+/** As a rule it is reached at once. A node that came with a later term would bring about an election, and might win it. */
+async function reachTerm(term: number): Promise<void> {
+  await eventually(`term ${term}`, async () => {
+    const leader = await cluster.leader();
+    if ((leader.status?.raft.currentTerm ?? 0) >= term) return true;
+    await leader.act({ kind: 'stepDown' }).catch(() => {});
+    return false;
+  });
+}
+
+test.each([
+  ['is ahead of them', 0],
+  ['was overtaken by them', 30],
+])(
+  '[L12] a node that %s stands apart from two old copies, and is mended by an empty folder',
+  async (_, writes) => {
+    const [first, second, third] = cluster.nodes as [TestNode, TestNode, TestNode];
+    await copyAndGoOn(third);
+    const { currentTerm } = (await verifyLog(createNodeFileSystem(), third.dataDir)).hardState;
+    for (const node of [first, second]) {
+      await rm(node.dataDir, { recursive: true });
+      await cp(copyOf(node), node.dataDir, { recursive: true });
+    }
+    await startAll([first, second]);
+    await reachTerm(currentTerm);
+    const client = cluster.client();
+    expect(await client.get('a')).toMatchObject({ value: 'old' });
+    for (let count = 0; count < writes; count++) await client.set('b', count);
+    await third.start();
+    await eventually('the alarm', () => third.status?.alarms.includes('diverged'));
+    expect(await ask(third, GET)).toMatchObject({ status: 'redirect', leader: null });
+    expect((await cli(['status', '-e', cluster.addresses.join()])).stdout).toContain('move its folder away');
+    await client.set('c', 'the others go on');
+
+    await third.stop();
+    await rm(third.dataDir, { recursive: true });
+    await third.start();
+    await cluster.converged();
+    expect(await ask(third, { ...GET, consistency: 'stale' })).toMatchObject({ value: 'old' });
+  },
+);
+
+test('no node starts on a snapshot of another cluster, and its log stays as it was', async () => {
+  await cluster.client().set('a', 'own');
+  await cluster.converged();
+  const [node] = (await cluster.followers()) as [TestNode];
+  await eventually('an origin', async () => (await ask(node, { command: 'status' })).origin);
+  await node.stop();
+  const name = await leaveForeignSnapshot(node.dataDir);
+  await expect(node.start()).rejects.toThrow(`${name} is a snapshot of another cluster`);
+  await rm(join(node.dataDir, name));
+  await node.start();
+  expect(node.events.filter(({ event }) => event.type === 'recovery' && event.rule !== 'W7')).toEqual([]);
+  await cluster.converged();
+  expect(await ask(node, { ...GET, consistency: 'stale' })).toMatchObject({ value: 'own' });
+});
+
+/** Returns its name. */
+async function leaveForeignSnapshot(folder: string): Promise<string> {
+  const other = await TestCluster.start({ nodes: 1 });
+  try {
+    const node = await other.leader();
+    const client = other.client();
+    for (let count = 0; count < 10; count++) await client.set('a', 'foreign');
+    await eventually('an origin', async () => (await ask(node, { command: 'status' })).origin);
+    await node.act({ kind: 'snapshot' });
+    const name = (await readdir(node.dataDir)).find((each) => each.endsWith('.snap')) as string;
+    await cp(join(node.dataDir, name), join(folder, name));
+    return name;
+  } finally {
+    await other.stop();
+  }
+}

@@ -1,0 +1,74 @@
+// Data directories written by earlier releases open with the contents that those releases read from them.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import {
+  ARCHIVE_SUFFIX,
+  type ExpectedData,
+  findFixtures,
+  readExpected,
+  unpack,
+} from '../../compatibility/fixture-files.ts';
+import { type Contents, ReleaseCluster, readContents } from '../../compatibility/release-cluster.ts';
+import { program } from './harness.ts';
+
+async function unpackCluster(archive: string, members: number[]): Promise<ReleaseCluster> {
+  const directory = await mkdtemp(join(tmpdir(), 'quorumlab-release-data-'));
+  const cluster = await ReleaseCluster.create(await program('engine-node.js'), directory, members);
+  onTestFinished(async () => {
+    await cluster.stop('SIGKILL');
+    await rm(directory, { recursive: true, force: true });
+  });
+  unpack(archive, directory);
+  return cluster;
+}
+
+async function expectOnEveryNode(
+  cluster: ReleaseCluster,
+  members: number[],
+  contents: Contents,
+  when: string,
+) {
+  await cluster.converge();
+  for (const id of members) {
+    const node = cluster.node(id);
+    expect(await readContents(node), `contents of n${id} ${when}`).toEqual(contents);
+    expect(
+      node.status?.members.map((member) => member.id),
+      `members on n${id} ${when}`,
+    ).toEqual(members);
+    expect([...node.alarms], `alarms of n${id} ${when}`).toEqual([]);
+  }
+}
+
+describe.each(findFixtures(ARCHIVE_SUFFIX))('$name of $release', ({ release, name, path }) => {
+  const { members, retries, contents } = readExpected<ExpectedData>(release, name);
+
+  test('every node has the expected contents, also after restarts', async () => {
+    const cluster = await unpackCluster(path, members);
+    await cluster.start(members);
+    await expectOnEveryNode(cluster, members, contents, 'at the first start');
+
+    const { revision } = await cluster.request({ command: 'set', key: 'upgraded', value: true });
+    const upgraded = { ...contents, upgraded: { value: true, revision } };
+    await cluster.stop('SIGKILL');
+    await cluster.start(members);
+    await expectOnEveryNode(cluster, members, upgraded, 'after a crash');
+
+    for (const node of cluster.running) await node.snapshot();
+    await cluster.stop();
+    await cluster.start(members);
+    await expectOnEveryNode(cluster, members, upgraded, 'after a restart from a new snapshot');
+  });
+
+  if (retries.length === 0) return;
+  test('a write that is retried after the upgrade is not applied again', async () => {
+    const cluster = await unpackCluster(path, members);
+    await cluster.start(members);
+    for (const { request, reply } of retries) {
+      expect(await cluster.request(request), JSON.stringify(request)).toMatchObject(reply);
+    }
+    await expectOnEveryNode(cluster, members, contents, 'after the retries');
+  });
+});

@@ -1,0 +1,170 @@
+// Clusters for the tests of others: in one line of TypeScript, and over HTTP.
+import { execFile, spawn } from 'node:child_process';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { createClient } from '../../../engine/client/client.ts';
+import { startCluster, type TestCluster } from '../../../engine/cluster/testing/testing.ts';
+import { isInstalled } from '../redis-clients/redis-server.ts';
+import { eventually, program } from './harness.ts';
+import { CliProcess, startCli } from './run-cli.ts';
+
+const clusters: TestCluster[] = [];
+
+beforeAll(async () => {
+  await program('engine-node.js');
+});
+afterEach(async () => {
+  await Promise.all(clusters.splice(0).map((cluster) => cluster.stop()));
+});
+
+async function start(nodes?: number): Promise<TestCluster> {
+  const cluster = await startCluster(nodes === undefined ? {} : { nodes });
+  clusters.push(cluster);
+  return cluster;
+}
+
+describe('startCluster', () => {
+  test('each trouble moves leadership and loses nothing, and heal ends it', async () => {
+    const cluster = await start();
+    const client = cluster.client();
+    expect(cluster.addresses).toHaveLength(3);
+    let writes = 0;
+    // The disk first, while nothing is left to write that would show that it is full.
+    for (const trouble of ['fillDisk', 'pause', 'cutOff', 'cutPower', 'kill'] as const) {
+      const struck = await cluster[trouble]();
+      await eventually(`another one leads after ${trouble}`, async () => (await cluster.leader()) !== struck);
+      expect((await client.get('count')).value ?? 0).toBe(writes);
+      await client.set('count', ++writes);
+      await cluster.heal();
+    }
+    await expect(cluster.slowDisk(Number.NaN)).rejects.toThrow('number of milliseconds');
+    await cluster.slowDisk(5);
+    await cluster.slowLinks(5, 1);
+    expect((await client.get('count')).value).toBe(writes);
+  });
+
+  test('heal resolves when all have everything, also what was written a moment before', async () => {
+    const cluster = await start();
+    const client = cluster.client();
+    const follower = ((await cluster.leader()) % 3) + 1;
+    for (let round = 1; round <= 5; round++) {
+      await cluster.cutOff(follower);
+      await client.set('round', round);
+      await cluster.heal();
+      const behind = createClient({ addresses: [cluster.addressOf(follower)] });
+      const { value, receipt } = await behind.get('round', { consistency: 'stale' });
+      behind.close();
+      expect([value, receipt.nodeId]).toEqual([round, follower]);
+    }
+  });
+
+  test('what is asked for at once is done in turn, and nothing after the end', async () => {
+    const cluster = await start();
+    await Promise.all([cluster.kill(1), cluster.heal(), cluster.pause(2), cluster.heal(), cluster.heal()]);
+    const cut = await cluster.cutOff();
+    // No longer the leader, though it does not know it yet.
+    expect(await cluster.kill()).not.toBe(cut);
+    await expect(cluster.leader()).rejects.toThrow(/^Nobody can lead without n\d and n\d: heal the cluster/);
+    const healing = expect(cluster.heal()).rejects.toThrow();
+    await cluster.stop();
+    await healing;
+    await expect(cluster.heal()).rejects.toThrow('This cluster was stopped.');
+    for (const address of cluster.addresses) await expect(fetch(`http://${address}/livez`)).rejects.toThrow();
+  });
+
+  test('several stand side by side, on ports and data of their own', async () => {
+    const [one, two] = await Promise.all([start(1), start(1)]);
+    await one.client().set('k', 'one');
+    expect((await two.client().get('k')).value).toBeNull();
+    await expect(startCluster({ nodes: 0 })).rejects.toThrow('from 1 to 9 nodes');
+    await expect(one.kill(7)).rejects.toThrow('There is no n7: this cluster has n1.');
+  });
+});
+
+describe('quorumlab testbed', () => {
+  test('does the same over HTTP, and ends its clusters when it ends', async () => {
+    const command = await startCli(['testbed']);
+    const { url } = await command.firstJson<{ url: string }>();
+    const ask = async (method: string, path: string, body?: object) => {
+      const headers = { 'content-type': 'application/json' };
+      const response = await fetch(`${url}${path}`, {
+        ...{ method, headers },
+        ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+      });
+      return { status: response.status, body: (await response.json()) as Record<string, unknown> };
+    };
+    const started = await ask('POST', '/clusters', { nodes: 3 });
+    expect(started).toMatchObject({ status: 200, body: { id: '1', addresses: { length: 3 } } });
+    const killed = await ask('POST', '/clusters/1/kill', {});
+    expect(killed.body).toEqual({ node: started.body.leader });
+    const { body: now } = await ask('GET', '/clusters/1');
+    expect(now.leader).not.toBe(killed.body.node);
+    expect((await ask('POST', '/clusters/1/heal', {})).status).toBe(200);
+    expect(await ask('POST', '/clusters/1/kill', { node_id: 2 })).toMatchObject({ status: 400 });
+    expect(await ask('POST', '/clusters', { size: 5 })).toMatchObject({ status: 400 });
+    expect(await ask('POST', '/clusters/1/kill/2', {})).toMatchObject({ status: 404 });
+    expect(await ask('POST', '/clusters/1/kill', { node: 7 })).toMatchObject({ status: 400 });
+    expect(await ask('POST', '/clusters/1/slow-disk', {})).toMatchObject({ status: 400 });
+    expect(await ask('POST', '/clusters/1/explode', {})).toMatchObject({ status: 404 });
+    expect(await ask('GET', '/clusters/2')).toMatchObject({ status: 404 });
+    const page = await fetch(`${url}/clusters`, { method: 'POST', body: '{}' });
+    expect(page.status).toBe(415);
+    command.signal('SIGTERM');
+    expect(await command.exited()).toEqual({ code: 0, signal: null });
+  });
+
+  test('a stop while a cluster starts leaves neither processes nor folders', async () => {
+    const temp = await mkdtemp(join(tmpdir(), 'quorumlab-testbed-'));
+    const command = await startCli(['testbed'], { env: { TMPDIR: temp } });
+    const { url } = await command.firstJson<{ url: string }>();
+    const headers = { 'content-type': 'application/json' };
+    const asked = fetch(`${url}/clusters`, { method: 'POST', headers, body: '{}' }).catch(() => null);
+    await eventually('it has a folder', async () => (await readdir(temp))[0]);
+    command.signal('SIGTERM');
+    expect(await command.exited()).toEqual({ code: 0, signal: null });
+    expect(await readdir(temp)).toEqual([]);
+    await asked;
+    await rm(temp, { recursive: true });
+  });
+
+  test('it ends with the tests that have started it, however they do', async () => {
+    const child = spawn(process.execPath, [await program('cli.js'), 'testbed'], { stdio: 'pipe' });
+    const command = new CliProcess(child);
+    const { url } = await command.firstJson<{ url: string }>();
+    expect((await fetch(`${url}/clusters/1`)).status).toBe(404);
+    // As the system does for a process that is killed.
+    child.stdin.destroy();
+    expect(await command.exited()).toEqual({ code: 0, signal: null });
+  });
+
+  test.skipIf(!isInstalled('python3'))('the example in Python does what it says', async () => {
+    const page = await readFile('docs/testing.md', 'utf8');
+    const example = /```python\n(import[\s\S]*?)```/.exec(page)?.[1] ?? '';
+    const command = JSON.stringify([process.execPath, await program('cli.js'), 'testbed']);
+    const script = example.replace('["npx", "quorumlab", "testbed"]', command);
+    expect(script).not.toBe(example);
+    const { stdout } = await promisify(execFile)('python3', ['-c', script], { timeout: 50_000 });
+    expect(stdout).toMatch(/^\[('127\.0\.0\.1:\d+'(, )?){3}\] 127\.0\.0\.1:\d+\n$/);
+  });
+
+  test.skipIf(!isInstalled('go', 'version'))('and so does the one in Go', async () => {
+    const page = await readFile('docs/testing.md', 'utf8');
+    const example = /```go\n([\s\S]*?)```/.exec(page)?.[1] ?? '';
+    const words = [process.execPath, await program('cli.js'), 'testbed'].map((word) => JSON.stringify(word));
+    const source = example.replace('"npx", "quorumlab", "testbed"', words.join(', '));
+    expect(source).not.toBe(example);
+    const folder = await mkdtemp(join(tmpdir(), 'quorumlab-go-'));
+    try {
+      await writeFile(join(folder, 'main.go'), source);
+      const { stdout } = await promisify(execFile)('go', ['run', join(folder, 'main.go')], {
+        timeout: 55_000,
+      });
+      expect(stdout).toMatch(/^\[(127\.0\.0\.1:\d+ ?){3}\] 127\.0\.0\.1:\d+\n$/);
+    } finally {
+      await rm(folder, { recursive: true, force: true });
+    }
+  });
+});

@@ -1,0 +1,202 @@
+// "Kill the leader" over a store in memory: what it counts, and that it tells a lost write from a kept one.
+import { expect, test } from 'vitest';
+import type {
+  ClusterItem,
+  ClusterView,
+  FailoverGap,
+} from '../../../../engine/analysis/model/cluster-view.ts';
+import { initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
+import { ClientError } from '../../../../engine/client/client-error.ts';
+import { ExperimentRunner } from '../../../../src/backend/clients/failover-experiment.ts';
+import type { WriteCheckerClient } from '../../../../src/backend/clients/write-checker.ts';
+import { findingsWords, nextFailoverStep } from '../../../../src/shared/failover-experiment.ts';
+import { waitUntil } from '../../../support/wait-until.ts';
+import { batchOf, sampleProcess, sampleStatus } from '../sample-values.ts';
+
+const NODES = [1, 2, 3];
+
+/** A cluster that n1 leads, as the panel sees it, and the keys in it. */
+function sampleCluster() {
+  const keys = new Map<string, string>();
+  const remarks: string[] = [];
+  let view: ClusterView = initialView({
+    clusterId: 'c',
+    at: 0,
+    processes: NODES.map((id) => sampleProcess(id)),
+  });
+  const happen = (...items: ClusterItem[]) => {
+    view = reduceBatch(view, batchOf(view.sequence + 1, items));
+  };
+  const lead = (leaderId: number, term: number) =>
+    happen(
+      ...NODES.map((id) => {
+        const role = id === leaderId ? 'leader' : 'follower';
+        return {
+          type: 'status',
+          status: sampleStatus(id, { role, term, leaderId, at: 1000 + term }),
+        } as const;
+      }),
+    );
+  lead(1, 1);
+  const receipt = { node: '', nodeId: 1, index: 1, term: 1, attempts: 1, elapsedMs: 1 };
+  const client = {
+    async set(key: string, value: string) {
+      keys.set(key, value);
+      return { written: true, previous: null, revision: 1, receipt };
+    },
+    async get(key: string) {
+      return { value: keys.get(key) ?? null, revision: 1, receipt };
+    },
+    async *scan({ prefix = '' } = {}) {
+      for (const [key, value] of keys) if (key.startsWith(prefix)) yield { key, value, revision: 1 };
+    },
+    async txn({ success = [] }: { success?: readonly object[] }) {
+      for (const operation of success) keys.delete(Reflect.get(operation, 'key') as string);
+      return { succeeded: true, results: [], receipt };
+    },
+    close() {},
+  };
+  const failover: FailoverGap = {
+    id: 1,
+    lastAcknowledgedAt: 0,
+    firstAcknowledgedAt: 71,
+    gapMs: 71,
+    measuredFrom: 'acknowledgement',
+    cause: 'killed by SIGKILL',
+    fromLeader: 1,
+    fromTerm: 1,
+    toLeader: 2,
+    toTerm: 2,
+  };
+  /** What happens when the leader is killed; n2 takes over unless a test says otherwise. */
+  const onKill = {
+    do: () => {
+      lead(2, 2);
+      happen({ type: 'failover', failover });
+    },
+  };
+  const runner = new ExperimentRunner({
+    writingMs: 100,
+    connect: () => client as unknown as WriteCheckerClient,
+    view: () => view,
+    kill: async (nodeId) => {
+      happen({ type: 'process', process: sampleProcess(nodeId, 'crashed') });
+      onKill.do();
+    },
+    onAcknowledged: () => {},
+    onChange: (experiment) => happen({ type: 'experiment', experiment }),
+    onRemark: (text) => remarks.push(text),
+  });
+  const ended = () =>
+    waitUntil('it has ended', () => ['done', 'stopped'].includes(view.experiment?.stage ?? ''));
+  return { runner, client, keys, remarks, happen, onKill, ended, view: () => view };
+}
+
+test('it says who leads, for how long writes stopped, and that nothing was lost; then its keys are gone', async () => {
+  const { runner, keys, remarks, ended, view } = sampleCluster();
+  keys.set('mine', 'stays');
+  runner.start();
+  expect(() => runner.start()).toThrow('being killed already');
+  await ended();
+  const { experiment } = view();
+  expect(experiment).toMatchObject({ stage: 'done', victim: 1, successor: 2, writesStoppedMs: 71, lost: 0 });
+  expect(experiment?.stage === 'done' && experiment.acknowledged).toBeGreaterThan(10);
+  expect(remarks).toEqual([expect.stringMatching(/^n2 took over\. Nothing acknowledged was lost\. Writes /)]);
+  expect([...keys]).toEqual([['mine', 'stays']]);
+});
+
+test('a gap that turns out to be longer is told as the top bar tells it', async () => {
+  const { runner, client, happen, ended, view } = sampleCluster();
+  const { get } = client;
+  client.get = (key) => {
+    for (const gap of view().failovers) happen({ type: 'failover', failover: { ...gap, gapMs: 290 } });
+    return get(key);
+  };
+  runner.start();
+  await ended();
+  expect(view().experiment).toMatchObject({ writesStoppedMs: 290 });
+});
+
+test('an acknowledged write that is gone, and one that is changed, are counted as lost', async () => {
+  const { runner, keys, onKill, ended, view } = sampleCluster();
+  const takeOver = onKill.do;
+  onKill.do = () => {
+    const [first = '', second = ''] = keys.keys();
+    keys.delete(first);
+    keys.set(second, 'something else');
+    takeOver();
+  };
+  runner.start();
+  await ended();
+  expect(view().experiment).toMatchObject({ stage: 'done', lost: 2 });
+});
+
+test('a write without an answer is unknown, whether it is there or not', async () => {
+  const { runner, client, keys, ended, view } = sampleCluster();
+  const { set } = client;
+  let unanswered = 0;
+  client.set = async (key, value) => {
+    if (unanswered >= 2) return set(key, value);
+    unanswered += 1;
+    if (unanswered === 1) keys.set(key, value);
+    const details = {
+      code: 'TIMEOUT',
+      outcome: 'unknown',
+      attempts: 1,
+      elapsedMs: 1,
+      node: null,
+      session: null,
+    };
+    throw new ClientError('no answer', details as ConstructorParameters<typeof ClientError>[1]);
+  };
+  runner.start();
+  await ended();
+  expect(view().experiment).toMatchObject({ stage: 'done', lost: 0, unknown: { count: 2, written: 1 } });
+});
+
+test('it ends when a person stops it, when the majority goes, and without a word when the cluster begins anew', async () => {
+  const stopped = sampleCluster();
+  stopped.runner.start();
+  stopped.runner.stop();
+  const short = sampleCluster();
+  short.onKill.do = () => short.happen({ type: 'process', process: sampleProcess(3, 'crashed') });
+  short.runner.start();
+  const anew = sampleCluster();
+  anew.runner.start();
+  anew.runner.abandon();
+  await Promise.all([stopped.ended(), short.ended()]);
+  expect(stopped.view().experiment).toEqual({ stage: 'stopped', why: 'You stopped it before it was done.' });
+  expect(short.view().experiment).toMatchObject({ why: 'Only 1 of 3 were up, which is no majority.' });
+  expect(anew.view().experiment).toMatchObject({ stage: 'writing' });
+  await waitUntil('the keys are gone', () => stopped.keys.size + short.keys.size === 0);
+});
+
+test('it does not begin where the leader’s death would cost the majority, and says what to do first', () => {
+  const { runner, happen, view } = sampleCluster();
+  happen({ type: 'process', process: sampleProcess(3, 'crashed') });
+  expect(nextFailoverStep(view())).toEqual({ kind: 'start', nodeId: 3 });
+  expect(() => runner.start()).toThrow('Heal the cluster first.');
+  happen({ type: 'process', process: sampleProcess(3, 'starting') });
+  expect(nextFailoverStep(view())).toEqual({ kind: 'wait' });
+  happen({ type: 'process', process: sampleProcess(3) });
+  expect(nextFailoverStep(view())).toEqual({ kind: 'kill', leader: 1 });
+});
+
+test('the findings in words', () => {
+  const findings = {
+    failoverId: 1,
+    victim: 1,
+    successor: 2,
+    writesStoppedMs: 71.4,
+    acknowledged: 214,
+    lost: 0,
+  };
+  expect(findingsWords({ ...findings, unknown: { count: 0, written: 0 } })).toEqual({
+    headline: 'n2 took over. Nothing acknowledged was lost.',
+    detail: 'Writes stopped for 71 ms. All 214 were read back.',
+  });
+  expect(findingsWords({ ...findings, lost: 3, unknown: { count: 2, written: 1 } })).toEqual({
+    headline: 'n2 took over. 3 of 214 acknowledged writes are lost.',
+    detail: 'Writes stopped for 71 ms. 2 more had no answer, and 1 of them is there.',
+  });
+});

@@ -1,0 +1,152 @@
+// What the tab Keys asks of a cluster, with real nodes in this process.
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { type Client, createClient } from '../../../../engine/client/client.ts';
+import { KeyBrowser } from '../../../../src/backend/clients/key-browser.ts';
+import { KeyTransfers } from '../../../../src/backend/clients/key-transfers.ts';
+import { SHOWN_BYTES_MAX } from '../../../../src/shared/key-view.ts';
+import { type InProcessCluster, startCluster } from '../../../engine/node/in-process-cluster.ts';
+
+let cluster: InProcessCluster;
+let client: Client;
+let browser: KeyBrowser;
+
+beforeAll(async () => {
+  cluster = await startCluster(1);
+  const { node } = await cluster.elected();
+  const connect = () => createClient({ addresses: [node.clientAddress], json: 'text' });
+  client = connect();
+  browser = new KeyBrowser({ client: () => client, clientAt: connect });
+});
+
+afterAll(async () => {
+  client.close();
+  await cluster.close();
+});
+
+const BYTES = new Uint8Array([0xff, 0x00]);
+
+test('keys of every kind are listed, read, replaced and deleted by the revision that was seen', async () => {
+  await client.bulkSet([
+    ['é', 'text', { ttlMs: 60_000 }],
+    ['number', 9_007_199_254_740_993n],
+    [BYTES, BYTES],
+  ]);
+  const { rows, next } = await browser.list({ filter: '', after: null, limit: 10 });
+  expect(rows.map(({ key, preview }) => [key, preview])).toEqual([
+    ...[
+      ['number', '9007199254740993'],
+      ['\xc3\xa9', 'text'],
+      ['\xff\x00', 'ff 00'],
+    ],
+  ]);
+  expect(next).toBeNull();
+  const behind = await browser.list({ filter: '', after: 'number', limit: 1 });
+  expect(behind).toEqual({ rows: [rows[1]], next: '\xc3\xa9' });
+  for (const { key, revision } of rows) {
+    const read = await browser.read({ key, nodeId: null });
+    expect(read).toEqual(await browser.read({ key, nodeId: 1 }));
+    const value = { bytes: '{"big":9007199254740993}', isJson: true };
+    expect(await browser.write({ key, value, revision: revision - 1 })).toEqual({ written: false });
+    expect(await browser.write({ key, value, revision })).toEqual({ written: true });
+    const written = await browser.read({ key, nodeId: null });
+    expect(written).toMatchObject({ ...value, expiresAt: read?.expiresAt });
+    expect(await browser.write({ key, value: null, revision: written?.revision ?? 0 })).toEqual({
+      written: true,
+    });
+    expect(await browser.read({ key, nodeId: null })).toBeNull();
+  }
+});
+
+test('of a long value the window gets as much as it shows, and never half a character', async () => {
+  await client.set('long', 'é'.repeat(200_000));
+  const whole = await browser.read({ key: 'long', nodeId: null });
+  expect(whole).toMatchObject({ valueBytes: 400_000, isJson: false });
+  expect(whole?.bytes).toBe('\xc3\xa9'.repeat(SHOWN_BYTES_MAX / 2));
+  await client.set('long', `x${'é'.repeat(200_000)}`);
+  const onNode = await browser.read({ key: 'long', nodeId: 1 });
+  expect(onNode).toMatchObject({ valueBytes: 400_001, bytes: `x${'\xc3\xa9'.repeat(99)}` });
+  await client.delete('long');
+});
+
+test('many keys are deleted as they were counted: what changed since stays', async () => {
+  await client.bulkSet(Array.from({ length: 2500 }, (_, at) => [`job:${at}`, at] as const));
+  const filter = 'job:*[05]';
+  const counted = await browser.count({ filter, after: null });
+  expect(counted).toMatchObject({ count: 500, next: null });
+  await client.set('job:5', 'changed');
+  let [after, deleted, kept]: [string | null, number, number] = [null, 0, 0];
+  do {
+    const batch = await browser.deleteBatch({ filter, after, revision: counted.revision });
+    [after, deleted, kept] = [batch.next, deleted + batch.deleted, kept + batch.kept];
+  } while (after !== null);
+  expect([deleted, kept]).toEqual([499, 1]);
+  const left = await browser.count({ filter: '', after: null });
+  expect(left.count).toBe(2001);
+});
+
+test('the number of all keys is that of the node that was just read, not of one that is cut off', async () => {
+  await client.bulkSet(Array.from({ length: 3 }, (_, at) => [`one:${at}`, at] as const));
+  const { node } = (await client.get('one:1')).receipt;
+  const ask = client.status.bind(client);
+  const status = vi.spyOn(client, 'status').mockImplementation(async (options) => {
+    const answer = await ask(options);
+    return options?.address === node ? answer : { ...answer, status: { ...answer.status, keys: 1 } };
+  });
+  const { count } = await browser.count({ filter: '', after: null });
+  status.mockRestore();
+  expect(count).toBeGreaterThanOrEqual(3);
+  const { revision } = await browser.count({ filter: 'one:', after: null });
+  await browser.deleteBatch({ filter: 'one:', after: null, revision });
+});
+
+test('a key that is written while its batch is being deleted stays', async () => {
+  await client.bulkSet(Array.from({ length: 10 }, (_, at) => [`late:${at}`, at] as const));
+  vi.spyOn(client, 'txn').mockImplementationOnce(async (request) => {
+    await client.set('late:7', 'new');
+    return await client.txn(request);
+  });
+  const { revision } = await browser.count({ filter: 'late:', after: null });
+  expect(await browser.deleteBatch({ filter: 'late:', after: null, revision })).toMatchObject({
+    ...{ deleted: 9, kept: 1 },
+  });
+  expect(await client.get('late:7')).toMatchObject({ value: 'new' });
+  await client.delete('late:7');
+});
+
+test('a backup goes out in pieces and comes back in others, and says what it replaced', async () => {
+  const transfers = new KeyTransfers(() => client).handlers();
+  await client.bulkSet([
+    ['kept', 1.5],
+    [BYTES, BYTES],
+    ['gone', 'text', { ttlMs: 60_000 }],
+  ]);
+  const before = await browser.list({ filter: '', after: null, limit: 1000 });
+  let file = '';
+  for (;;) {
+    const { text } = await transfers['backup:next']({ id: 'one' });
+    if (text === null) break;
+    file += text;
+  }
+  await client.delete('gone');
+  const send = async <T>(give: (piece: { id: string; text: string | null }) => Promise<T>, id: string) => {
+    for (let at = 0; at < file.length; at += 1000) await give({ id, text: file.slice(at, at + 1000) });
+    return await give({ id, text: null });
+  };
+  const total = Number(/"keys":(\d+)/.exec(file.slice(-40))?.[1]);
+  expect(await send(transfers['restore:check'], 'check')).toMatchObject({ keys: total });
+  const done = await send((piece) => transfers['restore:write']({ ...piece, from: null }), 'write');
+  expect(done).toMatchObject({ keys: total, replaced: total - 1 });
+  const after = await browser.list({ filter: '', after: null, limit: 1000 });
+  const known = ({ rows }: typeof before) => rows.map(({ revision: _new, ...row }) => row);
+  expect(known(after)).toEqual(known(before));
+  // Two windows at once do not end each other's work.
+  const halves = [file.slice(0, file.length / 2), file.slice(file.length / 2), null];
+  let ends: unknown[] = [];
+  for (const text of halves) {
+    const give = (id: string) => transfers['restore:write']({ id, text, from: null });
+    ends = await Promise.all([give('left'), give('right')]);
+  }
+  expect(ends).toMatchObject([{ keys: total }, { keys: total }]);
+  file = file.replace('"kept"', '"kept');
+  await expect(send(transfers['restore:check'], 'damaged')).rejects.toThrow(/^line \d+: it is no JSON/);
+});

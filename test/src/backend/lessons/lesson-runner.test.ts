@@ -1,0 +1,284 @@
+// Lessons that end where nobody planned it, on real nodes: the panel goes on, and so does the next lesson.
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { LessonView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { createClient } from '../../../../engine/client/client.ts';
+import { createChildProcessLauncher } from '../../../../engine/cluster/local/child-process-launcher.ts';
+import { createPanelHost, type PanelHost } from '../../../../src/backend/local-backend.ts';
+import { eventually, program } from '../../../integration/cluster/harness.ts';
+import { freeFirstPort } from '../../../support/free-ports.ts';
+
+let host: PanelHost;
+
+const root = mkdtempSync(join(tmpdir(), 'quorumlab-lessons-'));
+
+async function open(): Promise<void> {
+  host = await createPanelHost({
+    ...{ lessonsDir: 'lessons', dataDir: root, host: 'browser', version: '0.0.0', runtime: 'test' },
+    launcher: createChildProcessLauncher({ entryPath: await program('engine-node.js') }),
+    ports: await freeFirstPort(),
+  });
+  await host.started;
+}
+
+beforeAll(open);
+
+afterAll(async () => {
+  await host.close();
+  rmSync(root, { recursive: true, force: true });
+});
+
+const shown = async () => (await host.call('cluster:view', undefined)).lesson ?? null;
+
+/** Resolves to the lesson once it waits for its reader, or has ended. */
+async function begin(title: string, steps: string): Promise<LessonView> {
+  await host.call('lesson:start', { text: `title: ${title}\nsteps:\n${steps}` });
+  // It has said what it will do.
+  await host.call('lesson:next', {});
+  return eventually(`${title} waits`, async () => {
+    const lesson = await shown();
+    return lesson?.title === title && (lesson.waitsFor ?? lesson.ended) !== null ? lesson : null;
+  });
+}
+
+async function run(line: string): Promise<string> {
+  const { lines } = await host.call('console:execute', { line });
+  return lines.map(({ text }) => text).join('\n');
+}
+
+it('what is typed is judged, also when one node alone is asked', async () => {
+  for (const line of ['set colour blue', 'at n2 get colour', 'at n3 get colour']) await run(line);
+  const judged = async () => (await host.call('cluster:view', undefined)).judgement?.operations;
+  await eventually('three answers', async () => (await judged()) === 3);
+});
+
+it('the pace that the cluster has already starts no node anew', async () => {
+  const pids = async () =>
+    (await host.call('cluster:view', undefined)).nodes.map(({ process }) => process.pid);
+  const before = await pids();
+  expect(await run('pace 1')).toBe('The pace is 1 already');
+  expect(await pids()).toEqual(before);
+});
+
+it('a file says what it will do, and does nothing before its reader agrees', async () => {
+  await run('slow n1 n2 5');
+  await host.call('lesson:start', { text: 'title: x\nsteps:\n  - do: [wipe n1, wipe $former]' });
+  const lesson = await shown();
+  expect(lesson?.waitsFor).toBe('next');
+  expect(lesson?.lines).toMatchObject([{ text: expect.stringContaining('› wipe n1\n› wipe $former\n') }]);
+  await host.call('lesson:stop', undefined);
+  expect(await shown()).toBeNull();
+  const { nodes } = await host.call('cluster:view', undefined);
+  expect(nodes.flatMap(({ links }) => links)).toHaveLength(1);
+  await run('heal');
+});
+
+it('a file that only sets the timing says that all nodes start anew', async () => {
+  await host.call('lesson:start', { text: 'title: x\npace: 2\nsteps:\n  - say: Slow.' });
+  expect((await shown())?.lines).toMatchObject([
+    { text: expect.stringContaining('All your nodes start anew') },
+  ]);
+  await host.call('lesson:stop', undefined);
+});
+
+it('a damaged log is found and mended also when the lesson is ended before that', async () => {
+  await host.call('lesson:start', { name: 'flipped-bit' });
+  for (const waitsFor of ['next', 'answer']) {
+    await eventually(waitsFor, async () => (await shown())?.waitsFor === waitsFor);
+    if (waitsFor === 'next') await host.call('lesson:next', {});
+  }
+  await host.call('lesson:stop', undefined);
+  const { nodes } = await host.call('cluster:view', undefined);
+  expect(nodes.flatMap(({ recovery }) => recovery.map(({ rule }) => rule))).toContain('W8');
+});
+
+it('one does not begin while a node is paused', async () => {
+  await run('pause n2');
+  expect((await begin('Early', '  - say: All are up.')).ended?.why).toContain('n2 is paused');
+  await host.call('lesson:stop', undefined);
+  const { nodes } = await host.call('cluster:view', undefined);
+  expect(nodes.map(({ process }) => process.state)).toEqual(['running', 'paused', 'running']);
+  await run('resume n2');
+});
+
+it('one that has cut all links is healed before its keys are removed, and the next one waits for that', async () => {
+  await begin('Apart', '  - do: partition n1 | n2 | n3\n  - say: Nobody leads.');
+  const ended = host.call('lesson:stop', undefined);
+  await begin('Whole', '  - say: Somebody leads.');
+  await ended;
+  expect(await shown()).toMatchObject({ title: 'Whole', waitsFor: 'next' });
+  await host.call('lesson:stop', undefined);
+  expect(await shown()).toBeNull();
+  expect(await run('scan lesson:')).toBe('0 keys');
+});
+
+const names = async () =>
+  (await host.call('cluster:view', undefined)).nodes.map(({ process }) => process.nodeId);
+
+it('one that is ended while it adds a node takes the node away again', async () => {
+  const one = '  - say: Three.\n  - do: member add\n  - say: Four.';
+  await begin('More', one);
+  await host.call('lesson:next', {});
+  await eventually('a fourth node', async () => (await names()).length === 4);
+  await host.call('lesson:stop', undefined);
+  expect(await names()).toEqual([1, 2, 3]);
+});
+
+it('a node that was added after its end stays, and one that it added itself is gone when the next one begins', async () => {
+  await begin('Short', '  - do: ping');
+  await run('member add');
+  await host.call('lesson:stop', undefined);
+  const [, , , added] = await names();
+  expect(added).toBeDefined();
+  await run(`member remove n${added}`);
+  expect((await begin('More', '  - do: member add')).ended?.held).toBe(true);
+  await begin('Three', '  - say: Somebody leads.');
+  expect(await names()).toEqual([1, 2, 3]);
+  await host.call('lesson:stop', undefined);
+});
+
+it('what is broken, slowed and loaded after its end stays so when it is closed', async () => {
+  expect((await begin('Over', '  - do: [load 20, slow n1 n2 5, load stop, heal]')).ended?.held).toBe(true);
+  for (const line of ['pace 2', 'slow n1 n2 5', 'load 20 --writes 0']) await run(line);
+  const state = async () => {
+    const { nodes, workload } = await host.call('cluster:view', undefined);
+    return [workload.running, ...nodes.map(({ process, links }) => [process.pid, links.length])];
+  };
+  const before = await state();
+  await host.call('lesson:stop', undefined);
+  expect(await state()).toEqual(before);
+  const pace = async () => (await host.call('cluster:view', undefined)).nodes[0]?.process.pace;
+  expect(await pace()).toBe(2);
+  for (const line of ['load stop', 'pace 1']) await run(line);
+  expect(await pace()).toBeUndefined();
+});
+
+it('a load that ran before it goes on when it is closed, and so do faults that were made after its end', async () => {
+  const state = async () => {
+    const { nodes, workload } = await host.call('cluster:view', undefined);
+    return [workload.running, workload.ratePerSecond, ...nodes.map(({ links }) => links.length)];
+  };
+  await run('load 20 --writes 0');
+  await begin('Under way', '  - do: slow n1 n2 5\n  - say: It is slow.');
+  await host.call('lesson:stop', undefined);
+  expect(await state()).toEqual([true, 20, 0, 0, 0]);
+  await begin('Over', '  - do: ping');
+  await run('slow n1 n2 5');
+  await host.call('lesson:stop', undefined);
+  expect(await state()).toEqual([true, 20, 1, 0, 0]);
+  await run('heal');
+  await begin('Its own', '  - do: load 30 --writes 0');
+  await host.call('lesson:stop', undefined);
+  expect(await state()).toEqual([false, 30, 0, 0, 0]);
+});
+
+it('one that ends without a leader has its keys removed once the cluster is healed', async () => {
+  expect((await begin('Dark', '  - do: power-cut all')).ended?.tally?.lost).toBeNull();
+  await host.call('lesson:stop', undefined);
+  expect(await run('scan lesson:')).toBe('0 keys');
+});
+
+it('one that loses a write was not as expected, unless its file says that it loses some', async () => {
+  const losing = '  - expect: writes within 5s\n  - do: delete lesson:00001';
+  const { ended, lines } = await begin('Loses', losing);
+  expect(ended).toMatchObject({ held: false, tally: { lost: 1 } });
+  expect(lines.at(-1)).toMatchObject({ kind: 'expected', text: 'nothing lost', held: false });
+  await host.call('lesson:stop', undefined);
+  const meant = await begin('Means it', `${losing}\nloses: true`);
+  expect(meant.ended).toMatchObject({ held: true, tally: { lost: 1 } });
+  await host.call('lesson:stop', undefined);
+});
+
+it('keys of a load that was started after its end stay', async () => {
+  await begin('Loaded', '  - do: [load 200]\n    expect: writes within 5s\n  - do: load stop');
+  expect(await run('scan load:')).toBe('0 keys');
+  await run('set load:1 mine');
+  await host.call('lesson:stop', undefined);
+  expect(await run('get load:1')).toBe('"mine"');
+  await run('delete load:1');
+});
+
+it('keys of its load go with it, and those that were there before stay', async () => {
+  const loads = '  - do: load 200\n    expect: writes within 5s\n  - say: It goes on.';
+  await begin('Loads', loads);
+  await eventually('a key of its load', async () => (await run('scan load:')) !== '0 keys');
+  await host.call('lesson:stop', undefined);
+  expect(await run('scan load:')).toBe('0 keys');
+  // Loads write those below 10000.
+  await run('set load:10000 mine');
+  await begin('Loads again', loads);
+  await host.call('lesson:stop', undefined);
+  expect(await run('get load:10000')).toBe('"mine"');
+  await run('delete load:10000');
+});
+
+it('keys are equal whatever their values are', async () => {
+  const [node] = (await host.call('cluster:view', undefined)).nodes;
+  const client = createClient({ addresses: [node?.process.clientAddress ?? ''] });
+  await client.set('big', 2n ** 70n);
+  client.close();
+  const { ended } = await begin('Equal', '  - expect: keys equal within 10s');
+  expect(ended?.held).toBe(true);
+  await host.call('lesson:stop', undefined);
+});
+
+it('does not begin beside faults, which would be taken for what it shows', async () => {
+  await run('partition n3');
+  const { ended } = await begin('Cut off', '  - say: Somebody leads.');
+  expect(ended?.why).toContain('begins without faults');
+  await host.call('lesson:stop', undefined);
+  await run('heal');
+});
+
+it('a reset that is refused leaves it as it is', async () => {
+  await begin('Undisturbed', '  - say: Somebody leads.');
+  const slowed = run('pace 2');
+  expect(await run('reset')).toContain('being reset');
+  await slowed;
+  expect(await shown()).toMatchObject({ title: 'Undisturbed', waitsFor: 'next' });
+  await host.call('lesson:stop', undefined);
+});
+
+it('one about a node that has left does not begin', async () => {
+  await run('member remove n3');
+  await run('member add');
+  const started = host.call('lesson:start', { name: 'rolling-restart' });
+  await expect(started).rejects.toThrow('about n3, which has left');
+});
+
+it('a reset ends it, and what was typed before is forgotten', async () => {
+  await run('set colour blue');
+  await begin('Interrupted', '  - say: Somebody leads.');
+  await run('reset');
+  expect(await shown()).toBeNull();
+  await expect(host.call('lesson:draft', undefined)).rejects.toThrow('Nothing was typed');
+  await begin('After it', '  - say: Somebody leads.');
+  await host.call('lesson:stop', undefined);
+});
+
+it.each([
+  ['Open', '  - say: Somebody leads.'],
+  ['Dark', '  - do: power-cut all\n  - say: Nobody leads.'],
+])('its keys are gone also when the panel is closed meanwhile: %s', async (title, steps) => {
+  await begin(title, steps);
+  await host.close();
+  await open();
+  await eventually('no keys', async () => (await run('scan lesson:')) === '0 keys');
+});
+
+it('keys of "Kill the leader" are gone too when the panel was closed meanwhile', async () => {
+  await eventually('the leader can be killed', () =>
+    host.call('experiment:start', undefined).then(
+      () => true,
+      () => null,
+    ),
+  );
+  const keys = () => run('scan quorumlab:kill-the-leader:');
+  await eventually('it writes', async () => (await keys()) !== '0 keys');
+  await host.close();
+  await open();
+  await eventually('no keys', async () => (await keys()) === '0 keys');
+});

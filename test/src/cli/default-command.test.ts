@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { withCommand } from '../../../src/cli/default-command.ts';
+
+test.each([
+  ['', 'panel'],
+  ['--ephemeral --port 0', 'panel --ephemeral --port 0'],
+  ['--endpoints 7001 --json member list', 'member list --endpoints 7001 --json'],
+  ['--json set -- k -h', 'set --json -- k -h'],
+  ['-e 7001 del backup', 'del backup -e 7001'],
+  ['--endpoints=7001 help delete', 'help delete --endpoints=7001'],
+  ['--json --ephemeral', 'panel --json --ephemeral'],
+  ['-e 1 set k v -e 2', 'set k v -e 1 -e 2'],
+  ['--data-dir set', 'panel --data-dir set'],
+  ['--help', '--help'],
+  ['-V', '-V'],
+  ['set k --json', 'set k --json'],
+  ['lessons/leader-dies.lesson.yaml --json', 'rehearse lessons/leader-dies.lesson.yaml --json'],
+  ['not-there.yaml', 'not-there.yaml'],
+])('quorumlab %s', (given, done) => {
+  const words = given.split(' ').filter((word) => word !== '');
+  expect(withCommand(words).join(' ')).toBe(done);
+});

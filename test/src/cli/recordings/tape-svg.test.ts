@@ -1,0 +1,59 @@
+// The drawing of a tape's messages as a file.
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { trimTape } from '../../../../engine/analysis/playback/trim-recording.ts';
+import { writeSvg } from '../../../../src/cli/recordings/tape-svg.ts';
+
+const TAPE = `{"tape":1,"nodes":["1","2"],"startedAt":1000}
+{"t":0,"n":"1","role":"leader","term":3}
+{"t":7200010,"n":"1","send":1,"to":"2","type":"RequestVote","body":{"term":4}}
+{"t":7200030,"n":"2","recv":1}
+`;
+
+let folder: string;
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'quorumlab-svg-'));
+  await mkdir(join(folder, 'assets'));
+  await writeFile(join(folder, 'assets', 'a.css'), '');
+});
+
+afterEach(() => rm(folder, { recursive: true }));
+
+async function drawn(text: string, edges: { from: number; to: number }): Promise<string> {
+  const [file, output] = [join(folder, 'a.tape.jsonl'), join(folder, 'a.svg')];
+  await writeFile(file, text);
+  await writeSvg({ file, rendererDir: folder, ...edges, output });
+  return await readFile(output, 'utf8');
+}
+
+test('a saved part of a recording is drawn from its own beginning on', async () => {
+  const saved = trimTape(TAPE, { from: 7_201_000, to: 7_201_100 });
+  expect(await drawn(saved, { from: 0, to: 50 })).toContain('vote, term 4');
+});
+
+test('of a long tape, the members and messages of the part that is asked for are drawn', async () => {
+  const later = `${TAPE}{"t":7200100,"n":"1","send":2,"to":"2","type":"Gossip"}
+{"t":7200100,"n":"9","role":"follower","term":4}
+`;
+  const svg = await drawn(later, { from: 7_200_000, to: 7_200_050 });
+  expect(svg).toContain('vote, term 4');
+  expect(svg).not.toContain('Gossip');
+  expect(svg).toContain('>n2<');
+  expect(svg).not.toContain('>n9<');
+});
+
+test('a member that leaves in the part is drawn, one that has left before is not', async () => {
+  const left = `${TAPE}{"t":7200040,"nodeGone":{"nodeId":2}}\n{"t":7200090,"n":"1","commit":1}\n`;
+  expect(await drawn(left, { from: 7_200_000, to: 7_200_050 })).toContain('>n2<');
+  expect(await drawn(left, { from: 7_200_045, to: 7_200_050 })).not.toContain('>n2<');
+});
+
+test('moments outside a saved part are refused with its length and its beginning', async () => {
+  const saved = trimTape(TAPE, { from: 7_201_000, to: 7_201_100 });
+  await expect(drawn(saved, { from: 7_200_000, to: 7_200_050 })).rejects.toThrow(
+    'the tape lasts 30 ms, counted from its line with "t": 7200000',
+  );
+});

@@ -1,0 +1,138 @@
+// The window over a cluster that somebody else has started.
+import { act, fireEvent, screen, within } from '@testing-library/react';
+import { expect, it } from 'vitest';
+import { App } from '../../../../../src/renderer/app.tsx';
+import { settled } from '../../hand-turned-host.ts';
+import { INFO, MemoryBridge } from '../../memory-bridge.ts';
+import { openPanel } from '../../open-panel.tsx';
+import { processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
+
+const ATTACHED = { id: 'theirs', engine: 'quorumlab', target: '10.0.0.5:7001', canDetach: true } as const;
+
+async function openAttached() {
+  const bridge = new MemoryBridge(viewAfter());
+  bridge.answers['app:info'] = () => ({ ...INFO, can: [], attached: ATTACHED });
+  bridge.answers['console:execute'] = () => ({ ok: true, lines: [], receipt: null });
+  return await openPanel(<App />, bridge);
+}
+
+async function click(name: string | RegExp) {
+  fireEvent.click(screen.getByRole('button', { name }));
+  await act(settled);
+}
+
+async function type(line: string) {
+  const prompt = screen.getByRole('combobox', { name: 'Console' });
+  fireEvent.change(prompt, { target: { value: line } });
+  fireEvent.keyDown(prompt, { key: 'Enter' });
+  await act(settled);
+}
+
+it('there is no button that breaks a node, and a way back', async () => {
+  const { bridge } = await openAttached();
+  fireEvent.mouseDown(screen.getByRole('tab', { name: /Charts/ }));
+  const names = screen
+    .getAllByRole('button')
+    .map((button) => button.getAttribute('aria-label') ?? button.textContent ?? '');
+  expect(names).toContain('Inspect n1');
+  expect(
+    names.filter((name) => /kill|pause|restart|delete|heal|add node|load|lesson|cut |fault/i.test(name)),
+  ).toEqual([]);
+  expect(screen.queryByRole('tab', { name: 'Messages' })).toBeNull();
+  expect(screen.getByTestId('attached').textContent).toContain('Attached to 10.0.0.5:7001');
+  await click('Detach');
+  expect(bridge.asked('cluster:detach')).toHaveLength(1);
+});
+
+it('what only reads is carried out, and what changes something shows its command and asks', async () => {
+  const { bridge, ui } = await openAttached();
+  await type('get colour');
+  expect(bridge.asked('console:execute')).toEqual([{ line: 'get colour' }]);
+  await type('set colour blue');
+  expect(bridge.asked('console:execute')).toHaveLength(1);
+  expect(screen.getByRole('alertdialog').textContent).toContain('set colour blue');
+  await click('Leave it as it is');
+  expect(bridge.asked('console:execute')).toHaveLength(1);
+  expect(screen.getByTestId('console-output').textContent).toContain('Nothing was changed.');
+  expect(ui.getState().keyLooks).toBe(0);
+  await type('set colour red');
+  await click('Change it');
+  expect(ui.getState().keyLooks).toBe(1);
+  expect(bridge.asked('console:execute')[1]).toEqual({ line: 'set colour red', permitted: 'theirs' });
+});
+
+it('a follower is let lead once its command was seen, and measured only with a key that was allowed', async () => {
+  const { bridge } = await openAttached();
+  expect(screen.queryByRole('button', { name: 'Let n1 lead' })).toBeNull();
+  await click('Let n2 lead');
+  const dialog = screen.getByRole('alertdialog');
+  expect(dialog.textContent).toContain('redis-cli -h 127.0.0.1 -p 7001 RAFT TRANSFER 2');
+  await act(async () => fireEvent.click(within(dialog).getByRole('checkbox')));
+  fireEvent.click(within(dialog).getByRole('button', { name: 'Let n2 lead' }));
+  await act(settled);
+  expect(bridge.asked('node:lead')).toEqual([
+    { nodeId: 2, probeKey: 'quorumlab-probe', permitted: 'theirs' },
+  ]);
+});
+
+it('a member that follows somebody else is marked, and one out of reach says why', async () => {
+  const { happen } = await openAttached();
+  happen(statusItem(2, { at: START + 5, raft: { leaderId: 3 } }));
+  expect(screen.getByTestId('node-2').textContent).toContain('follows n3');
+  const exit = { code: null, signal: null, reason: 'connection refused', at: START };
+  happen({ type: 'process', process: processOf(3, { state: 'unreachable', exit }) });
+  expect(screen.getByTestId('node-3').textContent).toMatch(/No answer.*connection refused/);
+  fireEvent.mouseDown(screen.getByRole('tab', { name: 'Members' }), { button: 0 });
+  await act(settled);
+  const rows = within(screen.getByTestId('members')).getAllByRole('row');
+  expect(rows[2]?.dataset.disagrees).toBe('true');
+  expect(rows[3]?.textContent).toContain('connection refused');
+});
+
+it('the card of an entry says that its members keep to themselves what it holds', async () => {
+  const { bridge, host, tape } = await openAttached();
+  bridge.answers['node:entries'] = () => {
+    throw new Error('Members show their entries only to the program that has started them.');
+  };
+  const field = screen.getByRole('textbox', { name: 'Go to entry' });
+  fireEvent.change(field, { target: { value: '100' } });
+  fireEvent.submit(field);
+  await act(settled);
+  const says = () => screen.getByTestId('entry').textContent;
+  expect(says()).toMatch(/on n1, n2 and n3. Members say what it holds, and when/);
+  bridge.answers['tape:chunk'] = () => ({
+    ...{ from: START, to: null },
+    text: `{"tape":1,"nodes":["1"],"startedAt":${START}}\n${JSON.stringify({ t: 0, frame: bridge.view })}\n`,
+  });
+  await host.pass(1000);
+  await act(() => tape.goTo(START + 500));
+  await act(settled);
+  expect(says()).toMatch(/Members say what it holds/);
+  expect(says()).not.toContain('summed up');
+});
+
+it('one attaches by an address, and reads in the dialog why that failed', async () => {
+  const { bridge } = await openPanel(<App />);
+  bridge.answers['cluster:attach'] = () => {
+    throw new Error('10.0.0.9:7001: connection refused.');
+  };
+  await click('Attach to a cluster');
+  const dialog = screen.getByRole('dialog');
+  fireEvent.change(within(dialog).getByLabelText('Address'), { target: { value: '10.0.0.9:7001' } });
+  fireEvent.change(within(dialog).getByLabelText('Password'), { target: { value: 'secret' } });
+  await click('Attach');
+  expect(bridge.asked('cluster:attach')).toEqual([{ target: '10.0.0.9:7001', password: 'secret' }]);
+  expect(within(dialog).getByRole('alert').textContent).toBe('10.0.0.9:7001: connection refused.');
+  expect(JSON.stringify(localStorage)).not.toContain('secret');
+});
+
+it('Cancel gives up an attaching that is under way, while the past is shown too', async () => {
+  const { bridge, tape } = await openPanel(<App />);
+  await act(async () => tape.goTo(START));
+  bridge.answers['cluster:attach'] = (request) => (request === undefined ? undefined : new Promise(() => {}));
+  await click('Attach to a cluster');
+  fireEvent.change(screen.getByLabelText('Address'), { target: { value: '10.0.0.9:7001' } });
+  await click('Attach');
+  await click('Cancel');
+  expect(bridge.asked('cluster:attach')).toEqual([{ target: '10.0.0.9:7001' }, undefined]);
+});

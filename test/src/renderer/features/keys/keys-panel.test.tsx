@@ -1,0 +1,282 @@
+// The tab Keys: a conflict is shown instead of overwritten, a node that is behind is seen, and the past has no keys.
+import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react';
+import { Tooltip } from 'radix-ui';
+import { expect, test, vi } from 'vitest';
+import { TapeWriter } from '../../../../../engine/analysis/recording/writer.ts';
+import { KeysPanel } from '../../../../../src/renderer/features/keys/keys-panel.tsx';
+import {
+  createInterfaceStore,
+  type InterfaceStore,
+} from '../../../../../src/renderer/store/interface-store.ts';
+import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
+import type { KeyRecord } from '../../../../../src/shared/key-view.ts';
+import { INFO, MemoryBridge } from '../../memory-bridge.ts';
+import { openPanel } from '../../open-panel.tsx';
+import { START, statusOf, viewAfter } from '../../sample-view.ts';
+
+const ATTACHED = { id: 'theirs', engine: 'etcd', target: 'https://10.0.0.5:2379', canDetach: true } as const;
+
+function Keys() {
+  const isReady = useCluster(({ view }) => view !== null);
+  return <Tooltip.Provider>{isReady ? <KeysPanel /> : null}</Tooltip.Provider>;
+}
+
+/** A node tells that it has applied something. */
+function applied(sequence: number) {
+  const status = statusOf(1, { sequence });
+  const keyspace = { ...status.keyspace, revision: 90_000 + sequence };
+  return { type: 'status', status: { ...status, keyspace } } as const;
+}
+
+function store() {
+  const bridge = new MemoryBridge(viewAfter());
+  const recordOf = (bytes: string, revision: number): KeyRecord => ({
+    ...{ bytes, valueBytes: bytes.length, isJson: false, revision, expiresAt: null },
+  });
+  let record = recordOf('blue', 7);
+  const old = record;
+  bridge.answers['keys:list'] = () => {
+    const { bytes: preview, revision, expiresAt } = record;
+    const row = { key: 'colour', preview, valueBytes: preview.length, revision, expiresAt };
+    return { rows: [row], next: null };
+  };
+  bridge.answers['keys:read'] = ({ nodeId }) => (nodeId === 3 ? old : record);
+  bridge.answers['keys:write'] = ({ value, revision }) => {
+    const written = revision === record.revision;
+    if (written && value !== null) record = recordOf(value.bytes, revision + 1);
+    return { written };
+  };
+  const write = (bytes: string) => {
+    record = recordOf(bytes, record.revision + 1);
+  };
+  return { bridge, write, value: () => record.bytes, recordOf };
+}
+
+test('what somebody else wrote meanwhile is shown, and only replaced on purpose', async () => {
+  const { bridge, write, value } = store();
+  const { happen } = await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  fireEvent.change(screen.getByRole('textbox', { name: 'Value' }), { target: { value: 'green' } });
+  write('black');
+  fireEvent.click(screen.getByRole('button', { name: 'Save' }));
+  expect(await screen.findByText('It has changed in the meantime.')).toBeTruthy();
+  expect(value()).toBe('black');
+  happen(applied(9));
+  const conflict = await waitFor(() => screen.getByRole('alert'));
+  expect(conflict.textContent).toContain('Revision 8 is black');
+  fireEvent.click(screen.getByRole('button', { name: 'Write mine' }));
+  await waitFor(() => expect(value()).toBe('green'));
+  const behind = await screen.findByText('revision 7, behind');
+  expect(behind.closest('li')?.textContent).toContain('blue');
+});
+
+test('what is being written stays while other keys and other tabs are looked at', async () => {
+  const { bridge } = store();
+  const ui = (await openPanel(<Keys />, bridge)).ui;
+  const value = () => screen.getByRole<HTMLTextAreaElement>('textbox', { name: 'Value' });
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  fireEvent.change(value(), { target: { value: 'half a sentence' } });
+  fireEvent.click(screen.getByRole('button', { name: 'New key' }));
+  fireEvent.change(value(), { target: { value: 'another one' } });
+  fireEvent.click(screen.getByText('colour', { selector: '.key-row *' }));
+  expect(value().value).toBe('half a sentence');
+  cleanup();
+  await openPanel(<Keys />, bridge, ui);
+  expect(value().value).toBe('half a sentence');
+  fireEvent.click(screen.getByRole('button', { name: 'New key' }));
+  expect(value().value).toBe('another one');
+  fireEvent.click(screen.getByRole('button', { name: 'Cancel' }));
+  fireEvent.click(screen.getByRole('button', { name: 'Cancel' }));
+  expect(await screen.findByRole('button', { name: 'Edit' })).toBeTruthy();
+});
+
+test('a value is edited in a form that keeps each of its bytes', async () => {
+  const { bridge, write, value } = store();
+  write('two\r\nlines');
+  await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  const field = screen.getByRole<HTMLTextAreaElement>('textbox', { name: 'Value' });
+  expect(field.value).toBe('74 77 6f 0d 0a 6c 69 6e 65 73');
+  fireEvent.click(screen.getByRole('button', { name: 'Text' }));
+  expect(screen.getByText('That form would change the value.')).toBeTruthy();
+  fireEvent.change(field, { target: { value: 'ff 0d 0' } });
+  expect(screen.getByRole<HTMLButtonElement>('button', { name: 'Save' }).disabled).toBe(true);
+  fireEvent.change(field, { target: { value: 'ff 0d 0a' } });
+  fireEvent.click(screen.getByRole('button', { name: 'JSON' }));
+  expect(field.value).toBe('ff 0d 0a');
+  fireEvent.click(screen.getByRole('button', { name: 'Save' }));
+  await waitFor(() => expect(value()).toBe('\xff\r\n'));
+});
+
+test('another form shows a value otherwise, and does not change what is stored', async () => {
+  const { bridge, write } = store();
+  write('"abc"');
+  await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  const field = screen.getByRole<HTMLTextAreaElement>('textbox', { name: 'Value' });
+  fireEvent.click(screen.getByRole('button', { name: 'JSON' }));
+  fireEvent.change(field, { target: { value: 'ab' } });
+  fireEvent.click(screen.getByRole('button', { name: 'Hex' }));
+  expect(field.value).toBe('61 62');
+  fireEvent.click(screen.getByRole('button', { name: 'Text' }));
+  fireEvent.click(screen.getByRole('button', { name: 'JSON' }));
+  fireEvent.change(field, { target: { value: '"abc"' } });
+  fireEvent.click(screen.getByRole('button', { name: 'Save' }));
+  await waitFor(() =>
+    expect(bridge.asked('keys:write')).toEqual([
+      { key: 'colour', value: { bytes: '"abc"', isJson: false }, revision: 8 },
+    ]),
+  );
+});
+
+test('while a value is being saved nothing can be typed that would be lost', async () => {
+  const { bridge } = store();
+  let answer = (_: { written: boolean }) => {};
+  bridge.answers['keys:write'] = () =>
+    new Promise((resolve) => {
+      answer = resolve;
+    });
+  await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  const field = () => screen.getByRole<HTMLTextAreaElement>('textbox', { name: 'Value' });
+  const isOff = (name: string) => screen.getByRole<HTMLButtonElement>('button', { name }).disabled;
+  fireEvent.click(screen.getByRole('button', { name: 'Save' }));
+  expect([field().readOnly, ...['Save', 'Cancel', 'JSON'].map(isOff)]).toEqual([true, true, true, true]);
+  await waitFor(() => expect(bridge.asked('keys:write')).toHaveLength(1));
+  await act(async () => answer({ written: false }));
+  expect([field().readOnly, ...['Save', 'Cancel', 'JSON'].map(isOff)]).toEqual([false, false, false, false]);
+});
+
+test('what was being written is not for the keys of another cluster', async () => {
+  const { bridge } = store();
+  const { happen } = await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Edit' }));
+  fireEvent.click(screen.getByRole('button', { name: 'New key' }));
+  happen({ type: 'cluster', clusterId: 'another', at: START });
+  expect(await screen.findByRole('button', { name: 'Edit' })).toBeTruthy();
+  expect(screen.queryByRole('textbox', { name: 'Value' })).toBeNull();
+});
+
+test('a key is deleted as it was when that was asked for', async () => {
+  const { bridge, write } = store();
+  const { happen } = await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Delete this key…' }));
+  write('black');
+  happen(applied(9));
+  await screen.findAllByText(/revision 8/);
+  fireEvent.click(screen.getByRole('button', { name: 'Delete it' }));
+  await waitFor(() =>
+    expect(bridge.asked('keys:write')).toEqual([{ key: 'colour', value: null, revision: 7 }]),
+  );
+});
+
+test('a node that has more than the cluster said a moment ago is not behind', async () => {
+  const { bridge, recordOf } = store();
+  const answers = new Map([
+    [null, recordOf('blue', 7)],
+    [1, recordOf('black', 8)],
+    [2, recordOf('blue', 7)],
+    [3, recordOf('red', 5)],
+  ]);
+  bridge.answers['keys:read'] = ({ nodeId }) => answers.get(nodeId) ?? null;
+  await openPanel(<Keys />, bridge);
+  fireEvent.click(await screen.findByText('colour'));
+  expect(await screen.findByText('revision 5, behind')).toBeTruthy();
+  expect(screen.getByText('revision 8')).toBeTruthy();
+});
+
+test('how many keys there are is not said by a node that is cut off', async () => {
+  const { bridge } = store();
+  const { happen } = await openPanel(<Keys />, bridge);
+  const keyspace = { keys: 500, bytes: 9000, revision: 20 };
+  happen({ type: 'status', status: { ...statusOf(3, { sequence: 9 }), keyspace } });
+  expect(screen.getByTestId('keys-total').textContent).toBe('3 keys');
+});
+
+test('the past has no keys', async () => {
+  const { bridge } = store();
+  const writer = new TapeWriter(START);
+  const lines = [{ tape: 1, nodes: [], startedAt: START }, writer.frame({ ...viewAfter(), at: START })];
+  const text = lines.map((line) => JSON.stringify(line)).join('\n');
+  bridge.answers['tape:chunk'] = () => ({ from: START, to: null, text });
+  const { tape, host } = await openPanel(<Keys />, bridge);
+  await act(() => host.pass(1000));
+  await act(async () => {
+    await tape.goTo(START);
+    host.frame();
+  });
+  expect(await screen.findByText('Keys are shown live only')).toBeTruthy();
+});
+
+test('a pattern is looked for in a cluster of somebody else only when a person asks', async () => {
+  const { bridge } = store();
+  bridge.answers['app:info'] = () => ({ ...INFO, can: [], attached: ATTACHED });
+  const { happen } = await openPanel(<Keys />, bridge);
+  fireEvent.change(screen.getByRole('textbox', { name: /Filter/ }), { target: { value: '*our' } });
+  await screen.findByText('colour');
+  const asked = () =>
+    bridge.asked('keys:list').filter((call) => (call as { filter: string }).filter === '*our').length;
+  expect(asked()).toBe(1);
+  vi.useFakeTimers();
+  happen(applied(9));
+  for (let step = 0; step < 3; step++) await act(async () => vi.advanceTimersByTime(1_000));
+  vi.useRealTimers();
+  expect(asked()).toBe(1);
+  fireEvent.click(screen.getByRole('button', { name: 'Look again' }));
+  await waitFor(() => expect(asked()).toBe(2));
+});
+
+test('a key that one deletes in a cluster of somebody else goes from the list of a pattern too', async () => {
+  const { bridge } = store();
+  bridge.answers['app:info'] = () => ({ ...INFO, can: [], attached: ATTACHED });
+  const { ui } = await openPanel(<Keys />, bridge);
+  fireEvent.change(screen.getByRole('textbox', { name: /Filter/ }), { target: { value: '*our' } });
+  fireEvent.click(await screen.findByText('colour'));
+  fireEvent.click(await screen.findByRole('button', { name: 'Delete this key…' }));
+  bridge.answers['keys:write'] = () => {
+    bridge.answers['keys:list'] = () => ({ rows: [], next: null });
+    return { written: true };
+  };
+  fireEvent.click(screen.getByRole('button', { name: 'Delete it' }));
+  await waitFor(() => expect(ui.getState().permission).not.toBeNull());
+  await act(async () => ui.getState().permission?.answer(true));
+  expect(await screen.findByText('No key fits')).toBeTruthy();
+});
+
+test('a restore whose page has gone is gone on with by the next one', async () => {
+  const { bridge } = store();
+  const file = new File(['{"a backup":1}'], 'monday.jsonl');
+  const check = async ({ ui }: { ui: InterfaceStore }, goesOn: boolean) => {
+    const checkedBackup = { file, keys: 5000, takenAt: '2026-01-01', goesOn };
+    await act(async () => ui.setState({ checkedBackup }));
+    return screen.getByRole('alertdialog').textContent;
+  };
+  const restore = async (opened: { ui: InterfaceStore }, goesOn = false) => {
+    const said = await check(opened, goesOn);
+    fireEvent.click(screen.getByRole('button', { name: 'Restore them' }));
+    return said;
+  };
+  const reached = { done: 2000, began: 9 };
+  const half = { keys: 2000, replaced: 1, replacedFirst: ['colour'], reached };
+  bridge.answers['restore:write'] = ({ text }) => (text === null ? new Promise(() => {}) : half);
+  expect(await restore(await openPanel(<Keys />, bridge))).not.toContain('restored already');
+  await waitFor(() => expect(bridge.asked('restore:write')).toHaveLength(2));
+  cleanup();
+  const next = await openPanel(<Keys />, bridge);
+  expect(screen.getByRole('status').textContent).toContain(
+    '2,000 of 5,000 keys restored. 1 took the place of older ones: colour. To go on, choose monday.jsonl again.',
+  );
+  bridge.answers['restore:write'] = () => ({ keys: 3000, replaced: 0, replacedFirst: [], reached });
+  expect(await check(next, false)).not.toContain('restored already');
+  expect(await restore(next, true)).toContain('It goes on behind the 2,000 that are restored already.');
+  expect(await screen.findByText(/^5,000 of 5,000 keys restored\. 1 took the place/)).toBeTruthy();
+  expect(bridge.asked('restore:write').at(-1)).toMatchObject({ from: reached });
+  expect(createInterfaceStore().getState().begunRestore).toBeNull();
+});

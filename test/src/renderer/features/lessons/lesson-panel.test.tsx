@@ -1,0 +1,130 @@
+// A lesson as its reader takes it: what it waits for, what was foreseen, and what the end says.
+import { act, fireEvent, screen } from '@testing-library/react';
+import { expect, test, vi } from 'vitest';
+import type { LessonLine, LessonView } from '../../../../../engine/analysis/model/cluster-view.ts';
+import { type Episode, episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
+import { App } from '../../../../../src/renderer/app.tsx';
+import { openPanel } from '../../open-panel.tsx';
+import { START } from '../../sample-view.ts';
+
+const question: LessonLine = {
+  ...{ at: START, kind: 'question', ask: 'Who leads next?' },
+  ...{ options: ['n2', 'nobody'], chosen: null, answer: null },
+};
+const lesson = (changes: Partial<LessonView>): { type: 'lesson'; lesson: LessonView } => ({
+  type: 'lesson',
+  lesson: {
+    ...{ at: START, title: 'The leader dies', about: '', step: 1, steps: 2 },
+    ...{ lines: [], waitsFor: null, ended: null, ...changes },
+  },
+});
+
+test('goes on when the reader does, and takes an answer', async () => {
+  const { bridge, happen } = await openPanel(<App />);
+  happen(lesson({ lines: [{ at: START, kind: 'said', text: 'n1 leads.' }], waitsFor: 'next' }));
+  screen.getByRole('button', { name: 'Go on' }).click();
+  expect(bridge.asked('lesson:next')).toEqual([{ choice: undefined }]);
+  happen(lesson({ lines: [question], waitsFor: 'answer' }));
+  screen.getByRole('button', { name: '2 nobody' }).click();
+  expect(bridge.asked('lesson:next').at(-1)).toEqual({ choice: 2 });
+});
+
+test('takes the place of an older answer', async () => {
+  const { ui, happen } = await openPanel(<App />);
+  const event = { type: 'leaderElected', term: 2, leaderId: 1, votes: [1, 2], rule: 'E4' } as const;
+  const [episode] = episodesOf([{ id: 1, at: START, source: 'node', nodeId: 1, event }]);
+  act(() => ui.setState({ why: { episode: episode as Episode, item: null } }));
+  expect(screen.queryByTestId('why')).not.toBeNull();
+  happen(lesson({ waitsFor: 'next' }));
+  expect(screen.queryByTestId('why')).toBeNull();
+  expect(screen.queryByTestId('lesson')).not.toBeNull();
+  // One that is asked for during the lesson stays.
+  act(() => ui.setState({ why: { episode: episode as Episode, item: null } }));
+  happen(lesson({ step: 2 }));
+  expect(screen.queryByTestId('why')).not.toBeNull();
+});
+
+test('the arrow key goes on once, and not from where it does something else', async () => {
+  const { bridge, happen } = await openPanel(<App />);
+  happen(lesson({ lines: [{ at: START, kind: 'said', text: 'n1 leads.' }], waitsFor: 'next' }));
+  const choices = document.body.appendChild(document.createElement('select'));
+  fireEvent.keyDown(choices, { key: 'ArrowRight' });
+  choices.remove();
+  for (const parts of [
+    '<div role="dialog"><button></button></div>',
+    '<section tabindex="0"><p></p></section>',
+  ]) {
+    const elsewhere = document.body.appendChild(document.createElement('div'));
+    elsewhere.innerHTML = parts;
+    fireEvent.keyDown(elsewhere.querySelector('button, p') ?? elsewhere, { key: 'PageDown' });
+    elsewhere.remove();
+  }
+  expect(bridge.asked('lesson:next')).toEqual([]);
+  fireEvent.keyDown(document.body, { key: 'ArrowRight' });
+  fireEvent.keyDown(document.body, { key: 'ArrowRight', repeat: true });
+  expect(bridge.asked('lesson:next')).toHaveLength(1);
+});
+
+test('back shows the question again once the cluster has begun to answer it', async () => {
+  const { tape, happen } = await openPanel(<App />);
+  const goTo = vi.spyOn(tape, 'goTo').mockResolvedValue();
+  const said: LessonLine = { at: START, kind: 'said', text: 'n1 leads.' };
+  const asked = { ...question, at: START + 100 };
+  happen(lesson({ lines: [said, asked], waitsFor: 'answer' }));
+  screen.getByRole('button', { name: 'Back' }).click();
+  expect(goTo).toHaveBeenLastCalledWith(START + 1);
+  const did: LessonLine = { at: START + 200, kind: 'did', line: 'kill leader', ok: true, reply: '' };
+  happen(lesson({ lines: [said, asked, did] }));
+  screen.getByRole('button', { name: 'Back' }).click();
+  expect(goTo).toHaveBeenLastCalledWith(START + 101);
+});
+
+test('in presenter mode a question is answered with its number', async () => {
+  const { bridge, ui, happen } = await openPanel(<App />);
+  happen(lesson({ lines: [question], waitsFor: 'answer' }));
+  fireEvent.keyDown(document.body, { key: '2' });
+  expect(bridge.asked('lesson:next')).toEqual([]);
+  act(() => ui.setState({ isPresenting: true }));
+  for (const key of ['3', '0', ' ', '2']) fireEvent.keyDown(document.body, { key });
+  expect(bridge.asked('lesson:next')).toEqual([{ choice: 2 }]);
+});
+
+test('presenter mode keeps the way back and forward when it begins in the past', async () => {
+  const { ui, tape, cluster, happen } = await openPanel(<App />);
+  const goTo = vi.spyOn(tape, 'goTo').mockResolvedValue();
+  const said = (at: number): LessonLine => ({ at, kind: 'said', text: 'n1 leads.' });
+  happen(lesson({ lines: [said(START), said(START + 100), said(START + 200)], waitsFor: 'next' }));
+  act(() => {
+    const { view } = cluster.store.getState();
+    if (view === null) throw new Error('nothing is shown');
+    const then = lesson({ lines: [said(START)], waitsFor: 'next' }).lesson;
+    tape.store.setState({ at: START + 1 });
+    cluster.jumpTo({ ...view, lesson: then }, START + 1, []);
+  });
+  act(() => ui.setState({ isPresenting: true }));
+  screen.getByRole('button', { name: 'Go on' }).click();
+  expect(goTo).toHaveBeenLastCalledWith(START + 101);
+});
+
+test('presenter mode ends with its lesson, whoever ends that', async () => {
+  const { ui, happen } = await openPanel(<App />);
+  happen(lesson({ waitsFor: 'next' }));
+  act(() => ui.setState({ isPresenting: true }));
+  expect(screen.queryByRole('button', { name: 'Lessons' })).toBeNull();
+  happen({ type: 'lesson', lesson: null });
+  expect(screen.getByRole('button', { name: 'Lessons' })).toBeTruthy();
+});
+
+test('says at the end how much was foreseen, and what was not as expected', async () => {
+  const { happen } = await openPanel(<App />);
+  const answered = {
+    ...question,
+    chosen: 2,
+    answer: { option: 1, because: 'n2 has all votes.' },
+  } as LessonLine;
+  happen(lesson({ lines: [answered], ended: { held: true, why: null } }));
+  expect(screen.getByTestId('lesson').textContent).toContain('It is 1. n2 has all votes.');
+  expect(screen.getByTestId('lesson').textContent).toContain('You foresaw 0 of 1.');
+  happen(lesson({ ended: { held: false, why: 'The cluster has no leader.' } }));
+  expect(screen.getByTestId('lesson').textContent).toContain('The cluster has no leader.');
+});

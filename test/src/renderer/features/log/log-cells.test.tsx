@@ -1,0 +1,149 @@
+// The log under the topology, by keyboard and by number.
+import { act, fireEvent, screen } from '@testing-library/react';
+import { expect, test } from 'vitest';
+import { OutlineBuilder } from '../../../../../engine/analysis/timeline/outline.ts';
+import { LogCells } from '../../../../../src/renderer/features/log/log-cells.tsx';
+import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
+import { openPanel } from '../../open-panel.tsx';
+import { killed, START, statusItem, viewAfter } from '../../sample-view.ts';
+
+function Log() {
+  return useCluster(({ view }) => view !== null) ? <LogCells /> : null;
+}
+
+test('says how far each log goes, and what is committed', async () => {
+  const { happen } = await openPanel(<Log />);
+  const log = screen.getByTestId('log');
+  expect(log.textContent).toContain('n1 to 120');
+  expect(log.textContent).toContain('committed up to 118');
+  happen(statusItem(1, { raft: { role: 'leader', lastIndex: 125, commitIndex: 122 } }));
+  happen({ type: 'process', process: killed(1) });
+  expect(log.textContent).toContain('n1 to 125');
+  expect(log.textContent).toMatch(/123–125 are on n1 alone(?!, and will be replaced)/);
+});
+
+test('arrows go from entry to entry and from node to node, Enter opens, Escape goes back', async () => {
+  await openPanel(<Log />);
+  const entry = screen.getByRole('slider', { name: 'Entry' });
+  for (const key of ['ArrowLeft', 'ArrowLeft', 'ArrowDown']) fireEvent.keyDown(entry, { key });
+  expect(entry.getAttribute('aria-valuetext')).toBe('119 on n2: term 4, not committed');
+  fireEvent.keyDown(entry, { key: 'ArrowLeft' });
+  expect(entry.getAttribute('aria-valuetext')).toBe('118 on n2: term 4, committed');
+  fireEvent.keyDown(entry, { key: 'Enter' });
+  expect(screen.getByTestId('entry').textContent).toContain('Entry 118');
+  expect(screen.getByTestId('entry').textContent).toContain('on n1, n2 and n3');
+  fireEvent.click(screen.getByTestId('entry'));
+  fireEvent.keyDown(screen.getByTestId('entry'), { key: 'Escape' });
+  expect(screen.queryByTestId('entry')).toBeNull();
+  expect(entry.getAttribute('aria-valuetext')).toBe('none chosen');
+});
+
+test('an entry says what it holds and what has become of it, also when some nodes do not answer', async () => {
+  const { bridge } = await openPanel(<Log />);
+  bridge.answers['node:entries'] = ({ nodeId, from }) => {
+    if (nodeId !== 1) throw new Error('n2 does not run.');
+    const life = { received: 1000, synced: 1001.5, committed: 1002, applied: 1002, followers: [] };
+    const entry = { index: from, term: 4, kind: 'command', sizeBytes: 52, fields: {}, life } as const;
+    return { entries: [{ ...entry, words: 'set "colour" = "black"' }], firstIndex: 1, lastIndex: 120 };
+  };
+  const field = screen.getByRole('textbox', { name: 'Go to entry' });
+  fireEvent.change(field, { target: { value: '100' } });
+  fireEvent.submit(field);
+  await screen.findByText('set "colour" = "black"');
+  expect(screen.getByTestId('entry').textContent).toContain('committed after 2.00 ms');
+  expect(screen.getByRole('row', { name: /n1/ }).textContent).toContain('1.50');
+});
+
+test('in the past, an entry tells nothing of what came later', async () => {
+  const { bridge, cluster } = await openPanel(<Log />);
+  const times = { received: START + 1, synced: START + 2, committed: START + 50, applied: START + 51 };
+  const entry = { index: 120, term: 4, kind: 'command', sizeBytes: 52, fields: {}, words: 'set x' } as const;
+  const entries = [{ ...entry, life: { ...times, followers: [] } }];
+  bridge.answers['node:entries'] = () => ({ entries, firstIndex: 1, lastIndex: 120 });
+  act(() => cluster.jumpTo(viewAfter(), START + 10, []));
+  const field = screen.getByRole('textbox', { name: 'Go to entry' });
+  fireEvent.change(field, { target: { value: '120' } });
+  fireEvent.submit(field);
+  await screen.findByText('set x');
+  expect(screen.getByTestId('entry').textContent).toContain('not committed, on');
+  expect(screen.getByRole('row', { name: /n1/ }).textContent).toBe('n10.001.00');
+});
+
+/** Opens a recording in which n1 tells this of its entries. */
+async function openEntries({ tape }: Awaited<ReturnType<typeof openPanel>>, entries: object) {
+  const view = viewAfter();
+  const lines = [
+    { tape: 1, nodes: ['1', '2', '3'], startedAt: START },
+    { t: 0, frame: view },
+    { t: 50, n: '1', sequence: 1, event: { type: 'messages', messages: [], dropped: 0, entries } },
+  ];
+  const all = { ...OutlineBuilder.from(view).outline(), to: START + 100 };
+  const text = lines.map((line) => JSON.stringify(line)).join('\n');
+  const chunk = async () => ({ from: START, to: START + 1000, text });
+  await act(() =>
+    tape.open({
+      title: '',
+      all,
+      lesson: null,
+      broken: null,
+      clients: null,
+      verdict: null,
+      names: new Map(),
+      outline: async () => all,
+      chunk,
+    }),
+  );
+}
+
+test('a recording shows each entry as it came, between two statuses too', async () => {
+  const panel = await openPanel(<Log />);
+  const received = [
+    [121, 122, START + 10],
+    [123, 125, START + 20],
+  ];
+  await openEntries(panel, { received, committed: [[119, 121, START + 15]], followers: [] });
+  const log = screen.getByTestId('log');
+  await act(() => panel.tape.goTo(START + 12));
+  expect(log.textContent).toContain('n1 to 122');
+  expect(log.textContent).toContain('committed up to 118');
+  await act(() => panel.tape.goTo(START + 20));
+  expect(log.textContent).toContain('n1 to 125');
+  expect(log.textContent).toContain('committed up to 121');
+  await act(() => panel.tape.goTo(START + 5));
+  expect(log.textContent).toContain('n1 to 120');
+});
+
+test('a node has what it has synced, though its arrival was not told', async () => {
+  const panel = await openPanel(<Log />);
+  await openEntries(panel, { synced: [[121, 128, START + 10]], followers: [] });
+  await act(() => panel.tape.goTo(START + 12));
+  expect(screen.getByTestId('log').textContent).toContain('n1 to 128');
+});
+
+test('a recording knows the times of an entry around an election, and says where they are summed up', async () => {
+  const panel = await openPanel(<Log />);
+  await openEntries(panel, {
+    ...{ received: [[119, 119, START + 10]], synced: [[119, 119, START + 12.5]], followers: [] },
+  });
+  await act(() => panel.tape.goTo(START + 100));
+  const field = screen.getByRole('textbox', { name: 'Go to entry' });
+  const card = async (index: string) => {
+    fireEvent.change(field, { target: { value: index } });
+    fireEvent.submit(field);
+    await screen.findByText(/Recordings do not hold/);
+    return screen.getByTestId('entry').textContent;
+  };
+  expect(await card('50')).toContain('Its times are summed up');
+  await card('119');
+  expect(screen.getByRole('row', { name: /n1/ }).textContent).toBe('n10.002.50');
+});
+
+test('any entry is found by its number', async () => {
+  await openPanel(<Log />);
+  const field = screen.getByRole('textbox', { name: 'Go to entry' });
+  fireEvent.change(field, { target: { value: '1,7' } });
+  fireEvent.submit(field);
+  expect(screen.getByTestId('entry').textContent).toContain('Entry 17');
+  fireEvent.click(screen.getByRole('button', { name: 'Newest' }));
+  expect(screen.queryByTestId('entry')).toBeNull();
+});

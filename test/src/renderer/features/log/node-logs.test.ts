@@ -1,0 +1,203 @@
+// @vitest-environment node
+// Whose log holds what, and what is said of it.
+import { expect, test } from 'vitest';
+import type { ClusterItem } from '../../../../../engine/analysis/model/cluster-view.ts';
+import type { RaftStatus } from '../../../../../engine/protocol/control/node-status.ts';
+import { WIPED } from '../../../../../engine/protocol/control/process-view.ts';
+import {
+  entryWords,
+  logsOf,
+  loneWords,
+  partsOf,
+  termColours,
+} from '../../../../../src/renderer/features/log/node-logs.ts';
+import { killed, processOf, progressOf, START, statusItem, viewAfter } from '../../sample-view.ts';
+
+type Runs = RaftStatus['logTerms'];
+
+function said(
+  nodeId: number,
+  logTerms: Runs,
+  lastIndex: number,
+  more: Partial<RaftStatus> = {},
+): ClusterItem {
+  return statusItem(nodeId, { raft: { logTerms, lastIndex, commitIndex: 0, ...more } });
+}
+
+const progress = [2, 3].map((id) => progressOf(id, { matchIndex: 0 }));
+const leading = { role: 'leader', currentTerm: 5, progress } as const;
+
+function look(...items: ClusterItem[]) {
+  const view = viewAfter(...items);
+  const logs = logsOf(view);
+  const look = (nodeId: number, from: number, to: number) => {
+    const log = logs.nodes.find((other) => other.nodeId === nodeId);
+    const parts = log === undefined ? [] : partsOf(log, { from, to });
+    return parts.map(
+      ({ first, last, term, committed }) => `${first}–${last} term ${term}${committed ? ' ✓' : ''}`,
+    );
+  };
+  return { logs, look, alone: loneWords(view, logs) };
+}
+
+test('an entry is committed where the same one is, and not where another has its index', () => {
+  const { look: parts, alone } = look(
+    said(
+      1,
+      [
+        [1, 3],
+        [11, 5],
+      ],
+      20,
+      { ...leading, commitIndex: 15 },
+    ),
+    said(
+      2,
+      [
+        [1, 3],
+        [11, 4],
+      ],
+      13,
+      { currentTerm: 4 },
+    ),
+    said(
+      3,
+      [
+        [1, 3],
+        [11, 5],
+      ],
+      18,
+      { currentTerm: 5, commitIndex: 12 },
+    ),
+  );
+  expect(parts(1, 1, 100)).toEqual(['1–10 term 3 ✓', '11–15 term 5 ✓', '16–20 term 5']);
+  expect(parts(2, 9, 100)).toEqual(['9–10 term 3 ✓', '11–13 term 4']);
+  expect(parts(3, 16, 17)).toEqual(['16–17 term 5']);
+  expect(alone).toEqual(['11–13 are on n2 alone, and will be replaced']);
+});
+
+test('of a node that has diverged, no entry is said to be replaced', () => {
+  const others = [said(1, [[1, 5]], 3, { ...leading, commitIndex: 3 }), said(3, [[1, 5]], 3)];
+  const raft = { logTerms: [[1, 4]] as Runs, lastIndex: 3, commitIndex: 0, currentTerm: 5 };
+  const wordsWith = (alarms: 'diverged'[]) => look(...others, statusItem(2, { raft, alarms })).alone;
+  expect(wordsWith([])).toEqual(['1–3 are on n2 alone, and will be replaced']);
+  expect(wordsWith(['diverged'])).toEqual(['1–3 are on n2 alone']);
+});
+
+test('what a dead leader had alone is said, and stays as long as nobody knows better', () => {
+  const { alone, look: parts } = look(
+    said(1, [[1, 4]], 9782, { role: 'leader', currentTerm: 4, commitIndex: 9779 }),
+    said(2, [[1, 4]], 9781),
+    said(3, [[1, 4]], 9780),
+    { type: 'process', process: killed(1) },
+  );
+  expect(alone).toEqual(['9,782 is on n1 alone']);
+  expect(parts(1, 9782, 9782)).toEqual(['9782–9782 term 4']);
+});
+
+test('committed entries are on one node alone only where others have lost theirs', () => {
+  const [ahead, behind] = [said(1, [[1, 4]], 99, { commitIndex: 95 }), said(2, [[1, 4]], 80)];
+  expect(look(ahead, behind, said(3, [[1, 4]], 90)).alone).toEqual(['96–99 are on n1 alone']);
+  const wiped = said(3, [], 0, { refetching: { from: 1, to: 0 } });
+  expect(look(ahead, behind, wiped).alone).toEqual(['81–99 are on n1 alone']);
+});
+
+test('entries that are on their way are no news; those that nobody takes are', () => {
+  const others = [said(2, [[1, 5]], 90), said(3, [[1, 5]], 90)];
+  expect(look(said(1, [[1, 5]], 99, leading), ...others).alone).toEqual([]);
+  const late = [progressOf(2, { lagMs: 900 }), progressOf(3, { lagMs: 900 })];
+  const stuck = said(1, [[1, 5]], 99, { ...leading, progress: late });
+  expect(look(stuck, ...others).alone).toEqual(['91–99 are on n1 alone']);
+});
+
+test('a leader has what its followers have, whatever it said last', () => {
+  const { logs } = look(said(1, [[1, 5]], 90, leading), said(2, [[1, 5]], 97), said(3, [[1, 5]], 95));
+  expect(logs.nodes.map(({ lastIndex }) => lastIndex)).toEqual([97, 97, 95]);
+});
+
+test('a log begins behind its snapshot, and its oldest terms may be untold', () => {
+  const snapshot = { firstIndex: 101, lastIncludedIndex: 100, commitIndex: 150 };
+  const { look: parts, alone } = look(
+    said(1, [[121, 5]], 150, { ...leading, ...snapshot }),
+    said(2, [[1, 2]], 40),
+    said(3, [[121, 5]], 150, { currentTerm: 5 }),
+  );
+  expect(parts(1, 90, 130)).toEqual(['101–120 term 0 ✓', '121–130 term 5 ✓']);
+  expect(alone).toEqual([]);
+});
+
+test('neighbouring terms never share a colour', () => {
+  const runs: Runs = [
+    [1, 1],
+    [5, 5],
+    [9, 9],
+    [12, 10],
+    [20, 14],
+    [30, 15],
+  ];
+  const colours = [...termColours(look(said(1, runs, 40)).logs).values()];
+  expect(colours.length).toBeGreaterThanOrEqual(6);
+  for (const [position, colour] of colours.entries()) expect(colour).not.toBe(colours[position + 1]);
+});
+
+test('a node whose folder was emptied has an empty log', () => {
+  const exit = { code: null, signal: null, reason: WIPED, at: START };
+  const process = processOf(3, { state: 'stopped', pid: 0, exit });
+  const { logs, look: parts } = look({ type: 'process', process });
+  expect(logs.nodes.map(({ nodeId, lastIndex }) => [nodeId, lastIndex])).toEqual([
+    [1, 120],
+    [2, 120],
+    [3, 0],
+  ]);
+  expect(parts(3, 1, 120)).toEqual([]);
+});
+
+const behindSnapshot = (nodeId: number, index: number, term: number) =>
+  said(nodeId, [], index, { firstIndex: index + 1, commitIndex: index, lastLogTerm: term });
+
+test('what a node has in its own snapshot is not on it alone', () => {
+  const whole = (nodeId: number) => said(nodeId, [[1, 1]], 5, { commitIndex: 5 });
+  expect(look(whole(1), behindSnapshot(2, 5, 1), whole(3)).alone).toEqual([]);
+});
+
+test('a snapshot of others does not make committed what a cut-off leader has in its place', () => {
+  const stale = said(1, [[1, 2]], 8, { commitIndex: 7 });
+  const terms: Runs = [
+    [1, 2],
+    [8, 3],
+  ];
+  const told = look(stale, behindSnapshot(2, 9, 3), said(3, terms, 9, { commitIndex: 9 }));
+  expect(told.look(1, 7, 9)).toEqual(['7–7 term 2 ✓', '8–8 term 2']);
+  expect(told.alone).toEqual(['8 is on n1 alone, and will be replaced']);
+  const untold = look(stale, behindSnapshot(2, 9, 3), behindSnapshot(3, 9, 3));
+  expect(entryWords(untold.logs, { nodeId: 1, index: 8 })).toBe('8 on n1: term 2, perhaps committed');
+  expect(untold.alone).toEqual([]);
+  // A later entry of its own term is committed, so this one is.
+  expect(look(stale, behindSnapshot(2, 9, 2)).look(1, 7, 9)).toEqual(['7–8 term 2 ✓']);
+});
+
+test('what nodes have forgotten to be committed is not called uncommitted', () => {
+  const restarted = (nodeId: number, lastIndex: number) =>
+    said(nodeId, [[1, 4]], lastIndex, { commitIndex: 2 });
+  const { logs } = look(restarted(1, 4), restarted(2, 3), restarted(3, 2));
+  expect(entryWords(logs, { nodeId: 1, index: 3 })).toBe('3 on n1: term 4, perhaps committed');
+  expect(entryWords(logs, { nodeId: 1, index: 4 })).toBe('4 on n1: term 4, not committed');
+  const leader = said(1, [[1, 4]], 4, { role: 'leader', currentTerm: 4, commitIndex: 2 });
+  const led = look(leader, restarted(2, 3), restarted(3, 2));
+  expect(entryWords(led.logs, { nodeId: 1, index: 3 })).toBe('3 on n1: term 4, not committed');
+});
+
+test('in logs that tell no terms, the commit of others says nothing about an entry', () => {
+  const { logs } = look(said(1, [], 8, { commitIndex: 5 }), said(2, [], 9, { commitIndex: 9 }));
+  expect(entryWords(logs, { nodeId: 1, index: 5 })).toContain(', committed');
+  expect(entryWords(logs, { nodeId: 1, index: 8 })).toContain('perhaps committed');
+});
+
+test('voters that have not spoken yet may hold an entry', () => {
+  const configuration = { voters: [1, 2, 3, 4, 5], votersOutgoing: [], learners: [] };
+  const { logs } = look(
+    said(1, [[1, 2]], 5, { configuration }),
+    ...[2, 3].map((nodeId) => said(nodeId, [[1, 2]], 4, { configuration })),
+  );
+  expect(entryWords(logs, { nodeId: 1, index: 5 })).toContain('perhaps committed');
+});

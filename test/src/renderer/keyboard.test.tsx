@@ -1,0 +1,236 @@
+// The keyboard of the window: typed text belongs to the console, and no key alone touches the cluster.
+import { act, fireEvent, screen, waitFor } from '@testing-library/react';
+import { Tooltip } from 'radix-ui';
+import { expect, test } from 'vitest';
+import { BottomTabs } from '../../../src/renderer/bottom-tabs.tsx';
+import { MenuButton } from '../../../src/renderer/components/menu.tsx';
+import { CommandPalette } from '../../../src/renderer/features/top-bar/command-palette.tsx';
+import { ResetDialog, ShortcutsDialog } from '../../../src/renderer/features/top-bar/dialogs.tsx';
+import { LoadPopover } from '../../../src/renderer/features/top-bar/load-popover.tsx';
+import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
+import { TopologyHead } from '../../../src/renderer/features/topology/topology-head.tsx';
+import type { Question } from '../../../src/renderer/model/why/explanation.ts';
+import type { InterfaceStore } from '../../../src/renderer/store/interface-store.ts';
+import { useCluster } from '../../../src/renderer/store/panel-context.tsx';
+import { settled } from './hand-turned-host.ts';
+import type { MemoryBridge } from './memory-bridge.ts';
+import { openPanel } from './open-panel.tsx';
+import { START } from './sample-view.ts';
+
+function Keyboard() {
+  useShortcuts();
+  if (!useCluster(({ view }) => view !== null)) return null;
+  return (
+    <Tooltip.Provider>
+      <LoadPopover />
+      <TopologyHead />
+      <MenuButton label="A menu" entries={[{ kind: 'item', label: 'Save', onSelect: () => {} }]}>
+        <button type="button">Menu</button>
+      </MenuButton>
+      <BottomTabs />
+      <ResetDialog />
+      <ShortcutsDialog />
+      <CommandPalette />
+    </Tooltip.Provider>
+  );
+}
+
+const prompt = () => screen.getByTestId<HTMLInputElement>('console-input');
+const tab = (name: string) => screen.getByText(name, { selector: '[role="tab"]' });
+
+/** Keys as a browser takes them: down where the focus is, written where the focus is by then. */
+function typeKeys(text: string) {
+  for (const key of text) {
+    const from = document.activeElement ?? document.body;
+    if (!fireEvent.keyDown(from, { key: key === '\n' ? 'Enter' : key })) continue;
+    const field = document.activeElement;
+    if (key === '\n' || !(field instanceof HTMLInputElement)) continue;
+    fireEvent.change(field, { target: { value: field.value + key } });
+  }
+}
+
+const SAFE_CALLS = ['cluster:view', 'app:info', 'tape:outline'];
+const touched = (bridge: MemoryBridge) => bridge.calls.filter(({ channel }) => !SAFE_CALLS.includes(channel));
+
+test.each([
+  ['nothing', () => {}],
+  ['a button', () => screen.getByText('Add node').focus()],
+  ['a scrolling list', () => screen.getByTestId('console-output').focus()],
+  ['another tab', () => fireEvent.mouseDown(tab('Events'))],
+])(
+  'with the focus on %s, typed text is written in the console from its first letter',
+  async (_name, focus) => {
+    const { bridge } = await openPanel(<Keyboard />);
+    bridge.answers['console:execute'] = () => ({ ok: true, lines: [], receipt: null });
+    act(focus);
+    typeKeys('set colour black');
+    await act(settled);
+    expect(touched(bridge)).toEqual([]);
+    expect(prompt().value).toBe('set colour black');
+    typeKeys('\n');
+    await act(settled);
+    expect(touched(bridge)).toEqual([{ channel: 'console:execute', argument: { line: 'set colour black' } }]);
+  },
+);
+
+const paste = (text: string) => fireEvent.paste(prompt(), { clipboardData: { getData: () => text } });
+
+test.each([
+  ['typed', () => typeKeys('reset\n')],
+  ['quoted', () => typeKeys('"reset"\n')],
+  ['pasted', () => paste('reset\nset a 1\n')],
+])('a %s reset deletes nothing before it is confirmed', async (_how, enter) => {
+  const { bridge } = await openPanel(<Keyboard />);
+  enter();
+  await act(settled);
+  expect(touched(bridge)).toEqual([]);
+  fireEvent.click(screen.getByText('Delete all data'));
+  await act(settled);
+  expect(touched(bridge).map(({ channel }) => channel)).toEqual(['cluster:reset']);
+});
+
+test('the prompt has the focus again when a reset is not wanted', async () => {
+  await openPanel(<Keyboard />);
+  typeKeys('reset');
+  fireEvent.keyDown(prompt(), { key: 'Enter' });
+  await act(settled);
+  fireEvent.click(screen.getByText('Keep it'));
+  await waitFor(() => expect(document.activeElement).toBe(prompt()));
+});
+
+test('lines that are pasted into a begun command are not run', async () => {
+  const { bridge } = await openPanel(<Keyboard />);
+  typeKeys('set todo "');
+  paste('get milk\ndelete job\n');
+  await act(settled);
+  expect(touched(bridge)).toEqual([]);
+});
+
+test('no key alone does anything to the cluster', async () => {
+  const { bridge } = await openPanel(<Keyboard />);
+  for (const key of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-+*.') {
+    prompt().blur();
+    fireEvent.keyDown(document.body, { key });
+  }
+  await act(settled);
+  expect(touched(bridge)).toEqual([]);
+});
+
+test('? shows the keys and / goes to the console, but only where a line begins', async () => {
+  await openPanel(<Keyboard />);
+  typeKeys('/help a');
+  const input = prompt();
+  expect(input.value).toBe('help a');
+  act(() => input.blur());
+  typeKeys('/b?');
+  expect(input.value).toBe('help a/b?');
+  fireEvent.change(input, { target: { value: '' } });
+  act(() => input.blur());
+  typeKeys('?');
+  expect(screen.getByRole('dialog', { name: 'Keyboard' })).toBeDefined();
+  expect(screen.getByText(/^Quorumlab \d.*data/)).toBeDefined();
+});
+
+test.each([
+  ['a dialog', (ui: InterfaceStore) => ui.setState({ overlay: 'reset' })],
+  ['the palette', () => fireEvent.keyDown(document.body, { key: 'k', ctrlKey: true })],
+  ['a menu', () => fireEvent.keyDown(screen.getByText('Menu'), { key: 'Enter' })],
+  ['the load', () => fireEvent.click(screen.getByTestId('load'))],
+])('while %s is open, letters are not for the console', async (_name, open) => {
+  const { bridge, ui } = await openPanel(<Keyboard />);
+  act(() => void open(ui));
+  for (const target of [document.activeElement ?? document.body, document.body])
+    fireEvent.keyDown(target, { key: 's' });
+  expect(document.activeElement?.getAttribute('data-testid')).not.toBe('console-input');
+  expect(touched(bridge)).toEqual([]);
+});
+
+test('a line that is typed into an open menu chooses nothing; after an arrow, Enter does', async () => {
+  await openPanel(<Keyboard />);
+  fireEvent.keyDown(screen.getByText('Menu'), { key: 'Enter' });
+  act(() => screen.getByRole('menuitem').focus());
+  typeKeys('set colour blue\n');
+  fireEvent.keyDown(screen.getByRole('menuitem'), { key: 'ArrowDown' });
+  typeKeys('\n');
+  expect(screen.queryByRole('menu')).toBeNull();
+});
+
+test.each([
+  ['log', 'Show the whole log'],
+  ['record', 'Open a recording…'],
+  ['reset', 'Delete all data…'],
+  ['n1', 'Inspect n1'],
+  ['corr n2', 'Corrupt a log record of n2'],
+  ['close', undefined],
+])('in the palette, Enter after %s would run %s', async (value, label) => {
+  const { ui } = await openPanel(<Keyboard />);
+  act(() => ui.setState({ overlay: 'palette' }));
+  fireEvent.change(screen.getByPlaceholderText('What shall happen?'), { target: { value } });
+  const chosen = () => document.querySelector('[role="option"][aria-selected="true"]');
+  await waitFor(() => expect(chosen()?.firstChild?.textContent).toBe(label));
+});
+
+test('Escape leads back to live from any field, and empties that first', async () => {
+  const { tape } = await openPanel(<Keyboard />);
+  const pressEscape = (field: HTMLInputElement, text: string) => {
+    act(() => tape.store.setState({ at: START }));
+    fireEvent.change(field, { target: { value: text } });
+    fireEvent.keyDown(field, { key: 'Escape' });
+    return tape.store.getState().at === null ? 'live' : 'past';
+  };
+  expect(pressEscape(prompt(), 'set x')).toBe('past');
+  expect(prompt().value).toBe('');
+  expect(pressEscape(prompt(), '')).toBe('live');
+  fireEvent.mouseDown(tab('Events'));
+  const filter = screen.getByLabelText<HTMLInputElement>('Filter events');
+  expect(pressEscape(filter, 'vote')).toBe('past');
+  expect(filter.value).toBe('');
+  expect(pressEscape(filter, '')).toBe('live');
+});
+
+test('once the window is live, Escape closes a card of Why?', async () => {
+  const { tape, ui } = await openPanel(<Keyboard />);
+  const why = {} as Question;
+  act(() => {
+    ui.setState({ why });
+    tape.store.setState({ at: START });
+  });
+  fireEvent.keyDown(document.body, { key: 'Escape' });
+  expect(ui.getState().why).toBe(why);
+  fireEvent.keyDown(document.body, { key: 'Escape' });
+  expect(ui.getState().why).toBeNull();
+});
+
+test('Escape brings a timeline that was moved back to now', async () => {
+  const { tape } = await openPanel(<Keyboard />);
+  act(() => tape.showRange({ spanMs: 1000, to: START }));
+  fireEvent.keyDown(document.body, { key: 'Escape' });
+  expect(tape.store.getState().range.to).toBeNull();
+});
+
+test('an input method and a waiting accent begin in the console; shortcuts of the system do not', async () => {
+  await openPanel(<Keyboard />);
+  const input = prompt();
+  const takes = (init: KeyboardEventInit) => {
+    act(() => input.blur());
+    fireEvent.keyDown(document.body, init);
+    return document.activeElement === input;
+  };
+  expect(takes({ key: 'Process' })).toBe(true);
+  expect(takes({ key: 'Dead' })).toBe(true);
+  expect(takes({ key: 'v', ctrlKey: true })).toBe(true);
+  expect(takes({ key: 'a', isComposing: true })).toBe(false);
+  expect(takes({ key: 'c', ctrlKey: true })).toBe(false);
+  expect(takes({ key: 'f', altKey: true })).toBe(false);
+  expect(takes({ key: 'F5' })).toBe(false);
+  expect(takes({ key: 'Enter' })).toBe(false);
+});
+
+test('the space of a typed line presses no button of a dialog; a space by itself does', async () => {
+  const { ui } = await openPanel(<Keyboard />);
+  act(() => ui.setState({ overlay: 'reset' }));
+  const button = document.activeElement as HTMLButtonElement;
+  expect(fireEvent.keyDown(button, { key: ' ' })).toBe(true);
+  fireEvent.keyDown(button, { key: 'p' });
+  expect(fireEvent.keyDown(button, { key: ' ' })).toBe(false);
+});

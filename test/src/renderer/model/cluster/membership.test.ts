@@ -1,0 +1,190 @@
+// @vitest-environment node
+// What is said about members: the majority in words, catching up, removal, and the events of a change.
+import { expect, test } from 'vitest';
+import type { ClusterItem } from '../../../../../engine/analysis/model/cluster-view.ts';
+import {
+  canWrite,
+  nextNodeId,
+  nodesWithoutMajority,
+} from '../../../../../engine/analysis/model/membership.ts';
+import {
+  badgeOf,
+  catchUpOf,
+  quorumSentence,
+  removalWords,
+} from '../../../../../src/renderer/features/topology/member-text.ts';
+import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
+import { appearanceOf } from '../../../../../src/renderer/model/text/appearance.ts';
+import { sentenceOf } from '../../../../../src/renderer/model/text/events.ts';
+import { killed, processOf, progressOf, statusItem, viewAfter } from '../../sample-view.ts';
+
+const THREE = { voters: [1, 2, 3], votersOutgoing: [], learners: [] };
+const LEARNING = { ...THREE, learners: [4] };
+const JOINT = { voters: [1, 2, 3, 4], votersOutgoing: [1, 2, 3], learners: [] };
+
+function says(configuration: typeof JOINT | typeof LEARNING, learner = {}): ClusterItem[] {
+  const raft = { configuration, configurationIndex: 119 };
+  const progress = [
+    progressOf(2),
+    progressOf(3),
+    progressOf(4, { learner: configuration === LEARNING, ...learner }),
+  ];
+  return [
+    { type: 'process', process: processOf(4) },
+    statusItem(1, { raft: { ...raft, role: 'leader', progress } }),
+    { type: 'status', status: { ...statusItemOf(4, raft) } },
+  ];
+}
+
+function statusItemOf(nodeId: number, raft: object) {
+  const item = statusItem(nodeId, { raft });
+  if (item.type !== 'status') throw new Error('not a status');
+  return item.status;
+}
+
+test('the next node has the lowest number that was never used', () => {
+  expect([nextNodeId([1, 2, 3]), nextNodeId([1, 2, 3, 99]), nextNodeId([2, 1, 4, 3])]).toEqual([4, 4, 5]);
+});
+
+test('the majority is a sentence, and two of them while the members change', () => {
+  expect(quorumSentence(viewAfter())).toMatchObject({
+    majority: '2 of 3 votes',
+    up: '3 up',
+    spare: 'can lose 1 more',
+    holds: true,
+  });
+  const joint = quorumSentence(viewAfter(...says(JOINT)));
+  expect(joint).toMatchObject({ majority: '2 of 3 and 3 of 4 votes', up: '3 up and 4 up', isJoint: true });
+  expect(joint.why).toContain('[M2]');
+  expect(healthOf(viewAfter(...says(JOINT))).words).toBe('Healthy: members are changing');
+});
+
+test('no majority stores what a node sends that is cut off, or whose others are dead', () => {
+  const cut = (...peers: number[]) =>
+    statusItem(1, {
+      raft: { role: 'leader' },
+      faults: {
+        disk: [],
+        links: peers.map((peer) => ({ id: `${peer}`, peer, direction: 'inbound', effect: { kind: 'cut' } })),
+      },
+    });
+  const dead = (nodeId: number) => ({ type: 'process', process: killed(nodeId) }) as const;
+  expect(nodesWithoutMajority(viewAfter())).toEqual([]);
+  expect(nodesWithoutMajority(viewAfter(cut(2)))).toEqual([]);
+  expect(nodesWithoutMajority(viewAfter(cut(2, 3)))).toEqual([1]);
+  expect(nodesWithoutMajority(viewAfter(cut(2), dead(3)))).toEqual([1, 2]);
+  expect(nodesWithoutMajority(viewAfter(dead(2), dead(3)))).toEqual([1, 2, 3]);
+});
+
+test('a node that runs and follows nobody cannot take the place of another', () => {
+  const cutOff = statusItem(3, { raft: { leaderId: 0, role: 'preCandidate' } });
+  expect(quorumSentence(viewAfter(cutOff))).toMatchObject({ spare: 'can lose no more', holds: true });
+  const links = [2, 3].map(
+    (peer) => ({ id: `cut-n${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const,
+  );
+  const alone = statusItem(1, { faults: { disk: [], links }, raft: { role: 'leader' } });
+  expect(quorumSentence(viewAfter(alone))).toMatchObject({ spare: 'can lose no more' });
+  // Without n1, nobody would hear a majority.
+  const apart = statusItem(2, { faults: { disk: [], links: links.slice(1) } });
+  expect(quorumSentence(viewAfter(apart))).toMatchObject({ spare: 'can lose no more' });
+  // It has voted for the new leader, and is about to hear from it.
+  const voter = statusItem(3, { raft: { leaderId: 0 } });
+  expect(quorumSentence(viewAfter(voter))).toMatchObject({ spare: 'can lose 1 more' });
+  for (const alarm of ['refetching', 'noSpace', 'diskHung'] as const) {
+    const hindered = statusItem(3, { alarms: [alarm] });
+    expect(quorumSentence(viewAfter(hindered))).toMatchObject({ spare: 'can lose no more', holds: true });
+    expect(canWrite(viewAfter(hindered))).toBe(true);
+    expect(canWrite(viewAfter(hindered, { type: 'process', process: killed(2) }))).toBe(false);
+  }
+});
+
+test('a learner is drawn as one, does not count, and shows how far it is', () => {
+  const view = viewAfter(...says(LEARNING, { matchIndex: 30, lagEntries: 90, lagMs: 9000 }));
+  const n4 = view.nodes.find(({ process }) => process.nodeId === 4);
+  expect(n4 && appearanceOf(n4)).toBe('learner');
+  expect(n4 && badgeOf(view, n4)).toBe('no vote yet');
+  expect(quorumSentence(view)).toMatchObject({ majority: '2 of 3 votes', up: '3 up' });
+  expect(healthOf(view).words).toBe('Healthy');
+  expect(catchUpOf(view, 4)).toEqual({ share: 0.25, words: '30 of 120 entries' });
+  expect(catchUpOf(view, 2)).toBeNull();
+  const installing = viewAfter(...says(LEARNING, { snapshot: { sentBytes: 512, totalBytes: 2048 } }));
+  expect(catchUpOf(installing, 4)).toEqual({ share: 0.25, words: 'snapshot 25 % of 2.00 KiB' });
+});
+
+test('a removal says what it does to the majority, and refuses what would lose it', () => {
+  const healthy = removalWords(viewAfter(), 1);
+  expect(healthy.refusal).toBeNull();
+  expect(healthy.details).toEqual([
+    'A majority is 2 of 3 votes now, and 2 of 2 then: no node may fail instead of one.',
+    'n1 leads: it hands leadership over first.',
+  ]);
+  const short = viewAfter({ type: 'process', process: killed(3) });
+  expect(removalWords(short, 2).refusal).toMatch(/only n1 is up, and a majority is 2/);
+  expect(removalWords(short, 3).refusal).toBeNull();
+});
+
+test('changes of the members are told in words, with their rule', () => {
+  const told = (configuration: typeof JOINT | typeof LEARNING, committed: boolean, rule: string) =>
+    sentenceOf({
+      id: 1,
+      at: 0,
+      source: 'node',
+      nodeId: 1,
+      event: {
+        type: 'configurationChanged',
+        term: 4,
+        index: 119,
+        configuration,
+        committed,
+        reason: 'r',
+        rule,
+      },
+    });
+  expect(told(JOINT, false, 'M2')).toMatchObject({
+    text: 'The members change: a majority of n1, n2 and n3 and a majority of n1, n2, n3 and n4 must agree (entry 119)',
+    kind: 'members',
+    rule: 'M2',
+  });
+  expect(told(LEARNING, true, 'M1').text).toBe(
+    'The members are settled: n1, n2 and n3 vote, n4 learns (entry 119, committed)',
+  );
+});
+
+test('a node that has left is gone from the picture, with what was being done about it', () => {
+  const change = { nodeId: 4, kind: 'remove', stage: 'stopping', since: 0, failure: null } as const;
+  const leaving = viewAfter({ type: 'process', process: processOf(4) }, { type: 'memberChange', change });
+  expect(leaving.changes).toEqual([change]);
+  const gone = viewAfter(
+    { type: 'process', process: processOf(4) },
+    { type: 'memberChange', change },
+    { type: 'nodeGone', nodeId: 4 },
+  );
+  expect(gone.nodes.map(({ process }) => process.nodeId)).toEqual([1, 2, 3]);
+  expect(gone.changes).toEqual([]);
+});
+
+test('the last node of the panel stays, though one that was started by hand could go on', () => {
+  const outsiders = [2, 3].map(
+    (id) => ({ type: 'process', process: processOf(id, { isElsewhere: true }) }) as const,
+  );
+  expect(removalWords(viewAfter(...outsiders), 1).refusal).toContain('the last node of this panel');
+});
+
+test('a member started by hand that is cut off is missed once, and the others go on', () => {
+  const configuration = { ...THREE, voters: [1, 2, 3, 4] };
+  const cut = { id: 'cut-n4', peer: 4, direction: 'both', effect: { kind: 'cut' } } as const;
+  const faults = { disk: [], links: [cut] };
+  const view = viewAfter(
+    { type: 'process', process: processOf(4, { isElsewhere: true }) },
+    statusItem(1, { faults, raft: { configuration, role: 'leader' } }),
+    ...[2, 3].map((id) => statusItem(id, { faults, raft: { configuration, role: 'follower', leaderId: 1 } })),
+    statusItem(4, { raft: { configuration, role: 'preCandidate', leaderId: 0 } }),
+  );
+  expect(healthOf(view).words).toBe('Degraded: n4 is cut off');
+});
+
+test('a node whose log has diverged stores nothing, and cannot take the place of another', () => {
+  const view = viewAfter(statusItem(2, { alarms: ['diverged'] }), { type: 'process', process: killed(3) });
+  expect(canWrite(view)).toBe(false);
+  expect(healthOf(view).words).toBe('Writes wait: n2 diverged');
+});

@@ -1,0 +1,52 @@
+// Keys and values as text, JSON and hex, and back without loss.
+import { expect, test } from 'vitest';
+import {
+  endWords,
+  keyWords,
+  storedFrom,
+  usualForm,
+  valueText,
+} from '../../../../../src/renderer/model/text/keys.ts';
+
+test('keys that could be misread are quoted, bytes are spelled out', () => {
+  expect(['colour', 'two words', ' x', '', 'a"b', 'tab\there', '\xff\x00a'].map(keyWords)).toEqual([
+    ...['colour', 'two words', '" x"', '""', '"a\\"b"', '"tab\\there"', '\\xff\\x00a'],
+  ]);
+});
+
+test('JSON is set out with all its digits, and stored as it was', () => {
+  const bytes = '{"id":9007199254740993,"of":[1.10,{}],"s":"{, \\""}';
+  const value = { bytes, isJson: true };
+  expect(usualForm(value)).toBe('json');
+  const text = valueText(value, 'json') ?? '';
+  expect(text).toBe('{\n  "id": 9007199254740993,\n  "of": [\n    1.10,\n    {}\n  ],\n  "s": "{, \\""\n}');
+  expect(storedFrom(text, 'json')).toEqual(value);
+  expect(storedFrom('{', 'json')).toBe('This is no JSON yet.');
+});
+
+test('a key that holds JSON keeps doing so in each form, and so does a text', () => {
+  expect(storedFrom('"abc"', 'json', false)).toEqual({ bytes: '"abc"', isJson: false });
+  expect(storedFrom('{\n  "a": 1\n}', 'json', false)).toEqual({ bytes: '{"a":1}', isJson: false });
+  expect(storedFrom('{"a": 1}', 'text', true)).toEqual({ bytes: '{"a":1}', isJson: true });
+  expect(storedFrom('5b 5d', 'hex', true)).toEqual({ bytes: '[]', isJson: true });
+  for (const form of ['text', 'hex'] as const) expect(storedFrom('ab', form, true)).toMatch(/none yet/);
+});
+
+test('bytes go to hex and back', () => {
+  const bytes = '\xff\x00\x10'.repeat(6);
+  expect(usualForm({ bytes, isJson: false })).toBe('hex');
+  expect(valueText({ bytes, isJson: false }, 'text')).toBeNull();
+  expect(storedFrom(valueText({ bytes, isJson: false }, 'hex') ?? '', 'hex')).toEqual({
+    bytes,
+    isJson: false,
+  });
+  expect(storedFrom('f', 'hex')).toMatch(/two digits/);
+});
+
+test('the end of a key counts down', () => {
+  expect([endWords(null, 0), endWords(61_000, 0), endWords(5, 10)]).toEqual([null, '1 min 1 s', 'ends now']);
+});
+
+test('a long key is shown by its two ends', () => {
+  expect(keyWords(`a${'x'.repeat(60_000)}z`)).toBe(`a${'x'.repeat(249)} … ${'x'.repeat(249)}z`);
+});

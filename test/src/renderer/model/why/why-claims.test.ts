@@ -1,0 +1,47 @@
+// What Events and Why? say of simulated runs, in which faults overlap far more than anybody makes them by hand.
+// `npm run explore -- why` reads the cards of new seeds.
+import { expect, test } from 'vitest';
+import { FEED_MAX, type FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
+import { Playback } from '../../../../../engine/analysis/playback/playback.ts';
+import { readTape } from '../../../../../engine/analysis/recording/reader.ts';
+import { episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
+import { importUnpatched } from '../../../../engine/harness/simulator/patched-engine.ts';
+import { SEED, seedsFrom, VOLUME } from '../../../../support/randomised.ts';
+import { falseClaims } from './false-claims.ts';
+
+/** Each has shown a false sentence, or a true one that was taken for false. */
+const FOUND = [
+  1, 15, 16, 23, 127_826_918, 302_818_198, 302_818_242, 348_348_776, 1_217_406_836, 1_217_406_838,
+  1_217_406_881, 1_370_521_680, 1_027_559_221, 1_210_373_423, 340_219_933, 340_219_978, 1_387_811_278,
+  1_103_514_061,
+];
+/** A run is looked at where nothing has happened for so long: what nodes tell of one moment is complete then. */
+const QUIET_MS = 100;
+const LOOKS_MAX = 8;
+
+/** In order of time, up to where old items would be thrown away. */
+async function feedOf(seed: number): Promise<readonly FeedItem[]> {
+  const { simulate, drawPlan } = await importUnpatched();
+  const rows: string[] = [];
+  const isNeeded = (line: object) => !['send', 'recv', 'lost', 'process'].some((field) => field in line);
+  await simulate(drawPlan(seed), { tape: (line) => isNeeded(line) && rows.push(JSON.stringify(line)) });
+  const playback = new Playback(readTape(rows.join('\n')));
+  const told = playback.items.filter(({ item }) => item.type !== 'status');
+  const until = told[FEED_MAX - 1]?.at ?? playback.to + 1;
+  return [...playback.viewAt(until - 1).feed].sort((left, right) => left.at - right.at);
+}
+
+test.each(VOLUME > 1 ? seedsFrom(SEED, VOLUME) : FOUND)(
+  'seed %i: no card contradicts the events',
+  async (seed) => {
+    const feed = await feedOf(seed);
+    expect(episodesOf(feed).map(({ kind }) => kind)).toContain('election');
+    const ends = feed.flatMap(({ at }, position) =>
+      (feed[position + 1]?.at ?? Number.POSITIVE_INFINITY) - at > QUIET_MS ? position + 1 : [],
+    );
+    const looks = ends.filter(
+      (_, position) => (ends.length - 1 - position) % Math.ceil(ends.length / LOOKS_MAX) === 0,
+    );
+    expect(looks.flatMap((end) => falseClaims(feed.slice(0, end)))).toEqual([]);
+  },
+);

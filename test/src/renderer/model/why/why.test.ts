@@ -1,0 +1,654 @@
+// @vitest-environment node
+// Answers to questions about what real clusters did: true in this case, with its figures.
+import { expect, test } from 'vitest';
+import type { FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
+import { trimFeed } from '../../../../../engine/analysis/reducer/trim-feed.ts';
+import { type Episode, episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
+import { NAMED_DISK_FAULTS, type NodeFaults } from '../../../../../engine/protocol/control/faults.ts';
+import { markStyle } from '../../../../../src/renderer/features/timeline/mark-text.ts';
+import { standstillOf } from '../../../../../src/renderer/model/cluster/unavailability.ts';
+import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
+import { explain } from '../../../../../src/renderer/model/why/explain.ts';
+import type { Explanation } from '../../../../../src/renderer/model/why/explanation.ts';
+import { recordedFeed } from '../../../../engine/analysis/recorded-feed.ts';
+import { killed, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
+import { asks, CALM, cardOf, died, elected, happened } from './why-cards.ts';
+
+const RECORDED = [
+  ...['first-start', 'leader-killed', 'leader-paused', 'leader-cut-off', 'follower-cut-off', 'handed-over'],
+  ...['asked-in-vain', 'disk-hangs', 'disk-fails', 'no-majority', 'member-added'],
+  ...[
+    'asked-at-once',
+    'disks-lie',
+    'handed-over-late',
+    'paused-briefly',
+    'slow-election',
+    'cut-off-by-steps',
+    'healed-after-election',
+    'slow-candidate',
+    'refused-afterwards',
+  ],
+];
+
+const TWO_DOWN = standstillOf(
+  viewAfter(...[1, 3].map((id) => ({ type: 'process', process: killed(id) }) as const)),
+);
+
+function answers(name: string): (Explanation & { episode: Episode })[] {
+  const episodes = episodesOf(recordedFeed(name));
+  return episodes.flatMap((episode) => {
+    const explanation = explain({ episode, item: null }, { ...CALM, episodes });
+    return explanation === null ? [] : [{ ...explanation, episode }];
+  });
+}
+
+function election(name: string): Explanation {
+  const found = answers(name).find(({ episode }) => episode.kind === 'election');
+  if (found === undefined) throw new Error(`nobody was elected in ${name}`);
+  return found;
+}
+
+test('a leader that was cut off: the longer log decided, and what its entry is worth', () => {
+  const { question, answer, steps, otherwise } = election('leader-cut-off');
+  expect(question).toBe('Why does n2 lead, and not n1?');
+  expect(answer).toBe('n2 asked first, and had entry 775, which n1 lacked.');
+  expect(steps[0]).toMatchObject({ text: 'n3 led term 3, and was cut off.' });
+  expect(steps).toContainEqual(
+    expect.objectContaining({
+      text: 'n3 was answered by nobody for an election timeout, and stepped down.',
+      rules: ['E8'],
+    }),
+  );
+  expect(steps.map(({ text }) => text)).toContain(
+    'n2 asked for votes in term 4, with a log up to entry 775. n1 voted for it: its own log ends with entry 774, so it has nothing that n2 lacks. The question was taken up by n1 119 ms later. A candidate sends it only when the new term is on its own disk, and the link takes its time too.',
+  );
+  expect(otherwise).toEqual({
+    title: 'Had n1 asked first',
+    text: 'n2 would have refused, for n1 lacked entry 775. As leader n1 would have removed it from n2, though a client may have been told that it is done.',
+  });
+});
+
+test('whoever asked first, and lacked entries, is told what its victory would have cost', () => {
+  const episodes = episodesOf(recordedFeed('leader-cut-off'));
+  const won = episodes.find(({ kind }) => kind === 'election') as Episode;
+  // n1 asks before n2, and not after it.
+  const items = won.items.map((item) =>
+    item.source === 'node' && item.nodeId === 1 && item.event.type === 'electionStarted'
+      ? { ...item, at: won.from + 1 }
+      : item,
+  );
+  const episode = { ...won, items: items.sort((left, right) => left.at - right.at) };
+  expect(explain({ episode, item: null }, { ...CALM, episodes })?.otherwise).toEqual({
+    title: 'Had n2 voted for n1',
+    text: 'n1 lacked entry 775. As leader n1 would have removed it from n2, though a client may have been told that it is done.',
+  });
+});
+
+test('what an old leader has to give up is told with the election that decided it', () => {
+  const feed = recordedFeed('leader-cut-off');
+  const healed = feed.find((item) => item.source === 'node' && item.event.type === 'alarmCleared');
+  const removed: FeedItem = {
+    ...{ id: 1000, at: (healed?.at ?? 0) + 1, source: 'node', nodeId: 3 },
+    event: { type: 'logTruncated', term: 4, fromIndex: 776, toIndex: 780, rule: 'L4' },
+  };
+  const episodes = episodesOf([...feed, removed]);
+  expect(episodes.length).toBe(2);
+  const won = episodes.find(({ kind }) => kind === 'election') as Episode;
+  expect(explain({ episode: won, item: null }, { ...CALM, episodes })?.steps.at(-1)).toMatchObject({
+    text: 'n3 heard of the new leader and removed entries 776 to 780, which n2 did not have. No client had been told that they were done.',
+    rules: ['L4'],
+  });
+  const own = explain({ episode: won, item: removed }, { ...CALM, episodes });
+  expect(own?.question).toBe('Why did n3 remove entries?');
+});
+
+test('a killed leader: who was first among equals, and how long clients waited', () => {
+  const { answer, otherwise, clients } = election('leader-killed');
+  expect(answer).toBe('Both logs ended alike, and n1 asked first.');
+  expect(otherwise?.text).toBe(
+    'n1 would have voted for it: both logs ended with entry 28. Their logs did not decide it.',
+  );
+  expect(clients).toBe('For 766 ms no write was acknowledged.');
+});
+
+test('what an experiment has counted is said of its own failover alone, whoever led before and after', () => {
+  const episodes = episodesOf(recordedFeed('leader-killed'));
+  const episode = episodes.find(({ kind }) => kind === 'election') as Episode;
+  const told = episode.items.findLast((item) => item.source === 'failover');
+  const failoverId = told?.source === 'failover' ? told.failover.id : 0;
+  const clients = (counted: number) => {
+    const experiment = {
+      ...{ stage: 'done' as const, failoverId: counted, writesStoppedMs: 766 },
+      ...{ victim: episode.before?.leaderId ?? 0, successor: episode.after?.leaderId ?? 0 },
+      ...{ acknowledged: 680, lost: 0, unknown: { count: 0, written: 0 } },
+    };
+    return explain({ episode, item: null }, { ...CALM, episodes, experiment })?.clients;
+  };
+  expect(clients(failoverId)).toContain('Of 680 acknowledged writes none was lost.');
+  expect(clients(failoverId + 1)).toBe('For 766 ms no write was acknowledged.');
+});
+
+test('a leader that chose its successor, and one that let nobody take over', () => {
+  expect(election('handed-over')).toMatchObject({
+    question: 'Why does n1 lead in place of n2?',
+    otherwise: null,
+  });
+  expect(election('asked-in-vain')).toMatchObject({
+    question: 'Why did nobody let n2 and n3 lead?',
+    answer: 'n1 still led, and that is why n1, n2 and n3 refused.',
+  });
+});
+
+test('while nobody leads it is said why, and what was acknowledged is safe', () => {
+  const feed = recordedFeed('no-majority');
+  const isOver = feed.findIndex((item) => item.source === 'process' && item.process.state === 'starting');
+  const episodes = episodesOf(feed.slice(0, isOver));
+  const [outage, lost] = episodes;
+  const ask = (episode: Episode | undefined) =>
+    explain({ episode: episode as Episode, item: null }, { ...CALM, episodes, standstill: TWO_DOWN });
+  expect(ask(outage)?.question).toBe('Why can nobody write without n1 and n3?');
+  expect(ask(lost)).toMatchObject({
+    question: 'Why does nobody lead?',
+    answer: 'n2 asked for votes, and nobody answered: no majority is up and in reach.',
+    clients: expect.stringContaining('on a majority of the disks'),
+  });
+});
+
+test('a leader that could not hand over leads on', () => {
+  const asked = { type: 'electionStarted', term: 3, preVote: true, rule: 'E2' } as const;
+  const episodes = episodesOf([
+    happened(1, 1, elected),
+    happened(9000, 1, { type: 'transferStarted', term: 2, target: 2, rule: 'E10' }),
+    happened(9100, 2, { ...asked, reason: 'asked to campaign', logEnd: { index: 3, term: 2 } }),
+    happened(9300, 1, { type: 'transferEnded', term: 2, target: 2, completed: false, rule: 'E10' }),
+  ]);
+  const episode = episodes.at(-1) as Episode;
+  expect(headlineOf(episode).text).toBe('n2 asked for votes in vain. n1 leads on');
+  const explanation = explain({ episode, item: null }, { ...CALM, episodes });
+  expect(explanation?.answer).toBe('n2 asked for votes, and nobody answered.');
+  expect(explanation?.steps.map(({ text }) => text).join()).not.toContain('handed over');
+});
+
+test('a leader whose disk hangs hands over because of that, though the alarm comes long after the fault', () => {
+  const faults = { disk: [{ id: 'hang', ...NAMED_DISK_FAULTS['sync-hangs'].fault }], links: [] };
+  const episodes = episodesOf([
+    happened(1, 1, elected),
+    happened(9000, 1, { type: 'faultsChanged', faults }),
+    happened(10_400, 1, { type: 'alarmRaised', alarm: 'diskHung', message: '' }),
+    happened(10_401, 1, { type: 'transferStarted', term: 2, target: 2, rule: 'E10' }),
+    happened(10_410, 2, { ...elected, term: 3, leaderId: 2 }),
+  ]);
+  const episode = episodes.find(({ after }) => after?.leaderId === 2) as Episode;
+  const steps = explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text);
+  expect(steps?.join()).toContain('handed over to n2: disk');
+});
+
+test('who was cut off asks in vain before the leader dies, and loses for what its log lacks', () => {
+  const asks = (at: number, nodeId: number, index: number) =>
+    happened(at, nodeId, {
+      ...{ type: 'electionStarted', term: 3, preVote: true, reason: 'heard from no leader', rule: 'E2' },
+      logEnd: { index, term: 2 },
+    });
+  const episodes = episodesOf([
+    happened(1, 1, elected),
+    ...[4000, 5000, 6000].map((at) => asks(at, 2, 3)),
+    died(7000, 1),
+    ...[7010, 7300, 7600, 7900].map((at) => asks(at, 3, 5)),
+    happened(7950, 2, {
+      ...{ type: 'voteCast', candidate: 3, term: 3, preVote: true, granted: true, reason: '', rule: 'E6' },
+      logEnd: { index: 3, term: 2 },
+      candidateLogEnd: { index: 5, term: 2 },
+    }),
+    happened(8000, 3, { ...elected, term: 3, leaderId: 3, votes: [2, 3] }),
+  ]);
+  const episode = episodes.find(({ after }) => after?.leaderId === 3) as Episode;
+  const explanation = explain({ episode, item: null }, { ...CALM, episodes });
+  expect(explanation?.answer).toBe('n3 asked first, and had 2 entries, which n2 lacked.');
+  expect(explanation?.steps.find(({ text }) => text.startsWith('n1 led'))?.at).toBe(17_000);
+});
+
+test('without a majority no writes go on, also where the leader lives', () => {
+  const two = [happened(1, 1, elected), died(5000, 2)];
+  const questions = (feed: readonly FeedItem[], hasMajority = true) => {
+    const episodes = episodesOf(feed);
+    const outages = episodes.filter(({ kind }) => kind === 'outage');
+    return outages.map(
+      (episode) =>
+        explain({ episode, item: null }, { ...CALM, episodes, standstill: hasMajority ? null : TWO_DOWN })
+          ?.question,
+    );
+  };
+  expect(questions(two)).toEqual(['Why do writes go on without n2?']);
+  expect(questions([happened(1, 1, elected), died(5000, 1)])).toEqual(['Who takes over from n1?']);
+  const lost = { type: 'quorumLost', term: 2, active: [1], rule: 'E8' } as const;
+  const without = ['Why can nobody write without n2?', 'Why can nobody write without n3?'];
+  expect(questions([...two, died(9000, 3), happened(9300, 1, lost)], false)).toEqual(without);
+  // Members of clusters elsewhere do not tell that they hear no majority.
+  expect(questions([...two, died(9000, 3)], false)).toEqual(without);
+});
+
+test('steps are in order of time, and whoever asks again has one for each term', () => {
+  const asked = (term: number) => {
+    const words = { reason: 'heard nobody', rule: 'E2', logEnd: { index: 3, term: 2 } };
+    return { type: 'electionStarted', term, preVote: true, ...words } as const;
+  };
+  const episodes = episodesOf([
+    ...[happened(1, 1, elected), died(5000, 1)],
+    ...[happened(5200, 2, asked(3)), happened(5400, 2, asked(3)), happened(5600, 2, asked(4))],
+    ...[happened(5700, 3, { ...elected, term: 4, leaderId: 3, votes: [2, 3] }), happened(5800, 1, asked(4))],
+  ]);
+  const episode = episodes.findLast(({ kind }) => kind === 'election') as Episode;
+  const steps = explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text);
+  expect(steps?.slice(1)).toEqual([
+    'n2 heard nobody and asked 2 times whether it could win term 3. Nobody answered.',
+    'n2 heard nobody and asked whether it could win term 4. Nobody answered.',
+    'n3 had the votes of n2 and n3, a majority, and led term 4.',
+    'n1 heard nobody and asked whether it could win term 4. Nobody answered.',
+  ]);
+});
+
+test('a question that a slowed link holds back is not said to have had no answer', () => {
+  const words = { reason: 'heard nobody', rule: 'E2', logEnd: { index: 3, term: 2 } };
+  const asked = { type: 'electionStarted', term: 3, preVote: true, ...words } as const;
+  const effect = { kind: 'delay', delayMs: 5000, jitterMs: 0 } as const;
+  const links = [{ id: 'slow', peer: 1, direction: 'both', effect } as const];
+  const episodes = episodesOf([
+    ...[happened(1, 1, elected), happened(5000, 2, { type: 'faultsChanged', faults: { disk: [], links } })],
+    died(5100, 1),
+    ...[happened(5200, 2, asked), happened(5700, 3, { ...elected, term: 4, leaderId: 3, votes: [2, 3] })],
+  ]);
+  const episode = episodes.findLast(({ kind }) => kind === 'election') as Episode;
+  const steps = explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text);
+  expect(steps?.join(' ')).toContain('could win term 3. No answer came in time. Its links were slowed.');
+});
+
+test('while a majority elects a leader, nobody says that it is gone', () => {
+  const asked = { type: 'electionStarted', term: 3, preVote: true, rule: 'E2' } as const;
+  const episodes = episodesOf([
+    happened(1, 1, elected),
+    died(5000, 1),
+    happened(5200, 2, { ...asked, reason: 'heard nobody', logEnd: { index: 3, term: 2 } }),
+  ]);
+  const [outage, election] = ['outage', 'election'].map((kind) => {
+    const episode = episodes.findLast((other) => other.kind === kind) as Episode;
+    return explain({ episode, item: null }, { ...CALM, episodes });
+  });
+  expect(outage).toMatchObject({
+    question: 'Who takes over from n1?',
+    answer: 'The others are electing one of themselves. Writes wait until then.',
+  });
+  expect(election?.answer).toBe('n2 asked for votes, and nobody has answered yet.');
+});
+
+test('candidates of other programs are named, though nothing is told of their campaigns', () => {
+  const role = { type: 'roleChanged', reason: '', rule: '', leaderId: 0 } as const;
+  const episodes = episodesOf([
+    happened(1, 1, { ...role, term: 2, from: 'follower', to: 'leader' }),
+    happened(9000, 2, { ...role, term: 3, from: 'follower', to: 'candidate' }),
+    happened(9500, 2, { ...role, term: 3, from: 'candidate', to: 'follower', leaderId: 1 }),
+  ]);
+  const episode = episodes.at(-1) as Episode;
+  expect(headlineOf(episode).text).toBe('n2 asked for votes in vain. n1 leads on');
+  expect(explain({ episode, item: null }, { ...CALM, episodes })).toMatchObject({
+    question: 'Why did nobody let n2 lead?',
+    answer: 'n2 asked for votes, and too few said yes.',
+  });
+});
+
+test('a pause is not told as the end of an earlier process', () => {
+  const { exit } = killed(3);
+  const items = (['paused', 'running'] as const).map(
+    (state, id): FeedItem => ({
+      ...{ id, at: START + 1550 * id, source: 'process', nodeId: 3 },
+      process: processOf(3, { state, exit, at: START + 1550 * id }),
+    }),
+  );
+  const episodes = episodesOf(items);
+  const episode = episodes[0] as Episode;
+  expect(headlineOf(episode).text).toBe('n3 was paused for 1.55 s');
+  expect(explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text)).toEqual([
+    expect.stringContaining('is paused'),
+    expect.stringContaining('runs'),
+  ]);
+  const mark = (state: 'crashed' | 'paused' | 'starting') =>
+    markStyle({
+      at: START,
+      kind: 'process',
+      source: 'process',
+      nodeId: 3,
+      process: processOf(3, { state, exit }),
+    });
+  expect([mark('crashed'), mark('paused'), mark('starting')].map(({ shape }) => shape)).toEqual([
+    'cross',
+    'circle',
+    'circle',
+  ]);
+});
+
+test('one event is explained by its own facts', () => {
+  const episodes = episodesOf(recordedFeed('leader-cut-off'));
+  const items = episodes.flatMap((episode) => episode.items.map((item) => ({ episode, item })));
+  const vote = items.find(
+    ({ item }) => item.source === 'node' && item.event.type === 'voteCast' && !item.event.preVote,
+  );
+  expect(vote && explain(vote, { ...CALM, episodes })).toMatchObject({
+    question: 'Why did n1 vote for n2?',
+    answer: 'n2’s log ended with entry 775 of term 3, n1’s with entry 774 of term 3.',
+    steps: [{ rules: ['E3', 'E5'] }],
+  });
+});
+
+test.each(RECORDED)('%s: nothing is left open in a sentence', (name) => {
+  for (const { episode, question, answer, steps, otherwise, clients } of answers(name)) {
+    const texts = [
+      headlineOf(episode).text,
+      question,
+      answer,
+      otherwise?.text,
+      clients,
+      ...steps.map(({ text }) => text),
+    ];
+    for (const text of texts)
+      expect(text ?? 'none').not.toMatch(/undefined|null|NaN|n0\b|\[object|\.\.|: \.| {2}/);
+    expect(question).toMatch(/^[A-Z].*\?$/);
+    expect(steps.length).toBeGreaterThan(0);
+  }
+});
+
+test('a follower is cut off, and then the leader dies: every card names both', () => {
+  const faults: NodeFaults = {
+    disk: [],
+    links: [{ id: 'l', peer: 3, direction: 'both', effect: { kind: 'cut' } }],
+  };
+  const feed = [
+    happened(5000, 2, { type: 'faultsChanged', faults }),
+    died(20_000, 1),
+    asks(20_100, 3, { term: 3, index: 9 }),
+  ];
+  const view = viewAfter(statusItem(2, { faults, at: START + 1 }), { type: 'process', process: killed(1) });
+  for (const kind of ['fault', 'outage', 'election'] as const)
+    expect(cardOf(kind, feed, view).answer).toContain('links are cut');
+  expect(cardOf('fault', feed, view).answer).toContain('Nobody leads. n1 was killed');
+  expect(cardOf('election', feed, view).told).toContain('n2: link with n3 cut');
+});
+
+test('each campaign is told with the log of its time', () => {
+  const feed = [
+    died(5000, 1),
+    asks(5100, 2, { term: 3, index: 215 }),
+    asks(9000, 2, { term: 4, index: 166 }),
+  ];
+  expect(cardOf('election', feed).told).toMatch(
+    /term 3, with a log up to entry 215.*\n.*term 4, with a log up to entry 166/,
+  );
+});
+
+test('a heartbeat that comes after its leader has stepped down brings no leader back', () => {
+  const steppedDown = {
+    type: 'roleChanged',
+    term: 2,
+    from: 'leader',
+    to: 'follower',
+    leaderId: 0,
+    reason: 'heard nobody',
+    rule: 'E8',
+  } as const;
+  const late = { type: 'leaderChanged', term: 2, leaderId: 1, rule: 'E4' } as const;
+  expect(cardOf('election', [happened(5000, 1, steppedDown), happened(5500, 3, late)]).headline).toMatch(
+    /^Nobody leads/,
+  );
+});
+
+test('an election keeps its winner, however much a minority asks before and after', () => {
+  const inVain = (from: number) =>
+    Array.from({ length: 200 }, (_, ms) => asks(from + ms, 2, { term: 3, index: 9 }));
+  const won = [asks(6000, 3, { term: 3, index: 9 }), happened(6010, 3, { ...elected, term: 3, leaderId: 3 })];
+  const feed = trimFeed([died(5000, 1), ...inVain(5100), ...won, ...inVain(7000)], 400);
+  expect(feed.length).toBeLessThan(200);
+  expect(cardOf('election', feed).told).toMatch(/n3 asked for votes.*\nn3 had the votes/);
+});
+
+test('[E5] a voter with a longer log of an older term is not said to have nothing more', () => {
+  const logs = { logEnd: { index: 48, term: 1 }, candidateLogEnd: { index: 40, term: 2 } };
+  const vote = { type: 'voteCast', term: 3, candidate: 2, preVote: false, granted: true } as const;
+  const voted = happened(5110, 3, { ...vote, ...logs, reason: '', rule: 'E3' });
+  const { told } = cardOf('election', [died(5000, 1), asks(5100, 2, { term: 3, index: 40 }), voted]);
+  expect(told).toContain('its own log ends in term 1, that of n2 in term 2. The later term counts');
+});
+
+test('stale reads are a danger only where another led while the old leader was cut off', () => {
+  const links = [2, 3].map(
+    (peer) => ({ id: `${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const,
+  );
+  const faults = (at: number, some: typeof links) =>
+    happened(at, 1, { type: 'faultsChanged', faults: { disk: [], links: some } });
+  const cutOff = [
+    faults(5000, links),
+    happened(6000, 1, { type: 'quorumLost', term: 2, active: [1], rule: 'E8' }),
+  ];
+  const wonAt = (at: number) =>
+    cardOf('fault', [...cutOff, faults(9000, []), happened(at, 2, { ...elected, term: 3, leaderId: 2 })]);
+  expect(wonAt(6500).otherwise?.title).toBe('Had n1 gone on answering');
+  expect(wonAt(9500).otherwise).toBeNull();
+  expect(cardOf('election', [...cutOff, died(7000, 1)]).headline).toContain('answered by nobody');
+});
+
+test('[E12] who was told yes by a majority and did not stand says why', () => {
+  const { answer, steps, otherwise } = election('asked-at-once');
+  expect(answer).toBe('Both asked at once, and n3 let n1 go first: n1 had entry 9,503, which n3 lacked.');
+  const [n3, n7] = ['n3', 'n7'].map((name) => steps.find(({ text }) => text.includes(`${name} asked`)));
+  expect(n3?.text).toMatch(
+    /n3 gave up before it had heard yes from a majority: n1 was asking too, and went first.$/,
+  );
+  expect(n3?.rules).toContain('E12');
+  expect(n7?.text).toMatch(/refused: term 11 had begun there already.*it heard of term 11 from n1.$/);
+  expect(otherwise?.title).toBe('Had n3 gone on and won');
+});
+
+test('a refusal that has nothing to do with the logs does not speak of them', () => {
+  const episodes = episodesOf(recordedFeed('asked-at-once'));
+  const episode = episodes.find(({ kind }) => kind === 'election') as Episode;
+  const item = episode.items.find(
+    (each) =>
+      each.source === 'node' && each.event.type === 'voteCast' && each.event.reason.includes('not new'),
+  );
+  expect(explain({ episode, item: item ?? null }, { ...CALM, episodes })?.answer).toBe(
+    'Term 11 had begun there already.',
+  );
+});
+
+test('where disks lied, no card says that what is gone was never acknowledged', () => {
+  const episodes = episodesOf(recordedFeed('disks-lie'));
+  const won = episodes.find(({ kind }) => kind === 'election') as Episode;
+  const broken = { rule: 'committedEntryLost', message: 'entry 4 is gone', from: 0, to: (won.to ?? 0) + 300 };
+  const [fault, , elected] = episodes.map((episode) =>
+    explain({ episode, item: null }, { ...CALM, episodes, broken }),
+  );
+  const lies = 'the disks of n1, n2 and n3 had called writes synced that were not';
+  expect(elected?.steps.slice(-2).map(({ text }) => text)).toEqual([
+    `n2 heard of the new leader and removed entry 4, which n3 did not have. A client may have been told that it was done: ${lies}.`,
+    `A promise was broken: entry 4 is gone. Raft cannot keep it when disks lie, and ${lies}.`,
+  ]);
+  expect(fault?.answer).toMatch(/until the power is cut.*A promise was broken afterwards: entry 4 is gone.$/);
+});
+
+test('a campaign that was refused is over, whatever happens to its candidate later', () => {
+  const feed = recordedFeed('asked-in-vain');
+  const [before] = episodesOf(feed).filter(({ kind }) => kind === 'election');
+  const follows = feed.findLast(
+    (item) => item.source === 'node' && item.event.type === 'leaderChanged',
+  ) as FeedItem;
+  const [after] = episodesOf([...feed, { ...follows, id: 9999, at: follows.at + 30_000 }]).filter(
+    ({ kind }) => kind === 'election',
+  );
+  expect(after?.to).toBe(before?.to);
+});
+
+test('who was refused lost by that, not by giving way; who has no vote was no rival', () => {
+  const logEnd = { index: 9, term: 1 };
+  const why = { reason: '', logEnd, candidateLogEnd: logEnd, term: 2, preVote: true };
+  const asked = (at: number, nodeId: number) =>
+    happened(at, nodeId, { ...why, type: 'electionStarted', rule: 'E2' });
+  const answered = (at: number, [voter, candidate]: [number, number], rule: string) =>
+    happened(at, voter, { ...why, type: 'voteCast', candidate, granted: rule === 'E6', rule });
+  const role = { type: 'roleChanged', term: 1, leaderId: 0, reason: '' } as const;
+  const won = happened(5300, 2, {
+    ...role,
+    from: 'candidate',
+    to: 'leader',
+    term: 2,
+    leaderId: 2,
+    rule: 'E4',
+  });
+  const gaveWay = happened(5211, 3, { ...role, from: 'preCandidate', to: 'follower', rule: 'E12' });
+  const refused = [asked(5100, 3), answered(5110, [2, 3], 'E7')];
+  const winning = [asked(5200, 2), answered(5205, [4, 2], 'E14'), answered(5210, [3, 2], 'E6')];
+  expect(cardOf('election', [died(5000, 1), ...refused, ...winning, gaveWay, won]).answer).toMatch(
+    /n3 asked first, but n2 refused/,
+  );
+  const answerAfter = (...items: FeedItem[]) => cardOf('election', [died(5000, 1), ...items, won]).answer;
+  expect(answerAfter(asked(5100, 3), ...winning)).toMatch(/^Both logs ended alike, and n2 was heard first/);
+  const shorter = { ...why, logEnd: { index: 8, term: 1 } };
+  expect(
+    answerAfter(
+      happened(5100, 3, { ...shorter, type: 'electionStarted', rule: 'E2' }),
+      answered(5110, [2, 3], 'E7'),
+      asked(5200, 2),
+      happened(5210, 3, { ...shorter, type: 'voteCast', candidate: 2, granted: true, rule: 'E6' }),
+    ),
+  ).toMatch(/^n2 had entry 9, which n3 lacked\. But n2 refused n3 for another reason/);
+  // With what n4 has lost, the entry may have been on a majority.
+  const voted = happened(5210, 3, { ...shorter, type: 'voteCast', candidate: 2, granted: true, rule: 'E6' });
+  const empty = { ...why, logEnd: { index: 0, term: 0 }, type: 'voteCast', candidate: 2 } as const;
+  const wiped = happened(5205, 4, { ...empty, granted: false, rule: 'E14' });
+  const elected = happened(5300, 2, {
+    type: 'leaderElected',
+    term: 2,
+    leaderId: 2,
+    votes: [2, 3],
+    rule: 'E4',
+    firstIndex: 10,
+  });
+  expect(
+    cardOf('election', [died(5000, 1), asked(5200, 2), wiped, voted, won, elected]).otherwise?.text,
+  ).toContain('a client may have been told');
+  const { question, answer } = cardOf('election', [died(5000, 1), ...winning, won]);
+  expect(question).toBe('Why does n2 lead, and not n3?');
+  expect(answer).toContain('n4 had lost entries, and could neither vote nor lead');
+});
+
+test('[E10] a hand-over that fails is no campaign, and one that comes late is no race', () => {
+  const before = happened(0, 1, { ...elected, term: 13 });
+  const episodes = episodesOf([before, ...recordedFeed('handed-over-late')]);
+  const [failed, late] = episodes.filter(({ kind }) => kind === 'election').slice(1) as [Episode, Episode];
+  expect(headlineOf(failed).text).toBe('n1 could not hand over to n2, and leads on');
+  const [kept, taken] = [failed, late].map((episode) =>
+    explain({ episode, item: null }, { ...CALM, episodes }),
+  );
+  expect(kept).toMatchObject({
+    question: 'Why does n1 lead on?',
+    answer: expect.stringMatching(/^n2 did not take over/),
+  });
+  expect(taken).toMatchObject({ answer: expect.stringMatching(/^The leader handed over/), otherwise: null });
+});
+
+test('a leader that was back before anybody missed it has no part in the next election', () => {
+  const elections = answers('paused-briefly').filter(({ episode }) => episode.kind === 'election');
+  expect(elections.slice(1).map(({ episode }) => [headlineOf(episode).text, episode.cause?.kind])).toEqual([
+    ['n1 was not replaced, and leads on', 'outage'],
+    ['n1 was not replaced, and leads on', 'outage'],
+    ['n2 leads term 2. n1 handed over to n2: disk hangs. No writes for 192 ms', 'fault'],
+  ]);
+});
+
+test('a leader that was paused is not said to have been lost by its later death', () => {
+  const process = { ...processOf(1), state: 'paused', at: 15_000 } as const;
+  const paused: FeedItem = { id: 5000, at: process.at, source: 'process', nodeId: 1, process };
+  const feed = [paused, asks(6200, 2, { term: 3, index: 9 }), died(8000, 1)];
+  expect(cardOf('election', feed).headline).toBe('Nobody leads. n1 was paused');
+});
+
+test('a fault that comes on top of another tells only of itself', () => {
+  const disk = [{ id: 'slow', operations: ['sync'], effect: { kind: 'delay', delayMs: 700 } }] as const;
+  const links = [{ id: 'cut', peer: 3, direction: 'both', effect: { kind: 'cut' } }] as const;
+  const feed = [
+    happened(5000, 2, { type: 'faultsChanged', faults: { disk, links: [] } }),
+    happened(9000, 2, { type: 'faultsChanged', faults: { disk, links } }),
+  ];
+  expect(cardOf('fault', feed)).toMatchObject({
+    headline: 'n2: link with n3 cut',
+    question: 'What came of the trouble on n2’s links?',
+  });
+});
+
+test('on a slow link an answer belongs to the question that had arrived, and the card says what took the time', () => {
+  const { answer, steps } =
+    answers('slow-election').findLast(({ episode }) => episode.kind === 'election') ?? {};
+  expect(answer).toBe(
+    'In term 2 too few votes reached n1 in time. n1 was the first whose votes made a majority.',
+  );
+  const told = steps?.map(({ text }) => text).join('\n') ?? '';
+  const waits = [...told.matchAll(/answered (\d+) ms later/g)].map(([, ms]) => Number(ms));
+  expect(Math.min(...waits)).toBeGreaterThanOrEqual(400);
+  expect(told).not.toContain('Nobody answered');
+  expect(told).toContain(
+    'n1 got no further before its time ran out: a slowed link held question and answer back for 800 ms.',
+  );
+});
+
+test('a leader that is cut off link by link: each cut has its own time, and the election has its votes', () => {
+  const [first, ...others] = answers('cut-off-by-steps');
+  const [second, won] = ['fault', 'election'].map((kind) =>
+    others.find(({ episode }) => episode.kind === kind),
+  );
+  expect(first?.episode.kind).toBe('fault');
+  expect(second?.steps[0]?.text).toMatch(/^Suffers/);
+  expect(second && headlineOf(second.episode).text).toBe('n1: link with n3 cut. Over after 4.62 s');
+  expect(won?.episode.cause).toBe(second?.episode);
+  expect(won?.steps.map(({ text }) => text).join()).toMatch(/n2 asked for votes in term 3.*n3 voted for it/);
+});
+
+test('who was cut off is no rival, though it is refused when the links are back', () => {
+  const cards = answers('healed-after-election');
+  expect(cards.map(({ episode }) => episode.kind).slice(0, 3)).toEqual(['fault', 'outage', 'election']);
+  expect(election('healed-after-election')).toMatchObject({
+    question: 'Why does n2 lead, and not n3?',
+    answer: 'Both logs ended alike, and n2 asked first. n1 was cut off from all who voted.',
+  });
+  expect(cards[0] && headlineOf(cards[0].episode).text).toMatch(/^n1 \| n2, n3, n4, n5: the links between/);
+});
+
+test('the time that a candidate waits for its disk is not laid to its voter', () => {
+  const told = election('slow-candidate')
+    .steps.map(({ text }) => text)
+    .join(' ');
+  expect(told).toContain('The question was taken up by n3 460 ms later. A candidate sends it only when');
+});
+
+test('a refusal after the winner had begun its term is not why the rival lost', () => {
+  expect(election('refused-afterwards').answer).toMatch(/^Both asked at once, and n2 let n1 go first/);
+});
+
+test('full disks that kept an election from beginning are named on its card, and it on theirs', () => {
+  const cards = answers('disks-full');
+  const last = cards.findLast(({ episode }) => episode.kind === 'election');
+  expect(last?.answer).toContain('n1’s and n2’s disks were full');
+  const faults = cards.filter(({ episode }) => episode.kind === 'fault');
+  expect(faults.map(({ answer }) => answer?.includes('n1 leads term 2'))).toEqual([true, true]);
+});
+
+test('a voter whose disk is full is not said to be one that could have led', () => {
+  const feed = recordedFeed('leader-killed');
+  const lastOf = (items: readonly FeedItem[]) => {
+    const episodes = episodesOf(items);
+    const episode = episodes.findLast(({ kind }) => kind === 'election') as Episode;
+    return explain({ episode, item: null }, { ...CALM, episodes });
+  };
+  const nodeId = Number(/and not n(\d)/.exec(lastOf(feed)?.question ?? '')?.[1]);
+  const event = { type: 'alarmRaised', alarm: 'noSpace', message: '' } as const;
+  const card = lastOf([{ id: -1, at: 0, source: 'node', nodeId, event }, ...feed]);
+  expect(card).toMatchObject({
+    answer: expect.stringContaining(`n${nodeId}’s disk was full`),
+    otherwise: null,
+  });
+});

@@ -1,0 +1,55 @@
+// Draws the window, or a part of it, in jsdom over a bridge in memory.
+import { act, cleanup, render } from '@testing-library/react';
+import type { ReactNode } from 'react';
+import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
+import { nameNodes } from '../../../src/renderer/model/text/appearance.ts';
+import { createActions } from '../../../src/renderer/store/actions.ts';
+import { createActivityStore } from '../../../src/renderer/store/activity-store.ts';
+import { ClusterFeed } from '../../../src/renderer/store/cluster-store.ts';
+import { createInterfaceStore } from '../../../src/renderer/store/interface-store.ts';
+import { PanelProvider } from '../../../src/renderer/store/panel-context.tsx';
+import { hostTape, TapeCursor } from '../../../src/renderer/store/tape-cursor.ts';
+import { HandTurnedHost, settled } from './hand-turned-host.ts';
+import { MemoryBridge } from './memory-bridge.ts';
+import { viewAfter } from './sample-view.ts';
+
+/** What the actions told the person, as one line each. */
+export const notices: string[] = [];
+const open: ClusterFeed[] = [];
+
+export function closePanels(): void {
+  cleanup();
+  for (const feed of open.splice(0)) feed.dispose();
+  notices.length = 0;
+  nameNodes(new Map());
+}
+
+export async function openPanel(
+  part: ReactNode,
+  bridge = new MemoryBridge(viewAfter()),
+  ui = createInterfaceStore(),
+) {
+  const host = new HandTurnedHost();
+  bridge.now = () => host.now();
+  const cluster = new ClusterFeed(bridge, host);
+  open.push(cluster);
+  const tape = new TapeCursor(hostTape(bridge), cluster, {
+    now: () => host.now(),
+    requestFrame: (callback) => host.requestFrame(callback),
+  });
+  const notify = (title: string, description: string) => void notices.push(`${title}: ${description}`);
+  const actions = createActions({
+    ...{ bridge, ui, tape, notify },
+    attached: () => cluster.store.getState().info?.attached ?? null,
+    clusterId: () => cluster.clusterId,
+  });
+  const panel = { cluster, ui, actions, tape, activity: createActivityStore(cluster) };
+  render(<PanelProvider panel={panel}>{part}</PanelProvider>);
+  await act(settled);
+  const happen = (...items: ClusterItem[]) =>
+    act(() => {
+      bridge.push(...items);
+      host.frame();
+    });
+  return { bridge, host, ui, tape, cluster, happen };
+}

@@ -1,0 +1,159 @@
+// The window while it shows the past: how it gets there and back, what it says, and that nothing acts on it.
+import { act, fireEvent, screen, waitFor } from '@testing-library/react';
+import { Tooltip } from 'radix-ui';
+import { expect, test } from 'vitest';
+import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
+import { TapeWriter } from '../../../engine/analysis/recording/writer.ts';
+import { OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
+import { BottomTabs } from '../../../src/renderer/bottom-tabs.tsx';
+import { Timeline } from '../../../src/renderer/features/timeline/timeline.tsx';
+import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
+import { TopBar } from '../../../src/renderer/features/top-bar/top-bar.tsx';
+import { Topology } from '../../../src/renderer/features/topology/topology.tsx';
+import { useCluster } from '../../../src/renderer/store/panel-context.tsx';
+import { settled } from './hand-turned-host.ts';
+import { MemoryBridge } from './memory-bridge.ts';
+import { notices, openPanel } from './open-panel.tsx';
+import { killed, START, viewAfter } from './sample-view.ts';
+
+function Window() {
+  useShortcuts();
+  if (!useCluster(({ view }) => view !== null)) return null;
+  return (
+    <Tooltip.Provider>
+      <TopBar />
+      <Topology />
+      <BottomTabs />
+      <Timeline />
+    </Tooltip.Provider>
+  );
+}
+
+/** n1 leads, dies after a second, and the window is opened nine seconds later. */
+async function afterADeath() {
+  const bridge = new MemoryBridge(viewAfter());
+  const writer = new TapeWriter(START);
+  const death: ClusterItem = { type: 'process', process: killed(1, START + 1000) };
+  const lines = [
+    { tape: 1, nodes: [], startedAt: START },
+    writer.frame({ ...viewAfter(), at: START }),
+    writer.line(death, START + 1000),
+  ];
+  const text = lines.map((line) => JSON.stringify(line)).join('\n');
+  bridge.answers['tape:chunk'] = () => ({ from: START, to: null, text });
+  const outline = OutlineBuilder.from(viewAfter()).outline();
+  bridge.answers['tape:outline'] = () => outline;
+  const panel = await openPanel(<Window />, bridge);
+  await act(() => panel.host.pass(1000));
+  panel.happen(death);
+  await act(() => panel.host.pass(9000));
+  const press = async (key: string, where: Element = document.activeElement ?? document.body) => {
+    const isFree = fireEvent.keyDown(where, { key });
+    await act(settled);
+    return isFree;
+  };
+  const role = () => screen.getByTestId('node-1').dataset.role;
+  return { ...panel, press, role, timeline: screen.getByTestId('timeline') };
+}
+
+test('from mark to mark with , and . while the timeline has the focus; Escape is live again', async () => {
+  const { press, role, timeline } = await afterADeath();
+  expect(role()).toBe('crashed');
+  act(() => timeline.focus());
+  await press(',');
+  expect(timeline.getAttribute('aria-valuetext')).toMatch(/:01\.000, /);
+  expect(role()).toBe('crashed');
+  await press('ArrowLeft');
+  expect(role()).toBe('leader');
+  await press('.');
+  expect(role()).toBe('crashed');
+  await press('Home');
+  expect(role()).toBe('leader');
+  await press('Escape', screen.getByTestId('console-input'));
+  expect(role()).toBe('crashed');
+  expect(timeline.getAttribute('aria-valuetext')).toBe('Live');
+});
+
+test('the same keys are letters of the console everywhere else', async () => {
+  const { press, timeline } = await afterADeath();
+  await press(',', document.body);
+  expect(document.activeElement).toBe(screen.getByTestId('console-input'));
+  expect(timeline.getAttribute('aria-valuetext')).toBe('Live');
+});
+
+test('in the past nothing acts on the cluster, and each view says that it is the past', async () => {
+  const { press, bridge, timeline } = await afterADeath();
+  act(() => timeline.focus());
+  await press('Home');
+  expect(screen.getByTestId('health').textContent).toMatch(/ ago:In the past: Healthy/);
+  expect(screen.getByTestId('past')).toBeDefined();
+  fireEvent.click(screen.getByLabelText('Kill n1'));
+  await act(settled);
+  expect(bridge.asked('node:kill')).toEqual([]);
+  expect(notices).toEqual([
+    'Did not kill n1: You see the past, which nobody can change. Esc brings you back to live.',
+  ]);
+  expect(screen.getByText(/for the cluster as it is now/)).toBeDefined();
+  fireEvent.click(screen.getByText('Back to live'));
+  fireEvent.click(screen.getByLabelText('Kill n2'));
+  await act(settled);
+  expect(bridge.asked('node:kill')).toEqual([{ nodeId: 2 }]);
+});
+
+test('a condition picks the marks, and a wrong one says what would be right', async () => {
+  const { press, timeline } = await afterADeath();
+  const field = screen.getByLabelText('Marks where');
+  fireEvent.change(field, { target: { value: 'election' } });
+  expect(screen.getByText('0 marks')).toBeDefined();
+  act(() => timeline.focus());
+  await press(',');
+  expect(timeline.getAttribute('aria-valuetext')).toBe('Live');
+  fireEvent.change(field, { target: { value: 'deaths' } });
+  expect(screen.getByText(/"deaths" means nothing here: write election/)).toBeDefined();
+});
+
+const broken = {
+  ...{ rule: 'oneLeaderATerm', message: 'n1 and n2 lead term 3' },
+  ...{ from: START, to: START + 900 },
+};
+const VERDICT: ClusterItem = { type: 'judgement', judgement: { operations: 7, broken } };
+const alarm = () => screen.getByRole('button', { name: 'Broken promise' });
+
+test('a broken promise opens the tape where it was broken, and stays in sight', async () => {
+  const { happen, role, timeline } = await afterADeath();
+  happen(VERDICT);
+  fireEvent.click(alarm());
+  await act(settled);
+  expect(timeline.getAttribute('aria-valuetext')).toMatch(/:00\.900, /);
+  expect(role()).toBe('leader');
+  expect(notices).toContain('Broken promise: n1 and n2 lead term 3.');
+  expect(alarm()).toBeTruthy();
+});
+
+test('a promise that breaks while the past is shown is told at once', async () => {
+  const { happen, press, timeline } = await afterADeath();
+  act(() => timeline.focus());
+  await press('Home');
+  happen(VERDICT);
+  expect(alarm()).toBeTruthy();
+});
+
+test('it stays in sight in the recording of what the tape does not reach back to, though the verdict came later', async () => {
+  const { bridge, happen, tape, timeline } = await afterADeath();
+  happen(VERDICT);
+  const outline = OutlineBuilder.from(bridge.view, START + 5000).outline();
+  bridge.answers['tape:outline'] = () => outline;
+  const writer = new TapeWriter(START);
+  const before = writer.frame({
+    ...viewAfter({ type: 'judgement', judgement: { operations: 3, broken: null } }),
+    at: START,
+  });
+  const lines = [{ tape: 1, nodes: [], startedAt: START }, before, writer.line(VERDICT, START + 1800)];
+  const text = lines.map((line) => JSON.stringify(line)).join('\n');
+  bridge.answers['tape:chunk'] = () => ({ from: START, to: null, text });
+  fireEvent.click(alarm());
+  const isThere = () => expect(timeline.getAttribute('aria-valuetext')).toMatch(/:00\.900, /);
+  await waitFor(isThere);
+  expect(tape.store.getState().recording).not.toBeNull();
+  expect(alarm()).toBeTruthy();
+});

@@ -1,0 +1,111 @@
+// Lessons that come along, those of the documentation, and files that make no sense.
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { NAMED_DISK_FAULTS } from '../../../../engine/protocol/control/faults.ts';
+import { COMMAND_HELP } from '../../../../src/shared/console/commands.ts';
+import { EXPECTATIONS, parseExpectation } from '../../../../src/shared/lessons/expectation.ts';
+import { LESSON_FIELDS, parseLesson, STEP_FIELDS } from '../../../../src/shared/lessons/parse-lesson.ts';
+import { NAMES } from '../../../../src/shared/lessons/texts.ts';
+import { documentedLessons } from './documented-lessons.ts';
+
+const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), 'utf8');
+const page = read('docs/lessons.md');
+const files = readdirSync(new URL('../../../../lessons', import.meta.url)).filter((name) =>
+  name.endsWith('.yaml'),
+);
+
+describe('what comes along', () => {
+  it.each(files)('%s makes sense, asks something, and cites rules that there are', (file) => {
+    const text = read(`lessons/${file}`);
+    const lesson = parseLesson(text);
+    expect(lesson.about).not.toBe('');
+    expect(lesson.steps.some(({ question }) => question !== null)).toBe(true);
+    const rules = [...text.matchAll(/\[([A-Z]\d+)\]/g)].map(([, rule]) => rule);
+    const unknown = rules.filter((rule) => !read('engine/SPEC.md').includes(`| ${rule} |`));
+    expect(unknown).toEqual([]);
+  });
+});
+
+describe('the documentation', () => {
+  it('has examples that make sense', () => {
+    expect(documentedLessons.map(parseLesson).length).toBeGreaterThan(0);
+  });
+
+  it('lists every expectation, each with an example that is one', () => {
+    for (const { example } of EXPECTATIONS) {
+      expect(page).toContain(`| \`${example}\` |`);
+      expect(parseExpectation(example)).toMatchObject({ text: example });
+    }
+  });
+
+  it('lists every command but those for keys, and every disk fault', () => {
+    const inTable = (text: string) => text.replaceAll('|', '\\|');
+    const known = COMMAND_HELP.filter(
+      ({ group, name }) => group !== 'keys' && name !== 'reset' && name !== 'help',
+    );
+    for (const { examples, summary } of known) {
+      const written = examples.map((example) => `\`${inTable(example)}\``).join(', ');
+      expect(page).toContain(`| ${written} | ${inTable(summary)} |`);
+    }
+    for (const [name, { label, hint }] of Object.entries(NAMED_DISK_FAULTS))
+      expect(page).toContain(`| \`${name}\` | ${label}: ${hint} |`);
+  });
+
+  it('lists every name and every member, and so does the schema', () => {
+    for (const [name, { means }] of Object.entries(NAMES))
+      expect(page).toContain(`| \`$${name}\` | ${means} |`);
+    const schema = JSON.parse(read('lessons/lesson.schema.json'));
+    expect(Object.keys(schema.properties)).toEqual(LESSON_FIELDS);
+    expect(Object.keys(schema.definitions.step.properties)).toEqual(STEP_FIELDS);
+  });
+});
+
+it('takes texts as they are written', () => {
+  const { steps } = parseLesson(
+    'title: x\nsteps:\n  - ask: How many?\n    options: [1.50, 010]\n    answer: 1\n    because: "$term"\n    do: set price $constructor',
+  );
+  expect(steps[0]?.question?.options).toEqual(['1.50', '010']);
+  expect(steps[0]?.do).toEqual(['set price $constructor']);
+});
+
+it('takes a text of several lines as several commands', () => {
+  const { steps } = parseLesson('title: x\nsteps:\n  - do: |\n      delete colour\n\n      heal\n');
+  expect(steps[0]?.do).toEqual(['delete colour', 'heal']);
+});
+
+it('a file that would take minutes is refused at once', () => {
+  expect(() => parseLesson(`title: x # ${'-'.repeat(100_000)}`)).toThrow('at most 100,000 characters');
+});
+
+describe('a file that makes no sense is refused with its place and the way out', () => {
+  const step = (text: string) => `title: x\nsteps:\n  - ${text}`;
+  it.each([
+    ['steps: []', 'line 1, column 8: "steps" must list at least one step'],
+    ['title: x\nstep: 1', 'line 2, column 1: a lesson has no "step": there are title, about, nodes, pace'],
+    ['title: x\nnodes: 9\nsteps: [{say: a}]', 'line 2, column 8: "nodes" must be a whole number from 1 to 7'],
+    ['title: x\npace: 90\nsteps: [{say: a}]', 'line 2, column 7: "pace" must be a whole number from 1 to 50'],
+    ['title: x\ntimeouts: {n4: 200}\nsteps: [{say: a}]', '"timeouts" has no "n4": there are n1, n2, n3'],
+    [step('say: a: b'), 'wants quotes around it'],
+    [step('do: kil leader'), 'line 3, column 9: There is no command "kil". Did you mean "kill"?'],
+    [
+      step('expect: [writes, luck]'),
+      'line 3, column 22: "luck" is nothing that can be expected. There are: new leader',
+    ],
+    [step('say: $laeder leads'), 'line 3, column 10: nothing is known as $laeder: there are $leader'],
+    [step('do: kill $laeder'), 'line 3, column 9: nothing is known as $laeder'],
+    [step('do: kill $term'), 'line 3, column 9: "<term>" is not a node'],
+    [step('do: partition $followers'), 'line 3, column 9: "and" is not a node'],
+    [step('expect: $term leads'), 'line 3, column 13: "$term leads" is nothing that can be expected'],
+    [step('say: a\n    say: b'), 'line 4, column 5: "say" is there twice'],
+    [step('say: a\n\t  do: heal'), /line 4, column 1: Tabs are not allowed as indentation$/],
+    [step('say: "\\e[2J"'), 'line 3, column 10: "say" holds a control character'],
+    [step('do: reset'), 'line 3, column 9: a lesson cannot reset the cluster'],
+    [step('do: watch colour'), 'line 3, column 9: a lesson cannot show what a watch tells'],
+    [step('answer: 2'), '"answer" belongs to a question'],
+    [step('ask: x\n    options: [a, b]\n    answer: 3\n    because: y'), 'from 1 to 2'],
+    [step('{}'), 'a step needs at least one of say, ask, do and expect'],
+    ['- a', 'a lesson has members such as title'],
+  ])('%s', (text, message) => {
+    expect(() => parseLesson(text)).toThrow(message);
+  });
+});
