@@ -95,7 +95,7 @@ async function openLocked(
     replay.hardState = { currentTerm: replay.lastTerm, votedFor: 0, commitIndex: 0 };
   }
   const refetchIndex = found.lastDurableIndexKnown > found.replay.lastIndex ? found.lastDurableIndexKnown : 0;
-  const entries = await migrateLegacyEntries(fs, folder, replay);
+  const entries = await migrateLegacyEntries(fs, folder, found);
   const { sequence, active } = await openTail(options, found, refetchIndex);
   await noteNewest(fs, folder, { written: active.segment, next: active.segment });
   const setAside = await putInOrder(options, found);

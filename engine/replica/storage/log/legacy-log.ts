@@ -28,10 +28,9 @@ interface Boundary {
 export async function migrateLegacyEntries(
   fs: FileSystem,
   folder: string,
-  log: RecoveredLog,
+  { names, replay: log }: { names: readonly string[]; replay: RecoveredLog },
 ): Promise<Entry[]> {
   const { entries } = log;
-  const names = await fs.readdir(folder);
   const isFirstOpen = !names.some((name) => LATER_FILES.includes(name));
   const boundary = findBoundary(names) ?? (isFirstOpen ? await createBoundary(fs, folder, log) : null);
   if (boundary === null) return entries;

@@ -27,6 +27,8 @@ export interface ChainedSegment extends SegmentFile {
 }
 
 export interface LogFolder {
+  /** The names of all files in the directory. */
+  names: readonly string[];
   /** Null when no segment has a valid header. */
   logId: Uint8Array | null;
   /** The log, oldest first. */
@@ -76,6 +78,7 @@ export async function readLogFolder(
   const rest = found.filter((file) => !chained.has(file.sequence) && file.reading.status !== 'blank');
   const orphans = rest.filter((file) => file.sequence < newestSequence);
   return {
+    names,
     logId: newest?.header.logId ?? null,
     chain,
     complete,

@@ -25,6 +25,8 @@ export interface KeptSegment {
 }
 
 export interface FoundLog {
+  /** The names of all files in the directory before recovery. */
+  names: readonly string[];
   replay: LogReplay;
   /** Null when there is no log. */
   logId: Uint8Array | null;
@@ -93,6 +95,7 @@ class Recovery {
     this.#files = of.files;
     const first = of.files.complete ? of.files.chain[0]?.header : undefined;
     this.#found = {
+      names: of.files.names,
       replay: new LogReplay(of.snapshot, { index: first?.baseIndex ?? 0, term: first?.baseTerm ?? 0 }),
       logId: of.files.logId,
       kept: [],
