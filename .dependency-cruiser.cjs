@@ -1,4 +1,4 @@
-// The import rules of engine/ARCHITECTURE.md. An area may import only what AREAS lists for it.
+// The import rules of docs/internals/architecture.md. An area may import only what AREAS lists for it.
 
 const PURE = ['engine/raft', 'engine/protocol', 'engine/replica', 'engine/analysis'];
 const CLUSTER = [...PURE, 'engine/client', 'engine/node', 'engine/cluster'];
@@ -101,6 +101,7 @@ const ORDERS = {
     ['clients', 'console'],
     ['recorder'],
     ['lessons'],
+    ['local'],
     ['local-backend.ts', 'attached-backend.ts'],
     ['switchable-backend.ts'],
   ],

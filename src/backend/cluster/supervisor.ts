@@ -317,14 +317,13 @@ export class Supervisor {
     throwFailures(outcomes);
   }
 
-  /** Kills all nodes, empties their folders and starts a new cluster on the same ports. `beforeStart`: in between. */
-  reset(beforeStart = () => {}): Promise<void> {
+  /** Kills all nodes, empties their folders and starts a new cluster on the same ports. */
+  reset(): Promise<void> {
     return this.#startAnew('Reset: all keys are being removed', 'to delete all data', () => {
       this.#timing = USUAL_TIMING;
       this.#backToFounders();
       this.#wholeVoters.forget();
       this.#options.listener.onCluster(this.#options.folder.clusterId);
-      beforeStart();
     });
   }
 

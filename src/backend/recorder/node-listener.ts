@@ -7,17 +7,20 @@ import type { PanelClients } from '../clients/panel-clients.ts';
 import { eventWithoutPace, statusWithoutPace } from '../cluster/timing.ts';
 import type { Recorder } from './recorder.ts';
 
-/** `parts`: asked for each time, since they are made after the nodes. */
-export function pictureListener(
-  parts: () => { recorder: Recorder; stopwatch: FailoverStopwatch; clients: PanelClients },
-): AttachedListener {
+export function pictureListener({
+  recorder,
+  stopwatch,
+  clients,
+}: {
+  recorder: Recorder;
+  stopwatch: FailoverStopwatch;
+  clients: PanelClients;
+}): AttachedListener {
   const tellMajority = () => {
-    const { stopwatch, recorder } = parts();
     stopwatch.withoutMajority(nodesWithoutMajority(recorder.view()));
   };
   return {
     onProcess(process) {
-      const { recorder, stopwatch, clients } = parts();
       // At its start the cluster may have moved to other ports, and another one may listen on its own.
       const known = recorder.view().nodes.find(({ process: { nodeId } }) => nodeId === process.nodeId);
       const hasMoved = known !== undefined && known.process.clientAddress !== process.clientAddress;
@@ -27,9 +30,8 @@ export function pictureListener(
       tellMajority();
       if (process.state === 'running') clients.meet(process.clientAddress);
     },
-    onStatus: (status) => parts().recorder.add({ type: 'status', status: statusWithoutPace(status) }),
+    onStatus: (status) => recorder.add({ type: 'status', status: statusWithoutPace(status) }),
     onEvents(events) {
-      const { recorder, stopwatch } = parts();
       for (const event of events) {
         const shown = eventWithoutPace(event, () => recorder.view());
         if (shown !== null) recorder.add({ type: 'event', event: shown });
@@ -37,6 +39,6 @@ export function pictureListener(
         stopwatch.event(event);
       }
     },
-    onGone: (nodeId) => parts().recorder.add({ type: 'nodeGone', nodeId }),
+    onGone: (nodeId) => recorder.add({ type: 'nodeGone', nodeId }),
   };
 }

@@ -81,6 +81,10 @@ export class Recorder {
     this.#flushWithin(this.#delayMsOf(item));
   }
 
+  /** Adds a message about a user's action to the event log. */
+  readonly notice = (text: string, nodeId: NodeId | null): void =>
+    this.add({ type: 'userAction', at: this.#now(), text, nodeId });
+
   /** Drops one event: the oldest of a pre-vote, or else (false) the one that was to be added. */
   #makeRoom(): boolean {
     this.#dropped += 1;

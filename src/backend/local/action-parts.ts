@@ -1,0 +1,163 @@
+// The top layer of the local backend: the parts that execute what the user asks for.
+
+import { type Client, createClient } from '../../../engine/client/client.ts';
+import { chooseNodePorts } from '../../../engine/cluster/local/node-ports.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { ExperimentRunner } from '../clients/failover-experiment.ts';
+import { KeyBrowser } from '../clients/key-browser.ts';
+import { KeyTransfers } from '../clients/key-transfers.ts';
+import { Workload } from '../clients/workload.ts';
+import { MemberChanges } from '../cluster/member-changes.ts';
+import type { OpenCluster } from '../cluster/open-cluster.ts';
+import type { Timing } from '../cluster/timing.ts';
+import { ClusterCommands } from '../console/cluster-commands.ts';
+import { PanelConsole } from '../console/console.ts';
+import { ConsoleWatches } from '../console/console-watches.ts';
+import { LessonRunner } from '../lessons/lesson-runner.ts';
+import { TypedLines } from '../lessons/typed-lines.ts';
+import { type ObserverParts, ownCluster } from './observer-parts.ts';
+import { type PanelHostOptions, randomOf } from './options.ts';
+import type { ProcessParts } from './process-parts.ts';
+
+/** How long the experiment writes before and after the kill. */
+const EXPERIMENT_WRITING_MS = 1_000;
+
+export interface ActionParts {
+  changes: MemberChanges;
+  workload: Workload;
+  experiment: ExperimentRunner;
+  panelConsole: PanelConsole;
+  lessons: LessonRunner;
+  typed: TypedLines;
+  keys: KeyBrowser;
+  transfers: KeyTransfers;
+}
+
+/** The lower layers, and the cluster that they run. */
+interface Context extends ProcessParts, ObserverParts {
+  options: PanelHostOptions;
+  cluster: OpenCluster;
+  /** Resets the cluster and every part, including those of this layer. */
+  reset: () => Promise<void>;
+}
+
+export function createActionParts(context: Context): ActionParts {
+  const { supervisor, clients, tape, cluster } = context;
+  const changes = createChanges(context);
+  const workload = createWorkload(context);
+  const panelConsole = createConsole(context, changes, workload);
+  return {
+    changes,
+    workload,
+    panelConsole,
+    experiment: createExperiment(context),
+    lessons: createLessons(context, { changes, workload, panelConsole }),
+    typed: new TypedLines({ panelConsole, tape, supervisor, engine: cluster.folder.engine }),
+    keys: new KeyBrowser({ client: clients.client, clientAt: (nodeId) => clientAt(context, nodeId) }),
+    transfers: new KeyTransfers(clients.client),
+  };
+}
+
+function createChanges({
+  supervisor,
+  clients,
+  recorder,
+  cluster: { folder, wishes },
+}: Context): MemberChanges {
+  return new MemberChanges({
+    supervisor,
+    folder,
+    members: () => clients.client().members,
+    view: () => recorder.view(),
+    choosePorts: async (nodeId) => {
+      const { ports } = await chooseNodePorts([nodeId], { ...wishes, reserved: folder.nodes });
+      return { nodeId, client: ports[0]?.client ?? 0, peer: ports[0]?.peer ?? 0 };
+    },
+    onChange: (change) => recorder.add({ type: 'memberChange', change }),
+    onRemark: recorder.notice,
+    now: wallClockMs,
+  });
+}
+
+function createWorkload({ options, cluster, supervisor, judge, recorder, stopwatch }: Context): Workload {
+  return new Workload({
+    cluster: () => ownCluster(supervisor, cluster.folder),
+    observe: judge.observe,
+    random: randomOf(options, 'load'),
+    onStatus: (workload) => recorder.add({ type: 'workload', workload }),
+    onAcknowledged: (ack) => stopwatch.acknowledged(ack),
+  });
+}
+
+function createExperiment({ cluster, supervisor, judge, recorder, stopwatch }: Context): ExperimentRunner {
+  return new ExperimentRunner({
+    writingMs: EXPERIMENT_WRITING_MS,
+    connect: () => judge.observe(createClient(ownCluster(supervisor, cluster.folder))),
+    view: () => recorder.view(),
+    kill: (nodeId) => supervisor.kill(nodeId),
+    onAcknowledged: (ack) => stopwatch.acknowledged(ack),
+    onChange: (experiment) => recorder.add({ type: 'experiment', experiment }),
+    onRemark: (text) => recorder.notice(text, null),
+  });
+}
+
+function createConsole(context: Context, changes: MemberChanges, workload: Workload): PanelConsole {
+  const { cluster, supervisor, judge, clients, recorder, stopwatch, reset } = context;
+  const view = () => recorder.view();
+  const commands = new ClusterCommands({
+    supervisor,
+    changes,
+    reset,
+    view,
+    engine: cluster.folder.engine,
+    setPace: (pace) => setTiming(context, { ...supervisor.timing, pace }),
+    startWorkload: (request) => workload.start(request),
+    stopWorkload: () => workload.stop(),
+  });
+  const watches = new ConsoleWatches({
+    client: clients.client,
+    onLines: (watchId, lines, ended) => recorder.add({ type: 'watch', watchId, lines, ended }),
+  });
+  return new PanelConsole({
+    client: clients.client,
+    watches,
+    view,
+    onAcknowledged: (ack) => stopwatch.acknowledged(ack),
+    clientAt: (nodeId) => judge.observe(clientAt(context, nodeId)),
+    perform: (command) => commands.perform(command),
+  });
+}
+
+function createLessons(
+  context: Context,
+  { changes, workload, panelConsole }: Pick<ActionParts, 'changes' | 'workload' | 'panelConsole'>,
+): LessonRunner {
+  const { options, cluster, supervisor, judge, recorder, stopwatch } = context;
+  return new LessonRunner({
+    folder: options.lessonsDir,
+    engine: cluster.folder.engine,
+    workload,
+    panelConsole,
+    judge,
+    view: () => recorder.view(),
+    timing: () => supervisor.timing,
+    setTiming: (timing) => setTiming(context, timing),
+    onAcknowledged: (ack) => stopwatch.acknowledged(ack),
+    onChange: (lesson) => recorder.add({ type: 'lesson', lesson }),
+    removeNode: (nodeId) => changes.remove(nodeId, 'delete'),
+    heal: () => supervisor.heal(),
+  });
+}
+
+async function setTiming({ stopwatch, supervisor }: Context, timing: Timing): Promise<void> {
+  stopwatch.allRestart();
+  await supervisor.setTiming(timing);
+}
+
+/** Creates a client of one node. The caller must close it. */
+function clientAt({ recorder, clients }: Context, nodeId: NodeId): Client {
+  const process = recorder.view().nodes.find((node) => node.process.nodeId === nodeId)?.process;
+  if (process === undefined) throw new Error(`There is no n${nodeId}.`);
+  return clients.at(process.clientAddress);
+}

@@ -1,0 +1,59 @@
+// Maps each call of src/shared/contract.ts to a part of the local backend.
+
+import type { AppInfo, CallChannel } from '../../shared/contract.ts';
+import type { CallHandlers } from '../backend.ts';
+import { campaign } from '../cluster/campaign.ts';
+import { type Parts, resetParts } from './parts.ts';
+
+/** The others are of clusters that somebody else has started. */
+type Handlers = CallHandlers<Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead'>>;
+
+export function createHandlers(parts: Parts, info: AppInfo): Handlers {
+  const { supervisor, changes, recorder, workload, experiment, tape } = parts;
+  const nothing = async (work: Promise<void> | void) => {
+    await work;
+    return undefined;
+  };
+  return {
+    'app:info': () => info,
+    'cluster:view': () => recorder.view(),
+    'cluster:reset': () => nothing(resetParts(parts)),
+    'cluster:heal': () => nothing(supervisor.heal()),
+    'cluster:powerCut': ({ seed }) => nothing(supervisor.powerCutAll(seed)),
+    'node:kill': ({ nodeId }) => nothing(supervisor.kill(nodeId)),
+    'node:pause': ({ nodeId }) => nothing(supervisor.pause(nodeId)),
+    'node:resume': ({ nodeId }) => nothing(supervisor.resume(nodeId)),
+    'node:restart': ({ nodeId }) => nothing(supervisor.restart(nodeId)),
+    'node:stop': ({ nodeId }) => nothing(supervisor.stop(nodeId)),
+    'node:stepDown': ({ nodeId, target }) => nothing(supervisor.act(nodeId, { kind: 'stepDown', target })),
+    'node:campaign': ({ nodeId }) => nothing(campaign({ supervisor, view: () => recorder.view() }, nodeId)),
+    'node:powerCut': ({ nodeId, seed }) => nothing(supervisor.powerCut(nodeId, seed)),
+    'node:snapshot': ({ nodeId }) => nothing(supervisor.act(nodeId, { kind: 'snapshot' })),
+    'node:corruptRecord': ({ nodeId, index, seed }) => supervisor.corruptRecord(nodeId, { index, seed }),
+    'node:entries': ({ nodeId, from, count }) => supervisor.readEntries(nodeId, from, count),
+    'node:wipe': ({ nodeId }) => nothing(supervisor.wipe(nodeId)),
+    'member:add': async ({ nodeId }) => ({ nodeId: await changes.add(nodeId) }),
+    'member:promote': ({ nodeId }) => nothing(changes.promote(nodeId)),
+    'member:remove': ({ nodeId, folder }) => nothing(changes.remove(nodeId, folder)),
+    'fault:applyDisk': ({ nodeId, fault }) => nothing(supervisor.applyDisk(nodeId, fault)),
+    'fault:applyLink': ({ nodeId, fault }) => nothing(supervisor.applyLink(nodeId, fault)),
+    'fault:remove': ({ nodeId, faultId }) => nothing(supervisor.removeFault(nodeId, faultId)),
+    'console:execute': ({ line }) => parts.typed.execute(line),
+    ...parts.keys.handlers(),
+    ...parts.transfers.handlers(),
+    'experiment:start': () => nothing(experiment.start()),
+    'experiment:stop': () => nothing(experiment.stop()),
+    'lesson:list': () => parts.lessons.list(),
+    'lesson:start': (which) => nothing(parts.lessons.start(which)),
+    'lesson:draft': () => parts.typed.lesson(),
+    'lesson:next': ({ choice }) => nothing(parts.lessons.next(choice)),
+    'lesson:stop': () => nothing(parts.lessons.stop()),
+    'workload:start': (request) => nothing(workload.start(request)),
+    'workload:stop': () => nothing(workload.stop()),
+    'tape:outline': () => tape.outline(),
+    'tape:chunk': ({ at }) => {
+      recorder.flush();
+      return tape.chunk(at);
+    },
+  };
+}

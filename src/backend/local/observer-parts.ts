@@ -1,0 +1,104 @@
+// The second layer of the local backend: the parts that record, check and time what the nodes and the clients do.
+
+import { join } from 'node:path';
+import { paceOf } from '../../../engine/analysis/model/cluster-view.ts';
+import type { Client } from '../../../engine/client/client.ts';
+import { FailoverStopwatch } from '../../../engine/cluster/failover/failover-stopwatch.ts';
+import type { ClusterFolder } from '../../../engine/cluster/local/cluster-folder.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import { FailoverProbe } from '../clients/failover-probe.ts';
+import { type OwnCluster, PanelClients } from '../clients/panel-clients.ts';
+import type { Supervisor } from '../cluster/supervisor.ts';
+import { LiveJudge } from '../recorder/live-checker.ts';
+import { pictureListener } from '../recorder/node-listener.ts';
+import { Recorder } from '../recorder/recorder.ts';
+import { TapeRing } from '../recorder/recording-ring.ts';
+import type { PanelHostOptions } from './options.ts';
+import type { ProcessParts } from './process-parts.ts';
+
+export interface ObserverParts {
+  recorder: Recorder;
+  judge: LiveJudge;
+  tape: TapeRing;
+  clients: PanelClients;
+  stopwatch: FailoverStopwatch;
+}
+
+export function createObserverParts(
+  options: PanelHostOptions,
+  folder: ClusterFolder,
+  { events, supervisor }: ProcessParts,
+): ObserverParts {
+  const recorder = new Recorder({
+    clusterId: folder.clusterId,
+    processes: supervisor.processes(),
+    now: wallClockMs,
+  });
+  // The stopwatch probes with a client, the checker observes the clients, and it reports failed writes to the stopwatch.
+  const stopwatch = createStopwatch(folder, recorder, () => clients.probe());
+  const judge = new LiveJudge((item) => recorder.add(item), stopwatch, folder.engine);
+  const clients: PanelClients = new PanelClients(
+    () => ownCluster(supervisor, folder),
+    judge.observe,
+    () => supervisor.timing,
+  );
+  const tape = createTape(folder, options.history, { judge, recorder });
+  const listener = pictureListener({ recorder, stopwatch, clients });
+  events.on('process', listener.onProcess);
+  events.on('status', listener.onStatus);
+  events.on('events', listener.onEvents);
+  events.on('gone', listener.onGone);
+  events.on('notice', recorder.notice);
+  events.on('disruption', (nodeId) => stopwatch.disrupted(nodeId));
+  return { recorder, judge, tape, clients, stopwatch };
+}
+
+/** Returns the options that connect a client to the current nodes. */
+export function ownCluster(supervisor: Supervisor, { clusterId }: ClusterFolder): ReturnType<OwnCluster> {
+  return { clusterId, addresses: supervisor.processes().map(({ clientAddress }) => clientAddress) };
+}
+
+function createStopwatch(
+  { engine }: ClusterFolder,
+  recorder: Recorder,
+  client: () => Client,
+): FailoverStopwatch {
+  const probe = new FailoverProbe({
+    isEtcd: engine === 'etcd',
+    client,
+    view: () => recorder.view(),
+    now: wallClockMs,
+    onRead: (nodeId) => recorder.probed(nodeId),
+  });
+  return new FailoverStopwatch({
+    now: wallClockMs,
+    probe: (deadlineMs, lostTerm) => probe.ask(deadlineMs, lostTerm),
+    onFailover: (gap) => {
+      const pace = paceOf(recorder.view());
+      recorder.add({ type: 'failover', failover: pace === undefined ? gap : { ...gap, pace } });
+    },
+  });
+}
+
+function createTape(
+  folder: ClusterFolder,
+  limits: PanelHostOptions['history'],
+  of: { judge: LiveJudge; recorder: Recorder },
+): TapeRing {
+  const { judge, recorder } = of;
+  const view = () => recorder.view();
+  const tape = new TapeRing({
+    folder: join(folder.path, 'tape'),
+    view,
+    now: wallClockMs,
+    limits,
+    onTrouble: (message) =>
+      recorder.notice(
+        `The disk takes no more of the tape, which goes on in memory, a few minutes long: ${message}`,
+        null,
+      ),
+    onLine: (line, at) => judge.check(line, at),
+  });
+  recorder.subscribe((batch) => tape.record(batch, recorder.view()));
+  return tape;
+}

@@ -1,0 +1,24 @@
+import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
+import { Random } from '../../../engine/replica/platform/random.ts';
+import type { AppInfo } from '../../shared/contract.ts';
+import type { WantedCluster } from '../cluster/open-cluster.ts';
+import type { TapeLimits } from '../recorder/recording-ring.ts';
+
+export interface PanelHostOptions extends WantedCluster {
+  launcher: NodeLauncher;
+  host: AppInfo['host'];
+  version: string;
+  /** `Electron 45.4.1`, `Node.js 20.20.0` */
+  runtime: string;
+  /** The folder of the built-in lessons. */
+  lessonsDir: string;
+  /** Decides what faults hit and which keys a load uses; absent: chance. */
+  seed?: number;
+  /** How far the tape reaches back. */
+  history?: Pick<TapeLimits, 'durationMs' | 'bytes'>;
+}
+
+/** Returns the random number generator of one part. */
+export function randomOf({ seed }: PanelHostOptions, part: string): () => number {
+  return seed === undefined ? Math.random : new Random(seed).fork(part).next;
+}

@@ -1,0 +1,89 @@
+// Assembles the three layers of the local backend, and resets and closes their parts.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClusterFolder } from '../../../engine/cluster/local/cluster-folder.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { OpenCluster } from '../cluster/open-cluster.ts';
+import { type ActionParts, createActionParts } from './action-parts.ts';
+import { createObserverParts, type ObserverParts } from './observer-parts.ts';
+import type { PanelHostOptions } from './options.ts';
+import { createProcessParts, type ProcessParts } from './process-parts.ts';
+
+const LESSON_ENDS_MS_MAX = 2_000;
+
+export interface Parts extends ProcessParts, ObserverParts, ActionParts {}
+
+/** What a part does during a reset. */
+interface ResetSteps {
+  /** Runs while the old nodes are still up. */
+  before?: (parts: Parts) => void;
+  /** Runs after the old nodes have exited and before the new ones start. */
+  between?: (parts: Parts, clusterId: string) => void;
+  /** Runs when the new nodes have started. */
+  after?: (parts: Parts) => void;
+}
+
+/**
+ * The type requires an entry for every part, so a new part cannot be left out. Steps run in this order. An empty entry
+ * means that the part holds no state of the cluster, or that it performs the reset.
+ */
+const RESET: Record<keyof Parts, ResetSteps> = {
+  workload: { before: ({ workload }) => workload.abandon() },
+  experiment: { before: ({ experiment }) => experiment.abandon() },
+  lessons: { before: ({ lessons }) => void lessons.abandon() },
+  outsiders: { between: ({ outsiders }) => outsiders.forget() },
+  // The death of the old leader must not count as a failover.
+  stopwatch: {
+    before: ({ stopwatch }) => stopwatch.forget(),
+    between: ({ stopwatch }) => stopwatch.forget(),
+  },
+  clients: { between: ({ clients }) => clients.renew() },
+  judge: { between: ({ judge }) => judge.forget() },
+  changes: { between: ({ changes }) => changes.forget() },
+  recorder: {
+    between: ({ recorder }, clusterId) => recorder.add({ type: 'cluster', clusterId, at: wallClockMs() }),
+  },
+  tape: { between: ({ tape }) => tape.clear() },
+  typed: { after: ({ typed }) => typed.forget() },
+  events: {},
+  supervisor: {},
+  panelConsole: {},
+  keys: {},
+  transfers: {},
+};
+
+export function createParts(options: PanelHostOptions, cluster: OpenCluster): Parts {
+  const processes = createProcessParts(options, cluster);
+  const lower = { ...processes, ...createObserverParts(options, cluster.folder, processes) };
+  const actions = createActionParts({ ...lower, options, cluster, reset: () => resetParts(parts) });
+  const parts: Parts = { ...lower, ...actions };
+  parts.events.on('cluster', (clusterId) => {
+    for (const steps of Object.values(RESET)) steps.between?.(parts, clusterId);
+  });
+  return parts;
+}
+
+/** Deletes all data and starts a new cluster. If the reset is rejected, work in progress continues. */
+export async function resetParts(parts: Parts): Promise<void> {
+  parts.supervisor.mustNotReset();
+  for (const steps of Object.values(RESET)) steps.before?.(parts);
+  await parts.supervisor.reset();
+  for (const steps of Object.values(RESET)) steps.after?.(parts);
+}
+
+export async function closeParts(parts: Parts, folder: ClusterFolder): Promise<void> {
+  parts.workload.stop();
+  parts.experiment.abandon();
+  const lessonEnds = parts.lessons.abandon();
+  parts.changes.close();
+  parts.outsiders.close();
+  parts.stopwatch.close();
+  parts.clients.close();
+  parts.judge.close();
+  // It removes its keys, unless nobody leads.
+  await Promise.race([lessonEnds, sleep(LESSON_ENDS_MS_MAX, undefined, { ref: false })]);
+  await parts.supervisor.stopAll();
+  parts.recorder.close();
+  await parts.tape.close();
+  await folder.close();
+}

@@ -1,0 +1,57 @@
+// The lowest layer of the local backend: the node processes. It reports through events and knows no other part.
+import { EventEmitter } from 'node:events';
+import type { AttachedListener } from '../../../engine/cluster/attach/attached-cluster.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { OpenCluster } from '../cluster/open-cluster.ts';
+import { Supervisor } from '../cluster/supervisor.ts';
+import { Outsiders } from '../cluster/unmanaged-members.ts';
+import { type PanelHostOptions, randomOf } from './options.ts';
+
+/** Listeners run synchronously, in the order in which they were added. */
+export type ProcessEvents = EventEmitter<{
+  process: Parameters<AttachedListener['onProcess']>;
+  status: Parameters<AttachedListener['onStatus']>;
+  events: Parameters<AttachedListener['onEvents']>;
+  gone: [nodeId: NodeId];
+  notice: [text: string, nodeId: NodeId | null];
+  /** The user is about to kill or pause the node, or to cut its power. */
+  disruption: [nodeId: NodeId];
+  /** A reset has killed all nodes and emptied their directories. No node of the new cluster has started yet. */
+  cluster: [clusterId: string];
+}>;
+
+export interface ProcessParts {
+  events: ProcessEvents;
+  supervisor: Supervisor;
+  outsiders: Outsiders;
+}
+
+export function createProcessParts(
+  options: PanelHostOptions,
+  { folder, ports, choosePorts }: OpenCluster,
+): ProcessParts {
+  const events: ProcessEvents = new EventEmitter();
+  const nodes: AttachedListener = {
+    onProcess: (process) => events.emit('process', process),
+    onStatus: (status) => events.emit('status', status),
+    onEvents: (list) => events.emit('events', list),
+    onGone: (nodeId) => events.emit('gone', nodeId),
+  };
+  const outsiders = new Outsiders(nodes, () => supervisor.nodeIds);
+  const supervisor: Supervisor = new Supervisor({
+    folder,
+    ports,
+    choosePorts,
+    launcher: options.launcher,
+    random: randomOf(options, 'faults'),
+    outsiders: () => outsiders.addresses,
+    listener: {
+      // The lists of etcd's members are the panel's own.
+      ...(folder.engine === 'etcd' ? nodes : outsiders.ofOwnNodes),
+      onRemark: (text, nodeId) => events.emit('notice', text, nodeId),
+      onDisruption: (nodeId) => events.emit('disruption', nodeId),
+      onCluster: (clusterId) => events.emit('cluster', clusterId),
+    },
+  });
+  return { events, supervisor, outsiders };
+}
