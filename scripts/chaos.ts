@@ -5,7 +5,14 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { register } from 'tsx/esm/api';
+import {
+  CHAOS_FAULT_KINDS,
+  type ChaosFault,
+  describeFault,
+  isChaosFault,
+} from '../engine/harness/chaos/fault-kinds.ts';
+import { reportLines } from '../engine/harness/chaos/report.ts';
+import { type ChaosProgress, runChaos, TAPE_NAME } from '../engine/harness/chaos/run-chaos.ts';
 import { inProject } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { bold, dim, green, PlainError, red, runMain, say, yellow } from './lib/terminal.mjs';
@@ -19,16 +26,10 @@ const USAGE = `npm run chaos -- [--minutes M] [--seed N]     M 1, and a seed dra
 
 Exit codes: 0 every promise was kept, 1 one was broken, 2 it could not be decided or not be run.`;
 
-/** Not followed by the type checker: these files belong to another project. @param {string} file */
-async function chaos(file) {
-  return await import(inProject('engine', 'harness', 'chaos', file));
-}
-
-/** @param {string[]} argv */
-function readArguments(argv) {
+function readArguments(argv: string[]) {
   try {
-    const text = /** @type {const} */ ({ type: 'string' });
-    const flag = /** @type {const} */ ({ type: 'boolean' });
+    const text = { type: 'string' } as const;
+    const flag = { type: 'boolean' } as const;
     return parseArgs({
       args: argv,
       options: {
@@ -48,8 +49,18 @@ function readArguments(argv) {
   }
 }
 
-/** @param {string | undefined} value @param {{ name: string, least: number, most: number, otherwise: number, whole?: boolean }} about */
-function numberOf(value, { name, least, most, otherwise, whole = true }) {
+interface NumberFlag {
+  name: string;
+  least: number;
+  most: number;
+  otherwise: number;
+  whole?: boolean;
+}
+
+function numberOf(
+  value: string | undefined,
+  { name, least, most, otherwise, whole = true }: NumberFlag,
+): number {
   if (value === undefined) return otherwise;
   const number = Number(value);
   if (!(number >= least && number <= most) || (whole && !Number.isInteger(number))) {
@@ -58,18 +69,17 @@ function numberOf(value, { name, least, most, otherwise, whole = true }) {
   return number;
 }
 
-/** @param {string | undefined} text @param {{ isChaosFault: (name: string) => boolean }} kinds */
-function faultsOf(text, { isChaosFault }) {
+function faultsOf(text: string | undefined): ChaosFault[] | undefined {
   if (text === undefined) return undefined;
   const names = text.split(',').filter((name) => name !== 'none' && name !== '');
   const unknown = names.find((name) => !isChaosFault(name));
   if (unknown !== undefined)
     throw new PlainError(`--faults: there is no ${unknown}; --faults help lists all`);
-  return names;
+  return names.filter(isChaosFault);
 }
 
 /** Ctrl-C ends the faults, and everything is checked; a second one ends it all. */
-function stopSignal() {
+function stopSignal(): AbortSignal {
   const stop = new AbortController();
   process.on('SIGINT', () => {
     if (stop.signal.aborted) process.exit(130);
@@ -80,25 +90,29 @@ function stopSignal() {
   return stop.signal;
 }
 
-/** @param {{ phase: string, atMs: number, operations: number, acknowledgedWrites: number, faults: number, violations: number }} progress */
-function showProgress({ phase, atMs, operations, acknowledgedWrites, faults, violations }) {
+function showProgress({
+  phase,
+  atMs,
+  operations,
+  acknowledgedWrites,
+  faults,
+  violations,
+}: ChaosProgress): void {
   if (!process.stderr.isTTY) return;
   const wrong = violations > 0 ? red(`, ${violations} VIOLATIONS`) : '';
   const line = `${(atMs / 1000).toFixed(0)} s ${phase}: ${operations} operations, ${acknowledgedWrites} writes acknowledged, ${faults} faults${wrong}`;
   process.stderr.write(`\r${line}\u001b[K`);
 }
 
-async function main() {
+async function main(): Promise<number> {
   const given = readArguments(process.argv.slice(2));
   if (given.help) {
     process.stdout.write(`${USAGE}\n`);
     return 0;
   }
-  register();
-  const kinds = await chaos('fault-kinds.ts');
   if (given.faults === 'help') {
-    for (const kind of kinds.CHAOS_FAULT_KINDS) {
-      process.stdout.write(`${kind.padEnd(17)}${kinds.describeFault(kind).what}\n`);
+    for (const kind of CHAOS_FAULT_KINDS) {
+      process.stdout.write(`${kind.padEnd(17)}${describeFault(kind).what}\n`);
     }
     return 0;
   }
@@ -110,7 +124,7 @@ async function main() {
     seed: numberOf(given.seed, { name: 'seed', least: 0, most: 2 ** 32, otherwise: drawn }),
     nodes: numberOf(given.nodes, { name: 'nodes', least: 3, most: 9, otherwise: 3 }),
     clients: numberOf(given.clients, { name: 'clients', least: 1, most: 256, otherwise: 8 }),
-    kinds: faultsOf(given.faults, kinds),
+    kinds: faultsOf(given.faults),
   };
   const programs =
     process.env.QUORUMLAB_OUT === undefined ? inProject('out', 'main') : resolve(process.env.QUORUMLAB_OUT);
@@ -118,8 +132,6 @@ async function main() {
   const folder =
     given.out === undefined ? await mkdtemp(join(tmpdir(), 'quorumlab-chaos-')) : resolve(given.out);
   await mkdir(folder, { recursive: true });
-  const { runChaos, TAPE_NAME } = await chaos('run-chaos.ts');
-  const { reportLines } = await chaos('report.ts');
   say(
     bold(
       `chaos, seed ${options.seed}: ${options.nodes} nodes, ${options.clients} clients, ${options.durationMs / 60_000} minutes`,
@@ -133,8 +145,7 @@ async function main() {
     signal: stopSignal(),
     onProgress: showProgress,
     onFault: given.verbose
-      ? (/** @type {{ fromMs: number, kind: string, target: string }} */ mark) =>
-          say(`${(mark.fromMs / 1000).toFixed(2).padStart(8)} s  ${mark.kind} ${mark.target}`)
+      ? (mark) => say(`${(mark.fromMs / 1000).toFixed(2).padStart(8)} s  ${mark.kind} ${mark.target}`)
       : undefined,
   });
   if (process.stderr.isTTY) process.stderr.write('\r\u001b[K');
@@ -149,14 +160,12 @@ async function main() {
     const page = [join(programs, 'cli.js'), 'tape', 'html', tape, '-o', join(folder, 'report.html')];
     const trouble = await promisify(execFile)(process.execPath, page).then(
       () => null,
-      (/** @type {Error & { stderr: string }} */ error) => error.stderr.trim() || error.message,
+      (error: Error & { stderr: string }) => error.stderr.trim() || error.message,
     );
     say(trouble === null ? '\nreport.html plays it' : yellow(`\nthere is no report.html: ${trouble}`));
     say(`tape, schedule and logs: ${folder}`);
   }
-  return { ok: 0, violation: 1, undecided: 2 }[
-    /** @type {'ok' | 'violation' | 'undecided'} */ (report.verdict)
-  ];
+  return { ok: 0, violation: 1, undecided: 2 }[report.verdict];
 }
 
 runMain(async () => {

@@ -78,7 +78,9 @@ const PARTS = [
     name: 'simulator',
     what: 'whole clusters on simulated disks, links and clocks, under every fault',
     commands: (seed) => [
-      { args: [inProject('scripts', 'sim.mjs'), '--seeds', '1500', '--from', String(seed)] },
+      {
+        args: ['--import', 'tsx', inProject('scripts', 'sim.ts'), '--seeds', '1500', '--from', String(seed)],
+      },
     ],
     replay: (seed) => `npm run sim -- --seed ${seed}`,
   },
@@ -180,7 +182,9 @@ const PARTS = [
     name: 'chaos',
     what: 'a real cluster under load and every fault, three minutes',
     commands: (seed) => [
-      { args: [inProject('scripts', 'chaos.mjs'), '--minutes', '3', '--seed', String(seed)] },
+      {
+        args: ['--import', 'tsx', inProject('scripts', 'chaos.ts'), '--minutes', '3', '--seed', String(seed)],
+      },
     ],
     replay: (seed) => `npm run chaos -- --minutes 3 --seed ${seed}`,
   },

@@ -5,8 +5,16 @@ import { availableParallelism } from 'node:os';
 import { finished } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { register } from 'tsx/esm/api';
-import { inProject } from './lib/paths.mjs';
+import { CampaignTotals, summarize } from '../engine/harness/simulator/campaign.ts';
+import {
+  drawPlan,
+  FAULT_KINDS,
+  isFaultKind,
+  type PlanOverrides,
+  THEMES,
+} from '../engine/harness/simulator/plan.ts';
+import { replayCommand, shrinkRun } from '../engine/harness/simulator/shrink.ts';
+import { type SimulationResult, simulate } from '../engine/harness/simulator/simulation.ts';
 import { bold, dim, green, PlainError, red, runMain, say } from './lib/terminal.mjs';
 
 const USAGE = `npm run sim -- --seed N [--trace messages]      one run, as a trace
@@ -24,19 +32,21 @@ const CHUNK_SEEDS = 20;
 /** Failing seeds that are made small and explained. */
 const EXPLAINED_MAX = 3;
 
-/** Promises that were kept go on before this resolves. @returns {Promise<void>} */
-const settle = () => new Promise((resolve) => process.nextTick(resolve));
+/** Node.js 20 does not apply the tsx loader to worker threads, so each worker registers it. */
+const WORKER_SOURCE = `import(${JSON.stringify(import.meta.resolve('tsx/esm/api'))}).then(({ register }) => {
+  register();
+  return import(${JSON.stringify(import.meta.url)});
+});`;
 
-/** Not followed by the type checker: these files belong to another project. @param {string} file */
-async function simulator(file) {
-  return await import(inProject('engine', 'harness', 'simulator', file));
-}
+type Arguments = ReturnType<typeof readArguments>;
 
-/** @param {string[]} argv */
-function readArguments(argv) {
+/** Resolves after all pending promise callbacks have run. */
+const settle = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
+
+function readArguments(argv: string[]) {
   try {
-    const text = /** @type {const} */ ({ type: 'string' });
-    const flag = /** @type {const} */ ({ type: 'boolean' });
+    const text = { type: 'string' } as const;
+    const flag = { type: 'boolean' } as const;
     return parseArgs({
       args: argv,
       options: {
@@ -61,8 +71,7 @@ function readArguments(argv) {
   }
 }
 
-/** @param {string | undefined} value @param {string} name @param {number} least */
-function wholeNumber(value, name, least) {
+function wholeNumber(value: string | undefined, name: string, least: number): number | undefined {
   if (value === undefined) return undefined;
   const number = Number(value);
   if (!Number.isSafeInteger(number) || number < least) {
@@ -71,44 +80,33 @@ function wholeNumber(value, name, least) {
   return number;
 }
 
-/**
- * @param {ReturnType<typeof readArguments>} given
- * @param {{ isFaultKind: (name: string) => boolean, THEMES: readonly string[] }} plans
- */
-function readOverrides(given, { isFaultKind, THEMES }) {
+function readOverrides(given: Arguments): PlanOverrides {
   const nodes = wholeNumber(given.nodes, 'nodes', 1);
   const steps = wholeNumber(given.steps, 'steps', 0);
   const clients = wholeNumber(given.clients, 'clients', 0);
   const faults = given.faults?.split(',').filter((kind) => kind !== 'none' && kind !== '');
   const unknown = faults?.find((kind) => !isFaultKind(kind));
   if (unknown !== undefined) throw new PlainError(`--faults: there is no fault ${unknown}`);
-  const { theme } = given;
-  if (theme !== undefined && !THEMES.includes(theme)) throw new PlainError(`--theme: there is no ${theme}`);
+  const theme = THEMES.find((name) => name === given.theme);
+  if (theme !== given.theme) throw new PlainError(`--theme: there is no ${given.theme}`);
   return {
     ...(theme !== undefined && { theme }),
     ...(nodes !== undefined && { nodes }),
     ...(steps !== undefined && { steps }),
     ...(clients !== undefined && { clients }),
-    ...(faults !== undefined && { faults }),
+    ...(faults !== undefined && { faults: faults.filter(isFaultKind) }),
   };
 }
 
-/** One seed: the trace on standard output, the verdict behind it. @returns {Promise<number>} exit code */
-async function showOne(
-  /** @type {number} */ seed,
-  /** @type {object} */ overrides,
-  /** @type {ReturnType<typeof readArguments>} */ given,
-) {
-  const { drawPlan, FAULT_KINDS } = await simulator('plan.ts');
-  const { simulate } = await simulator('simulation.ts');
+/** One seed: the trace on standard output, the verdict behind it. Returns the exit code. */
+async function showOne(seed: number, overrides: PlanOverrides, given: Arguments): Promise<number> {
   const plan = drawPlan(seed, overrides);
   const faults = [...plan.faults.keys()];
   say(bold(`seed ${seed}: ${plan.nodes} nodes, ${plan.clients.count} clients, ${plan.steps} steps`));
   for (const kind of faults) say(dim(`  ${kind.padEnd(10)} ${FAULT_KINDS[kind]}`));
-  const trace = given.quiet ? undefined : (/** @type {string} */ line) => process.stdout.write(`${line}\n`);
+  const trace = given.quiet ? undefined : (line: string) => process.stdout.write(`${line}\n`);
   const file = given.tape === undefined ? null : createWriteStream(given.tape);
-  const tape =
-    file === null ? undefined : (/** @type {object} */ line) => file.write(`${JSON.stringify(line)}\n`);
+  const tape = file === null ? undefined : (line: object) => file.write(`${JSON.stringify(line)}\n`);
   const result = await simulate(plan, settle, { trace, tape, tracesMessages: given.trace === 'messages' });
   if (file !== null) await finished(file.end());
   const { violation } = result;
@@ -129,11 +127,7 @@ async function showOne(
   return 0;
 }
 
-/** @param {number} seed @param {object} overrides @param {boolean} full */
-async function explain(seed, overrides, full) {
-  const { drawPlan } = await simulator('plan.ts');
-  const { simulate } = await simulator('simulation.ts');
-  const { replayCommand, shrinkRun } = await simulator('shrink.ts');
+async function explain(seed: number, overrides: PlanOverrides, full: boolean): Promise<void> {
   say(red(bold(`\nseed ${seed}`)));
   say(`replay as found   ${replayCommand(seed, overrides)}`);
   const found = { seed, overrides, result: await simulate(drawPlan(seed, overrides), settle) };
@@ -142,18 +136,15 @@ async function explain(seed, overrides, full) {
   say(
     `look at it        ${replayCommand(seed, small.overrides)} --tape seed-${seed}.tape.jsonl, then quorumlab tape open`,
   );
-  /** @type {string[]} */
-  const lines = [];
+  const lines: string[] = [];
   await simulate(drawPlan(seed, small.overrides), settle, {
-    trace: (/** @type {string} */ line) => lines.push(line),
+    trace: (line) => lines.push(line),
   });
   const shown = [lines[0], ...lines.slice(1).slice(-40)];
   for (const line of shown) process.stdout.write(`${line}\n`);
 }
 
-/** @param {number} count @param {object} overrides @param {ReturnType<typeof readArguments>} given */
-async function runCampaign(count, overrides, given) {
-  const { CampaignTotals, summarize } = await simulator('campaign.ts');
+async function runCampaign(count: number, overrides: PlanOverrides, given: Arguments): Promise<number> {
   const first = wholeNumber(given.from, 'from', 0) ?? 1;
   const jobs = Math.min(
     wholeNumber(given.jobs, 'jobs', 1) ?? availableParallelism(),
@@ -169,21 +160,20 @@ async function runCampaign(count, overrides, given) {
     if (now - shownAt < (isTTY ? 500 : 60_000)) return;
     shownAt = now;
     const rate = Math.round((totals.steps / (now - startedAt)) * 1000);
-    const failing = totals.failures.map((/** @type {{seed: number}} */ { seed }) => seed).join(', ');
+    const failing = totals.failures.map(({ seed }) => seed).join(', ');
     const line = `${totals.seeds} of ${count} seeds, ${rate} events a second${failing && red(`, FAILING: ${failing}`)}`;
     process.stderr.write(isTTY ? `\r${line}   ` : `${line}\n`);
   };
-  /** @returns {Promise<void>} */
-  const runThread = () =>
+  const runThread = (): Promise<void> =>
     new Promise((resolve, reject) => {
-      const worker = new Worker(new URL(import.meta.url), { workerData: { overrides } });
+      const worker = new Worker(WORKER_SOURCE, { eval: true, workerData: { overrides } });
       const giveWork = () => {
         const end = Math.min(next + CHUNK_SEEDS, first + count);
         if (next >= end) worker.postMessage(null);
         else worker.postMessage({ from: next, end });
         next = end;
       };
-      worker.on('message', (results) => {
+      worker.on('message', (results: SimulationResult[]) => {
         for (const result of results) totals.add(result);
         progress();
         giveWork();
@@ -194,7 +184,7 @@ async function runCampaign(count, overrides, given) {
   await Promise.all(Array.from({ length: jobs }, runThread));
   if (isTTY) process.stderr.write('\r');
   for (const line of summarize(totals, performance.now() - startedAt)) process.stdout.write(`${line}\n`);
-  totals.failures.sort((/** @type {{seed: number}} */ a, /** @type {{seed: number}} */ b) => a.seed - b.seed);
+  totals.failures.sort((a, b) => a.seed - b.seed);
   for (const { seed, checker, rule, message } of totals.failures.slice(0, 50)) {
     process.stdout.write(`seed ${seed}: ${checker} [${rule}] ${message}\n`);
   }
@@ -204,29 +194,27 @@ async function runCampaign(count, overrides, given) {
   return totals.failures.length === 0 ? 0 : 1;
 }
 
-async function main() {
+async function main(): Promise<number> {
   const given = readArguments(process.argv.slice(2));
   if (given.help || (given.seed === undefined) === (given.seeds === undefined)) {
     process.stdout.write(`${USAGE}\n`);
     return given.help ? 0 : 2;
   }
-  const overrides = readOverrides(given, await simulator('plan.ts'));
+  const overrides = readOverrides(given);
   const seed = wholeNumber(given.seed, 'seed', 0);
   if (seed !== undefined) return await showOne(seed, overrides, given);
   return await runCampaign(wholeNumber(given.seeds, 'seeds', 1) ?? 1, overrides, given);
 }
 
 /** A thread of a campaign: ranges of seeds in, results out. */
-async function work() {
-  const { drawPlan } = await simulator('plan.ts');
-  const { simulate } = await simulator('simulation.ts');
-  const { overrides } = workerData;
-  parentPort?.on('message', async (range) => {
+function work(): void {
+  const { overrides } = workerData as { overrides: PlanOverrides };
+  parentPort?.on('message', async (range: { from: number; end: number } | null) => {
     if (range === null) {
       parentPort?.close();
       return;
     }
-    const results = [];
+    const results: SimulationResult[] = [];
     for (let seed = range.from; seed < range.end; seed++) {
       results.push(await simulate(drawPlan(seed, overrides), settle));
     }
@@ -236,6 +224,5 @@ async function work() {
   parentPort?.postMessage([]);
 }
 
-register();
 if (isMainThread) runMain(main);
-else await work();
+else work();

@@ -1,4 +1,4 @@
-// Adds up the results of many simulations, and describes them. scripts/sim.mjs runs the simulations.
+// Adds up the results of many simulations, and describes them. scripts/sim.ts runs the simulations.
 import type { SimulationResult } from './simulation.ts';
 
 export interface CampaignFailure {
