@@ -93,7 +93,13 @@ const ORDERS = {
     ['playback', 'diagram'],
   ],
   'engine/node': [['process'], ['peers'], ['disk', 'server'], ['node.ts'], ['control'], ['main.ts']],
-  'engine/cluster': [['local', 'sentinel', 'failover'], ['etcd', 'testing'], ['attach']],
+  'engine/cluster': [
+    ['find-etcd.ts'],
+    ['engines.ts'],
+    ['local', 'sentinel', 'failover'],
+    ['etcd', 'testing'],
+    ['attach'],
+  ],
   'engine/harness': [['simulator'], ['chaos', 'bench']],
   'src/backend': [
     ['backend.ts', 'app-paths.ts', 'read-lines.ts'],

@@ -1,13 +1,11 @@
 // Files, folders and flags that the desktop app and the browser host have in common.
+
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import envPaths from 'env-paths';
-import {
-  CLUSTER_ENGINES,
-  type ClusterEngine,
-  findClusterIn,
-  PANEL_FOLDERS,
-} from '../../engine/cluster/local/cluster-folder.ts';
+import { CLUSTER_ENGINES } from '../../engine/cluster/engines.ts';
+import { findAnyClusterIn, findClusterIn, panelFolder } from '../../engine/cluster/local/cluster-folder.ts';
+import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
 
 /** Paths of the built files. `entryDir` is the folder of the program that is running, out/main. */
 export function programFiles(entryDir: string) {
@@ -81,10 +79,7 @@ export const ANOTHER_FOLDER = 'QUORUMLAB_DATA_DIR=DIR, or --ephemeral for a temp
  * folder that somebody has chosen it may be one of etcd; in the usual one, that is beside ours and only opened by its name.
  */
 export function clusterDirIn(dataDir: string, engine?: ClusterEngine): string {
-  const other = engine === undefined && dataDir !== usualDataDir() ? 'etcd' : engine;
-  return (
-    findClusterIn(dataDir, engine) ??
-    findClusterIn(dataDir, other) ??
-    join(dataDir, PANEL_FOLDERS[engine ?? 'quorumlab'])
-  );
+  const acceptsAny = engine === undefined && dataDir !== usualDataDir();
+  const found = acceptsAny ? findAnyClusterIn(dataDir) : findClusterIn(dataDir, engine);
+  return found ?? join(dataDir, panelFolder(engine));
 }

@@ -1,5 +1,6 @@
 import type { ClusterFolder } from '../../engine/cluster/local/cluster-folder.ts';
-import { ABILITIES, ETCD_ABILITIES } from '../shared/abilities.ts';
+import { PROFILES } from '../../engine/protocol/control/engine-profile.ts';
+import { abilitiesOf } from '../shared/abilities.ts';
 import type { AppInfo } from '../shared/contract.ts';
 import { answerCall, type WindowHost } from './backend.ts';
 import { openCluster } from './cluster/open-cluster.ts';
@@ -57,7 +58,7 @@ function appInfo({ version, host, runtime }: PanelHostOptions, folder: ClusterFo
     runtime,
     dataDir: folder.path,
     ephemeral: folder.ephemeral,
-    can: folder.engine === 'etcd' ? ETCD_ABILITIES : ABILITIES,
+    can: abilitiesOf(PROFILES[folder.engine]),
     attached: null,
   };
 }

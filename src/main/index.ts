@@ -1,8 +1,10 @@
 // The desktop app. Creates the window and the PanelHost, which runs the cluster, and connects the two.
+
 import { rmSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
 import { app, type BrowserWindow, dialog } from 'electron';
+import { ENGINES } from '../../engine/cluster/engines.ts';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
 import { makeFolder } from '../../engine/node/disk/make-folder.ts';
 import {
@@ -37,7 +39,7 @@ const ephemeral = process.argv.includes('--ephemeral');
 const engine = asked(engineFlag);
 const dataDir = ephemeral ? makeEphemeralFolder() : (asked(dataDirFlag) ?? defaultDataDir());
 // One window for each: they can be open side by side.
-const windowDir = join(dataDir, engine === 'etcd' ? 'etcd' : '', 'window');
+const windowDir = join(dataDir, ENGINES[engine ?? 'quorumlab'].appDir, 'window');
 // Checked first, because Electron reports a folder that cannot be written as "another instance is running".
 const unusable = await makeFolder(windowDir)
   .then(() => access(windowDir, constants.W_OK))

@@ -1,5 +1,7 @@
 // What can be done to the nodes of a cluster, beyond reading and writing keys. The window has no button for what its cluster
 // cannot do.
+import type { EngineProfile } from '../../engine/protocol/control/engine-profile.ts';
+
 export const ABILITIES = [
   /** Kill, pause, stop and start them. So load, lessons and the deletion of all data are allowed, too. */
   'processes',
@@ -18,8 +20,10 @@ export const ABILITIES = [
 ] as const;
 export type Ability = (typeof ABILITIES)[number];
 
-/** Of members of etcd that run here. */
-export const ETCD_ABILITIES: readonly Ability[] = ['processes', 'links', 'messages'];
+/** The abilities of a cluster that Quorumlab has started. */
+export function abilitiesOf({ unsupported }: EngineProfile): readonly Ability[] {
+  return ABILITIES.filter((ability) => !(ability in unsupported));
+}
 
 const OF_OUTSIDER: readonly Ability[] = ['links', 'loss', 'members', 'messages'];
 

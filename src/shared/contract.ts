@@ -6,6 +6,7 @@ import type { ConsoleLine } from '../../engine/analysis/model/console-line.ts';
 import type { TapeChunk } from '../../engine/analysis/playback/trim-recording.ts';
 import type { Outline } from '../../engine/analysis/timeline/outline.ts';
 import type { ByteString } from '../../engine/protocol/bytes/byte-string.ts';
+import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
 import type { EntriesRead } from '../../engine/protocol/control/entry-view.ts';
 import type { DiskFault, LinkFault } from '../../engine/protocol/control/faults.ts';
 import type { FolderFate } from '../../engine/protocol/control/process-view.ts';
@@ -54,7 +55,7 @@ export interface AppInfo {
 export interface AttachedTo {
   /** Another one whenever the panel attaches. */
   id: string;
-  engine: 'quorumlab' | 'etcd';
+  engine: ClusterEngine;
   /** Where it was first reached, as it was written. */
   target: string;
   /** The panel has a cluster of its own to go back to. */

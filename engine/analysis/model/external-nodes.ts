@@ -3,16 +3,10 @@ import { NO_FAULTS } from '../../protocol/control/faults.ts';
 import { NODE_STATUS_VERSION, type NodeStatus } from '../../protocol/control/node-status.ts';
 import type { ProcessView } from '../../protocol/control/process-view.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { ClusterView } from './cluster-view.ts';
 
 export function foreignProcess(nodeId: NodeId, at: number): ProcessView {
   const nowhere = { clientAddress: '', peerAddress: '', dataDir: '' };
   return { nodeId, state: 'running', pid: 0, ...nowhere, restarts: 0, exit: null, at };
-}
-
-/** Of a node that is not ours: what its tape does not tell, as how often it syncs, is 0 in its status. */
-export function isForeign({ clusterId }: NodeStatus): boolean {
-  return clusterId === '';
 }
 
 /** `voters`: those of the header; see external-voters.ts. */
@@ -48,9 +42,4 @@ export function foreignStatus(nodeId: NodeId, { pid }: ProcessView, voters: read
     faults: NO_FAULTS,
     alarms: [],
   };
-}
-
-/** Whether the nodes, living or dead, are members of etcd. */
-export function isEtcd({ nodes }: Pick<ClusterView, 'nodes'>): boolean {
-  return nodes.some(({ status, lastWords }) => (status ?? lastWords)?.etcd !== undefined);
 }

@@ -1,9 +1,9 @@
 // How far the logs of all nodes had come at one moment. Their statuses are of different moments, up to a quarter of a second apart;
 // around elections and faults nodes also tell when each entry came.
+import { profileOf, reports } from '../../protocol/control/engine-profile.ts';
 import type { EntryBatch, EntrySteps } from '../../protocol/control/entry-view.ts';
 import type { FollowerProgress, NodeStatus, RaftStatus } from '../../protocol/control/node-status.ts';
 import type { NodeView } from './cluster-view.ts';
-import { isForeign } from './external-nodes.ts';
 import { leaderOf } from './leader.ts';
 import { majorityOf } from './membership.ts';
 
@@ -104,7 +104,7 @@ export function reconciled(nodes: readonly NodeView[]): readonly NodeView[] {
   for (const { status, lastWords } of nodes) {
     const said = status ?? lastWords;
     // A node that does not answer may have spoken last in a cluster that was there before.
-    if (said === null || isForeign(said) || said.clusterId !== clusterId) continue;
+    if (said === null || profileOf(said).isPartial || said.clusterId !== clusterId) continue;
     const { logTerms, lastIndex, currentTerm, commitIndex } = said.raft;
     for (const [position, [, term]] of logTerms.entries()) {
       const end = (logTerms[position + 1]?.[0] ?? lastIndex + 1) - 1;
@@ -117,7 +117,7 @@ export function reconciled(nodes: readonly NodeView[]): readonly NodeView[] {
   const leader = leaderOf({ nodes })?.status ?? null;
   const done = nodes.map((node) => {
     const said = node.status ?? node.lastWords;
-    if (said === null || isForeign(said) || said.clusterId !== clusterId) return node;
+    if (said === null || profileOf(said).isPartial || said.clusterId !== clusterId) return node;
     if (said.raft.role !== 'leader') return leader === null ? node : withAcknowledged(node, leader);
     const term = said.raft.currentTerm;
     const commitIndex = Math.max(said.raft.commitIndex, commits.get(term) ?? 0);
@@ -133,7 +133,7 @@ export function reconciled(nodes: readonly NodeView[]): readonly NodeView[] {
  */
 export function withCommitOnMajority(nodes: readonly NodeView[]): readonly NodeView[] {
   const leader = leaderOf({ nodes })?.status ?? null;
-  if (leader === null || isForeign(leader) || leader.etcd !== undefined) return nodes;
+  if (leader === null || profileOf(leader).isPartial || !reports(leader, 'log')) return nodes;
   const { commitIndex, currentTerm, configuration, configurationIndex, logTerms } = leader.raft;
   const [termBegin = 0, term] = logTerms.at(-1) ?? [];
   const said = nodes.flatMap(({ status, lastWords }) => status ?? lastWords ?? []);

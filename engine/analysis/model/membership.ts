@@ -1,9 +1,9 @@
 // The members of the cluster and their majority, as the nodes report them, and what would happen if one were removed. This
 // is for the user to see beforehand; the engine decides for itself.
+import { reports } from '../../protocol/control/engine-profile.ts';
 import type { Alarm } from '../../protocol/control/node-status.ts';
 import type { Configuration, NodeId } from '../../raft/types.ts';
 import type { ClusterView, NodeView } from './cluster-view.ts';
-import { isForeign } from './external-nodes.ts';
 import { leaderOf } from './leader.ts';
 
 /** The most nodes that one panel runs. */
@@ -144,7 +144,7 @@ const HINDRANCES: readonly Alarm[] = ['noSpace', 'diskHung', 'refetching', 'dive
 
 /** It runs, but could not take the place of another: it is cut off from the leader, has a bad disk, or has lost entries. */
 function isIdle({ process, status }: NodeView, leader: NodeView | null): boolean {
-  if (process.state !== 'running' || status === null || isForeign(status)) return false;
+  if (process.state !== 'running' || status === null || !reports(status, 'alarms')) return false;
   if (status.alarms.some((alarm) => HINDRANCES.includes(alarm))) return true;
   // Of members elsewhere only those that follow the leader count as up. And who is in its term already is about to hear from it.
   const { role, currentTerm } = status.raft;

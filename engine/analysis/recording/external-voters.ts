@@ -1,9 +1,9 @@
 // Who votes on another program's tape: the nodes of its header and those that join, or whoever a line with `voters` names.
+import { profileOf } from '../../protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 import type { ProcessView } from '../../protocol/control/process-view.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { ClusterItem } from '../model/cluster-view.ts';
-import { isForeign } from '../model/external-nodes.ts';
 
 export class ForeignVoters {
   /** In the header. */
@@ -39,7 +39,7 @@ export class ForeignVoters {
   }
 
   continueFrom(status: NodeStatus): void {
-    if (!isForeign(status) || status.raft.configurationIndex <= this.#changes) return;
+    if (!profileOf(status).isPartial || status.raft.configurationIndex <= this.#changes) return;
     this.#voters = status.raft.configuration.voters;
     this.#changes = status.raft.configurationIndex;
   }
@@ -55,7 +55,7 @@ export class ForeignVoters {
       const { nodeId, raft } = before;
       const state = processes.get(nodeId)?.state;
       const isLiving = state === 'running' || state === 'paused';
-      if (!isLiving || !isForeign(before) || raft.configurationIndex === this.#changes) return [];
+      if (!isLiving || !profileOf(before).isPartial || raft.configurationIndex === this.#changes) return [];
       const configuration = { ...raft.configuration, voters: this.#voters };
       const status = { ...before, at, raft: { ...raft, configuration, configurationIndex: this.#changes } };
       statuses.set(nodeId, status);

@@ -1,10 +1,11 @@
 // Translates the lines of a tape into items of the ClusterView. Quorumlab's own tapes have every detail; those of other
 // programs may tell no more than who leads.
+import { profileOf } from '../../protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../protocol/control/process-view.ts';
 import type { NodeId, Role } from '../../raft/types.ts';
 import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
-import { foreignProcess, foreignStatus, isForeign } from '../model/external-nodes.ts';
+import { foreignProcess, foreignStatus } from '../model/external-nodes.ts';
 import {
   type Life,
   plainItemOf,
@@ -259,7 +260,8 @@ export class TapeReader {
       return [{ type: 'event', event }];
     }
     const known = this.#statuses.get(nodeId);
-    const isOwn = line.status?.at !== undefined || (known !== undefined && !isForeign(known) && !line.life);
+    const isOwn =
+      line.status?.at !== undefined || (known !== undefined && !profileOf(known).isPartial && !line.life);
     return isOwn ? [this.#status(nodeId, line, at)] : this.#foreignNode(nodeId, line, at);
   }
 

@@ -1,10 +1,10 @@
 // Translates items of the ClusterView into lines of the tape. Statuses come ten times a second and hardly differ, so only
 // their changes are written.
+import { profileOf } from '../../protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../protocol/control/process-view.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
-import { isForeign } from '../model/external-nodes.ts';
 import { logChanges, TERM_RUNS_MAX, TERM_UNTOLD } from '../model/log-runs.ts';
 import {
   inTime,
@@ -110,7 +110,7 @@ export class TapeWriter {
  */
 export function linesOfFrame({ nodes }: ClusterView, t: number): TapeLine[] {
   return nodes.flatMap(({ status }): TapeLine[] => {
-    if (status === null || isForeign(status)) return [];
+    if (status === null || profileOf(status).isPartial) return [];
     const { role, term: _term, vote: _vote, ...log } = stateChanges(undefined, status);
     const line = { t, n: String(status.nodeId) };
     if (role !== 'leader') return [{ ...line, ...log }];

@@ -1,5 +1,6 @@
 // Points for the live charts, from the counters in node statuses: rates are differences of what a node counted
 // between two of its own statuses, never a guess from the time they took to arrive.
+import { profileOf } from '../../protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { ClusterView, RateSample } from '../model/cluster-view.ts';
@@ -13,7 +14,9 @@ interface Counters {
   uptimeMs: number;
   writes: number;
   reads: number;
-  isEtcd: boolean;
+  isPolled: boolean;
+  /** Writes are counted by the store's revision, and not by `writes`. */
+  hasRevisions: boolean;
 }
 
 /** Members of etcd are asked for their counters every two seconds only; until the next answer their last rate of reads counts. */
@@ -43,15 +46,18 @@ export class RateSampler {
 
   status(status: NodeStatus): void {
     const { pid, uptimeMs } = status.process;
-    if (status.etcd !== undefined) this.#noteRevision(status);
+    const { isPolled, replyIndex } = profileOf(status);
+    const hasRevisions = replyIndex === 'revision';
+    if (hasRevisions) this.#noteRevision(status);
     // This time its counters could not be read.
-    if (status.etcd !== undefined && uptimeMs === 0) return;
+    if (isPolled && uptimeMs === 0) return;
     const counters = {
       pid,
       uptimeMs,
       writes: status.clients.writesTotal,
       reads: status.clients.readsTotal - (this.#probes.get(status.nodeId) ?? 0),
-      isEtcd: status.etcd !== undefined,
+      isPolled,
+      hasRevisions,
     };
     this.#newest.set(status.nodeId, counters);
     // A process that starts anew counts from zero, whatever pid it got.
@@ -77,8 +83,8 @@ export class RateSampler {
       }
       const rate = this.#rates.get(nodeId);
       const isServing = leader !== null && view.nodes.some(({ status }) => status?.nodeId === nodeId);
-      if (rate === undefined || at - rate.at > (newest.isEtcd && isServing ? REPEATED_MS_MAX : 0)) continue;
-      if (!newest.isEtcd) writesPerSecond += rate.writes;
+      if (rate === undefined || at - rate.at > (newest.isPolled && isServing ? REPEATED_MS_MAX : 0)) continue;
+      if (!newest.hasRevisions) writesPerSecond += rate.writes;
       readsPerSecond += rate.reads;
     }
     if (lastAt === null) return null;

@@ -1,6 +1,7 @@
 // ClusterView + ClusterBatch -> ClusterView: pure, bounded, and sharing whatever did not change, so that
 // React can memo by reference. Live view, reconnection and replays all go through here.
 
+import { profileOf } from '../../protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../protocol/control/process-view.ts';
 import type { NodeId, Role } from '../../raft/types.ts';
@@ -15,7 +16,6 @@ import type {
   WorkloadStatus,
 } from '../model/cluster-view.ts';
 import { FAILOVERS_MAX, FEED_MAX, RECOVERY_NOTES_MAX, SAMPLES_MAX } from '../model/cluster-view.ts';
-import { isForeign } from '../model/external-nodes.ts';
 import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
 import { isReplayedChange } from './replayed-change.ts';
 import { trimFeed } from './trim-feed.ts';
@@ -323,7 +323,7 @@ function withProcess(node: NodeView, process: ProcessView): NodeView {
 
 function withStatus(node: NodeView, status: NodeStatus): NodeView {
   // The tape of another program may tell more of a node after its death.
-  if (!isAlive(node.process) && node.process.pid === 0 && isForeign(status))
+  if (!isAlive(node.process) && node.process.pid === 0 && profileOf(status).isPartial)
     return { ...node, lastWords: status };
   // A status that was under way when its process died, or that an event has overtaken, says nothing new.
   if (!isAlive(node.process) || status.process.pid !== node.process.pid) return node;

@@ -1,4 +1,5 @@
 // Asks the members of a cluster that somebody else has started. There is one implementation for our own nodes, and one for etcd.
+import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 import type { NodeId } from '../../raft/types.ts';
 
@@ -18,7 +19,7 @@ export class OtherCluster extends Error {
 }
 
 export interface MemberSource {
-  readonly engine: 'quorumlab' | 'etcd';
+  readonly engine: ClusterEngine;
   /**
    * Asks one member how it sees itself and the others. Rejects with a sentence that names the address; with an OtherCluster when
    * the member is of another cluster than the first that has answered, unless that one was reset.

@@ -1,9 +1,11 @@
 // Attaches to a cluster that somebody else has started, from the addresses that a person writes.
+
 import { readFile } from 'node:fs/promises';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { type Client, createClient } from '../../client/client.ts';
 import { listedAddresses, splitAddress } from '../../client/dial.ts';
 import type { Route } from '../../client/route.ts';
+import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
 import { addressIn } from '../etcd/gateway.ts';
 import { AttachedCluster } from './attached-cluster.ts';
 import { EtcdSource } from './etcd-source.ts';
@@ -23,7 +25,7 @@ export interface AttachTarget {
 }
 
 export interface Attached {
-  engine: 'quorumlab' | 'etcd';
+  engine: ClusterEngine;
   cluster: AttachedCluster;
   /** Gives JSON values as text. `at`: the address of the only member that it shall use. The caller closes it. */
   connect(options?: { at?: string; deadlineMs?: number }): Client;

@@ -1,5 +1,6 @@
 // A member of an etcd cluster on this machine, which its parent process and its clients deal with as with one of our own nodes.
 // It starts etcd, answers JSON lines on the client port and passes everything else there on to etcd, and lends it its links.
+
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -8,6 +9,7 @@ import { listen } from '../../node/peers/listen.ts';
 import { PROCESS_CLOCK } from '../../node/process/process-clock.ts';
 import { type ClientServer, openClientServer } from '../../node/server/client-server.ts';
 import type { NodeAction } from '../../protocol/control/control.ts';
+import { ETCD_PROFILE, linkRefusal } from '../../protocol/control/engine-profile.ts';
 import { NO_FAULTS, type NodeFaults } from '../../protocol/control/faults.ts';
 import { addressParts, type NodeConfig, nodeConfigSchema } from '../../protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
@@ -25,8 +27,9 @@ import { EtcdLog } from './log-events.ts';
 import { MemberIds } from './member-ids.ts';
 import { MemberReader } from './member-reader.ts';
 import { PeerGate } from './peer-gate.ts';
-import { ETCD_REFUSALS, linkRefusal } from './refusals.ts';
 import { EtcdRequests } from './requests.ts';
+
+const NEEDED_FOR = { campaign: 'elections', snapshot: 'snapshots', powerCut: 'disks' } as const;
 
 const HOST = '127.0.0.1';
 /** Calls of tools and clients that speak gRPC. */
@@ -164,9 +167,9 @@ export class EtcdNode implements ServedNode {
   }
 
   setFaults(faults: NodeFaults): void {
-    if (faults.disk.length > 0) throw new ActionRefused(ETCD_REFUSALS.disks);
+    if (faults.disk.length > 0) throw new ActionRefused(ETCD_PROFILE.unsupported.disks);
     for (const { effect } of faults.links) {
-      const refusal = linkRefusal(effect);
+      const refusal = linkRefusal(ETCD_PROFILE, effect);
       if (refusal !== null) throw new ActionRefused(refusal);
     }
     this.#faults = faults;
@@ -175,8 +178,8 @@ export class EtcdNode implements ServedNode {
   }
 
   async act(action: NodeAction): Promise<void> {
-    if (action.kind === 'powerCut') throw new ActionRefused(ETCD_REFUSALS.disks);
-    if (action.kind !== 'stepDown') throw new ActionRefused(ETCD_REFUSALS[action.kind]);
+    if (action.kind !== 'stepDown')
+      throw new ActionRefused(ETCD_PROFILE.unsupported[NEEDED_FOR[action.kind]]);
     const { raft } = this.#last ?? {};
     if (raft?.role !== 'leader') throw new ActionRefused(`n${this.config.nodeId} does not lead`);
     const best = raft.progress
@@ -192,7 +195,7 @@ export class EtcdNode implements ServedNode {
   }
 
   readEntries(): never {
-    throw new ActionRefused(ETCD_REFUSALS.entries);
+    throw new ActionRefused(ETCD_PROFILE.unsupported.entries);
   }
 
   async stop(reason: string): Promise<void> {

@@ -1,29 +1,8 @@
 // Starts etcd, and sees to it that it ends with the process that has started it.
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { etcdEnvironment } from '../find-etcd.ts';
 import { guardProcess } from '../local/process-guard.ts';
-
-export const HOW_TO_GET_ETCD =
-  'install it (Debian and Ubuntu: apt install etcd-server; macOS: brew install etcd; all others: https://etcd.io/docs/latest/install), ' +
-  'so that `etcd --version` works';
-
-/** Resolves to the version of the etcd that is installed, such as `3.4.23`. Rejects with a sentence when there is none. */
-export function findEtcd(): Promise<string> {
-  return new Promise((resolve, reject) => {
-    execFile('etcd', ['--version'], { env: environment() }, (error, output) => {
-      const version = /etcd Version: (\d+)\.(\d+)\.(\S+)/.exec(output);
-      if (version === null) {
-        const why =
-          error !== null && 'code' in error && error.code === 'ENOENT'
-            ? 'etcd is not installed'
-            : `etcd cannot be run (${error?.message.trim() ?? 'it does not tell its version'})`;
-        reject(new Error(`${why}: ${HOW_TO_GET_ETCD}`));
-      } else if (Number(version[1]) < 3 || (version[1] === '3' && Number(version[2]) < 4)) {
-        reject(new Error(`etcd ${version.slice(1).join('.')} is too old: 3.4 or later is needed`));
-      } else resolve(version.slice(1).join('.'));
-    });
-  });
-}
 
 export interface EtcdProcessOptions {
   name: string;
@@ -72,7 +51,7 @@ export function startEtcd(options: EtcdProcessOptions): ChildProcess {
     'etcd',
     Object.entries(settings).map(([flag, value]) => `--${flag}=${value}`),
     // A group of its own: Ctrl-C must reach it through this process, which then knows that it was asked to stop.
-    { stdio: ['ignore', 'ignore', 'pipe'], env: environment(), detached: true },
+    { stdio: ['ignore', 'ignore', 'pipe'], env: etcdEnvironment(), detached: true },
   );
   const guard = child.pid === undefined ? null : guardProcess(child.pid, 'KILL');
   createInterface({ input: child.stderr }).on('line', onLine);
@@ -82,13 +61,4 @@ export function startEtcd(options: EtcdProcessOptions): ChildProcess {
     onExit({ code, signal });
   });
   return child;
-}
-
-/** Without etcd's own variables, which are settings too. On ARM, etcd 3.4 asks for one. */
-function environment(): NodeJS.ProcessEnv {
-  const kept = Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD_'));
-  return {
-    ...Object.fromEntries(kept),
-    ...(process.arch === 'arm64' ? { ETCD_UNSUPPORTED_ARCH: 'arm64' } : {}),
-  };
 }

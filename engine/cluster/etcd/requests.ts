@@ -1,7 +1,9 @@
 // Answers clients that speak JSON lines from the keys of etcd. Any member answers any request, as etcd does: nobody is
 // redirected. docs/etcd.md says what is different from our own nodes.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';
+import { ETCD_PROFILE } from '../../protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 import type {
   BackupRequest,
@@ -34,7 +36,6 @@ import type { ClientConnection } from '../../replica/requests/client-connection.
 import { LatencyWindow } from '../../replica/requests/latency-window.ts';
 import { EtcdError, type EtcdGateway, isTooLarge } from './gateway.ts';
 import { NotInEtcd } from './operations.ts';
-import { ETCD_REFUSALS } from './refusals.ts';
 import { RequestOrder } from './request-order.ts';
 import { EtcdSessions } from './sessions.ts';
 import { EtcdStore } from './store.ts';
@@ -127,7 +128,7 @@ export class EtcdRequests {
         case 'memberList':
           return this.#listMembers(id);
         case 'memberChange':
-          return errorReply(id, 'REFUSED', ETCD_REFUSALS.members);
+          return errorReply(id, 'REFUSED', ETCD_PROFILE.unsupported.members);
       }
     } catch (error) {
       if (error instanceof NotInEtcd) return errorReply(id, 'INVALID_ARGUMENT', error.message);

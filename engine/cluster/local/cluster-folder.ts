@@ -1,5 +1,6 @@
 // The folder of a cluster on this machine: cluster.json, a folder for each node, and their logs. It is locked while it is in
 // use, and only its owner can read it.
+
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -9,17 +10,15 @@ import { makeEphemeralFolder, removeAbandonedFolders } from '../../node/disk/eph
 import { lockFolder } from '../../node/disk/folder-lock.ts';
 import { makeFolder } from '../../node/disk/make-folder.ts';
 import { type NodeOwner, readNodeOwner } from '../../node/disk/node-owner.ts';
+import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
 import type { FolderFate } from '../../protocol/control/process-view.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { FileSystemError, type FolderLock } from '../../replica/storage/files/file-system.ts';
+import { CLUSTER_ENGINES, ENGINES } from '../engines.ts';
 
 const CLUSTER_FILE = 'cluster.json';
 /** The same again: nothing else says who has run here, who has left, and where the others look for a node. */
 const CLUSTER_COPY = 'cluster.copy.json';
-
-/** What the nodes of a cluster are: our own, or members of etcd. */
-export const CLUSTER_ENGINES = ['quorumlab', 'etcd'] as const;
-export type ClusterEngine = (typeof CLUSTER_ENGINES)[number];
 
 const clusterFile = z.object({
   version: z.literal(1),
@@ -115,17 +114,25 @@ export interface ClusterFolderOptions {
 }
 
 /** Where the panel keeps its clusters inside its data folder. */
-export const PANEL_FOLDERS: Readonly<Record<ClusterEngine, string>> = {
-  ...{ quorumlab: 'cluster', etcd: join('etcd', 'cluster') },
-};
+export function panelFolder(engine: ClusterEngine = 'quorumlab'): string {
+  return join(ENGINES[engine].appDir, 'cluster');
+}
 
 /**
  * The folder of the cluster in `dataDir`, whether the panel or the command line has made it. Null when there is none of
  * `engine`. Without `engine` it may be one of etcd, but not the one that the panel keeps beside its own.
  */
 export function findClusterIn(dataDir: string, engine?: ClusterEngine): string | null {
-  const places = ['', PANEL_FOLDERS.quorumlab, PANEL_FOLDERS[engine ?? 'quorumlab']];
+  const places = ['', panelFolder(), panelFolder(engine)];
   return places.map((place) => join(dataDir, place)).find((place) => hasCluster(place, engine)) ?? null;
+}
+
+/** Like `findClusterIn` without an engine, but also searches the application's directory for each engine. */
+export function findAnyClusterIn(dataDir: string): string | null {
+  return CLUSTER_ENGINES.reduce(
+    (found, engine) => found ?? findClusterIn(dataDir, engine),
+    findClusterIn(dataDir),
+  );
 }
 
 /** True also when its file cannot be read: whoever opens the folder is told. */

@@ -1,8 +1,10 @@
 // Runs the nodes of one cluster on this machine: starts and stops them, and knows which one leads. Whoever needs a cluster uses
 // it: the panel, the command line, chaos runs, benchmarks and tests.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 import type { MemberAddress, NodeId } from '../../raft/types.ts';
+import { ENGINES } from '../engines.ts';
 import type { ClusterFolder } from './cluster-folder.ts';
 import { ManagedNode, type ManagedNodeListener } from './managed-node.ts';
 import type { NodeLauncher } from './node-launcher.ts';
@@ -158,8 +160,7 @@ export class LocalCluster {
       const failures = starts.flatMap((start) => (start.status === 'rejected' ? [start.reason] : []));
       if (failures.length === 0) return;
       const isPortTaken = failures.some((failure) => String(failure).includes('EADDRINUSE'));
-      // Members of etcd look for each other where they began.
-      const canMove = wasDown && this.folder.engine !== 'etcd' && !this.#isStopping;
+      const canMove = wasDown && !ENGINES[this.folder.engine].hasFixedPorts && !this.#isStopping;
       if (!canMove || !isPortTaken || attempt === START_ATTEMPTS) throw failures[0];
       await this.#moveAll();
     }

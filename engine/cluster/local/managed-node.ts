@@ -3,13 +3,13 @@
 
 import { movedTo } from '../../analysis/model/recording-line.ts';
 import type { NodeAction, NodeMessage, ParentMessage } from '../../protocol/control/control.ts';
+import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
 import type { EntriesRead } from '../../protocol/control/entry-view.ts';
 import { NO_FAULTS, type NodeFaults } from '../../protocol/control/faults.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
 import { PACE_FAULT } from '../../protocol/control/pace.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../protocol/control/process-view.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { ClusterEngine } from './cluster-folder.ts';
 import { type CorruptedRecord, corruptRecord } from './corrupt-record.ts';
 import { exitReason } from './exit-reason.ts';
 import type { NodeLauncher, NodeProcess, NodeSettings, ProcessEnd } from './node-launcher.ts';

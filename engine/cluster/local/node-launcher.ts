@@ -1,9 +1,11 @@
 // The interface for starting a node's process and talking to it. In the desktop app it is Electron's utilityProcess, elsewhere
 // child_process. Processes are ended by their pid, in managed-node.ts.
+
 import { dirname, join } from 'node:path';
 import type { NodeMessage, ParentMessage } from '../../protocol/control/control.ts';
+import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { ClusterEngine } from './cluster-folder.ts';
+import { ENGINES } from '../engines.ts';
 
 export interface SocketAddress {
   host: string;
@@ -70,8 +72,9 @@ export interface NodeLauncher {
 }
 
 /** The program of a node beside that of our own nodes, `entryPath`. */
-export function programOf(entryPath: string, engine?: ClusterEngine): string {
-  return engine === 'etcd' ? join(dirname(entryPath), 'engine-etcd.js') : entryPath;
+export function programOf(entryPath: string, engine: ClusterEngine = 'quorumlab'): string {
+  const { adapter } = ENGINES[engine];
+  return adapter === undefined ? entryPath : join(dirname(entryPath), adapter);
 }
 
 /** Only checks that there is a `type`: the node is trusted with the rest. */

@@ -1,6 +1,8 @@
 // Chooses the ports of all nodes: the usual ones if they are free, others if not. Nodes keep them when they are restarted.
+
 import getPort, { clearLockedPorts } from 'get-port';
 import type { NodeId } from '../../raft/types.ts';
+import { ENGINES } from '../engines.ts';
 import type { ClusterFolder, NodeRecord } from './cluster-folder.ts';
 
 export const HOST = '127.0.0.1';
@@ -102,7 +104,8 @@ export async function choosePorts(
   const present = folder.nodes.filter((node) => node.present);
   const ids = present.map(({ nodeId }) => nodeId);
   // Founders are told the ports of all others at every start, so they can go back to the usual ones. Members of etcd are not.
-  const isBound = ({ joined, peer }: NodeRecord) => joined || (folder.engine === 'etcd' && peer !== 0);
+  const isBound = ({ joined, peer }: NodeRecord) =>
+    joined || (ENGINES[folder.engine].hasFixedPorts && peer !== 0);
   const remembered = wishes.anyPorts ? folder.nodes : folder.nodes.filter(isBound);
   const reserved = folder.nodes.filter((node) => !node.present);
   const chosen = await apartFromOthers(ids, { ...wishes, remembered, reserved });

@@ -1,6 +1,7 @@
 // Starts a cluster for a program that needs one, not for a person who has chosen its place: on free ports, and in a temporary
 // folder unless it is given one. Used by chaos runs, benchmarks, tests and `quorumlab/testing`.
-import { type ClusterEngine, openClusterFolder } from './cluster-folder.ts';
+import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
+import { openClusterFolder } from './cluster-folder.ts';
 import { LocalCluster, type LocalClusterOptions } from './local-cluster.ts';
 import { choosePorts } from './node-ports.ts';
 

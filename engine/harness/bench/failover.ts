@@ -1,12 +1,13 @@
 // Measures failovers as a client sees them: the time from the last acknowledged write before the leader was killed to the
 // first one after. The same on our own nodes and on members of etcd.
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, createClient } from '../../client/client.ts';
 import { ClientError } from '../../client/client-error.ts';
 import { createChildProcessLauncher } from '../../cluster/local/child-process-launcher.ts';
-import type { ClusterEngine } from '../../cluster/local/cluster-folder.ts';
 import type { LocalCluster } from '../../cluster/local/local-cluster.ts';
 import { startLocalCluster } from '../../cluster/local/start-local-cluster.ts';
+import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
 
 export interface FailoverOptions {
   engine: ClusterEngine;

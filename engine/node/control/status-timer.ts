@@ -1,5 +1,6 @@
 // When a node reports its status: whenever the time is a multiple of the interval, so that all nodes do at the same moments and
 // their figures can be compared. Under heavy load less often, since each report takes the time of dozens of writes.
+import { profileOf } from '../../protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 
 const INTERVAL_MS_MIN = 20;
@@ -45,7 +46,7 @@ export class StatusTimer {
 
 function isBusy(before: NodeStatus | null, status: NodeStatus | null): boolean {
   // The status of an etcd member is sent by a process of its own, and costs the member nothing.
-  if (before === null || status === null || status.etcd !== undefined) return false;
+  if (before === null || status === null || profileOf(status).isPolled) return false;
   const done = ({ raft, clients }: NodeStatus): number => raft.lastApplied + clients.readsTotal;
   const seconds = (status.process.uptimeMs - before.process.uptimeMs) / 1000;
   return done(status) - done(before) > BUSY_PER_SECOND * seconds;

@@ -191,10 +191,7 @@ export interface NodeStatus {
   process: ProcessStatus;
   faults: NodeFaults;
   alarms: readonly Alarm[];
-  /**
-   * Only of etcd. It tells nothing about its vote, its log and its timers, nor how many keys there are: what this status says
-   * about them means nothing and must not be shown.
-   */
+  /** Present only for etcd. `reports` in engine-profile.ts says which of the other fields hold real values. */
   etcd?: EtcdFigures;
 }
 

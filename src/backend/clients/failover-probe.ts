@@ -1,9 +1,11 @@
 // Finds out for the failover stopwatch whether the cluster works again, without writing to it.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Client } from '../../../engine/client/client.ts';
 import type { ProbeAnswer } from '../../../engine/cluster/failover/failover-stopwatch.ts';
+import type { EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
 const LOOK_INTERVAL_MS = 20;
@@ -11,7 +13,7 @@ const LOOK_INTERVAL_MS = 20;
 const SETTLED_MS = 2000;
 
 export interface FailoverProbeOptions {
-  isEtcd: boolean;
+  profile: Pick<EngineProfile, 'stallsEarlyReads'>;
   client: () => Pick<Client, 'get'>;
   view: () => Pick<ClusterView, 'nodes'>;
   /** Milliseconds since 1970. */
@@ -31,8 +33,8 @@ export class FailoverProbe {
 
   /** Rejects when nothing shows within the time that the cluster works. `lostTerm`: that of the leader who is missed. */
   ask(deadlineMs: number, lostTerm: number): Promise<ProbeAnswer> {
-    const { isEtcd, view, now } = this.#options;
-    if (!isEtcd) return this.#read(deadlineMs);
+    const { profile, view, now } = this.#options;
+    if (!profile.stallsEarlyReads) return this.#read(deadlineMs);
     // etcd 3.4 drops a read that reaches a new leader before its first commit, and holds back all others for seven seconds.
     const term = leaderOf(view())?.status?.raft.currentTerm;
     if (term !== undefined && term !== this.#seen.term) this.#seen = { term, at: now() };

@@ -1,18 +1,16 @@
 // Opens the folder of the panel's cluster, and chooses the ports of its nodes.
-import { findEtcd } from '../../../engine/cluster/etcd/etcd-process.ts';
+
+import { CLUSTER_ENGINES, ENGINES } from '../../../engine/cluster/engines.ts';
 import {
-  type ClusterEngine,
   type ClusterFolder,
   FolderInUse,
   openClusterFolder,
-  PANEL_FOLDERS,
+  panelFolder,
 } from '../../../engine/cluster/local/cluster-folder.ts';
 import { choosePorts, type NodePorts, type PortWishes } from '../../../engine/cluster/local/node-ports.ts';
+import type { ClusterEngine, EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { ANOTHER_FOLDER } from '../app-paths.ts';
-
-/** Members of etcd keep the ports that they began with: not those of our own nodes, beside which they are often started. */
-const ETCD_FIRST_PORT = 7011;
 
 export interface WantedCluster {
   /** Null: a temporary folder, which is deleted at the end. */
@@ -48,7 +46,9 @@ export async function openCluster({
   ports,
 }: WantedCluster): Promise<OpenCluster> {
   // A folder that was chosen may hold a cluster of etcd alone.
-  const isFound = engine === undefined && dataDir?.endsWith(PANEL_FOLDERS.etcd);
+  const isFound =
+    engine === undefined &&
+    CLUSTER_ENGINES.some((other) => other !== 'quorumlab' && dataDir?.endsWith(panelFolder(other)));
   const wayOut = `${ANOTHER_FOLDER}${isFound ? ', or --engine quorumlab for our own nodes' : ''}`;
   const open = (path: string | null) => openClusterFolder({ path, nodes, engine, wayOut });
   const folder = await open(dataDir).catch((error: unknown) => {
@@ -56,15 +56,16 @@ export async function openCluster({
     throw error;
   });
   const isOther = folder.ephemeral && dataDir !== null;
-  const usual = folder.engine === 'etcd' ? ETCD_FIRST_PORT : undefined;
+  const { profile, firstPort, hasFixedPorts, checkInstalled } = ENGINES[folder.engine];
   // The cluster of the other program may come back to the usual ports.
-  const wishes = ports === 'any' || isOther ? { anyPorts: true } : { firstPort: ports ?? usual };
+  const wishes = ports === 'any' || isOther ? { anyPorts: true } : { firstPort: ports ?? firstPort };
   const why = isOther ? [`Another program has ${dataDir}: this cluster is a temporary one`] : [];
   let notes: readonly string[] = [];
   const moved = new Set<NodeId>();
   const choose = async () => {
     const chosen = await choosePorts(folder, wishes);
-    if (folder.engine === 'etcd') await mustRunEtcd(chosen.moved);
+    await checkInstalled();
+    if (hasFixedPorts) refuseMoved(profile, chosen.moved);
     notes = [...why, ...chosen.notes];
     for (const { nodeId } of chosen.moved) moved.add(nodeId);
     return chosen.ports;
@@ -80,12 +81,11 @@ export async function openCluster({
   }
 }
 
-async function mustRunEtcd(moved: readonly NodePorts[]): Promise<void> {
-  await findEtcd();
+function refuseMoved({ label }: EngineProfile, moved: readonly NodePorts[]): void {
   if (moved.length === 0) return;
   const names = moved.map(({ nodeId }) => `n${nodeId}`).join(', ');
   throw new Error(
-    `The ports where members of etcd look for ${names} are taken. End what uses them, or start this one first: ` +
+    `The ports where members of ${label} look for ${names} are taken. End what uses them, or start this one first: ` +
       'our own nodes go to other ports.',
   );
 }

@@ -1,32 +1,39 @@
-// Which console commands and lessons make no sense on a cluster of etcd, and why.
+// Which console commands and lessons a kind of cluster does not support, and why.
 
-import { ETCD_REFUSALS, linkRefusal } from '../../../engine/cluster/etcd/refusals.ts';
-import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import {
+  type Capability,
+  type ClusterEngine,
+  linkRefusal,
+  PROFILES,
+} from '../../../engine/protocol/control/engine-profile.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 
-const COMMANDS: { readonly [Type in ConsoleCommand['type']]?: string } = {
-  ...{ campaign: ETCD_REFUSALS.campaign, snapshot: ETCD_REFUSALS.snapshot, wipe: ETCD_REFUSALS.wipe },
-  ...{ fault: ETCD_REFUSALS.disks, powerCut: ETCD_REFUSALS.disks, corrupt: ETCD_REFUSALS.disks },
-  ...{
-    memberAdd: ETCD_REFUSALS.members,
-    memberPromote: ETCD_REFUSALS.members,
-    memberRemove: ETCD_REFUSALS.members,
-  },
+const NEEDED_FOR: { readonly [Type in ConsoleCommand['type']]?: Capability } = {
+  campaign: 'elections',
+  snapshot: 'snapshots',
+  wipe: 'wipe',
+  fault: 'disks',
+  powerCut: 'disks',
+  corrupt: 'disks',
+  memberAdd: 'members',
+  memberPromote: 'members',
+  memberRemove: 'members',
 };
 
 /** Null when the command can be carried out. */
 export function commandRefusal(engine: ClusterEngine, command: ConsoleCommand): string | null {
-  if (engine !== 'etcd') return null;
-  if (command.type === 'link') return linkRefusal(command.effect);
-  return COMMANDS[command.type] ?? null;
+  const profile = PROFILES[engine];
+  if (command.type === 'link') return linkRefusal(profile, command.effect);
+  const needed = NEEDED_FOR[command.type];
+  return needed === undefined ? null : (profile.unsupported[needed] ?? null);
 }
 
 /** Null when the lesson can be taken. */
 export function lessonRefusal(engine: ClusterEngine, { steps, timeouts }: Lesson): string | null {
-  if (engine !== 'etcd') return null;
-  if (Object.keys(timeouts).length > 0) return ETCD_REFUSALS.timeouts;
+  const { unsupported } = PROFILES[engine];
+  if (unsupported.timeouts !== undefined && Object.keys(timeouts).length > 0) return unsupported.timeouts;
   for (const line of steps.flatMap((step) => step.do)) {
     // Whom a $name means does not matter here.
     const parsed = parseConsoleLine(line.replace(/\$[a-z]+/g, 'n1'));

@@ -2,7 +2,7 @@
 
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
-import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';

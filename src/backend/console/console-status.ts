@@ -11,6 +11,7 @@ import {
   membersOf,
   votingSides,
 } from '../../../engine/analysis/model/membership.ts';
+import { reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 
 export function statusLines(view: ClusterView): ConsoleLine[] {
@@ -38,7 +39,7 @@ function statusLine({ process, status }: NodeView): ConsoleLine {
     return { tone: 'table', text: `${name}  ${process.state}  ${why}` };
   }
   const { role, currentTerm, commitIndex, lastApplied, lastIndex } = status.raft;
-  const last = status.etcd === undefined ? `last ${lastIndex}  ` : '';
+  const last = reports(status, 'log') ? `last ${lastIndex}  ` : '';
   const hasVote = !status.alarms.includes('refetching');
   const part = status.raft.configuration.learners.includes(process.nodeId) ? 'learner' : role;
   const shown = process.state === 'running' ? (hasVote ? part : 'no vote yet') : process.state;

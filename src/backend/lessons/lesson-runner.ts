@@ -2,7 +2,7 @@
 
 import type { ClusterView, LessonView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CallArgument, LessonBrief } from '../../shared/contract.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
@@ -130,8 +130,10 @@ export class LessonRunner {
   }
 
   #mustMakeSense(lesson: Lesson): void {
-    const refusal = lessonRefusal(this.#options.engine, lesson);
-    if (refusal !== null) throw new Error(`"${lesson.title}" cannot be taken on etcd: ${refusal}.`);
+    const { engine } = this.#options;
+    const refusal = lessonRefusal(engine, lesson);
+    if (refusal !== null)
+      throw new Error(`"${lesson.title}" cannot be taken on ${PROFILES[engine].label}: ${refusal}.`);
   }
 }
 

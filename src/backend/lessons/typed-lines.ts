@@ -3,8 +3,8 @@
 import { Playback } from '../../../engine/analysis/playback/playback.ts';
 import { excerptOf } from '../../../engine/analysis/playback/trim-recording.ts';
 import { readTape } from '../../../engine/analysis/recording/reader.ts';
-import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { draftLesson, type TypedLine } from '../../shared/lessons/draft-lesson.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
@@ -52,7 +52,7 @@ export class TypedLines {
     const playback = new Playback(readTape(texts.join('')));
     return draftLesson(lately, {
       ...{ viewAt: (at) => playback.viewAt(at), now },
-      canSetTimeouts: engine !== 'etcd',
+      canSetTimeouts: PROFILES[engine].unsupported.timeouts === undefined,
     });
   }
 }

@@ -6,6 +6,7 @@ import type { Client } from '../../../engine/client/client.ts';
 import { FailoverStopwatch } from '../../../engine/cluster/failover/failover-stopwatch.ts';
 import type { ClusterFolder } from '../../../engine/cluster/local/cluster-folder.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import { FailoverProbe } from '../clients/failover-probe.ts';
 import { type OwnCluster, PanelClients } from '../clients/panel-clients.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
@@ -64,7 +65,7 @@ function createStopwatch(
   client: () => Client,
 ): FailoverStopwatch {
   const probe = new FailoverProbe({
-    isEtcd: engine === 'etcd',
+    profile: PROFILES[engine],
     client,
     view: () => recorder.view(),
     now: wallClockMs,

@@ -1,6 +1,8 @@
 // The lowest layer of the local backend: the node processes. It reports through events and knows no other part.
+
 import { EventEmitter } from 'node:events';
 import type { AttachedListener } from '../../../engine/cluster/attach/attached-cluster.ts';
+import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { OpenCluster } from '../cluster/open-cluster.ts';
 import { Supervisor } from '../cluster/supervisor.ts';
@@ -46,8 +48,8 @@ export function createProcessParts(
     random: randomOf(options, 'faults'),
     outsiders: () => outsiders.addresses,
     listener: {
-      // The lists of etcd's members are the panel's own.
-      ...(folder.engine === 'etcd' ? nodes : outsiders.ofOwnNodes),
+      // If members cannot be added, the nodes list only the members that the backend has started.
+      ...(PROFILES[folder.engine].unsupported.members === undefined ? outsiders.ofOwnNodes : nodes),
       onRemark: (text, nodeId) => events.emit('notice', text, nodeId),
       onDisruption: (nodeId) => events.emit('disruption', nodeId),
       onCluster: (clusterId) => events.emit('cluster', clusterId),

@@ -7,7 +7,7 @@ import type { TapeLine } from '../../../engine/analysis/model/recording-line.ts'
 import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client.ts';
 import type { FailoverStopwatch } from '../../../engine/cluster/failover/failover-stopwatch.ts';
-import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import { type AnsweredOperation, ClientJudge } from './client-checker.ts';
 import { observedClient } from './observed-client.ts';
 import { SlowOperations } from './slow-operations.ts';
@@ -30,8 +30,7 @@ export class LiveJudge {
     stopwatch: Pick<FailoverStopwatch, 'unanswered'>,
     engine: ClusterEngine,
   ) {
-    // The index in etcd's answers is its revision.
-    this.#answersNameEntries = engine !== 'etcd';
+    this.#answersNameEntries = PROFILES[engine].replyIndex === 'index';
     this.#stopwatch = stopwatch;
     this.#tell = tell;
   }

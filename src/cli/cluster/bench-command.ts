@@ -4,8 +4,7 @@
 import { writeFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
-import { findEtcd } from '../../../engine/cluster/etcd/etcd-process.ts';
-import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import { findEtcd } from '../../../engine/cluster/find-etcd.ts';
 import { compare, SHAPES } from '../../../engine/harness/bench/comparison.ts';
 import { measureFailovers } from '../../../engine/harness/bench/failover.ts';
 import { measureProfile } from '../../../engine/harness/bench/profile.ts';
@@ -14,6 +13,7 @@ import { redisBytesPerKey } from '../../../engine/harness/bench/redis-memory.ts'
 import { STORE_NAMES, type StoreName } from '../../../engine/harness/bench/stores.ts';
 import { measureVolume, VALUES_KIB } from '../../../engine/harness/bench/volume.ts';
 import { measureWatched } from '../../../engine/harness/bench/watched.ts';
+import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
 import { CliExitCode } from '../common/exit-code.ts';

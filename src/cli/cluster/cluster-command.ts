@@ -1,10 +1,11 @@
 // cluster: runs a cluster on this machine without the panel.
+
 import { type Command, Option } from 'commander';
-import { findEtcd } from '../../../engine/cluster/etcd/etcd-process.ts';
+import { ENGINES } from '../../../engine/cluster/engines.ts';
 import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
 import {
-  type ClusterEngine,
   type ClusterFolder,
+  findAnyClusterIn,
   findClusterIn,
   openClusterFolder,
 } from '../../../engine/cluster/local/cluster-folder.ts';
@@ -15,6 +16,7 @@ import { choosePorts, FIRST_PORT, HOST, type NodePorts } from '../../../engine/c
 import { TapeFile } from '../../../engine/cluster/local/recording-file.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import { SentinelServer } from '../../../engine/cluster/sentinel/sentinel-server.ts';
+import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { LAST_RESORT } from '../../../engine/protocol/control/last-resort.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
@@ -46,9 +48,6 @@ interface ClusterFlags {
 }
 
 const SENTINEL_PORT = 26_379;
-const DATA_DIRS: Readonly<Record<ClusterEngine, string>> = {
-  ...{ quorumlab: 'quorumlab-data', etcd: 'quorumlab-etcd-data' },
-};
 const LEADER_DEADLINE_MS = 30_000;
 const STATUS_INTERVAL_MS = 200;
 
@@ -62,7 +61,7 @@ export function addCluster(program: Command): void {
         integer(1, 65_000),
       ),
     )
-    .option('--data-dir <dir>', `where the data lives (default: ${DATA_DIRS.quorumlab})`)
+    .option('--data-dir <dir>', `where the data lives (default: ${ENGINES.quorumlab.cliDir})`)
     .addOption(engineOption())
     .option('--ephemeral', 'keep the data in a temporary folder, removed at the end')
     .option('--restart', 'start a node that dies again; without it, it stays dead')
@@ -118,10 +117,10 @@ async function runCluster(flags: ClusterFlags): Promise<void> {
   const launcher = createChildProcessLauncher({ entryPath: findNodeEntry() });
   const folder = await openFolder(flags);
   try {
-    if (folder.engine === 'etcd' && flags.as === 'sentinel') {
-      throw new UsageError('a Redis Sentinel cannot tell of etcd, which speaks no Redis: leave out --as');
-    }
-    if (folder.engine === 'etcd') await findEtcd().catch(unavailable);
+    const { profile, checkInstalled } = ENGINES[folder.engine];
+    const refusal = flags.as === 'sentinel' ? profile.unsupported.sentinel : undefined;
+    if (refusal !== undefined) throw new UsageError(refusal);
+    await checkInstalled().catch(unavailable);
     const ports = await portsFor(folder, flags);
     if (!stop.isWanted()) await superviseUntilStopped(flags, { folder, ports, launcher, stop });
   } finally {
@@ -136,14 +135,14 @@ function unavailable(error: Error): never {
 async function openFolder({
   ephemeral,
   engine,
-  dataDir = DATA_DIRS[engine ?? 'quorumlab'],
+  dataDir = ENGINES[engine ?? 'quorumlab'].cliDir,
   nodes,
 }: ClusterFlags): Promise<ClusterFolder> {
   // One of the other engine is refused when it is opened.
   const path = ephemeral
     ? null
     : (findClusterIn(dataDir, engine) ??
-      findClusterIn(dataDir, engine === undefined ? 'etcd' : undefined) ??
+      (engine === undefined ? findAnyClusterIn(dataDir) : findClusterIn(dataDir)) ??
       dataDir);
   const folder = await openClusterFolder({
     path,
@@ -376,5 +375,6 @@ function introduce(
     `Up in ${Math.round(elapsedMs)} ms. Data: ${folder.path}${folder.ephemeral ? ' (removed at the end)' : ''}`,
   );
   printLine(`Try: ${pc.bold(`quorumlab set greeting hello -e ${endpoints}`)}   Stop: Ctrl-C`);
-  if (folder.engine === 'etcd') printLine(`And: ${pc.bold(`etcdctl --endpoints ${endpoints} get greeting`)}`);
+  if (ENGINES[folder.engine].profile.tool === 'etcdctl')
+    printLine(`And: ${pc.bold(`etcdctl --endpoints ${endpoints} get greeting`)}`);
 }

@@ -1,6 +1,7 @@
 // --engine: what the nodes of a cluster are, for each command that starts one.
+
 import { Option } from 'commander';
-import { CLUSTER_ENGINES } from '../../../engine/cluster/local/cluster-folder.ts';
+import { CLUSTER_ENGINES } from '../../../engine/cluster/engines.ts';
 
 export function engineOption(): Option {
   return new Option(

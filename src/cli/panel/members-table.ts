@@ -4,6 +4,7 @@ import type { ClusterView, NodeView } from '../../../engine/analysis/model/clust
 import { otherLeaderOf } from '../../../engine/analysis/model/disagreement.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { followedLeader, spareVoters, votingSides } from '../../../engine/analysis/model/membership.ts';
+import { reportedFigures } from '../../../engine/analysis/model/reported.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { pc } from '../common/colours.ts';
 import { type Cell, plainTable } from '../common/plain-table.ts';
@@ -70,7 +71,7 @@ function sizeWords(bytes: number): string {
 }
 
 function storeBytes({ status }: NodeView): number {
-  return status?.etcd?.storeBytes ?? status?.disk.bytes ?? 0;
+  return (status && reportedFigures(status).storeBytes) ?? 0;
 }
 
 function summary(view: View, nameOf: (nodeId: NodeId) => string): string {

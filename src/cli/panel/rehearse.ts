@@ -1,11 +1,12 @@
 // Runs lessons, each on a new cluster, and prints whether everything was as expected.
+
 import { randomInt } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { tallyWords } from '../../../engine/analysis/model/lesson-text.ts';
 import { excerptOf } from '../../../engine/analysis/playback/trim-recording.ts';
 import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
-import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
 import { lessonRefusal } from '../../backend/cluster/unsupported.ts';
 import { lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';

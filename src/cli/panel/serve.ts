@@ -1,8 +1,9 @@
 // The browser host: serves the panel to a browser on this machine, over a cluster of its own or one that somebody else has
 // started. For machines without a display or without Electron.
+
 import { resolve } from 'node:path';
 import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
-import type { ClusterEngine } from '../../../engine/cluster/local/cluster-folder.ts';
+import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import {
   clusterDirIn,
   defaultDataDir,

@@ -1,5 +1,7 @@
 // What the window does with keys.
+
 import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
+import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { AttachedTo, CallArgument } from '../../shared/contract.ts';
 import { count } from '../model/text/format.ts';
 import { keyWords } from '../model/text/keys.ts';
@@ -48,11 +50,14 @@ export function keyActions(options: KeyActionsOptions) {
   };
 }
 
+const WRITE_VERBS = { quorumlab: { set: 'set', delete: 'delete' }, etcdctl: { set: 'put', delete: 'del' } };
+
 /** The same write as a command in a terminal, with the cluster's own tool. */
 function writeCommand({ key, value }: CallArgument<'keys:write'>, attached: AttachedTo | null): string {
-  const isEtcd = attached?.engine === 'etcd';
+  const { tool } = PROFILES[attached?.engine ?? 'quorumlab'];
+  const verbs = WRITE_VERBS[tool];
   const name = keyWords(key);
-  if (value === null) return isEtcd ? `etcdctl del ${name}` : `quorumlab delete ${name}`;
+  if (value === null) return `${tool} ${verbs.delete} ${name}`;
   const size = `(${count(value.bytes.length)} bytes)`;
-  return isEtcd ? `etcdctl put ${name} ${size}` : `quorumlab set ${name} ${size}`;
+  return `${tool} ${verbs.set} ${name} ${size}`;
 }

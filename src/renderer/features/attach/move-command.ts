@@ -2,6 +2,7 @@
 
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
+import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { AttachedTo } from '../../../shared/contract.ts';
 
@@ -11,7 +12,7 @@ export function moveCommand(
   attached: Pick<AttachedTo, 'engine' | 'target'> | null,
 ): string {
   const address = leaderOf(view)?.process.clientAddress ?? '';
-  if (attached?.engine === 'etcd') {
+  if (attached !== null && PROFILES[attached.engine].tool === 'etcdctl') {
     const member = view.nodes.find(({ process }) => process.nodeId === nodeId)?.status?.etcd?.memberId ?? '';
     const scheme = attached.target.startsWith('https:') ? 'https://' : '';
     return `etcdctl --endpoints ${scheme}${address} move-leader ${member}`;

@@ -1,9 +1,11 @@
 // The charts tab: throughput, write latency, replication lag and sync time, with what happened marked in each.
+
 import { useMemo, useRef } from 'react';
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { isEtcd, isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import { followedLeader } from '../../../../engine/analysis/model/membership.ts';
+import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
+import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { Button } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { nodeColour, nodeDash, nodeName } from '../../model/text/appearance.ts';
@@ -68,10 +70,10 @@ export function ChartsPanel() {
     pastAt === null ? 'The first figures arrive within seconds.' : 'No figures were recorded up to here.';
   const none = rows.length < 2 ? waiting : null;
   const canLoad = useCan('processes');
-  const hasLateReads = useView(isEtcd);
+  const hasLateReads = useView((view) => profilesIn(view).some(({ isPolled }) => isPolled));
   const noLag = useView(noLagWords);
-  const isOwn = useView(({ nodes }) =>
-    nodes.some(({ status }) => status !== null && !isForeign(status) && !status.etcd),
+  const reportsLatency = useView(({ nodes }) =>
+    nodes.some(({ status }) => status !== null && reports(status, 'writeLatency')),
   );
   const charts: readonly ChartProps[] = [
     {
@@ -86,7 +88,7 @@ export function ChartsPanel() {
       series: LATENCY,
       format: milliseconds,
       axisFormat: axisMs,
-      empty: none ?? noLatency(rows, { canLoad, isOwn }),
+      empty: none ?? noLatency(rows, { canLoad, reportsLatency }),
     },
     {
       title: 'Replication lag, entries',
@@ -127,11 +129,13 @@ function noLagWords(view: ClusterView): string {
 /** Null when there is something to draw. */
 function noLatency(
   rows: readonly ChartRow[],
-  { canLoad, isOwn }: { canLoad: boolean; isOwn: boolean },
+  { canLoad, reportsLatency }: { canLoad: boolean; reportsLatency: boolean },
 ): string | null {
   if (rows.some(({ p50 }) => p50 !== null)) return null;
   if (rows.some(({ writes }) => writes > 0))
-    return isOwn ? 'The leader has not told it yet.' : 'These nodes do not tell how long a write takes.';
+    return reportsLatency
+      ? 'The leader has not told it yet.'
+      : 'These nodes do not tell how long a write takes.';
   return `No write in this time.${canLoad ? ' Start the load or set a key.' : ''}`;
 }
 

@@ -1,8 +1,9 @@
 // One line of the console and its answer, with the receipt folded away.
+
 import { ChevronRight } from 'lucide-react';
 import { type CSSProperties, memo, useState } from 'react';
 import type { ConsoleLine } from '../../../../engine/analysis/model/console-line.ts';
-import { isEtcd } from '../../../../engine/analysis/model/external-nodes.ts';
+import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
 import type { ConsoleReply } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
 import { namesIn } from '../../model/text/appearance.ts';
@@ -114,7 +115,7 @@ function Receipt({ receipt }: { receipt: NonNullable<ConsoleReply['receipt']> })
   const name = namesIn(live).get(node) ?? `n${node}`;
   const facts = [
     ['served by', name],
-    [isEtcd(live) ? 'revision' : 'index', index === null ? UNKNOWN : count(index)],
+    [profilesIn(live)[0]?.replyIndex ?? 'index', index === null ? UNKNOWN : count(index)],
     ['term', term === null ? UNKNOWN : count(term)],
     ['attempts', count(attempts)],
     ['took', milliseconds(elapsedMs)],

@@ -1,8 +1,9 @@
 // The right column: everything the selected node said about itself.
+
 import { Radio } from 'lucide-react';
 import { useEffect, useRef } from 'react';
 import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
+import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { EmptyState } from '../../components/empty-state.tsx';
 import { RoleGlyph } from '../../components/role-glyph.tsx';
@@ -130,14 +131,14 @@ function NodeDetails({ node }: { node: NodeView }) {
           <HardStateSection status={status} />
           <SoftStateSection status={status} />
           <EntriesSection status={status} />
-          {past || isForeign(status) ? null : <ProgressSection raft={status.raft} />}
-          {isForeign(status) ? null : (
+          {past || !reports(status, 'progress') ? null : <ProgressSection raft={status.raft} />}
+          {reports(status, 'disk') ? (
             <>
               <LogSection disk={status.disk} keyspace={status.keyspace} />
               <SnapshotsSection nodeId={node.process.nodeId} disk={status.disk} />
-              <LinksSection links={status.links} />
             </>
-          )}
+          ) : null}
+          {reports(status, 'links') ? <LinksSection links={status.links} /> : null}
         </>
       ) : (
         <EtcdSections status={status} etcd={status.etcd} />

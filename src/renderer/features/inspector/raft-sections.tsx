@@ -1,7 +1,8 @@
 // What the node's Raft says: hard state, soft state, and a leader's view of its followers.
 
-import { isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
 import { entriesBehind } from '../../../../engine/analysis/model/lag.ts';
+import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
+import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
 import type {
   FollowerProgress,
   NodeStatus,
@@ -29,13 +30,13 @@ const LATE_MS = 250;
 
 export function HardStateSection({ status }: { status: NodeStatus }) {
   const { raft } = status;
-  const noVote = isForeign(status) ? UNKNOWN : 'nobody';
+  const { votedFor } = reportedFigures(status);
   return (
     <Section title="Hard state" aside={hardStateWords(raft.hardStateSynced)}>
       <Facts
         facts={[
           ['Term', count(raft.currentTerm)],
-          ['Voted for', raft.votedFor === 0 ? noVote : briefName(raft.votedFor)],
+          ['Voted for', votedFor === undefined ? UNKNOWN : votedFor === 0 ? 'nobody' : briefName(votedFor)],
         ]}
       />
     </Section>
@@ -44,14 +45,14 @@ export function HardStateSection({ status }: { status: NodeStatus }) {
 
 /** It may be ahead of the disk, and keeps entries for followers that the disk has only in a snapshot. */
 export function EntriesSection({ status }: { status: NodeStatus }) {
-  const { firstIndex, lastIndex, lastLogTerm } = status.raft;
+  const { lastIndex, lastLogTerm } = reportedFigures(status);
   return (
-    <Section title="Log" aside={isForeign(status) ? undefined : 'in memory'}>
+    <Section title="Log" aside={profileOf(status).isPartial ? undefined : 'in memory'}>
       <Facts
         facts={[
-          ['First index', count(firstIndex)],
-          ['Last index', toldCount(status, lastIndex)],
-          ['Last term', lastLogTerm === 0 && lastIndex > 0 ? UNKNOWN : toldCount(status, lastLogTerm)],
+          ['First index', count(status.raft.firstIndex)],
+          ['Last index', toldCount(lastIndex)],
+          ['Last term', toldCount(lastLogTerm)],
         ]}
       />
     </Section>
@@ -60,6 +61,7 @@ export function EntriesSection({ status }: { status: NodeStatus }) {
 
 export function SoftStateSection({ status }: { status: NodeStatus }) {
   const { raft } = status;
+  const { commitIndex, lastApplied } = reportedFigures(status);
   const granted = raft.votes.filter((vote) => vote.granted).map((vote) => nodeName(vote.id));
   const campaigns = raft.role === 'candidate' || raft.role === 'preCandidate';
   return (
@@ -67,9 +69,9 @@ export function SoftStateSection({ status }: { status: NodeStatus }) {
       <Facts
         facts={[
           ['Leader', raft.leaderId === 0 ? 'unknown' : <LeaderOf key="leader" nodeId={raft.leaderId} />],
-          ['Commit', toldCount(status, raft.commitIndex)],
+          ['Commit', toldCount(commitIndex)],
           ['Timeout', raft.electionTimeoutMs === 0 ? UNKNOWN : milliseconds(raft.electionTimeoutMs)],
-          ['Applied', toldCount(status, raft.lastApplied)],
+          ['Applied', toldCount(lastApplied)],
           ...(campaigns ? [['Votes', granted.length === 0 ? 'none yet' : listed(granted)] as const] : []),
           ...(raft.leadTransferee === 0 ? [] : [['Hands to', nodeName(raft.leadTransferee)] as const]),
         ]}

@@ -1,6 +1,8 @@
 // The keys of the cluster: a list that is as long as it likes, and everything about one of them.
+
 import { Download, Ellipsis, KeyRound, Plus, RotateCw, Trash2, Upload, X } from 'lucide-react';
 import { useMemo, useState } from 'react';
+import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { PATTERN_CHARACTERS } from '../../../shared/key-view.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
@@ -115,8 +117,9 @@ interface HeadProps {
 function Head(props: HeadProps) {
   const { ui } = usePanel();
   const actions = useActions();
-  // etcd does not tell how many there are.
-  const isCounted = useView(({ nodes }) => nodes.every(({ status }) => status?.etcd === undefined));
+  const isCounted = useView(({ nodes }) =>
+    nodes.every(({ status }) => status === null || reports(status, 'keyCount')),
+  );
   // A node that is cut off or paused says how many there were.
   const total = useView(({ nodes }) => {
     const told = nodes.flatMap(({ status }) => status?.keyspace ?? []);

@@ -4,6 +4,7 @@
 import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import { membershipOf, membersOf } from '../../../../engine/analysis/model/membership.ts';
+import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
@@ -118,14 +119,14 @@ function logOf(node: NodeView): KnownLog | null {
       lastTerm: 0,
     };
   }
-  const { raft, etcd, disk } = node.status ?? node.lastWords ?? {};
-  // etcd tells nothing about its log.
-  if (raft === undefined || etcd !== undefined) return null;
+  const status = node.status ?? node.lastWords;
+  if (status === null || !reports(status, 'log')) return null;
+  const { raft, disk } = status;
   const { firstIndex, lastIndex, logTerms } = raft;
   const runs = logTerms.map(([first, term], position) => {
     return { first, term, last: (logTerms[position + 1]?.[0] ?? lastIndex + 1) - 1 };
   });
-  const snapshotIndex = Math.max(0, ...(disk?.snapshots ?? []).map(({ index }) => index));
+  const snapshotIndex = Math.max(0, ...(disk.snapshots ?? []).map(({ index }) => index));
   const oldest = runs[0]?.first ?? lastIndex + 1;
   if (oldest > firstIndex) runs.unshift({ first: firstIndex, last: oldest - 1, term: 0 });
   return {

@@ -1,12 +1,13 @@
 // The logs of the nodes at the moment that is shown.
+
 import { useRef } from 'react';
-import { isEtcd } from '../../../../engine/analysis/model/external-nodes.ts';
+import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
 import { useView } from '../../store/panel-context.tsx';
 import { type Logs, logsOf } from './node-logs.ts';
 
-/** False for etcd, which tells nothing about its log. */
+/** Whether the nodes report their logs. */
 export function useHasLogs(): boolean {
-  return !useView(isEtcd);
+  return useView((view) => profilesIn(view).every(({ reports }) => reports.includes('log')));
 }
 
 /** Returns the same object until a log has changed, so that not every status causes a redraw. */

@@ -2,8 +2,9 @@
 
 import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { otherLeaderOf } from '../../../../engine/analysis/model/disagreement.ts';
-import { isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
+import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
+import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { alarmWords } from '../../model/text/alarms.ts';
@@ -69,6 +70,7 @@ function Member({ view, node }: { view: ClusterView; node: NodeView }) {
     );
   }
   const { raft, disk, alarms, etcd } = status;
+  const { commitIndex, lastApplied, storeBytes } = reportedFigures(status);
   const term = leaderOf(view)?.status?.raft.currentTerm;
   const isOther = otherLeaderOf(view, node) !== null;
   // etcd has more alarms than ours, and its own words for them.
@@ -78,15 +80,15 @@ function Member({ view, node }: { view: ClusterView; node: NodeView }) {
       {head}
       <td data-differs={isOther}>{followsWords(node)}</td>
       <td data-differs={term !== undefined && term !== raft.currentTerm}>{count(raft.currentTerm)}</td>
-      <td>{toldCount(status, raft.commitIndex)}</td>
-      <td>{toldCount(status, raft.lastApplied)}</td>
+      <td>{toldCount(commitIndex)}</td>
+      <td>{toldCount(lastApplied)}</td>
       <td>{latency(disk.syncP50Ms)}</td>
       <td>{tripWords(node)}</td>
       <td title={etcd?.quotaBytes == null ? undefined : `of ${bytes(etcd.quotaBytes)} at most`}>
-        {isForeign(status) ? UNKNOWN : bytes(etcd?.storeBytes ?? disk.bytes)}
+        {storeBytes === undefined ? UNKNOWN : bytes(storeBytes)}
       </td>
       <td className={troubles.length === 0 ? 'text-faint' : 'text-bad'}>
-        {troubles.join('; ') || (isForeign(status) ? UNKNOWN : 'none')}
+        {troubles.join('; ') || (reports(status, 'alarms') ? 'none' : UNKNOWN)}
       </td>
     </tr>
   );

@@ -1,13 +1,14 @@
 // The messages between the nodes and what clients asked for, as a space-time diagram: the last election while the window is live,
 // else what happened around the cursor, or what a checker points at.
+
 import { Download, Maximize2, ZoomIn, ZoomOut } from 'lucide-react';
 import { useCallback, useMemo, useState } from 'react';
 import { type Shape, svgOf } from '../../../../engine/analysis/diagram/drawing.ts';
 import { drawSpaceTime, FILE_SIZE, type SpaceTime } from '../../../../engine/analysis/diagram/space-time.ts';
 import { xAt } from '../../../../engine/analysis/diagram/space-time-scale.ts';
-import { isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
 import type { TapeVerdict } from '../../../../engine/analysis/model/recording-line.ts';
 import { wonElections } from '../../../../engine/analysis/timeline/outline.ts';
+import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { resolvedColour, useCanvas } from '../../components/use-canvas.ts';
 import { useSize } from '../../components/use-size.ts';
@@ -199,7 +200,9 @@ function Tip({ mark, isTimed, width }: { mark: Mark; isTimed: boolean; width: nu
 
 /** `above`: where the clients begin. */
 function Nothing({ above }: { above: number | undefined }) {
-  const isOthers = useView(({ nodes }) => nodes.some(({ status }) => status !== null && isForeign(status)));
+  const isOthers = useView(({ nodes }) =>
+    nodes.some(({ status }) => status !== null && profileOf(status).isPartial),
+  );
   const { tape } = usePanel();
   const at = useCluster(({ pastAt }) => pastAt);
   const spans = useTape(({ outline }) => outline?.spans);

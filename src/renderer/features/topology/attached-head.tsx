@@ -1,5 +1,7 @@
 // In place of the first button while the window shows a cluster that somebody else has started: which one, and the way back.
+
 import { Cable } from 'lucide-react';
+import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
 import { Button } from '../../components/button.tsx';
 import { milliseconds } from '../../model/text/format.ts';
 import { useActions, useAttached, useView } from '../../store/panel-context.tsx';
@@ -19,7 +21,7 @@ export function AttachedHead() {
       ) : null}
       <div className="experiment-words">
         <p className="experiment-headline">
-          Attached to {target} {engine === 'etcd' ? '(etcd)' : ''}
+          Attached to {target} {engine === 'quorumlab' ? '' : `(${PROFILES[engine].label})`}
         </p>
         <p className="text-dim">
           {gapMs === null

@@ -1,9 +1,12 @@
 // One node in the topology: its role, its figures, and the buttons to break it. A dead node is shown as dead at once, because the
 // state of its process counts before its last status.
+
 import { HardDrive, TriangleAlert } from 'lucide-react';
 import { memo } from 'react';
 import type { MemberChangeView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
 import { sameJson } from '../../../../engine/analysis/reducer/reduce.ts';
+import { profileOf, reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { diskFaultName, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { Hint } from '../../components/hint.tsx';
@@ -130,7 +133,7 @@ function drawnOf({ process, status, lastWords, disk, links }: NodeView) {
   const { role, currentTerm, leaderId, configuration, ...raft } = status.raft;
   return [
     ...[process, disk, links, role, currentTerm, leaderId, configuration],
-    ...[status.alarms, status.etcd !== undefined],
+    ...[status.alarms, profileOf(status).label],
     ...[raft.firstIndex, raft.lastIndex, raft.commitIndex, raft.lastApplied],
     ...[status.disk.syncP50Ms, Math.max(SYNC_HANGS_MS, status.disk.syncInFlightMs)],
   ];
@@ -224,21 +227,19 @@ function Trouble({ tone, words, hint }: { tone: 'bad' | 'warn'; words: string; h
 }
 
 function Figures({ node }: { node: NodeView }) {
-  const raft = node.status?.raft;
+  const figures = node.status && reportedFigures(node.status);
   const disk = node.status?.disk;
   const hangs = disk !== undefined && disk.syncInFlightMs > Math.max(SYNC_HANGS_MS, disk.syncP50Ms);
-  // etcd does not tell where its log ends.
-  const isEtcd = node.status?.etcd !== undefined;
-  const index = (value = 0) => (node.status === null ? UNKNOWN : toldCount(node.status, value));
+  const hasLog = node.status === null || reports(node.status, 'log');
   return (
     <dl className="node-figures">
       <div>
         <dt>Commit</dt>
-        <dd>{index(raft?.commitIndex)}</dd>
+        <dd>{toldCount(figures?.commitIndex)}</dd>
       </div>
       <div>
-        <dt>{isEtcd ? 'Applied' : 'Last entry'}</dt>
-        <dd>{index(isEtcd ? raft?.lastApplied : raft?.lastIndex)}</dd>
+        <dt>{hasLog ? 'Last entry' : 'Applied'}</dt>
+        <dd>{toldCount(hasLog ? figures?.lastIndex : figures?.lastApplied)}</dd>
       </div>
       <div>
         <dt className="flex items-center gap-1">

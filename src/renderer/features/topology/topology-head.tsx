@@ -1,8 +1,9 @@
 // The line above the topology: the experiment "Kill the leader", the majority that every write needs, and the button that adds a
 // node.
+
 import { Plus } from 'lucide-react';
-import { isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
 import { NODES_MAX } from '../../../../engine/analysis/model/membership.ts';
+import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { Button } from '../../components/button.tsx';
 import { Hint } from '../../components/hint.tsx';
 import { useActions, useCan, useCluster, useTape, useView } from '../../store/panel-context.tsx';
@@ -32,7 +33,9 @@ function Quorum() {
   const why = useView((view) => quorumSentence(view).why);
   // Tapes of other programs do not tell who reaches whom.
   const spare = useView((view) =>
-    view.nodes.some(({ status }) => status !== null && isForeign(status)) ? '' : quorumSentence(view).spare,
+    view.nodes.some(({ status }) => status !== null && !reports(status, 'links'))
+      ? ''
+      : quorumSentence(view).spare,
   );
   const isJoint = useView((view) => quorumSentence(view).isJoint);
   const holds = useView((view) => quorumSentence(view).holds);

@@ -1,7 +1,6 @@
 // The cluster's health in words. Says only what follows from what running nodes and their processes said.
 
 import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
 import { entriesBehind } from '../../../../engine/analysis/model/lag.ts';
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import {
@@ -10,6 +9,7 @@ import {
   membersOf,
   votingSides,
 } from '../../../../engine/analysis/model/membership.ts';
+import { profileOf, reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { alarmSentence } from '../text/alarms.ts';
 import { isDown, isUp, nodeName } from '../text/appearance.ts';
@@ -83,7 +83,7 @@ function rivalLeaders(nodes: readonly NodeView[]): string | null {
 function formerLeaders(view: ClusterView): string[] {
   const leader = currentLeader(view);
   return view.nodes.flatMap((node) =>
-    node !== leader && isUp(node) && node.status?.raft.role === 'leader' && isForeign(node.status)
+    node !== leader && isUp(node) && node.status?.raft.role === 'leader' && profileOf(node.status).isPartial
       ? `${nodeName(node.process.nodeId)} thinks it leads`
       : [],
   );
@@ -150,7 +150,7 @@ function catchingUp(view: ClusterView): string[] {
 /** Its process is there, but neither the panel nor the leader hears it: stopped by a signal from elsewhere, or in a debugger. */
 function silentNodes(view: ClusterView): string[] {
   const leader = currentLeader(view)?.status;
-  if (!leader || isForeign(leader)) return [];
+  if (!leader || !reports(leader, 'time')) return [];
   return view.nodes.flatMap(({ process: { nodeId, state }, status }) => {
     const isMissed = leader.raft.progress.some(({ id, recentActive }) => id === nodeId && !recentActive);
     const isSilent = state === 'running' && status !== null && leader.at - status.at > SILENT_MS;
@@ -162,7 +162,7 @@ function silentNodes(view: ClusterView): string[] {
 function silentLeader(view: ClusterView): string[] {
   const node = currentLeader(view);
   const leader = node?.status;
-  if (!leader || node.process.state !== 'running' || isForeign(leader)) return [];
+  if (!leader || node.process.state !== 'running' || !reports(leader, 'time')) return [];
   const isMissed = view.nodes.some(
     ({ process, status }) =>
       status?.alarms.includes('noQuorum') &&

@@ -1,6 +1,7 @@
 // The state of the link between two nodes, put together from the faults that each end says it has.
 
 import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import {
   type LinkEffect,
   type LinkFault,
@@ -123,7 +124,7 @@ function isConnected(node: NodeView, peer: NodeId): boolean {
 /** Only a leader's heartbeats make round trips, so an old figure outlives its leadership and its connection. etcd probes all. */
 function roundTrip({ process, status }: NodeView, peer: NodeView): number | null {
   if (process.state !== 'running' || peer.process.state === 'paused' || status === null) return null;
-  if (status.raft.role !== 'leader' && status.etcd === undefined) return null;
+  if (status.raft.role !== 'leader' && !reports(status, 'followerRoundTrips')) return null;
   const link = status.links.find((candidate) => candidate.peer === peer.process.nodeId);
   return link?.connected === true ? link.roundTripMs : null;
 }

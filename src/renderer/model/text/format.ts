@@ -1,8 +1,5 @@
 // Numbers as people read them. One precision rule for each unit, so that columns line up and never jump.
 
-import { isForeign } from '../../../../engine/analysis/model/external-nodes.ts';
-import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
-
 const WHOLE = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
 
 /** Shown where a figure is not known. */
@@ -81,9 +78,9 @@ function threeFigures(value: number): string {
   return value >= 9.995 ? value.toFixed(1) : value.toFixed(2);
 }
 
-/** A figure of a node's status. What the tape of another program does not tell is 0 there. */
-export function toldCount(status: NodeStatus, value: number): string {
-  return value === 0 && isForeign(status) ? UNKNOWN : count(value);
+/** Formats a number that a node may not have reported. */
+export function toldCount(value: number | undefined): string {
+  return value === undefined ? UNKNOWN : count(value);
 }
 
 /** Behind a time that was measured in a slowed cluster; else empty. */

@@ -1,15 +1,13 @@
 // Which cluster a folder has, also without its cluster.json.
+
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import {
-  type ClusterEngine,
-  findClusterIn,
-  openClusterFolder,
-} from '../../../../engine/cluster/local/cluster-folder.ts';
+import { findClusterIn, openClusterFolder } from '../../../../engine/cluster/local/cluster-folder.ts';
 import { writeNodeOwner } from '../../../../engine/node/disk/node-owner.ts';
+import type { ClusterEngine } from '../../../../engine/protocol/control/engine-profile.ts';
 
 let path: string;
 

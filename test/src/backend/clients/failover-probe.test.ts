@@ -1,6 +1,8 @@
 // How the panel learns that a cluster of etcd works again.
+
 import { expect, test, vi } from 'vitest';
 import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
 import { FailoverProbe } from '../../../../src/backend/clients/failover-probe.ts';
 import { sampleProcess, sampleStatus } from '../sample-values.ts';
 
@@ -15,7 +17,7 @@ test('by the first commit of a new leader, which is not asked before that, and b
   let [node, now] = [leading(7, 1000), 1000];
   const probe = new FailoverProbe({
     ...{ client: () => ({ get }), view: () => ({ nodes: [node] }) },
-    ...{ isEtcd: true, now: () => now, onRead: () => {} },
+    ...{ profile: PROFILES.etcd, now: () => now, onRead: () => {} },
   });
   await expect(probe.ask(1, 4)).rejects.toThrow();
   const answer = probe.ask(60_000, 4);

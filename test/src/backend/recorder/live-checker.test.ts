@@ -1,7 +1,8 @@
 // What clients were told, against what the nodes report later.
+
 import { expect, onTestFinished, test } from 'vitest';
 import type { Client } from '../../../../engine/client/client.ts';
-import type { ClusterEngine } from '../../../../engine/cluster/local/cluster-folder.ts';
+import type { ClusterEngine } from '../../../../engine/protocol/control/engine-profile.ts';
 import { LiveJudge } from '../../../../src/backend/recorder/live-checker.ts';
 
 /** n1 acknowledges entry 4 of term 1 and never reports it. Then n2 commits a log in which term 2 begins at `nextTermAt`. */

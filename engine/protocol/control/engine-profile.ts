@@ -1,0 +1,112 @@
+// Describes each kind of cluster: what it supports, and which status fields its nodes report.
+import type { LinkEffect } from './faults.ts';
+import type { NodeStatus } from './node-status.ts';
+
+/** An operation or fault that a kind of cluster may lack. */
+export type Capability =
+  | 'elections'
+  | 'snapshots'
+  | 'disks'
+  | 'wipe'
+  | 'loss'
+  | 'entries'
+  | 'members'
+  | 'timeouts'
+  | 'sentinel';
+
+/** A part of `NodeStatus`. The status of a node that does not report it holds a placeholder, which must not be shown. */
+export type StatusField =
+  /** The time at which the node built the status. */
+  | 'time'
+  /** The bounds and the terms of the log, and the vote that is stored with it. */
+  | 'log'
+  /** A leader's view of its followers. */
+  | 'progress'
+  | 'disk'
+  | 'links'
+  /** Round-trip times that every node measures. Without this field, only a leader measures them. */
+  | 'followerRoundTrips'
+  | 'alarms'
+  | 'keyCount'
+  | 'writeLatency';
+
+export interface EngineProfile {
+  label: string;
+  /** The capabilities that this kind lacks, each with the message to show, without its full stop. */
+  unsupported: Partial<Record<Capability, string>>;
+  reports: readonly StatusField[];
+  /** The status is assembled from the lines of a recording. A value that no line has set is 0. */
+  isPartial: boolean;
+  /** An adapter polls the node and builds its status. The client counters in that status are up to two seconds old. */
+  isPolled: boolean;
+  /** What the number in a reply to a client counts: log entries, or changes to the store. */
+  replyIndex: 'index' | 'revision';
+  /** A read that reaches a new leader before its first commit delays other reads. */
+  stallsEarlyReads: boolean;
+  /** The command-line client that example commands use. */
+  tool: 'quorumlab' | 'etcdctl';
+}
+
+const QUORUMLAB_PROFILE: EngineProfile = {
+  label: 'Quorumlab',
+  unsupported: {},
+  reports: ['time', 'log', 'progress', 'disk', 'links', 'alarms', 'keyCount', 'writeLatency'],
+  isPartial: false,
+  isPolled: false,
+  replyIndex: 'index',
+  stallsEarlyReads: false,
+  tool: 'quorumlab',
+};
+
+export const ETCD_PROFILE = {
+  label: 'etcd',
+  unsupported: {
+    elections: 'etcd starts no election when it is asked to: let the leader step down, or kill it',
+    disks:
+      'nothing stands between etcd and its disk that could fail or lose anything: kill or pause the node, or break its links',
+    snapshots: 'etcd takes its snapshots by itself, every 100,000 entries',
+    loss: 'members of etcd talk through TCP connections, which lose nothing: cut the link, or slow it',
+    entries: 'etcd does not show the entries of its log',
+    members: 'members of an etcd cluster are changed by its own tools: etcdctl member add, promote, remove',
+    timeouts: 'etcd draws its election timeouts at random, and they cannot be chosen for each node',
+    wipe: 'etcd takes no member back that has forgotten its votes: remove and add it with etcdctl, or reset the cluster',
+    sentinel: 'a Redis Sentinel cannot tell of etcd, which speaks no Redis: leave out --as',
+  },
+  reports: ['time', 'progress', 'disk', 'links', 'followerRoundTrips', 'alarms'],
+  isPartial: false,
+  isPolled: true,
+  replyIndex: 'revision',
+  stallsEarlyReads: true,
+  tool: 'etcdctl',
+} satisfies EngineProfile;
+
+/** Nodes of other programs, which appear only in recordings. */
+const THIRD_PARTY_PROFILE: EngineProfile = {
+  ...QUORUMLAB_PROFILE,
+  label: 'third-party nodes',
+  reports: ['log'],
+  isPartial: true,
+};
+
+/** The kinds of cluster that Quorumlab can start or attach to, by the value of `--engine`. */
+export type ClusterEngine = 'quorumlab' | 'etcd';
+
+export const PROFILES: Readonly<Record<ClusterEngine, EngineProfile>> = {
+  quorumlab: QUORUMLAB_PROFILE,
+  etcd: ETCD_PROFILE,
+};
+
+/** Derives the profile from a status, because recordings do not store it. */
+export function profileOf({ clusterId, etcd }: NodeStatus): EngineProfile {
+  if (etcd !== undefined) return ETCD_PROFILE;
+  return clusterId === '' ? THIRD_PARTY_PROFILE : QUORUMLAB_PROFILE;
+}
+
+export function reports(status: NodeStatus, field: StatusField): boolean {
+  return profileOf(status).reports.includes(field);
+}
+
+/** Returns why this kind of cluster cannot apply the effect to a link, or null if it can. */
+export function linkRefusal({ unsupported }: EngineProfile, { kind }: LinkEffect): string | null {
+  return kind === 'cut' || kind === 'delay' ? null : (unsupported.loss ?? null);
+}
