@@ -1,6 +1,6 @@
 // From which places of engine/replica/storage the disk was changed: crash points say little about a place they never reach.
 
-const OWN_FILE = /engine\/replica\/storage\/(?!files\/memory-file-system)/;
+const OWN_FILE = /(?<!test\/)engine\/replica\/storage\/(?!files\/memory-file-system)/;
 
 export class CallSites {
   readonly #seen = new Set<string>();
