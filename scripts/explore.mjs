@@ -66,11 +66,20 @@ const etcdTests = tests('etcd', {
 
 /** The files of the unit suite that start other processes. */
 const WITH_PROCESSES = [
-  ...['supervisor', 'lesson-runner', 'panel-server', 'panel-host'].map((name) => `main/${name}`),
-  ...['membership', 'moved-ports', 'disk-lab'].map((name) => `main/${name}`),
-  ...['node/process-end', 'peers/peer-transport', 'disk/folder-lock', 'disk/ephemeral-folder'],
-  ...['storage/full-disk', 'cli/completion'],
-].map((name) => `test/${name}.test.ts`);
+  'test/src/backend/cluster/supervisor.test.ts',
+  'test/src/backend/lessons/lesson-runner.test.ts',
+  'test/src/backend/web/panel-server.test.ts',
+  'test/src/backend/local-backend.test.ts',
+  'test/src/backend/membership.test.ts',
+  'test/src/backend/moved-ports.test.ts',
+  'test/src/backend/disk-lab.test.ts',
+  'test/engine/node/process-end.test.ts',
+  'test/engine/node/peers/peer-transport.test.ts',
+  'test/engine/node/disk/folder-lock.test.ts',
+  'test/engine/node/disk/ephemeral-folder.test.ts',
+  'test/engine/replica/storage/full-disk.test.ts',
+  'test/src/cli/completion.test.ts',
+];
 
 /** @type {Part[]} */
 const PARTS = [
@@ -111,9 +120,20 @@ const PARTS = [
   tests('properties', {
     what: 'codecs, parsers, keyspace and client with values of every kind',
     files: [
-      ...['bytes', 'operations', 'messages', 'json-lines', 'redis', 'requests', 'peers', 'kv', 'client'],
-      ...['console', 'storage/format', 'tape'],
-    ].map((place) => `test/${place}/`),
+      'test/engine/protocol/',
+      'test/engine/replica/api/',
+      'test/engine/replica/requests/',
+      'test/engine/replica/kv/',
+      'test/engine/replica/storage/format.test.ts',
+      'test/engine/node/peers/',
+      'test/engine/client/',
+      'test/engine/analysis/recording/',
+      'test/engine/analysis/reducer/',
+      'test/engine/analysis/playback/',
+      'test/engine/analysis/model/',
+      'test/engine/analysis/timeline/',
+      'test/src/shared/console/',
+    ],
     volume: 20,
   }),
   tests('checker', {

@@ -32,3 +32,12 @@ test('what is named is there', () => {
   expect(files.length).toBeGreaterThan(500);
   expect(missing).toEqual([]);
 });
+
+test('the tests that `npm run explore` selects exist', () => {
+  const paths = Array.from(
+    readFileSync('scripts/explore.mjs', 'utf8').matchAll(/'(test\/[^']*)'/g),
+    ([, path = '']) => path,
+  );
+  expect(paths.length).toBeGreaterThan(30);
+  expect(paths.filter((path) => !existsSync(path))).toEqual([]);
+});
