@@ -40,6 +40,7 @@ const AREAS = {
     packages: [
       '@tanstack/react-virtual',
       'cmdk',
+      'html-to-image',
       'lucide-react',
       'radix-ui',
       'react',

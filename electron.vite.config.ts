@@ -76,6 +76,8 @@ const renderer: UserConfig['renderer'] = {
     outDir: resolve(root, 'out/renderer'),
     emptyOutDir: true,
     minify: true,
+    // A saved page inlines the style sheet, so the fonts must be inside it.
+    assetsInlineLimit: (file) => file.endsWith('.woff2'),
     chunkSizeWarningLimit: 2000,
     rolldownOptions: { input: { index: resolve(root, 'src/renderer/index.html') } },
   },

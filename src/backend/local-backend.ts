@@ -31,6 +31,7 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
     return parts.changes.announceMoved(cluster.moved());
   });
   const handlers = createHandlers(parts, info);
+  const windows = new Set<unknown>();
   let closing: Promise<void> | null = null;
   return {
     info,
@@ -40,7 +41,15 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
       return answerCall(handlers, channel, argument);
     },
     rehearse: (lesson, tell) => parts.lessons.rehearse(lesson, tell),
-    onBatch: (listener) => parts.recorder.subscribeWindow(listener),
+    onBatch: (listener) => {
+      const unsubscribe = parts.recorder.subscribeWindow(listener);
+      windows.add(listener);
+      return () => {
+        unsubscribe();
+        windows.delete(listener);
+        if (windows.size === 0) parts.demoLoad.forgetWindows();
+      };
+    },
     close: () => {
       closing ??= closeParts(parts, folder);
       return closing;

@@ -10,6 +10,7 @@ import { createInterfaceStore } from './store/interface-store.ts';
 import type { Notify } from './store/notify.ts';
 import { PanelProvider } from './store/panel-context.tsx';
 import { hostTape, TapeCursor } from './store/tape-cursor.ts';
+import { reportVisibility } from './store/visibility.ts';
 import { findPageTape } from './transport/page-tape.ts';
 import { resolveBridge } from './transport/resolve-bridge.ts';
 import './styles/index.css';
@@ -17,7 +18,7 @@ import './styles/index.css';
 const root = document.getElementById('root');
 if (root === null) {
   // It comes last in a saved page.
-  document.body.textContent = 'This page was cut short on its way here. Ask for it again.';
+  document.body.textContent = 'This page is truncated. Download it again.';
   throw new Error('the page has no #root');
 }
 
@@ -48,9 +49,10 @@ const panel = {
 bridge.on('file:opened', async ({ name, url }) => {
   const response = await fetch(url);
   if (response.ok) await panel.actions.openFile(new File([await response.blob()], name));
-  else notify(`${name} cannot be opened`, 'It is not there, or cannot be read.');
+  else notify(`${name} cannot be opened`, 'The file does not exist or is not readable.');
 });
-if (pageTape !== null) void playPageTape(pageTape, panel);
+if (pageTape === null) reportVisibility(bridge, cluster);
+else void playPageTape(pageTape, panel);
 
 createRoot(root).render(
   <PanelProvider panel={panel}>

@@ -7,6 +7,8 @@ const CALLS: Record<CallChannel, true> = {
   'cluster:view': true,
   'cluster:reset': true,
   'cluster:heal': true,
+  'cluster:partition': true,
+  'cluster:pace': true,
   'cluster:powerCut': true,
   'node:kill': true,
   'node:pause': true,
@@ -47,6 +49,8 @@ const CALLS: Record<CallChannel, true> = {
   'lesson:stop': true,
   'workload:start': true,
   'workload:stop': true,
+  'workload:demo': true,
+  'window:visible': true,
   'tape:outline': true,
   'tape:chunk': true,
 };

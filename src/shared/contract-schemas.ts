@@ -48,6 +48,8 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'cluster:view': nothing,
   'cluster:reset': nothing,
   'cluster:heal': nothing,
+  'cluster:partition': z.strictObject({ groups: z.array(z.array(nodeId).min(1).max(100)).min(2).max(100) }),
+  'cluster:pace': z.strictObject({ factor: z.int().min(1).max(PACE_MAX) }),
   'cluster:powerCut': z.strictObject({ seed: seed.optional() }),
   'node:kill': oneNode,
   'node:pause': oneNode,
@@ -110,6 +112,8 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
     writeRatio: z.number().min(0).max(1),
   }),
   'workload:stop': nothing,
+  'workload:demo': nothing,
+  'window:visible': z.strictObject({ windowId: z.string().max(100), isVisible: z.boolean() }),
   'tape:outline': nothing,
   'tape:chunk': z.strictObject({ at: moment }),
 };

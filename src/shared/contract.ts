@@ -115,6 +115,10 @@ export interface Calls {
   /** Kills all nodes, empties their folders, starts them again. */
   'cluster:reset': [undefined, undefined];
   'cluster:heal': [undefined, undefined];
+  /** Cuts every link between nodes of different groups. */
+  'cluster:partition': [{ groups: readonly (readonly NodeId[])[] }, undefined];
+  /** Restarts all nodes with this slowdown factor; 1 is real time. */
+  'cluster:pace': [{ factor: number }, undefined];
   /** For all running nodes at once. The seed decides which of the data that was not synced is lost or damaged. */
   'cluster:powerCut': [{ seed?: number | undefined }, undefined];
   'node:kill': [{ nodeId: NodeId }, undefined];
@@ -237,7 +241,12 @@ export interface Calls {
   /** Ends the lesson, or closes one that has ended. Also ends all faults. */
   'lesson:stop': [undefined, undefined];
   'workload:start': [WorkloadRequest, undefined];
+  /** Stops the user's load or the demo load. */
   'workload:stop': [undefined, undefined];
+  /** Switches the demo load on, in place of any other load. */
+  'workload:demo': [undefined, undefined];
+  /** The demo load runs only while a window is visible. */
+  'window:visible': [{ windowId: string; isVisible: boolean }, undefined];
   /** A summary of the whole recorded time. */
   'tape:outline': [undefined, Outline];
   /** The part of the tape with this moment, in milliseconds since 1970. */

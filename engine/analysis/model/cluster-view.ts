@@ -10,6 +10,8 @@ import type { ConsoleLine } from './console-line.ts';
 /** The load that the panel's own clients make. */
 export interface WorkloadStatus {
   running: boolean;
+  /** The demo load is switched on. It is paused if `running` is false. */
+  isDemo?: true;
   ratePerSecond: number;
   valueBytes: number;
   clients: number;

@@ -76,6 +76,8 @@ const MEMORY_LOST_MARK = 'memory-lost';
 export interface ClusterFolder {
   readonly path: string;
   readonly ephemeral: boolean;
+  /** Whether the directory held no cluster before it was opened. */
+  readonly isNew: boolean;
   readonly clusterId: string;
   readonly engine: ClusterEngine;
   /** In the order of their ids, with those that have left. */
@@ -183,10 +185,7 @@ export async function openClusterFolder({
     }
     // All folders are empty, so no node could tell the others anything: they begin as a new cluster.
     if (facts.nodes.every(({ nodeId }) => isEmpty(nodeId))) {
-      const nodes = founders(count, facts.nodes);
-      // If its members were ever changed, some that were started by hand may go on with the old id.
-      const mayLiveOn = facts.nodes.some(({ told }) => told);
-      facts = mayLiveOn ? newCluster(root, engine, nodes) : { ...facts, members: [], nodes };
+      facts = restartedCluster(root, facts, count);
     }
     const change = (changes: Partial<ClusterFacts>) => {
       const changed = { ...facts, ...changes };
@@ -201,6 +200,7 @@ export async function openClusterFolder({
     return {
       path: root,
       ephemeral,
+      isNew: found === null && facts.members.length === 0,
       engine,
       get clusterId() {
         return facts.clusterId;
@@ -247,6 +247,14 @@ export async function openClusterFolder({
     await lock.release();
     throw error;
   }
+}
+
+/** Returns the facts of a cluster whose nodes have all lost their data. */
+function restartedCluster(root: string, facts: ClusterFacts, count: number): ClusterFacts {
+  const nodes = founders(count, facts.nodes);
+  // After a membership change, nodes that were started by hand may still use the old cluster ID.
+  const mayLiveOn = facts.nodes.some(({ told }) => told);
+  return mayLiveOn ? newCluster(root, facts.engine, nodes) : { ...facts, members: [], nodes };
 }
 
 /** What cannot be looked into is not empty: its node will say what is wrong with it, and the others start. */

@@ -14,7 +14,8 @@ import type { OwnCluster } from './panel-clients.ts';
 const CONNECTIONS_MAX = 8;
 /** Of the values of all clients together: that thread encodes them, and serves nobody else meanwhile. */
 const MIB_UNDER_WAY_MAX = 32;
-const PACE_INTERVAL_MS = 4;
+const PACE_INTERVAL_MS_MIN = 4;
+const PACE_INTERVAL_MS_MAX = 20;
 /** After an outage, operations that could not begin are not made up for, except those of so many milliseconds. */
 const BURST_MS_MAX = 50;
 const REPORT_INTERVAL_MS = 250;
@@ -26,8 +27,20 @@ export interface WorkloadOptions {
   /** Like Math.random: chooses keys, and between reading and writing. */
   random: () => number;
   onStatus: (status: WorkloadStatus) => void;
+  /** The keys to use instead of those of load-keys.ts. */
+  keys?: readonly string[];
   /** Each acknowledged write. */
   onAcknowledged: (ack: Acknowledgement) => void;
+}
+
+/** Throws if the load is too heavy for the backend. */
+export function checkWorkload(request: WorkloadRequest): void {
+  const clientsMax = Math.floor((MIB_UNDER_WAY_MAX * 2 ** 20) / request.valueBytes);
+  if (request.clients > clientsMax) {
+    throw new Error(
+      `The load can have at most ${MIB_UNDER_WAY_MAX} MiB of values in flight. Use at most ${clientsMax} clients, or smaller values.`,
+    );
+  }
 }
 
 export class Workload {
@@ -50,12 +63,7 @@ export class Workload {
 
   /** Replaces a load that is running. Its counters begin at zero. Throws for one that is too heavy, and changes nothing. */
   start(request: WorkloadRequest): void {
-    const clientsMax = Math.floor((MIB_UNDER_WAY_MAX * 2 ** 20) / request.valueBytes);
-    if (request.clients > clientsMax) {
-      throw new Error(
-        `The panel has at most ${MIB_UNDER_WAY_MAX} MiB of values under way: take up to ${clientsMax} clients, or smaller values.`,
-      );
-    }
+    checkWorkload(request);
     this.stop();
     const number = ++this.#startsCount;
     // The last operations of the load before may still end, and would tell that it has stopped.
@@ -82,6 +90,11 @@ export class Workload {
   }
 }
 
+/** A slow load needs fewer timer wakeups. */
+function paceIntervalMs({ ratePerSecond }: WorkloadRequest): number {
+  return Math.min(PACE_INTERVAL_MS_MAX, Math.max(PACE_INTERVAL_MS_MIN, 2000 / ratePerSecond));
+}
+
 class Run {
   readonly #options: WorkloadOptions;
   readonly #request: WorkloadRequest;
@@ -104,7 +117,7 @@ class Run {
     this.#clients = Array.from({ length: Math.min(request.clients, CONNECTIONS_MAX) }, () =>
       options.observe(createClient(options.cluster())),
     );
-    this.#paceTimer = setInterval(() => this.#pace(), PACE_INTERVAL_MS);
+    this.#paceTimer = setInterval(() => this.#pace(), paceIntervalMs(request));
     this.#reportTimer = setInterval(() => this.#report(), REPORT_INTERVAL_MS);
     this.#report();
     const loops = Array.from({ length: request.clients }, (_, position) => this.#loop(position));
@@ -151,8 +164,9 @@ class Run {
   }
 
   async #operate(client: Client): Promise<void> {
-    const { random } = this.#options;
-    const key = loadKey(Math.floor(random() * loadKeysCount(this.#request.valueBytes)));
+    const { random, keys } = this.#options;
+    const number = Math.floor(random() * (keys?.length ?? loadKeysCount(this.#request.valueBytes)));
+    const key = keys?.[number] ?? loadKey(number);
     if (random() >= this.#request.writeRatio) {
       await client.get(key);
       return;
@@ -188,7 +202,7 @@ class Run {
   #pace(): void {
     const now = performance.now();
     const { ratePerSecond } = this.#request;
-    const burstMax = Math.max(1, (ratePerSecond * BURST_MS_MAX) / 1000);
+    const burstMax = Math.max(2, (ratePerSecond * BURST_MS_MAX) / 1000);
     this.#tokens = Math.min(burstMax, this.#tokens + (ratePerSecond * (now - this.#pacedAt)) / 1000);
     this.#pacedAt = now;
     const ready = this.#waiting.splice(0, Math.floor(this.#tokens));

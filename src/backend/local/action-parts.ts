@@ -4,10 +4,11 @@ import { type Client, createClient } from '../../../engine/client/client.ts';
 import { chooseNodePorts } from '../../../engine/cluster/local/node-ports.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { DemoLoad } from '../clients/demo-load.ts';
 import { ExperimentRunner } from '../clients/failover-experiment.ts';
 import { KeyBrowser } from '../clients/key-browser.ts';
 import { KeyTransfers } from '../clients/key-transfers.ts';
-import { Workload } from '../clients/workload.ts';
+import { checkWorkload, Workload, type WorkloadOptions } from '../clients/workload.ts';
 import { MemberChanges } from '../cluster/member-changes.ts';
 import type { OpenCluster } from '../cluster/open-cluster.ts';
 import type { Timing } from '../cluster/timing.ts';
@@ -26,6 +27,10 @@ const EXPERIMENT_WRITING_MS = 1_000;
 export interface ActionParts {
   changes: MemberChanges;
   workload: Workload;
+  demoLoad: DemoLoad;
+  /** Controls the user's load, which replaces the demo load. */
+  loads: Pick<Workload, 'start' | 'stop'>;
+  commands: ClusterCommands;
   experiment: ExperimentRunner;
   panelConsole: PanelConsole;
   lessons: LessonRunner;
@@ -45,11 +50,15 @@ interface Context extends ProcessParts, ObserverParts {
 export function createActionParts(context: Context): ActionParts {
   const { supervisor, clients, tape, cluster } = context;
   const changes = createChanges(context);
-  const workload = createWorkload(context);
-  const panelConsole = createConsole(context, changes, workload);
+  const { workload, demoLoad, loads } = createLoads(context);
+  const commands = createCommands(context, changes, loads);
+  const panelConsole = createConsole(context, commands);
   return {
     changes,
     workload,
+    demoLoad,
+    loads,
+    commands,
     panelConsole,
     experiment: createExperiment(context),
     lessons: createLessons(context, { changes, workload, panelConsole }),
@@ -80,14 +89,34 @@ function createChanges({
   });
 }
 
-function createWorkload({ options, cluster, supervisor, judge, recorder, stopwatch }: Context): Workload {
-  return new Workload({
+function createLoads(context: Context): Pick<ActionParts, 'workload' | 'demoLoad' | 'loads'> {
+  const { options, cluster, supervisor, judge, recorder, stopwatch, clients } = context;
+  const common: WorkloadOptions = {
     cluster: () => ownCluster(supervisor, cluster.folder),
     observe: judge.observe,
     random: randomOf(options, 'load'),
     onStatus: (workload) => recorder.add({ type: 'workload', workload }),
     onAcknowledged: (ack) => stopwatch.acknowledged(ack),
-  });
+  };
+  const workload = new Workload(common);
+  const { path: directory, isNew: isNewCluster } = cluster.folder;
+  const demoLoad = new DemoLoad({ ...common, directory, isNewCluster, client: clients.client });
+  const hasLesson = (): boolean => recorder.view().lesson !== null;
+  recorder.subscribe(() => demoLoad.setPaused('lesson', hasLesson()));
+  // A lesson's `load` commands leave the switch as the user set it.
+  const replaceDemo = (): void => (hasLesson() ? undefined : demoLoad.switchOff());
+  const loads: ActionParts['loads'] = {
+    start(request) {
+      checkWorkload(request);
+      replaceDemo();
+      workload.start(request);
+    },
+    stop() {
+      replaceDemo();
+      workload.stop();
+    },
+  };
+  return { workload, demoLoad, loads };
 }
 
 function createExperiment({ cluster, supervisor, judge, recorder, stopwatch }: Context): ExperimentRunner {
@@ -102,19 +131,28 @@ function createExperiment({ cluster, supervisor, judge, recorder, stopwatch }: C
   });
 }
 
-function createConsole(context: Context, changes: MemberChanges, workload: Workload): PanelConsole {
-  const { cluster, supervisor, judge, clients, recorder, stopwatch, reset } = context;
+function createCommands(
+  context: Context,
+  changes: MemberChanges,
+  loads: ActionParts['loads'],
+): ClusterCommands {
+  const { cluster, supervisor, recorder, reset } = context;
   const view = () => recorder.view();
-  const commands = new ClusterCommands({
+  return new ClusterCommands({
     supervisor,
     changes,
     reset,
     view,
     engine: cluster.folder.engine,
     setPace: (pace) => setTiming(context, { ...supervisor.timing, pace }),
-    startWorkload: (request) => workload.start(request),
-    stopWorkload: () => workload.stop(),
+    startWorkload: loads.start,
+    stopWorkload: loads.stop,
   });
+}
+
+function createConsole(context: Context, commands: ClusterCommands): PanelConsole {
+  const { judge, clients, recorder, stopwatch } = context;
+  const view = () => recorder.view();
   const watches = new ConsoleWatches({
     client: clients.client,
     onLines: (watchId, lines, ended) => recorder.add({ type: 'watch', watchId, lines, ended }),

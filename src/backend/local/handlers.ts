@@ -10,7 +10,7 @@ type Handlers = CallHandlers<Exclude<CallChannel, 'cluster:attach' | 'cluster:de
 
 export function createHandlers(parts: Parts, info: AppInfo): Handlers {
   const { supervisor, changes, recorder, workload, experiment, tape } = parts;
-  const nothing = async (work: Promise<void> | void) => {
+  const nothing = async (work: unknown) => {
     await work;
     return undefined;
   };
@@ -19,6 +19,8 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
     'cluster:view': () => recorder.view(),
     'cluster:reset': () => nothing(resetParts(parts)),
     'cluster:heal': () => nothing(supervisor.heal()),
+    'cluster:partition': ({ groups }) => nothing(supervisor.partition(groups)),
+    'cluster:pace': ({ factor }) => nothing(parts.commands.perform({ type: 'pace', factor })),
     'cluster:powerCut': ({ seed }) => nothing(supervisor.powerCutAll(seed)),
     'node:kill': ({ nodeId }) => nothing(supervisor.kill(nodeId)),
     'node:pause': ({ nodeId }) => nothing(supervisor.pause(nodeId)),
@@ -48,8 +50,14 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
     'lesson:draft': () => parts.typed.lesson(),
     'lesson:next': ({ choice }) => nothing(parts.lessons.next(choice)),
     'lesson:stop': () => nothing(parts.lessons.stop()),
-    'workload:start': (request) => nothing(workload.start(request)),
-    'workload:stop': () => nothing(workload.stop()),
+    'workload:start': (request) => nothing(parts.loads.start(request)),
+    'workload:stop': () => nothing(parts.loads.stop()),
+    'workload:demo': () => {
+      workload.stop();
+      return nothing(parts.demoLoad.switchOn());
+    },
+    'window:visible': ({ windowId, isVisible }) =>
+      nothing(parts.demoLoad.setWindowVisible(windowId, isVisible)),
     'tape:outline': () => tape.outline(),
     'tape:chunk': ({ at }) => {
       recorder.flush();

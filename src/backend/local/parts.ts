@@ -19,7 +19,7 @@ interface ResetSteps {
   before?: (parts: Parts) => void;
   /** Runs after the old nodes have exited and before the new ones start. */
   between?: (parts: Parts, clusterId: string) => void;
-  /** Runs when the new nodes have started. */
+  /** Runs when the new nodes have started, or the reset has failed. */
   after?: (parts: Parts) => void;
 }
 
@@ -29,6 +29,10 @@ interface ResetSteps {
  */
 const RESET: Record<keyof Parts, ResetSteps> = {
   workload: { before: ({ workload }) => workload.abandon() },
+  demoLoad: {
+    before: ({ demoLoad }) => demoLoad.setPaused('reset', true),
+    after: ({ demoLoad }) => demoLoad.setPaused('reset', false),
+  },
   experiment: { before: ({ experiment }) => experiment.abandon() },
   lessons: { before: ({ lessons }) => void lessons.abandon() },
   outsiders: { between: ({ outsiders }) => outsiders.forget() },
@@ -46,6 +50,8 @@ const RESET: Record<keyof Parts, ResetSteps> = {
   tape: { between: ({ tape }) => tape.clear() },
   typed: { after: ({ typed }) => typed.forget() },
   events: {},
+  loads: {},
+  commands: {},
   supervisor: {},
   panelConsole: {},
   keys: {},
@@ -67,12 +73,16 @@ export function createParts(options: PanelHostOptions, cluster: OpenCluster): Pa
 export async function resetParts(parts: Parts): Promise<void> {
   parts.supervisor.mustNotReset();
   for (const steps of Object.values(RESET)) steps.before?.(parts);
-  await parts.supervisor.reset();
-  for (const steps of Object.values(RESET)) steps.after?.(parts);
+  try {
+    await parts.supervisor.reset();
+  } finally {
+    for (const steps of Object.values(RESET)) steps.after?.(parts);
+  }
 }
 
 export async function closeParts(parts: Parts, folder: ClusterFolder): Promise<void> {
   parts.workload.stop();
+  parts.demoLoad.setPaused('closing', true);
   parts.experiment.abandon();
   const lessonEnds = parts.lessons.abandon();
   parts.changes.close();

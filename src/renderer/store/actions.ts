@@ -25,7 +25,7 @@ import { historyOf, remembered } from '../model/console/console-history.ts';
 import { CLEAR } from '../model/console/pasted-commands.ts';
 import { nodeName } from '../model/text/appearance.ts';
 import { saveFile } from './files.ts';
-import { CONSOLE_ENTRIES_MAX, lookForKeysAgain } from './interface-store.ts';
+import { CONSOLE_ENTRIES_MAX, lookForKeysAgain, openTab } from './interface-store.ts';
 import { keyActions } from './key-actions.ts';
 import { LineQueue } from './line-queue.ts';
 import { createPermit, type Permit } from './permission.ts';
@@ -45,16 +45,12 @@ export function createActions(options: RecordingActionsOptions) {
     // While the past is shown, the user means what is on the screen, which may be different by now.
     const { at, hasLive } = tape.store.getState();
     if (!hasLive) {
-      notify(`Did not ${what}`, 'This page plays a recording: there is no cluster behind it.');
+      notify(`Did not ${what}`, 'This page plays a recording and has no live cluster.');
       return false;
     }
     if (at !== null) {
       const way = { label: 'Back to live', go: () => tape.live() };
-      notify(
-        `Did not ${what}`,
-        'You see the past, which nobody can change. Esc brings you back to live.',
-        way,
-      );
+      notify(`Did not ${what}`, 'The window shows a replay. Press Esc to return to the live cluster.', way);
       return false;
     }
     try {
@@ -80,7 +76,7 @@ export function createActions(options: RecordingActionsOptions) {
     /** Also while the past is shown: it may still be there. Rejects when the node does not run, and in a recording. */
     readEntries: async (nodeId: NodeId, range: { from: number; count: number }) => {
       // The live cluster has nodes with the same numbers, and other entries.
-      if (tape.store.getState().recording !== null) throw new Error('A recording does not hold it.');
+      if (tape.store.getState().recording !== null) throw new Error('Recordings do not contain log entries.');
       return await bridge.call('node:entries', { nodeId, ...range });
     },
     ...nodeActions(ask),
@@ -92,6 +88,9 @@ export function createActions(options: RecordingActionsOptions) {
     ...recordings,
     powerCutAll: () => ask('cut the power', 'cluster:powerCut', {}),
     healAll: () => ask('heal the cluster', 'cluster:heal', undefined),
+    partition: (groups: readonly (readonly NodeId[])[]) =>
+      ask('partition the cluster', 'cluster:partition', { groups }),
+    setPace: (factor: number) => ask('change the speed', 'cluster:pace', { factor }),
     /** From the past too: it was confirmed, and ends the past as well. */
     resetCluster: () => {
       tape.live();
@@ -103,6 +102,7 @@ export function createActions(options: RecordingActionsOptions) {
     stopExperiment: () => ask('stop', 'experiment:stop', undefined),
     ...lessons,
     startLoad: (request: WorkloadRequest) => ask('start the load', 'workload:start', request),
+    startDemoLoad: () => ask('start the load', 'workload:demo', undefined),
     stopLoad: () => ask('stop the load', 'workload:stop', undefined),
   };
 }
@@ -110,9 +110,9 @@ export function createActions(options: RecordingActionsOptions) {
 function lessonActions(ask: Ask, bridge: Bridge, notify: RecordingActionsOptions['notify']) {
   return {
     lessons: () => bridge.call('lesson:list', undefined),
-    startLesson: (which: CallArgument<'lesson:start'>) => ask('begin the lesson', 'lesson:start', which),
+    startLesson: (which: CallArgument<'lesson:start'>) => ask('start the lesson', 'lesson:start', which),
     /** Goes on; `choice` answers a question, counted from 1. */
-    nextInLesson: (choice?: number) => ask('go on', 'lesson:next', { choice }),
+    nextInLesson: (choice?: number) => ask('continue', 'lesson:next', { choice }),
     /** What was typed into the console lately, as a lesson's file. */
     saveLesson: async (): Promise<void> => {
       try {
@@ -136,12 +136,13 @@ function nodeActions(ask: Ask) {
     stop: (nodeId: NodeId) => ask(`stop ${nodeName(nodeId)}`, 'node:stop', { nodeId }),
     stepDown: (nodeId: NodeId, target?: NodeId) =>
       ask(`make ${nodeName(nodeId)} step down`, 'node:stepDown', { nodeId, target }),
-    campaign: (nodeId: NodeId) => ask(`make ${nodeName(nodeId)} campaign`, 'node:campaign', { nodeId }),
+    campaign: (nodeId: NodeId) =>
+      ask(`start an election on ${nodeName(nodeId)}`, 'node:campaign', { nodeId }),
     powerCut: (nodeId: NodeId) => ask(`cut the power of ${nodeName(nodeId)}`, 'node:powerCut', { nodeId }),
     snapshot: (nodeId: NodeId) => ask(`take a snapshot on ${nodeName(nodeId)}`, 'node:snapshot', { nodeId }),
     corruptRecord: (nodeId: NodeId, index?: number) =>
       ask(`corrupt ${nodeName(nodeId)}'s log`, 'node:corruptRecord', { nodeId, index }),
-    wipe: (nodeId: NodeId) => ask(`wipe ${nodeName(nodeId)}'s folder`, 'node:wipe', { nodeId }),
+    wipe: (nodeId: NodeId) => ask(`wipe ${nodeName(nodeId)}'s data directory`, 'node:wipe', { nodeId }),
   };
 }
 
@@ -190,10 +191,14 @@ function attachActions(ask: Ask, bridge: Bridge, attached: RecordingActionsOptio
     },
     /** Also while the past is shown. Nothing happens when no attaching is under way. */
     giveUpAttaching: () => void bridge.call('cluster:attach', undefined).catch(() => {}),
-    detach: () => ask('go back', 'cluster:detach', undefined),
+    detach: () => ask('detach', 'cluster:detach', undefined),
     /** Of an attached cluster. The person has seen the command. */
     lead: (nodeId: NodeId, probeKey: string | null) =>
-      ask(`let ${nodeName(nodeId)} lead`, 'node:lead', { nodeId, probeKey, permitted: attached()?.id }),
+      ask(`transfer leadership to ${nodeName(nodeId)}`, 'node:lead', {
+        nodeId,
+        probeKey,
+        permitted: attached()?.id,
+      }),
   };
 }
 
@@ -205,10 +210,15 @@ function consoleActions({
 }: Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'attached'> & { permit: Permit }) {
   /** As its button does: in a terminal that word only clears the screen. */
   const askToReset = (): ConsoleReply => {
-    const rest = queue.waiting === 0 ? '' : ' The lines after it were not run: paste them again afterwards.';
+    const rest =
+      queue.waiting === 0 ? '' : ' The remaining lines were not run. Paste them again after the reset.';
     queue.clear();
     ui.setState({ overlay: 'reset' });
-    return { ok: true, lines: [{ tone: 'note', text: `The window asks first.${rest}` }], receipt: null };
+    return {
+      ok: true,
+      lines: [{ tone: 'note', text: `Confirm the reset in the dialog.${rest}` }],
+      receipt: null,
+    };
   };
   const run = async (line: string) => {
     if (attached() === null && isReset(line)) return askToReset();
@@ -221,6 +231,7 @@ function consoleActions({
   /** Writes the line into the console and fills in the answer when it comes. Never rejects. */
   const execute = async (line: string): Promise<void> => {
     const id = ++entryId;
+    openTab(ui, 'console');
     ui.setState((state) => ({
       consoleEntries: [...state.consoleEntries, { id, line, reply: null, watched: [], forgotten: 0 }].slice(
         -CONSOLE_ENTRIES_MAX,

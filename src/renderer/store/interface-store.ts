@@ -11,7 +11,8 @@ import type { ValueForm } from '../model/text/keys.ts';
 import type { Question } from '../model/why/explanation.ts';
 import { recall, remember } from './remember.ts';
 
-export type Tab = 'console' | 'keys' | 'members' | 'log' | 'messages' | 'charts' | 'events';
+export type Tab = 'console' | 'keys' | 'members' | 'log' | 'messages' | 'charts';
+export type DrawerState = 'closed' | 'open' | 'maximized';
 export type Theme = 'system' | 'dark' | 'light';
 export type Overlay = 'palette' | 'shortcuts' | 'reset' | 'lessons' | 'attach' | null;
 
@@ -76,11 +77,14 @@ export interface Permission {
 }
 
 export interface InterfaceState {
-  /** Null until there is a leader, on which the inspector opens. */
+  /** The node that the inspector shows in place of the event log. */
   selectedNode: NodeId | null;
   /** Answered in the inspector, instead of the node's details; null: nothing is asked. */
   why: Question | null;
+  /** Identifies the `InInspector` component whose details are shown in place of the event log. */
+  detailsId: string | null;
   tab: Tab;
+  drawer: DrawerState;
   theme: Theme;
   overlay: Overlay;
   /** A change of an attached cluster that waits for a person's answer. */
@@ -120,7 +124,8 @@ export const WATCH_LINES_MAX = 200;
 export const CHART_MINUTES = [1, 2, 5] as const;
 
 const THEMES: readonly Theme[] = ['system', 'dark', 'light'];
-const TABS: readonly Tab[] = ['console', 'keys', 'members', 'log', 'messages', 'charts', 'events'];
+const TABS: readonly Tab[] = ['console', 'keys', 'members', 'log', 'messages', 'charts'];
+const DRAWER_STATES: readonly DrawerState[] = ['closed', 'open', 'maximized'];
 const KINDS: readonly EventKind[] = ['election', 'members', 'vote', 'log', 'process', 'fault', 'you'];
 
 export type InterfaceStore = StoreApi<InterfaceState>;
@@ -130,6 +135,8 @@ export function createInterfaceStore(): InterfaceStore {
   const store = createStore<InterfaceState>(() => ({
     selectedNode: null,
     why: null,
+    detailsId: null,
+    drawer: recall('drawer', oneOf(DRAWER_STATES), 'closed'),
     tab: recall('tab', oneOf(TABS), 'console'),
     theme: recall('theme', oneOf(THEMES), 'system'),
     overlay: null,
@@ -155,6 +162,7 @@ export function createInterfaceStore(): InterfaceStore {
   }));
   store.subscribe((state, before) => {
     if (state.tab !== before.tab) remember('tab', state.tab);
+    if (state.drawer !== before.drawer) remember('drawer', state.drawer);
     if (state.theme !== before.theme) remember('theme', state.theme);
     if (state.consoleLines !== before.consoleLines) remember('console-history', state.consoleLines);
     if (state.begunRestore !== before.begunRestore) remember('restore', state.begunRestore);
@@ -163,6 +171,16 @@ export function createInterfaceStore(): InterfaceStore {
     if (state.chartMinutes !== before.chartMinutes) remember('chart-minutes', state.chartMinutes);
   });
   return store;
+}
+
+/** Shows a tab of the drawer, and opens the drawer if it is closed. */
+export function openTab(ui: InterfaceStore, tab: Tab): void {
+  ui.setState(({ drawer }) => ({ tab, drawer: drawer === 'closed' ? 'open' : drawer }));
+}
+
+/** Returns the right column to the event log or the lesson. */
+export function closeInspector(ui: InterfaceStore): void {
+  ui.setState({ selectedNode: null, why: null, detailsId: null });
 }
 
 export function lookForKeysAgain(ui: InterfaceStore): void {

@@ -5,7 +5,7 @@ import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
 import type { Edges } from '../model/playback/time-range.ts';
 import { clockTime } from '../model/text/format.ts';
 import { dataUrl, saveFile } from './files.ts';
-import type { InterfaceStore } from './interface-store.ts';
+import { type InterfaceStore, openTab } from './interface-store.ts';
 import type { Notify } from './notify.ts';
 import { copyOf, openRecording, unpacked } from './recording.ts';
 import { fetchShipped, type Shipped } from './shipped-recordings.ts';
@@ -61,7 +61,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
     shown(`Reading ${name}`, `${name} cannot be played`, async (goOn) => {
       const recording = await openRecording(await unpacked(await load()), name, goOn);
       if (recording === null) return;
-      if (recording.verdict !== null) ui.setState({ tab: 'messages' });
+      if (recording.verdict !== null) openTab(ui, 'messages');
       await tape.open(recording);
     });
   return {

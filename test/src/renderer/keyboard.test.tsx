@@ -2,13 +2,13 @@
 import { act, fireEvent, screen, waitFor } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
-import { BottomTabs } from '../../../src/renderer/bottom-tabs.tsx';
 import { MenuButton } from '../../../src/renderer/components/menu.tsx';
+import { LoadPopover } from '../../../src/renderer/features/load/load-popover.tsx';
 import { CommandPalette } from '../../../src/renderer/features/top-bar/command-palette.tsx';
 import { ResetDialog, ShortcutsDialog } from '../../../src/renderer/features/top-bar/dialogs.tsx';
-import { LoadPopover } from '../../../src/renderer/features/top-bar/load-popover.tsx';
 import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
 import { TopologyHead } from '../../../src/renderer/features/topology/topology-head.tsx';
+import { Drawer } from '../../../src/renderer/features/workspace/drawer.tsx';
 import type { Question } from '../../../src/renderer/model/why/explanation.ts';
 import type { InterfaceStore } from '../../../src/renderer/store/interface-store.ts';
 import { useCluster } from '../../../src/renderer/store/panel-context.tsx';
@@ -27,7 +27,7 @@ function Keyboard() {
       <MenuButton label="A menu" entries={[{ kind: 'item', label: 'Save', onSelect: () => {} }]}>
         <button type="button">Menu</button>
       </MenuButton>
-      <BottomTabs />
+      <Drawer>{null}</Drawer>
       <ResetDialog />
       <ShortcutsDialog />
       <CommandPalette />

@@ -19,7 +19,7 @@ async function openRecorded({ hasLive, rows = ROWS }: { hasLive: boolean; rows?:
   const recording = await openRecording(new Blob([rows.join('\n')]), 'other.jsonl');
   await act(async () => recording && (await panel.tape.open(recording)));
   // The console speaks with the live cluster, and says so.
-  act(() => panel.ui.setState({ tab: 'events' }));
+  act(() => panel.ui.setState({ drawer: 'closed' }));
   return panel;
 }
 

@@ -5,11 +5,11 @@ import { expect, test } from 'vitest';
 import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
 import { TapeWriter } from '../../../engine/analysis/recording/writer.ts';
 import { OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
-import { BottomTabs } from '../../../src/renderer/bottom-tabs.tsx';
 import { Timeline } from '../../../src/renderer/features/timeline/timeline.tsx';
 import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
 import { TopBar } from '../../../src/renderer/features/top-bar/top-bar.tsx';
 import { Topology } from '../../../src/renderer/features/topology/topology.tsx';
+import { Drawer } from '../../../src/renderer/features/workspace/drawer.tsx';
 import { useCluster } from '../../../src/renderer/store/panel-context.tsx';
 import { settled } from './hand-turned-host.ts';
 import { MemoryBridge } from './memory-bridge.ts';
@@ -23,7 +23,7 @@ function Window() {
     <Tooltip.Provider>
       <TopBar />
       <Topology />
-      <BottomTabs />
+      <Drawer>{null}</Drawer>
       <Timeline />
     </Tooltip.Provider>
   );

@@ -1,9 +1,8 @@
-// The console tab: what was asked and answered, and the prompt below it.
+// The console tab: the commands that were run, and their output.
 import { useEffect, useLayoutEffect, useRef } from 'react';
 import type { Ability } from '../../../shared/abilities.ts';
 import { useActions, useInterface, useLiveAbilities } from '../../store/panel-context.tsx';
 import { ConsoleEntryView } from './console-entry.tsx';
-import { ConsolePrompt } from './console-prompt.tsx';
 
 const EXAMPLES: readonly { line: string; needs?: Ability }[] = [
   // Nothing is offered that would write into a cluster of somebody else.
@@ -23,7 +22,12 @@ export function ConsolePanel() {
   const output = useRef<HTMLDivElement>(null);
   const stick = useRef(true);
   const lastTop = useRef(0);
+  const lastId = useRef(0);
   useLayoutEffect(() => {
+    // A new command scrolls to the end, even if the user was reading earlier output.
+    const id = entries.at(-1)?.id ?? 0;
+    if (id !== lastId.current) stick.current = true;
+    lastId.current = id;
     const element = output.current;
     if (element !== null && stick.current && entries.length > 0) element.scrollTop = element.scrollHeight;
   }, [entries]);
@@ -61,11 +65,6 @@ export function ConsolePanel() {
         ))}
       </div>
       {/* biome-ignore-end lint/a11y/noNoninteractiveTabindex: see above. */}
-      <ConsolePrompt
-        onRun={() => {
-          stick.current = true;
-        }}
-      />
     </div>
   );
 }
@@ -76,12 +75,12 @@ function Welcome() {
   const examples = EXAMPLES.filter(({ needs }) => needs === undefined || can.includes(needs));
   return (
     <div className="font-sans">
-      <p className="text-title font-medium">Talk to the cluster</p>
+      <p className="text-title font-medium">Console</p>
       <p className="mb-2 text-dim">
         {can.includes('processes')
-          ? 'Commands for keys, nodes and faults.'
-          : 'What would change something asks first.'}{' '}
-        Tab completes, ↑ recalls, several pasted lines run one after another.
+          ? 'Run commands on keys, nodes and faults.'
+          : 'Commands that change the cluster ask for confirmation.'}{' '}
+        Tab completes a command, and ↑ recalls the previous one. Pasted lines run in order.
       </p>
       <div className="flex flex-wrap gap-1.5">
         {examples.map(({ line }) => (

@@ -11,21 +11,30 @@ const CANDIDATES_SHOWN = 12;
 /** An input field gets slow with longer text. Pasted lines that end with a line break do not go through the field. */
 const PROMPT_CHARS_MAX = 100_000;
 
-export function ConsolePrompt({ onRun }: { onRun: () => void }) {
-  const prompt = usePrompt(onRun);
+export function ConsolePrompt() {
+  const prompt = usePrompt();
   const { notify } = useActions();
   const isPast = useCluster(({ pastAt }) => pastAt !== null);
   const listId = useId();
   const hintId = useId();
   const shown = prompt.candidates.slice(0, CANDIDATES_SHOWN);
   return (
-    <div className="shrink-0 border-t border-line bg-surface">
-      {isPast ? (
-        <p role="status" className="border-b border-line px-4 py-1 font-sans text-small text-accent">
-          The window shows the past. What you write here is for the cluster as it is now.
+    <div className="font-mono">
+      <div className="prompt-help" hidden={prompt.text === '' && prompt.waiting === 0}>
+        {isPast ? (
+          <p role="status" className="px-4 py-1 font-sans text-small text-accent">
+            The window shows a replay. Commands run on the live cluster.
+          </p>
+        ) : null}
+        {shown.length > 0 ? <Candidates id={listId} prompt={prompt} shown={shown} /> : null}
+        <p id={hintId} className="px-4 py-1 font-sans text-small text-faint empty:hidden">
+          {prompt.waiting > 0 ? (
+            `${prompt.waiting} more lines are queued. Press Esc to cancel them.`
+          ) : (
+            <Signature prompt={prompt} />
+          )}
         </p>
-      ) : null}
-      {shown.length > 0 ? <Candidates id={listId} prompt={prompt} shown={shown} /> : null}
+      </div>
       <div className="flex items-center gap-2 px-4">
         <span className="text-accent" aria-hidden="true">
           ›
@@ -47,7 +56,7 @@ export function ConsolePrompt({ onRun }: { onRun: () => void }) {
           autoComplete="off"
           autoCorrect="off"
           spellCheck={false}
-          placeholder="set key value"
+          placeholder="set greeting hello"
           value={prompt.text}
           onChange={(event) =>
             prompt.change(event.target.value, event.target.selectionStart ?? event.target.value.length)
@@ -58,7 +67,7 @@ export function ConsolePrompt({ onRun }: { onRun: () => void }) {
             const { length } = event.dataTransfer.getData('text');
             if (length <= PROMPT_CHARS_MAX) return;
             event.preventDefault();
-            notify('This is too long for the prompt', tooLongWords(length));
+            notify('The text is too long for the prompt', tooLongWords(length));
           }}
           onPaste={(event) => {
             const pasted = event.clipboardData.getData('text');
@@ -66,31 +75,24 @@ export function ConsolePrompt({ onRun }: { onRun: () => void }) {
             const isLines = pasted.trimEnd().includes('\n') || (pasted.includes('\n') && prompt.text === '');
             if (!isLines && pasted.length <= PROMPT_CHARS_MAX) return;
             event.preventDefault();
-            if (!isLines) return notify('This is too long for the prompt', tooLongWords(pasted.length));
+            if (!isLines) return notify('The text is too long for the prompt', tooLongWords(pasted.length));
             const commands = prompt.text.trim() === '' ? pastedCommands(pasted) : BEGUN;
-            if (typeof commands === 'string') notify('Nothing of the paste was run', commands);
+            if (typeof commands === 'string') notify('The pasted lines were not run', commands);
             else prompt.runAll(commands);
           }}
         />
-        <span id={hintId} className="max-w-[55%] truncate font-sans text-small text-faint">
-          {prompt.waiting > 0 ? (
-            `${prompt.waiting} more lines, Esc stops them`
-          ) : (
-            <Signature prompt={prompt} />
-          )}
-        </span>
       </div>
     </div>
   );
 }
 
 const BEGUN =
-  'Several lines do not go into a command that is begun. Empty the prompt to run them; a value of several lines is written in Keys.';
+  'The prompt already contains a command. Clear it before you paste several lines. To store a multi-line value, use the Keys tab.';
 
 function tooLongWords(length: number): string {
   return (
-    `It takes ${count(PROMPT_CHARS_MAX)} characters, and these are ${count(length)}. ` +
-    'In a terminal, quorumlab set KEY < FILE takes a longer value.'
+    `The limit is ${count(PROMPT_CHARS_MAX)} characters, and the text has ${count(length)}. ` +
+    'To store a longer value, run "quorumlab set KEY < FILE" in a terminal.'
   );
 }
 
@@ -109,12 +111,7 @@ function onKey(event: React.KeyboardEvent<HTMLInputElement>, prompt: Prompt): vo
 function Candidates({ id, prompt, shown }: { id: string; prompt: Prompt; shown: readonly string[] }) {
   const more = prompt.candidates.length - shown.length;
   return (
-    <div
-      id={id}
-      role="listbox"
-      aria-label="Completions"
-      className="flex flex-wrap gap-1 border-b border-line px-4 py-1.5"
-    >
+    <div id={id} role="listbox" aria-label="Completions" className="flex flex-wrap gap-1 px-4 py-1.5">
       {shown.map((candidate, position) => (
         <button
           key={candidate}
@@ -137,7 +134,7 @@ function Candidates({ id, prompt, shown }: { id: string; prompt: Prompt; shown: 
 
 function Signature({ prompt }: { prompt: Prompt }) {
   const hint = hintConsoleLine(prompt.text, prompt.cursor);
-  if (hint === null) return prompt.text === '' ? 'Tab completes, ↑ recalls' : null;
+  if (hint === null) return null;
   return (
     <>
       <span className="font-mono">

@@ -43,7 +43,7 @@ function completed({ text, from, to }: Completing, candidate: string): { text: s
   return { text: text.slice(0, from) + candidate + text.slice(to), cursor: from + candidate.length };
 }
 
-export function usePrompt(onRun: () => void): Prompt {
+export function usePrompt(): Prompt {
   const { input, text, cursor, write, move, put } = useLine();
   const [completing, setCompleting] = useState<Completing | null>(null);
   const [dismissed, setDismissed] = useState(false);
@@ -103,13 +103,11 @@ export function usePrompt(onRun: () => void): Prompt {
     },
     submit() {
       if (text.trim() === '') return;
-      onRun();
       actions.submitLine(text);
       forget();
       put('', 0);
     },
     runAll(lines) {
-      onRun();
       actions.submitLines(lines);
     },
     cancel() {

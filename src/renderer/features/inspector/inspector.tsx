@@ -1,14 +1,14 @@
 // The right column: everything the selected node said about itself.
 
-import { Radio } from 'lucide-react';
-import { useEffect, useRef } from 'react';
+import { Radio, X } from 'lucide-react';
+import { useRef } from 'react';
 import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { IconButton } from '../../components/button.tsx';
 import { EmptyState } from '../../components/empty-state.tsx';
 import { RoleGlyph } from '../../components/role-glyph.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
-import { currentLeader } from '../../model/cluster/health.ts';
 import {
   APPEARANCE_STYLES,
   appearanceOf,
@@ -17,6 +17,7 @@ import {
   isDown,
   nodeName,
 } from '../../model/text/appearance.ts';
+import { closeInspector } from '../../store/interface-store.ts';
 import { useCluster, useInterface, usePanel, useView } from '../../store/panel-context.tsx';
 import { WhyCard } from '../why/why-card.tsx';
 import { AlarmsSection, LogSection, RecoverySection, SnapshotsSection } from './disk-sections.tsx';
@@ -45,15 +46,20 @@ function useNode(selected: NodeId | null): NodeView | undefined {
 export function Inspector() {
   const selected = useInterface((state) => state.selectedNode);
   const { ui } = usePanel();
-  const leaderId = useView((view) => currentLeader(view)?.process.nodeId ?? null);
-  useEffect(() => {
-    if (selected === null && leaderId !== null) ui.setState({ selectedNode: leaderId });
-  }, [ui, selected, leaderId]);
   const why = useInterface((state) => state.why);
   const node = useNode(selected);
   return (
     <aside className="flex h-full min-w-0 flex-col bg-surface" aria-label="Inspector" data-testid="inspector">
-      <NodePicker selected={why === null ? (node?.process.nodeId ?? 0) : 0} />
+      <header className="flex shrink-0 items-center justify-between border-b border-line px-2">
+        <NodePicker selected={why === null ? (node?.process.nodeId ?? 0) : 0} />
+        <IconButton
+          kind="quiet"
+          size="small"
+          name="Close the inspector"
+          icon={<X size={14} />}
+          onClick={() => closeInspector(ui)}
+        />
+      </header>
       <ScrollRegion
         // Another answer is read from its top.
         key={`${why?.episode.id} ${why?.item?.id}`}
@@ -80,7 +86,7 @@ function NodePicker({ selected }: { selected: NodeId }) {
   );
   const many = signs.split(' ').length > 4;
   return (
-    <fieldset aria-label="Node to inspect" className="min-w-0 shrink-0 border-b border-line px-2">
+    <fieldset aria-label="Node to inspect" className="min-w-0">
       <div className="flex flex-wrap">
         {signs.split(' ').map((sign) => {
           const [id = '', appearance] = sign.split(':');

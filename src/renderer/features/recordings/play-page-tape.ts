@@ -3,14 +3,13 @@
 import type { Panel } from '../../store/panel-context.tsx';
 import type { PageTape } from '../../transport/page-tape.ts';
 
-export async function playPageTape(pageTape: PageTape, { tape, ui, actions }: Panel): Promise<void> {
+export async function playPageTape(pageTape: PageTape, { tape, actions }: Panel): Promise<void> {
   tape.store.setState({ hasLive: false });
-  ui.setState({ tab: 'events' });
   const failed = (failure: string) => tape.store.setState({ failure });
   try {
     await actions.openRecording(await pageTape.file());
     const { recording } = tape.store.getState();
-    if (recording === null) failed('It may have been damaged on its way here.');
+    if (recording === null) failed('The file may be damaged. Download it again.');
     else document.title = `${recording.title} – Quorumlab`;
   } catch (error) {
     failed(error instanceof Error ? error.message : String(error));

@@ -8,7 +8,7 @@ import { TimelineHead } from './timeline-head.tsx';
 import { onTimelineKey } from './timeline-keys.ts';
 import { useMarks } from './use-marks.ts';
 
-export function Timeline() {
+export function Timeline({ aside }: { aside?: React.ReactNode }) {
   const { tape } = usePanel();
   const marks = useMarks();
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
@@ -20,6 +20,7 @@ export function Timeline() {
   return (
     <section className="timeline" aria-label="Timeline" onKeyDown={onKeyDown}>
       <TimelineHead marks={marks} />
+      {aside}
       <Slider>
         <Strips marks={marks.fitting} />
       </Slider>

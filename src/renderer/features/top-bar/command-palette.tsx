@@ -1,4 +1,5 @@
 // Ctrl/⌘ K: every action of the window by name.
+
 import { Command } from 'cmdk';
 import { Dialog } from 'radix-ui';
 import { useState } from 'react';
@@ -8,6 +9,7 @@ import { type Ability, abilitiesOn } from '../../../shared/abilities.ts';
 import { currentLeader } from '../../model/cluster/health.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { pickFile } from '../../store/files.ts';
+import { closeInspector, openTab } from '../../store/interface-store.ts';
 import {
   type Panel,
   useAbilities,
@@ -247,11 +249,12 @@ function windowItems({ actions, ui, tape }: Panel): PaletteItem[] {
     },
     ...(showsOwnCluster(tape.store.getState()) ? saveItems({ actions, tape }) : []),
     ...(hasLive ? hostItems({ actions, ui }) : []),
-    { group, label: 'Show members', run: () => ui.setState({ tab: 'members' }) },
-    { group, label: 'Show the whole log', run: () => ui.setState({ tab: 'log' }) },
-    { group, label: 'Show messages', run: () => ui.setState({ tab: 'messages' }) },
-    { group, label: 'Show charts', run: () => ui.setState({ tab: 'charts' }) },
-    { group, label: 'Show events', run: () => ui.setState({ tab: 'events' }) },
+    { group, label: 'Show members', run: () => openTab(ui, 'members') },
+    { group, label: 'Show the whole log', run: () => openTab(ui, 'log') },
+    { group, label: 'Show messages', run: () => openTab(ui, 'messages') },
+    { group, label: 'Show metrics', run: () => openTab(ui, 'charts') },
+    { group, label: 'Show events', run: () => closeInspector(ui) },
+    { group, label: 'Present', run: () => ui.setState({ isPresenting: true, drawer: 'closed' }) },
     { group, label: 'Theme: dark', run: () => ui.setState({ theme: 'dark' }) },
     { group, label: 'Theme: light', run: () => ui.setState({ theme: 'light' }) },
     { group, label: 'Theme: as the system', run: () => ui.setState({ theme: 'system' }) },
@@ -281,8 +284,8 @@ function hostItems({ actions, ui }: Pick<Panel, 'actions' | 'ui'>): PaletteItem[
       ...{ group, label: 'Attach to a cluster…', hint: 'etcd, or nodes elsewhere' },
       run: () => ui.setState({ overlay: 'attach' }),
     },
-    { group, label: 'Write in the console', run: () => focusConsole(ui) },
+    { group, label: 'Write in the console', run: () => focusConsole() },
     { group, label: 'Clear the console', run: actions.clearConsole },
-    { group, label: 'Show keys', run: () => ui.setState({ tab: 'keys' }) },
+    { group, label: 'Show keys', run: () => openTab(ui, 'keys') },
   ];
 }

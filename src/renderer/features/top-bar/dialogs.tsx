@@ -15,13 +15,13 @@ export function ResetDialog() {
     title: 'Delete all data?',
     description: (
       <span className="text-dim">
-        All nodes are killed, their folders are emptied and a new cluster starts. Every key, the timeline and
-        the whole log are gone for good, folders of removed nodes too.
+        This kills all nodes, empties their data directories and starts a new cluster. All keys, the log, the
+        timeline and the data of removed nodes are deleted permanently.
       </span>
     ),
     details: [],
     confirm: 'Delete all data',
-    cancel: 'Keep it',
+    cancel: 'Cancel',
     onConfirm: () => void actions.resetCluster(),
   };
   return (
@@ -44,7 +44,7 @@ export function ShortcutsDialog() {
       <Dialog.Portal>
         <Dialog.Overlay className="backdrop" />
         <Dialog.Content className="dialog floating" aria-describedby={undefined}>
-          <Dialog.Title className="mb-3 text-figure font-semibold">Keyboard</Dialog.Title>
+          <Dialog.Title className="mb-3 text-figure font-semibold">Keyboard shortcuts</Dialog.Title>
           <dl className="grid gap-1.5">
             {SHORTCUTS.filter(({ live }) => hasLive || !live).map(({ keys, does }) => (
               <div key={does} className="flex items-center justify-between gap-4">
@@ -78,7 +78,7 @@ function About() {
   return (
     <p className="selectable mt-4 text-small break-all text-dim">
       {info.name} {info.version}, {info.runtime}.{' '}
-      {info.ephemeral ? 'Its data is deleted when it ends: ' : 'Its data lies in '}
+      {info.ephemeral ? 'Temporary data directory: ' : 'Data directory: '}
       {info.dataDir}
     </p>
   );

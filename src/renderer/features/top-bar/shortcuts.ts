@@ -1,20 +1,21 @@
 // The window's keyboard. Whatever is typed belongs to the console, wherever the focus is, unless a field or a menu
 // takes it: so no single key ever does anything to the cluster.
 import { useEffect } from 'react';
+import { closeInspector } from '../../store/interface-store.ts';
 import { type Panel, usePanel } from '../../store/panel-context.tsx';
 import { CONSOLE_INPUT_ID, focusConsole } from '../console/focus-console.ts';
 
 /** `live`: only where there is a cluster. */
 export const SHORTCUTS: readonly { keys: readonly string[]; does: string; live?: true }[] = [
-  { keys: ['any text'], does: 'Is written in the console', live: true },
-  { keys: ['Ctrl/⌘', 'K'], does: 'Every action by its name' },
-  { keys: ['?'], does: 'This list' },
-  { keys: ['Tab'], does: 'Completes in the console, else goes on', live: true },
-  { keys: ['↑', '↓'], does: 'Earlier lines of the console', live: true },
-  { keys: ['Esc'], does: 'Empties the line, closes what is open; else back to live', live: true },
-  { keys: [',', '.'], does: 'In the timeline: the mark before, the next mark' },
-  { keys: ['Space'], does: 'In the timeline: plays, stands still' },
-  { keys: ['Shift', 'F10'], does: 'Actions and faults of the node in focus', live: true },
+  { keys: ['any text'], does: 'Type in the console', live: true },
+  { keys: ['Ctrl/⌘', 'K'], does: 'Open the command palette' },
+  { keys: ['?'], does: 'Show this list' },
+  { keys: ['Tab'], does: 'Complete a command, or move the focus', live: true },
+  { keys: ['↑', '↓'], does: 'Browse the command history', live: true },
+  { keys: ['Esc'], does: 'Clear the prompt, close a panel, or return to live', live: true },
+  { keys: [',', '.'], does: 'Timeline: go to the previous or next marker' },
+  { keys: ['Space'], does: 'Timeline: play or pause' },
+  { keys: ['Shift', 'F10'], does: 'Open the menu of the focused node', live: true },
 ];
 
 const FIELDS = 'input, textarea, select, [contenteditable]';
@@ -49,8 +50,11 @@ export function useShortcuts(): void {
     const onEscape = (event: KeyboardEvent) => {
       if (event.key !== 'Escape' || event.isComposing || isOpen() || takesEscape(event.target)) return;
       const { at, range } = panel.tape.store.getState();
-      if (at === null && range.to === null) panel.ui.setState({ why: null });
-      else panel.tape.live();
+      const { why, selectedNode, detailsId } = panel.ui.getState();
+      if (detailsId !== null) closeInspector(panel.ui);
+      else if (at !== null || range.to !== null) panel.tape.live();
+      else if (why !== null || selectedNode !== null) closeInspector(panel.ui);
+      else panel.ui.setState({ isPresenting: false });
     };
     window.addEventListener('keydown', onEscape, { capture: true });
     document.addEventListener('keydown', onKey);
@@ -62,13 +66,13 @@ export function useShortcuts(): void {
 }
 
 /** A button keeps the focus after a click, and keys that were meant otherwise must not press it again. */
-function onButton({ ui, tape }: Panel, event: KeyboardEvent, button: HTMLButtonElement): void {
+function onButton({ tape }: Panel, event: KeyboardEvent, button: HTMLButtonElement): void {
   if (event.key === 'Enter' && event.repeat) event.preventDefault();
   // Within a tab, the arrow scrolls.
   if (event.key !== 'ArrowUp' || isOpen() || button.closest('[role="tabpanel"]') !== null) return;
   if (!tape.store.getState().hasLive) return;
   event.preventDefault();
-  focusConsole(ui);
+  focusConsole();
   document.getElementById(CONSOLE_INPUT_ID)?.dispatchEvent(new KeyboardEvent('keydown', event));
 }
 
@@ -112,7 +116,7 @@ function write({ ui, tape }: Panel, event: KeyboardEvent): void {
   }
   // A page that carries a recording has no console.
   if (!tape.store.getState().hasLive) return;
-  focusConsole(ui);
+  focusConsole();
   // No command begins with a slash, and many people know it as the way to a prompt.
   if (isFirst && event.key === '/') event.preventDefault();
 }

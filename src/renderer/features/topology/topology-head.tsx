@@ -9,6 +9,7 @@ import { Hint } from '../../components/hint.tsx';
 import { useActions, useCan, useCluster, useTape, useView } from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { AttachedHead } from './attached-head.tsx';
+import { GapFigure, LeaderFigure } from './cluster-figures.tsx';
 import { KillTheLeader } from './kill-the-leader.tsx';
 import { quorumSentence } from './member-text.ts';
 import { PastHead } from './past-head.tsx';
@@ -21,6 +22,8 @@ export function TopologyHead() {
   return (
     <div className="topology-head" data-past={isPast} data-roomy={!canKill}>
       {isPast ? <PastHead /> : canKill ? <KillTheLeader /> : <AttachedHead />}
+      <LeaderFigure />
+      <GapFigure />
       <Quorum />
       {isOwn && canAdd ? <AddNode /> : null}
     </div>

@@ -1,5 +1,5 @@
 // The load generator: how much, from how many, and what is coming back.
-import { Activity, Play, Square } from 'lucide-react';
+import { ChevronDown, Play, Square } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { useId, useState } from 'react';
 import type { WorkloadStatus } from '../../../../engine/analysis/model/cluster-view.ts';
@@ -9,37 +9,35 @@ import { count, shortCount } from '../../model/text/format.ts';
 import { useActions, useInterface, usePanel, useView } from '../../store/panel-context.tsx';
 
 export function LoadPopover() {
-  const { ui } = usePanel();
-  const workload = useView((view) => view.workload);
+  const { ui, cluster } = usePanel();
+  const running = useView(({ workload }) => workload.running);
+  const rate = useView(({ workload }) => rateText(workload));
   /** A load that runs may have been started elsewhere, in the console for one: the form starts from it. */
   const onOpenChange = (open: boolean) => {
-    if (!open || !workload.running) return;
+    const workload = cluster.store.getState().view?.workload;
+    if (!open || !workload?.running) return;
     const { ratePerSecond, valueBytes, clients, writeRatio } = workload;
     ui.setState({ loadRequest: { ratePerSecond, valueBytes, clients, writeRatio } });
   };
   return (
     <Popover.Root onOpenChange={onOpenChange}>
       <Popover.Trigger asChild>
-        <Button aria-label={workload.running ? 'Load, running' : 'Load'} data-testid="load">
-          <Activity size={14} className={workload.running ? 'text-good' : ''} />
-          <span>
-            Load
-            {workload.running ? (
-              <span className="narrow:hidden"> {rateWords(workload.ratePerSecond)}</span>
-            ) : null}
-          </span>
+        <Button kind="quiet" aria-label={running ? 'Load, running' : 'Load'} data-testid="load">
+          Load {rate}
+          <ChevronDown size={13} />
         </Button>
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content className="floating w-76 p-4" align="end" sideOffset={6} aria-label="Load generator">
-          <LoadForm workload={workload} />
+          <LoadForm />
         </Popover.Content>
       </Popover.Portal>
     </Popover.Root>
   );
 }
 
-function rateWords(ratePerSecond: number): string {
+function rateText({ running, isDemo, ratePerSecond }: WorkloadStatus): string {
+  if (!running) return isDemo ? 'paused' : 'off';
   return ratePerSecond === 0 ? 'max' : `${shortCount(ratePerSecond)}/s`;
 }
 
@@ -57,17 +55,18 @@ const FIELDS: readonly FieldSpec[] = [
   {
     name: 'ratePerSecond',
     label: 'Rate',
-    unit: 'op/s, 0: no limit',
+    unit: 'ops/s; 0 is unlimited',
     min: 0,
     max: 1_000_000,
     scale: 1,
   },
-  { name: 'clients', label: 'Clients', unit: 'at once', min: 1, max: 1000, scale: 1 },
+  { name: 'clients', label: 'Clients', unit: 'concurrent', min: 1, max: 1000, scale: 1 },
   { name: 'valueBytes', label: 'Value size', unit: 'bytes', min: 0, max: 1_048_576, scale: 1 },
   { name: 'writeRatio', label: 'Writes', unit: '% of operations', min: 0, max: 100, scale: 100 },
 ];
 
-function LoadForm({ workload }: { workload: WorkloadStatus }) {
+function LoadForm() {
+  const workload = useView((view) => view.workload);
   const { ui } = usePanel();
   const actions = useActions();
   const request = useInterface((state) => state.loadRequest);
@@ -79,7 +78,10 @@ function LoadForm({ workload }: { workload: WorkloadStatus }) {
       }}
     >
       <h2 className="text-title font-semibold">Load generator</h2>
-      <p className="mb-3 text-dim">Real clients of the cluster, writing and reading over TCP.</p>
+      <p className="mb-3 text-dim">
+        Real clients read and write keys named <code>load:N</code> over TCP. These keys remain after the load
+        stops.
+      </p>
       <div className="grid gap-2">
         {FIELDS.map((field) => (
           <LoadField
@@ -139,8 +141,8 @@ function LoadField(props: { field: FieldSpec; value: number; onChange: (value: n
 function LoadResult({ workload }: { workload: WorkloadStatus }) {
   const figures = [
     ['Acknowledged', workload.acknowledged, ''],
-    ['Refused', workload.failed, workload.failed > 0 ? 'text-bad' : ''],
-    ['Unknown', workload.unknown, workload.unknown > 0 ? 'text-warn' : ''],
+    ['Failed', workload.failed, workload.failed > 0 ? 'text-bad' : ''],
+    ['Outcome unknown', workload.unknown, workload.unknown > 0 ? 'text-warn' : ''],
   ] as const;
   return (
     <dl className="mt-3 grid grid-cols-3 gap-2 rounded-md bg-sunken p-2.5">

@@ -1,0 +1,134 @@
+// The light load that keeps the charts moving. It runs only while it is switched on, a window is visible and no lesson
+// is open. Its state is stored in the cluster's directory, so it resumes at the next launch.
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Client } from '../../../engine/client/client.ts';
+import type { WorkloadRequest } from '../../shared/contract.ts';
+import { Workload, type WorkloadOptions } from './workload.ts';
+import { deleteKeys } from './write-checker.ts';
+
+const REQUEST: WorkloadRequest = { ratePerSecond: 100, valueBytes: 32, clients: 4, writeRatio: 1 };
+const KEYS = Array.from({ length: 100 }, (_, number) => `quorumlab:demo:${number}`);
+const RETRY_MS = 1000;
+
+/** `cleaning`: the load is off, but its keys may still exist. */
+type State = 'on' | 'cleaning' | 'off';
+
+export interface DemoLoadOptions extends WorkloadOptions {
+  /** The cluster's directory. */
+  directory: string;
+  /** Whether the cluster was created by this launch. Only then does the load switch itself on. */
+  isNewCluster: boolean;
+  client: () => Client;
+}
+
+export class DemoLoad {
+  readonly #options: DemoLoadOptions;
+  readonly #file: string;
+  readonly #workload: Workload;
+  readonly #visibleWindows = new Set<string>();
+  readonly #pauses = new Set<string>();
+  #state: State = 'off';
+  /** Whether the demo load, and not a load of the user, owns the status that the window shows. */
+  #ownsStatus = false;
+  #cleaning: AbortController | null = null;
+
+  constructor(options: DemoLoadOptions) {
+    this.#options = options;
+    this.#file = join(options.directory, 'demo-load');
+    this.#workload = new Workload({
+      ...options,
+      keys: KEYS,
+      onStatus: (status) => {
+        if (this.#ownsStatus && this.#state === 'on') options.onStatus({ ...status, isDemo: true });
+      },
+    });
+    this.#store(options.isNewCluster ? 'on' : this.#stored());
+  }
+
+  switchOn(): void {
+    this.#store('on');
+    this.#update();
+  }
+
+  /** Stops the load and deletes its keys as soon as the cluster accepts writes. */
+  switchOff(): void {
+    if (this.#state !== 'on') return;
+    this.#store('cleaning');
+    this.#options.onStatus({ ...REQUEST, running: false, acknowledged: 0, failed: 0, unknown: 0 });
+    this.#update();
+  }
+
+  setWindowVisible(windowId: string, isVisible: boolean): void {
+    if (isVisible) this.#visibleWindows.add(windowId);
+    else this.#visibleWindows.delete(windowId);
+    this.#update();
+  }
+
+  /** Call this when the last window has disconnected. */
+  forgetWindows(): void {
+    this.#visibleWindows.clear();
+    this.#update();
+  }
+
+  /** Suspends the load, and the deletion of its keys, until every reason has been lifted. */
+  setPaused(reason: 'lesson' | 'reset' | 'closing', isPaused: boolean): void {
+    if (this.#pauses.has(reason) === isPaused) return;
+    if (isPaused) this.#pauses.add(reason);
+    else this.#pauses.delete(reason);
+    this.#update();
+    if (!isPaused) return;
+    // A lesson may start a load of its own, and no write may reach the cluster that follows a reset.
+    this.#ownsStatus = false;
+    if (reason !== 'lesson') this.#workload.abandon();
+  }
+
+  #update(): void {
+    const isActive = this.#pauses.size === 0 && this.#visibleWindows.size > 0;
+    if (!isActive || this.#state !== 'on') this.#workload.stop();
+    else if (this.#workload.current === null) {
+      this.#ownsStatus = true;
+      this.#workload.start(REQUEST);
+    }
+    if (isActive && this.#state === 'cleaning') {
+      if (this.#cleaning === null) void this.#clean();
+    } else {
+      this.#cleaning?.abort();
+      this.#cleaning = null;
+    }
+  }
+
+  async #clean(): Promise<void> {
+    this.#cleaning = new AbortController();
+    const { signal } = this.#cleaning;
+    await this.#workload.ended;
+    while (!signal.aborted) {
+      try {
+        await deleteKeys(this.#options.client(), KEYS);
+        if (!signal.aborted) this.#store('off');
+        return;
+      } catch {
+        await sleep(RETRY_MS, undefined, { ref: false });
+      }
+    }
+  }
+
+  #stored(): State {
+    try {
+      return readFileSync(this.#file, 'utf8') === 'on' ? 'on' : 'cleaning';
+    } catch {
+      return 'off';
+    }
+  }
+
+  #store(state: State): void {
+    this.#state = state;
+    try {
+      if (state === 'off') rmSync(this.#file, { force: true });
+      else writeFileSync(this.#file, state);
+    } catch {
+      // The switch still works on a full disk; it is only not remembered.
+    }
+  }
+}

@@ -1,0 +1,29 @@
+// The load switch of the top bar, and the button that opens the load settings.
+import { Switch } from 'radix-ui';
+import { Hint } from '../../components/hint.tsx';
+import { useActions, useView } from '../../store/panel-context.tsx';
+import { LoadPopover } from './load-popover.tsx';
+
+export function LoadControl() {
+  const actions = useActions();
+  const isOn = useView(({ workload }) => workload.running || workload.isDemo === true);
+  return (
+    <div className="flex items-center">
+      <Hint
+        text={isOn ? 'Stop the load' : 'Start the demo load. It deletes its keys when it is switched off.'}
+      >
+        <span className="flex">
+          <Switch.Root
+            className="switch"
+            aria-label="Load"
+            checked={isOn}
+            onCheckedChange={(next) => void (next ? actions.startDemoLoad() : actions.stopLoad())}
+          >
+            <Switch.Thumb className="switch-thumb" />
+          </Switch.Root>
+        </span>
+      </Hint>
+      <LoadPopover />
+    </div>
+  );
+}

@@ -1,0 +1,56 @@
+// The health of the cluster in a few words.
+import { CircleAlert, CircleCheck, History, LoaderCircle, TriangleAlert } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { usePast } from '../../components/use-past.ts';
+import { useToldFaults } from '../../components/use-told-faults.ts';
+import { type Health, healthOf } from '../../model/cluster/health.ts';
+import { useView } from '../../store/panel-context.tsx';
+
+const HEALTH_ICONS: Record<Health['level'], ReactNode> = {
+  good: <CircleCheck size={15} />,
+  warn: <TriangleAlert size={15} />,
+  bad: <CircleAlert size={15} />,
+  waiting: <LoaderCircle size={15} className="animate-spin" />,
+};
+
+const HEALTH_COLOURS: Record<Health['level'], string> = {
+  good: 'text-good',
+  warn: 'text-warn',
+  bad: 'text-bad',
+  waiting: 'text-dim',
+};
+
+const DEGRADED = 'Degraded: ';
+
+export function HealthSummary() {
+  const told = useToldFaults();
+  const words = useView((view) => healthOf(view, told).words);
+  const level = useView((view) => healthOf(view, told).level);
+  const past = usePast();
+  return (
+    <output
+      data-testid="health"
+      data-level={level}
+      data-past={past !== null}
+      aria-live="polite"
+      className={`flex min-h-7 py-0.5 max-w-105 min-w-25 items-center gap-1.5 font-semibold ${HEALTH_COLOURS[level]}`}
+      title={words}
+    >
+      <span className="shrink-0" aria-hidden="true">
+        {past === null ? HEALTH_ICONS[level] : <History size={15} className="text-accent" />}
+      </span>
+      {past === null ? null : (
+        // Hidden from screen readers, because it changes all the time.
+        <span className="flex shrink-0 text-accent" aria-hidden="true">
+          <span className="max-w-40 truncate">{past.when}</span>:
+        </span>
+      )}
+      <span className="line-clamp-2 leading-3.5">
+        {past === null ? null : <span className="sr-only">Replay: </span>}
+        {/* The colour says it, too, and a narrow window has room for little. */}
+        <span className="narrow:hidden">{words.startsWith(DEGRADED) ? DEGRADED : ''}</span>
+        {words.replace(DEGRADED, '')}
+      </span>
+    </output>
+  );
+}

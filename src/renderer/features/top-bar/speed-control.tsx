@@ -1,0 +1,41 @@
+// Switches the cluster between real time and slow motion.
+import { useState } from 'react';
+import { paceOf } from '../../../../engine/analysis/model/cluster-view.ts';
+import { Hint } from '../../components/hint.tsx';
+import { useActions, useView } from '../../store/panel-context.tsx';
+
+const SLOW_FACTOR = 20;
+
+export function SpeedControl() {
+  const actions = useActions();
+  const pace = useView(paceOf) ?? 1;
+  const [isChanging, setChanging] = useState(false);
+  const change = async (factor: number): Promise<void> => {
+    if (isChanging || factor === pace) return;
+    setChanging(true);
+    await actions.setPace(factor);
+    setChanging(false);
+  };
+  return (
+    <fieldset className="segments" aria-label="Cluster speed" aria-busy={isChanging}>
+      <button type="button" aria-pressed={pace === 1} onClick={() => void change(1)}>
+        Real time
+      </button>
+      <Hint text={`Restarts the nodes with timeouts and message delays that are ${SLOW_FACTOR} times longer`}>
+        <button type="button" aria-pressed={pace > 1} onClick={() => void change(SLOW_FACTOR)}>
+          {pace > 1 ? <PaceLabel /> : 'Slow'}
+        </button>
+      </Hint>
+    </fieldset>
+  );
+}
+
+/** Shows the slowdown factor, so that a failover of several seconds is not taken for Raft's real speed. */
+export function PaceLabel() {
+  const pace = useView(paceOf);
+  return pace === undefined ? null : (
+    <span data-testid="pace" className="whitespace-nowrap">
+      {pace}× slower
+    </span>
+  );
+}

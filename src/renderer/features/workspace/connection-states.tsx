@@ -1,0 +1,69 @@
+// What the window shows while it has no cluster view, or an outdated one.
+import { LoaderCircle, Unplug } from 'lucide-react';
+import { Button } from '../../components/button.tsx';
+import { EmptyState } from '../../components/empty-state.tsx';
+import { useWallTime } from '../../components/use-now.ts';
+import { duration } from '../../model/text/format.ts';
+import { pickFile } from '../../store/files.ts';
+import { useActions, useCluster, useInterface, useTape } from '../../store/panel-context.tsx';
+
+export function Opening() {
+  const failure = useTape((state) => state.failure);
+  const isRead = useInterface((state) => state.fileWork !== null);
+  if (failure !== null) {
+    return (
+      <EmptyState icon={<Unplug size={24} />} title="The recording cannot be read">
+        {failure}
+      </EmptyState>
+    );
+  }
+  // How far it is stands in its place.
+  if (isRead) return null;
+  return (
+    <EmptyState icon={<LoaderCircle size={24} className="animate-spin" />} title="Opening the recording" />
+  );
+}
+
+export function Connecting() {
+  const actions = useActions();
+  const connection = useCluster((state) => state.connection);
+  if (connection.state === 'lost') {
+    return (
+      <EmptyState
+        icon={<Unplug size={24} />}
+        title="Cannot connect to Quorumlab"
+        action={
+          <Button onClick={() => pickFile((file) => void actions.openRecording(file))}>
+            Open a recording
+          </Button>
+        }
+      >
+        {connection.message} The window retries every second. If the process has exited, start it again.
+      </EmptyState>
+    );
+  }
+  return (
+    <EmptyState icon={<LoaderCircle size={24} className="animate-spin" />} title="Starting the cluster">
+      The nodes open their logs and elect a leader.
+    </EmptyState>
+  );
+}
+
+/** Says that the connection is lost, and how old the shown state is. */
+export function ConnectionNotice() {
+  const connection = useCluster((state) => state.connection);
+  const lost = connection.state === 'lost';
+  const isPast = useCluster(({ pastAt }) => pastAt !== null);
+  const now = useWallTime(1000, lost);
+  if (!lost) return null;
+  const age = isPast ? '' : `This view is ${duration(now - connection.since)} old. `;
+  return (
+    <div
+      role="alert"
+      className="flex items-center gap-2 border-b border-line bg-bad/15 px-4 py-1.5 font-medium text-bad"
+    >
+      <Unplug size={14} aria-hidden="true" />
+      The connection to Quorumlab was lost. {age}The window retries every second.
+    </div>
+  );
+}

@@ -1,0 +1,118 @@
+// The drawer below the stage. Closed, it is one line with the console prompt and the tabs.
+import { ChevronDown, ChevronUp, Maximize2, Minimize2 } from 'lucide-react';
+import { Tabs } from 'radix-ui';
+import type { ReactNode } from 'react';
+import { Group, Panel, Separator } from 'react-resizable-panels';
+import { IconButton } from '../../components/button.tsx';
+import { openTab, type Tab } from '../../store/interface-store.ts';
+import { useCan, useInterface, usePanel, useTape } from '../../store/panel-context.tsx';
+import { ChartsPanel } from '../charts/charts-panel.tsx';
+import { ConsolePanel } from '../console/console-panel.tsx';
+import { ConsolePrompt } from '../console/console-prompt.tsx';
+import { KeysPanel } from '../keys/keys-panel.tsx';
+import { LogPanel } from '../log/log-panel.tsx';
+import { useHasLogs } from '../log/use-logs.ts';
+import { MembersPanel } from '../members/members-panel.tsx';
+import { MessagesPanel } from '../messages/messages-panel.tsx';
+import { rememberedLayout } from './remembered-layout.ts';
+
+const TABS: readonly { id: Tab; label: string; body: () => ReactNode }[] = [
+  { id: 'console', label: 'Console', body: ConsolePanel },
+  { id: 'keys', label: 'Keys', body: KeysPanel },
+  { id: 'log', label: 'Log', body: LogPanel },
+  { id: 'messages', label: 'Messages', body: MessagesPanel },
+  { id: 'members', label: 'Members', body: MembersPanel },
+  { id: 'charts', label: 'Metrics', body: ChartsPanel },
+];
+
+/** `children` is the stage, which the drawer shrinks or covers. */
+export function Drawer({ children }: { children: ReactNode }) {
+  const { ui } = usePanel();
+  const drawer = useInterface((state) => state.drawer);
+  const isPresenting = useInterface((state) => state.isPresenting);
+  const hasLive = useTape((state) => state.hasLive);
+  const tabs = useAvailableTabs();
+  const tab = useInterface((state) => tabs.find(({ id }) => id === state.tab) ?? tabs[0]);
+  const shown = drawer === 'closed' ? undefined : tab;
+  return (
+    <Tabs.Root
+      value={shown?.id ?? ''}
+      onValueChange={(value) => openTab(ui, value as Tab)}
+      activationMode="manual"
+      className="flex h-full flex-col"
+    >
+      <Group
+        orientation="vertical"
+        className="min-h-0 flex-1"
+        {...(drawer === 'open' && rememberedLayout('drawer-rows'))}
+      >
+        {drawer === 'maximized' ? null : (
+          <Panel id="topology-panel" minSize={240}>
+            {children}
+          </Panel>
+        )}
+        {drawer === 'open' ? <Separator className="handle" aria-label="Height of the drawer" /> : null}
+        {shown === undefined ? null : (
+          <Panel id="tabs-panel" defaultSize={drawer === 'open' ? '32%' : '100%'} minSize={120}>
+            <Tabs.Content value={shown.id} className="relative h-full bg-surface" tabIndex={-1}>
+              <shown.body />
+            </Tabs.Content>
+          </Panel>
+        )}
+      </Group>
+      <div className="drawer-bar" data-testid="drawer" data-state={drawer}>
+        <div className="min-w-0 flex-1">{hasLive ? <ConsolePrompt /> : null}</div>
+        <Tabs.List aria-label="Panels" className="flex h-9" hidden={isPresenting && drawer === 'closed'}>
+          {tabs.map(({ id, label }) => (
+            <Tabs.Trigger
+              key={id}
+              value={id}
+              className="tab"
+              {...(id !== shown?.id && { 'aria-controls': undefined })}
+            >
+              {label}
+            </Tabs.Trigger>
+          ))}
+        </Tabs.List>
+        <DrawerButtons />
+      </div>
+    </Tabs.Root>
+  );
+}
+
+function useAvailableTabs(): typeof TABS {
+  const hasLive = useTape((state) => state.hasLive);
+  const isRecording = useTape(({ recording }) => recording !== null);
+  const isAvailable: Partial<Record<Tab, boolean>> = {
+    console: hasLive,
+    keys: hasLive,
+    log: useHasLogs(),
+    messages: useCan('messages') || isRecording,
+  };
+  return TABS.filter(({ id }) => isAvailable[id] ?? true);
+}
+
+function DrawerButtons() {
+  const { ui } = usePanel();
+  const drawer = useInterface((state) => state.drawer);
+  const isClosed = drawer === 'closed';
+  const isMaximized = drawer === 'maximized';
+  return (
+    <div className="flex h-9 items-center">
+      <IconButton
+        kind="quiet"
+        size="small"
+        name={isMaximized ? 'Restore the drawer' : 'Maximize the drawer'}
+        icon={isMaximized ? <Minimize2 size={13} /> : <Maximize2 size={13} />}
+        onClick={() => ui.setState({ drawer: isMaximized ? 'open' : 'maximized' })}
+      />
+      <IconButton
+        kind="quiet"
+        size="small"
+        name={isClosed ? 'Open the drawer' : 'Close the drawer'}
+        icon={isClosed ? <ChevronUp size={15} /> : <ChevronDown size={15} />}
+        onClick={() => ui.setState({ drawer: isClosed ? 'open' : 'closed' })}
+      />
+    </div>
+  );
+}

@@ -1,0 +1,35 @@
+// The right column: the charts, and below them the event log. A selection or a lesson takes the place of the event log.
+import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
+import { useCluster, useInterface, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import { SideCharts } from '../charts/side-charts.tsx';
+import { EventsPanel } from '../events/events-panel.tsx';
+import { Inspector } from '../inspector/inspector.tsx';
+import { LessonPanel } from '../lessons/lesson-panel.tsx';
+import { LessonReport } from '../lessons/lesson-report.tsx';
+
+export function RightColumn() {
+  const { cluster } = usePanel();
+  const isPresenting = useInterface((state) => state.isPresenting);
+  const hasDetails = useInterface(({ detailsId }) => detailsId !== null);
+  const isInspecting = useInterface(({ why, selectedNode }) => why !== null || selectedNode !== null);
+  // A past view may contain a lesson that has been closed since.
+  const openTitle = useCluster(() => cluster.lesson?.title);
+  const liveLesson = useView((view) => (view.lesson?.title === openTitle ? view.lesson : null));
+  const isRecording = useTape(({ recording }) => recording !== null);
+  const report = useTape(({ recording }) => recording?.lesson ?? null);
+  const lesson = isRecording
+    ? report && <LessonReport lesson={report} />
+    : liveLesson && <LessonPanel lesson={liveLesson} />;
+  const lower = isInspecting ? <Inspector /> : (lesson ?? (isPresenting ? null : <EventsPanel />));
+  return (
+    <div className="right-column" data-lower={lesson ? 'lesson' : lower || hasDetails ? 'events' : 'none'}>
+      <div className="min-h-0">
+        <SideCharts />
+      </div>
+      <div className="relative min-h-0 border-t border-line" hidden={lower === null && !hasDetails}>
+        <div id={INSPECTOR_SLOT_ID} className="h-full" hidden={!hasDetails} />
+        {hasDetails ? null : lower}
+      </div>
+    </div>
+  );
+}

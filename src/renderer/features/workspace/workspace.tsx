@@ -1,0 +1,66 @@
+// The layout of the window: top bar, stage, log strip, drawer, right column and timeline.
+import { Group, Panel, Separator } from 'react-resizable-panels';
+import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
+import { useInterface, useTape } from '../../store/panel-context.tsx';
+import { LogCells } from '../log/log-cells.tsx';
+import { MessagesPanel } from '../messages/messages-panel.tsx';
+import { Timeline } from '../timeline/timeline.tsx';
+import { JudgementBadge } from '../top-bar/judgement-badge.tsx';
+import { TopBar } from '../top-bar/top-bar.tsx';
+import { Topology } from '../topology/topology.tsx';
+import { ConnectionNotice } from './connection-states.tsx';
+import { Drawer } from './drawer.tsx';
+import { rememberedLayout } from './remembered-layout.ts';
+import { RightColumn } from './right-column.tsx';
+
+export function Workspace() {
+  const isPresenting = useInterface((state) => state.isPresenting);
+  const hasNodes = useTape(({ recording }) => recording === null || recording.all.spans.length > 0);
+  if (!hasNodes) return <ClientHistory />;
+  return (
+    <div className="flex h-full flex-col">
+      <TopBar />
+      <ConnectionNotice />
+      <main className="min-h-0 flex-1">
+        <Group
+          key={String(isPresenting)}
+          {...rememberedLayout(isPresenting ? 'present-columns' : 'main-columns')}
+        >
+          <Panel id="stage-panel" minSize={520}>
+            <Drawer>
+              <div className="flex h-full flex-col">
+                <div className="min-h-0 flex-1">
+                  <Topology />
+                </div>
+                <LogCells />
+              </div>
+            </Drawer>
+          </Panel>
+          <Separator className="handle" aria-label="Width of the right column" />
+          <Panel id="inspector-panel" defaultSize="26%" minSize={isPresenting ? 260 : 320} maxSize={640}>
+            <RightColumn />
+          </Panel>
+        </Group>
+      </main>
+      {isPresenting ? null : <Timeline aside={<JudgementBadge />} />}
+    </div>
+  );
+}
+
+/** A recording that has only client operations. Their diagram takes the place of the stage. */
+function ClientHistory() {
+  const hasLive = useTape((state) => state.hasLive);
+  const hasDetails = useInterface(({ detailsId }) => detailsId !== null);
+  return (
+    <div className="flex h-full flex-col">
+      <TopBar />
+      <main className="flex min-h-0 flex-1 bg-surface">
+        <div className="min-w-0 flex-1">
+          <MessagesPanel />
+        </div>
+        <div id={INSPECTOR_SLOT_ID} className="w-85 border-l border-line" hidden={!hasDetails} />
+      </main>
+      {hasLive ? <Timeline /> : null}
+    </div>
+  );
+}
