@@ -1,4 +1,4 @@
-// `npm run shots [-- FOLDER]`: the README's animation, dark and light: the real app plays the failover that comes along.
+// `npm run shots [-- FOLDER]`: records the README's animation of a live failover, in the dark and the light theme.
 // Runs under a virtual display where there is none.
 /// <reference lib="dom" />
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -14,44 +14,53 @@ import { runMain, step } from './lib/terminal.mjs';
 
 const LIMIT_MS = 60_000;
 const SIZE = { width: 1280, height: 800 };
-/** A key moves the cursor by a 200th of what the timeline shows, and that is a little more than the failover. */
-const FRAMES = 90;
-const KEYS_A_FRAME = 2;
-const FRAME_MS = 100;
-const LAST_FRAME_MS = 3000;
+const FRAME_MS = 200;
+const LAST_FRAME_MS = 2500;
+/** The charts fill up before the recording starts. */
+const WARM_UP_MS = 12_000;
 
 /** @typedef {import('@playwright/test').Page} Page */
 
-/** With the messages below, and whoever leads in the end at the side. @param {Page} page */
-async function openFailover(page) {
+/** Kills the leader, replays the election slowly, and restarts the node. @param {Page} page */
+async function film(page) {
+  /** @type {{ png: Buffer, durationMs: number }[]} */
+  const shots = [];
+  const record = async (/** @type {number} */ durationMs) => {
+    for (const end = Date.now() + durationMs; Date.now() < end; ) {
+      const startedAt = Date.now();
+      const png = await page.screenshot();
+      await page.waitForTimeout(Math.max(0, startedAt + FRAME_MS - Date.now()));
+      shots.push({ png, durationMs: Date.now() - startedAt });
+    }
+  };
+  const click = async (/** @type {RegExp} */ name) => {
+    await page.getByRole('button', { name }).first().click();
+    await page.mouse.move(SIZE.width / 4, 2);
+  };
   await page.getByTestId('health').and(page.locator('[data-level="good"]')).waitFor({ timeout: LIMIT_MS });
-  await page.getByRole('button', { name: 'Recordings', exact: true }).click();
-  await page.getByRole('menuitem', { name: 'The leader dies under load' }).click();
-  await page.getByRole('tab', { name: 'Messages' }).click();
-  await page.getByTestId('timeline').press('End');
-  await page
-    .locator('[data-role="leader"]')
-    .getByRole('button', { name: /^Inspect/ })
-    .click();
-  // The keyboard moves the cursor, and a viewer has no keyboard.
-  await page.addStyleTag({ content: '[data-testid="timeline"] { outline: none !important }' });
+  // A clicked button passes the focus on, and its outline would distract.
+  await page.addStyleTag({ content: '* { outline: none !important }' });
+  await page.waitForTimeout(WARM_UP_MS);
+  await record(600);
+  await click(/^Kill leader/);
+  await record(6000);
+  await click(/^Restart n/);
+  await record(3000);
+  await click(/^Replay slowly/);
+  await record(7000);
+  return shots;
 }
 
-/** @param {Page} page */
-async function film(page) {
-  await page.getByRole('button', { name: /^Show the failover slowly/ }).click();
-  const timeline = page.getByTestId('timeline');
-  await timeline.press('Space');
-  await page.mouse.move(SIZE.width / 2, 2);
+/** Stores each frame as its difference from the previous one. @param {Page} page @param {Awaited<ReturnType<typeof film>>} shots */
+async function encode(page, shots) {
   /** @type {import('./lib/animated-png.mjs').Frame[]} */
   const frames = [];
-  for (let count = 1; count <= FRAMES; count += 1) {
-    for (let key = 0; key < KEYS_A_FRAME; key += 1) await timeline.press('ArrowRight');
-    const png = await page.screenshot({ animations: 'disabled' });
+  for (const [position, { png, durationMs }] of shots.entries()) {
     const frame = await page.evaluate(changesIn, png.toString('base64'));
-    if (frame === null) continue;
-    const durationMs = count === FRAMES ? LAST_FRAME_MS : FRAME_MS;
-    frames.push({ ...frame, png: Buffer.from(frame.png, 'base64'), durationMs });
+    const previous = frames.at(-1);
+    const shownMs = position === shots.length - 1 ? LAST_FRAME_MS : durationMs;
+    if (frame !== null) frames.push({ ...frame, png: Buffer.from(frame.png, 'base64'), durationMs: shownMs });
+    else if (previous !== undefined) previous.durationMs += shownMs;
   }
   return animatedPng(frames);
 }
@@ -88,8 +97,8 @@ async function changesIn(png) {
   return { png: btoa(text), x: left, y: top };
 }
 
-/** @param {string} folder @param {string} dataDir */
-async function takeShots(folder, dataDir) {
+/** @param {string} folder @param {string} dataDir @param {'dark' | 'light'} colorScheme */
+async function takeShots(folder, dataDir, colorScheme) {
   const runtime = await resolveElectronRuntime();
   const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
   const inherited = /** @type {Record<string, string>} */ (process.env);
@@ -103,12 +112,8 @@ async function takeShots(folder, dataDir) {
     await app.evaluate(({ BrowserWindow }, { width, height }) => {
       BrowserWindow.getAllWindows()[0]?.setContentSize(width, height);
     }, SIZE);
-    await openFailover(window);
-    for (const colorScheme of /** @type {const} */ (['dark', 'light'])) {
-      await window.emulateMedia({ colorScheme });
-      await window.evaluate(() => Reflect.deleteProperty(globalThis, 'before'));
-      await writeFile(join(folder, `failover-${colorScheme}.png`), await film(window));
-    }
+    await window.emulateMedia({ colorScheme });
+    await writeFile(join(folder, `failover-${colorScheme}.png`), await encode(window, await film(window)));
   } finally {
     await app.close();
   }
@@ -126,7 +131,11 @@ runMain(async () => {
   const dataDir = await mkdtemp(join(tmpdir(), 'quorumlab-shots-'));
   await mkdir(folder, { recursive: true });
   try {
-    await step(`filming into ${folder}`, () => takeShots(folder, dataDir));
+    for (const theme of /** @type {const} */ (['dark', 'light'])) {
+      await step(`recording the ${theme} theme into ${folder}`, () =>
+        takeShots(folder, join(dataDir, theme), theme),
+      );
+    }
   } finally {
     await rm(dataDir, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 });
   }

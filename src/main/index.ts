@@ -47,7 +47,7 @@ const unusable = await makeFolder(windowDir)
     () => null,
     (error: Error) =>
       new Error(
-        `The folder ${dataDir} cannot be used (${error.message}). Choose another: ${ANOTHER_FOLDER}.`,
+        `Cannot use the data directory ${dataDir} (${error.message}). Choose another one: ${ANOTHER_FOLDER}.`,
       ),
   );
 
@@ -97,8 +97,8 @@ if (unusable !== null) {
   app.whenReady().then(start).catch(fail);
 } else {
   console.error(
-    `Quorumlab is open on ${dataDir} already: its window comes to the front. ` +
-      'QUORUMLAB_DATA_DIR=DIR opens another cluster, --ephemeral a temporary one.',
+    `Quorumlab is already running with ${dataDir}. Its window was brought to the front. ` +
+      'Set QUORUMLAB_DATA_DIR=DIR to open another cluster, or pass --ephemeral for a temporary one.',
   );
   app.exit(0);
 }

@@ -9,7 +9,8 @@ import { Workload, type WorkloadOptions } from './workload.ts';
 import { deleteKeys } from './write-checker.ts';
 
 const REQUEST: WorkloadRequest = { ratePerSecond: 100, valueBytes: 32, clients: 4, writeRatio: 1 };
-const KEYS = Array.from({ length: 100 }, (_, number) => `quorumlab:demo:${number}`);
+/** Few keys, so that they do not bury the user's keys in a scan. */
+const KEYS = Array.from({ length: 10 }, (_, number) => `quorumlab:demo:${number}`);
 const RETRY_MS = 1000;
 
 /** `cleaning`: the load is off, but its keys may still exist. */

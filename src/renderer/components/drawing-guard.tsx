@@ -12,12 +12,12 @@ export function DrawingGuard({ children }: { children: ReactNode }) {
   const instead = (message: string) => (
     <EmptyState
       icon={<ImageOff size={24} />}
-      title="This moment cannot be drawn"
+      title="This view cannot be displayed"
       action={
         canLeave ? (
           <Button onClick={() => tape.live()}>Back to live</Button>
         ) : (
-          <Button onClick={() => location.reload()}>Load the window again</Button>
+          <Button onClick={() => location.reload()}>Reload the window</Button>
         )
       }
     >

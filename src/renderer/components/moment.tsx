@@ -11,7 +11,7 @@ export function Moment({ at }: { at: number }) {
       type="button"
       className="moment"
       aria-label={`Show ${words}`}
-      title="Shows the window as it was then"
+      title="Replay this moment"
       onClick={() => void tape.goTo(at)}
     >
       <time dateTime={new Date(at).toISOString()}>{words}</time>

@@ -4,7 +4,7 @@ import type { Size } from '../model/cluster/topology-layout.ts';
 import { useTheme } from './theme.ts';
 
 /** The font of all texts on canvases. */
-export const CANVAS_FONT = '"Inter", "Segoe UI", system-ui, sans-serif';
+export const CANVAS_FONT = '"Inter Variable", "Segoe UI", system-ui, sans-serif';
 
 /** `colour`: the value of a name of tokens.css. */
 type Paint = (brush: CanvasRenderingContext2D, colour: (token: string) => string) => void;

@@ -44,7 +44,7 @@ export const ConsoleEntryView = memo(function ConsoleEntryView({ entry }: { entr
       </div>
       {reply === null ? <p className="pl-4 text-faint">…</p> : <Answer lines={reply.lines} />}
       {entry.forgotten > 0 ? (
-        <p className="pl-4 text-faint">{count(entry.forgotten)} older lines are not kept</p>
+        <p className="pl-4 text-faint">{count(entry.forgotten)} older lines were discarded</p>
       ) : null}
       <Lines lines={entry.watched} skipped={entry.forgotten} />
     </div>
@@ -135,7 +135,7 @@ function Receipt({ receipt }: { receipt: NonNullable<ConsoleReply['receipt']> })
       <button
         type="button"
         aria-expanded={open}
-        aria-label={open ? 'Fold the receipt' : 'Unfold the receipt'}
+        aria-label={open ? 'Hide the receipt' : 'Show the receipt'}
         className="inline-flex items-center gap-1 rounded-sm hover:text-text"
         onClick={() => setOpen(!open)}
       >

@@ -61,16 +61,14 @@ function PaletteList({ close }: { close: () => void }) {
   return (
     <Command label="Command palette" loop shouldFilter={false}>
       <Command.Input
-        placeholder="What shall happen?"
+        placeholder="Search commands"
         value={typed}
         onValueChange={setTyped}
         maxLength={1000}
         autoFocus
       />
       <Command.List>
-        <Command.Empty>
-          Nothing is called that. The console knows more commands: type help there.
-        </Command.Empty>
+        <Command.Empty>No command matches. Type help in the console to list more commands.</Command.Empty>
         {groups.map((group) => (
           <Command.Group key={group} heading={group}>
             {items
@@ -124,18 +122,23 @@ function clusterItems({ actions, ui }: Panel, view: ClusterView, can: readonly A
     items.push(
       {
         group,
-        label: 'Kill the leader',
-        hint: 'and count what is lost',
+        label: 'Kill leader',
+        hint: 'and verify acknowledged writes',
         run: () => void actions.killTheLeader(),
       },
       { group, label: 'Pause the leader', hint: nodeName(nodeId), run: () => void actions.pause(nodeId) },
-      { group, label: 'Leader: step down', hint: nodeName(nodeId), run: () => void actions.stepDown(nodeId) },
+      {
+        group,
+        label: 'Make the leader step down',
+        hint: nodeName(nodeId),
+        run: () => void actions.stepDown(nodeId),
+      },
     );
     if (can.includes('links')) {
       items.push({
         group,
         label: 'Isolate the leader',
-        hint: 'cut all its links',
+        hint: 'partition it from all nodes',
         run: () => isolate(actions, view, nodeId),
       });
     }
@@ -144,20 +147,20 @@ function clusterItems({ actions, ui }: Panel, view: ClusterView, can: readonly A
     items.push({
       group,
       label: 'Cut the power of all nodes',
-      hint: 'unsynced is lost',
+      hint: 'loses data that was not fsynced',
       run: () => void actions.powerCutAll(),
     });
   }
   items.push({
     group,
     label: 'Lessons…',
-    hint: 'see, foresee, and check',
+    hint: 'guided experiments',
     run: () => ui.setState({ overlay: 'lessons' }),
   });
   items.push({
     group,
     label: 'Save as lesson',
-    hint: 'what you typed, and what came of it',
+    hint: 'from recent console commands',
     run: () => void actions.saveLesson(),
   });
   items.push({ group, label: 'Heal all', run: () => void actions.healAll() });
@@ -224,8 +227,8 @@ function nodeItems({ actions, ui }: Panel, view: ClusterView, can: readonly Abil
     if (can.includes('elections')) {
       items.push({
         group,
-        label: `Campaign ${name}`,
-        hint: 'start an election',
+        label: `Start an election on ${name}`,
+        hint: 'campaign',
         run: () => void actions.campaign(nodeId),
       });
     }
@@ -242,7 +245,7 @@ function windowItems({ actions, ui, tape }: Panel): PaletteItem[] {
     ...(at === null || !hasLive ? [] : [back]),
     ...(gap === undefined
       ? []
-      : [{ group, label: 'Show the last failover slowly', run: () => void tape.replayFailover(gap) }]),
+      : [{ group, label: 'Replay the last failover slowly', run: () => void tape.replayFailover(gap) }]),
     {
       ...{ group, label: 'Open a recording…' },
       run: () => pickFile((file) => void actions.openRecording(file)),
@@ -250,14 +253,14 @@ function windowItems({ actions, ui, tape }: Panel): PaletteItem[] {
     ...(showsOwnCluster(tape.store.getState()) ? saveItems({ actions, tape }) : []),
     ...(hasLive ? hostItems({ actions, ui }) : []),
     { group, label: 'Show members', run: () => openTab(ui, 'members') },
-    { group, label: 'Show the whole log', run: () => openTab(ui, 'log') },
+    { group, label: 'Show the log', run: () => openTab(ui, 'log') },
     { group, label: 'Show messages', run: () => openTab(ui, 'messages') },
     { group, label: 'Show metrics', run: () => openTab(ui, 'charts') },
     { group, label: 'Show events', run: () => closeInspector(ui) },
     { group, label: 'Present', run: () => ui.setState({ isPresenting: true, drawer: 'closed' }) },
     { group, label: 'Theme: dark', run: () => ui.setState({ theme: 'dark' }) },
     { group, label: 'Theme: light', run: () => ui.setState({ theme: 'light' }) },
-    { group, label: 'Theme: as the system', run: () => ui.setState({ theme: 'system' }) },
+    { group, label: 'Theme: system', run: () => ui.setState({ theme: 'system' }) },
     { group, label: 'Keyboard shortcuts', hint: '?', run: () => ui.setState({ overlay: 'shortcuts' }) },
   ];
 }
@@ -281,10 +284,10 @@ function hostItems({ actions, ui }: Pick<Panel, 'actions' | 'ui'>): PaletteItem[
       run: () => void actions.openShipped(shipped),
     })),
     {
-      ...{ group, label: 'Attach to a cluster…', hint: 'etcd, or nodes elsewhere' },
+      ...{ group, label: 'Attach to a cluster…', hint: 'Quorumlab or etcd' },
       run: () => ui.setState({ overlay: 'attach' }),
     },
-    { group, label: 'Write in the console', run: () => focusConsole() },
+    { group, label: 'Focus the console', run: () => focusConsole() },
     { group, label: 'Clear the console', run: actions.clearConsole },
     { group, label: 'Show keys', run: () => openTab(ui, 'keys') },
   ];

@@ -16,17 +16,17 @@ export function JudgementBadge() {
   const broken = judgement?.broken ?? (recording === null ? live : recording.broken);
   if (broken !== null) return <Alarm broken={broken} />;
   if (judgement !== null)
-    return <Linearizable operations={judgement.operations} whom="console, load and Kill the leader" />;
+    return <Linearizable operations={judgement.operations} whom="the console, the load and Kill leader" />;
   const clients = recording?.clients ?? null;
   if (clients === null) return null;
   if (clients.result === 'ok')
     return <Linearizable operations={clients.operations} whom="the clients of this recording" />;
-  const way = clients.result === 'undecided' ? '; quorumlab tape judge says more' : '';
+  const way = clients.result === 'undecided' ? '. Run "quorumlab tape judge" for details' : '';
   return (
     <Lamp
       label="Clients"
-      value="not judged"
-      what={`What clients saw is not judged: ${clients.reason}${way}`}
+      value="not checked"
+      what={`The client history was not checked: ${clients.reason}${way}`}
       isGood={false}
     />
   );
@@ -34,13 +34,13 @@ export function JudgementBadge() {
 
 function Linearizable({ operations, whom }: { operations: number; whom: string }) {
   const judged = `${count(operations)} ${operations === 1 ? 'operation' : 'operations'}`;
-  const what = operations === 0 ? 'No answer was judged yet' : `${judged} of ${whom}: linearizable`;
+  const what =
+    operations === 0 ? 'No operation has been checked yet' : `${judged} from ${whom}: linearizable`;
   const value = `${shortCount(operations)} ${operations === 1 ? 'op' : 'ops'}`;
   return <Lamp label="Linearizable" value={value} what={what} isGood={operations > 0} />;
 }
 
-const NODES_AGREE =
-  'Nothing that the nodes said about leaders, votes, terms and logs contradicts what they said elsewhere.';
+const NODES_AGREE = 'The leaders, votes, terms and logs that the nodes reported are consistent.';
 
 function Lamp({
   label,
@@ -83,9 +83,9 @@ function Alarm({ broken }: { broken: Broken }) {
   const { from, to, message } = broken;
   const show = async () => {
     await openEvidence(broken);
-    const first = { label: 'Show what it breaks', go: () => void tape.goTo(from) };
+    const first = { label: 'Show the earlier event', go: () => void tape.goTo(from) };
     const isThere = from !== to && from >= tape.edges().from;
-    notify('Broken promise', `${message}.`, isThere ? first : undefined);
+    notify('Safety violation', `${message}.`, isThere ? first : undefined);
     await tape.goTo(to);
     // Log and messages go there too, wherever they were scrolled to.
     tape.store.setState(({ replays }) => ({ replays: replays + 1 }));
@@ -93,9 +93,9 @@ function Alarm({ broken }: { broken: Broken }) {
     tape.showRange({ spanMs: to - from + 2 * room, to: to + room });
   };
   return (
-    <Hint text={`${message}. Shows the moment.`}>
-      <Button kind="danger" aria-label="Broken promise" onClick={() => void show()} data-testid="promises">
-        <ShieldAlert size={14} /> Broken<span className="narrow:hidden">promise</span>
+    <Hint text={`${message}. Click to replay it.`}>
+      <Button kind="danger" onClick={() => void show()} data-testid="promises">
+        <ShieldAlert size={14} /> Safety violation
       </Button>
     </Hint>
   );
