@@ -1,8 +1,7 @@
-// Samples and the feed, shaped for the charts: rows by time and the marks of what happened.
+// Converts samples into the rows that the charts draw.
 
-import type { ClusterView, FeedItem, RateSample } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { FailoverGap, RateSample } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { nodeName } from '../../model/text/appearance.ts';
 
 /** Figures with a line for each node. */
 const NODE_SERIES = ['lag', 'sync'] as const;
@@ -20,16 +19,6 @@ export interface ChartRow {
   /** `lag1`, `sync1`: entries behind the leader and sync p99 of node 1. */
   [series: NodeKey]: number;
 }
-
-export interface ChartMark {
-  id: number;
-  at: number;
-  kind: 'election' | 'kill' | 'fault';
-  label: string;
-}
-
-/** Marks are few even when someone keeps killing nodes. */
-export const MARKS_MAX = 24;
 
 /** For recordings from before a figure was there. */
 const EMPTY_SAMPLE: RateSample = {
@@ -105,27 +94,43 @@ function mean(values: readonly number[]): number | null {
   return values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-export function chartMarks(feed: ClusterView['feed'], since: number): ChartMark[] {
-  const marks: ChartMark[] = [];
-  for (const item of feed) {
-    if (item.at < since) continue;
-    const mark = markOf(item);
-    if (mark !== null) marks.push({ id: item.id, at: item.at, ...mark });
-  }
-  return marks.slice(-MARKS_MAX);
+/** A period in which a failover kept clients from writing. `to` is null while it lasts. */
+export interface WriteGap {
+  from: number;
+  to: number | null;
 }
 
-function markOf(item: FeedItem): Pick<ChartMark, 'kind' | 'label'> | null {
-  if (item.source === 'process' && item.process.state === 'crashed') {
-    return { kind: 'kill', label: `${nodeName(item.nodeId)} died` };
-  }
-  if (item.source !== 'node') return null;
-  const { event, nodeId } = item;
-  if (event.type === 'leaderElected') {
-    return { kind: 'election', label: `${nodeName(nodeId)} leads term ${event.term}` };
-  }
-  const added = event.type === 'faultsChanged' && event.faults.disk.length + event.faults.links.length > 0;
-  return added ? { kind: 'fault', label: `fault on ${nodeName(nodeId)}` } : null;
+export function writeGaps(failovers: readonly FailoverGap[], since: number): WriteGap[] {
+  return failovers
+    .map(({ lastAcknowledgedAt, firstAcknowledgedAt }) => ({
+      from: lastAcknowledgedAt,
+      to: firstAcknowledgedAt,
+    }))
+    .filter(({ to }) => to === null || to >= since);
+}
+
+/**
+ * Adds rows that take the write rate to zero during each gap. A sample is a mean over 500 ms, which would hide a gap of 50 ms.
+ * The added rows repeat the other metrics of the preceding sample.
+ */
+export function withWriteGaps(rows: readonly ChartRow[], gaps: readonly WriteGap[]): readonly ChartRow[] {
+  return gaps.reduce((current, { from, to }) => {
+    const before = current.findLast(({ at }) => at < from);
+    const after = current.filter(({ at }) => at >= from);
+    if (before === undefined || after.length === 0) return current;
+    const during = after.filter(({ at }) => to === null || at <= to);
+    return [
+      ...current.filter(({ at }) => at < from),
+      { ...before, at: from },
+      { ...before, at: from, writes: 0 },
+      // The first sample in a gap still counts writes from before it.
+      ...during.map((row, index) => (index === 0 ? { ...row, writes: 0 } : row)),
+      ...(to === null || during.length === after.length
+        ? []
+        : [{ ...(during.at(-1) ?? before), at: to, writes: 0 }]),
+      ...after.slice(during.length),
+    ];
+  }, rows);
 }
 
 export function nodesOfSeries(rows: readonly ChartRow[], series: NodeSeries): NodeId[] {
@@ -138,11 +143,11 @@ export function nodesOfSeries(rows: readonly ChartRow[], series: NodeSeries): No
   return [...found].sort((left, right) => left - right);
 }
 
-/** The axis has four steps of whole seconds. */
+/** The span of a recording is rounded up to a multiple of this. */
 const SPAN_STEP_MS = 4000;
 
-/** How much time the charts show. `recordedMs`: the length of the recording that is open, which is to fill them. */
-export function chartSpanMs(minutes: number, recordedMs: number | null): number {
+/** Returns the time span to show: `wantedMs`, or less if the open recording is shorter. */
+export function chartSpanMs(wantedMs: number, recordedMs: number | null): number {
   const steps = Math.max(1, Math.ceil((recordedMs ?? Number.POSITIVE_INFINITY) / SPAN_STEP_MS));
-  return Math.min(minutes * 60_000, steps * SPAN_STEP_MS);
+  return Math.min(wantedMs, steps * SPAN_STEP_MS);
 }

@@ -1,6 +1,96 @@
-// The charts of the right column.
-import { ChartsPanel } from './charts-panel.tsx';
+// The charts of the right column: throughput and replication lag over the last seconds.
+import { memo } from 'react';
+import { type ClusterView, paceOf } from '../../../../engine/analysis/model/cluster-view.ts';
+import { axisCount, count, shortCount, UNKNOWN } from '../../model/text/format.ts';
+import { useInterface, useView } from '../../store/panel-context.tsx';
+import { Chart, LegendItem } from './chart.tsx';
+import { nodeSeries, READS, WRITES } from './series.ts';
+import { type ChartData, noLagReason, useChartData } from './use-chart-data.ts';
 
-export function SideCharts() {
-  return <ChartsPanel />;
+const SPAN_MS = 20_000;
+/** A slowed cluster needs many seconds for one failover. */
+const SLOW_SPAN_MS = 32_000;
+/** An older sample does not describe the present. */
+const STALE_MS = 3000;
+/** A healthy follower under load is a few entries behind. */
+const NORMAL_LAG_ENTRIES = 10;
+
+export const SideCharts = memo(function SideCharts() {
+  const isPresenting = useInterface((state) => state.isPresenting);
+  const data = useChartData(useView(paceOf) === undefined ? SPAN_MS : SLOW_SPAN_MS);
+  return (
+    <div className="side-charts">
+      <ThroughputChart data={data} />
+      {isPresenting ? null : <LagChart data={data} />}
+    </div>
+  );
+});
+
+function ThroughputChart({ data }: { data: ChartData }) {
+  const operations = useView(operationsPerSecond);
+  const hasReads = data.rows.some(({ reads }) => reads > 0);
+  const series = hasReads ? [WRITES, READS] : [WRITES];
+  return (
+    <Chart
+      title="Throughput"
+      unit={hasReads ? 'ops/s' : 'writes/s'}
+      testId="chart-throughput"
+      data={data}
+      series={series}
+      format={shortCount}
+      axisFormat={axisCount}
+      axisMin={10}
+    >
+      {hasReads ? (
+        <span className="chart-legend">
+          {series.map((line) => (
+            <LegendItem key={line.key} series={line} />
+          ))}
+        </span>
+      ) : null}
+      <b className="chart-value" data-testid="operations">
+        {operations}
+      </b>
+    </Chart>
+  );
+}
+
+function operationsPerSecond({ samples, at }: ClusterView): string {
+  const sample = samples.at(-1);
+  // Recordings of other implementations may have no samples.
+  if (sample === undefined) return UNKNOWN;
+  return at - sample.at > STALE_MS
+    ? '0'
+    : shortCount(Math.round(sample.writesPerSecond + sample.readsPerSecond));
+}
+
+function LagChart({ data }: { data: ChartData }) {
+  const reason = useView(noLagReason);
+  const series = nodeSeries(data.rows, 'lag');
+  const last = data.rows.at(-1);
+  const [worst] = series
+    .flatMap(({ key, name, colour }) => {
+      const entries = last?.[key];
+      return typeof entries === 'number' ? [{ name, colour, entries }] : [];
+    })
+    .sort((left, right) => right.entries - left.entries);
+  const isBehind = worst !== undefined && worst.entries > NORMAL_LAG_ENTRIES;
+  return (
+    <Chart
+      title="Replication lag"
+      unit="entries"
+      testId="chart-lag"
+      data={data}
+      series={series}
+      format={count}
+      axisFormat={axisCount}
+      axisMin={2 * NORMAL_LAG_ENTRIES}
+      empty={series.length === 0 ? reason : null}
+    >
+      <b className="chart-value" data-testid="lag" style={isBehind ? { color: worst.colour } : undefined}>
+        {isBehind ? <small>{worst.name} </small> : null}
+        {worst === undefined ? UNKNOWN : shortCount(worst.entries)}
+      </b>
+    </Chart>
+  );
 }

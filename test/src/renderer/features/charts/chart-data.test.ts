@@ -5,13 +5,17 @@ import { expect, test } from 'vitest';
 import type { FeedItem, RateSample } from '../../../../../engine/analysis/model/cluster-view.ts';
 import {
   type ChartRow,
-  chartMarks,
   chartRows,
   chartSpanMs,
-  MARKS_MAX,
   nodesOfSeries,
   thinned,
+  withWriteGaps,
 } from '../../../../../src/renderer/features/charts/chart-data.ts';
+import {
+  chartMarkers,
+  MARKERS_MAX,
+  placeLabels,
+} from '../../../../../src/renderer/features/charts/chart-markers.ts';
 import {
   restingSamples,
   type ShownSamples,
@@ -69,18 +73,27 @@ test('elections, deaths and faults are marked, the newest when they are many', (
       faults: { disk: [], links: [{ id: 'x', peer: 3, direction: 'both', effect: { kind: 'cut' } }] },
     }),
     event(4, { type: 'faultsChanged', faults: { disk: [], links: [] } }),
+    { id: 5, at: START + 5, source: 'process', nodeId: 1, process: { ...killed(1), state: 'running' } },
   ];
-  expect(chartMarks(feed, START)).toEqual([
-    { id: 1, at: START + 1, kind: 'election', label: 'n2 leads term 5' },
-    { id: 2, at: START + 2, kind: 'kill', label: 'n1 died' },
-    { id: 3, at: START + 3, kind: 'fault', label: 'fault on n2' },
+  expect(chartMarkers(feed)).toEqual([
+    { id: 1, at: START + 1, kind: 'election', label: 'n2 elected' },
+    { id: 2, at: START + 2, kind: 'kill', label: 'n1 killed' },
+    { id: 3, at: START + 3, kind: 'fault', label: 'cut link' },
+    { id: 4, at: START + 4, kind: 'recovery', label: 'fault ended' },
+    { id: 5, at: START + 5, kind: 'recovery', label: 'n1 restarted' },
   ]);
   const many = Array.from(
     { length: 80 },
-    (_, step): FeedItem => ({ id: step, at: START + step, source: 'process', nodeId: 1, process: killed(1) }),
+    (_, step): FeedItem => ({
+      id: step,
+      at: START + step,
+      source: 'process',
+      nodeId: step,
+      process: killed(step),
+    }),
   );
-  const marks = chartMarks(many, 0);
-  expect(marks).toHaveLength(MARKS_MAX);
+  const marks = chartMarkers(many);
+  expect(marks).toHaveLength(MARKERS_MAX);
   expect(marks.at(-1)?.id).toBe(79);
 });
 
@@ -96,10 +109,10 @@ test('thinning keeps means of rates, the worst of what hurts, and the places of 
   expect(thinned(rows.slice(1), 1000)[1]).toEqual(thin[1]);
 });
 
-test('charts stand still for longer the longer nothing happens, and move at once when something does', () => {
+test('charts stop while the cluster is idle, even with a constant lag, and resume with the next write', () => {
   const sample = (second: number): RateSample => ({
     ...{ at: second * 1000, intervalMs: 1000, writesPerSecond: second === 200 ? 1 : 0, readsPerSecond: 0 },
-    ...{ writeP50Ms: 0, writeP99Ms: 0, lag: [], sync: [] },
+    ...{ writeP50Ms: 0, writeP99Ms: 0, lag: [{ nodeId: 2, entries: 40, ms: 1 }], sync: [] },
   });
   let shown: ShownSamples = { samples: [], isResting: false };
   const drawnAt = Array.from({ length: 202 }, (_, second) => second).filter((now) => {
@@ -107,9 +120,43 @@ test('charts stand still for longer the longer nothing happens, and move at once
     shown = restingSamples(shown, { samples, feed: [] });
     return shown.samples === samples;
   });
-  expect(drawnAt).toEqual([0, 1, 2, 3, 4, 5, 20, 80, 140, 200, 201]);
+  expect(drawnAt).toEqual([0, 1, 2, 3, 200, 201]);
 });
 
 test('a short recording fills the charts', () => {
-  expect([null, 0, 9000, 600_000].map((ms) => chartSpanMs(1, ms))).toEqual([60_000, 4000, 12_000, 60_000]);
+  expect([null, 0, 9000, 600_000].map((ms) => chartSpanMs(60_000, ms))).toEqual([
+    60_000, 4000, 12_000, 60_000,
+  ]);
+});
+
+test('a gap of 50 ms between two samples takes the write rate to zero', () => {
+  const rows = chartRows([sample(0, 100), sample(500, 90), sample(1000, 0)], 0);
+  const points = (gap: { from: number; to: number | null }) =>
+    withWriteGaps(rows, [gap])
+      .map(({ at, writes }) => `${at}:${writes}`)
+      .join(' ');
+  expect(points({ from: 200, to: 250 })).toBe('0:100 200:100 200:0 250:0 500:90 1000:0');
+  expect(points({ from: 450, to: null })).toBe('0:100 450:100 450:0 500:0 1000:0');
+  expect(points({ from: 1100, to: null })).toBe('0:100 500:90 1000:0');
+});
+
+test('a kill and its election both have a label at any position, and no labels overlap', () => {
+  const marker = (at: number, kind: 'kill' | 'election' | 'fault', label: string) => ({
+    id: at,
+    at,
+    kind,
+    label,
+  });
+  for (let x = 0; x < 300; x += 7) {
+    const pair = [marker(x, 'kill', 'n1 killed'), marker(x + 1, 'election', 'n2 elected')];
+    if (x > 55) expect(placeLabels(pair, (at) => at, 300)).toHaveLength(2);
+    const crowd = Array.from({ length: 12 }, (_, index) => marker((x * index) / 11, 'fault', 'n3 slow disk'));
+    const edges = [
+      0,
+      ...placeLabels(crowd, (at) => at, 300).flatMap(({ left, right }) => [left, right]),
+      300,
+    ];
+    expect(edges.length).toBeGreaterThan(2);
+    expect(edges).toEqual(edges.toSorted((a, b) => a - b));
+  }
 });

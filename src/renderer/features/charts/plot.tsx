@@ -1,0 +1,214 @@
+// The drawing area of a chart. It uses recharts' shapes and ticks directly: the chart containers keep a Redux store each, whose
+// updates cost more than the drawing.
+import { Fragment, type MouseEvent, useState } from 'react';
+import { Curve, getNiceTickValues, Surface } from 'recharts';
+import { useSize } from '../../components/use-size.ts';
+import { clockTime, milliseconds, UNKNOWN } from '../../model/text/format.ts';
+import { usePanel } from '../../store/panel-context.tsx';
+import { type ChartRow, withWriteGaps } from './chart-data.ts';
+import { type ChartMarker, placeLabels } from './chart-markers.ts';
+import type { Series } from './series.ts';
+import type { ChartData } from './use-chart-data.ts';
+
+export interface PlotProps {
+  data: ChartData;
+  series: readonly Series[];
+  format: (value: number) => string;
+  axisFormat: (value: number) => string;
+  /** The axis reaches at least this value, so that noise stays flat. */
+  axisMin: number;
+}
+
+const MARKER_COLOURS: Record<ChartMarker['kind'], string> = {
+  election: 'var(--leader)',
+  kill: 'var(--dead)',
+  fault: 'var(--warn)',
+  recovery: 'var(--accent)',
+};
+
+/** The room for the labels of the markers, and for those of the time axis. */
+const TOP_PX = 18;
+const BOTTOM_PX = 16;
+const GAP_WIDTH_MIN_PX = 5;
+/** A pointer within this share of the time span from a marker or a gap refers to it. */
+const NEAR_SHARE = 0.02;
+
+export function Plot(props: PlotProps) {
+  const { data, series, axisFormat, axisMin } = props;
+  const { from, to, markers, gaps } = data;
+  const { tape } = usePanel();
+  const { ref, size } = useSize<HTMLDivElement>();
+  const [pointerX, setPointerX] = useState<number | null>(null);
+  const { width, height } = size;
+  const hasWrites = series.some(({ key }) => key === 'writes');
+  const rows = hasWrites ? withWriteGaps(data.rows, gaps) : data.rows;
+  const highest = Math.max(axisMin, ...series.flatMap(({ key }) => rows.map((row) => row[key] ?? 0)));
+  const ticks = getNiceTickValues([0, highest], 3);
+  const left = Math.max(32, ...ticks.map((tick) => axisFormat(tick).length * 6.5 + 6));
+  const bottom = height - BOTTOM_PX;
+  const xOf = (at: number): number => left + ((at - from) / (to - from)) * (width - left);
+  const yOf = (value: number): number => bottom - (value / (ticks.at(-1) ?? highest)) * (bottom - TOP_PX);
+  const timeAt = (x: number): number => from + (Math.max(0, x - left) / (width - left)) * (to - from);
+  // Presentation mode zooms the page, so client pixels differ from the pixels of the drawing.
+  const xOfEvent = ({ clientX, currentTarget }: MouseEvent): number => {
+    const box = currentTarget.getBoundingClientRect();
+    return ((clientX - box.left) / box.width) * width;
+  };
+  const goTo = (event: MouseEvent): void => {
+    const at = timeAt(xOfEvent(event));
+    void tape.goTo(nearest(markersNear(data, at), at)?.at ?? at);
+  };
+  return (
+    <div ref={ref} className="chart-plot">
+      {width > left && bottom > TOP_PX ? (
+        <Surface
+          width={width}
+          height={height}
+          aria-hidden="true"
+          onClick={goTo}
+          onMouseMove={(event) => setPointerX(Math.max(left, xOfEvent(event)))}
+          onMouseLeave={() => setPointerX(null)}
+        >
+          <path
+            d={ticks.map((tick) => `M${left} ${Math.round(yOf(tick)) + 0.5}H${width}`).join('')}
+            stroke="var(--line)"
+          />
+          <g fill="var(--faint)">
+            {ticks.map((tick, index) =>
+              index === 1 && bottom - TOP_PX < 36 ? null : (
+                <text key={tick} x={left - 6} y={yOf(tick) + 4} textAnchor="end">
+                  {axisFormat(tick)}
+                </text>
+              ),
+            )}
+            <text x={left} y={height - 2}>
+              {spanLabel(to - from)}
+            </text>
+            <text x={width} y={height - 2} textAnchor="end">
+              {data.isNow ? 'now' : clockTime(to).slice(0, 8)}
+            </text>
+          </g>
+          {/* A nested viewport clips the lines at the left edge. */}
+          <svg
+            x={left}
+            width={width - left}
+            height={height}
+            viewBox={`${left} 0 ${width - left} ${height}`}
+            aria-hidden="true"
+          >
+            {(hasWrites ? gaps : []).map((gap) => {
+              const [start, end] = [xOf(gap.from), xOf(gap.to ?? to)];
+              const gapWidth = Math.max(GAP_WIDTH_MIN_PX, end - start);
+              return (
+                <rect
+                  key={gap.from}
+                  data-testid="write-gap"
+                  x={(start + end - gapWidth) / 2}
+                  y={TOP_PX}
+                  width={gapWidth}
+                  height={bottom - TOP_PX}
+                  fill="var(--dead)"
+                  fillOpacity={0.18}
+                />
+              );
+            })}
+            {markers.map(({ id, at, kind }) => (
+              <path
+                key={id}
+                d={`M${Math.round(xOf(at)) - 0.5} ${TOP_PX - 4}V${bottom}`}
+                stroke={MARKER_COLOURS[kind]}
+                strokeDasharray="3 3"
+              />
+            ))}
+            {series.map(({ key, colour, dash, isFilled }) => {
+              const points = rows.map((row) => {
+                const value = row[key];
+                return { x: xOf(row.at), y: typeof value === 'number' ? yOf(value) : null };
+              });
+              return (
+                <Fragment key={key}>
+                  {isFilled ? (
+                    <Curve points={points} baseLine={bottom} fill={colour} fillOpacity={0.12} />
+                  ) : null}
+                  <Curve
+                    points={points}
+                    fill="none"
+                    stroke={colour}
+                    strokeWidth={1.75}
+                    strokeLinejoin="round"
+                    strokeDasharray={dash ?? '0'}
+                  />
+                </Fragment>
+              );
+            })}
+          </svg>
+          {placeLabels(markers, (at) => xOf(at) - left, width - left).map((label) => (
+            <text
+              key={label.marker.id}
+              data-testid="chart-marker"
+              x={left + (label.left + label.right) / 2}
+              y={10}
+              textAnchor="middle"
+              fontWeight={500}
+              fill={MARKER_COLOURS[label.marker.kind]}
+            >
+              {label.marker.label}
+            </text>
+          ))}
+          {pointerX === null ? null : (
+            <path d={`M${pointerX} ${TOP_PX}V${bottom}`} stroke="var(--line-strong)" />
+          )}
+        </Surface>
+      ) : null}
+      {pointerX === null ? null : (
+        <div
+          className="tooltip chart-tooltip"
+          style={pointerX > width / 2 ? { right: width - pointerX + 8 } : { left: pointerX + 8 }}
+        >
+          <Readout {...props} at={timeAt(pointerX)} />
+        </div>
+      )}
+    </div>
+  );
+}
+
+function Readout({ data, series, format, at }: PlotProps & { at: number }) {
+  const row: Partial<ChartRow> = nearest(data.rows, at) ?? {};
+  const nearMs = (data.to - data.from) * NEAR_SHARE;
+  const gap = data.gaps.find(({ from, to }) => at > from - nearMs && at < (to ?? data.to) + nearMs);
+  return (
+    <>
+      <div className="text-faint">{clockTime(at)}</div>
+      {series.map(({ key, name, colour }) => {
+        const value = row[key];
+        return (
+          <div key={key} className="flex justify-between gap-4">
+            <span style={{ color: colour }}>{name}</span>
+            <b>{typeof value === 'number' ? format(value) : UNKNOWN}</b>
+          </div>
+        );
+      })}
+      {markersNear(data, at).map(({ id, kind, label }) => (
+        <div key={id} style={{ color: MARKER_COLOURS[kind] }}>
+          {label}
+        </div>
+      ))}
+      {gap === undefined ? null : (
+        <div>Writes unavailable{gap.to === null ? '' : ` for ${milliseconds(gap.to - gap.from)}`}</div>
+      )}
+    </>
+  );
+}
+
+function markersNear({ markers, from, to }: ChartData, at: number): ChartMarker[] {
+  return markers.filter((marker) => Math.abs(marker.at - at) < (to - from) * NEAR_SHARE);
+}
+
+function nearest<T extends { at: number }>(items: readonly T[], at: number): T | undefined {
+  return items.toSorted((left, right) => Math.abs(left.at - at) - Math.abs(right.at - at))[0];
+}
+
+function spanLabel(spanMs: number): string {
+  const seconds = Math.round(spanMs / 1000);
+  return seconds % 60 === 0 ? `−${seconds / 60} min` : `−${seconds} s`;
+}
