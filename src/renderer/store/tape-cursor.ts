@@ -244,7 +244,7 @@ export class TapeCursor {
     await this.goTo(from - room);
     const { at } = this.store.getState();
     if (at === null) return;
-    if (at > to) return this.store.setState({ failure: 'That is no longer recorded.' });
+    if (at > to) return this.store.setState({ failure: 'The recording no longer covers that time.' });
     this.showRange({ spanMs: spanMs * 1.1, to: to + room + spanMs * 0.05 });
     this.store.setState(({ replays }) => ({ replays: replays + 1 }));
     this.play(speed, to + room);

@@ -102,12 +102,16 @@ test('in the past nothing acts on the cluster, and each view says that it is the
 
 test('a condition picks the marks, and a wrong one says what would be right', async () => {
   const { press, timeline } = await afterADeath();
-  const field = screen.getByLabelText('Marks where');
+  expect(screen.queryByLabelText('Search the timeline')).toBeNull();
+  fireEvent.click(screen.getByRole('button', { name: 'Pause playback' }));
+  await act(settled);
+  const position = timeline.getAttribute('aria-valuenow');
+  const field = screen.getByLabelText('Search the timeline');
   fireEvent.change(field, { target: { value: 'election' } });
-  expect(screen.getByText('0 marks')).toBeDefined();
+  expect(screen.getByText('0 markers')).toBeDefined();
   act(() => timeline.focus());
   await press(',');
-  expect(timeline.getAttribute('aria-valuetext')).toBe('Live');
+  expect(timeline.getAttribute('aria-valuenow')).toBe(position);
   fireEvent.change(field, { target: { value: 'deaths' } });
   expect(screen.getByText(/"deaths" means nothing here: write election/)).toBeDefined();
 });

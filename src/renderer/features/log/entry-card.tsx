@@ -22,20 +22,20 @@ export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; cho
   const term = log === undefined ? null : termAt(log, index);
   if (log === undefined || term === null) {
     return (
-      <>
-        <Title index={index} />
-        <p className="text-dim">
-          {log !== undefined && index > 0 && index < log.firstIndex
-            ? `It is in the snapshot of ${nodeName(nodeId)}, and no longer in its log.`
-            : `${nodeName(nodeId)} has no such entry.`}
-        </p>
-      </>
+      <p className="text-dim">
+        {log !== undefined && index > 0 && index < log.firstIndex
+          ? `${nodeName(nodeId)} has compacted this entry into its snapshot.`
+          : `${nodeName(nodeId)} has no entry at this index.`}
+      </p>
     );
   }
   const holders = logs.nodes.filter((other) => termAt(other, index) === term).map((other) => other.nodeId);
   return (
     <>
-      <Title index={index} term={term} />
+      <p className="font-medium">
+        Entry {count(index)} on {nodeName(nodeId)}
+        {term === 0 ? '' : `, term ${term}`}
+      </p>
       <Facts
         {...{ index, term, holders }}
         keepers={[...holders, ...logs.nodes.flatMap((each) => (index < each.firstIndex ? each.nodeId : []))]}
@@ -43,15 +43,6 @@ export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; cho
         isCommitted={isCommitted(logs, log, index)}
       />
     </>
-  );
-}
-
-function Title({ index, term }: { index: number; term?: number }) {
-  return (
-    <div className="flex items-baseline justify-between">
-      <h2 className="text-title font-semibold">Entry {count(index)}</h2>
-      {term === undefined || term === 0 ? null : <span className="text-dim">term {term}</span>}
-    </div>
   );
 }
 
@@ -85,11 +76,13 @@ function Facts({ index, term, holders, keepers, nodeIds, isCommitted }: FactsPro
   const after = isDone && tookMs !== null ? ` after ${milliseconds(tookMs)}` : '';
   const having = rows.flatMap(({ nodeId, received }) => (received === undefined ? [] : nodeId));
   const where = listed([...new Set([...holders, ...having])].sort((a, b) => a - b).map(nodeName));
-  const facts = `${committedWords(isDone || isCommitted)}${after}, on ${where}.`;
+  const facts = `${committedWords(isDone || isCommitted)}${after}. Stored on ${where}.`;
   return (
     <>
       {entry ? (
-        <p className="selectable my-1 max-h-24 overflow-y-auto font-mono break-words">{entry.words}</p>
+        <p className="selectable my-2 max-h-40 rounded bg-sunken p-2 overflow-y-auto font-mono break-words">
+          {entry.words}
+        </p>
       ) : null}
       <p className="text-dim">
         {entry ? `${bytes(entry.sizeBytes)}, ${facts}` : `${facts[0]?.toUpperCase()}${facts.slice(1)}`}
@@ -116,11 +109,11 @@ export function useSilence(): string {
   return isAttached ? NOT_TOLD : GONE;
 }
 
-const GONE = 'What it holds is not known: no running node has it in its log now.';
-const NOT_TOLD = 'Members say what it holds, and when it came, only to the program that has started them.';
-const NOT_RECORDED = 'Recordings do not hold what entries say.';
+const GONE = 'The content is unavailable because no running node has this entry in its log.';
+const NOT_TOLD = 'An attached cluster does not report the content or timings of entries.';
+const NOT_RECORDED = 'Recordings do not include the content of entries.';
 const SUMMED_UP =
-  'Its times are summed up. Nodes keep them for a minute, and not over a restart; the timeline has those of the second after an election or a fault.';
+  'Timings are unavailable for this entry. Nodes keep them for one minute or until a restart. Recordings keep them for one second after an election or a fault.';
 
 const STEPS = ['sent', 'received', 'synced', 'acknowledged', 'applied'] as const satisfies (keyof LifeRow)[];
 
@@ -130,11 +123,11 @@ const LATE_MS = 500;
 function Life({ history, firstAt, isWhole }: { history: EntryHistory; firstAt: number; isWhole: boolean }) {
   const isLate = history.rows.some(({ received }) => (received ?? firstAt) - firstAt > LATE_MS);
   return (
-    <table className="mt-2 w-full text-right">
+    <table className="mt-3 w-full text-right">
       <caption className="mb-1 text-left text-small text-faint">
-        Milliseconds since {isWhole ? 'it was proposed' : 'the first step that is still known'}
+        Milliseconds since {isWhole ? 'the entry was proposed' : 'the earliest known step'}
         {isLate
-          ? '. A node that got it late, or again after losing it, tells of the copy that it has now'
+          ? '. For a node that received the entry late or twice, the times refer to its current copy'
           : ''}
       </caption>
       <thead>
@@ -143,8 +136,8 @@ function Life({ history, firstAt, isWhole }: { history: EntryHistory; firstAt: n
             Node
           </th>
           {STEPS.map((step) => (
-            <th key={step} scope="col" className="pl-2 font-normal">
-              {step}
+            <th key={step} scope="col" className="pl-1 font-normal">
+              {step === 'acknowledged' ? 'acked' : step === 'synced' ? 'fsynced' : step}
             </th>
           ))}
         </tr>

@@ -16,7 +16,7 @@ export function IndexField({ label, onIndex }: { label: string; onIndex: (index:
         className="field"
         inputMode="numeric"
         pattern="\s*[1-9](\d*|\d{0,2}([,. ]\d{3})+)\s*"
-        title="The index of an entry: a whole number from 1 up"
+        title="Enter a log index: a positive integer"
         placeholder={label}
         aria-label={label}
         maxLength={100}

@@ -1,16 +1,15 @@
 // The logs of all nodes as rows of cells, aligned by index. They show which entries are replicated, committed, in conflict or
 // compacted.
 import { type KeyboardEvent, type MouseEvent, useMemo, useState } from 'react';
-import { isInside } from '../../components/is-inside.ts';
 import { useCanvas } from '../../components/use-canvas.ts';
 import { useSize } from '../../components/use-size.ts';
 import { useWheel } from '../../components/use-wheel.ts';
 import { briefName, nodeName } from '../../model/text/appearance.ts';
-import { count, UNKNOWN } from '../../model/text/format.ts';
-import { EntryPopover } from './entry-popover.tsx';
-import { LogFoot } from './log-foot.tsx';
-import { type CellGrid, gridFor } from './log-window.ts';
-import { entryWords, type Logs, termColours } from './node-logs.ts';
+import { count } from '../../model/text/format.ts';
+import { EntryDetails } from './entry-details.tsx';
+import { LogSummary } from './log-summary.tsx';
+import { type CellGrid, gridFor, type LogWindow } from './log-window.ts';
+import { endsOf, entryWords, type Logs, termColours } from './node-logs.ts';
 import { type Chosen, paintLog, RULER_PX } from './paint-log.ts';
 import { type LogView, useLogWindow } from './use-log-window.ts';
 import { useHasLogs, useLogs } from './use-logs.ts';
@@ -27,9 +26,9 @@ function LogsOfNodes() {
   const grid = useMemo(() => gridFor(size.width), [size.width]);
   const view = useLogWindow(logs, grid);
   const [isOpen, setOpen] = useState(false);
-  const rowHeight = rowHeightOf(logs.nodes.length);
+  const rowHeight = rowHeightOf(logs.nodeIds.length);
   const namedEvery = Math.ceil(10 / rowHeight);
-  const height = RULER_PX + logs.nodes.length * rowHeight + 2;
+  const height = RULER_PX + logs.nodeIds.length * rowHeight + 2;
   const canvas = useCanvas({ width: size.width, height }, (brush, colour) =>
     paintLog(brush, colour, { ...view, logs, grid, rowHeight, termColours: colours }),
   );
@@ -39,61 +38,75 @@ function LogsOfNodes() {
     view.unchoose();
   };
   return (
-    <section className="log" aria-label="Log of every node" data-testid="log">
-      <div className="log-rows">
-        <ul className="log-names">
-          {logs.nodes
-            .filter((_, row) => row % namedEvery === 0)
-            .map(({ nodeId, lastIndex }) => (
-              <li key={nodeId} style={{ height: rowHeight * namedEvery - 2, marginBottom: 2 }}>
-                <b title={nodeName(nodeId)}>{briefName(nodeId)}</b>{' '}
-                <span className="text-dim">{lastIndex === 0 ? UNKNOWN : `to ${count(lastIndex)}`}</span>
-              </li>
-            ))}
-        </ul>
-        <div
-          ref={ref}
-          className="log-cells"
-          style={{ height }}
-          role="slider"
-          tabIndex={0}
-          aria-label="Entry"
-          aria-valuemin={1}
-          aria-valuemax={view.ends.lastIndex}
-          aria-valuenow={view.chosen?.index ?? view.ends.lastIndex}
-          aria-valuetext={view.chosen === null ? 'none chosen' : entryWords(logs, view.chosen)}
-          onKeyDown={(event) => onKey(event, { view, logs, grid, open: () => setOpen(true) })}
-          onClick={(event) => {
-            if (!isInside(event)) return;
-            const hit = cellAt(event, { view, logs, grid, rowHeight });
-            if (hit === null) return close();
-            // A cell of many entries shows them first.
-            if (view.window.entriesPerCell > 1) return view.goTo(hit);
-            view.choose(hit);
-            setOpen(true);
-          }}
-        >
-          <canvas ref={canvas} style={{ width: size.width, height }} />
-          {view.chosen === null ? null : (
-            <EntryPopover
-              logs={logs}
-              grid={grid}
-              chosen={view.chosen}
-              window={view.window}
-              isOpen={isOpen}
-              onClose={close}
-            />
-          )}
-        </div>
+    <section className="log" aria-label="Logs of all nodes" data-testid="log">
+      <ul className="log-names">
+        {logs.nodeIds
+          .filter((_, row) => row % namedEvery === 0)
+          .map((nodeId) => (
+            <li key={nodeId} style={{ height: rowHeight * namedEvery }}>
+              <b title={nodeName(nodeId)}>{briefName(nodeId)}</b>
+              <span className="sr-only">: {lastIndexText(logs, nodeId)}</span>
+            </li>
+          ))}
+      </ul>
+      <div
+        ref={ref}
+        className="log-cells"
+        style={{ height }}
+        role="slider"
+        tabIndex={0}
+        aria-label="Entry"
+        aria-valuemin={1}
+        aria-valuemax={view.ends.lastIndex}
+        aria-valuenow={view.chosen?.index ?? view.ends.lastIndex}
+        aria-valuetext={view.chosen === null ? 'No entry selected' : entryWords(logs, view.chosen)}
+        onKeyDown={(event) => onKey(event, { view, logs, grid, open: () => setOpen(true), close })}
+        onClick={(event) => {
+          const hit = cellAt(event, { view, logs, grid, rowHeight });
+          if (hit === null) return close();
+          if (view.window.entriesPerCell > 1) view.goTo(hit);
+          else view.choose(hit);
+          setOpen(true);
+        }}
+      >
+        <canvas ref={canvas} style={{ width: size.width, height }} />
+        {logs.unreplicated === '' ? null : <span className="log-unreplicated">{logs.unreplicated}</span>}
+        {logs.nodeIds.map((nodeId, row) => {
+          const note = namedEvery === 1 ? rowNote(logs, nodeId, view.window) : null;
+          const place = { top: RULER_PX + row * rowHeight, lineHeight: `${rowHeight - 2}px` };
+          return note === null ? null : (
+            <span key={nodeId} className="log-note" style={place}>
+              {note}
+            </span>
+          );
+        })}
       </div>
-      <LogFoot logs={logs} view={view} grid={grid} colours={colours} onGoTo={() => setOpen(true)} />
+      <LogSummary logs={logs} view={view} onGoTo={() => setOpen(true)} />
+      {isOpen && view.chosen !== null ? (
+        <EntryDetails logs={logs} chosen={view.chosen} onClose={close} />
+      ) : null}
     </section>
   );
 }
 
-/** Recordings may have many nodes, and the rest of the window needs its room. Pixels. */
+/** Returns the row height in pixels. Rows shrink with the number of nodes, so that the stage keeps its space. */
 function rowHeightOf(nodes: number): number {
-  return nodes <= 3 ? 20 : nodes <= 5 ? 15 : Math.max(3, Math.min(11, Math.floor(110 / nodes)));
+  return nodes <= 3 ? 22 : nodes <= 5 ? 15 : Math.max(3, Math.min(13, Math.floor(100 / nodes)));
+}
+
+function lastIndexText({ nodes }: Logs, nodeId: number): string {
+  const log = nodes.find((other) => other.nodeId === nodeId);
+  return log === undefined ? 'log unknown' : `last index ${count(log.lastIndex)}`;
+}
+
+/** Explains a row that has no entry in the visible range. Returns null for other rows. */
+function rowNote(logs: Logs, nodeId: number, { from }: LogWindow): string | null {
+  const log = logs.nodes.find((other) => other.nodeId === nodeId);
+  if (log === undefined) return 'Waiting for the node to report its log';
+  if (log.lastIndex === 0) return 'Empty log';
+  if (log.lastIndex >= from) return null;
+  const behind = endsOf(logs).lastIndex - log.lastIndex;
+  return `← ${count(behind)} ${behind === 1 ? 'entry' : 'entries'} behind (last index ${count(log.lastIndex)})`;
 }
 
 interface Hit {
@@ -108,15 +121,20 @@ function cellAt(
   { view: { window }, logs, grid, rowHeight }: Hit & { rowHeight: number },
 ): Chosen | null {
   const box = event.currentTarget.getBoundingClientRect();
-  const log = logs.nodes[Math.floor((event.clientY - box.top - RULER_PX) / rowHeight)];
-  const cells = window.from / window.entriesPerCell + (event.clientX - box.left) / grid.pitch;
+  const zoom = event.currentTarget.currentCSSZoom || 1;
+  const nodeId = logs.nodeIds[Math.floor(((event.clientY - box.top) / zoom - RULER_PX) / rowHeight)];
+  const log = logs.nodes.find((other) => other.nodeId === nodeId);
+  const cells = window.from / window.entriesPerCell + (event.clientX - box.left) / zoom / grid.pitch;
   const first = Math.floor(cells) * window.entriesPerCell;
   if (log === undefined || first > log.lastIndex || first + window.entriesPerCell <= log.firstIndex)
     return null;
   return { nodeId: log.nodeId, index: Math.max(first, log.firstIndex) };
 }
 
-function onKey(event: KeyboardEvent, { view, logs, grid, open }: Hit & { open: () => void }): void {
+function onKey(
+  event: KeyboardEvent,
+  { view, logs, grid, open, close }: Hit & { open: () => void; close: () => void },
+): void {
   const { chosen, choose, window, ends } = view;
   const ids = logs.nodes.map(({ nodeId }) => nodeId);
   const nodeId = chosen?.nodeId ?? ids[0];
@@ -143,7 +161,7 @@ function onKey(event: KeyboardEvent, { view, logs, grid, open }: Hit & { open: (
   };
   if (chosen !== null) {
     moves.Enter = open;
-    moves.Escape = () => view.unchoose();
+    moves.Escape = close;
   }
   const move = moves[event.key];
   if (move === undefined) return;

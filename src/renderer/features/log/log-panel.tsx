@@ -9,9 +9,11 @@ import { useWheel } from '../../components/use-wheel.ts';
 import { briefName, nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
 import { useTape, useView } from '../../store/panel-context.tsx';
+import { EntryDetails } from './entry-details.tsx';
 import { IndexField } from './index-field.tsx';
 import { LogRow } from './log-row.tsx';
 import { endsOf, type Logs, termColour, termColours } from './node-logs.ts';
+import type { Chosen } from './paint-log.ts';
 import { useLogPage } from './use-log-page.ts';
 import { useLogs } from './use-logs.ts';
 
@@ -40,16 +42,17 @@ function LogTable() {
   const top = Math.round(within(stay ?? topMax));
   const stayAt = (index: number) => (index >= topMax ? null : index);
   useWheel(ref, ({ deltaY }) => setStay((before) => stayAt(within(before ?? topMax) + deltaY / ROW_PX)));
+  const [selected, setSelected] = useState<Chosen | null>(null);
   const page = useLogPage(logs, top, rows);
   // Under load the end moves on faster than it is read: rows come together with their words.
   const from = stay === null && page !== null ? within(page.from) : top;
   return (
     <div ref={ref} className="h-full overflow-hidden px-3">
-      <table className="log-table" aria-label="Entries of the log">
+      <table className="log-table" aria-label="Log entries">
         <thead>
           <tr>
             <td>
-              <IndexField label="Go to row" onIndex={setStay} />
+              <IndexField label="Go to index" onIndex={setStay} />
             </td>
             {logs.nodes.map(({ nodeId }) => (
               <th key={nodeId} scope="col" title={nodeName(nodeId)}>
@@ -61,7 +64,7 @@ function LogTable() {
                 <span>{firstIndex > 1 ? `snapshot, then ${count(firstIndex)}` : '1'}</span>
                 <input
                   type="range"
-                  aria-label="Place in the whole log"
+                  aria-label="Position in the log"
                   min={firstIndex}
                   max={topMax}
                   value={top}
@@ -79,12 +82,13 @@ function LogTable() {
         {/* Rows stand still for whoever reaches for one. */}
         <tbody onPointerDown={() => setStay(from)} onFocus={() => setStay(from)}>
           {Array.from({ length: rows }, (_, row) => from + row).map((index) => (
-            <LogRow key={index} {...{ index, logs, colours, page }} />
+            <LogRow key={index} {...{ index, logs, colours, page, selected }} onSelect={setSelected} />
           ))}
         </tbody>
       </table>
-      {rows > 0 ? null : (
-        <p className="py-4 text-center text-dim">No node tells of an entry at this moment.</p>
+      {rows > 0 ? null : <p className="py-4 text-center text-dim">No node reports any log entries.</p>}
+      {selected === null ? null : (
+        <EntryDetails logs={logs} chosen={selected} onClose={() => setSelected(null)} />
       )}
     </div>
   );

@@ -1,9 +1,8 @@
 // One index in the log tab: the term that each node has there, and what the entry says.
-import { Popover } from 'radix-ui';
 import { count } from '../../model/text/format.ts';
 import { useSilence } from './entry-card.tsx';
-import { EntryPopoverContent } from './entry-popover.tsx';
 import { entryWords, isCommitted, type Logs, type NodeLog, termAt, termColour } from './node-logs.ts';
+import type { Chosen } from './paint-log.ts';
 import { findEntry, type LogPage } from './use-log-page.ts';
 
 export interface LogRowProps {
@@ -11,6 +10,8 @@ export interface LogRowProps {
   logs: Logs;
   colours: ReadonlyMap<number, number>;
   page: LogPage | null;
+  selected: Chosen | null;
+  onSelect: (entry: Chosen) => void;
 }
 
 export function LogRow(props: LogRowProps) {
@@ -46,23 +47,23 @@ export function LogRow(props: LogRowProps) {
   );
 }
 
-function Cell({ index, logs, colours, log }: LogRowProps & { log: NodeLog }) {
-  if (index < log.firstIndex) return <span className="log-snapshot" title="In its snapshot" />;
+function Cell({ index, logs, colours, log, selected, onSelect }: LogRowProps & { log: NodeLog }) {
+  if (index < log.firstIndex) return <span className="log-snapshot" title="Compacted into the snapshot" />;
   const term = termAt(log, index);
   if (term === null) return null;
   const chosen = { nodeId: log.nodeId, index };
   return (
-    <Popover.Root>
-      <Popover.Trigger
-        className="log-cell"
-        aria-label={entryWords(logs, chosen)}
-        data-committed={isCommitted(logs, log, index) === true}
-        data-dead={log.isDead}
-        style={{ ['--term' as string]: `var(${termColour(colours, term)})` }}
-      >
-        {term === 0 ? '' : term}
-      </Popover.Trigger>
-      <EntryPopoverContent logs={logs} chosen={chosen} />
-    </Popover.Root>
+    <button
+      type="button"
+      aria-pressed={selected?.nodeId === log.nodeId && selected.index === index}
+      onClick={() => onSelect(chosen)}
+      className="log-cell"
+      aria-label={entryWords(logs, chosen)}
+      data-committed={isCommitted(logs, log, index) === true}
+      data-dead={log.isDead}
+      style={{ ['--term' as string]: `var(${termColour(colours, term)})` }}
+    >
+      {term === 0 ? '' : term}
+    </button>
   );
 }

@@ -37,6 +37,8 @@ export interface NodeLog {
 }
 
 export interface Logs {
+  /** All nodes, including those whose log is unknown, such as a node that is restarting. */
+  nodeIds: readonly NodeId[];
   /** By id; without those that have not spoken yet. */
   nodes: readonly NodeLog[];
   /** Highest index that any node knows committed, and the log of the node that does. */
@@ -60,7 +62,15 @@ export function logsOf({ nodes }: Pick<ClusterView, 'nodes'>): Logs {
     return log !== undefined && [0, status?.raft.currentTerm].includes(termAt(log, furthest) ?? -1);
   });
   const { voters } = membersOf({ nodes });
-  return { nodes: logs, commitIndex: furthest, committedLog: logs[position] ?? null, isCommitFinal, voters };
+  const nodeIds = nodes.map(({ process }) => process.nodeId);
+  return {
+    nodeIds,
+    nodes: logs,
+    commitIndex: furthest,
+    committedLog: logs[position] ?? null,
+    isCommitFinal,
+    voters,
+  };
 }
 
 interface KnownLog {
@@ -154,7 +164,7 @@ export function isCommitted(logs: Logs, log: NodeLog, index: number): boolean | 
 }
 
 export function committedWords(committed: boolean | null): string {
-  return committed === null ? 'perhaps committed' : committed ? 'committed' : 'not committed';
+  return committed === null ? 'possibly committed' : committed ? 'committed' : 'not committed';
 }
 
 /** For screen readers: `118 on n2: term 4, committed`. */
@@ -162,8 +172,8 @@ export function entryWords(logs: Logs, { nodeId, index }: { nodeId: NodeId; inde
   const log = logs.nodes.find((other) => other.nodeId === nodeId);
   const term = log === undefined ? null : termAt(log, index);
   const where = `${count(index)} on ${nodeName(nodeId)}`;
-  if (log === undefined || term === null) return `${where}: not there`;
-  return `${where}: ${term === 0 ? 'term not told' : `term ${term}`}, ${committedWords(isCommitted(logs, log, index))}`;
+  if (log === undefined || term === null) return `${where}: no entry`;
+  return `${where}: ${term === 0 ? 'term unknown' : `term ${term}`}, ${committedWords(isCommitted(logs, log, index))}`;
 }
 
 /** The first and the last index that any log has. */
@@ -214,7 +224,7 @@ function agreement(nodes: readonly NodeLog[]): (log: NodeLog) => number {
 /** A leader always has some entries that its followers do not have yet. They are mentioned only after this time. */
 const LATE_MS = 250;
 
-/** What only one node holds, as `9,782 is on n2 alone`. */
+/** What only one node holds, as `9,782 is only on n2`. */
 export function loneWords(view: Pick<ClusterView, 'nodes'>, logs: Logs): string[] {
   const leader = leaderOf(view);
   const isSending = leader?.status?.raft.progress.some(({ lagMs }) => lagMs < LATE_MS) ?? false;
@@ -234,23 +244,25 @@ export function loneWords(view: Pick<ClusterView, 'nodes'>, logs: Logs): string[
     // One that has diverged takes nothing from the leader. [L12]
     const alarms = view.nodes.find(({ process }) => process.nodeId === log.nodeId)?.status?.alarms;
     const follows = isMember && !alarms?.includes('diverged');
-    const fate = first >= log.replacedFrom && follows ? ', and will be replaced' : '';
-    return [`${entries} ${isOne ? 'is' : 'are'} on ${nodeName(log.nodeId)} alone${fate}`];
+    const fate = first >= log.replacedFrom && follows ? ' and will be replaced' : '';
+    return [`${entries} ${isOne ? 'is' : 'are'} only on ${nodeName(log.nodeId)}${fate}`];
   });
 }
 
-/** How many colours there are for terms: neighbours never share one. */
-export const TERM_COLOURS = 4;
+/** The number of term colors in tokens.css. */
+const TERM_COLOURS = 8;
+/** A term never has the color of this many terms before it in the logs. */
+const DISTINCT_TERMS = 4;
 
 /** The colour of each term in the logs, counted from 1. */
 export function termColours({ nodes }: Logs): ReadonlyMap<number, number> {
   const terms = new Set(nodes.flatMap(({ runs }) => runs.map(({ term }) => term)));
   const colours = new Map<number, number>();
-  let before = 0;
   for (const term of [...terms].filter((each) => each > 0).sort((a, b) => a - b)) {
-    const wanted = (term % TERM_COLOURS) + 1;
-    before = wanted === before ? (wanted % TERM_COLOURS) + 1 : wanted;
-    colours.set(term, before);
+    const taken = [...colours.values()].slice(-DISTINCT_TERMS);
+    let colour = ((term - 1) % TERM_COLOURS) + 1;
+    while (taken.includes(colour)) colour = (colour % TERM_COLOURS) + 1;
+    colours.set(term, colour);
   }
   return colours;
 }

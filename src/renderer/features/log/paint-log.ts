@@ -26,7 +26,7 @@ type Brush = CanvasRenderingContext2D;
 type Colour = (token: string) => string;
 
 /** The indexes stand above the cells. */
-export const RULER_PX = 17;
+export const RULER_PX = 15;
 const GAP_PX = 2;
 
 export function paintLog(brush: Brush, colour: Colour, scene: LogScene): void {
@@ -34,7 +34,7 @@ export function paintLog(brush: Brush, colour: Colour, scene: LogScene): void {
   const width = grid.columns * grid.pitch;
   brush.save();
   brush.beginPath();
-  brush.rect(0, 0, width + 1, RULER_PX + logs.nodes.length * rowHeight + 4);
+  brush.rect(0, 0, width + 1, RULER_PX + logs.nodeIds.length * rowHeight + 4);
   brush.clip();
   paintRuler(brush, colour, scene);
   const cells = cellsOf(scene);
@@ -42,12 +42,13 @@ export function paintLog(brush: Brush, colour: Colour, scene: LogScene): void {
     from: cells[0]?.first ?? 0,
     to: (cells.at(-1)?.first ?? 0) + scene.window.entriesPerCell - 1,
   };
-  logs.nodes.forEach((log, row) => {
-    const top = RULER_PX + row * rowHeight;
+  for (const log of logs.nodes) {
+    const top = RULER_PX + logs.nodeIds.indexOf(log.nodeId) * rowHeight;
     const parts = partsOf(log, shown);
     for (const cell of cells) paintCell(brush, colour, scene, { log, top, parts, ...cell });
     paintSnapshotEdge(brush, colour, scene, { log, top });
-  });
+    paintTerms(brush, colour, scene, { log, top, parts });
+  }
   paintCommitLine(brush, colour, scene);
   brush.restore();
 }
@@ -74,7 +75,7 @@ export function xOfEntry(index: number, { from, entriesPerCell }: LogWindow, { p
 
 function paintRuler(brush: Brush, colour: Colour, scene: LogScene): void {
   const step = scene.window.entriesPerCell * LABEL_CELLS;
-  brush.font = `10.5px ${CANVAS_FONT}`;
+  brush.font = `9.5px ${CANVAS_FONT}`;
   brush.textBaseline = 'middle';
   brush.fillStyle = colour('--faint');
   const { columns, pitch } = scene.grid;
@@ -105,7 +106,7 @@ function partsIn(parts: readonly LogPart[], from: number, to: number): LogPart[]
 function paintCell(brush: Brush, colour: Colour, scene: LogScene, cell: PlacedCell): void {
   const { window, rowHeight, chosen } = scene;
   const { log, first, left, top, width } = cell;
-  const height = rowHeight - (rowHeight < 8 ? 1 : 3);
+  const height = rowHeight - (rowHeight < 8 ? 1 : 2);
   const last = first + window.entriesPerCell - 1;
   if (last < 1) return;
   const parts = partsIn(cell.parts, first, last);
@@ -113,12 +114,6 @@ function paintCell(brush: Brush, colour: Colour, scene: LogScene, cell: PlacedCe
   if (last < log.firstIndex) {
     brush.fillStyle = colour('--line-strong');
     brush.fillRect(left - GAP_PX / 2, top + height / 2 - 1.5, width + GAP_PX, 3);
-  } else if (parts.length === 0) {
-    brush.strokeStyle = colour('--line');
-    brush.globalAlpha = 0.6;
-    roundedPath(brush, { left, top, width, height });
-    brush.stroke();
-    brush.globalAlpha = 1;
   }
   for (const part of parts) {
     const share = (index: number) => ((index - first) / window.entriesPerCell) * width;
@@ -147,14 +142,14 @@ interface Box {
 function paintPart(
   brush: Brush,
   colour: Colour,
-  { termColours, window }: LogScene,
+  { termColours }: LogScene,
   { part, box, log }: { part: LogPart; box: Box; log: NodeLog },
 ): void {
-  const { isDead, runs } = log;
+  const { isDead } = log;
   const paint = colour(termColour(termColours, part.term));
   brush.fillStyle = paint;
   brush.strokeStyle = paint;
-  brush.globalAlpha = part.committed ? (isDead ? 0.5 : 0.92) : 0.2;
+  brush.globalAlpha = part.committed ? (isDead ? 0.35 : 1) : 0.2;
   roundedPath(brush, box);
   brush.fill();
   brush.globalAlpha = 1;
@@ -163,15 +158,42 @@ function paintPart(
     brush.stroke();
     brush.setLineDash([]);
   }
-  const isFirst = part.first === Math.ceil(window.from) || runs.some(({ first }) => first === part.first);
-  if (window.entriesPerCell > 1 || !isFirst || part.term === 0) return;
-  // The first entry of a term that is in sight tells its number.
-  const words = String(part.term);
-  brush.font = `600 ${box.height > 14 ? 10.5 : 9}px ${CANVAS_FONT}`;
-  if (brush.measureText(words).width + 4 > box.width || box.height < 10) return;
+}
+
+/** Writes each term's number into the first cell that the term fills, or else into its widest part of a cell. */
+function paintTerms(
+  brush: Brush,
+  colour: Colour,
+  { window, grid, rowHeight }: LogScene,
+  { log, top, parts }: Pick<PlacedCell, 'log' | 'top' | 'parts'>,
+): void {
+  if (rowHeight < 11) return;
+  const { entriesPerCell } = window;
+  brush.font = `600 ${rowHeight > 16 ? 11 : 9.5}px ${CANVAS_FONT}`;
   brush.textAlign = 'center';
-  brush.fillStyle = part.committed && !isDead ? colour('--surface') : colour('--text');
-  brush.fillText(words, box.left + box.width / 2, box.top + box.height / 2 + 0.5);
+  let free = Number.NEGATIVE_INFINITY;
+  for (const { term, first: runFirst, last } of log.runs) {
+    if (term === 0 || !parts.some((part) => part.term === term)) continue;
+    const first = Math.min(last, Math.max(runFirst, Math.ceil(window.from)));
+    const boundary = Math.min(last + 1, Math.ceil(first / entriesPerCell) * entriesPerCell);
+    const end = Math.min(last + 1, boundary + entriesPerCell);
+    const [from, to] = end - boundary >= boundary - first ? [boundary, end] : [first, boundary];
+    const [left, right] = [xOfEntry(from, window, grid), xOfEntry(to, window, grid)];
+    const label = String(term);
+    const width = brush.measureText(label).width;
+    const fits = width + 2 * GAP_PX <= right - left;
+    // The number of a term that is too narrow is written next to it, with a halo.
+    const x = Math.max(free + width / 2, fits ? (left + right) / 2 : right + width / 2 + GAP_PX);
+    const y = top + (rowHeight - 2) / 2 + 0.5;
+    if (!fits) {
+      brush.strokeStyle = colour('--surface');
+      brush.lineWidth = 3;
+      brush.strokeText(label, x, y);
+    }
+    brush.fillStyle = colour(fits && from <= log.committedUpTo && !log.isDead ? '--surface' : '--text');
+    brush.fillText(label, x, y);
+    free = x + width / 2 + 2 * GAP_PX;
+  }
   brush.textAlign = 'left';
 }
 
@@ -190,7 +212,7 @@ function paintSnapshotEdge(
 ): void {
   if (log.snapshotIndex < log.firstIndex) return;
   const x = xOfEntry(log.snapshotIndex + 1, window, grid) - GAP_PX;
-  const height = rowHeight - (rowHeight < 8 ? 1 : 3);
+  const height = rowHeight - (rowHeight < 8 ? 1 : 2);
   brush.beginPath();
   brush.moveTo(x, top);
   brush.lineTo(x - Math.min(7, height), top + height / 2);
@@ -203,5 +225,5 @@ function paintCommitLine(brush: Brush, colour: Colour, { logs, window, grid, row
   if (logs.commitIndex === 0) return;
   const x = xOfEntry(logs.commitIndex + 1, window, grid);
   brush.fillStyle = colour('--text');
-  brush.fillRect(x - 1, RULER_PX - 4, 2, logs.nodes.length * rowHeight + 5);
+  brush.fillRect(x - 1, RULER_PX - 3, 2, logs.nodeIds.length * rowHeight + 4);
 }

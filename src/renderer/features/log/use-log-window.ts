@@ -34,12 +34,11 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
     setStay(null);
     setChosen(null);
   }, [recording, clusterId, replays]);
-  const scale = useRef(1);
-  scale.current = followScale(useEntryRate(), grid, scale.current);
+  const entriesPerCell = useFollowScale(grid);
   const ends = endsOf(logs);
   // In the past the log may not reach so far yet.
   const isThere = stay !== null && stay.window.from <= ends.lastIndex;
-  const end = followWindow(ends.lastIndex, scale.current, grid);
+  const end = followWindow(ends.lastIndex, entriesPerCell, grid);
   const cutIndex = useTruncation();
   const followed = cutIndex !== null && cutIndex < end.from ? windowAround(cutIndex, grid) : end;
   const window = isThere ? stay.window : followed;
@@ -90,8 +89,12 @@ function useTruncation(): number | null {
   });
 }
 
-/** Entries a second as the window shows them; 0 while a past moment is shown. */
-function useEntryRate(): number {
+/** Returns the number of entries per cell at which the log can be followed at the current write rate and playback speed. */
+function useFollowScale(grid: CellGrid): number {
   const speed = useTape((state) => (state.at === null ? 1 : state.plays ? state.speed : 0));
-  return useView(({ samples }) => samples.at(-1)?.writesPerSecond ?? 0) * speed;
+  const previous = useRef(1);
+  previous.current = useView(({ samples }) =>
+    followScale((samples.at(-1)?.writesPerSecond ?? 0) * speed, grid, previous.current),
+  );
+  return previous.current;
 }

@@ -1,22 +1,60 @@
 // The logs of the nodes at the moment that is shown.
 
-import { useRef } from 'react';
+import { useMemo, useSyncExternalStore } from 'react';
+import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
-import { useView } from '../../store/panel-context.tsx';
-import { type Logs, logsOf } from './node-logs.ts';
+import type { ClusterFeed } from '../../store/cluster-store.ts';
+import { usePanel, useView } from '../../store/panel-context.tsx';
+import { type Logs, logsOf, loneWords } from './node-logs.ts';
 
 /** Whether the nodes report their logs. */
 export function useHasLogs(): boolean {
   return useView((view) => profilesIn(view).every(({ reports }) => reports.includes('log')));
 }
 
-/** Returns the same object until a log has changed, so that not every status causes a redraw. */
-export function useLogs(): Logs {
-  const previous = useRef<{ logs: Logs; text: string }>(null);
-  return useView((view) => {
-    const logs = logsOf(view);
-    const text = JSON.stringify(logs);
-    if (previous.current?.text !== text) previous.current = { logs, text };
-    return previous.current.logs;
-  });
+export interface ShownLogs extends Logs {
+  /** Describes the entries that only one node has. */
+  unreplicated: string;
+}
+
+/** While live logs grow faster than one entry per interval, they are read once per interval. */
+const INTERVAL_MS = 250;
+
+/** Returns the same object until a log has changed, so that a status alone does not cause a repaint. */
+export function useLogs(): ShownLogs {
+  const { cluster } = usePanel();
+  const source = useMemo(() => logSource(cluster.store), [cluster]);
+  return useSyncExternalStore(source.subscribe, source.current);
+}
+
+function shownLogs(view: Pick<ClusterView, 'nodes'> | null): ShownLogs {
+  const logs = logsOf(view ?? { nodes: [] });
+  return { ...logs, unreplicated: view === null ? '' : loneWords(view, logs).join(' · ') };
+}
+
+function logSource(store: ClusterFeed['store']) {
+  let logs = shownLogs(store.getState().view);
+  const subscribe = (onChange: () => void) => {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const read = () => {
+      clearTimeout(timer);
+      timer = undefined;
+      const next = shownLogs(store.getState().view);
+      if (JSON.stringify(next) === JSON.stringify(logs)) return;
+      logs = next;
+      onChange();
+    };
+    read();
+    const unsubscribe = store.subscribe(({ view, pastAt }, before) => {
+      const isLive = pastAt === null && before.pastAt === null;
+      const rate = view?.samples.at(-1)?.writesPerSecond ?? 0;
+      if (isLive && rate > 1000 / INTERVAL_MS) timer ??= setTimeout(read, INTERVAL_MS);
+      else read();
+    });
+    return () => {
+      unsubscribe();
+      clearTimeout(timer);
+    };
+  };
+  return { subscribe, current: () => logs };
 }

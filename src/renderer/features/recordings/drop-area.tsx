@@ -14,7 +14,7 @@ export function DropArea() {
     return (
       <div className="drop-area" aria-hidden="true">
         <Clapperboard size={28} />
-        <p className="text-figure font-semibold">Drop a recording to play it, or a lesson to begin it</p>
+        <p className="text-figure font-semibold">Drop a recording to play it, or a lesson to start it</p>
       </div>
     );
   }

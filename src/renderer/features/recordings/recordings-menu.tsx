@@ -1,5 +1,5 @@
 // Recordings in and out: the last minutes as a file for others, and theirs in this window.
-import { Clapperboard, Download, FolderOpen, Globe, Play } from 'lucide-react';
+import { Download, FolderOpen, Globe, Play } from 'lucide-react';
 import { Button } from '../../components/button.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import { edgesOf } from '../../model/playback/time-range.ts';
@@ -24,15 +24,15 @@ export function RecordingsMenu() {
       },
     });
     return [
-      save('What the timeline shows', null),
-      save('The last minute', MINUTE_MS),
-      save('The last 10 minutes', 10 * MINUTE_MS),
-      save('Everything', Number.MAX_SAFE_INTEGER),
+      save('Visible range', null),
+      save('Last minute', MINUTE_MS),
+      save('Last 10 minutes', 10 * MINUTE_MS),
+      save('Entire history', Number.MAX_SAFE_INTEGER),
     ];
   };
   const entries: readonly MenuEntry[] = [
     {
-      ...({ kind: 'item', label: 'Open a recording…', hint: 'or drop it here' } as const),
+      ...({ kind: 'item', label: 'Open a recording…', hint: 'or drop a file on the window' } as const),
       icon: <FolderOpen size={14} />,
       onSelect: () => pickFile((file) => void actions.openRecording(file)),
     },
@@ -51,7 +51,7 @@ export function RecordingsMenu() {
             icon: <Download size={14} />,
           },
           {
-            ...({ kind: 'sub', label: 'Save as a web page that plays anywhere' } as const),
+            ...({ kind: 'sub', label: 'Save as a standalone web page' } as const),
             entries: saves('page'),
             icon: <Globe size={14} />,
           },
@@ -60,9 +60,7 @@ export function RecordingsMenu() {
   ];
   return (
     <MenuButton label="Recordings" entries={entries} align="end">
-      <Button size="small">
-        <Clapperboard size={13} /> Recordings
-      </Button>
+      <Button>Recordings</Button>
     </MenuButton>
   );
 }

@@ -28,15 +28,15 @@ const MARK_STYLES: Record<MarkKind, MarkStyle> = {
 };
 
 const PROCESS_WORDS = {
-  starting: 'starts',
-  running: 'runs',
+  starting: 'starting',
+  running: 'running',
   paused: 'paused',
-  crashed: 'died',
+  crashed: 'down',
   stopped: 'stopped',
-  unreachable: 'does not answer',
+  unreachable: 'unreachable',
 } as const;
 
-/** `n1 leads term 5` */
+/** `n1 elected (term 5)` */
 export function markWords(mark: OutlineMark): string {
   if (mark.source === 'userAction') return mark.text;
   const name = nodeName(mark.nodeId);
@@ -47,31 +47,33 @@ export function markWords(mark: OutlineMark): string {
 function eventWords(name: string, event: NodeEvent['event']): string {
   switch (event.type) {
     case 'leaderElected':
-      return `${name} leads term ${event.term}`;
+      return `${name} elected (term ${event.term})`;
     case 'electionStarted':
-      return `${name} asks for votes`;
+      return `${name} started an election`;
     case 'quorumLost':
-      return `${name} lost its majority`;
+      return `${name} lost its quorum`;
     case 'transferStarted':
-      return `${name} hands over to ${nodeName(event.target)}`;
+      return `${name} transfers leadership to ${nodeName(event.target)}`;
     case 'faultsChanged':
       return event.faults.disk.length + event.faults.links.length > 0
-        ? `${name} has a fault`
+        ? `Fault injected on ${name}`
         : `${name} healed`;
     case 'alarmRaised':
       return `${name}: ${alarmWords(event.alarm)}`;
     case 'diskFailed':
-      return `${name}'s disk failed`;
+      return `Disk failed on ${name}`;
     case 'snapshotFailed':
-      return `${name}'s snapshot failed`;
+      return `Snapshot failed on ${name}`;
     case 'logTruncated':
-      return `${name} removed entries`;
+      return `${name} truncated its log`;
     case 'recovery':
-      return event.rule === 'W1' ? `${name} began with an empty folder` : `${name} recovered its log`;
+      return event.rule === 'W1'
+        ? `${name} started with an empty data directory`
+        : `${name} recovered its log`;
     case 'snapshotInstalled':
-      return `${name} took over a snapshot`;
+      return `${name} installed a snapshot`;
     case 'configurationChanged':
-      return 'the members changed';
+      return 'Membership changed';
     default:
       return name;
   }

@@ -9,7 +9,7 @@ import { type Edges, ticksOf } from '../../model/playback/time-range.ts';
 import { briefName } from '../../model/text/appearance.ts';
 import { clockTime, milliseconds } from '../../model/text/format.ts';
 import { type MarkStyle, markStyle, markWords } from './mark-text.ts';
-import { GUTTER_PX, MARGIN_PX, type PlacedMark, type Places, xOf } from './strip-places.ts';
+import { GUTTER_PX, MARGIN_PX, type PlacedMark, type Places, TOP_PX, xOf } from './strip-places.ts';
 
 export interface Scene {
   places: Places;
@@ -28,17 +28,18 @@ type Brush = CanvasRenderingContext2D;
 /** `brush` draws in CSS pixels. */
 export function paintStrips(brush: Brush, scene: Scene): void {
   const { places, nodes } = scene;
-  paintAxis(brush, scene);
-  let top = 2;
+  const isCompact = places.rowsEnd === places.height;
+  if (!isCompact) paintAxis(brush, scene);
+  let top = TOP_PX;
   let namesEnd = 0;
   for (const [nodeId, spans] of nodes) {
     brush.fillStyle = scene.colour('--dim');
-    brush.font = `500 ${places.pitch > 10 ? 11 : 9}px ${CANVAS_FONT}`;
+    brush.font = `500 ${Math.max(8, Math.min(10.5, places.pitch))}px ${CANVAS_FONT}`;
     brush.textBaseline = 'middle';
     // Of many nodes, some have their names.
     if (top >= namesEnd) {
-      brush.fillText(briefName(nodeId), 12, top + places.pitch / 2);
-      namesEnd = top + Math.max(10, places.pitch) - 0.1;
+      brush.fillText(briefName(nodeId), 4, top + places.pitch / 2 + 0.5, GUTTER_PX - 6);
+      namesEnd = top + Math.max(7, places.pitch) - 0.1;
     }
     brush.save();
     brush.beginPath();
@@ -49,12 +50,14 @@ export function paintStrips(brush: Brush, scene: Scene): void {
     top += places.pitch;
   }
   const taken = scene.gaps.flatMap((gap) => paintGap(brush, scene, gap) ?? []);
-  paintMarks(brush, scene, taken);
+  if (!isCompact) paintMarks(brush, scene, taken);
 }
 
-function paintNode(brush: Brush, scene: Scene, spans: readonly OutlineSpan[], top: number): void {
+function paintNode(brush: Brush, scene: Scene, spans: readonly OutlineSpan[], rowTop: number): void {
   const { edges, end, places } = scene;
-  const height = places.pitch < 10 ? places.pitch * 0.8 : places.pitch - 3;
+  // A leader's bar may be taller than its row, because the bars next to it are narrow.
+  const height = Math.round(Math.max(1, Math.min(13, places.pitch * (places.pitch < 12 ? 1.3 : 0.9))));
+  const top = Math.round(rowTop + (places.pitch - height) / 2);
   const first = Math.max(
     0,
     spans.findLastIndex(({ at }) => at <= edges.from),
@@ -93,7 +96,8 @@ function paintRole(brush: Brush, { role }: OutlineSpan, { left, top, width, heig
   // A hair of room, so that two terms of one leader are two strips.
   const solid = width > 4 ? width - 1 : width;
   const narrow = role === 'dead' ? 4 : 6;
-  if (role === 'follower') brush.fillRect(left, middle - height / 5, solid, (2 * height) / 5);
+  const band = Math.max(1, Math.round(height / 3));
+  if (role === 'follower') brush.fillRect(left, Math.round(middle - band / 2), solid, band);
   else if (role === 'paused') dashes(2, 2, middle - height / 5, (2 * height) / 5);
   else if (role === 'starting') dashes(2, 3, middle - 1, 2);
   else if (role === 'leader' || width < narrow) brush.fillRect(left, top, solid, height);
@@ -102,8 +106,8 @@ function paintRole(brush: Brush, { role }: OutlineSpan, { left, top, width, heig
 }
 
 function paintTerm(brush: Brush, scene: Scene, term: number, { left, top, width, height }: Box): void {
-  if (scene.places.pitch <= 10) return;
-  brush.font = `600 9.5px ${CANVAS_FONT}`;
+  if (height < 9) return;
+  brush.font = `600 ${height < 12 ? 8.5 : 9.5}px ${CANVAS_FONT}`;
   const words = width > 52 ? `term ${term}` : String(term);
   if (brush.measureText(words).width + 8 > width) return;
   brush.fillStyle = scene.colour('--surface');
@@ -125,8 +129,9 @@ function paintGap(brush: Brush, scene: Scene, { from, to }: OutlineGap): Room | 
   brush.globalAlpha = 0.16;
   brush.fillRect(left, 0, width, places.rowsEnd);
   brush.globalAlpha = 1;
+  if (places.rowsEnd === places.height) return null;
   brush.fillRect(left, places.rowsEnd - 1, width, 2);
-  const words = `no writes for ${milliseconds((to ?? end) - from)}`;
+  const words = `unavailable for ${milliseconds((to ?? end) - from)}`;
   brush.font = `600 10px ${CANVAS_FONT}`;
   const right = left + width - 5;
   const room = { left: right - brush.measureText(words).width - 4, right };

@@ -7,8 +7,8 @@ import type { Edges } from '../../model/playback/time-range.ts';
 import { markStyle } from './mark-text.ts';
 
 /** Left of the strips stand the nodes' names, right of them is room for the cursor's handle. */
-export const GUTTER_PX = 46;
-export const MARGIN_PX = 12;
+export const GUTTER_PX = 34;
+export const MARGIN_PX = 8;
 export const MARKS_PX = 17;
 export const AXIS_PX = 15;
 
@@ -24,9 +24,18 @@ export interface Places {
 /** Recordings may have hundreds of nodes, and the rest of the window needs its room. */
 const ROWS_PX_MAX = 100;
 
-export function placesFor(nodes: number, width: number): Places {
-  const pitch = nodes <= 3 ? 14 : nodes <= 5 ? 12 : Math.min(10, ROWS_PX_MAX / nodes);
-  const rowsEnd = 2 + pitch * Math.max(1, nodes);
+const COMPACT_PX = 58;
+/** The space above the first row. */
+export const TOP_PX = 3;
+
+/** A compact timeline has the same height for any number of nodes, and neither markers nor an axis. */
+export function placesFor(nodes: number, width: number, isCompact = false): Places {
+  if (isCompact) {
+    const pitch = (COMPACT_PX - 2 * TOP_PX) / Math.max(1, nodes);
+    return { width, pitch, rowsEnd: COMPACT_PX, marksEnd: COMPACT_PX, height: COMPACT_PX };
+  }
+  const pitch = nodes <= 3 ? 14 : nodes <= 5 ? 11 : Math.min(9, ROWS_PX_MAX / nodes);
+  const rowsEnd = TOP_PX + 1 + pitch * Math.max(1, nodes);
   const marksEnd = rowsEnd + MARKS_PX;
   return { width, pitch, rowsEnd, marksEnd, height: marksEnd + AXIS_PX };
 }
@@ -51,15 +60,20 @@ export function spansByNode({ spans }: Pick<Outline, 'spans'>): ReadonlyMap<Node
   return new Map([...byNode].sort(([left], [right]) => left - right));
 }
 
-/** Without nodes that were removed before the time that is shown, or came after it. `present`: those that are in the picture. */
+/**
+ * Omits nodes that were removed before the visible range or added after it. `present` lists the nodes of the current view. The
+ * range of a new cluster starts before `recordedFrom`; nodes that ended by then belong to the previous cluster.
+ */
 export function nodesWithin<Spans extends readonly OutlineSpan[]>(
   byNode: ReadonlyMap<NodeId, Spans>,
   { from, to }: Edges,
   present: readonly NodeId[],
+  recordedFrom = from,
 ): ReadonlyMap<NodeId, Spans> {
   const isSeen = ([nodeId, spans]: [NodeId, Spans]) => {
     const last = spans.at(-1);
-    const isBefore = (last?.role === 'dead' || last?.role === 'gone') && last.at < from;
+    const isBefore =
+      (last?.role === 'dead' || last?.role === 'gone') && last.at <= Math.max(from, recordedFrom);
     return present.includes(nodeId) || (!isBefore && (spans[0]?.at ?? 0) <= to);
   };
   return new Map([...byNode].filter(isSeen));

@@ -1,6 +1,6 @@
 // The strips under the window, and the pointer on them: drag to go back, turn the wheel to see less or more, drag the
 // axis to move it.
-import { type PointerEvent, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
+import { type PointerEvent, useMemo, useRef, useState } from 'react';
 import type { MarkFacts } from '../../../../engine/analysis/timeline/filter.ts';
 import { useCanvas } from '../../components/use-canvas.ts';
 import { useSize } from '../../components/use-size.ts';
@@ -24,22 +24,26 @@ import {
   spansByNode,
   xOf,
 } from './strip-places.ts';
+import { useEnd } from './use-end.ts';
 
-export function Strips({ marks }: { marks: readonly MarkFacts[] }) {
+export function Strips({ marks, isCompact }: { marks: readonly MarkFacts[]; isCompact: boolean }) {
   const { tape } = usePanel();
   const outline = useTape((state) => state.outline);
   const range = useTape((state) => state.range);
   const { ref, size } = useSize<HTMLDivElement>();
-  const end = useEnd(tape, range);
+  const { end, refresh } = useEnd(tape, range);
   const from = outline?.from ?? end;
   const edges = useMemo(() => edgesOf(range, { from, to: end }), [range, from, end]);
   const byNode = useMemo(() => spansByNode(outline ?? { spans: [] }), [outline]);
   const present = useView((view) => view.nodes.map(({ process }) => process.nodeId).join(' '));
   const nodes = useMemo(
-    () => nodesWithin(byNode, edges, present.split(' ').map(Number)),
-    [byNode, edges, present],
+    () => nodesWithin(byNode, edges, present.split(' ').map(Number), from),
+    [byNode, edges, present, from],
   );
-  const places = useMemo(() => placesFor(nodes.size, size.width), [nodes.size, size.width]);
+  const places = useMemo(
+    () => placesFor(nodes.size, size.width, isCompact),
+    [nodes.size, size.width, isCompact],
+  );
   const placed = useMemo(() => placeMarks(marks, edges, places.width), [marks, edges, places.width]);
   const canvas = useCanvas(places, (brush, colour) =>
     paintStrips(brush, { places, edges, end, nodes, gaps: outline?.gaps ?? [], marks: placed, colour }),
@@ -52,31 +56,14 @@ export function Strips({ marks }: { marks: readonly MarkFacts[] }) {
       className="strips"
       style={{ height: places.height }}
       data-on={pointer.on}
+      onPointerEnter={refresh}
       {...pointer.handlers}
     >
       <canvas ref={canvas} style={{ width: places.width, height: places.height }} />
-      {places.width > 0 ? <Cursor edges={edges} now={end} places={places} /> : null}
+      {places.width > 0 && !isCompact ? <Cursor edges={edges} now={end} places={places} /> : null}
       {pointer.mark === null ? null : <MarkTip {...pointer.mark} width={places.width} />}
     </div>
   );
-}
-
-/** The last moment there is: it moves on only while that can be seen. */
-function useEnd(tape: TapeCursor, { spanMs, to }: TimeRange): number {
-  const [end, setEnd] = useState(() => tape.edges().to);
-  const outline = useTape((state) => state.outline);
-  const follows = to === null;
-  // biome-ignore lint/correctness/useExhaustiveDependencies: what has just happened is shown at once.
-  useLayoutEffect(() => setEnd(tape.edges().to), [tape, outline, to]);
-  const hasMarks = (outline?.marks.at(-1)?.at ?? 0) > end - spanMs;
-  // Without a mark in sight, nothing moves but the axis.
-  const everyMs = hasMarks ? Math.min(1000, Math.max(100, spanMs / 120)) : 1000;
-  useEffect(() => {
-    if (!follows) return;
-    const timer = setInterval(() => setEnd(tape.edges().to), everyMs);
-    return () => clearInterval(timer);
-  }, [tape, follows, everyMs]);
-  return end;
 }
 
 function Cursor({ edges, now, places }: { edges: Edges; now: number; places: Places }) {
@@ -137,6 +124,7 @@ function usePointer(
       event.currentTarget.setPointerCapture?.(event.pointerId);
       if (does === 'move') return;
       tape.pause();
+      setMark(null);
       const hit = y > places.rowsEnd ? nearestMark(placed, x) : null;
       if (hit === null) scrub(x);
       else void tape.goTo(hit.facts.mark.at);
@@ -147,7 +135,7 @@ function usePointer(
       if (current === null) {
         if (y <= places.marksEnd) tape.expect(momentAt(x));
         setOn(y > places.marksEnd ? 'axis' : 'strips');
-        setMark(y > places.rowsEnd - 2 && y <= places.marksEnd ? nearestMark(placed, x) : null);
+        setMark(y <= places.marksEnd ? nearestMark(placed, x) : null);
       } else if (current.does === 'scrub') {
         if (Math.abs(x - current.x) >= 1) scrub(x);
       } else {

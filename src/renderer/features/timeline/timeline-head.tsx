@@ -1,100 +1,123 @@
-// Over the strips: which moment is shown, how it goes on, and which marks there are.
-import { ChevronLeft, ChevronRight, History, Pause, Play, RotateCcw } from 'lucide-react';
+// The playback controls of the timeline, and its search field.
+import { ChevronLeft, ChevronRight, History, Pause, Play, RotateCcw, ZoomIn, ZoomOut } from 'lucide-react';
 import { useId } from 'react';
 import { Button, IconButton } from '../../components/button.tsx';
 import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
 import { Hint } from '../../components/hint.tsx';
 import { MenuButton } from '../../components/menu.tsx';
 import { usePast } from '../../components/use-past.ts';
+import { edgesOf, zoomed } from '../../model/playback/time-range.ts';
 import { milliseconds } from '../../model/text/format.ts';
 import { useCluster, usePanel, useTape } from '../../store/panel-context.tsx';
 import { SPEEDS } from '../../store/tape-cursor.ts';
-import { RecordingsMenu } from '../recordings/recordings-menu.tsx';
 import { focusTimeline } from './focus-timeline.ts';
 import { togglePlay } from './timeline-keys.ts';
 import type { Marks } from './use-marks.ts';
 
+/** The left end of the timeline. It stays mounted when the user leaves live, so that its button keeps the focus. */
+export function PlaybackState({ isCompact }: { isCompact: boolean }) {
+  const { tape } = usePanel();
+  const state = useTape(({ at, plays }) => (at === null ? 'Live' : plays ? 'Playing' : 'Paused'));
+  const isLost = useCluster(({ connection }) => connection.state === 'lost');
+  const action = state === 'Paused' ? 'Play' : 'Pause playback';
+  return (
+    <div className="timeline-state">
+      {state === 'Live' ? (
+        <p className={isLost ? 'text-bad' : 'text-good'} data-testid="moment">
+          <span aria-hidden="true" className="size-2 shrink-0 rounded-full bg-current" />
+          {isLost ? 'Offline' : 'Live'}
+        </p>
+      ) : (
+        <p className="text-accent">{state}</p>
+      )}
+      <IconButton
+        name={action}
+        hint={state === 'Live' ? 'Pause playback to inspect the past. The cluster keeps running.' : action}
+        icon={state === 'Paused' ? <Play size={14} /> : <Pause size={14} />}
+        onClick={() => togglePlay(tape)}
+      />
+      {isCompact ? <ReplayFailover isCompact /> : null}
+      {isCompact ? <Failure className="tooltip absolute bottom-full left-0 w-max" /> : null}
+    </div>
+  );
+}
+
 export function TimelineHead({ marks }: { marks: Marks }) {
   const { tape } = usePanel();
   const step = (direction: 1 | -1) => tape.step(direction, marks.fits);
+  const zoom = (factor: number) => {
+    const { range, at } = tape.store.getState();
+    const { from, to } = edgesOf(range, tape.edges());
+    const share = Math.min(1, Math.max(0, ((at ?? to) - from) / (to - from)));
+    tape.showRange(zoomed(range, factor, share, tape.edges()));
+  };
+  const controls = { kind: 'quiet', size: 'small' } as const;
   return (
     <div className="timeline-head">
       <Moment />
       <div className="flex items-center gap-0.5">
         <IconButton
-          {...{ kind: 'quiet', size: 'small', name: 'Previous mark', hint: 'Previous mark (,)' }}
+          {...controls}
+          name="Previous marker"
+          hint="Previous marker (,)"
           icon={<ChevronLeft size={15} />}
           onClick={() => step(-1)}
         />
-        <PlayButton />
-        <Speed />
         <IconButton
-          {...{ kind: 'quiet', size: 'small', name: 'Next mark', hint: 'Next mark (.)' }}
+          {...controls}
+          name="Next marker"
+          hint="Next marker (.)"
           icon={<ChevronRight size={15} />}
           onClick={() => step(1)}
         />
+        <Speed />
+        <IconButton
+          {...controls}
+          name="Zoom in on the timeline"
+          icon={<ZoomIn size={14} />}
+          onClick={() => zoom(0.5)}
+        />
+        <IconButton
+          {...controls}
+          name="Zoom out of the timeline"
+          icon={<ZoomOut size={14} />}
+          onClick={() => zoom(2)}
+        />
       </div>
-      <Again />
+      <ReplayFailover isCompact={false} />
+      <Failure className="truncate" />
       <Filter marks={marks} />
-      <RecordingsMenu />
     </div>
   );
+}
+
+function Failure({ className }: { className: string }) {
+  const failure = useTape((state) => state.failure);
+  return failure === null ? null : <span className={`text-bad ${className}`}>{failure}</span>;
 }
 
 function Moment() {
   const { tape } = usePanel();
   const past = usePast();
-  const failure = useTape((state) => state.failure);
-  const isMovedAway = useTape(({ range }) => range.to !== null);
+  const isScrolled = useTape(({ range }) => range.to !== null);
   const hasLive = useTape((state) => state.hasLive);
-  const isLost = useCluster(({ connection }) => connection.state === 'lost');
-  if (past === null) {
-    return (
-      <p className="timeline-moment" data-testid="moment">
-        <span aria-hidden="true" className={`size-2 rounded-full ${isLost ? 'bg-bad' : 'bg-good'}`} />
-        <span className={`font-semibold ${isLost ? 'text-bad' : 'text-good'}`}>
-          {isLost ? 'No connection' : 'Live'}
-        </span>
-        {isMovedAway ? (
-          <Hint text="The strips show an earlier time. To now (Esc)">
-            <Button size="small" onClick={() => tape.live()}>
-              To now
-            </Button>
-          </Hint>
-        ) : null}
-        {failure === null ? null : <span className="truncate text-bad">{failure}</span>}
-      </p>
-    );
-  }
+  const goLive = (
+    <Hint text="Return to the live cluster (Esc)">
+      <Button size="small" kind="primary" onClick={() => tape.live()}>
+        {past === null ? 'Scroll to now' : 'Go live'}
+      </Button>
+    </Hint>
+  );
+  if (past === null) return isScrolled ? goLive : null;
   return (
     <div className="timeline-moment" data-testid="moment">
+      {hasLive ? goLive : null}
       <History size={14} className="shrink-0 text-accent" aria-hidden="true" />
       <span className="font-semibold text-accent">{past.clock}</span>
       <span className="max-w-56 min-w-20 truncate text-dim" title={past.when}>
         {past.when}
       </span>
-      {hasLive ? (
-        <Hint text="Back to what happens now (Esc)">
-          <Button size="small" kind="primary" onClick={() => tape.live()}>
-            Live
-          </Button>
-        </Hint>
-      ) : null}
-      {failure === null ? null : <span className="truncate text-bad">{failure}</span>}
     </div>
-  );
-}
-
-function PlayButton() {
-  const { tape } = usePanel();
-  const goesOn = useTape(({ at, plays }) => at === null || plays);
-  return (
-    <IconButton
-      {...{ kind: 'quiet', size: 'small', name: goesOn ? 'Stand still' : 'Play' }}
-      hint={goesOn ? 'Stand still (Space)' : 'Play (Space)'}
-      icon={goesOn ? <Pause size={14} /> : <Play size={14} />}
-      onClick={() => togglePlay(tape)}
-    />
   );
 }
 
@@ -103,7 +126,7 @@ function Speed() {
   const speed = useTape((state) => state.speed);
   const entries = SPEEDS.map((each) => ({
     ...({ kind: 'item', label: `${each} ×` } as const),
-    ...(each === 1 ? { hint: 'as it happened' } : {}),
+    ...(each === 1 ? { hint: 'real time' } : {}),
     onSelect: () => tape.store.setState({ speed: each }),
   }));
   return (
@@ -116,24 +139,34 @@ function Speed() {
 }
 
 /** Replays the last failover in slow motion. */
-function Again() {
+function ReplayFailover({ isCompact }: { isCompact: boolean }) {
   const { tape } = usePanel();
   const gap = useTape(({ outline, at }) => {
     const over = outline?.gaps.filter(({ to }) => to !== null) ?? [];
     return over.findLast(({ from }) => at === null || from <= at + 1000) ?? over[0];
   });
   if (gap === undefined || gap.to === null) return null;
+  const unavailable = milliseconds(gap.to - gap.from);
+  const hint = `Replay the failover in slow motion. Writes were unavailable for ${unavailable}.`;
+  const replay = () => {
+    void tape.replayFailover(gap);
+    focusTimeline();
+  };
+  if (isCompact) {
+    return (
+      <IconButton
+        name="Replay the last failover"
+        hint={hint}
+        icon={<RotateCcw size={14} />}
+        onClick={replay}
+      />
+    );
+  }
   return (
-    <Hint text="Shows what happened while clients could not write, so slowly that it can be followed">
-      <Button
-        size="small"
-        onClick={() => {
-          void tape.replayFailover(gap);
-          focusTimeline();
-        }}
-      >
-        <RotateCcw size={13} /> Show the failover slowly
-        <span className="text-faint">{milliseconds(gap.to - gap.from)}</span>
+    <Hint text={hint}>
+      <Button size="small" onClick={replay}>
+        <RotateCcw size={13} /> Replay the failover
+        <span className="text-faint">{unavailable}</span>
       </Button>
     </Hint>
   );
@@ -153,16 +186,17 @@ function Filter({ marks }: { marks: Marks }) {
             : 'tooltip absolute right-0 bottom-full mb-1 hidden w-max text-bad group-focus-within:block'
         }
       >
-        {mistake ?? (condition === '' ? '' : `${fitting.length} ${fitting.length === 1 ? 'mark' : 'marks'}`)}
+        {mistake ??
+          (condition === '' ? '' : `${fitting.length} ${fitting.length === 1 ? 'marker' : 'markers'}`)}
       </span>
       <input
         className="field timeline-filter"
-        aria-label="Marks where"
+        aria-label="Search the timeline"
         maxLength={1000}
         aria-describedby={wordsId}
         aria-invalid={mistake !== null}
-        placeholder="Marks where: term > 4 and role = leader"
-        title="election, process, fault, log, members, you; term, node, role; and, or, not"
+        placeholder="Search the timeline"
+        title="Example: term > 4 and role = leader. Kinds: election, process, fault, log, members, you. Fields: term, node, role. Operators: and, or, not."
         spellCheck={false}
         value={condition}
         onChange={(event) => marks.setCondition(event.target.value)}

@@ -1,16 +1,19 @@
-// The foot of the window: what every node was and what happened, and the cursor that all views follow.
+// The timeline: the roles and terms of all nodes, and the cursor that all views follow. While live, it is one compact row.
 import type { KeyboardEvent } from 'react';
 import { usePast } from '../../components/use-past.ts';
 import { usePanel, useTape } from '../../store/panel-context.tsx';
+import { RecordingsMenu } from '../recordings/recordings-menu.tsx';
 import { TIMELINE_ID } from './focus-timeline.ts';
 import { Strips } from './strips.tsx';
-import { TimelineHead } from './timeline-head.tsx';
+import { PlaybackState, TimelineHead } from './timeline-head.tsx';
 import { onTimelineKey } from './timeline-keys.ts';
 import { useMarks } from './use-marks.ts';
 
 export function Timeline({ aside }: { aside?: React.ReactNode }) {
   const { tape } = usePanel();
   const marks = useMarks();
+  const isLive = useTape(({ at, range }) => at === null && range.to === null);
+  const isCompact = isLive && marks.condition === '';
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
     const isWriting = event.target instanceof HTMLInputElement;
     if (isWriting || event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
@@ -19,11 +22,17 @@ export function Timeline({ aside }: { aside?: React.ReactNode }) {
   };
   return (
     <section className="timeline" aria-label="Timeline" onKeyDown={onKeyDown}>
-      <TimelineHead marks={marks} />
-      {aside}
-      <Slider>
-        <Strips marks={marks.fitting} />
-      </Slider>
+      {isCompact ? null : <TimelineHead marks={marks} />}
+      <div className="timeline-row">
+        <PlaybackState isCompact={isCompact} />
+        <Slider>
+          <Strips marks={marks.fitting} isCompact={isCompact} />
+        </Slider>
+        <div className="timeline-aside">
+          {aside}
+          <RecordingsMenu />
+        </div>
+      </div>
     </section>
   );
 }
@@ -37,7 +46,7 @@ function Slider({ children }: { children: React.ReactNode }) {
     <div
       role="slider"
       tabIndex={0}
-      aria-label="Moment shown"
+      aria-label="Playback position"
       aria-valuemin={0}
       aria-valuemax={Math.round(to - from)}
       aria-valuenow={Math.round((at ?? to) - from)}

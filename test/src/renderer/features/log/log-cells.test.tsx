@@ -14,12 +14,12 @@ function Log() {
 test('says how far each log goes, and what is committed', async () => {
   const { happen } = await openPanel(<Log />);
   const log = screen.getByTestId('log');
-  expect(log.textContent).toContain('n1 to 120');
-  expect(log.textContent).toContain('committed up to 118');
+  expect(log.textContent).toContain('n1: last index 120');
+  expect(log.textContent).toContain('commit index 118');
   happen(statusItem(1, { raft: { role: 'leader', lastIndex: 125, commitIndex: 122 } }));
   happen({ type: 'process', process: killed(1) });
-  expect(log.textContent).toContain('n1 to 125');
-  expect(log.textContent).toMatch(/123–125 are on n1 alone(?!, and will be replaced)/);
+  expect(log.textContent).toContain('n1: last index 125');
+  expect(log.textContent).toMatch(/123–125 are only on n1(?! and will be replaced)/);
 });
 
 test('arrows go from entry to entry and from node to node, Enter opens, Escape goes back', async () => {
@@ -33,9 +33,9 @@ test('arrows go from entry to entry and from node to node, Enter opens, Escape g
   expect(screen.getByTestId('entry').textContent).toContain('Entry 118');
   expect(screen.getByTestId('entry').textContent).toContain('on n1, n2 and n3');
   fireEvent.click(screen.getByTestId('entry'));
-  fireEvent.keyDown(screen.getByTestId('entry'), { key: 'Escape' });
+  fireEvent.keyDown(entry, { key: 'Escape' });
   expect(screen.queryByTestId('entry')).toBeNull();
-  expect(entry.getAttribute('aria-valuetext')).toBe('none chosen');
+  expect(entry.getAttribute('aria-valuetext')).toBe('No entry selected');
 });
 
 test('an entry says what it holds and what has become of it, also when some nodes do not answer', async () => {
@@ -65,7 +65,7 @@ test('in the past, an entry tells nothing of what came later', async () => {
   fireEvent.change(field, { target: { value: '120' } });
   fireEvent.submit(field);
   await screen.findByText('set x');
-  expect(screen.getByTestId('entry').textContent).toContain('not committed, on');
+  expect(screen.getByTestId('entry').textContent).toContain('not committed. Stored on');
   expect(screen.getByRole('row', { name: /n1/ }).textContent).toBe('n10.001.00');
 });
 
@@ -104,20 +104,20 @@ test('a recording shows each entry as it came, between two statuses too', async 
   await openEntries(panel, { received, committed: [[119, 121, START + 15]], followers: [] });
   const log = screen.getByTestId('log');
   await act(() => panel.tape.goTo(START + 12));
-  expect(log.textContent).toContain('n1 to 122');
-  expect(log.textContent).toContain('committed up to 118');
+  expect(log.textContent).toContain('n1: last index 122');
+  expect(log.textContent).toContain('commit index 118');
   await act(() => panel.tape.goTo(START + 20));
-  expect(log.textContent).toContain('n1 to 125');
-  expect(log.textContent).toContain('committed up to 121');
+  expect(log.textContent).toContain('n1: last index 125');
+  expect(log.textContent).toContain('commit index 121');
   await act(() => panel.tape.goTo(START + 5));
-  expect(log.textContent).toContain('n1 to 120');
+  expect(log.textContent).toContain('n1: last index 120');
 });
 
 test('a node has what it has synced, though its arrival was not told', async () => {
   const panel = await openPanel(<Log />);
   await openEntries(panel, { synced: [[121, 128, START + 10]], followers: [] });
   await act(() => panel.tape.goTo(START + 12));
-  expect(screen.getByTestId('log').textContent).toContain('n1 to 128');
+  expect(screen.getByTestId('log').textContent).toContain('n1: last index 128');
 });
 
 test('a recording knows the times of an entry around an election, and says where they are summed up', async () => {
@@ -130,10 +130,10 @@ test('a recording knows the times of an entry around an election, and says where
   const card = async (index: string) => {
     fireEvent.change(field, { target: { value: index } });
     fireEvent.submit(field);
-    await screen.findByText(/Recordings do not hold/);
+    await screen.findByText(/Recordings do not include/);
     return screen.getByTestId('entry').textContent;
   };
-  expect(await card('50')).toContain('Its times are summed up');
+  expect(await card('50')).toContain('Timings are unavailable');
   await card('119');
   expect(screen.getByRole('row', { name: /n1/ }).textContent).toBe('n10.002.50');
 });
@@ -144,6 +144,6 @@ test('any entry is found by its number', async () => {
   fireEvent.change(field, { target: { value: '1,7' } });
   fireEvent.submit(field);
   expect(screen.getByTestId('entry').textContent).toContain('Entry 17');
-  fireEvent.click(screen.getByRole('button', { name: 'Newest' }));
+  fireEvent.click(screen.getByRole('button', { name: 'Follow the newest entries' }));
   expect(screen.queryByTestId('entry')).toBeNull();
 });

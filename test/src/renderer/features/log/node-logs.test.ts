@@ -73,15 +73,15 @@ test('an entry is committed where the same one is, and not where another has its
   expect(parts(1, 1, 100)).toEqual(['1–10 term 3 ✓', '11–15 term 5 ✓', '16–20 term 5']);
   expect(parts(2, 9, 100)).toEqual(['9–10 term 3 ✓', '11–13 term 4']);
   expect(parts(3, 16, 17)).toEqual(['16–17 term 5']);
-  expect(alone).toEqual(['11–13 are on n2 alone, and will be replaced']);
+  expect(alone).toEqual(['11–13 are only on n2 and will be replaced']);
 });
 
 test('of a node that has diverged, no entry is said to be replaced', () => {
   const others = [said(1, [[1, 5]], 3, { ...leading, commitIndex: 3 }), said(3, [[1, 5]], 3)];
   const raft = { logTerms: [[1, 4]] as Runs, lastIndex: 3, commitIndex: 0, currentTerm: 5 };
   const wordsWith = (alarms: 'diverged'[]) => look(...others, statusItem(2, { raft, alarms })).alone;
-  expect(wordsWith([])).toEqual(['1–3 are on n2 alone, and will be replaced']);
-  expect(wordsWith(['diverged'])).toEqual(['1–3 are on n2 alone']);
+  expect(wordsWith([])).toEqual(['1–3 are only on n2 and will be replaced']);
+  expect(wordsWith(['diverged'])).toEqual(['1–3 are only on n2']);
 });
 
 test('what a dead leader had alone is said, and stays as long as nobody knows better', () => {
@@ -91,15 +91,15 @@ test('what a dead leader had alone is said, and stays as long as nobody knows be
     said(3, [[1, 4]], 9780),
     { type: 'process', process: killed(1) },
   );
-  expect(alone).toEqual(['9,782 is on n1 alone']);
+  expect(alone).toEqual(['9,782 is only on n1']);
   expect(parts(1, 9782, 9782)).toEqual(['9782–9782 term 4']);
 });
 
 test('committed entries are on one node alone only where others have lost theirs', () => {
   const [ahead, behind] = [said(1, [[1, 4]], 99, { commitIndex: 95 }), said(2, [[1, 4]], 80)];
-  expect(look(ahead, behind, said(3, [[1, 4]], 90)).alone).toEqual(['96–99 are on n1 alone']);
+  expect(look(ahead, behind, said(3, [[1, 4]], 90)).alone).toEqual(['96–99 are only on n1']);
   const wiped = said(3, [], 0, { refetching: { from: 1, to: 0 } });
-  expect(look(ahead, behind, wiped).alone).toEqual(['81–99 are on n1 alone']);
+  expect(look(ahead, behind, wiped).alone).toEqual(['81–99 are only on n1']);
 });
 
 test('entries that are on their way are no news; those that nobody takes are', () => {
@@ -107,7 +107,7 @@ test('entries that are on their way are no news; those that nobody takes are', (
   expect(look(said(1, [[1, 5]], 99, leading), ...others).alone).toEqual([]);
   const late = [progressOf(2, { lagMs: 900 }), progressOf(3, { lagMs: 900 })];
   const stuck = said(1, [[1, 5]], 99, { ...leading, progress: late });
-  expect(look(stuck, ...others).alone).toEqual(['91–99 are on n1 alone']);
+  expect(look(stuck, ...others).alone).toEqual(['91–99 are only on n1']);
 });
 
 test('a leader has what its followers have, whatever it said last', () => {
@@ -168,9 +168,9 @@ test('a snapshot of others does not make committed what a cut-off leader has in 
   ];
   const told = look(stale, behindSnapshot(2, 9, 3), said(3, terms, 9, { commitIndex: 9 }));
   expect(told.look(1, 7, 9)).toEqual(['7–7 term 2 ✓', '8–8 term 2']);
-  expect(told.alone).toEqual(['8 is on n1 alone, and will be replaced']);
+  expect(told.alone).toEqual(['8 is only on n1 and will be replaced']);
   const untold = look(stale, behindSnapshot(2, 9, 3), behindSnapshot(3, 9, 3));
-  expect(entryWords(untold.logs, { nodeId: 1, index: 8 })).toBe('8 on n1: term 2, perhaps committed');
+  expect(entryWords(untold.logs, { nodeId: 1, index: 8 })).toBe('8 on n1: term 2, possibly committed');
   expect(untold.alone).toEqual([]);
   // A later entry of its own term is committed, so this one is.
   expect(look(stale, behindSnapshot(2, 9, 2)).look(1, 7, 9)).toEqual(['7–8 term 2 ✓']);
@@ -180,7 +180,7 @@ test('what nodes have forgotten to be committed is not called uncommitted', () =
   const restarted = (nodeId: number, lastIndex: number) =>
     said(nodeId, [[1, 4]], lastIndex, { commitIndex: 2 });
   const { logs } = look(restarted(1, 4), restarted(2, 3), restarted(3, 2));
-  expect(entryWords(logs, { nodeId: 1, index: 3 })).toBe('3 on n1: term 4, perhaps committed');
+  expect(entryWords(logs, { nodeId: 1, index: 3 })).toBe('3 on n1: term 4, possibly committed');
   expect(entryWords(logs, { nodeId: 1, index: 4 })).toBe('4 on n1: term 4, not committed');
   const leader = said(1, [[1, 4]], 4, { role: 'leader', currentTerm: 4, commitIndex: 2 });
   const led = look(leader, restarted(2, 3), restarted(3, 2));
@@ -190,7 +190,7 @@ test('what nodes have forgotten to be committed is not called uncommitted', () =
 test('in logs that tell no terms, the commit of others says nothing about an entry', () => {
   const { logs } = look(said(1, [], 8, { commitIndex: 5 }), said(2, [], 9, { commitIndex: 9 }));
   expect(entryWords(logs, { nodeId: 1, index: 5 })).toContain(', committed');
-  expect(entryWords(logs, { nodeId: 1, index: 8 })).toContain('perhaps committed');
+  expect(entryWords(logs, { nodeId: 1, index: 8 })).toContain('possibly committed');
 });
 
 test('voters that have not spoken yet may hold an entry', () => {
@@ -199,5 +199,5 @@ test('voters that have not spoken yet may hold an entry', () => {
     said(1, [[1, 2]], 5, { configuration }),
     ...[2, 3].map((nodeId) => said(nodeId, [[1, 2]], 4, { configuration })),
   );
-  expect(entryWords(logs, { nodeId: 1, index: 5 })).toContain('perhaps committed');
+  expect(entryWords(logs, { nodeId: 1, index: 5 })).toContain('possibly committed');
 });
