@@ -1,4 +1,4 @@
-// The rows of the events tab: each episode is one, and those that are unfolded show what they are made of.
+// The rows of the event log, newest first. An incident is one row, which expands to show its events.
 
 import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { EpisodeKind } from '../../../../engine/analysis/timeline/episode-draft.ts';
@@ -6,6 +6,7 @@ import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { headlineOf } from '../../model/text/episodes.ts';
 import { type EventKind, isEcho, type Sentence, sentenceOf } from '../../model/text/events.ts';
+import { ruleLabel } from '../../model/why/rule-texts.ts';
 
 export interface EventRow {
   type: 'event';
@@ -16,6 +17,8 @@ export interface EventRow {
   /** There may have been more: not all events of its episode are kept. */
   isAtLeast: boolean;
   episode: Episode;
+  /** The row is shown below its expanded incident. */
+  isNested: boolean;
 }
 
 export interface EpisodeRow {
@@ -55,26 +58,56 @@ export function rowsOf(
   { hidden, search, unfolded }: RowFilter,
 ): readonly Row[] {
   const wanted = search.trim().toLowerCase();
-  return episodes.flatMap((episode): readonly Row[] => {
+  const groups = episodes.flatMap((episode): readonly Group[] => {
     if (episode.kind !== 'other' && hidden.includes(KINDS[episode.kind])) return [];
     const events = folded(episode).filter(({ sentence }) => !hidden.includes(sentence.kind));
     const [only] = events;
     if (only === undefined) return [];
     const found = wanted === '' ? events : events.filter((row) => textOf(row).includes(wanted));
-    if (episode.kind === 'other' && events.length === 1) return found;
+    if (episode.kind === 'other' && events.length === 1) return found.map(standalone);
     const headline = headlineOf(episode);
     const isFound = headline.text.toLowerCase().includes(wanted);
     if (found.length === 0 && !isFound) return [];
     // What was searched for is shown at once.
     const isOpen = unfolded.has(episode.id) !== (wanted !== '' && !isFound);
     const shown = isFound ? events : found;
-    return [{ type: 'episode', episode, headline, isOpen }, ...(isOpen ? shown : [])];
+    const rows: Row[] = [
+      { type: 'episode', episode, headline, isOpen },
+      ...(isOpen ? shown.toReversed() : []),
+    ];
+    // The repair of a log conflict discards entries, so it is visible even while its incident is collapsed.
+    const repairs = wanted === '' ? events.filter(isLogRepair) : [];
+    return [{ at: timeOf(episode), rows }, ...repairs.map(standalone)];
   });
+  return groups
+    .sort((left, right) => left.at - right.at)
+    .reverse()
+    .flatMap(({ rows }) => rows);
+}
+
+/** A top-level row and the rows nested below it. */
+interface Group {
+  at: number;
+  rows: readonly Row[];
+}
+
+/** The time at which an incident is listed: a won election at its result, any other incident at its start. */
+export function timeOf({ from, to, after }: Episode): number {
+  return after === null ? from : (to ?? from);
+}
+
+function standalone(row: EventRow): Group {
+  return { at: row.item.at, rows: [{ ...row, isNested: false }] };
+}
+
+function isLogRepair({ item }: EventRow): boolean {
+  return item.source === 'node' && item.event.type === 'logTruncated';
 }
 
 function textOf({ item, sentence }: EventRow): string {
   const who = item.nodeId === null ? '' : nodeName(item.nodeId);
-  return `${who} ${sentence.text} ${sentence.rule ?? ''}`.toLowerCase();
+  const rule = sentence.rule === null ? '' : `${sentence.rule} ${ruleLabel(sentence.rule)}`;
+  return `${who} ${sentence.text} ${rule}`.toLowerCase();
 }
 
 /** Joins events of one node with the same text into one row. */
@@ -87,7 +120,8 @@ function folded(episode: Episode): readonly EventRow[] {
     const sentence = wordsOf(item);
     const key = `${item.nodeId} ${sentence.text}`;
     const same = rows.get(key);
-    if (same === undefined) rows.set(key, { type: 'event', item, sentence, times: 1, isAtLeast, episode });
+    if (same === undefined)
+      rows.set(key, { type: 'event', item, sentence, times: 1, isAtLeast, episode, isNested: true });
     else same.times += 1;
   }
   return [...rows.values()];

@@ -6,6 +6,7 @@ import { alarmAdvice, alarmSentence } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, clockTime, count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { recoveryWords, refetchWords } from '../../model/text/recovery.ts';
+import { ruleLabel } from '../../model/why/rule-texts.ts';
 import { useCanOn, useView } from '../../store/panel-context.tsx';
 import { Facts, Section } from './section.tsx';
 
@@ -39,7 +40,7 @@ export function RecoverySection({ node }: { node: NodeView }) {
   if (recovery.length === 0) return null;
   const back = status !== null && !status.alarms.includes('refetching');
   return (
-    <Section title="Found at the last start" aside={back ? 'whole again' : undefined}>
+    <Section title="Recovery at last start" aside={back ? 'complete' : undefined}>
       <ul className="grid gap-1.5" data-testid="recovery">
         {recovery.map((note) => (
           <Verdict key={`${note.at} ${note.message}`} note={note} />
@@ -53,11 +54,9 @@ function Verdict({ note }: { note: RecoveryNote }) {
   const { headline, detail } = recoveryWords(note);
   return (
     <li>
-      <p className="flex items-baseline justify-between gap-2">
-        <span className="font-medium">{headline}</span>
-        <span className="shrink-0 font-mono text-small text-faint">[{note.rule}]</span>
-      </p>
+      <p className="font-medium">{headline}</p>
       <p className="selectable break-words text-dim">{detail}</p>
+      <p className="text-small text-faint">Rule: {ruleLabel(note.rule)}</p>
     </li>
   );
 }
@@ -70,7 +69,7 @@ export function LogSection({ disk, keyspace }: { disk: DiskStatus; keyspace: Nod
       title="Write-ahead log"
       aside={
         hangs ? (
-          <span className="text-bad">a sync runs for {milliseconds(disk.syncInFlightMs)}</span>
+          <span className="text-bad">fsync pending for {milliseconds(disk.syncInFlightMs)}</span>
         ) : undefined
       }
     >
@@ -78,12 +77,12 @@ export function LogSection({ disk, keyspace }: { disk: DiskStatus; keyspace: Nod
         facts={[
           ['Segments', count(disk.segments)],
           ['Size', bytes(disk.bytes)],
-          ['Synced to', count(disk.syncedIndex)],
-          ['Syncs', count(disk.syncsTotal)],
+          ['Synced index', count(disk.syncedIndex)],
+          ['fsync calls', count(disk.syncsTotal)],
           ['Entries', count(disk.entriesSyncedTotal)],
-          ['Entries/sync', perSync],
-          ['Sync p50', latency(disk.syncP50Ms)],
-          ['Sync p99', latency(disk.syncP99Ms)],
+          ['Entries/fsync', perSync],
+          ['fsync p50', latency(disk.syncP50Ms)],
+          ['fsync p99', latency(disk.syncP99Ms)],
           ['Keys', count(keyspace.keys)],
           ['Data', bytes(keyspace.bytes)],
         ]}
@@ -108,7 +107,7 @@ export function SnapshotsSection({ nodeId, disk }: { nodeId: number; disk: DiskS
       <div data-testid="snapshots">
         {snapshotWrittenBytes === null ? null : (
           <Progress
-            label={`Snapshot being taken on ${nodeName(nodeId)}`}
+            label={`Snapshot progress on ${nodeName(nodeId)}`}
             // Its size is known at its end; the last one's is the best guess at it.
             done={snapshotWrittenBytes}
             total={newest?.sizeBytes ?? null}
@@ -116,7 +115,8 @@ export function SnapshotsSection({ nodeId, disk }: { nodeId: number; disk: DiskS
         )}
         {newest === undefined ? (
           <p className="text-dim">
-            None yet. One is taken when the log has grown{canTake ? ", or from the node's menu" : ''}.
+            No snapshots yet. The node takes one when its log grows large.
+            {canTake ? ' You can also take one from the node’s menu.' : ''}
           </p>
         ) : (
           <table className="w-full text-right">

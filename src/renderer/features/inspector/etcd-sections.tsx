@@ -6,6 +6,7 @@ import type {
   LinkStatus,
   NodeStatus,
 } from '../../../../engine/protocol/control/node-status.ts';
+import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
@@ -15,8 +16,19 @@ import { Facts, Section } from './section.tsx';
 /** Under load a follower is always some entries behind; only staying behind is worth a colour. */
 const LATE_MS = 250;
 
-export function EtcdSections({ status, etcd }: { status: NodeStatus; etcd: EtcdFigures }) {
-  const { raft, disk, keyspace, links } = status;
+export function EtcdSections({
+  status,
+  etcd,
+  process,
+}: {
+  status: NodeStatus;
+  etcd: EtcdFigures;
+  process: ProcessView;
+}) {
+  const { raft, disk, keyspace } = status;
+  // The connections of an unreachable member are unknown, and those of an exited process are closed.
+  const hasExited = process.state === 'crashed' || process.state === 'stopped';
+  const links = status.links.map((link) => (hasExited ? { ...link, connected: false } : link));
   const leader =
     raft.leaderId === 0 ? (
       'unknown'
@@ -32,8 +44,8 @@ export function EtcdSections({ status, etcd }: { status: NodeStatus; etcd: EtcdF
           facts={[
             ['Term', count(raft.currentTerm)],
             ['Leader', leader],
-            ['Commit', count(raft.commitIndex)],
-            ['Applied', count(raft.lastApplied)],
+            ['Commit index', count(raft.commitIndex)],
+            ['Last applied', count(raft.lastApplied)],
           ]}
         />
       </Section>
@@ -42,13 +54,13 @@ export function EtcdSections({ status, etcd }: { status: NodeStatus; etcd: EtcdF
         <Facts
           facts={[
             ['Revision', count(keyspace.revision)],
-            ['File', bytes(etcd.storeBytes)],
+            ['Database size', bytes(etcd.storeBytes)],
             ['In use', bytes(etcd.storeBytesInUse)],
-            ...(etcd.quotaBytes === null ? [] : [['Limit', bytes(etcd.quotaBytes)] as const]),
+            ...(etcd.quotaBytes === null ? [] : [['Quota', bytes(etcd.quotaBytes)] as const]),
           ]}
         />
         <p className="mt-1 flex justify-between text-faint">
-          Member <span className="selectable font-medium text-text">{etcd.memberId}</span>
+          Member ID <span className="selectable font-medium text-text">{etcd.memberId}</span>
         </p>
         {etcd.errors.map((error) => (
           <p key={error} className="mt-1 text-bad">
@@ -59,20 +71,20 @@ export function EtcdSections({ status, etcd }: { status: NodeStatus; etcd: EtcdF
       <Section title="Write-ahead log">
         <Facts
           facts={[
-            ['Syncs', count(disk.syncsTotal)],
-            ['Sync p50', latency(disk.syncP50Ms)],
-            ['Sync p99', latency(disk.syncP99Ms)],
+            ['fsync calls', count(disk.syncsTotal)],
+            ['fsync p50', latency(disk.syncP50Ms)],
+            ['fsync p99', latency(disk.syncP99Ms)],
           ]}
         />
       </Section>
-      <Links links={links} />
+      {process.state === 'unreachable' ? null : <Links links={links} />}
     </>
   );
 }
 
 function Followers({ progress }: { progress: readonly FollowerProgress[] }) {
   return (
-    <Table title="Followers" aside="asked one by one" columns={['Node', 'Applied', 'Lag', 'Late by']}>
+    <Table title="Followers" aside="polled individually" columns={['Node', 'Applied', 'Lag', 'Delay']}>
       {progress.map(({ id, matchIndex, lagEntries, lagMs }) => (
         <tr key={id} className="align-baseline">
           <td className="text-left">
@@ -91,13 +103,13 @@ function Followers({ progress }: { progress: readonly FollowerProgress[] }) {
 
 function Links({ links }: { links: readonly LinkStatus[] }) {
   return (
-    <Table title="Links" aside="sent by this node" columns={['To', 'Connection', 'Round trip', 'Bytes']}>
+    <Table title="Links" aside="sent by this node" columns={['To', 'State', 'RTT', 'Bytes']}>
       {links.map(({ peer, connected, roundTripMs, bytesSent }) => (
         <tr key={peer} className="align-baseline">
           <td className="text-left">
             <NodeTag nodeId={peer} />
           </td>
-          <td className={connected ? 'text-dim' : 'text-bad'}>{connected ? 'open' : 'down'}</td>
+          <td className={connected ? 'text-dim' : 'text-bad'}>{connected ? 'open' : 'closed'}</td>
           <td>{roundTripMs === null || !connected ? UNKNOWN : milliseconds(roundTripMs)}</td>
           <td>{bytes(bytesSent)}</td>
         </tr>

@@ -22,8 +22,8 @@ import { useCluster, useInterface, usePanel, useView } from '../../store/panel-c
 import { WhyCard } from '../why/why-card.tsx';
 import { AlarmsSection, LogSection, RecoverySection, SnapshotsSection } from './disk-sections.tsx';
 import { EtcdSections } from './etcd-sections.tsx';
-import { FaultsSection, LastWordsNote, LinksSection, ProcessSection } from './node-sections.tsx';
-import { EntriesSection, HardStateSection, ProgressSection, SoftStateSection } from './raft-sections.tsx';
+import { DownNote, FaultsSection, LinksSection, ProcessSection } from './node-sections.tsx';
+import { PersistentStateSection, ProgressSection, VolatileStateSection } from './raft-sections.tsx';
 
 /** Figures that change all the time are updated once a second, so that an idle window is not drawn again and again. */
 const FIGURES_MS = 1000;
@@ -63,13 +63,13 @@ export function Inspector() {
       <ScrollRegion
         // Another answer is read from its top.
         key={`${why?.episode.id} ${why?.item?.id}`}
-        label={why === null ? 'Details of the selected node' : 'Why it happened'}
+        label={why === null ? 'Details of the selected node' : 'Explanation'}
         className="min-h-0 flex-1 overflow-y-auto"
       >
         {why !== null ? (
           <WhyCard asked={why} />
         ) : node === undefined ? (
-          <EmptyState icon={<Radio size={20} />} title="No node yet" />
+          <EmptyState icon={<Radio size={20} />} title="No nodes yet" />
         ) : (
           <NodeDetails key={node.process.nodeId} node={node} />
         )}
@@ -118,8 +118,11 @@ function NodeDetails({ node }: { node: NodeView }) {
   if (status === null) {
     return (
       <>
-        <EmptyState icon={<Radio size={20} />} title={`${nodeName(node.process.nodeId)} has not spoken yet`}>
-          A node reports ten times a second as soon as it has read its log.
+        <EmptyState
+          icon={<Radio size={20} />}
+          title={`${nodeName(node.process.nodeId)} has not reported its status yet`}
+        >
+          A node reports its status ten times per second after it has read its log.
         </EmptyState>
         <ProcessSection process={node.process} status={null} />
       </>
@@ -128,26 +131,25 @@ function NodeDetails({ node }: { node: NodeView }) {
   const past = node.status === null;
   return (
     <>
-      {isDown(node) ? <LastWordsNote process={node.process} /> : null}
+      {isDown(node) ? <DownNote process={node.process} /> : null}
       <AlarmsSection node={node} />
       <FaultsSection node={node} />
-      <RecoverySection node={node} />
       {status.etcd === undefined ? (
         <>
-          <HardStateSection status={status} />
-          <SoftStateSection status={status} />
-          <EntriesSection status={status} />
+          <PersistentStateSection status={status} />
+          <VolatileStateSection status={status} />
           {past || !reports(status, 'progress') ? null : <ProgressSection raft={status.raft} />}
+          <RecoverySection node={node} />
           {reports(status, 'disk') ? (
             <>
               <LogSection disk={status.disk} keyspace={status.keyspace} />
               <SnapshotsSection nodeId={node.process.nodeId} disk={status.disk} />
             </>
           ) : null}
-          {reports(status, 'links') ? <LinksSection links={status.links} /> : null}
+          {reports(status, 'links') ? <LinksSection links={status.links} isDown={isDown(node)} /> : null}
         </>
       ) : (
-        <EtcdSections status={status} etcd={status.etcd} />
+        <EtcdSections status={status} etcd={status.etcd} process={node.process} />
       )}
       <ProcessSection process={node.process} status={node.status} />
     </>

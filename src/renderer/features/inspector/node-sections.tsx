@@ -21,11 +21,11 @@ export function FaultsSection({ node }: { node: NodeView }) {
   ];
   if (chips.length === 0) return null;
   return (
-    <Section title="Faults in force">
+    <Section title="Active faults">
       <ul className="flex flex-wrap gap-1.5">
         {chips.map(({ id, words }) => (
-          <li key={id} className="chip max-w-full pr-0.5" data-tone="warn">
-            <span className="truncate">{words}</span>
+          <li key={id} className="chip h-auto max-w-full pr-0.5 whitespace-normal" data-tone="warn">
+            <span>{words}</span>
             {canHeal ? (
               <button
                 type="button"
@@ -43,7 +43,8 @@ export function FaultsSection({ node }: { node: NodeView }) {
   );
 }
 
-export function LinksSection({ links }: { links: readonly LinkStatus[] }) {
+/** `isDown`: the process has exited, so its connections are closed whatever its last status reported. */
+export function LinksSection({ links, isDown }: { links: readonly LinkStatus[]; isDown: boolean }) {
   return (
     <Section title="Links" aside="sent by this node">
       <table className="w-full text-right">
@@ -53,10 +54,10 @@ export function LinksSection({ links }: { links: readonly LinkStatus[] }) {
               To
             </th>
             <th scope="col" className="text-left font-normal">
-              Connection
+              State
             </th>
             <th scope="col" className="font-normal">
-              Round trip
+              RTT
             </th>
             <th scope="col" className="font-normal">
               Entries
@@ -65,7 +66,7 @@ export function LinksSection({ links }: { links: readonly LinkStatus[] }) {
               Bytes
             </th>
             <th scope="col" className="font-normal">
-              Lost
+              Dropped
             </th>
           </tr>
         </thead>
@@ -75,11 +76,13 @@ export function LinksSection({ links }: { links: readonly LinkStatus[] }) {
               <td className="text-left">
                 <NodeTag nodeId={link.peer} />
               </td>
-              <td className={`text-left ${link.connected ? 'text-dim' : 'text-bad'}`}>
-                {link.connected ? 'open' : 'down'}
+              <td className={`text-left ${link.connected && !isDown ? 'text-dim' : 'text-bad'}`}>
+                {link.connected && !isDown ? 'open' : 'closed'}
               </td>
               <td>
-                {link.roundTripMs === null || !link.connected ? UNKNOWN : milliseconds(link.roundTripMs)}
+                {link.roundTripMs === null || !link.connected || isDown
+                  ? UNKNOWN
+                  : milliseconds(link.roundTripMs)}
               </td>
               <td>{shortCount(link.entriesSent)}</td>
               <td>{bytes(link.bytesSent)}</td>
@@ -96,9 +99,9 @@ const STATE_WORDS: Record<ProcessView['state'], string> = {
   starting: 'starting',
   running: 'running',
   paused: 'paused',
-  crashed: 'dead',
+  crashed: 'down',
   stopped: 'stopped',
-  unreachable: 'out of reach',
+  unreachable: 'unreachable',
 };
 
 export function ProcessSection({ process, status }: { process: ProcessView; status: NodeStatus | null }) {
@@ -114,19 +117,19 @@ export function ProcessSection({ process, status }: { process: ProcessView; stat
     <Section title="Process" aside={STATE_WORDS[process.state]}>
       <Facts
         facts={[
-          ['Pid', process.pid === 0 ? UNKNOWN : String(process.pid)],
+          ['PID', process.pid === 0 ? UNKNOWN : String(process.pid)],
           ['Memory', alive ? bytes(status.process.residentBytes) : UNKNOWN],
           ['Uptime', alive ? duration(status.process.uptimeMs) : UNKNOWN],
           ['Restarts', count(process.restarts)],
         ]}
       />
       <dl className="mt-1 grid grid-cols-[auto_1fr] gap-x-4 gap-y-1">
-        <Line name="Clients" value={process.clientAddress} />
-        <Line name="Peers" value={process.peerAddress} />
-        {process.dataDir === '' ? null : <Line name="Folder" value={process.dataDir} />}
+        <Line name="Client address" value={process.clientAddress} />
+        <Line name="Peer address" value={process.peerAddress} />
+        {process.dataDir === '' ? null : <Line name="Data directory" value={process.dataDir} />}
         {process.exit === null ? null : (
           <Line
-            name={process.state === 'unreachable' ? 'No answer' : 'Last exit'}
+            name={process.state === 'unreachable' ? 'Last error' : 'Last exit'}
             value={exitWords(process)}
           />
         )}
@@ -152,10 +155,13 @@ function Line({ name, value }: { name: string; value: string }) {
   );
 }
 
-export function LastWordsNote({ process }: { process: ProcessView }) {
+export function DownNote({ process }: { process: ProcessView }) {
+  const cause =
+    process.exit === null || process.exit.reason === process.state ? '' : ` (${exitWords(process)})`;
   return (
     <p className="border-b border-line bg-sunken px-4 py-2 text-dim">
-      {nodeName(process.nodeId)} is {STATE_WORDS[process.state]}. Below is the last it said.
+      {nodeName(process.nodeId)} is {STATE_WORDS[process.state]}
+      {cause}. Last known state:
     </p>
   );
 }

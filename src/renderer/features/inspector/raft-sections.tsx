@@ -1,8 +1,7 @@
-// What the node's Raft says: hard state, soft state, and a leader's view of its followers.
+// The Raft state of a node, grouped as in Figure 2 of the paper.
 
 import { entriesBehind } from '../../../../engine/analysis/model/lag.ts';
 import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
-import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
 import type {
   FollowerProgress,
   NodeStatus,
@@ -28,52 +27,39 @@ import { Facts, Section } from './section.tsx';
 /** Under load a follower is always some entries behind; only staying behind is worth a colour. */
 const LATE_MS = 250;
 
-export function HardStateSection({ status }: { status: NodeStatus }) {
+export function PersistentStateSection({ status }: { status: NodeStatus }) {
   const { raft } = status;
-  const { votedFor } = reportedFigures(status);
+  const { votedFor, lastIndex, lastLogTerm } = reportedFigures(status);
   return (
-    <Section title="Hard state" aside={hardStateWords(raft.hardStateSynced)}>
+    <Section title="Persistent state" aside={hardStateWords(raft.hardStateSynced)}>
       <Facts
         facts={[
-          ['Term', count(raft.currentTerm)],
-          ['Voted for', votedFor === undefined ? UNKNOWN : votedFor === 0 ? 'nobody' : briefName(votedFor)],
-        ]}
-      />
-    </Section>
-  );
-}
-
-/** It may be ahead of the disk, and keeps entries for followers that the disk has only in a snapshot. */
-export function EntriesSection({ status }: { status: NodeStatus }) {
-  const { lastIndex, lastLogTerm } = reportedFigures(status);
-  return (
-    <Section title="Log" aside={profileOf(status).isPartial ? undefined : 'in memory'}>
-      <Facts
-        facts={[
-          ['First index', count(status.raft.firstIndex)],
+          ['Current term', count(raft.currentTerm)],
+          ['Voted for', votedFor === undefined ? UNKNOWN : votedFor === 0 ? 'none' : briefName(votedFor)],
           ['Last index', toldCount(lastIndex)],
-          ['Last term', toldCount(lastLogTerm)],
+          ['Last log term', toldCount(lastLogTerm)],
+          ['First index', count(raft.firstIndex)],
         ]}
       />
     </Section>
   );
 }
 
-export function SoftStateSection({ status }: { status: NodeStatus }) {
+export function VolatileStateSection({ status }: { status: NodeStatus }) {
   const { raft } = status;
   const { commitIndex, lastApplied } = reportedFigures(status);
   const granted = raft.votes.filter((vote) => vote.granted).map((vote) => nodeName(vote.id));
   const campaigns = raft.role === 'candidate' || raft.role === 'preCandidate';
   return (
-    <Section title="Soft state" aside="in memory">
+    <Section title="Volatile state" aside="in memory">
       <Facts
         facts={[
+          ['Commit index', toldCount(commitIndex)],
+          ['Last applied', toldCount(lastApplied)],
           ['Leader', raft.leaderId === 0 ? 'unknown' : <LeaderOf key="leader" nodeId={raft.leaderId} />],
-          ['Commit', toldCount(commitIndex)],
           ['Timeout', raft.electionTimeoutMs === 0 ? UNKNOWN : milliseconds(raft.electionTimeoutMs)],
-          ['Applied', toldCount(lastApplied)],
           ...(campaigns ? [['Votes', granted.length === 0 ? 'none yet' : listed(granted)] as const] : []),
-          ...(raft.leadTransferee === 0 ? [] : [['Hands to', nodeName(raft.leadTransferee)] as const]),
+          ...(raft.leadTransferee === 0 ? [] : [['Transfer to', nodeName(raft.leadTransferee)] as const]),
         ]}
       />
     </Section>
@@ -91,7 +77,7 @@ function LeaderOf({ nodeId }: { nodeId: NodeId }) {
 export function ProgressSection({ raft }: { raft: RaftStatus }) {
   if (raft.role !== 'leader') return null;
   return (
-    <Section title="Followers" aside="as this leader sees them">
+    <Section title="Followers" aside="as tracked by this leader">
       <table className="w-full text-right [&_:is(td,th):not(:first-child)]:pl-1">
         <thead>
           <tr className="text-small text-faint">
@@ -146,7 +132,7 @@ function FollowerRow({ follower }: { follower: FollowerProgress }) {
           <NodeTag nodeId={follower.id} />
         </td>
         <td className={`text-left ${silent ? 'text-bad' : 'text-dim'}`}>
-          {silent ? 'silent' : follower.state}
+          {silent ? 'inactive' : follower.state}
         </td>
         <td className="font-medium">{isKnown ? count(follower.matchIndex) : UNKNOWN}</td>
         <td title={count(follower.nextIndex)}>{nextWords(follower)}</td>
@@ -167,7 +153,7 @@ function SnapshotRow({ id, sentBytes, totalBytes }: { id: number; sentBytes: num
       <td />
       <td colSpan={5} className="pb-1 text-left">
         <span className="flex justify-between text-small text-dim">
-          <span>Snapshot on its way</span>
+          <span>Sending snapshot</span>
           <span>
             {bytes(sentBytes)} of {bytes(totalBytes)}
           </span>
@@ -179,5 +165,9 @@ function SnapshotRow({ id, sentBytes, totalBytes }: { id: number; sentBytes: num
 }
 
 function hardStateWords(isSynced: boolean | null): string {
-  return isSynced === null ? 'just changed' : isSynced ? 'on disk' : 'waits for the disk';
+  return isSynced === null
+    ? 'term or vote just changed'
+    : isSynced
+      ? 'term and vote on disk'
+      : 'waiting for fsync';
 }

@@ -13,8 +13,8 @@ export function Section({
 }) {
   const id = useId();
   return (
-    <section aria-labelledby={id} className="border-b border-line px-4 py-3 last:border-b-0">
-      <div className="mb-1.5 flex items-baseline justify-between gap-2">
+    <section aria-labelledby={id} className="border-b border-line px-4 py-2 last:border-b-0">
+      <div className="mb-1 flex items-baseline justify-between gap-2">
         <h2 id={id} className="text-body font-semibold">
           {title}
         </h2>
@@ -30,9 +30,9 @@ export type Fact = readonly [name: string, value: ReactNode, tone?: 'warn' | 'ba
 /** Two columns of facts: dense, and aligned down the section. */
 export function Facts({ facts }: { facts: readonly Fact[] }) {
   return (
-    <dl className="grid grid-cols-2 gap-x-4 gap-y-1">
+    <dl className="grid grid-cols-2 gap-x-3 gap-y-0.5">
       {facts.map(([name, value, tone]) => (
-        <div key={name} className="flex min-w-0 items-baseline justify-between gap-2">
+        <div key={name} className="flex min-w-0 flex-wrap items-baseline justify-between gap-x-1.5">
           <dt className="shrink-0 text-faint">{name}</dt>
           <dd
             className={`selectable truncate text-right font-medium ${tone === 'bad' ? 'text-bad' : tone === 'warn' ? 'text-warn' : ''}`}

@@ -29,10 +29,10 @@ export function WhyCard({ asked }: { asked: Question }) {
     <article aria-label={question} data-testid="why" className="selectable flex flex-col gap-4 px-4 py-3">
       <header>
         <div className="flex items-start gap-2">
-          <h2 className="min-w-0 flex-1 text-figure font-semibold text-balance break-words">{question}</h2>
+          <h2 className="min-w-0 flex-1 text-title font-semibold break-words">{question}</h2>
           <IconButton
             name="Close"
-            hint="Back to the node"
+            hint="Close the explanation"
             kind="quiet"
             size="small"
             icon={<X size={14} />}
@@ -45,13 +45,13 @@ export function WhyCard({ asked }: { asked: Question }) {
         <WhySteps steps={steps} />
       </Part>
       {otherwise === null ? null : <Part title={otherwise.title}>{otherwise.text}</Part>}
-      {clients === null ? null : <Part title="For clients">{clients}</Part>}
+      {clients === null ? null : <Part title="Effect on clients">{clients}</Part>}
       {to < tapeFrom ? (
-        <p className="text-dim">This was before the timeline begins, and cannot be shown again.</p>
+        <p className="text-dim">This happened before the start of the timeline and cannot be replayed.</p>
       ) : (
         <div>
           <Button onClick={() => void tape.replaySlowly({ from: steps[0]?.at ?? episode.from, to })}>
-            <RotateCcw size={13} aria-hidden="true" /> Show it again, slowly
+            <RotateCcw size={13} aria-hidden="true" /> Replay slowly
           </Button>
         </div>
       )}

@@ -24,7 +24,7 @@ export function WhySteps({ steps }: { steps: readonly Step[] }) {
             position === 0
               ? clockTime(step.at)
               : step.isOlder
-                ? 'since before'
+                ? 'started earlier'
                 : `+${spanWords(Math.max(0, step.at - begin))}`
           }
         />
@@ -82,7 +82,7 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
         ))}
         <button
           type="button"
-          title="Show this moment"
+          title="Go to this time"
           className="text-small text-faint hover:text-accent"
           onClick={() => {
             tape.pause();
@@ -91,7 +91,7 @@ function WhyStep({ step, rules, isOnly, time }: WhyStepProps) {
         >
           {time}
         </button>
-        {isToCome ? <span className="text-small italic">still to come</span> : null}
+        {isToCome ? <span className="text-small italic">not reached yet</span> : null}
       </span>
       {open === null ? null : <RuleCard rule={open} />}
     </li>
@@ -104,7 +104,7 @@ function RuleCard({ rule }: { rule: string }) {
   return (
     <div
       role="note"
-      aria-label={`Rule ${rule}`}
+      aria-label={`Rule: ${text.name}`}
       className="mt-1 rounded-md border border-line bg-sunken p-2.5"
     >
       <p className="text-text">{text.says}</p>

@@ -60,11 +60,23 @@ export function healthOf(view: ClusterView, told: readonly LastingFault[] = []):
   ];
   if (troubles.length === 0) {
     const isJoint = membersOf(view).votersOutgoing.length > 0;
-    return { level: 'good', words: isJoint ? 'Healthy: members are changing' : 'Healthy' };
+    return { level: 'good', words: isJoint ? 'Healthy: membership changing' : 'Healthy' };
   }
-  const more = troubles.length > 2 ? `, and ${troubles.length - 1} more troubles` : '';
-  const named = more === '' ? troubles.join(', ') : troubles[0];
-  return { level: 'warn', words: `Degraded: ${named}${more}` };
+  return { level: 'warn', words: summaryOf(troubles) };
+}
+
+/** The top bar has room for about this many characters. */
+const SUMMARY_CHARS_MAX = 34;
+
+const PARTITIONED = 'Partitioned: ';
+
+/** Lists the faults if they fit, and otherwise names the worst and counts the rest. */
+function summaryOf(faults: readonly string[]): string {
+  const [worst = '', ...rest] = faults;
+  const prefix = worst.startsWith(PARTITIONED) ? '' : 'Degraded: ';
+  const all = `${prefix}${faults.join(', ').replace(`, ${PARTITIONED}`, ', partitioned ')}`;
+  if (rest.length === 0 || all.length <= SUMMARY_CHARS_MAX) return all;
+  return `${prefix}${worst}, ${rest.length} more ${rest.length === 1 ? 'fault' : 'faults'}`;
 }
 
 /** What Raft rules out, and a recording of another program may show. [E4] */
@@ -73,7 +85,7 @@ function rivalLeaders(nodes: readonly NodeView[]): string | null {
   for (const { process, status } of nodes) {
     if (status?.raft.role !== 'leader' || status.raft.currentTerm === 0) continue;
     const [term, name] = [status.raft.currentTerm, nodeName(process.nodeId)];
-    if (leaders.has(term)) return `${leaders.get(term)} and ${name} both lead term ${term}`;
+    if (leaders.has(term)) return `Two leaders in term ${term}: ${leaders.get(term)}, ${name}`;
     leaders.set(term, name);
   }
   return null;
@@ -84,7 +96,7 @@ function formerLeaders(view: ClusterView): string[] {
   const leader = currentLeader(view);
   return view.nodes.flatMap((node) =>
     node !== leader && isUp(node) && node.status?.raft.role === 'leader' && profileOf(node.status).isPartial
-      ? `${nodeName(node.process.nodeId)} thinks it leads`
+      ? `${nodeName(node.process.nodeId)} is a stale leader`
       : [],
   );
 }
@@ -141,8 +153,7 @@ function catchingUp(view: ClusterView): string[] {
       .filter(({ id, recentActive, lagMs }) => up.has(id) && recentActive && lagMs > CATCHING_UP_MS)
       .flatMap((follower) => {
         const behind = entriesBehind(view, follower) ?? follower.lagEntries;
-        const entries = behind === 1 ? '1 entry' : `${count(behind)} entries`;
-        return behind === 0 ? [] : `${nodeName(follower.id)} is ${entries} behind`;
+        return behind === 0 ? [] : `${nodeName(follower.id)} lags by ${count(behind)}`;
       })
   );
 }
@@ -154,7 +165,7 @@ function silentNodes(view: ClusterView): string[] {
   return view.nodes.flatMap(({ process: { nodeId, state }, status }) => {
     const isMissed = leader.raft.progress.some(({ id, recentActive }) => id === nodeId && !recentActive);
     const isSilent = state === 'running' && status !== null && leader.at - status.at > SILENT_MS;
-    return isMissed && isSilent ? `${nodeName(nodeId)} says nothing` : [];
+    return isMissed && isSilent ? `${nodeName(nodeId)} is unresponsive` : [];
   });
 }
 
@@ -169,7 +180,7 @@ function silentLeader(view: ClusterView): string[] {
       status.at - leader.at > SILENT_MS &&
       leader.raft.progress.some(({ id, recentActive }) => id === process.nodeId && recentActive),
   );
-  return isMissed ? [`${nodeName(node.process.nodeId)} says nothing`] : [];
+  return isMissed ? [`${nodeName(node.process.nodeId)} is unresponsive`] : [];
 }
 
 /** All its links are cut, and so it is out of it alone: the others of a pair keep theirs. */
@@ -184,24 +195,28 @@ function troublesOf(nodes: readonly NodeView[]): string[] {
   const named = (state: NodeView['process']['state']) =>
     nodes.filter(({ process }) => process.state === state).map(({ process }) => nodeName(process.nodeId));
   const are = (names: string[], what: string) => {
-    if (names.length > 0) troubles.push(`${listed(names)} ${names.length === 1 ? 'is' : 'are'} ${what}`);
+    if (names.length > 2) troubles.push(`${names.length} nodes are ${what}`);
+    else if (names.length > 0) troubles.push(`${listed(names)} ${names.length === 1 ? 'is' : 'are'} ${what}`);
   };
   const isDead = (node: NodeView) => isDown(node) && node.process.state !== 'unreachable';
   are(
     nodes.filter(isDead).map(({ process }) => nodeName(process.nodeId)),
     'down',
   );
-  are(named('unreachable'), 'out of reach');
+  are(named('unreachable'), 'unreachable');
   are(named('paused'), 'paused');
   are(named('starting'), 'starting');
   const links = linkStates(nodes);
   const isolated = new Set(
     nodes.filter(({ process }) => isCutOff(process.nodeId, links)).map(({ process }) => process.nodeId),
   );
-  are([...isolated].map(nodeName), 'cut off');
+  if (isolated.size > 0) troubles.push(`${PARTITIONED}${listed([...isolated].map(nodeName))} isolated`);
   const others = links.filter(({ a, b }) => !isolated.has(a) && !isolated.has(b));
   const sides = sidesWords(cutPairs(others));
-  if (sides !== null) troubles.push(`split (${sides})`);
+  if (sides !== null) {
+    const sizes = sides.split(' | ').map((side) => side.split(', ').length);
+    troubles.push(`${PARTITIONED}${sizes.sort((left, right) => right - left).join(' | ')}`);
+  }
   for (const { process, status } of nodes) {
     for (const alarm of status?.alarms ?? []) {
       // A node that is cut off hears no leader anyway.
@@ -214,7 +229,7 @@ function troublesOf(nodes: readonly NodeView[]): string[] {
   for (const { process, disk, status } of nodes) {
     // An alarm has said it already.
     const isNamed = status?.alarms.some((alarm) => alarm === 'noSpace' || alarm === 'diskHung');
-    if (disk.length > 0 && !isNamed) troubles.push(`${nodeName(process.nodeId)}'s disk has a fault`);
+    if (disk.length > 0 && !isNamed) troubles.push(`disk fault on ${nodeName(process.nodeId)}`);
   }
   for (const link of others) {
     const condition = linkCondition(link);

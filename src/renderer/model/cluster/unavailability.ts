@@ -19,12 +19,12 @@ export interface Standstill {
 export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | null {
   const silent = view.nodes.filter(({ process }) => process.state === 'unreachable').length;
   if (silent > 0 && silent === view.nodes.length)
-    return { cause: 'down', words: 'No member is in reach', reason: 'no member answers here' };
+    return { cause: 'down', words: 'No member is reachable', reason: 'no member responds to this app' };
   const sides = votingSides(view);
   const short = sides.find(({ up, needed }) => up < needed);
   if (short !== undefined) {
-    const words = `No quorum: ${short.up} of ${short.voters.length} ${silent > 0 ? 'in reach' : 'up'}`;
-    return { cause: 'down', words, reason: 'no majority is up and in reach' };
+    const words = `No quorum: ${short.up} of ${short.voters.length} ${silent > 0 ? 'reachable' : 'up'}`;
+    return { cause: 'down', words, reason: 'fewer than a majority of the voters are running and reachable' };
   }
   const isCounted = (id: number) => isVoterUp(view, id) && sides.some(({ voters }) => voters.includes(id));
   const running = view.nodes.filter((node) => node.process.state === 'running' && isCounted(idOf(node)));
@@ -38,28 +38,28 @@ export function standstillOf(view: Pick<ClusterView, 'nodes'>): Standstill | nul
   };
   const canDoWithout = (some: readonly NodeView[]) => running.some((leader) => hasMajority(leader, some));
   if (!canDoWithout([])) {
-    const reason = 'links are cut, so no node that is up reaches a majority';
-    return { cause: 'links', words: 'No quorum: links are cut', reason };
+    const reason = 'the network is partitioned, and no running node can reach a majority';
+    return { cause: 'links', words: 'No quorum: partitioned', reason };
   }
   // A leader sends them what they have lost, and then they vote again. [E11] [E14]
   const isLed = running.some(({ status }) => status?.raft.role === 'leader');
   const forgetful = isLed ? [] : withAlarm(running, ['refetching']);
   if (!running.some((leader) => !forgetful.includes(leader) && hasMajority(leader, forgetful))) {
     const lost = `${namesOf(forgetful)} lost entries`;
-    const reason = `${lost}, and may not vote until a leader has sent them again`;
-    return { cause: 'memory', words: `Nobody can lead: ${lost}`, reason };
+    const reason = `${lost} and cannot vote until a leader restores them`;
+    return { cause: 'memory', words: `No leader: ${lost}`, reason };
   }
   const alarmed = withAlarm(running, ['noSpace', 'diskHung']);
   const unable = running.filter((node) => alarmed.includes(node) || node.disk.some(stopsEveryWrite));
   const diverged = withAlarm(running, ['diverged']);
   if (canDoWithout([...forgetful, ...unable, ...diverged])) return null;
   if (canDoWithout([...forgetful, ...unable])) {
-    const reason = `the log of ${namesOf(diverged)} has diverged and takes nothing more, and the others are no majority`;
-    return { cause: 'diverged', words: `Writes wait: ${namesOf(diverged)} diverged`, reason };
+    const reason = `the log of ${namesOf(diverged)} has diverged and accepts no entries, and the other nodes are not a majority`;
+    return { cause: 'diverged', words: `Writes blocked: ${namesOf(diverged)} diverged`, reason };
   }
-  const others = unable.length < running.length ? ', and the others are no majority' : '';
-  const reason = `disks are full or do not answer on ${namesOf(unable)}${others}`;
-  return { cause: 'disks', words: `Writes wait for disks: ${namesOf(unable)}`, reason };
+  const others = unable.length < running.length ? ', and the other nodes are not a majority' : '';
+  const reason = `the disk is full or stalled on ${namesOf(unable)}${others}`;
+  return { cause: 'disks', words: `Writes blocked: disk on ${namesOf(unable)}`, reason };
 }
 
 /** The alarm comes only with the next write, and in a cluster that was slowed down many seconds after it. */

@@ -5,11 +5,11 @@ import type { Alarm } from '../../../../engine/protocol/control/node-status.ts';
 const SHORT: Record<Alarm, string> = {
   noSpace: 'disk full',
   storeFull: 'store full',
-  dataDiffers: 'members differ',
-  diskHung: 'disk hangs',
-  refetching: 'refetching its log',
-  diverged: 'log has diverged',
-  noQuorum: 'hears no leader',
+  dataDiffers: 'data mismatch',
+  diskHung: 'disk stalled',
+  refetching: 'repairing log',
+  diverged: 'log diverged',
+  noQuorum: 'no leader',
 };
 
 export function alarmWords(alarm: Alarm): string {
@@ -18,16 +18,16 @@ export function alarmWords(alarm: Alarm): string {
 
 /** What is so again when the alarm is over. */
 export const ALARMS_OVER: Record<Alarm, string> = {
-  noSpace: 'its disk has room again',
-  storeFull: 'its store has room again',
-  dataDiffers: 'members no longer differ',
-  diskHung: 'its disk no longer hangs',
-  refetching: 'it has refetched its log',
-  diverged: 'it follows a leader again',
-  noQuorum: 'knows who leads again',
+  noSpace: 'the disk has free space',
+  storeFull: 'the store is below its size limit',
+  dataDiffers: 'the members’ data matches',
+  diskHung: 'the disk is responding',
+  refetching: 'the log is repaired',
+  diverged: 'the node follows a leader again',
+  noQuorum: 'the node has a leader again',
 };
 
-/** `n2's disk hangs` */
+/** `n2's disk is stalled` */
 export function alarmSentence(alarm: Alarm, name: string): string {
   switch (alarm) {
     case 'noSpace':
@@ -35,15 +35,15 @@ export function alarmSentence(alarm: Alarm, name: string): string {
     case 'storeFull':
       return `${name}'s store is full`;
     case 'dataDiffers':
-      return `${name} refuses writes because members differ in their data`;
+      return `${name} reports a data mismatch`;
     case 'diskHung':
-      return `${name}'s disk hangs`;
+      return `${name}'s disk is stalled`;
     case 'refetching':
-      return `${name} is refetching its log`;
+      return `${name} is repairing its log`;
     case 'diverged':
       return `${name}'s log has diverged`;
     case 'noQuorum':
-      return `${name} hears no leader`;
+      return `${name} has no leader`;
   }
 }
 
@@ -51,18 +51,18 @@ export function alarmSentence(alarm: Alarm, name: string): string {
 export function alarmAdvice(alarm: Alarm): string {
   switch (alarm) {
     case 'noSpace':
-      return 'It acknowledges nothing and does not lead while another can. It goes on by itself once there is room.';
+      return 'The node acknowledges no entries, and does not lead if another node can. It resumes automatically when space is available.';
     case 'storeFull':
-      return 'Its keys have reached their limit, and it refuses writes that need room. Delete some keys, or raise the setting keyspaceBytesMax. With etcd: compact old revisions, defragment each member, and disarm the alarm (etcdctl compact, defrag, alarm disarm).';
+      return 'The store has reached its size limit and rejects writes that need more space. Delete keys or raise the setting keyspaceBytesMax. With etcd: compact old revisions, defragment each member, and disarm the alarm (etcdctl compact, defrag, alarm disarm).';
     case 'dataDiffers':
-      return 'etcd has found a member whose data is not that of the others, and the whole cluster refuses writes. Find it with etcdctl endpoint hashkv --cluster, remove it and add it anew, then etcdctl alarm disarm.';
+      return 'etcd found a member whose data differs from the others, so the cluster rejects all writes. Identify the member with etcdctl endpoint hashkv --cluster, remove it and add it again, then run etcdctl alarm disarm.';
     case 'diskHung':
-      return 'A sync does not return. Until one does, it hands leadership over if the others can write without it.';
+      return 'An fsync call has not returned. While it is stalled, a leader transfers leadership if the other nodes can commit without it.';
     case 'refetching':
-      return `It has no vote until a leader has brought back everything that it may have acknowledged. When a majority has lost entries, nobody can lead. If another node is whole and the log of this one is damaged, stop it, let it vote without what it lost (quorumlab wal repair on its folder), and start it again. Else ${LAST_RESORT}, or delete all data and begin anew.`;
+      return `The node cannot vote until a leader has restored every entry that it may have acknowledged. If a majority has lost entries, no leader can be elected. In that case, if another node is intact and this node’s log is damaged, stop this node, run quorumlab wal repair on its data directory so that it votes without the lost entries, and restart it. Otherwise, ${LAST_RESORT}, or delete all data and start again.`;
     case 'diverged':
-      return 'What it has committed is not what the leader has. Raft rules that out, unless disks lose what they have synced, or files are put back from another time or cluster. It follows no further and answers no client, and may have the last copy of acknowledged writes. Once the others go on without it, wipe it, and it fetches the leader’s log.';
+      return 'The node’s committed entries differ from the leader’s. Raft prevents this unless a disk loses fsynced data or files are restored from another time or cluster. The node has stopped replicating and serving clients, and it may hold the last copy of acknowledged writes. Once the other nodes are working without it, wipe it so that it fetches the leader’s log.';
     case 'noQuorum':
-      return 'Either it reaches no majority: start or reconnect another node. Or those that it reaches refuse it their votes, since they have a leader or know more than it does. Or links or disks are so slow that their votes come too late.';
+      return 'There are three possible causes. The node cannot reach a majority: start or reconnect another node. The nodes that it reaches deny their votes, because they have a leader or a more up-to-date log. Or slow links or disks delay the votes past the election timeout.';
   }
 }

@@ -14,10 +14,11 @@ import { WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
 import { alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
-import { heardWords, type Sentence, sentenceOf } from './events.ts';
+import { lostContactText, type Sentence, sentenceOf } from './events.ts';
 import { linkFaultWords } from './faults.ts';
 import { atPace, duration, listed, milliseconds } from './format.ts';
 import { sidesWords } from './partition.ts';
+import { reasonText } from './reasons.ts';
 
 export type Headline = Pick<Sentence, 'text' | 'tone'>;
 
@@ -42,7 +43,7 @@ function repeatedHeadline({ items }: Episode): Headline {
   if (last === undefined) return { text: '', tone: 'plain' };
   const { text, tone } = sentenceOf(last);
   if (items.length === 1 || last.source !== 'node') return { text, tone };
-  return { text: `${nodeName(last.nodeId)}, the last of several: ${text}`, tone };
+  return { text: `${nodeName(last.nodeId)}: ${text}. Latest of ${items.length} similar events`, tone };
 }
 
 /** `12.3 s`, `3 min 4 s` */
@@ -54,33 +55,33 @@ export function spanWords(ms: number): string {
 export function endWords(end: LeaderEnd, cause: Episode | null): string {
   switch (end.how) {
     case 'died':
-      if (end.reason === '') return 'died';
-      return /^killed/.test(end.reason) ? `was ${end.reason}` : `died: ${firstReason(end.reason)}`;
+      if (end.reason === '') return 'crashed';
+      return /^killed/.test(end.reason) ? `was ${end.reason}` : `crashed: ${firstReason(end.reason)}`;
     case 'stopped':
       return 'was stopped';
     case 'paused':
       return 'was paused';
     case 'handedOver': {
       const why = end.alarm === null ? '' : `: ${alarmWords(end.alarm)}`;
-      return `${end.isInVain ? 'tried to hand' : 'handed'} over to ${nodeName(end.target)}${why}`;
+      return `${end.isInVain ? 'tried to transfer' : 'transferred'} leadership to ${nodeName(end.target)}${why}`;
     }
     case 'lostQuorum': {
-      const heard = heardWords(end.active);
-      return `${cause?.kind === 'fault' ? `${troubleWords(cause)}: it ` : ''}was answered by ${heard} for an election timeout`;
+      const fault = cause?.kind === 'fault' ? `${troubleWords(cause)} and ` : '';
+      return `${fault}${lostContactText(end.active)}`;
     }
     case 'deposed':
       // Other programs do not tell why.
-      return end.reason || 'stepped down';
+      return end.reason === '' ? 'stepped down' : `stepped down: ${reasonText(end.reason)}`;
     case 'silent':
-      return 'was not heard any more';
+      return 'stopped responding';
   }
 }
 
 /** What a fault did to a leader that then heard no majority. Goes on after its name. */
 export function troubleWords({ faults }: Episode): string {
   const kinds = faults.flatMap(({ links }) => links.map(({ effect }) => effect.kind));
-  if (kinds.length === 0) return 'had trouble with its disk';
-  return kinds.every((kind) => kind === 'cut') ? 'was cut off' : 'had bad links';
+  if (kinds.length === 0) return 'had a disk fault';
+  return kinds.every((kind) => kind === 'cut') ? 'was partitioned' : 'had faulty links';
 }
 
 /** Reasons go from the general to what the system said, with a colon between. */
@@ -91,29 +92,34 @@ function firstReason(reason: string): string {
 function electionHeadline(episode: Episode): Headline {
   const { before, after, to, cause } = episode;
   const { end, failover, candidates } = electionFacts(episode);
-  const later = end?.how === 'deposed' && after !== null && to !== null && end.at > to ? ' afterwards' : '';
+  const later =
+    end?.how === 'deposed' && after !== null && to !== null && end.at > to ? ' (after the election)' : '';
   const why =
     before === null || end === null ? '' : `. ${nodeName(before.leaderId)} ${endWords(end, cause)}${later}`;
   if (after !== null) {
     const gapMs = failover?.measuredFrom === 'acknowledgement' ? failover.gapMs : null;
-    const gap = gapMs === null ? '' : `. No writes for ${spanWords(gapMs)}${atPace(failover ?? {})}`;
+    const gap = gapMs === null ? '' : `. Writes resumed after ${spanWords(gapMs)}${atPace(failover ?? {})}`;
     return {
-      text: `${nodeName(after.leaderId)} leads term ${after.term}${after.leaderId === before?.leaderId ? why.replace('. ', '. Before that, ') : why}${gap}`,
+      text: `${nodeName(after.leaderId)} elected leader (term ${after.term})${after.leaderId === before?.leaderId ? why.replace('. ', '. Earlier, ') : why}${gap}`,
       tone: 'good',
     };
   }
   const successor = failedSuccessorIn(episode);
   if (to !== null && before !== null && candidates.length === 0) {
-    const what = successor === null ? 'was not replaced' : `could not hand over to ${nodeName(successor)}`;
-    return { text: `${nodeName(before.leaderId)} ${what}, and leads on`, tone: 'plain' };
+    const what =
+      successor === null ? 'was not replaced' : `failed to transfer leadership to ${nodeName(successor)}`;
+    return { text: `${nodeName(before.leaderId)} ${what} and remains the leader`, tone: 'plain' };
   }
-  const asked = `${listed(candidates.map(nodeName))} asked for votes`;
+  const asked = `${listed(candidates.map(nodeName))} requested votes`;
   if (to === null && !episode.isLost) return { text: asked, tone: 'warn' };
   if (to === null && before !== null && end?.how === 'handedOver' && isHandingOver(episode, { end }))
-    return { text: `${nodeName(before.leaderId)} is handing over to ${nodeName(end.target)}`, tone: 'warn' };
-  if (to === null) return { text: `Nobody leads${why}`, tone: 'bad' };
-  const leads = before === null ? '' : `. ${nodeName(before.leaderId)} leads on`;
-  return { text: `${asked} in vain${leads}`, tone: 'plain' };
+    return {
+      text: `${nodeName(before.leaderId)} is transferring leadership to ${nodeName(end.target)}`,
+      tone: 'warn',
+    };
+  if (to === null) return { text: `No leader${why}`, tone: 'bad' };
+  const leads = before === null ? '' : `. ${nodeName(before.leaderId)} remains the leader`;
+  return { text: `${asked} without success${leads}`, tone: 'plain' };
 }
 
 /** What an outage began with: a first start, a pause, or the end of a process. */
@@ -125,7 +131,7 @@ export function outageBegin({ items }: Episode): 'start' | 'pause' | 'end' {
 }
 
 const OUTAGE_STATES = {
-  ...{ crashed: 'down', stopped: 'down', unreachable: 'out of reach' },
+  ...{ crashed: 'down', stopped: 'down', unreachable: 'unreachable' },
   ...{ paused: 'paused', starting: 'starting', running: 'running' },
 } as const;
 
@@ -154,12 +160,12 @@ export function outageSpan(episode: Episode, to: number): string {
   const last = changes.at(-1);
   const ranAt = last?.source === 'process' && last.process.state === 'running' ? last.at : to;
   const span = spanWords(ranAt - (changes[0]?.at ?? from));
-  if (nodes.length !== 1) return `(the last was back after ${span})`;
+  if (nodes.length !== 1) return `(the last returned after ${span})`;
   const { length: times } = deathsIn(episode, to);
   return times > 1 ? `${times} times within ${span}` : `for ${span}`;
 }
 
-/** `n2 and n3 are down: power cut. n1 was away, and is running again by now` */
+/** `n2 and n3 are down: power cut. n1 was down and is running again` */
 function openOutageWords(episode: Episode): string {
   const states = [...outageStates(episode)];
   const sentences = [...new Set(Object.values(OUTAGE_STATES))].flatMap((state) => {
@@ -167,7 +173,7 @@ function openOutageWords(episode: Episode): string {
     if (ids.length === 0) return [];
     const [is, was] = ids.length === 1 ? ['is', 'was'] : ['are', 'were'];
     if (state === 'starting' || state === 'running')
-      return `${namesOf(ids)} ${was} away, and ${is} ${state} again by now`;
+      return `${namesOf(ids)} ${was} unavailable and ${is} ${state} again`;
     // Why it went down, and why it did not come up again.
     const lasts = ids.flatMap((id) => {
       const own = episode.items.filter((item) => item.source === 'process' && item.nodeId === id);
@@ -198,7 +204,7 @@ function outageHeadline(episode: Episode): Headline {
   const state = first?.process.state;
   const hasDied = items.some((item) => item.source === 'process' && item.process.state === 'crashed');
   const paused = hasDied ? 'paused and then down' : 'paused';
-  const how = state === 'unreachable' ? 'out of reach' : begin === 'pause' ? paused : 'down';
+  const how = state === 'unreachable' ? 'unreachable' : begin === 'pause' ? paused : 'down';
   // Before a pause, the exit is that of an earlier process.
   const firsts = [...outageStates(episode).keys()].map((id) =>
     items.find(({ source, nodeId }) => source === 'process' && nodeId === id),
@@ -209,7 +215,7 @@ function outageHeadline(episode: Episode): Headline {
       ? item.nodeId
       : [],
   );
-  const emptied = wiped.length === 0 ? '' : `. The folder of ${namesOf(wiped)} was emptied`;
+  const emptied = wiped.length === 0 ? '' : `. The data directory of ${namesOf(wiped)} was wiped`;
   const removed = namesOf(removedIn(episode));
   if (removed !== '')
     return { text: `${names} ${was} ${how}${why}. ${removed} left the cluster`, tone: 'plain' };
@@ -233,7 +239,7 @@ function faultHeadline({ faults, from, to }: Episode): Headline {
     partitionWords(faults) ??
     [...told].map(([nodeId, words]) => `${nodeName(nodeId)}: ${[...words].join(', ')}`).join('; ');
   if (to === null) return { text: what, tone: 'bad' };
-  return { text: `${what}. Over after ${spanWords(to - from)}`, tone: 'plain' };
+  return { text: `${what}. Ended after ${spanWords(to - from)}`, tone: 'plain' };
 }
 
 /** Where links were cut between sides, and nothing else was done. */
@@ -242,7 +248,7 @@ function partitionWords(faults: Episode['faults']): string | null {
   const isCut = links.every(({ effect, direction }) => effect.kind === 'cut' && direction === 'both');
   if (!isCut || faults.some(({ disk }) => disk.length > 0)) return null;
   const sides = sidesWords(links.map(({ nodeId, peer }) => [nodeId, peer]));
-  return sides && `${sides}: the links between are cut`;
+  return sides && `Partition: ${sides}`;
 }
 
 export interface MemberChange {
@@ -273,14 +279,14 @@ export function memberChangeIn({ items, to }: Episode): MemberChange {
 
 function membersHeadline(episode: Episode): Headline {
   const { voters, joined, left, isUndone } = memberChangeIn(episode);
-  const vote = `${namesOf(voters)} ${voters.length === 1 ? 'votes' : 'vote'}`;
-  if (isUndone) return { text: `A change of members was undone: ${vote}`, tone: 'plain' };
+  const vote = `${voters.length === 1 ? 'Voter' : 'Voters'}: ${namesOf(voters)}`;
+  if (isUndone) return { text: `Membership change rolled back. ${vote}`, tone: 'plain' };
   const isOver = episode.to !== null;
   const told = (ids: readonly NodeId[], verb: string, past: string) =>
-    ids.length === 0 ? [] : [`${namesOf(ids)} ${isOver ? past : ids.length > 1 ? verb : `${verb}s`}`];
-  const changes = [...told(joined, 'join', 'joined'), ...told(left, 'leave', 'left')];
-  const what = changes.length === 0 ? 'The members changed' : changes.join(', ');
-  return { text: `${what}: ${vote}`, tone: isOver ? 'good' : 'warn' };
+    ids.length === 0 ? [] : [`${namesOf(ids)} ${isOver ? past : `${ids.length > 1 ? 'are' : 'is'} ${verb}`}`];
+  const changes = [...told(joined, 'joining', 'joined'), ...told(left, 'leaving', 'left')];
+  const what = changes.length === 0 ? 'Membership changed' : changes.join(', ');
+  return { text: `${what}. ${vote}`, tone: isOver ? 'good' : 'warn' };
 }
 
 function joining({ learners, voters, votersOutgoing }: Configuration): readonly NodeId[] {

@@ -9,6 +9,7 @@ import { ALARMS_OVER, alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
 import { linkFaultWords } from './faults.ts';
 import { bytes, count, listed, milliseconds } from './format.ts';
+import { reasonText } from './reasons.ts';
 import { recoveryWords } from './recovery.ts';
 
 /** The kinds that the feed can be filtered by. */
@@ -74,7 +75,7 @@ function bareRule(rule = ''): string | null {
 }
 
 function because(reason: string): string {
-  return reason === '' ? '' : `: ${reason}`;
+  return reason === '' ? '' : `: ${reasonText(reason)}`;
 }
 
 const ROLE_WORDS = {
@@ -95,7 +96,7 @@ function raftSentence(event: RaftEvent): Sentence {
         rule,
       };
     case 'electionStarted': {
-      const what = event.preVote ? 'Asked for pre-votes for' : 'Started an election for';
+      const what = event.preVote ? 'Requested pre-votes for' : 'Started an election for';
       return {
         text: `${what} term ${event.term}${because(event.reason)}`,
         kind: 'election',
@@ -105,21 +106,21 @@ function raftSentence(event: RaftEvent): Sentence {
     }
     case 'voteCast': {
       const vote = event.preVote ? 'pre-vote' : 'vote';
-      const verb = event.granted ? `Granted its ${vote} to` : `Refused its ${vote} to`;
+      const verb = event.granted ? `Granted its ${vote} to` : `Denied its ${vote} to`;
       const text = `${verb} ${nodeName(event.candidate)} for term ${event.term}${because(event.reason)}`;
       return { text, kind: 'vote', tone: 'plain', rule };
     }
     case 'leaderElected': {
       const votes = listed([...event.votes].sort((a, b) => a - b).map(nodeName));
       // Members of other clusters do not tell who voted for them.
-      const by = votes === '' ? '' : ` with the votes of ${votes}`;
+      const by = votes === '' ? '' : ` with votes from ${votes}`;
       const text = `Elected leader of term ${event.term}${by}`;
       return { text, kind: 'election', tone: 'good', rule };
     }
     case 'leaderChanged': {
       const text =
         event.leaderId === 0
-          ? `Knows no leader in term ${event.term}`
+          ? `Has no leader in term ${event.term}`
           : `Follows ${nodeName(event.leaderId)} in term ${event.term}`;
       return { text, kind: 'election', tone: 'plain', rule };
     }
@@ -129,16 +130,15 @@ function raftSentence(event: RaftEvent): Sentence {
           ? `entry ${count(event.fromIndex)}`
           : `entries ${count(event.fromIndex)} to ${count(event.toIndex)}`;
       return {
-        text: `Removed ${entries}, in conflict with the leader's log`,
+        text: `Replaced conflicting ${entries} with the leader’s log`,
         kind: 'log',
         tone: 'warn',
         rule,
       };
     }
     case 'quorumLost': {
-      const heard = heardWords(event.active);
       return {
-        text: `Lost its majority in term ${event.term}: answered by ${heard}`,
+        text: `Stepped down in term ${event.term}: ${lostContactText(event.active)}`,
         kind: 'election',
         tone: 'bad',
         rule,
@@ -147,11 +147,16 @@ function raftSentence(event: RaftEvent): Sentence {
     case 'configurationChanged':
       return configurationSentence(event, rule);
     case 'transferStarted':
-      return { text: `Hands leadership to ${nodeName(event.target)}`, kind: 'election', tone: 'plain', rule };
+      return {
+        text: `Started a leadership transfer to ${nodeName(event.target)}`,
+        kind: 'election',
+        tone: 'plain',
+        rule,
+      };
     case 'transferEnded': {
       const text = event.completed
-        ? `Handed leadership to ${nodeName(event.target)}`
-        : `Could not hand leadership to ${nodeName(event.target)}`;
+        ? `Transferred leadership to ${nodeName(event.target)}`
+        : `Failed to transfer leadership to ${nodeName(event.target)}`;
       return { text, kind: 'election', tone: event.completed ? 'good' : 'warn', rule };
     }
     default:
@@ -162,25 +167,24 @@ function raftSentence(event: RaftEvent): Sentence {
 /** Recordings may come from versions that have more to tell. */
 function unknownSentence({ type }: { type: string }): Sentence {
   return {
-    text: `Says "${type}", which this version does not know`,
+    text: `Reported the event "${type}", which this version does not support`,
     kind: 'process',
     tone: 'plain',
     rule: null,
   };
 }
 
-/** `n1, n2 and n3 vote, n4 learns`; while joint `n1, n2 and n3 must agree, and so must n1, n2, n3 and n4`. */
+/** `voters n1, n2 and n3; learner n4` */
 function membersWords({ voters, votersOutgoing, learners }: Configuration): string {
   const names = (ids: readonly NodeId[]) => listed([...ids].sort((a, b) => a - b).map(nodeName));
-  const one = voters.length === 1;
   const votes =
     votersOutgoing.length > 0
-      ? `a majority of ${names(votersOutgoing)} and a majority of ${names(voters)} must agree`
+      ? `needs a majority of ${names(votersOutgoing)} and a majority of ${names(voters)}`
       : voters.length === 0
-        ? 'nobody is known yet'
-        : `${names(voters)} ${one ? 'votes' : 'vote'}`;
+        ? 'no known voters'
+        : `${voters.length === 1 ? 'voter' : 'voters'} ${names(voters)}`;
   const learning =
-    learners.length === 0 ? '' : `, ${names(learners)} ${learners.length === 1 ? 'learns' : 'learn'}`;
+    learners.length === 0 ? '' : `; ${learners.length === 1 ? 'learner' : 'learners'} ${names(learners)}`;
   return votes + learning;
 }
 
@@ -191,14 +195,14 @@ function configurationSentence(
   const isJoint = configuration.votersOutgoing.length > 0;
   const begin = committed
     ? isJoint
-      ? 'The change of members is on its way'
-      : 'The members are settled'
+      ? 'Joint configuration committed'
+      : 'Configuration committed'
     : isJoint
-      ? 'The members change'
-      : 'Other members are in force';
-  const where = index === 0 ? '' : ` (entry ${count(index)}${committed ? ', committed' : ''})`;
+      ? 'Entered joint consensus'
+      : 'New configuration in effect';
+  const where = index === 0 ? '' : ` (entry ${count(index)})`;
   // Beside the members, a node has more to say only when it is none of them any more.
-  const why = rule === 'M7' ? `; ${reason}` : '';
+  const why = rule === 'M7' ? `; ${reasonText(reason)}` : '';
   const text = `${begin}: ${membersWords(configuration)}${where}${why}`;
   return { text, kind: 'members', tone: committed && !isJoint ? 'good' : 'plain', rule };
 }
@@ -224,7 +228,7 @@ function hostSentence(event: HostFeedEvent): Sentence {
       };
     }
     case 'stopping':
-      return { text: `Stops${because(event.reason)}`, kind: 'process', tone: 'plain', rule: null };
+      return { text: `Shutting down${because(event.reason)}`, kind: 'process', tone: 'plain', rule: null };
     case 'diskFailed': {
       const text = `Disk failed: ${event.code} on ${event.operation}${because(event.message)}`;
       return { text, kind: 'fault', tone: 'bad', rule: bareRule(event.rule) };
@@ -234,7 +238,7 @@ function hostSentence(event: HostFeedEvent): Sentence {
       return { text, kind: 'log', tone: 'plain', rule: bareRule(event.rule) };
     }
     case 'snapshotInstalled': {
-      const text = `Took over the snapshot of ${nodeName(event.from)} up to index ${count(event.index)}, ${bytes(event.sizeBytes)}`;
+      const text = `Installed a snapshot from ${nodeName(event.from)} up to index ${count(event.index)}, ${bytes(event.sizeBytes)}`;
       return { text, kind: 'log', tone: 'good', rule: bareRule(event.rule) };
     }
     case 'snapshotFailed':
@@ -246,16 +250,16 @@ function hostSentence(event: HostFeedEvent): Sentence {
       };
     case 'alarmRaised':
       return {
-        text: `Alarm, ${alarmWords(event.alarm)}${because(event.message)}`,
+        text: `Alarm raised (${alarmWords(event.alarm)})${because(event.message)}`,
         kind: 'fault',
         tone: 'bad',
         rule: null,
       };
     case 'alarmCleared':
-      return { text: `Alarm over: ${ALARMS_OVER[event.alarm]}`, kind: 'fault', tone: 'good', rule: null };
+      return { text: `Alarm cleared: ${ALARMS_OVER[event.alarm]}`, kind: 'fault', tone: 'good', rule: null };
     case 'faultsChanged': {
       const faults = [...event.faults.disk.map(diskFaultWords), ...event.faults.links.map(linkFaultWords)];
-      const text = faults.length === 0 ? 'No fault is in force any more' : `Suffers: ${faults.join('; ')}`;
+      const text = faults.length === 0 ? 'All faults removed' : `Active faults: ${faults.join('; ')}`;
       return { text, kind: 'fault', tone: faults.length === 0 ? 'good' : 'warn', rule: null };
     }
     default:
@@ -286,13 +290,13 @@ function processSentence(process: ProcessView): Sentence {
   const pid = process.pid === 0 ? '' : `${process.pid} `;
   switch (process.state) {
     case 'starting':
-      return { ...at, text: `Process ${pid}starts`, tone: 'plain' };
+      return { ...at, text: `Process ${pid}is starting`, tone: 'plain' };
     case 'running':
-      return { ...at, text: `Process ${pid}runs`, tone: 'good' };
+      return { ...at, text: `Process ${pid}is running`, tone: 'good' };
     case 'paused':
       return { ...at, text: `Process ${pid}is paused (SIGSTOP)`, tone: 'warn' };
     case 'crashed':
-      return { ...at, text: `Process died${why}`, tone: 'bad' };
+      return { ...at, text: `Process exited${why}`, tone: 'bad' };
     case 'stopped':
       return {
         ...at,
@@ -300,7 +304,7 @@ function processSentence(process: ProcessView): Sentence {
         tone: 'plain',
       };
     case 'unreachable':
-      return { ...at, text: `Does not answer here${why}`, tone: 'bad' };
+      return { ...at, text: `Unreachable from this app${why}`, tone: 'bad' };
   }
 }
 
@@ -309,21 +313,21 @@ function failoverSentence(failover: FailoverGap): Sentence {
   // Reasons go from the general to what the system said.
   const cause = failover.cause.split(': ').slice(0, 2).join(': ');
   if (gapMs === null) {
-    return { text: `Clients cannot write (${cause})`, kind: 'election', tone: 'bad', rule: null };
+    return { text: `Writes are unavailable (${cause})`, kind: 'election', tone: 'bad', rule: null };
   }
   // When no client was writing, the gap is measured from the loss of the leader, and no client had to wait.
-  const what = measuredFrom === 'loss' ? 'Nothing could be written for' : 'Clients could not write for';
-  const goesOn = toLeader === fromLeader && toTerm === fromTerm ? 'goes on' : 'leads';
+  const what = measuredFrom === 'loss' ? 'No leader could accept writes for' : 'Writes resumed after';
+  const goesOn = toLeader === fromLeader && toTerm === fromTerm ? 'is still the leader' : 'is the leader';
   const now =
     toLeader === null
       ? ''
-      : `. Now ${nodeName(toLeader)} ${goesOn}${toTerm === null ? '' : ` in term ${toTerm}`}`;
+      : `. ${nodeName(toLeader)} ${goesOn}${toTerm === null ? '' : ` in term ${toTerm}`}`;
   const text = `${what} ${milliseconds(gapMs)} (${cause})${now}`;
   return { text, kind: 'election', tone: 'warn', rule: null };
 }
 
-/** Who still answered a leader without a majority. `active` begins with itself, and is empty where that is not told. */
-export function heardWords(active: readonly number[]): string {
-  if (active.length === 0) return 'no majority';
-  return active.length === 1 ? 'nobody' : `only ${listed(active.slice(1).map(nodeName))}`;
+/** Describes a leader's loss of quorum. `active` starts with the leader itself, and is empty if it was not reported. */
+export function lostContactText(active: readonly number[]): string {
+  const reached = active.length > 1 ? ` (only ${listed(active.slice(1).map(nodeName))} responded)` : '';
+  return `lost contact with ${active.length === 1 ? 'all followers' : 'the majority'}${reached}`;
 }

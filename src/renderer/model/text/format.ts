@@ -85,5 +85,5 @@ export function toldCount(value: number | undefined): string {
 
 /** Behind a time that was measured in a slowed cluster; else empty. */
 export function atPace({ pace }: { pace?: number }): string {
-  return pace === undefined ? '' : ` at pace ${pace}`;
+  return pace === undefined ? '' : ` (slowed ${pace}×)`;
 }

@@ -4,12 +4,12 @@ import { bytes, count } from './format.ts';
 
 /** By the rule of engine/SPEC.md that decided. */
 const HEADLINES: Record<string, (lostBytes: number) => string> = {
-  W7: (lostBytes) => `Cut a torn record of ${bytes(lostBytes)}`,
-  W8: () => 'Found its log corrupt, kept what was whole',
-  W1: () => 'Began with an empty folder',
-  E14: () => 'Found its memory lost',
-  W9: () => 'Set something aside',
-  S3: () => 'Found a snapshot corrupt and did not use it',
+  W7: (lostBytes) => `Truncated a torn record of ${bytes(lostBytes)}`,
+  W8: () => 'Found a corrupt log and kept the intact entries',
+  W1: () => 'Started with an empty data directory',
+  E14: () => 'Detected the loss of its data',
+  W9: () => 'Set aside unusable files',
+  S3: () => 'Skipped a corrupt snapshot',
 };
 
 export function recoveryWords({ message, lostBytes, rule }: RecoveryNote): {
@@ -20,8 +20,8 @@ export function recoveryWords({ message, lostBytes, rule }: RecoveryNote): {
   return { headline, detail: `${message[0]?.toUpperCase() ?? ''}${message.slice(1)}.` };
 }
 
-/** `Refetching 41–97`; the end is unknown to a node that lost its whole memory until a leader has told it. */
+/** `Recovering 41–97`; the end is unknown to a node that lost its whole memory until a leader has told it. */
 export function refetchWords({ from, to }: { from: number; to: number }): string {
-  if (to === 0) return 'Hearing the other nodes out first';
-  return from >= to ? `Refetching ${count(to)}` : `Refetching ${count(from)}–${count(to)}`;
+  if (to === 0) return 'Waiting for the other nodes’ state';
+  return from >= to ? `Recovering ${count(to)}` : `Recovering ${count(from)}–${count(to)}`;
 }

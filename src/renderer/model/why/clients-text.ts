@@ -4,7 +4,6 @@ import type { FailoverFindings, FailoverGap } from '../../../../engine/analysis/
 import type { ElectionFacts } from '../../../../engine/analysis/timeline/election-facts.ts';
 import { spanWords } from '../text/episodes.ts';
 import { atPace, count } from '../text/format.ts';
-import { capital } from './election-steps.ts';
 import type { Context } from './explanation.ts';
 import { liesBefore } from './lying-disks.ts';
 
@@ -18,14 +17,14 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
     const loss = isLost ? 'disks have lost entries' : lies;
     const before =
       loss !== null
-        ? `${capital(loss)}, so a leader elected now might lack writes that were acknowledged.`
-        : 'Every write before was on a majority of the disks when it was acknowledged.';
-    return `No write is acknowledged at the moment. ${before}`;
+        ? `A leader elected now might lack acknowledged writes, because ${loss}.`
+        : 'Every earlier write was on disk on a majority of the nodes when it was acknowledged.';
+    return `Writes are currently unavailable. ${before}`;
   }
   const gap =
     measuredFrom === 'acknowledgement'
-      ? `For ${spanWords(gapMs)}${atPace(failover)} no write was acknowledged.`
-      : `From when the leader’s loss was known, no write could be acknowledged for about ${spanWords(gapMs)}${atPace(failover)}.`;
+      ? `No write was acknowledged for ${spanWords(gapMs)}${atPace(failover)}.`
+      : `After the loss of the leader was detected, no write could be acknowledged for about ${spanWords(gapMs)}${atPace(failover)}.`;
   const isIts = experiment?.stage === 'done' && experiment.failoverId === id;
   const waited = writes === undefined ? [] : waitedWords(writes);
   return [gap, ...waited, ...(isIts ? lossWords(experiment) : [])].join(' ');
@@ -33,22 +32,16 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
 
 function waitedWords({ done, unknown, failed = 0 }: NonNullable<FailoverGap['writes']>): readonly string[] {
   return [
-    ...(done === 0
-      ? []
-      : [`${many(done, 'write')} waited and ${done === 1 ? 'was' : 'were'} done after it.`]),
-    ...(unknown === 0
-      ? []
-      : [
-          `${many(unknown, 'write')} got no answer in time: nobody told whether ${unknown === 1 ? 'it is' : 'they are'} done.`,
-        ]),
-    ...(failed === 0 ? [] : [`${many(failed, 'request')} failed, and changed nothing.`]),
+    ...(done === 0 ? [] : [`${many(done, 'write')} waited and then succeeded.`]),
+    ...(unknown === 0 ? [] : [`${many(unknown, 'write')} timed out (outcome unknown).`]),
+    ...(failed === 0 ? [] : [`${many(failed, 'request')} failed without any effect.`]),
   ];
 }
 
 function lossWords({ acknowledged, lost, unknown }: FailoverFindings): readonly string[] {
-  const there = `${count(unknown.count)} got no answer, and ${count(unknown.written)} of them are there.`;
+  const there = `${count(unknown.count)} more timed out, of which ${count(unknown.written)} ${unknown.written === 1 ? 'was' : 'were'} committed.`;
   return [
-    `Of ${many(acknowledged, 'acknowledged write')} ${lost === 0 ? 'none was' : `${count(lost)} were`} lost.`,
+    `Acknowledged writes lost: ${count(lost)} of ${count(acknowledged)}.`,
     ...(unknown.count === 0 ? [] : [there]),
   ];
 }

@@ -96,7 +96,7 @@ function troubleSteps(
     const isOnDisk = other.faults.some(
       ({ nodeId, disk }) => disk.some(holdsUp) && candidates.includes(nodeId),
     );
-    const text = `Meanwhile, ${headlineOf(other).text}.${isOnDisk ? ' What a node asks or answers may wait for its disk before it leaves.' : ''}`;
+    const text = `Meanwhile: ${headlineOf(other).text}.${isOnDisk ? ' A node may have to wait for its disk before it sends a request or a response.' : ''}`;
     return {
       at: Math.max(firstAt, since),
       nodeId: null,
@@ -118,19 +118,19 @@ function removalSteps({ before, after, from }: Episode, context: Context): reado
       return [];
     const { term, fromIndex, toIndex } = item.event;
     if (term !== after.term) return [];
-    const [entries, they] =
+    const [entries, them] =
       fromIndex === toIndex
-        ? [`entry ${count(fromIndex)}`, 'it was']
-        : [`entries ${count(fromIndex)} to ${count(toIndex)}`, 'they were'];
+        ? [`entry ${count(fromIndex)}`, 'it']
+        : [`entries ${count(fromIndex)} to ${count(toIndex)}`, 'them'];
     const lies = liesBefore(from, context);
     const told =
       lies !== null
-        ? `A client may have been told that ${they} done: ${lies}.`
+        ? `A client may have received an acknowledgement for ${them}: ${lies}.`
         : broken === null || broken.to < from
-          ? `No client had been told that ${they} done.`
+          ? `No client had received an acknowledgement for ${them}.`
           : '';
     const text =
-      `${nodeName(item.nodeId)} heard of the new leader and removed ${entries}, which ${nodeName(after.leaderId)} did not have. ${told}`.trim();
+      `${nodeName(item.nodeId)} learned of the new leader and discarded ${entries}, which ${nodeName(after.leaderId)} did not have. ${told}`.trim();
     return [{ at: item.at, nodeId: null, text, rules: ['L4'] }];
   });
 }
@@ -146,8 +146,8 @@ function brokenSteps({ from, to }: Episode, context: Context): readonly Step[] {
   )
     return [];
   const lies = liesBefore(from, context);
-  const why = lies === null ? '' : ` Raft cannot keep it when disks lie, and ${lies}.`;
-  return [{ at: broken.to, nodeId: null, text: `A promise was broken: ${broken.message}.${why}`, rules: [] }];
+  const why = lies === null ? '' : ` Raft’s guarantees depend on a working fsync, and ${lies}.`;
+  return [{ at: broken.to, nodeId: null, text: `Safety violation: ${broken.message}.${why}`, rules: [] }];
 }
 
 /** The rules by which a node refuses everybody: it has lost entries or its memory, or is no member yet. */
@@ -163,7 +163,7 @@ function withoutVoteWords({ campaigns, votes }: ElectionFacts): string[] {
   const names = listed([...new Set(voters)].sort((left, right) => left - right).map(nodeName));
   return names === ''
     ? []
-    : [`${names} had lost entries, and could neither vote nor lead before they were back.`];
+    : [`${names} had lost entries and could not vote or be elected until those entries were restored.`];
 }
 
 /** The node that could have won instead: another candidate, or else a voter. Whoever was cut off, had no vote or was `unable`, could not. */
@@ -202,12 +202,12 @@ function questionOf(episode: Episode, facts: ElectionFacts, rival: NodeId | null
   if (after === null) {
     const asked = listed(facts.candidates.map(nodeName));
     if (to === null && !episode.isLost)
-      return `Why ${facts.candidates.length === 1 ? 'does' : 'do'} ${asked} ask for votes?`;
-    if (to === null && isHandingOver(episode, facts)) return 'Why do writes wait?';
-    if (before === null || to === null) return 'Why does nobody lead?';
+      return `Why ${facts.candidates.length === 1 ? 'is' : 'are'} ${asked} requesting votes?`;
+    if (to === null && isHandingOver(episode, facts)) return 'Why are writes blocked?';
+    if (before === null || to === null) return 'Why is there no leader?';
     return asked === ''
-      ? `Why does ${nodeName(before.leaderId)} lead on?`
-      : `Why did nobody let ${asked} lead?`;
+      ? `Why is ${nodeName(before.leaderId)} still the leader?`
+      : `Why did ${asked} not win an election?`;
   }
   const name = nodeName(after.leaderId);
   const others =
@@ -217,7 +217,7 @@ function questionOf(episode: Episode, facts: ElectionFacts, rival: NodeId | null
         ? ''
         : `, and not ${nodeName(rival)}`;
   return leadsStill(episode, context)
-    ? `Why does ${name} lead${others}?`
+    ? `Why is ${name} the leader${others}?`
     : `Why was ${name} elected${others}?`;
 }
 
@@ -239,8 +239,8 @@ function loyalIn({ campaigns }: ElectionFacts): string {
 /** Only with pre-votes does a node that misses its leader leave the term alone. */
 function termWords({ campaigns }: ElectionFacts): string {
   return campaigns.length > 0 && campaigns.every(({ preVote }) => preVote)
-    ? 'No new term begins before a majority misses it.'
-    : 'A leader does that when it hears of a later term.';
+    ? 'With PreVote, a new term starts only after a majority has lost contact with the leader.'
+    : 'A leader steps down when it receives a higher term.';
 }
 
 function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: Context): string {
@@ -249,37 +249,38 @@ function withoutWinner(episode: Episode, facts: ElectionFacts, { standstill }: C
   const leadsOn = to !== null && before !== null;
   const loyal = loyalIn(facts);
   if (leadsOn && loyal !== '' && facts.end?.how === 'silent')
-    return `${nodeName(before.leaderId)} still led, and that is why ${loyal} refused.`;
+    return `${nodeName(before.leaderId)} was still the leader, so ${loyal} rejected the request.`;
   const asked = listed(facts.candidates.map(nodeName));
   if (to === null && before !== null && !episode.isLost && standstill === null)
-    return `${asked} missed ${nodeName(before.leaderId)}, which has not stepped down. ${termWords(facts)}`;
+    return `${asked} lost contact with ${nodeName(before.leaderId)}, which has not stepped down. ${termWords(facts)}`;
   if (to === null && isHandingOver(episode, facts))
-    return 'A leader takes no writes while it hands over, so that its successor can catch up.';
+    return 'A leader accepts no writes during a leadership transfer, so that its successor can catch up.';
   if (leadsOn && asked === '') {
     const successor = failedSuccessorIn(episode);
     return successor === null
-      ? 'It was back before any running node had missed it for an election timeout.'
-      : `${nodeName(successor)} did not take over within an election timeout. A leader takes no writes while it waits for that, so it waits no longer.`;
+      ? 'The leader returned before the election timer of any running node expired.'
+      : `${nodeName(successor)} did not take over within an election timeout. The leader aborted the transfer, because it accepts no writes while a transfer is in progress.`;
   }
   const why = to === null && standstill !== null ? `: ${standstill.reason}` : '';
-  if (asked === '') return why === '' ? 'Nobody has asked for votes yet.' : `Nobody can be elected${why}.`;
+  if (asked === '')
+    return why === '' ? 'No node has requested votes yet.' : `No leader can be elected${why}.`;
   const isUntold = facts.campaigns.every(({ isForeign }) => isForeign);
   const isLate = facts.campaigns.some(
     ({ preVote, isRepeated, answers }) => !preVote && isRepeated && answers.some(({ granted }) => granted),
   );
   if (isLate && why === '')
-    return `${asked} asked for votes, and too few came back in time. A vote must reach the voter’s disk first, and then the candidate.`;
+    return `${asked} requested votes, but too few arrived in time. A voter must persist its vote before it sends it to the candidate.`;
   if (isAnswered && to === null && why === '')
-    return `${asked} asked for votes, and nobody has a majority yet.`;
-  if (isAnswered || isUntold) return `${asked} asked for votes, and too few said yes${why}.`;
-  return `${asked} asked for votes, and nobody ${to === null && why === '' ? 'has answered yet' : 'answered'}${why}.`;
+    return `${asked} requested votes, but no candidate has a majority yet.`;
+  if (isAnswered || isUntold) return `${asked} requested votes, but too few were granted${why}.`;
+  return `${asked} requested votes, but no node ${to === null && why === '' ? 'has responded yet' : 'responded'}${why}.`;
 }
 
 /** What decided between the two. */
 function decisive(winner: NodeId, rival: NodeId | null, facts: ElectionFacts): string {
   const { logEnds, campaigns, votes } = facts;
   if (isHandedTo(winner, facts)) {
-    return 'The leader handed over: it brought its successor level, then asked it to take over at once.';
+    return 'The leader transferred leadership: it brought its successor’s log up to date and then asked it to start an election immediately.';
   }
   const name = nodeName(winner);
   const short = votes.length === 0 ? withoutMajority(winner, campaigns) : null;
@@ -288,7 +289,7 @@ function decisive(winner: NodeId, rival: NodeId | null, facts: ElectionFacts): s
   const ahead = own === undefined || other === undefined ? 0 : compareLogs(own, other);
   const yielded =
     rival !== null && hasYielded(rival, winner, campaigns)
-      ? `Both asked at once, and ${nodeName(rival)} let ${name} go first`
+      ? `Both campaigned at the same time, and ${nodeName(rival)} yielded to ${name}`
       : null;
   if (rival !== null && own !== undefined && other !== undefined && ahead > 0) {
     const more = `had ${moreWords(own, other)}, which ${nodeName(rival)} lacked.`;
@@ -296,34 +297,35 @@ function decisive(winner: NodeId, rival: NodeId | null, facts: ElectionFacts): s
     const hasAsked = campaigns.some(({ candidate }) => candidate === rival);
     return hasAsked
       ? `${name} ${more}${otherRefusalWords(rival, campaigns)}`
-      : `${name} asked first, and ${more}`;
+      : `${name} campaigned first and ${more}`;
   }
   const failed = failedTerm(campaigns, votes);
-  if (failed !== null) return `${failed} ${name} was the first whose votes made a majority.`;
-  if (yielded !== null) return `${yielded}: their logs ended alike, and ${name} has the smaller number.`;
+  if (failed !== null) return `${failed} ${name} was the first to collect a majority.`;
+  if (yielded !== null)
+    return `${yielded}: their logs were equally up to date, and ${name} has the lower ID.`;
   const inVain = campaigns.filter(
     ({ candidate, answers, isForeign }) => candidate === winner && answers.length === 0 && !isForeign,
   );
   if (inVain.length > 2)
-    return `${name} asked again and again in vain, and was then the first whose votes made a majority.`;
+    return `${name} campaigned repeatedly without a response, and was then the first to collect a majority.`;
   if (rival === null || own === undefined || other === undefined)
     return votes.length === 0
-      ? 'These nodes do not tell why they voted as they did.'
-      : `${name} was the first to have the votes of a majority.`;
+      ? 'These nodes do not report the reasons for their votes.'
+      : `${name} was the first to collect a majority.`;
   if (ahead < 0 && votes.includes(rival))
     return `${nodeName(rival)} voted for it, although its own log was more up to date. Raft forbids that.`;
   const logs =
     ahead === 0
-      ? 'Both logs ended alike'
+      ? 'Both logs were equally up to date'
       : `${nodeName(rival)}’s log was more up to date, but a majority voted without it`;
   const first = campaigns.find(({ candidate }) => candidate === winner || candidate === rival);
   if (isFirst(winner, rival, campaigns))
-    return `${logs}, and ${name} ${first?.candidate === winner ? 'asked' : 'was heard'} first.`;
+    return `${logs}, and ${name} ${first?.candidate === winner ? 'campaigned' : 'reached a voter'} first.`;
   const heard = campaigns.filter(({ candidate, answers }) => candidate === rival && answers.length > 0);
   const refusal = refusalOf(rival, heard.slice(0, 1), votes);
   if (refusal === undefined || first?.candidate !== rival)
-    return `${logs}, and ${name} was the first to have a majority.`;
-  return `${logs}. ${nodeName(rival)} asked first, but ${nodeName(refusal.voter)} refused: ${refusal.reason}.`;
+    return `${logs}, and ${name} was the first to collect a majority.`;
+  return `${logs}. ${nodeName(rival)} campaigned first, but ${nodeName(refusal.voter)} rejected it: ${refusal.reason}.`;
 }
 
 /** Of a rival with a shorter log, when it was refused, but by nobody for that. */
@@ -331,7 +333,7 @@ function otherRefusalWords(rival: NodeId, campaigns: readonly Campaign[]): strin
   const refusal = refusalOf(rival, campaigns);
   const answers = campaigns.flatMap(({ candidate, answers }) => (candidate === rival ? answers : []));
   if (refusal?.rule !== 'E7' || answers.some(({ granted, rule }) => !granted && rule === 'E5')) return '';
-  return ` But ${nodeName(refusal.voter)} refused ${nodeName(rival)} for another reason: ${refusal.reason}.`;
+  return ` However, ${nodeName(refusal.voter)} rejected ${nodeName(rival)} for another reason: ${refusal.reason}.`;
 }
 
 /** Of another program's node that made itself leader, where answers are recorded and are no majority. */
@@ -341,7 +343,7 @@ function withoutMajority(winner: NodeId, campaigns: readonly Campaign[]): string
   const others = last.answers.flatMap(({ voter, granted }) => (granted ? nodeName(voter) : []));
   const had =
     others.length === 0 ? 'no vote but its own' : `only the votes of ${listed(['itself', ...others])}`;
-  return `The recording shows no majority for ${nodeName(winner)}: it had ${had}. Unless votes are missing here, Raft forbids it to lead.`;
+  return `The recording shows no majority for ${nodeName(winner)}: it had ${had}. Unless the recording omits votes, this violates Raft’s election rule.`;
 }
 
 /** In the last campaign that the rival began, if it had not lost that anyway. */
@@ -394,39 +396,42 @@ function otherwise(
   if ((ahead <= 0 && !isFirst(winner, rival, campaigns)) || (ahead < 0 && votes.includes(rival))) return null;
   const hasAsked =
     campaigns.find(({ candidate }) => candidate === winner || candidate === rival)?.candidate === rival;
-  const title = `Had ${rivals} ${hasAsked ? 'been heard' : 'asked'} first`;
+  const title = `If ${rivals} had ${hasAsked ? 'reached the voters' : 'campaigned'} first`;
   if (ahead === 0) {
     const both = own.index === 0 ? 'both logs were empty' : `both logs ended with entry ${count(own.index)}`;
-    const text = `${name} would have voted for it: ${both}. Their logs did not decide it.`;
-    return { title: hasYielded(rival, winner, campaigns) ? `Had ${rivals} asked alone` : title, text };
+    const text = `${name} would have voted for it: ${both}. The logs did not decide this election.`;
+    return {
+      title: hasYielded(rival, winner, campaigns) ? `If ${rivals} had been the only candidate` : title,
+      text,
+    };
   }
   if (ahead < 0) {
     return {
       title,
-      text: `${name} would have voted for it: ${rivals}’s log ${own.term === other.term ? 'had all that its own had, and more' : 'ended in a later term than its own'}.`,
+      text: `${name} would have voted for it: ${rivals}’s log ${own.term === other.term ? 'contained all of its entries and more' : 'ended in a later term than its own'}.`,
     };
   }
   const isOne = own.term === other.term && own.index - other.index === 1;
-  const [them, they] = isOne ? ['it', 'it is'] : ['them', 'they are'];
+  const them = isOne ? 'it' : 'them';
   // With as many as a majority without it, it was committed nowhere, if disks have kept what they synced.
   const lacking = [...logEnds.values()].filter((log) => log && compareLogs(other, log) >= 0).length;
   const hadLosses = campaigns.some(({ answers }) => answers.some(({ rule }) => hasLostEntries(rule)));
   const told =
     lacking < votes.length || facts.hadLies || hadLosses
-      ? `, though a client may have been told that ${they} done`
+      ? `, although a client may have received an acknowledgement for ${them}`
       : '';
-  const loss = `As leader ${rivals} would have removed ${them} from ${name}${told}.`;
+  const loss = `As leader, ${rivals} would have removed ${them} from ${name}${told}.`;
   if (isFirst(winner, rival, campaigns)) {
     return {
       title,
-      text: `${name} would have refused, for ${rivals} lacked ${moreWords(own, other)}. ${loss}`,
+      text: `${name} would have denied its vote, because ${rivals} lacked ${moreWords(own, other)}. ${loss}`,
     };
   }
   // It did ask first, and was refused.
   return {
     title: hasYielded(rival, winner, campaigns)
-      ? `Had ${rivals} gone on and won`
-      : `Had ${name} voted for ${rivals}`,
+      ? `If ${rivals} had continued and won`
+      : `If ${name} had voted for ${rivals}`,
     text: `${rivals} lacked ${moreWords(own, other)}. ${loss}`,
   };
 }

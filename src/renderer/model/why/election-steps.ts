@@ -13,6 +13,7 @@ import { nodeName } from '../text/appearance.ts';
 import { endWords, spanWords, troubleWords } from '../text/episodes.ts';
 import { sentenceOf } from '../text/events.ts';
 import { count, listed } from '../text/format.ts';
+import { reasonText } from '../text/reasons.ts';
 import type { Step } from './explanation.ts';
 
 const RULES_OF_ENDS: Partial<Record<LeaderEnd['how'], string>> = {
@@ -31,18 +32,18 @@ export function electionSteps(episode: Episode, facts: ElectionFacts): readonly 
       {
         at: cause.from,
         nodeId: null,
-        text: `${name} led term ${before.term}, and ${troubleWords(cause)}.`,
+        text: `${name}, the leader of term ${before.term}, ${troubleWords(cause)}.`,
         rules: [],
       },
       {
         at: end.toldAt,
         nodeId: null,
-        text: `${name} ${endWords(end, null)}, and stepped down.`,
+        text: `${name} ${endWords(end, null)} and stepped down.`,
         rules: ['E8'],
       },
     );
   } else if (before !== null && end !== null && (end.how !== 'silent' || cause?.kind === 'outage')) {
-    const text = `${nodeName(before.leaderId)} led term ${before.term}, and ${endWords(end, cause)}.`;
+    const text = `${nodeName(before.leaderId)}, the leader of term ${before.term}, ${endWords(end, cause)}.`;
     // A member elsewhere does not tell why.
     const rule = end.how === 'deposed' && end.reason === '' ? undefined : RULES_OF_ENDS[end.how];
     steps.push({ at: end.at, nodeId: null, text, rules: rule === undefined ? [] : [rule] });
@@ -61,8 +62,9 @@ export function electionSteps(episode: Episode, facts: ElectionFacts): readonly 
   if (after !== null && wonAt !== null) {
     const name = nodeName(after.leaderId);
     // Members of clusters elsewhere do not tell who voted for them.
-    const had = votes.length === 0 ? '' : ` had the votes of ${listed(votes.map(nodeName))}, a majority, and`;
-    const text = `${name}${had} led term ${after.term}.`;
+    const had =
+      votes.length === 0 ? '' : ` received a majority of the votes (${listed(votes.map(nodeName))}) and`;
+    const text = `${name}${had} became the leader of term ${after.term}.`;
     steps.push({ at: wonAt, nodeId: null, text, rules: ['E4'] });
   }
   return steps.sort((one, other) => one.at - other.at);
@@ -116,16 +118,16 @@ function campaignStep(campaign: Campaign, times: number, votes: readonly NodeId[
     times === 1
       ? ''
       : times === Number.POSITIVE_INFINITY || (times > 5 && answers.length === 0)
-        ? ' again and again'
+        ? ' repeatedly'
         : ` ${count(times)} times`;
   const upTo = !logEnd?.index ? '' : `, with a log up to entry ${count(logEnd.index)}`;
   const what = preVote
-    ? `asked${often} whether it could win term ${term}`
-    : `asked${often} for votes in term ${term}${upTo}`;
+    ? `requested pre-votes${often} for term ${term}`
+    : `requested votes${often} in term ${term}${upTo}`;
   const why = preVote
     ? whyAsked(name, times > 1 && reason.startsWith('no majority') ? '' : reason)
     : rule === 'E10'
-      ? `Told by the leader to take over, ${name}`
+      ? `At the leader’s request, ${name}`
       : name;
   const refusals = answers.filter(({ granted }) => !granted);
   const rules = [...(preVote ? [rule, 'E6'] : ['E5']), ...refusals.map((answer) => answer.rule)];
@@ -143,19 +145,18 @@ function gaveUpWords({ candidate, answers, gaveUp, isRepeated }: Campaign): stri
   if (gaveUp === null) return isRepeated ? ` ${inVainWords(nodeName(candidate), answers)}.` : '';
   const { reason, yieldedTo } = gaveUp;
   const why =
-    yieldedTo === null
-      ? reason.replace(/^heard/, 'it heard')
-      : `${nodeName(yieldedTo)} was asking too, and went first`;
-  return ` ${nodeName(candidate)} gave up before it had heard yes from a majority${why && `: ${why}`}.`;
+    yieldedTo === null ? reasonText(reason) : `${nodeName(yieldedTo)} was also campaigning and had priority`;
+  return ` ${nodeName(candidate)} stopped campaigning before it had a majority${why && `: ${why}`}.`;
 }
 
 function inVainWords(name: string, answers: readonly Answer[]): string {
   const granted = answers.filter((answer) => answer.granted);
   const lost = [...new Set(granted.flatMap(({ voter, isLost }) => (isLost ? nodeName(voter) : [])))];
-  if (lost.length > 0) return `What ${listed(lost)} said was lost on a cut link`;
+  if (lost.length > 0)
+    return `The ${lost.length === 1 ? 'response' : 'responses'} from ${listed(lost)} ${lost.length === 1 ? 'was' : 'were'} lost on a cut link`;
   const delayMs = Math.max(...granted.map((answer) => answer.delayMs));
-  if (delayMs < SOON_MS) return `That was no majority, or did not reach ${name} in time`;
-  return `${name} got no further before its time ran out: a slowed link held question and answer back for ${spanWords(delayMs)}`;
+  if (delayMs < SOON_MS) return `These votes were not a majority, or did not reach ${name} in time`;
+  return `${name} timed out: a slow link delayed the request and the response by ${spanWords(delayMs)}`;
 }
 
 /** A step has the time of its question. Answers that come later than this say so. */
@@ -167,33 +168,35 @@ function slowWords({ at, answers, preVote, isForeign }: Campaign): string {
   const last = firsts.at(-1);
   if (last === undefined || last.at - at <= SOON_MS) return '';
   const [whom, later] = [
-    firsts.length === 1 ? nodeName(last.voter) : 'the last of them',
+    firsts.length === 1 ? nodeName(last.voter) : 'the last voter',
     spanWords(last.at - at),
   ];
   // Other programs may record an answer only when it is back.
-  if (isForeign) return ` The answer of ${whom} is recorded ${later} later.`;
+  if (isForeign) return ` The response from ${whom} was recorded ${later} later.`;
   const rule =
     preVote || last.delayMs > 0
       ? ''
-      : ' A candidate sends it only when the new term is on its own disk, and the link takes its time too.';
-  return ` The question was taken up by ${whom} ${later} later.${rule}`;
+      : ' A candidate sends the request only after it has persisted the new term, and the network adds its own delay.';
+  return ` The request was processed by ${whom} ${later} later.${rule}`;
 }
 
-/** Up to the verb: `n1 heard from no leader for an election timeout and`. */
+/** The start of the sentence, up to the verb: `n1 reached its election timeout and`. */
 function whyAsked(name: string, reason: string): string {
   if (reason === '') return name;
-  if (reason === 'asked to campaign') return `${name} was ${reason} and`;
+  if (reason === 'asked to campaign') return `${name} was asked to start an election and`;
   if (reason.startsWith('no majority')) return `${name} tried again and`;
-  return reason.startsWith('heard') ? `${name} ${reason} and` : `${capital(reason)}: ${name}`;
+  if (reason.startsWith('heard from no leader')) return `${name} reached its election timeout and`;
+  return reason.startsWith('heard') ? `${name} ${reason} and` : `${capital(reasonText(reason))}, so ${name}`;
 }
 
 function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   const { answers, preVote } = campaign;
   // Other programs need not record every message.
-  if (answers.length === 0 && campaign.isForeign) return 'No answer is recorded.';
+  if (answers.length === 0 && campaign.isForeign) return 'No response was recorded.';
   if (answers.length === 0 && counted.length === 1) return 'It is the only voter.';
-  if (answers.length === 0 && campaign.isSlowed) return 'No answer came in time. Its links were slowed.';
-  if (answers.length === 0) return campaign.isAnsweredLate ? 'No answer came in time.' : 'Nobody answered.';
+  if (answers.length === 0 && campaign.isSlowed) return 'No response arrived in time. Its links were slow.';
+  if (answers.length === 0)
+    return campaign.isAnsweredLate ? 'No response arrived in time.' : 'No node responded.';
   const granted = answers.filter((answer) => answer.granted);
   const hasAgreed = ({ voter }: Answer) => granted.some((answer) => answer.voter === voter);
   const isLast = (answer: Answer) => answers.findLast(({ voter }) => voter === answer.voter) === answer;
@@ -202,31 +205,31 @@ function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   const isLate = ({ voter }: Answer) => !preVote && counted.length > 0 && !counted.includes(voter);
   granted.sort((one, other) => Number(isLate(one)) - Number(isLate(other)));
   const yes = together(granted, (answer, voters) => {
-    if (preVote) return `${listed(voters)} said yes.`;
+    if (preVote) return `${listed(voters)} granted the pre-vote.`;
     if (isLate(answer) && answer.isLost)
-      return `${listed(voters)} agreed as well, but that was lost on a cut link.`;
+      return `${listed(voters)} also voted for it, but the response was lost on a cut link.`;
     return isLate(answer)
-      ? `${listed(voters)} agreed as well, but others made a majority without that.`
+      ? `${listed(voters)} also voted for it, but other votes formed the majority first.`
       : voteWords(voters, answer, campaign);
   });
   const no = together(refused, (answer, voters) => {
     const [names, why] = [listed(voters), refusalWords(answer, campaign)];
     if (!hasAgreed(answer))
-      return `${names} refused: ${why}.${answer.isLost ? ' That was lost on a cut link.' : ''}`;
-    return isLast(answer) ? `Later ${names} refused: ${why}.` : `Before that ${names} had refused: ${why}.`;
+      return `${names} rejected the request: ${why}.${answer.isLost ? ' The response was lost on a cut link.' : ''}`;
+    return isLast(answer)
+      ? `Later, ${names} rejected the request: ${why}.`
+      : `Earlier, ${names} had rejected the request: ${why}.`;
   });
   return [...yes, ...no].join(' ');
 }
 
-/** The voter's own words would mislead here: they tell its belief as a fact, and "its log" is the candidate's. */
+/** Explains a rejected vote. Names the candidate, which the voter's recorded reason does not. */
 export function refusalWords(
   { rule, reason, logEnd: own }: Pick<Answer, 'rule' | 'reason' | 'logEnd'>,
   { candidate, logEnd, term }: Pick<Campaign, 'candidate' | 'logEnd' | 'term'>,
 ): string {
-  if (rule === 'E6') return `term ${term} had begun there already`;
-  // About itself a voter is not mistaken.
-  if (rule === 'E7') return reason.startsWith('it ') ? reason : `as far as was known there, ${reason}`;
-  if (rule !== 'E5' || !own || !logEnd || compareLogs(own, logEnd) <= 0) return reason;
+  if (rule === 'E6') return `the voter had already reached term ${term}`;
+  if (rule !== 'E5' || !own || !logEnd || compareLogs(own, logEnd) <= 0) return reasonText(reason);
   return behindWords(candidate, logEnd, own);
 }
 
@@ -259,13 +262,14 @@ function voteWords(
   if (logEnd.index === 0) return `${voted}.`;
   const [ends, has] =
     voters.length === 1 ? ['its own log ends', 'it has'] : ['their own logs end', 'they have'];
-  if (own.index === 0) return `${voted}: ${has} no entry yet, and so none that ${nodeName(candidate)} lacks.`;
+  if (own.index === 0)
+    return `${voted}: ${has} no entries yet, and therefore none that ${nodeName(candidate)} lacks.`;
   if (compareLogs(logEnd, own) === 0) return `${voted}: ${ends} with the same entry.`;
   if (own.term < logEnd.term) {
-    const theirs = `that of ${nodeName(candidate)} in term ${logEnd.term}`;
-    return `${voted}: ${ends} in term ${own.term}, ${theirs}.${own.index > logEnd.index ? ' The later term counts, not the length.' : ''}`;
+    const theirs = `and ${nodeName(candidate)}’s ends in term ${logEnd.term}`;
+    return `${voted}: ${ends} in term ${own.term}, ${theirs}.${own.index > logEnd.index ? ' The last term takes precedence over the length.' : ''}`;
   }
-  return `${voted}: ${ends} with entry ${count(own.index)}, so ${has} nothing that ${nodeName(candidate)} lacks.`;
+  return `${voted}: ${ends} with entry ${count(own.index)}, so ${has} no entry that ${nodeName(candidate)} lacks.`;
 }
 
 export function capital(text: string): string {

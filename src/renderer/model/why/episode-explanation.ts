@@ -27,25 +27,25 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
   const common = { steps: stepsOf(episode, context), otherwise: null, clients: null };
   if (outageBegin(episode) === 'start') {
     const answer =
-      'Each reads its log, connects to the others and waits for a leader. If none speaks, whoever has a vote asks for those of the others.';
-    return { ...common, question: `What did ${names} do first?`, answer };
+      'A starting node reads its log, connects to its peers and waits for a leader. If no leader contacts it, a voter starts an election.';
+    return { ...common, question: `What did ${names} do at startup?`, answer };
   }
   if (to !== null) return { ...common, ...howItEnded(episode, to, context) };
   if (away.length === 0) {
-    const answer = `A leader to follow${standstill === null ? '' : `, and there is none: ${standstill.reason}`}.`;
-    return { ...common, question: `What ${nodes.length === 1 ? 'does' : 'do'} ${names} wait for?`, answer };
+    const answer = `A restarted node waits for a leader to follow${standstill === null ? '' : `, and there is none: ${standstill.reason}`}.`;
+    return { ...common, question: `What ${nodes.length === 1 ? 'is' : 'are'} ${names} waiting for?`, answer };
   }
   const successor = whoTookOver(episode, context);
-  const isSilent = away.every((id) => states.get(id) === 'out of reach');
+  const isSilent = away.every((id) => states.get(id) === 'unreachable');
   if (isSilent && (successor === null || standstill !== null))
-    return { ...common, question: `What has become of ${names}?`, answer: silenceWords(context) };
+    return { ...common, question: `What happened to ${names}?`, answer: silenceWords(context) };
   if (standstill !== null) {
-    const answer = `A write must reach the disks of a majority, but ${standstill.reason}.`;
+    const answer = `A write must be on disk on a majority of the voters, but ${standstill.reason}.`;
     const otherwise = {
-      title: 'Had they acknowledged writes all the same',
-      text: 'The others, once they are back, could elect a leader that has never heard of them.',
+      title: 'If the remaining nodes acknowledged writes anyway',
+      text: 'The other nodes could return and elect a leader that does not have those writes.',
     };
-    return { ...common, question: `Why can nobody write without ${names}?`, answer, otherwise };
+    return { ...common, question: `Why are writes unavailable without ${names}?`, answer, otherwise };
   }
   return { ...common, ...(successor ?? whoLeadsWithout(names, context)) };
 }
@@ -53,9 +53,9 @@ export function explainOutage(episode: Episode, context: Context): Explanation {
 function silenceWords({ standstill }: Context): string {
   const writes =
     standstill === null
-      ? 'Writes go on either way, as long as a majority works together.'
-      : 'If all who are silent are down, no majority is left, and nobody can write.';
-  return `No answer comes here. That does not tell a member that is down from one that only this window cannot reach. ${writes}`;
+      ? 'In both cases, writes continue as long as a majority is connected.'
+      : 'If all unreachable members are down, the cluster has no quorum and cannot accept writes.';
+  return `This app receives no response. It cannot distinguish a member that is down from a member that only this app cannot reach. ${writes}`;
 }
 
 /** Null unless a leader was among them, and has been replaced. */
@@ -69,8 +69,8 @@ function whoTookOver(
     (cause?.id === episode.id || Math.abs(episode.from - (to ?? 0)) < NEAR_MS);
   const { before, after } = episodes.findLast((other) => other.after !== null && isIts(other)) ?? {};
   if (!before || !after) return null;
-  const answer = `${nodeName(after.leaderId)}${after.leaderId === before.leaderId ? ' itself' : ''}, in term ${after.term}.`;
-  return { question: `Who took over from ${nodeName(before.leaderId)}?`, answer };
+  const answer = `${nodeName(after.leaderId)} was ${after.leaderId === before.leaderId ? 're-elected' : 'elected'} in term ${after.term}.`;
+  return { question: `Which node took over from ${nodeName(before.leaderId)}?`, answer };
 }
 
 /** Of an outage that goes on while a majority is up. */
@@ -91,18 +91,22 @@ function whoLeadsWithout(
     (other) => other.to === null && outageStates(other).get(leaderId) === 'paused',
   );
   if (open === undefined && !isAway && (last === undefined || leadsStill(last, context))) {
-    const answer = 'A write is done when a majority has it on disk. Nobody waits for the others.';
+    const answer =
+      'A write commits when a majority has it on disk. The leader does not wait for the other nodes.';
     const otherwise = {
-      title: 'Had the leader gone instead',
-      text: 'As many would be left, a majority: if they reach each other, they elect one of themselves. Writes would stop until then.',
+      title: 'If the leader had failed instead',
+      text: 'A majority would still be running. If those nodes could reach each other, they would elect a new leader. Writes would pause until then.',
     };
-    return { question: `Why do writes go on without ${names}?`, answer, otherwise };
+    return { question: `Why do writes continue without ${names}?`, answer, otherwise };
   }
   const answer =
     open !== undefined && electionFacts(open).candidates.length > 0
-      ? 'The others are electing one of themselves. Writes wait until then.'
-      : 'Nobody has asked for votes yet: the others do when their connection to it breaks, or after an election timeout.';
-  const question = leaderId === 0 ? 'Who is going to lead?' : `Who takes over from ${nodeName(leaderId)}?`;
+      ? 'The remaining nodes are electing a new leader. Writes wait until the election ends.'
+      : 'No node has requested votes yet. A follower starts an election when its connection to the leader closes or its election timer expires.';
+  const question =
+    leaderId === 0
+      ? 'Which node will become the leader?'
+      : `Which node will take over from ${nodeName(leaderId)}?`;
   return { question, answer, otherwise: null };
 }
 
@@ -115,19 +119,19 @@ function howItEnded(
   const names = listed([...outageStates(episode).keys()].map(nodeName));
   const removed = listed(removedIn(episode).map(nodeName));
   if (removed !== '') {
-    const answer = `The others removed ${removed} from the members: nobody waits for a node that has left.`;
-    return { question: `What became of ${names}?`, answer };
+    const answer = `The cluster removed ${removed} from its configuration and no longer waits for ${removedIn(episode).length === 1 ? 'it' : 'them'}.`;
+    return { question: `What happened to ${names}?`, answer };
   }
-  const question = `How did ${names} come back?`;
-  const span = `${names} ${nodes.length === 1 ? 'was' : 'were'} away ${outageSpan(episode, to)}.`;
+  const question = `How did ${names} recover?`;
+  const span = `${names} ${nodes.length === 1 ? 'was' : 'were'} unavailable ${outageSpan(episode, to)}.`;
   const started = items.findLast((item) => item.source === 'node' && item.event.type === 'started');
   if (started?.source !== 'node' || started.event.type !== 'started' || nodes.length > 1)
     return { question, answer: span };
   const hasWon = episodes.some((other) => other.after?.leaderId === started.nodeId && other.to === to);
-  const then = hasWon ? 'was elected with that' : catchUpWords(started, to, episodes);
+  const then = hasWon ? 'was elected with that log' : catchUpWords(started, to, episodes);
   return {
     question,
-    answer: `${span} It had ${logWords(started.event.lastIndex)} on its disk, and ${then}.`,
+    answer: `${span} It had ${logWords(started.event.lastIndex)} on disk and ${then}.`,
   };
 }
 
@@ -139,9 +143,9 @@ function catchUpWords(started: FeedItem, backAt: number, episodes: readonly Epis
     if (item.source !== 'node' || item.event.type !== 'snapshotInstalled') continue;
     if (item.nodeId !== started.nodeId || item.at < started.at || item.at > backAt + CATCH_UP_MS) continue;
     const { from, index } = item.event;
-    return `got the snapshot of ${nodeName(from)} up to entry ${count(index)}: the entries that it lacked were in that log no more`;
+    return `received a snapshot from ${nodeName(from)} up to entry ${count(index)}, because that node had already compacted the missing entries`;
   }
-  return 'gets from its leader whatever it lacks';
+  return 'receives any missing entries from the leader';
 }
 
 export function explainFault(episode: Episode, context: Context): Explanation {
@@ -149,7 +153,7 @@ export function explainFault(episode: Episode, context: Context): Explanation {
   const links = faultyIn([episode], 'links');
   const ofLinks = `on ${listed(links)} links`;
   const where =
-    disks.length === 0 ? ofLinks : `with ${listed(disks)} disk${links.length === 0 ? '' : ` and ${ofLinks}`}`;
+    disks.length === 0 ? ofLinks : `on ${listed(disks)} disk${links.length === 0 ? '' : ` and ${ofLinks}`}`;
   const during = episodesDuring(episode, context);
   const isOfOthers = ({ nodes }: Episode) => nodes.some((id) => !episode.nodes.includes(id));
   const isAlone =
@@ -158,11 +162,12 @@ export function explainFault(episode: Episode, context: Context): Explanation {
   const rule =
     disks.length === 0 || isAlone || during.some(({ cause }) => cause?.id === episode.id)
       ? ''
-      : ' More than one node was in trouble, and a write waits until a majority has it on disk.';
+      : ' More than one node was affected, and a write waits until a majority has it on disk.';
   const { standstill } = context;
-  const now = episode.to === null && standstill !== null ? ` Writes wait now: ${standstill.reason}.` : '';
+  const now =
+    episode.to === null && standstill !== null ? ` Writes are now blocked: ${standstill.reason}.` : '';
   return {
-    question: `What came of the trouble ${where}?`,
+    question: `What was the effect of the fault ${where}?`,
     answer:
       liarsIn([episode]).length > 0
         ? lieOutcome(episode, context)
@@ -183,10 +188,10 @@ function faultyIn(episodes: readonly Episode[], where: 'disk' | 'links'): readon
 
 function lieOutcome({ from }: Episode, { broken }: Context): string {
   const rule =
-    'Nobody notices a sync that lies until the power is cut. Then writes can be gone that were acknowledged because of it.';
+    'An fsync that succeeds without writing goes unnoticed until a power cut. Writes that were acknowledged after such an fsync can then be lost.';
   return broken === null || broken.to < from
     ? rule
-    : `${rule} A promise was broken afterwards: ${broken.message}.`;
+    : `${rule} A safety violation followed: ${broken.message}.`;
 }
 
 function faultOutcome(episode: Episode, context: Context): string {
@@ -195,10 +200,14 @@ function faultOutcome(episode: Episode, context: Context): string {
   const effects = effectsOf(episode, context);
   if (effects.length > 0) return told(effects);
   const elections = episodesDuring(episode, context).filter(({ kind }) => kind === 'election');
-  if (elections.length > 0) return `It came together with something else. ${told(elections.slice(-1))}`;
+  if (elections.length > 0)
+    return `The fault overlapped with an election that had another cause. ${told(elections.slice(-1))}`;
   if (episode.to === null && context.standstill !== null) return 'No other leader has been elected.';
-  const so = episode.to === null ? 'So far it has brought no election' : 'It brought no election';
-  return `${so}: for that, a majority must miss its leader for a whole election timeout.`;
+  const so =
+    episode.to === null
+      ? 'The fault has not caused an election so far'
+      : 'The fault did not cause an election';
+  return `${so}. An election requires a majority to lose contact with the leader for a full election timeout.`;
 }
 
 /** Where a leader heard no majority any more, and another one was elected while the fault lasted. */
@@ -210,8 +219,8 @@ function deposed({ to: healedAt }: Episode, effects: readonly Episode[]): Explan
   const [old, next] = [nodeName(election.before.leaderId), nodeName(election.after.leaderId)];
   if (old === next || (healedAt !== null && healedAt <= (election.to ?? 0))) return null;
   return {
-    title: `Had ${old} gone on answering`,
-    text: `Its clients could have read what others had long changed through ${next}.`,
+    title: `If ${old} had kept serving clients`,
+    text: `Its clients could have read stale values that other clients had already overwritten through ${next}.`,
   };
 }
 
@@ -222,18 +231,18 @@ export function explainMembers(episode: Episode): Explanation {
 }
 
 const ONE_IS_SAFE =
-  'With one node more or less, any majority of the old members shares a node with any majority of the new ones (thesis §4.1).';
+  'When a single voter is added or removed, every majority of the old configuration overlaps every majority of the new one (thesis §4.1).';
 const SEVERAL_ARE_NOT =
-  'With several in one step, a majority of the old members and one of the new ones could decide apart from each other.';
+  'If several voters changed in one step, the old and the new configuration could form two disjoint majorities.';
 const BOTH_ARE_ASKED =
-  'Nodes learn of a change one after the other, so for a while the old members and the new ones are both asked.';
+  'Nodes learn of a change at different times, so during joint consensus every decision needs a majority of both the old and the new voters.';
 
 function membersWords(episode: Episode): Pick<Explanation, 'question' | 'answer' | 'otherwise'> {
   const { joined, isUndone } = memberChangeIn(episode);
   if (isUndone) {
     const answer =
-      'Its entry was not committed, and a later leader had another in its place. A node goes by the newest configuration in its log, so the one before is in force again.';
-    return { question: 'Why did the members not change?', answer, otherwise: null };
+      'The configuration entry was not committed, and a later leader overwrote it. A node uses the latest configuration in its log, so the previous configuration is in effect again.';
+    return { question: 'Why was the membership change rolled back?', answer, otherwise: null };
   }
   // etcd takes one step. Of members that are only asked, the step in between may have been missed.
   const joints = episode.items
@@ -243,28 +252,28 @@ function membersWords(episode: Episode): Pick<Explanation, 'question' | 'answer'
     .filter(({ votersOutgoing }) => votersOutgoing.length > 0);
   const wasJoint = joints.length > 0;
   if (joined.length > 0) {
-    const text = 'Writes that need its vote would have waited until it had the whole log.';
+    const text = 'Writes that needed its acknowledgement would have waited until it had caught up.';
     return {
-      question: 'Why does a new node not vote at once?',
-      answer: `Whoever is new gets the log first, and then its vote.${wasJoint ? ` ${BOTH_ARE_ASKED}` : ''}`,
-      otherwise: { title: 'Had it voted at once', text },
+      question: 'Why does a new node not vote immediately?',
+      answer: `A new node joins as a learner, and becomes a voter after it has caught up.${wasJoint ? ` ${BOTH_ARE_ASKED}` : ''}`,
+      otherwise: { title: 'If it had become a voter immediately', text },
     };
   }
   if (!wasJoint) {
-    const answer = `A change is an entry of the log, and one is under way at a time. ${ONE_IS_SAFE}`;
-    const otherwise = { title: 'Had several changed at once', text: SEVERAL_ARE_NOT };
-    return { question: 'How can the members change while they work?', answer, otherwise };
+    const answer = `A membership change is a log entry, and only one can be in progress at a time. ${ONE_IS_SAFE}`;
+    const otherwise = { title: 'If several voters had changed in one step', text: SEVERAL_ARE_NOT };
+    return { question: 'How can membership change while the cluster is running?', answer, otherwise };
   }
   const isOneByOne = joints.every(({ voters, votersOutgoing }) => votersOutgoing.length - voters.length <= 1);
   const text = isOneByOne
-    ? `Here that would have been safe too. ${ONE_IS_SAFE} ${SEVERAL_ARE_NOT}`
+    ? `In this case, that would also have been safe. ${ONE_IS_SAFE} ${SEVERAL_ARE_NOT}`
     : SEVERAL_ARE_NOT;
   const isSeveral = new Set(joints.map(({ voters }) => String(voters))).size > 1;
   const otherwise = {
-    title: isSeveral ? 'Had each change taken one step' : 'Had they changed in one step',
+    title: isSeveral ? 'If each change had taken one step' : 'If the change had taken one step',
     text,
   };
-  return { question: 'Why do the members change in two steps?', answer: BOTH_ARE_ASKED, otherwise };
+  return { question: 'Why does a membership change take two steps?', answer: BOTH_ARE_ASKED, otherwise };
 }
 
 function effectsOf(episode: Episode, { episodes }: Context): readonly Episode[] {

@@ -25,37 +25,37 @@ export function explainEvent(item: FeedItem): Explanation | null {
 function questionOf(name: string, event: FeedEvent): string | null {
   switch (event.type) {
     case 'roleChanged':
-      if (event.from === 'leader') return `Why did ${name} stop leading?`;
+      if (event.from === 'leader') return `Why did ${name} step down?`;
       return event.leaderId === 0
-        ? `Why did ${name} give up asking?`
+        ? `Why did ${name} stop campaigning?`
         : `Why does ${name} follow ${nodeName(event.leaderId)}?`;
     case 'electionStarted':
       return event.preVote
-        ? `Why did ${name} ask whether it could win?`
-        : `Why did ${name} begin term ${event.term}?`;
+        ? `Why did ${name} request pre-votes?`
+        : `Why did ${name} start term ${event.term}?`;
     case 'voteCast': {
       const candidate = nodeName(event.candidate);
-      if (!event.granted) return `Why did ${name} refuse ${candidate}?`;
+      if (!event.granted) return `Why did ${name} reject ${candidate}?`;
       return event.preVote
-        ? `Why did ${name} say yes to ${candidate}?`
+        ? `Why did ${name} grant its pre-vote to ${candidate}?`
         : `Why did ${name} vote for ${candidate}?`;
     }
     case 'leaderChanged':
       return event.leaderId === 0 ? null : `Why does ${name} follow ${nodeName(event.leaderId)}?`;
     case 'quorumLost':
-      return `Why did ${name} stop leading?`;
+      return `Why did ${name} step down?`;
     case 'logTruncated':
-      return `Why did ${name} remove entries?`;
+      return `Why did ${name} replace log entries?`;
     case 'recovery':
       return `What did ${name} find on its disk?`;
     case 'diskFailed':
-      return `Why did ${name} end when its disk failed?`;
+      return `Why did ${name} exit when its disk failed?`;
     case 'snapshotTaken':
       return `Why does ${name} take snapshots?`;
     case 'snapshotInstalled':
-      return `Why did ${name} get a snapshot, and not the entries?`;
+      return `Why did ${name} receive a snapshot instead of entries?`;
     case 'snapshotFailed':
-      return `What was lost with ${name}’s snapshot?`;
+      return `Did ${name} lose data when its snapshot failed?`;
     case 'alarmRaised':
       return `What does it mean that ${alarmSentence(event.alarm, name)}?`;
     default:
@@ -71,10 +71,10 @@ function answerOf(name: string, event: FeedEvent): string | null {
     return `${capital(refusalWords(event, { ...event, logEnd: event.candidateLogEnd }))}.`;
   const { candidate, candidateLogEnd, logEnd } = event;
   if (candidateLogEnd === undefined || logEnd === undefined)
-    return 'The recording does not tell where both logs ended.';
-  return `${nodeName(candidate)}’s log ended with ${entryWords(candidateLogEnd)}, ${name}’s with ${entryWords(logEnd)}.`;
+    return 'The recording does not include the last entry of both logs.';
+  return `${nodeName(candidate)}’s log ${logEndText(candidateLogEnd)}, and ${name}’s ${logEndText(logEnd)}.`;
 }
 
-function entryWords({ index, term }: LogEnd): string {
-  return index === 0 ? 'nothing' : `entry ${count(index)} of term ${term}`;
+function logEndText({ index, term }: LogEnd): string {
+  return index === 0 ? 'was empty' : `ended with entry ${count(index)} of term ${term}`;
 }

@@ -11,7 +11,7 @@ export function explain({ episode, item }: Question, context: Context): Explanat
   const whole = explainEpisode(episode, context);
   const resumed = episode.items.findLast(({ isAfterGap }) => isAfterGap);
   if (whole === null || resumed === undefined) return whole;
-  const text = 'Up to here it went on like that: many repeats are left out.';
+  const text = 'The same events repeated until this point and are omitted.';
   const steps = [{ at: resumed.at, nodeId: null, text, rules: [] }, ...whole.steps];
   return { ...whole, steps: steps.sort((left, right) => left.at - right.at) };
 }

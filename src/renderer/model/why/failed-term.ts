@@ -18,7 +18,7 @@ export function failedTerm(campaigns: readonly Campaign[], votes: readonly NodeI
   const failed = elections.filter((other) => other.term === term);
   const first = `In term ${term} ${whyNobodyWon(failed, votes.length)}`;
   const more = terms.length - 2;
-  return `${first}${more === 0 ? '' : `, and ${many(more, 'further term')} brought no leader either`}.`;
+  return `${first}${more === 0 ? '' : `, and ${many(more, 'further term')} also ended without a leader`}.`;
 }
 
 /** `enough`: so many votes are a majority; 0 when that is unknown. */
@@ -33,7 +33,10 @@ function whyNobodyWon(ofOneTerm: readonly Campaign[], enough: number): string {
     return `a majority voted for ${nodeName(chosen.candidate)}, but too few votes reached it in time`;
   }
   const refusers = only.answers.flatMap(({ voter, granted }) => (granted ? [] : nodeName(voter)));
-  if (refusers.length > 0) return `${names[0]} got no majority, and was refused by ${listed(refusers)}`;
+  if (refusers.length > 0)
+    return `${names[0]} did not reach a majority and was rejected by ${listed(refusers)}`;
   // Another program need not record the answers.
-  return only.isForeign ? `${names[0]} got no majority` : `too few votes reached ${names[0]} in time`;
+  return only.isForeign
+    ? `${names[0]} did not reach a majority`
+    : `too few votes reached ${names[0]} in time`;
 }

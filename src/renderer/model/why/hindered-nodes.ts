@@ -59,9 +59,9 @@ export function hinderedWords({ full, hung }: Hindered): string[] {
   const whose = (ids: readonly NodeId[]) => listed(ids.map((id) => `${nodeName(id)}’s`));
   return [
     full.length > 0 &&
-      `Meanwhile ${whose(full)} ${full.length === 1 ? 'disk was' : 'disks were'} full: such a node does not ask for votes, and its own vote waits until there is room.`,
+      `Meanwhile, ${whose(full)} ${full.length === 1 ? 'disk was' : 'disks were'} full. A node with a full disk does not campaign, and cannot vote until space is available.`,
     hung.length > 0 &&
-      `Meanwhile ${whose(hung)} ${hung.length === 1 ? 'disk' : 'disks'} hung: such a node cannot be elected, and its own vote does not leave it before it is synced.`,
+      `Meanwhile, ${whose(hung)} ${hung.length === 1 ? 'disk was' : 'disks were'} stalled. A node with a stalled disk cannot be elected, and cannot send its vote until fsync returns.`,
   ].filter((words) => words !== false);
 }
 
@@ -85,10 +85,10 @@ export function cutOffWords(episode: Episode, facts: ElectionFacts, rival: NodeI
   const missed = rival === null || apart.includes(rival) ? [] : cutVoters(rival, episode, facts);
   return [
     apart.length > 0 &&
-      `${listed(apart.map(nodeName))} ${apart.length === 1 ? 'was' : 'were'} cut off from all who voted.`,
+      `${listed(apart.map(nodeName))} ${apart.length === 1 ? 'was' : 'were'} partitioned from every node that voted.`,
     rival !== null &&
       missed.length > 0 &&
-      `${nodeName(rival)} was cut off from ${listed(missed.map(nodeName))}.`,
+      `${nodeName(rival)} was partitioned from ${listed(missed.map(nodeName))}.`,
   ].filter((words) => words !== false);
 }
 

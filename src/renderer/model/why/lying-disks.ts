@@ -14,7 +14,7 @@ export function liarsIn(episodes: readonly Episode[]): readonly NodeId[] {
   return [...new Set(ids)].sort((left, right) => left - right);
 }
 
-/** Why acknowledged writes may be gone, if disks had lied by then: `n1’s disk had called writes synced that were not`. */
+/** Why acknowledged writes may be gone, if disks had lied by then: `fsync had succeeded without writing on n1`. */
 export function liesBefore(at: number, { episodes }: Context): string | null {
   // What older lies did has shown in the election that followed on them.
   const since = episodes.findLast(({ after, to }) => after !== null && (to ?? at) < at)?.to ?? 0;
@@ -22,6 +22,5 @@ export function liesBefore(at: number, { episodes }: Context): string | null {
     episodes.filter(({ kind, from, to }) => kind === 'fault' && from <= at && (to ?? at) >= since),
   );
   if (liars.length === 0) return null;
-  const disks = liars.length === 1 ? 'the disk' : 'the disks';
-  return `${disks} of ${listed(liars.map(nodeName))} had called writes synced that were not`;
+  return `fsync had succeeded without writing on ${listed(liars.map(nodeName))}`;
 }

@@ -2,7 +2,9 @@
 // can name is here.
 
 export interface RuleText {
-  /** Two or three plain sentences. */
+  /** The name under which the window shows the rule. */
+  name: string;
+  /** At most four sentences. */
   says: string;
   /** Where it comes from; null: it is Quorumlab's own. */
   source: { work: Work; section: string; title: string } | null;
@@ -23,160 +25,197 @@ function of(work: Work, section: string, title: string): NonNullable<RuleText['s
 
 const ELECTIONS = {
   E1: {
-    says: 'Terms number the elections, and a node’s term only rises. Whoever hears of a later term takes it over and follows; a message of an older term changes nothing, and its sender is told the later one. So a leader that was away learns from the first answer that its time is over.',
+    name: 'Terms',
+    says: 'Terms number the elections, and a node’s term never decreases. A node that receives a higher term adopts it and becomes a follower. A message with a lower term has no effect, and the reply carries the current term. A stale leader therefore steps down at the first reply that it receives.',
     source: of('paper', '§5.1', 'Raft basics'),
   },
   E2: {
-    says: 'A node that hears from no leader for an election timeout asks for votes. Every node draws its timeout at random, and anew each time: so one is usually first, and has won before the others begin.',
+    name: 'Randomized election timeouts',
+    says: 'A node that does not hear from a leader within its election timeout starts an election. Each node picks a new random timeout every time, so one node usually times out first and wins before the others start.',
     source: of('paper', '§5.2', 'Leader election'),
   },
   E3: {
-    says: 'A node votes once a term, for whoever asks first and may have its vote. The vote is on disk before anybody hears of it, so that a restart cannot give it a second one. Two majorities always share a node, and that one voted once: no term has two leaders.',
+    name: 'One vote per term',
+    says: 'A node votes at most once per term, for the first eligible candidate that asks. It persists the vote before it replies, so it cannot vote again after a restart. Any two majorities share a node, so a term has at most one leader.',
     source: of('paper', '§5.2', 'Leader election'),
   },
   E4: {
-    says: 'Whoever has the votes of a majority leads the term, and nobody else does. It tells all others at once, and they follow it.',
+    name: 'Majority vote',
+    says: 'A candidate becomes the leader of a term only when a majority has voted for it. It immediately notifies the other nodes, which become its followers.',
     source: of('paper', '§5.2', 'Leader election'),
   },
   E5: {
-    says: 'A node votes only for a candidate whose log is at least as up-to-date as its own. The log whose last entry has the later term is ahead; with equal terms, the longer one. What was acknowledged is on a majority, and one of that majority is among any majority of voters: it refuses whoever lacks the entry.',
+    name: 'Election restriction',
+    says: 'A node votes only for a candidate whose log is at least as up to date as its own. The log whose last entry has the higher term is more up to date; if the terms are equal, the longer log is. An acknowledged entry is stored on a majority, so every majority of voters includes a node that rejects a candidate without that entry.',
     source: of('paper', '§5.4.1', 'Election restriction'),
   },
   E6: {
-    says: 'Before a node raises its term it asks whether the others would vote for it. That changes nothing anywhere. Only with a majority of yes does the real election begin, so a node that was cut off does not come back with a high term and unseat a leader that is well.',
+    name: 'PreVote',
+    says: 'Before a node increments its term, it asks whether the other nodes would vote for it. This request changes no state. The election starts only if a majority agrees, so a partitioned node cannot return with a higher term and depose a healthy leader.',
     source: of('thesis', '§9.6', 'Preventing disruptions when a server rejoins the cluster'),
   },
   E7: {
-    says: 'Whoever leads, or has just heard from a leader, helps nobody else into office. One node with a bad link cannot take a working leader away from all others.',
+    name: 'Leader stickiness',
+    says: 'The leader, and any node that has recently heard from it, rejects vote requests. A single node with a faulty link therefore cannot depose a working leader.',
     source: of('thesis', '§4.2.3', 'Disruptive servers'),
   },
   E8: {
-    says: 'A leader that hears from no majority for an election timeout steps down. It could not have anything acknowledged anyway, and its clients learn that they must look elsewhere.',
+    name: 'Check quorum',
+    says: 'A leader steps down if it does not hear from a majority within an election timeout. It could not commit any writes in that state, and stepping down lets its clients look for another leader.',
     source: of('thesis', '§6.2', 'Routing requests to the leader'),
   },
   E9: {
-    says: 'When a process dies, the system closes its connections at once. A follower that loses the connection to its leader does not wait out its timeout; the others line up by their numbers and ask a little later each, so that they do not split the votes.',
+    name: 'Fast failure detection',
+    says: 'When a process exits, the operating system closes its connections immediately. A follower that loses its connection to the leader does not wait for its election timeout. The followers campaign in order of node ID, each slightly later than the previous one, to avoid a split vote.',
     source: null,
   },
   E10: {
-    says: 'A leader can hand over. It takes no more writes, brings its successor level, and tells it to ask for votes at once. If that fails within an election timeout, it leads on.',
+    name: 'Leadership transfer',
+    says: 'To transfer leadership, the leader stops accepting writes, brings its successor’s log up to date and asks it to start an election immediately. If the transfer does not complete within an election timeout, the leader aborts it and resumes.',
     source: of('thesis', '§3.10', 'Leadership transfer extension'),
   },
   E11: {
-    says: 'A node whose disk lost entries might help a leader into office that lacks them too. So it neither votes nor asks for votes until everything that it may have acknowledged is back, or it has caught up with the leader of a later term.',
+    name: 'No vote after log loss',
+    says: 'A node that has lost entries could help elect a leader that also lacks them. It therefore does not vote or campaign until it has recovered every entry that it may have acknowledged, or has caught up with the leader of a later term.',
     source: of('recovery', '', 'Protocol-aware recovery'),
   },
   E12: {
-    says: 'Two nodes that ask at the same moment would take votes from each other, and perhaps neither would win. The one with the more up-to-date log goes first, or with equal logs the one with the smaller number; the other gives up and votes for it.',
+    name: 'Candidate tie-break',
+    says: 'Two nodes that campaign at the same time could split the vote. The node with the more up-to-date log has priority; if the logs are equal, the node with the lower ID does. The other node stops campaigning and votes for it.',
     source: null,
   },
   E14: {
-    says: 'A node whose folder was emptied may have voted, and may have held entries that are committed only because it had them. It takes its term from the others, and has no vote until it has everything back that was committed when its loss was noticed.',
+    name: 'No vote after a wipe',
+    says: 'A node whose data directory was wiped may have voted before, and its copies may have been needed to commit entries. It learns the term from the other nodes. It does not vote until it has recovered every entry that was committed when the loss was detected.',
     source: null,
   },
   R6: {
-    says: 'With lease reads, whoever answers a leader’s heartbeat promises to help nobody else into office for the smallest election timeout. So meanwhile the leader may answer reads without asking anybody first.',
+    name: 'Leader lease',
+    says: 'With lease reads, a node that acknowledges a heartbeat does not vote for another candidate during the minimum election timeout. The leader can serve reads during that time without contacting the other nodes.',
     source: null,
   },
 } as const satisfies Record<string, RuleText>;
 
 const LOGS = {
   C2: {
-    says: 'A write is acknowledged when a majority of the voters have it on disk. Whatever minority fails then, somebody who is left has it.',
+    name: 'Majority commit',
+    says: 'A write is acknowledged when a majority of the voters have it on disk. If any minority then fails, at least one remaining node has the write.',
     source: of('paper', '§5.3', 'Log replication'),
   },
   L4: {
-    says: 'Where a follower has another entry than its leader at the same place, that entry and all behind it are removed, and the leader’s take their place. As long as disks keep what they have synced, it never happens to a committed entry: no client had been told that what is removed was done.',
+    name: 'Log conflict repair',
+    says: 'If a follower’s entry conflicts with the leader’s entry at the same index, the follower deletes that entry and all later ones, and appends the leader’s entries. As long as disks retain fsynced data, this never affects a committed entry, so no client has received an acknowledgement for a deleted entry.',
     source: of('paper', '§5.3', 'Log replication'),
   },
   L12: {
-    says: 'Raft takes entries with the same index and term for the same, which holds as long as no disk forgets and nobody puts back old files. So a follower also compares a checksum of all that it has applied with its leader’s. If they differ, it follows that leader no further and answers no client. The majority that agrees goes on.',
+    name: 'Divergence detection',
+    says: 'Raft assumes that entries with the same index and term are identical, which holds unless a disk loses data or old files are restored. A follower therefore also compares a checksum of its applied entries with the leader’s. If the checksums differ, it stops following that leader and stops serving clients. The majority that agrees continues.',
     source: null,
   },
   S1: {
-    says: 'A log cannot grow for ever. From time to time a node writes its whole state to a file, and then needs the entries before it no more. The file counts once it is complete and on disk.',
+    name: 'Log compaction',
+    says: 'A log cannot grow without limit. A node periodically writes its entire state to a snapshot, after which it no longer needs the entries that the snapshot covers. A snapshot takes effect only when it is complete and on disk.',
     source: of('paper', '§7', 'Log compaction'),
   },
   S2: {
-    says: 'A snapshot that fails half-way changes nothing: the log is still there, and so is the snapshot before.',
+    name: 'Atomic snapshots',
+    says: 'A snapshot that fails partway has no effect: the log and the previous snapshot remain intact.',
     source: null,
   },
   S3: {
-    says: 'A damaged snapshot is put aside and neither used nor sent. The one before it and the log behind it give the same state.',
+    name: 'Corrupt snapshots',
+    says: 'A node sets a corrupt snapshot aside and never loads or sends it. The previous snapshot and the log entries after it produce the same state.',
     source: null,
   },
   S8: {
-    says: 'A follower that needs entries which its leader has already compacted gets the leader’s snapshot instead. It replaces the follower’s log only when it holds more than the follower knows to be committed.',
+    name: 'InstallSnapshot',
+    says: 'If a follower needs entries that the leader has already compacted, the leader sends its snapshot instead. The snapshot replaces the follower’s log only if it extends beyond the follower’s commit index.',
     source: of('paper', 'figure 13', 'InstallSnapshot'),
   },
   W1: {
-    says: 'What a node once said to be on disk is there after every crash: its entries, its term and its vote. An empty folder says nothing, so a node that finds one does not pretend to remember.',
+    name: 'Persistent state',
+    says: 'The entries, term and vote that a node has reported as durable survive any crash. An empty data directory holds no record of them, so a node that starts with one makes no assumptions about its past state.',
     source: of('paper', 'figure 2', 'State'),
   },
   W7: {
-    says: 'The last write before a crash may be on disk in part. Unless the disk lied about its sync, it was acknowledged to nobody, so it is cut off as a whole, and the log ends where it was whole.',
+    name: 'Torn writes',
+    says: 'The last write before a crash may be only partly on disk. Unless fsync reported a false success, that write was never acknowledged. The node discards all of it and truncates the log to the last intact record.',
     source: null,
   },
   W8: {
-    says: 'Damage with whole entries behind it is no torn last write: something that was on disk has changed. What is before it is kept, and everything that may have been acknowledged is fetched from the others before this node votes again.',
+    name: 'Log corruption',
+    says: 'A damaged record that is followed by intact records is not a torn write: data that was already on disk has changed. The node keeps the entries before the damage. It recovers every entry that it may have acknowledged from the other nodes before it votes again.',
     source: of('recovery', '', 'Protocol-aware recovery'),
   },
   W9: {
-    says: 'Files of a later version or of another cluster are never guessed at. They are refused or put aside.',
+    name: 'Unrecognized files',
+    says: 'A node never tries to interpret files from a later version or another cluster. It rejects them or sets them aside.',
     source: null,
   },
   W10: {
-    says: 'After a failed sync nobody can tell what is on disk: the system may have thrown the data away and report success the next time. So the process ends, and the next one reads what is really there.',
+    name: 'Exit on fsync failure',
+    says: 'After a failed fsync, the contents of the disk are unknown: the operating system may have discarded the data and may report success on the next call. The process therefore exits, and reads the actual contents when it restarts.',
     source: of('fsync', '', 'fsync failures'),
   },
 } as const satisfies Record<string, RuleText>;
 
 const MEMBERS = {
   M1: {
-    says: 'The members stand in the log like everything else. A node goes by the newest list in its log, whether that is committed yet or not; if the entry is replaced, the list before it counts again.',
+    name: 'Configuration entries',
+    says: 'The cluster configuration is stored in the log. A node uses the latest configuration in its log, whether or not it is committed. If that entry is overwritten, the previous configuration takes effect again.',
     source: of('paper', '§6', 'Cluster membership changes'),
   },
   M2: {
-    says: 'Nodes learn of a change one after the other, and must never form two majorities that know nothing of each other. So in between, everything needs a majority of the old voters and one of the new ones. Only when that is committed do the new ones decide alone.',
+    name: 'Joint consensus',
+    says: 'Nodes learn of a membership change at different times, and must never form two disjoint majorities. During the transition, every decision needs a majority of the old voters and a majority of the new voters. The new voters decide alone only after the joint configuration is committed.',
     source: of('paper', '§6', 'Cluster membership changes'),
   },
   M3: {
-    says: 'One change of members at a time, and none before the leader has had an entry of its own term committed. Otherwise two leaders could each change the members from another beginning.',
+    name: 'One change at a time',
+    says: 'Only one membership change can be in progress, and a leader cannot start one until it has committed an entry of its own term. Otherwise, two leaders could make changes based on different configurations.',
     source: of('thesis', '§4.1', 'Safety'),
   },
   M5: {
-    says: 'Whoever is new gets a vote only when it has the log on disk. Until then every write would wait for a member that cannot help.',
+    name: 'Learners catch up first',
+    says: 'A new node becomes a voter only after it has the log on disk. Otherwise, writes could wait for a voter that cannot acknowledge them yet.',
     source: of('thesis', '§4.2.1', 'Catching up new servers'),
   },
   M6: {
-    says: 'A leader that is being removed leads until the change is committed, without counting itself. Then it asks the best of the others to take over, and steps down.',
+    name: 'Removing the leader',
+    says: 'A leader that is being removed continues to lead, without counting itself in majorities, until the change is committed. It then asks the most up-to-date voter to take over, and steps down.',
     source: of('paper', '§6', 'Cluster membership changes'),
   },
   M7: {
-    says: 'A node that has left asks for no more votes once it knows that the change is committed, and gets none from anybody who knows it.',
+    name: 'Removed nodes',
+    says: 'A removed node stops campaigning once it knows that its removal is committed. Nodes that know of the removal do not vote for it.',
     source: of('paper', '§6', 'Cluster membership changes'),
   },
   M8: {
-    says: 'A change that would leave nobody to vote, or no majority that is up, is refused: nobody could take it back.',
+    name: 'Quorum-preserving changes',
+    says: 'The leader rejects a change that would leave no voters or no running majority, because the cluster could not undo it.',
     source: null,
   },
   M9: {
-    says: 'A new node follows whoever leads and votes for nobody until it has been taken in. A number that has left is never used again, for its earlier votes may still count.',
+    name: 'New node IDs',
+    says: 'A new node follows any leader, and does not vote until it has been added to the cluster. The ID of a removed node is never reused, because its earlier votes may still count.',
     source: null,
   },
 } as const satisfies Record<string, RuleText>;
 
 export const RULE_TEXTS: Readonly<Record<string, RuleText>> = { ...ELECTIONS, ...LOGS, ...MEMBERS };
 
-/** `E5 · §5.4.1`; a rule of our own is its number alone. */
+/** `Election restriction, §5.4.1`. A section without a prefix is one of the Raft paper. Returns an unknown ID unchanged. */
 export function ruleLabel(rule: string): string {
-  const section = RULE_TEXTS[rule]?.source?.section ?? '';
-  return section === '' ? rule : `${rule} · ${section}`;
+  const text = RULE_TEXTS[rule];
+  if (text === undefined) return rule;
+  const { name, source } = text;
+  if (source === null || source.section === '') return name;
+  return `${name}, ${source.work === 'thesis' ? 'thesis ' : ''}${source.section}`;
 }
 
 /** The whole reference. */
 export function sourceWords({ source }: RuleText): string {
-  if (source === null) return 'Quorumlab’s own rule: Raft leaves this open.';
+  if (source === null) return 'This rule is specific to Quorumlab; Raft does not specify it.';
   const section = source.section === '' ? '' : `, ${source.section} ${source.title}`;
   return `${WORKS[source.work]}${section}.`;
 }

@@ -23,7 +23,6 @@ async function openEvents(recorded: string) {
   giveHeight();
   const bridge = new MemoryBridge({ ...viewAfter(), feed: recordedFeed(recorded) });
   const panel = await openPanel(<App />, bridge);
-  fireEvent.mouseDown(screen.getByRole('tab', { name: 'Events' }));
   const list = screen.getByTestId('events');
   const rows = () =>
     within(list)
@@ -34,7 +33,6 @@ async function openEvents(recorded: string) {
 
 test('rows that arrive while it scrolls to the end do not stop it; scrolling up does', async () => {
   const { happen } = await openPanel(<App />);
-  fireEvent.mouseDown(screen.getByRole('tab', { name: 'Events' }));
   happen({ type: 'userAction', at: START, nodeId: null, text: 'Heal all' });
   const list = screen.getByTestId('events');
   const scrolled = (place: { scrollTop: number; scrollHeight: number }) => {
@@ -177,7 +175,6 @@ test('a card that was opened while nobody led learns who was elected', async () 
   const open = { firstAcknowledgedAt: null, gapMs: null, toLeader: null, toTerm: null };
   says(1, 100, { type: 'quorumLost', term: 4, active: [1], rule: 'E8' });
   happen({ type: 'failover', failover: failoverOf(open) });
-  fireEvent.mouseDown(screen.getByRole('tab', { name: 'Events' }));
   fireEvent.click(within(screen.getByTestId('events')).getByRole('button', { name: /^Why/ }));
   expect(screen.getByTestId('why').ariaLabel).toBe('Why does nobody lead?');
   says(2, 150, { type: 'leaderElected', term: 5, leaderId: 2, votes: [2, 3], rule: 'E4' });

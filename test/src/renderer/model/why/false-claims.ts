@@ -106,13 +106,13 @@ function befell(...states: string[]): Claim['holds'] {
 const CLAIMS: readonly Claim[] = [
   { words: /undefined|NaN|\bn0\b|null| {2}|: \.| ,|\.\./, holds: () => false },
   {
-    words: /^n(\d+) leads term (\d+)/,
+    words: /^n(\d+) elected leader \(term (\d+)/,
     holds: ([nodeId, term], _, facts) =>
       facts.told('leaderElected').some((won) => won.nodeId === nodeId && won.term === term),
   },
   {
     // The leader before is the last one by then: votes may be so slow that an earlier term gets its leader afterwards.
-    words: /^n(\d+) led term (\d+), and/,
+    words: /^n(\d+), the leader of term (\d+),/,
     holds: ([nodeId, term], { after, from, to }, facts) =>
       facts
         .told('leaderElected')
@@ -123,28 +123,31 @@ const CLAIMS: readonly Claim[] = [
               (after === null ? won.at >= from : won.term >= after.term || won.at > (to ?? won.at)),
         ),
   },
-  { words: /^n(\d+) led term (\d+), and (?:was killed|died(?!: its disk))/, holds: befell('crashed') },
-  { words: /^n(\d+) led term (\d+), and was stopped/, holds: befell('stopped') },
-  { words: /^n(\d+) led term (\d+), and was paused/, holds: befell('paused') },
   {
-    words: /\. n(\d+) was not heard any more/,
+    words: /^n(\d+), the leader of term (\d+), (?:was killed|crashed(?!: its disk))/,
+    holds: befell('crashed'),
+  },
+  { words: /^n(\d+), the leader of term (\d+), was stopped/, holds: befell('stopped') },
+  { words: /^n(\d+), the leader of term (\d+), was paused/, holds: befell('paused') },
+  {
+    words: /\. n(\d+) stopped responding/,
     holds: ([nodeId], { before, from }, facts) => facts.endOf(nodeId, before?.term ?? 0) >= from,
   },
   {
-    words: /(?:^|\. )n(\d+) (?:leads on|was not replaced|could not hand over|still led)/,
+    words: /(?:^|\. )n(\d+) (?:remains the leader|was not replaced|failed to transfer|was still the leader)/,
     holds: ([nodeId], { before, to }, facts) =>
       facts.endOf(nodeId, before?.term ?? 0) + SLACK_MS >= (to ?? 0),
   },
   {
-    words: /^Nobody leads|^Why does nobody lead/,
+    words: /^No leader(?! can| could)|^Why is there no leader/,
     holds: (_, __, facts) => !facts.isLed,
   },
   {
-    words: /^Who takes over|is handing over/,
+    words: /^Which node will take over|is transferring leadership/,
     holds: (_, __, facts) => !facts.isLed || facts.isHandingOver,
   },
   {
-    words: /^n(\d+) asked for votes in term (\d+).* Nobody answered\./,
+    words: /^n(\d+) requested votes in term (\d+).* No node responded\./,
     holds: ([nodeId, term], { to }, facts) => {
       const isIts = (told: { term: number; preVote: boolean; at: number }) =>
         told.term === term && !told.preVote && told.at <= (to ?? told.at);
@@ -156,25 +159,25 @@ const CLAIMS: readonly Claim[] = [
     },
   },
   {
-    words: /^n(\d+) led term (\d+), and (?:tried to hand|handed) over/,
+    words: /^n(\d+), the leader of term (\d+), (?:tried to transfer|transferred) leadership/,
     holds: ([nodeId, term], _, facts) =>
       facts.told('transferStarted').some((each) => each.nodeId === nodeId && each.term === term) ||
       // One that was removed asks its successor without waiting.
       facts.told('electionStarted').some((each) => each.rule === 'E10' && each.term > term),
   },
   {
-    words: /^n(\d+) led term (\d+), and heard (?:nobody|only)/,
+    words: /^n(\d+), the leader of term (\d+), (?:.* and )?lost contact/,
     holds: ([nodeId, term], _, facts) =>
       facts.told('quorumLost').some((each) => each.nodeId === nodeId && each.term === term),
   },
   {
-    words: /^Who took over from n(\d+)\? .* in term (\d+)/,
+    words: /^Which node took over from n(\d+)\? .* in term (\d+)/,
     holds: ([nodeId, term], { nodes }, facts) =>
       nodes.includes(nodeId) &&
       (facts.leaders.findLast((won) => won.term < term)?.nodeId ?? nodeId) === nodeId,
   },
   {
-    words: /^Who takes over from n(\d+)/,
+    words: /^Which node will take over from n(\d+)/,
     // One that died as it won is known only by who followed it.
     holds: ([nodeId], _, facts) =>
       facts.leaders.at(-1)?.nodeId === nodeId ||
@@ -182,9 +185,9 @@ const CLAIMS: readonly Claim[] = [
         .told('leaderChanged')
         .some(({ leaderId, term }) => leaderId === nodeId && term > (facts.leaders.at(-1)?.term ?? 0)),
   },
-  { words: /^Why do writes go on without/, holds: (_, __, facts) => facts.isLed },
+  { words: /^Why do writes continue without/, holds: (_, __, facts) => facts.isLed },
   {
-    words: /^n(\d+) had the votes of .* and led term (\d+)/,
+    words: /^n(\d+) received a majority of the votes .* and became the leader of term (\d+)/,
     holds: ([nodeId, term], { items }) =>
       items.some(
         (item) =>
@@ -195,7 +198,7 @@ const CLAIMS: readonly Claim[] = [
       ),
   },
   {
-    words: /^Why does n(\d+) lead(?! on)/,
+    words: /^Why is n(\d+) the leader/,
     holds: ([nodeId], { after }, facts) =>
       facts.endOf(nodeId, after?.term ?? 0) === Infinity &&
       facts.told('leaderElected').every(({ term }) => term <= (after?.term ?? 0)),

@@ -42,6 +42,7 @@ test('a text names the section that the specification names, or says that the ru
     else expect(known, rule).toContain(source.section);
     expect(says.match(/[.?](?= |$)/g)?.length, rule).toBeLessThanOrEqual(4);
   }
-  expect(ruleLabel('E5')).toBe('E5 · §5.4.1');
-  expect(ruleLabel('E9')).toBe('E9');
+  expect(ruleLabel('E5')).toBe('Election restriction, §5.4.1');
+  expect(ruleLabel('E9')).toBe('Fast failure detection');
+  expect(ruleLabel('E6')).toBe('PreVote, thesis §9.6');
 });

@@ -1,0 +1,66 @@
+// Renders one row of the event log: the time, a colored dot, the sentence and "Why?".
+import { ChevronRight } from 'lucide-react';
+import { Moment } from '../../components/moment.tsx';
+import { nodeName } from '../../model/text/appearance.ts';
+import { count } from '../../model/text/format.ts';
+import { explainEvent } from '../../model/why/event-explanation.ts';
+import type { Question } from '../../model/why/explanation.ts';
+import { usePanel } from '../../store/panel-context.tsx';
+import { type EpisodeRow, type EventRow, timeOf } from './event-rows.ts';
+
+export function IncidentLine({ row, onToggle }: { row: EpisodeRow; onToggle: () => void }) {
+  const { episode, headline, isOpen } = row;
+  const [summary, ...details] = headline.text.split('. ');
+  if (isOpen && episode.items.some(({ isAfterGap }) => isAfterGap))
+    details.push('Repeated events are omitted');
+  return (
+    <li className="feed-row" title={headline.text}>
+      <Moment at={timeOf(episode)} />
+      <span className="feed-dot" data-tone={headline.tone} />
+      <button type="button" aria-expanded={isOpen} className="min-w-0 text-left" onClick={onToggle}>
+        {summary}
+        <ChevronRight size={12} className="feed-chevron" aria-hidden="true" />
+        {details.length === 0 ? null : (
+          <span className="block text-small text-dim"> {details.join('. ')}.</span>
+        )}
+      </button>
+      <WhyButton asked={{ episode, item: null }} />
+    </li>
+  );
+}
+
+export function EventLine({ row }: { row: EventRow }) {
+  const { item, sentence, times, isAtLeast, episode, isNested } = row;
+  const name = item.nodeId === null ? null : nodeName(item.nodeId);
+  const isNamed =
+    name === null || (item.source === 'userAction' && sentence.text.split(/[\s:,]/).includes(name));
+  return (
+    <li className="feed-row" data-nested={isNested} title={sentence.text}>
+      <Moment at={item.at} />
+      <span className="feed-dot" data-tone={sentence.tone} />
+      <span className="min-w-0">
+        {isNamed ? null : <span className="font-semibold">{name}: </span>}
+        {sentence.text}
+        {times === 1 ? null : (
+          <span className="text-faint"> · {isAtLeast ? 'repeatedly' : `${count(times)} times`}</span>
+        )}
+      </span>
+      <WhyButton asked={{ episode, item }} />
+    </li>
+  );
+}
+
+function WhyButton({ asked }: { asked: Question }) {
+  const { ui } = usePanel();
+  const item = asked.item ?? asked.episode.items.at(-1);
+  if (asked.episode.kind === 'other' && (item === undefined || explainEvent(item) === null)) return null;
+  return (
+    <button
+      type="button"
+      className="rounded-sm text-accent hover:underline"
+      onClick={() => ui.setState({ why: asked })}
+    >
+      Why?
+    </button>
+  );
+}
