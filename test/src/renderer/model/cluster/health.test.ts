@@ -71,7 +71,7 @@ test('cut links, disk faults and alarms are named', () => {
   const cut = viewAfter(statusItem(2, { faults: { disk: [], links: faults.links }, at: START + 1 }));
   expect(healthOf(cut).words).toBe('Degraded: link n2–n3 is cut');
   const disk = viewAfter(statusItem(2, { faults: { disk: faults.disk, links: [] }, at: START + 1 }));
-  expect(healthOf(disk).words).toBe("Degraded: n2's disk has a fault");
+  expect(healthOf(disk).words).toBe('Degraded: disk fault on n2');
   const full = {
     disk: [{ id: 'f', operations: ['write'], effect: { kind: 'error', code: 'ENOSPC' } }],
     links: [],
@@ -86,7 +86,7 @@ test('a node without a single whole link is cut off; its alarm and its links nee
   const view = viewAfter(
     statusItem(3, { faults: { disk: [], links: [cut(1), cut(2)] }, alarms: ['noQuorum'], at: START + 1 }),
   );
-  expect(healthOf(view).words).toBe('Degraded: n3 is cut off');
+  expect(healthOf(view).words).toBe('Partitioned: n3 isolated');
 });
 
 test('a follower that stays behind is catching up; one that is merely in flight is not', () => {
@@ -97,7 +97,7 @@ test('a follower that stays behind is catching up; one that is merely in flight 
         at: START + 1,
       }),
     );
-  expect(healthOf(late(4000)).words).toBe('Degraded: n3 is 5,200 entries behind');
+  expect(healthOf(late(4000)).words).toBe('Degraded: n3 lags by 5,200');
   expect(healthOf(late(20)).words).toBe('Healthy');
 });
 
@@ -107,7 +107,7 @@ test('a node that neither the panel nor its leader hears is not healthy, though 
     return healthOf(viewAfter(statusItem(1, { raft: { role: 'leader', progress }, at: START + afterMs })))
       .words;
   };
-  expect(wordsWith(false, 3000)).toBe('Degraded: n3 says nothing');
+  expect(wordsWith(false, 3000)).toBe('Degraded: n3 is unresponsive');
   expect(wordsWith(false, 300)).toBe('Healthy');
   expect(wordsWith(true, 3000)).toBe('Healthy');
 });
@@ -120,8 +120,8 @@ test('a leader that has fallen silent is named before the follower that misses i
         statusItem(3, { raft: { leaderId: 0 }, alarms: ['noQuorum'], at: START + afterMs }),
       ),
     ).words;
-  expect(wordsAfter(3000)).toBe('Degraded: n1 says nothing, n3 hears no leader');
-  expect(wordsAfter(300)).toBe('Degraded: n3 hears no leader');
+  expect(wordsAfter(3000)).toBe('Degraded: n1 is unresponsive, 1 more fault');
+  expect(wordsAfter(300)).toBe('Degraded: n3 has no leader');
 });
 
 const cutFrom = (...peers: number[]) => ({
@@ -137,16 +137,14 @@ test('a partition is named by its sides, not by its links', () => {
     const [first] = three.nodes as [NodeView];
     return { ...first, process: { ...first.process, nodeId }, status, links: status.faults.links };
   });
-  expect(healthOf({ ...three, nodes: [...three.nodes, ...nodes] }).words).toBe(
-    'Degraded: split (n1, n2, n3 | n4, n5)',
-  );
+  expect(healthOf({ ...three, nodes: [...three.nodes, ...nodes] }).words).toBe('Partitioned: 3 | 2');
 });
 
 test('where waiting does not help, nobody is said to be electing, or merely degraded', () => {
   const cutOff = statusItem(2, { faults: cutFrom(1, 3), at: START + 1 });
-  expect(healthOf(viewAfter(cutOff, dead(1)))).toEqual({ level: 'bad', words: 'No quorum: links are cut' });
+  expect(healthOf(viewAfter(cutOff, dead(1)))).toEqual({ level: 'bad', words: 'No quorum: partitioned' });
   const full = [2, 3].map((id) => statusItem(id, { alarms: ['noSpace'], at: START + 1 }));
-  expect(healthOf(viewAfter(...full)).words).toBe('Writes wait for disks: n2 and n3');
+  expect(healthOf(viewAfter(...full)).words).toBe('Writes blocked: disk on n2 and n3');
 });
 
 test('a disk that was made to hang stops writes before its alarm, which comes only with the next one', () => {
@@ -154,7 +152,7 @@ test('a disk that was made to hang stops writes before its alarm, which comes on
     const disk = [{ id: 'hang', operations: ['sync'], effect: { kind: 'hang' }, probability }] as const;
     return viewAfter(statusItem(2, { faults: { disk, links: [] }, at: START + 1 }), dead(3));
   };
-  expect(healthOf(hanging(1)).words).toBe('Writes wait for disks: n2');
+  expect(healthOf(hanging(1)).words).toBe('Writes blocked: disk on n2');
   expect(healthOf(hanging(0.01)).level).toBe('warn');
 });
 
@@ -162,19 +160,19 @@ test('a node without its memory is no way between two that are cut off from each
   const follower = { role: 'follower', leaderId: 0 } as const;
   const cutOff = statusItem(1, { raft: follower, faults: cutFrom(2), at: START + 1 });
   const wiped = statusItem(3, { alarms: ['refetching'], at: START + 1 });
-  expect(healthOf(viewAfter(cutOff, wiped)).words).toBe('Nobody can lead: n3 lost entries');
+  expect(healthOf(viewAfter(cutOff, wiped)).words).toBe('No leader: n3 lost entries');
 });
 
 test('two leaders of one term are not healthy', () => {
   const view = viewAfter(statusItem(2, { raft: { role: 'leader', leaderId: 2 }, at: START + 1 }));
-  expect(healthOf(view)).toEqual({ level: 'bad', words: 'n1 and n2 both lead term 4' });
+  expect(healthOf(view)).toEqual({ level: 'bad', words: 'Two leaders in term 4: n1, n2' });
 });
 
 test('many troubles are counted, not listed', () => {
   const view = viewAfter(
     statusItem(2, { faults: cutFrom(1, 3), alarms: ['diskHung', 'noSpace'], at: START + 1 }),
   );
-  expect(healthOf(view).words).toBe('Degraded: n2 is cut off, and 2 more troubles');
+  expect(healthOf(view).words).toBe('Partitioned: n2 isolated, 2 more faults');
 });
 
 test('a faulty link says what is wrong with it', () => {
@@ -191,9 +189,9 @@ test('without a leader and a majority that remembers, waiting is not offered [E1
   const whole = statusItem(3, { raft: { role: 'preCandidate', leaderId: 0 } });
   const stuck = healthOf(viewAfter(lost(1), lost(2), whole));
   expect(stuck.level).toBe('bad');
-  expect(stuck.words).toBe('Nobody can lead: n1 and n2 lost entries');
+  expect(stuck.words).toBe('No leader: n1 and n2 lost entries');
   const short = healthOf(viewAfter(lost(1), whole, dead(2)));
-  expect(short.words).toBe('Nobody can lead: n1 lost entries');
+  expect(short.words).toBe('No leader: n1 lost entries');
   const electing = healthOf(viewAfter(lost(1), statusItem(2, { raft: { leaderId: 0 } }), whole));
   expect(electing.words).toBe('Electing…');
 });

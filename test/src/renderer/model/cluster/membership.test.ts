@@ -56,7 +56,7 @@ test('the majority is a sentence, and two of them while the members change', () 
   const joint = quorumSentence(viewAfter(...says(JOINT)));
   expect(joint).toMatchObject({ majority: '2 of 3 and 3 of 4 votes', up: '3 up and 4 up', isJoint: true });
   expect(joint.why).toContain('[M2]');
-  expect(healthOf(viewAfter(...says(JOINT))).words).toBe('Healthy: members are changing');
+  expect(healthOf(viewAfter(...says(JOINT))).words).toBe('Healthy: membership changing');
 });
 
 test('no majority stores what a node sends that is cut off, or whose others are dead', () => {
@@ -141,12 +141,12 @@ test('changes of the members are told in words, with their rule', () => {
       },
     });
   expect(told(JOINT, false, 'M2')).toMatchObject({
-    text: 'The members change: a majority of n1, n2 and n3 and a majority of n1, n2, n3 and n4 must agree (entry 119)',
+    text: 'Entered joint consensus: needs a majority of n1, n2 and n3 and a majority of n1, n2, n3 and n4 (entry 119)',
     kind: 'members',
     rule: 'M2',
   });
   expect(told(LEARNING, true, 'M1').text).toBe(
-    'The members are settled: n1, n2 and n3 vote, n4 learns (entry 119, committed)',
+    'Configuration committed: voters n1, n2 and n3; learner n4 (entry 119)',
   );
 });
 
@@ -180,11 +180,11 @@ test('a member started by hand that is cut off is missed once, and the others go
     ...[2, 3].map((id) => statusItem(id, { faults, raft: { configuration, role: 'follower', leaderId: 1 } })),
     statusItem(4, { raft: { configuration, role: 'preCandidate', leaderId: 0 } }),
   );
-  expect(healthOf(view).words).toBe('Degraded: n4 is cut off');
+  expect(healthOf(view).words).toBe('Partitioned: n4 isolated');
 });
 
 test('a node whose log has diverged stores nothing, and cannot take the place of another', () => {
   const view = viewAfter(statusItem(2, { alarms: ['diverged'] }), { type: 'process', process: killed(3) });
   expect(canWrite(view)).toBe(false);
-  expect(healthOf(view).words).toBe('Writes wait: n2 diverged');
+  expect(healthOf(view).words).toBe('Writes blocked: n2 diverged');
 });

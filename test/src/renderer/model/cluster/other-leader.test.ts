@@ -39,7 +39,7 @@ test('a leader that only its followers reach leads all the same', () => {
   expect(followedLeader(view)?.process.nodeId).toBe(1);
   expect(believed(view)).toEqual([null, null, null]);
   expect(spareVoters(view)).toBe(1);
-  expect(healthOf(view).words).toBe('Degraded: n1 is out of reach');
+  expect(healthOf(view).words).toBe('Degraded: n1 is unreachable');
   const alone = viewAfter(lost(1), lost(2));
   expect(followedLeader(alone)?.process.nodeId).toBe(1);
   expect(healthOf(alone).level).toBe('warn');

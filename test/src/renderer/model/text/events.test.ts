@@ -37,14 +37,14 @@ test('an election names its voters in order', () => {
   const sentence = sentenceOf(
     said({ type: 'leaderElected', term: 9, leaderId: 3, votes: [3, 1], rule: 'E4' }),
   );
-  expect(sentence.text).toBe('Elected leader of term 9 with the votes of n1 and n3');
+  expect(sentence.text).toBe('Elected leader of term 9 with votes from n1 and n3');
   expect(sentence.tone).toBe('good');
 });
 
 test('a killed process says why it ended', () => {
   const item: FeedItem = { id: 1, at: START, source: 'process', nodeId: 2, process: killed(2) };
   expect(sentenceOf(item)).toMatchObject({
-    text: 'Process died: killed by SIGKILL',
+    text: 'Process exited: killed by SIGKILL',
     tone: 'bad',
     kind: 'process',
   });
@@ -54,15 +54,17 @@ test('a failover tells the gap that clients saw, and while it lasts that they ca
   const failover = failoverOf();
   const over: FeedItem = { id: 1, at: START, source: 'failover', nodeId: null, failover };
   expect(sentenceOf(over).text).toBe(
-    'Clients could not write for 184 ms (n1: killed by SIGKILL). Now n2 leads in term 5',
+    'Writes resumed after 184 ms (n1: killed by SIGKILL). n2 is the leader in term 5',
   );
   const open: FeedItem = { ...over, failover: { ...failover, gapMs: null, toLeader: null, toTerm: null } };
   expect(sentenceOf(open)).toMatchObject({
     tone: 'bad',
-    text: expect.stringContaining('Clients cannot write'),
+    text: expect.stringContaining('Writes are unavailable'),
   });
   const quiet: FeedItem = { ...over, failover: { ...failover, measuredFrom: 'loss' } };
-  expect(sentenceOf(quiet).text).toMatch(/^Nothing could be written for 184 ms \(n1: killed by SIGKILL\)/);
+  expect(sentenceOf(quiet).text).toMatch(
+    /^No leader could accept writes for 184 ms \(n1: killed by SIGKILL\)/,
+  );
 });
 
 test('faults are told in words, and so is their end', () => {
@@ -71,7 +73,7 @@ test('faults are told in words, and so is their end', () => {
     links: [{ id: 'b', peer: 3, direction: 'outbound', effect: { kind: 'delay', delayMs: 80, jitterMs: 0 } }],
   } as const;
   expect(sentenceOf(said({ type: 'faultsChanged', faults })).text).toBe(
-    'Suffers: sync fails with EIO, once; link to n3 slowed by 80 ms',
+    'Active faults: sync fails with EIO, once; link to n3 slowed by 80 ms',
   );
   expect(sentenceOf(said({ type: 'faultsChanged', faults: { disk: [], links: [] } })).tone).toBe('good');
 });
@@ -111,8 +113,10 @@ test('every event of the contract has a sentence', () => {
 
 test('a leader that counts only itself is answered by nobody', () => {
   const lost = { type: 'quorumLost', term: 2, rule: 'E8' } as const;
-  expect(sentenceOf(said({ ...lost, active: [2] })).text).toMatch(/: answered by nobody$/);
-  expect(sentenceOf(said({ ...lost, active: [2, 1] })).text).toMatch(/: answered by only n1$/);
+  expect(sentenceOf(said({ ...lost, active: [2] })).text).toMatch(/: lost contact with all followers$/);
+  expect(sentenceOf(said({ ...lost, active: [2, 1] })).text).toMatch(
+    /: lost contact with the majority \(only n1 responded\)$/,
+  );
 });
 
 test('a role that another event announces is an echo; falling back to follower is news', () => {
@@ -123,5 +127,5 @@ test('a role that another event announces is an echo; falling back to follower i
 
 test('an event of a later version is named, and breaks nothing', () => {
   const sentence = sentenceOf(said({ type: 'tuned', term: 9 } as unknown as FeedEvent));
-  expect(sentence.text).toBe('Says "tuned", which this version does not know');
+  expect(sentence.text).toBe('Reported the event "tuned", which this version does not support');
 });

@@ -47,13 +47,13 @@ const REFUSED_THEN_ELECTED = [
 
 test('who asked, who refused because of which entry, the votes, and the fault that was not over', () => {
   expect(cardOf(REFUSED_THEN_ELECTED)).toMatchObject({
-    question: 'Why does n3 lead, and not n2?',
+    question: 'Why is n3 the leader, and not n2?',
     answer: 'n3 had 2 entries, which n2 lacked.',
     steps: [
       '“cut from n2 and n3”',
-      'n2 asked for votes in term 4, with a log up to entry 10. n3 refused: n2’s log ends with entry 10 of term 3, behind the voter’s entry 12 of term 3.',
-      'n3 asked for votes in term 5, with a log up to entry 12. n2 voted for it: its own log ends with entry 10, so it has nothing that n3 lacks.',
-      'n3 had the votes of n2 and n3, a majority, and led term 5.',
+      'n2 requested votes in term 4, with a log up to entry 10. n3 rejected the request: n2’s log ends with entry 10 of term 3, behind the voter’s entry 12 of term 3.',
+      'n3 requested votes in term 5, with a log up to entry 12. n2 voted for it: its own log ends with entry 10, so it has no entry that n3 lacks.',
+      'n3 received a majority of the votes (n2 and n3) and became the leader of term 5.',
     ],
   });
 });
@@ -120,16 +120,19 @@ test('nothing is said of logs, answers and majorities that the tape does not sho
   expect(voted.answer).toMatch(
     /^The recording shows no majority for n2: it had only the votes of itself and n3\./,
   );
-  expect(voted.steps).toEqual(['n2 asked for votes in term 4. n3 voted for it.', 'n2 led term 4.']);
+  expect(voted.steps).toEqual([
+    'n2 requested votes in term 4. n3 voted for it.',
+    'n2 became the leader of term 4.',
+  ]);
   const question = { t: 8000, n: '2', send: 1, to: '3', type: 'RequestVote', body: { term: 4 } };
   expect(cardOf([...begin, question, elected]).steps?.[0]).toBe(
-    'n2 asked for votes in term 4. No answer is recorded.',
+    'n2 requested votes in term 4. No response was recorded.',
   );
 });
 
 test('a term that was lost by a refusal is not blamed on time, though the logs are not told', () => {
   const lines = REFUSED_THEN_ELECTED.map((line) => ({ ...line, log: undefined, last: undefined }));
-  expect(cardOf(lines).answer).toContain('In term 4 n2 got no majority, and was refused by n3.');
+  expect(cardOf(lines).answer).toContain('In term 4 n2 did not reach a majority and was rejected by n3.');
 });
 
 test('a vote that a node repeats after its leader has died is no new one', () => {
@@ -141,8 +144,8 @@ test('a vote that a node repeats after its leader has died is no new one', () =>
     { t: 5165, n: '2', term: 4, role: 'follower', vote: '3' },
     { t: 5170, n: '3', role: 'leader' },
   ]);
-  expect(JSON.stringify(card)).not.toMatch(/n1 (asked|got no majority)/);
-  expect(card.answer).toContain('n3 asked first');
+  expect(JSON.stringify(card)).not.toMatch(/n1 (requested|campaigned|did not reach a majority)/);
+  expect(card.answer).toContain('n3 campaigned first');
 });
 
 test.each([
@@ -156,7 +159,7 @@ test.each([
     { t: 5300, n: '2', term: 4, role: 'follower', vote: '3', ...log },
     { t: 5301, n: '3', term: 4, role: 'leader', vote: '3', log: [[15, 4]] },
   ]);
-  expect(answer).toBe('n3 was the first to have the votes of a majority.');
+  expect(answer).toBe('n3 was the first to collect a majority.');
 });
 
 test('the log of a node that has dropped lines is not held against its voters', () => {
@@ -168,13 +171,13 @@ test('the log of a node that has dropped lines is not held against its voters', 
     { t: 2202, n: '3', term: 4, vote: '2' },
     { t: 2205, n: '2', role: 'leader' },
   ]);
-  expect(answer).toBe('n2 was the first to have the votes of a majority.');
+  expect(answer).toBe('n2 was the first to collect a majority.');
 });
 
 test('without pre-votes, nothing is said to keep a term from beginning', () => {
   const { answer } = cardOf([...BEGIN, { ...asks(1000, '3', '1', 4, 12), term: 4, role: 'candidate' }]);
   expect(answer).toBe(
-    'n3 missed n1, which has not stepped down. A leader does that when it hears of a later term.',
+    'n3 lost contact with n1, which has not stepped down. A leader steps down when it receives a higher term.',
   );
 });
 

@@ -20,13 +20,13 @@ test('a node whose disk hangs, with an alarm or before it, could not have led, n
       ...troubles,
       happened(5400, 3, { ...elected, term: 3, leaderId: 3, votes: [3, 4, 5] }),
     ]);
-  expect(cardWith().otherwise?.title).toBe('Had n2 asked first');
+  expect(cardWith().otherwise?.title).toBe('If n2 had campaigned first');
   for (const event of [
     { type: 'alarmRaised', alarm: 'diskHung', message: '' },
     { type: 'faultsChanged', faults: { disk: [hang], links: [] } },
   ] as const) {
     expect(cardWith(happened(4000, 2, event))).toMatchObject({
-      answer: expect.stringContaining('n2’s disk hung'),
+      answer: expect.stringContaining('n2’s disk was stalled'),
       otherwise: null,
     });
   }
@@ -43,7 +43,7 @@ test('a rival that could not reach a voter is said to be cut off from it', () =>
     happened(5101, 2, { ...vote, logEnd, candidateLogEnd: logEnd, reason: '', rule: 'E3' }),
     happened(5400, 3, { ...elected, term: 3, leaderId: 3, votes: [2, 3, 4] }),
   ]);
-  expect(answer).toContain('n2 was cut off from n4.');
+  expect(answer).toContain('n2 was partitioned from n4.');
 });
 
 const stepsDown = happened(5300, 1, { type: 'quorumLost', term: 2, active: [1], rule: 'E8' });
@@ -58,7 +58,7 @@ test.each([{ disk: [slowDisk] }, { links: slowLinks }])(
   'a fault of the leader is not blamed when its followers have died: %#',
   (faults) => {
     const { headline } = cardOf('election', [faulty(1000, faults), died(5000, 2), died(5001, 3), stepsDown]);
-    expect(headline).toBe('Nobody leads. n1 was answered by nobody for an election timeout');
+    expect(headline).toBe('No leader. n1 lost contact with all followers');
   },
 );
 
@@ -66,9 +66,9 @@ test('bad links are blamed while the others run, but cut ones first', () => {
   const cut = linksWith({ kind: 'cut' });
   const headlineAfter = (...faults: FeedItem[]) =>
     cardOf('election', [runs(10, 2), runs(11, 3), ...faults, stepsDown]).headline;
-  expect(headlineAfter(faulty(5000, { links: slowLinks }))).toContain('n1 had bad links');
+  expect(headlineAfter(faulty(5000, { links: slowLinks }))).toContain('n1 had faulty links');
   const both = faulty(5200, { links: [...cut, ...slowLinks], disk: [slowDisk] });
-  expect(headlineAfter(faulty(3000, { links: cut }), both)).toContain('n1 was cut off');
+  expect(headlineAfter(faulty(3000, { links: cut }), both)).toContain('n1 was partitioned');
 });
 
 test('the full disk of the former leader is named when its vote was waited for in vain', () => {
@@ -97,13 +97,13 @@ test('a cut that takes the last majority is blamed, and none that came when that
   const cut = faulty(4500, { links: linksWith({ kind: 'cut' }).slice(0, 1) });
   const headlineAfter = (...deaths: FeedItem[]) =>
     cardOf('election', [follows, ...deaths, cut, stepsDown]).headline;
-  expect(headlineAfter(died(1000, 3))).toContain('n1 was cut off');
-  expect(headlineAfter(died(4400, 2), died(4401, 3))).not.toContain('cut off');
+  expect(headlineAfter(died(1000, 3))).toContain('n1 was partitioned');
+  expect(headlineAfter(died(4400, 2), died(4401, 3))).not.toContain('partitioned');
 });
 
 test('a card about a disk and links asks about both', () => {
   const { question } = cardOf('fault', [faulty(1000, { disk: [slowDisk], links: slowLinks })]);
-  expect(question).toBe('What came of the trouble with n1’s disk and on n1’s links?');
+  expect(question).toBe('What was the effect of the fault on n1’s disk and on n1’s links?');
 });
 
 test.each([300, 1200])(
@@ -125,6 +125,6 @@ test.each([300, 1200])(
       ...[died(5000, 1), asks(5100, 4, { term: 4, index: 7 }), voted(5101, 5, 4, 4), voted(5102, 3, 4, 4)],
       happened(5103, 4, { ...elected, term: 4, leaderId: 4, votes: [3, 4, 5] }),
     ]);
-    expect(steps?.find(({ text }) => text.includes('n1 led term 2'))?.at).toBe(15_000);
+    expect(steps?.find(({ text }) => text.includes('n1, the leader of term 2'))?.at).toBe(15_000);
   },
 );

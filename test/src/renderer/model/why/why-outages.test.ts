@@ -19,9 +19,9 @@ test('after the death of all, who runs again is not called down, and the electio
     asks(21_000, 2, { term: 3, index: 9 }),
   ];
   expect(cardOf('outage', feed).headline).toBe(
-    'n1 and n3 are down: killed by SIGKILL. n2 was away, and is running again by now',
+    'n1 and n3 are down: killed by SIGKILL. n2 was unavailable and is running again',
   );
-  expect(cardOf('election', feed).headline).toBe('Nobody leads. n1 was killed by SIGKILL');
+  expect(cardOf('election', feed).headline).toBe('No leader. n1 was killed by SIGKILL');
 });
 
 test('a dead node that is removed has not come back', () => {
@@ -32,7 +32,7 @@ test('a dead node that is removed has not come back', () => {
     happened(9000, 1, { ...change, configuration, reason: '', rule: 'M1' }),
   ]);
   expect(card.headline).toBe('n3 was down: killed by SIGKILL. n3 left the cluster');
-  expect(card.question).toBe('What became of n3?');
+  expect(card.question).toBe('What happened to n3?');
   // A paused one is woken to be stopped, which is no start.
   const paused = { ...runs(5000, 3), process: processOf(3, { state: 'paused' }) };
   const left = happened(9000, 1, { ...change, configuration, reason: '', rule: 'M1' });
@@ -45,7 +45,7 @@ test('a node that comes back and is elected gets nothing from a leader', () => {
   );
   const back = [runs(9000, 1), { ...started, id: 9001, at: 19_001, nodeId: 1 } as FeedItem];
   const feed = [died(5000, 1), ...back, happened(9500, 1, { ...elected, term: 3 })];
-  expect(cardOf('outage', feed).answer).toMatch(/and was elected with that\.$/);
+  expect(cardOf('outage', feed).answer).toMatch(/and was elected with that log\.$/);
 });
 
 test('a node was down until it ran again, however long it then waited for a leader', () => {
@@ -63,7 +63,9 @@ test('a leader that hands over and then stops is not told as a follower that is 
   const process = killed(2, (feed.at(-1)?.at ?? 0) + 10);
   const episodes = episodesOf([...feed, { id: 9999, at: process.at, source: 'process', nodeId: 2, process }]);
   const episode = episodes.find(({ kind }) => kind === 'outage') as Episode;
-  expect(explain({ episode, item: null }, { ...CALM, episodes })?.question).toBe('Who took over from n2?');
+  expect(explain({ episode, item: null }, { ...CALM, episodes })?.question).toBe(
+    'Which node took over from n2?',
+  );
 });
 
 test('a node that came back by a snapshot is not said to have got entries', () => {
@@ -78,7 +80,7 @@ test('a node that came back by a snapshot is not said to have got entries', () =
   const back = [died(5000, 3), happened(9000, 3, started), runs(9001, 3), happened(9100, 3, follows)];
   const installed = { type: 'snapshotInstalled', index: 9000, sizeBytes: 1, from: 1, rule: 'S5' } as const;
   expect(cardOf('outage', [...back, happened(9500, 3, installed)]).answer).toContain(
-    'got the snapshot of n1 up to entry 9,000',
+    'received a snapshot from n1 up to entry 9,000',
   );
   expect(cardOf('outage', [...back, happened(60_000, 3, installed)]).answer).not.toContain('snapshot');
 });
@@ -97,7 +99,7 @@ test('a learner that is removed before it has a vote has not joined', () => {
     });
   };
   expect(cardOf('members', [change(5000, [7]), change(5100, [])]).headline).toBe(
-    'n7 left: n1, n2 and n3 vote',
+    'n7 left. Voters: n1, n2 and n3',
   );
 });
 
@@ -112,7 +114,9 @@ test('a node that is still down stays in the feed with its successor, however mu
   expect(feed.length).toBeLessThanOrEqual(200);
   const episodes = episodesOf(feed);
   const episode = episodes.findLast(({ kind }) => kind === 'outage') as Episode;
-  expect(explain({ episode, item: null }, { ...CALM, episodes })?.question).toBe('Who took over from n3?');
+  expect(explain({ episode, item: null }, { ...CALM, episodes })?.question).toBe(
+    'Which node took over from n3?',
+  );
 });
 
 /** Of a member that somebody else has started. */
@@ -123,19 +127,19 @@ function asked(at: number, nodeId: number, state: 'running' | 'unreachable'): Fe
 
 test('a leader that only the window cannot reach leads on, and is back when it answers', () => {
   const silent = [asked(5000, 1, 'unreachable')];
-  expect(cardOf('outage', silent).question).toBe('What has become of n1?');
-  expect(cardOf('election', silent).headline).toBe('n1 leads term 2');
+  expect(cardOf('outage', silent).question).toBe('What happened to n1?');
+  expect(cardOf('election', silent).headline).toBe('n1 elected leader (term 2)');
   const back = [...silent, asked(13_000, 1, 'running')];
-  expect(cardOf('outage', back).headline).toMatch(/^n1 was out of reach for 8/);
+  expect(cardOf('outage', back).headline).toMatch(/^n1 was unreachable for 8/);
   const again = episodesOf([...back, asked(60_000, 1, 'unreachable')]);
   expect(again.map(({ from }) => from)).toEqual([15_000, 70_000]);
 });
 
 test.each([4000, 5100, 7000])('a leader replaced at 5000 ms and missed at %i ms has a successor', (at) => {
   const feed = [asked(at, 1, 'unreachable'), happened(5000, 2, { ...elected, term: 3, leaderId: 2 })];
-  expect(cardOf('outage', feed).question).toBe('Who took over from n1?');
-  expect(cardOf('election', feed).headline).toBe('n2 leads term 3. n1 was not heard any more');
-  expect(cardOf('election', feed).told).toContain('n1 led term 2, and was not heard any more.');
+  expect(cardOf('outage', feed).question).toBe('Which node took over from n1?');
+  expect(cardOf('election', feed).headline).toBe('n2 elected leader (term 3). n1 stopped responding');
+  expect(cardOf('election', feed).told).toContain('n1, the leader of term 2, stopped responding.');
 });
 
 test('a leader whose links are cut one after the other was cut off by the last of them', () => {
@@ -144,7 +148,7 @@ test('a leader whose links are cut one after the other was cut off by the last o
     return happened(at, nodeId, { type: 'faultsChanged', faults: { disk: [], links } });
   };
   const feed = [cuts(5000, 2), cuts(9000, 3), happened(9400, 2, { ...elected, term: 3, leaderId: 2 })];
-  expect(cardOf('fault', feed).answer).toMatch(/^n2 leads term 3/);
+  expect(cardOf('fault', feed).answer).toMatch(/^n2 elected leader \(term 3\)/);
 });
 
 test('the removal of one node is not said to need two steps', () => {
@@ -154,9 +158,11 @@ test('the removal of one node is not said to need two steps', () => {
     return happened(at, 1, { type: 'configurationChanged', configuration, ...told });
   };
   const { otherwise } = cardOf('members', [change(5000, [1, 2, 3]), change(5010, [])]);
-  expect(otherwise?.text).toMatch(/^Here that would have been safe too/);
+  expect(otherwise?.text).toMatch(/^In this case, that would also have been safe/);
   // As etcd does it.
-  expect(cardOf('members', [change(5000, [])]).question).toBe('How can the members change while they work?');
+  expect(cardOf('members', [change(5000, [])]).question).toBe(
+    'How can membership change while the cluster is running?',
+  );
 });
 
 test('a leader that was stopped, and is killed as it starts again, was stopped for that election', () => {
@@ -165,14 +171,14 @@ test('a leader that was stopped, and is killed as it starts again, was stopped f
   const won = happened(5300, 2, { ...elected, term: 3, leaderId: 2, votes: [2, 3] });
   const election = [changed(5000, 'stopped'), asks(5200, 2, { term: 3, index: 3 }), won];
   const { headline } = cardOf('election', [...election, changed(11_000, 'starting'), died(11_100, 1)]);
-  expect(headline).toBe('n2 leads term 3. n1 was stopped');
+  expect(headline).toBe('n2 elected leader (term 3). n1 was stopped');
 });
 
 test('snapshots in a row share a headline, which names their node', () => {
   const taken = (index: number) =>
     happened(index * 1000, 2, { type: 'snapshotTaken', index, sizeBytes: 1, elapsedMs: 1, rule: 'S1' });
   expect(cardOf('other', [taken(5), taken(9)]).headline).toMatch(
-    /^n2, the last of several: Took a snapshot up to index 9/,
+    /^n2: Took a snapshot up to index 9.*Latest of 2 similar events/,
   );
 });
 
@@ -192,7 +198,7 @@ test('a leader that stops without a successor does not lead on', () => {
     happened(5300, 1, { type: 'transferEnded', ...transfer, completed: false }),
     died(5340, 1),
   ];
-  expect(cardOf('election', feed).headline).toMatch(/^Nobody leads\. n1 was/);
+  expect(cardOf('election', feed).headline).toMatch(/^No leader\. n1 was/);
 });
 
 test.each([500, 12_000])(

@@ -17,7 +17,9 @@ test('its term is not said to have brought no leader', () => {
   ]);
   const context = { episodes, standstill: null, experiment: null, broken: null };
   const answers = episodes.map((episode) => explain({ episode, item: null }, context)?.answer);
-  expect(answers.at(-1)).toBe('Both logs ended alike, and n3 was the first to have a majority.');
+  expect(answers.at(-1)).toBe(
+    'Both logs were equally up to date, and n3 was the first to collect a majority.',
+  );
 });
 
 test('a successor that wins only a later term is compared with its rival, in question and answer', () => {
@@ -29,7 +31,7 @@ test('a successor that wins only a later term is compared with its rival, in que
     asks(9300, 3, { term: 5, index: 9 }),
     happened(9310, 3, { type: 'leaderElected', term: 5, leaderId: 3, votes: [2, 3], rule: 'E4' }),
   ]);
-  expect(question).toBe('Why does n3 lead, and not n2?');
+  expect(question).toBe('Why is n3 the leader, and not n2?');
   expect(answer).toBe('n3 had entry 9, which n2 lacked.');
 });
 
@@ -45,8 +47,8 @@ test('of entries that a rival lacks the first may be committed, though the last 
     ...[votes(9105, 3, 10), votes(9106, 4, 20), votes(9107, 5, 20)],
     happened(9110, 2, { type: 'leaderElected', term: 3, leaderId: 2, votes: [2, 3, 4], rule: 'E4' }),
   ]);
-  expect(question).toBe('Why does n2 lead, and not n3?');
-  expect(otherwise?.text).toContain('a client may have been told');
+  expect(question).toBe('Why is n2 the leader, and not n3?');
+  expect(otherwise?.text).toContain('a client may have received an acknowledgement');
 });
 
 test('a leader that is back from its death, asks first and is refused, is the rival', () => {
@@ -62,6 +64,6 @@ test('a leader that is back from its death, asks first and is refused, is the ri
     ...[asks(9200, 3, { term: 3, index: 9 }), answers(9205, 2, 3, true)],
     happened(9210, 3, { type: 'leaderElected', term: 3, leaderId: 3, votes: [2, 3], rule: 'E4' }),
   ]);
-  expect(question).toBe('Why does n3 lead, and not n1?');
+  expect(question).toBe('Why is n3 the leader, and not n1?');
   expect(answer).toMatch(/^n3 had 4 entries, which n1 lacked/);
 });

@@ -50,21 +50,21 @@ function election(name: string): Explanation {
 
 test('a leader that was cut off: the longer log decided, and what its entry is worth', () => {
   const { question, answer, steps, otherwise } = election('leader-cut-off');
-  expect(question).toBe('Why does n2 lead, and not n1?');
-  expect(answer).toBe('n2 asked first, and had entry 775, which n1 lacked.');
-  expect(steps[0]).toMatchObject({ text: 'n3 led term 3, and was cut off.' });
+  expect(question).toBe('Why is n2 the leader, and not n1?');
+  expect(answer).toBe('n2 campaigned first and had entry 775, which n1 lacked.');
+  expect(steps[0]).toMatchObject({ text: 'n3, the leader of term 3, was partitioned.' });
   expect(steps).toContainEqual(
     expect.objectContaining({
-      text: 'n3 was answered by nobody for an election timeout, and stepped down.',
+      text: 'n3 lost contact with all followers and stepped down.',
       rules: ['E8'],
     }),
   );
   expect(steps.map(({ text }) => text)).toContain(
-    'n2 asked for votes in term 4, with a log up to entry 775. n1 voted for it: its own log ends with entry 774, so it has nothing that n2 lacks. The question was taken up by n1 119 ms later. A candidate sends it only when the new term is on its own disk, and the link takes its time too.',
+    'n2 requested votes in term 4, with a log up to entry 775. n1 voted for it: its own log ends with entry 774, so it has no entry that n2 lacks. The request was processed by n1 119 ms later. A candidate sends the request only after it has persisted the new term, and the network adds its own delay.',
   );
   expect(otherwise).toEqual({
-    title: 'Had n1 asked first',
-    text: 'n2 would have refused, for n1 lacked entry 775. As leader n1 would have removed it from n2, though a client may have been told that it is done.',
+    title: 'If n1 had campaigned first',
+    text: 'n2 would have denied its vote, because n1 lacked entry 775. As leader, n1 would have removed it from n2, although a client may have received an acknowledgement for it.',
   });
 });
 
@@ -79,8 +79,8 @@ test('whoever asked first, and lacked entries, is told what its victory would ha
   );
   const episode = { ...won, items: items.sort((left, right) => left.at - right.at) };
   expect(explain({ episode, item: null }, { ...CALM, episodes })?.otherwise).toEqual({
-    title: 'Had n2 voted for n1',
-    text: 'n1 lacked entry 775. As leader n1 would have removed it from n2, though a client may have been told that it is done.',
+    title: 'If n2 had voted for n1',
+    text: 'n1 lacked entry 775. As leader, n1 would have removed it from n2, although a client may have received an acknowledgement for it.',
   });
 });
 
@@ -95,20 +95,20 @@ test('what an old leader has to give up is told with the election that decided i
   expect(episodes.length).toBe(2);
   const won = episodes.find(({ kind }) => kind === 'election') as Episode;
   expect(explain({ episode: won, item: null }, { ...CALM, episodes })?.steps.at(-1)).toMatchObject({
-    text: 'n3 heard of the new leader and removed entries 776 to 780, which n2 did not have. No client had been told that they were done.',
+    text: 'n3 learned of the new leader and discarded entries 776 to 780, which n2 did not have. No client had received an acknowledgement for them.',
     rules: ['L4'],
   });
   const own = explain({ episode: won, item: removed }, { ...CALM, episodes });
-  expect(own?.question).toBe('Why did n3 remove entries?');
+  expect(own?.question).toBe('Why did n3 replace log entries?');
 });
 
 test('a killed leader: who was first among equals, and how long clients waited', () => {
   const { answer, otherwise, clients } = election('leader-killed');
-  expect(answer).toBe('Both logs ended alike, and n1 asked first.');
+  expect(answer).toBe('Both logs were equally up to date, and n1 campaigned first.');
   expect(otherwise?.text).toBe(
-    'n1 would have voted for it: both logs ended with entry 28. Their logs did not decide it.',
+    'n1 would have voted for it: both logs ended with entry 28. The logs did not decide this election.',
   );
-  expect(clients).toBe('For 766 ms no write was acknowledged.');
+  expect(clients).toBe('No write was acknowledged for 766 ms.');
 });
 
 test('what an experiment has counted is said of its own failover alone, whoever led before and after', () => {
@@ -124,18 +124,18 @@ test('what an experiment has counted is said of its own failover alone, whoever 
     };
     return explain({ episode, item: null }, { ...CALM, episodes, experiment })?.clients;
   };
-  expect(clients(failoverId)).toContain('Of 680 acknowledged writes none was lost.');
-  expect(clients(failoverId + 1)).toBe('For 766 ms no write was acknowledged.');
+  expect(clients(failoverId)).toContain('Acknowledged writes lost: 0 of 680.');
+  expect(clients(failoverId + 1)).toBe('No write was acknowledged for 766 ms.');
 });
 
 test('a leader that chose its successor, and one that let nobody take over', () => {
   expect(election('handed-over')).toMatchObject({
-    question: 'Why does n1 lead in place of n2?',
+    question: 'Why is n1 the leader in place of n2?',
     otherwise: null,
   });
   expect(election('asked-in-vain')).toMatchObject({
-    question: 'Why did nobody let n2 and n3 lead?',
-    answer: 'n1 still led, and that is why n1, n2 and n3 refused.',
+    question: 'Why did n2 and n3 not win an election?',
+    answer: 'n1 was still the leader, so n1, n2 and n3 rejected the request.',
   });
 });
 
@@ -146,11 +146,12 @@ test('while nobody leads it is said why, and what was acknowledged is safe', () 
   const [outage, lost] = episodes;
   const ask = (episode: Episode | undefined) =>
     explain({ episode: episode as Episode, item: null }, { ...CALM, episodes, standstill: TWO_DOWN });
-  expect(ask(outage)?.question).toBe('Why can nobody write without n1 and n3?');
+  expect(ask(outage)?.question).toBe('Why are writes unavailable without n1 and n3?');
   expect(ask(lost)).toMatchObject({
-    question: 'Why does nobody lead?',
-    answer: 'n2 asked for votes, and nobody answered: no majority is up and in reach.',
-    clients: expect.stringContaining('on a majority of the disks'),
+    question: 'Why is there no leader?',
+    answer:
+      'n2 requested votes, but no node responded: fewer than a majority of the voters are running and reachable.',
+    clients: expect.stringContaining('on disk on a majority of the nodes'),
   });
 });
 
@@ -163,10 +164,10 @@ test('a leader that could not hand over leads on', () => {
     happened(9300, 1, { type: 'transferEnded', term: 2, target: 2, completed: false, rule: 'E10' }),
   ]);
   const episode = episodes.at(-1) as Episode;
-  expect(headlineOf(episode).text).toBe('n2 asked for votes in vain. n1 leads on');
+  expect(headlineOf(episode).text).toBe('n2 requested votes without success. n1 remains the leader');
   const explanation = explain({ episode, item: null }, { ...CALM, episodes });
-  expect(explanation?.answer).toBe('n2 asked for votes, and nobody answered.');
-  expect(explanation?.steps.map(({ text }) => text).join()).not.toContain('handed over');
+  expect(explanation?.answer).toBe('n2 requested votes, but no node responded.');
+  expect(explanation?.steps.map(({ text }) => text).join()).not.toContain('transferred leadership');
 });
 
 test('a leader whose disk hangs hands over because of that, though the alarm comes long after the fault', () => {
@@ -180,7 +181,7 @@ test('a leader whose disk hangs hands over because of that, though the alarm com
   ]);
   const episode = episodes.find(({ after }) => after?.leaderId === 2) as Episode;
   const steps = explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text);
-  expect(steps?.join()).toContain('handed over to n2: disk');
+  expect(steps?.join()).toContain('transferred leadership to n2: disk');
 });
 
 test('who was cut off asks in vain before the leader dies, and loses for what its log lacks', () => {
@@ -203,8 +204,8 @@ test('who was cut off asks in vain before the leader dies, and loses for what it
   ]);
   const episode = episodes.find(({ after }) => after?.leaderId === 3) as Episode;
   const explanation = explain({ episode, item: null }, { ...CALM, episodes });
-  expect(explanation?.answer).toBe('n3 asked first, and had 2 entries, which n2 lacked.');
-  expect(explanation?.steps.find(({ text }) => text.startsWith('n1 led'))?.at).toBe(17_000);
+  expect(explanation?.answer).toBe('n3 campaigned first and had 2 entries, which n2 lacked.');
+  expect(explanation?.steps.find(({ text }) => text.startsWith('n1, the leader of'))?.at).toBe(17_000);
 });
 
 test('without a majority no writes go on, also where the leader lives', () => {
@@ -218,10 +219,10 @@ test('without a majority no writes go on, also where the leader lives', () => {
           ?.question,
     );
   };
-  expect(questions(two)).toEqual(['Why do writes go on without n2?']);
-  expect(questions([happened(1, 1, elected), died(5000, 1)])).toEqual(['Who takes over from n1?']);
+  expect(questions(two)).toEqual(['Why do writes continue without n2?']);
+  expect(questions([happened(1, 1, elected), died(5000, 1)])).toEqual(['Which node will take over from n1?']);
   const lost = { type: 'quorumLost', term: 2, active: [1], rule: 'E8' } as const;
-  const without = ['Why can nobody write without n2?', 'Why can nobody write without n3?'];
+  const without = ['Why are writes unavailable without n2?', 'Why are writes unavailable without n3?'];
   expect(questions([...two, died(9000, 3), happened(9300, 1, lost)], false)).toEqual(without);
   // Members of clusters elsewhere do not tell that they hear no majority.
   expect(questions([...two, died(9000, 3)], false)).toEqual(without);
@@ -240,10 +241,10 @@ test('steps are in order of time, and whoever asks again has one for each term',
   const episode = episodes.findLast(({ kind }) => kind === 'election') as Episode;
   const steps = explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text);
   expect(steps?.slice(1)).toEqual([
-    'n2 heard nobody and asked 2 times whether it could win term 3. Nobody answered.',
-    'n2 heard nobody and asked whether it could win term 4. Nobody answered.',
-    'n3 had the votes of n2 and n3, a majority, and led term 4.',
-    'n1 heard nobody and asked whether it could win term 4. Nobody answered.',
+    'n2 heard nobody and requested pre-votes 2 times for term 3. No node responded.',
+    'n2 heard nobody and requested pre-votes for term 4. No node responded.',
+    'n3 received a majority of the votes (n2 and n3) and became the leader of term 4.',
+    'n1 heard nobody and requested pre-votes for term 4. No node responded.',
   ]);
 });
 
@@ -259,7 +260,7 @@ test('a question that a slowed link holds back is not said to have had no answer
   ]);
   const episode = episodes.findLast(({ kind }) => kind === 'election') as Episode;
   const steps = explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text);
-  expect(steps?.join(' ')).toContain('could win term 3. No answer came in time. Its links were slowed.');
+  expect(steps?.join(' ')).toContain('for term 3. No response arrived in time. Its links were slow.');
 });
 
 test('while a majority elects a leader, nobody says that it is gone', () => {
@@ -274,10 +275,10 @@ test('while a majority elects a leader, nobody says that it is gone', () => {
     return explain({ episode, item: null }, { ...CALM, episodes });
   });
   expect(outage).toMatchObject({
-    question: 'Who takes over from n1?',
-    answer: 'The others are electing one of themselves. Writes wait until then.',
+    question: 'Which node will take over from n1?',
+    answer: 'The remaining nodes are electing a new leader. Writes wait until the election ends.',
   });
-  expect(election?.answer).toBe('n2 asked for votes, and nobody has answered yet.');
+  expect(election?.answer).toBe('n2 requested votes, but no node has responded yet.');
 });
 
 test('candidates of other programs are named, though nothing is told of their campaigns', () => {
@@ -288,10 +289,10 @@ test('candidates of other programs are named, though nothing is told of their ca
     happened(9500, 2, { ...role, term: 3, from: 'candidate', to: 'follower', leaderId: 1 }),
   ]);
   const episode = episodes.at(-1) as Episode;
-  expect(headlineOf(episode).text).toBe('n2 asked for votes in vain. n1 leads on');
+  expect(headlineOf(episode).text).toBe('n2 requested votes without success. n1 remains the leader');
   expect(explain({ episode, item: null }, { ...CALM, episodes })).toMatchObject({
-    question: 'Why did nobody let n2 lead?',
-    answer: 'n2 asked for votes, and too few said yes.',
+    question: 'Why did n2 not win an election?',
+    answer: 'n2 requested votes, but too few were granted.',
   });
 });
 
@@ -308,7 +309,7 @@ test('a pause is not told as the end of an earlier process', () => {
   expect(headlineOf(episode).text).toBe('n3 was paused for 1.55 s');
   expect(explain({ episode, item: null }, { ...CALM, episodes })?.steps.map(({ text }) => text)).toEqual([
     expect.stringContaining('is paused'),
-    expect.stringContaining('runs'),
+    expect.stringContaining('is running'),
   ]);
   const mark = (state: 'crashed' | 'paused' | 'starting') =>
     markStyle({
@@ -333,7 +334,7 @@ test('one event is explained by its own facts', () => {
   );
   expect(vote && explain(vote, { ...CALM, episodes })).toMatchObject({
     question: 'Why did n1 vote for n2?',
-    answer: 'n2’s log ended with entry 775 of term 3, n1’s with entry 774 of term 3.',
+    answer: 'n2’s log ended with entry 775 of term 3, and n1’s ended with entry 774 of term 3.',
     steps: [{ rules: ['E3', 'E5'] }],
   });
 });
@@ -367,8 +368,8 @@ test('a follower is cut off, and then the leader dies: every card names both', (
   ];
   const view = viewAfter(statusItem(2, { faults, at: START + 1 }), { type: 'process', process: killed(1) });
   for (const kind of ['fault', 'outage', 'election'] as const)
-    expect(cardOf(kind, feed, view).answer).toContain('links are cut');
-  expect(cardOf('fault', feed, view).answer).toContain('Nobody leads. n1 was killed');
+    expect(cardOf(kind, feed, view).answer).toContain('the network is partitioned');
+  expect(cardOf('fault', feed, view).answer).toContain('No leader. n1 was killed');
   expect(cardOf('election', feed, view).told).toContain('n2: link with n3 cut');
 });
 
@@ -395,7 +396,7 @@ test('a heartbeat that comes after its leader has stepped down brings no leader 
   } as const;
   const late = { type: 'leaderChanged', term: 2, leaderId: 1, rule: 'E4' } as const;
   expect(cardOf('election', [happened(5000, 1, steppedDown), happened(5500, 3, late)]).headline).toMatch(
-    /^Nobody leads/,
+    /^No leader/,
   );
 });
 
@@ -405,7 +406,7 @@ test('an election keeps its winner, however much a minority asks before and afte
   const won = [asks(6000, 3, { term: 3, index: 9 }), happened(6010, 3, { ...elected, term: 3, leaderId: 3 })];
   const feed = trimFeed([died(5000, 1), ...inVain(5100), ...won, ...inVain(7000)], 400);
   expect(feed.length).toBeLessThan(200);
-  expect(cardOf('election', feed).told).toMatch(/n3 asked for votes.*\nn3 had the votes/);
+  expect(cardOf('election', feed).told).toMatch(/n3 requested votes.*\nn3 received a majority/);
 });
 
 test('[E5] a voter with a longer log of an older term is not said to have nothing more', () => {
@@ -413,7 +414,9 @@ test('[E5] a voter with a longer log of an older term is not said to have nothin
   const vote = { type: 'voteCast', term: 3, candidate: 2, preVote: false, granted: true } as const;
   const voted = happened(5110, 3, { ...vote, ...logs, reason: '', rule: 'E3' });
   const { told } = cardOf('election', [died(5000, 1), asks(5100, 2, { term: 3, index: 40 }), voted]);
-  expect(told).toContain('its own log ends in term 1, that of n2 in term 2. The later term counts');
+  expect(told).toContain(
+    'its own log ends in term 1, and n2’s ends in term 2. The last term takes precedence',
+  );
 });
 
 test('stale reads are a danger only where another led while the old leader was cut off', () => {
@@ -428,21 +431,27 @@ test('stale reads are a danger only where another led while the old leader was c
   ];
   const wonAt = (at: number) =>
     cardOf('fault', [...cutOff, faults(9000, []), happened(at, 2, { ...elected, term: 3, leaderId: 2 })]);
-  expect(wonAt(6500).otherwise?.title).toBe('Had n1 gone on answering');
+  expect(wonAt(6500).otherwise?.title).toBe('If n1 had kept serving clients');
   expect(wonAt(9500).otherwise).toBeNull();
-  expect(cardOf('election', [...cutOff, died(7000, 1)]).headline).toContain('answered by nobody');
+  expect(cardOf('election', [...cutOff, died(7000, 1)]).headline).toContain(
+    'lost contact with all followers',
+  );
 });
 
 test('[E12] who was told yes by a majority and did not stand says why', () => {
   const { answer, steps, otherwise } = election('asked-at-once');
-  expect(answer).toBe('Both asked at once, and n3 let n1 go first: n1 had entry 9,503, which n3 lacked.');
-  const [n3, n7] = ['n3', 'n7'].map((name) => steps.find(({ text }) => text.includes(`${name} asked`)));
+  expect(answer).toBe(
+    'Both campaigned at the same time, and n3 yielded to n1: n1 had entry 9,503, which n3 lacked.',
+  );
+  const [n3, n7] = ['n3', 'n7'].map((name) => steps.find(({ text }) => text.includes(`${name} requested`)));
   expect(n3?.text).toMatch(
-    /n3 gave up before it had heard yes from a majority: n1 was asking too, and went first.$/,
+    /n3 stopped campaigning before it had a majority: n1 was also campaigning and had priority.$/,
   );
   expect(n3?.rules).toContain('E12');
-  expect(n7?.text).toMatch(/refused: term 11 had begun there already.*it heard of term 11 from n1.$/);
-  expect(otherwise?.title).toBe('Had n3 gone on and won');
+  expect(n7?.text).toMatch(
+    /rejected the request: the voter had already reached term 11.*it received term 11 from n1.$/,
+  );
+  expect(otherwise?.title).toBe('If n3 had continued and won');
 });
 
 test('a refusal that has nothing to do with the logs does not speak of them', () => {
@@ -453,7 +462,7 @@ test('a refusal that has nothing to do with the logs does not speak of them', ()
       each.source === 'node' && each.event.type === 'voteCast' && each.event.reason.includes('not new'),
   );
   expect(explain({ episode, item: item ?? null }, { ...CALM, episodes })?.answer).toBe(
-    'Term 11 had begun there already.',
+    'The voter had already reached term 11.',
   );
 });
 
@@ -464,12 +473,12 @@ test('where disks lied, no card says that what is gone was never acknowledged', 
   const [fault, , elected] = episodes.map((episode) =>
     explain({ episode, item: null }, { ...CALM, episodes, broken }),
   );
-  const lies = 'the disks of n1, n2 and n3 had called writes synced that were not';
+  const lies = 'fsync had succeeded without writing on n1, n2 and n3';
   expect(elected?.steps.slice(-2).map(({ text }) => text)).toEqual([
-    `n2 heard of the new leader and removed entry 4, which n3 did not have. A client may have been told that it was done: ${lies}.`,
-    `A promise was broken: entry 4 is gone. Raft cannot keep it when disks lie, and ${lies}.`,
+    `n2 learned of the new leader and discarded entry 4, which n3 did not have. A client may have received an acknowledgement for it: ${lies}.`,
+    `Safety violation: entry 4 is gone. Raft’s guarantees depend on a working fsync, and ${lies}.`,
   ]);
-  expect(fault?.answer).toMatch(/until the power is cut.*A promise was broken afterwards: entry 4 is gone.$/);
+  expect(fault?.answer).toMatch(/until a power cut.*A safety violation followed: entry 4 is gone.$/);
 });
 
 test('a campaign that was refused is over, whatever happens to its candidate later', () => {
@@ -504,10 +513,12 @@ test('who was refused lost by that, not by giving way; who has no vote was no ri
   const refused = [asked(5100, 3), answered(5110, [2, 3], 'E7')];
   const winning = [asked(5200, 2), answered(5205, [4, 2], 'E14'), answered(5210, [3, 2], 'E6')];
   expect(cardOf('election', [died(5000, 1), ...refused, ...winning, gaveWay, won]).answer).toMatch(
-    /n3 asked first, but n2 refused/,
+    /n3 campaigned first, but n2 rejected/,
   );
   const answerAfter = (...items: FeedItem[]) => cardOf('election', [died(5000, 1), ...items, won]).answer;
-  expect(answerAfter(asked(5100, 3), ...winning)).toMatch(/^Both logs ended alike, and n2 was heard first/);
+  expect(answerAfter(asked(5100, 3), ...winning)).toMatch(
+    /^Both logs were equally up to date, and n2 reached a voter first/,
+  );
   const shorter = { ...why, logEnd: { index: 8, term: 1 } };
   expect(
     answerAfter(
@@ -516,7 +527,7 @@ test('who was refused lost by that, not by giving way; who has no vote was no ri
       asked(5200, 2),
       happened(5210, 3, { ...shorter, type: 'voteCast', candidate: 2, granted: true, rule: 'E6' }),
     ),
-  ).toMatch(/^n2 had entry 9, which n3 lacked\. But n2 refused n3 for another reason/);
+  ).toMatch(/^n2 had entry 9, which n3 lacked\. However, n2 rejected n3 for another reason/);
   // With what n4 has lost, the entry may have been on a majority.
   const voted = happened(5210, 3, { ...shorter, type: 'voteCast', candidate: 2, granted: true, rule: 'E6' });
   const empty = { ...why, logEnd: { index: 0, term: 0 }, type: 'voteCast', candidate: 2 } as const;
@@ -531,33 +542,39 @@ test('who was refused lost by that, not by giving way; who has no vote was no ri
   });
   expect(
     cardOf('election', [died(5000, 1), asked(5200, 2), wiped, voted, won, elected]).otherwise?.text,
-  ).toContain('a client may have been told');
+  ).toContain('a client may have received an acknowledgement');
   const { question, answer } = cardOf('election', [died(5000, 1), ...winning, won]);
-  expect(question).toBe('Why does n2 lead, and not n3?');
-  expect(answer).toContain('n4 had lost entries, and could neither vote nor lead');
+  expect(question).toBe('Why is n2 the leader, and not n3?');
+  expect(answer).toContain('n4 had lost entries and could not vote or be elected');
 });
 
 test('[E10] a hand-over that fails is no campaign, and one that comes late is no race', () => {
   const before = happened(0, 1, { ...elected, term: 13 });
   const episodes = episodesOf([before, ...recordedFeed('handed-over-late')]);
   const [failed, late] = episodes.filter(({ kind }) => kind === 'election').slice(1) as [Episode, Episode];
-  expect(headlineOf(failed).text).toBe('n1 could not hand over to n2, and leads on');
+  expect(headlineOf(failed).text).toBe('n1 failed to transfer leadership to n2 and remains the leader');
   const [kept, taken] = [failed, late].map((episode) =>
     explain({ episode, item: null }, { ...CALM, episodes }),
   );
   expect(kept).toMatchObject({
-    question: 'Why does n1 lead on?',
+    question: 'Why is n1 still the leader?',
     answer: expect.stringMatching(/^n2 did not take over/),
   });
-  expect(taken).toMatchObject({ answer: expect.stringMatching(/^The leader handed over/), otherwise: null });
+  expect(taken).toMatchObject({
+    answer: expect.stringMatching(/^The leader transferred leadership/),
+    otherwise: null,
+  });
 });
 
 test('a leader that was back before anybody missed it has no part in the next election', () => {
   const elections = answers('paused-briefly').filter(({ episode }) => episode.kind === 'election');
   expect(elections.slice(1).map(({ episode }) => [headlineOf(episode).text, episode.cause?.kind])).toEqual([
-    ['n1 was not replaced, and leads on', 'outage'],
-    ['n1 was not replaced, and leads on', 'outage'],
-    ['n2 leads term 2. n1 handed over to n2: disk hangs. No writes for 192 ms', 'fault'],
+    ['n1 was not replaced and remains the leader', 'outage'],
+    ['n1 was not replaced and remains the leader', 'outage'],
+    [
+      'n2 elected leader (term 2). n1 transferred leadership to n2: disk stalled. Writes resumed after 192 ms',
+      'fault',
+    ],
   ]);
 });
 
@@ -565,7 +582,7 @@ test('a leader that was paused is not said to have been lost by its later death'
   const process = { ...processOf(1), state: 'paused', at: 15_000 } as const;
   const paused: FeedItem = { id: 5000, at: process.at, source: 'process', nodeId: 1, process };
   const feed = [paused, asks(6200, 2, { term: 3, index: 9 }), died(8000, 1)];
-  expect(cardOf('election', feed).headline).toBe('Nobody leads. n1 was paused');
+  expect(cardOf('election', feed).headline).toBe('No leader. n1 was paused');
 });
 
 test('a fault that comes on top of another tells only of itself', () => {
@@ -577,23 +594,20 @@ test('a fault that comes on top of another tells only of itself', () => {
   ];
   expect(cardOf('fault', feed)).toMatchObject({
     headline: 'n2: link with n3 cut',
-    question: 'What came of the trouble on n2’s links?',
+    question: 'What was the effect of the fault on n2’s links?',
   });
 });
 
 test('on a slow link an answer belongs to the question that had arrived, and the card says what took the time', () => {
   const { answer, steps } =
     answers('slow-election').findLast(({ episode }) => episode.kind === 'election') ?? {};
-  expect(answer).toBe(
-    'In term 2 too few votes reached n1 in time. n1 was the first whose votes made a majority.',
-  );
+  expect(answer).toBe('In term 2 too few votes reached n1 in time. n1 was the first to collect a majority.');
   const told = steps?.map(({ text }) => text).join('\n') ?? '';
-  const waits = [...told.matchAll(/answered (\d+) ms later/g)].map(([, ms]) => Number(ms));
+  const waits = [...told.matchAll(/processed by [^.]* (\d+) ms later/g)].map(([, ms]) => Number(ms));
+  expect(waits).not.toEqual([]);
   expect(Math.min(...waits)).toBeGreaterThanOrEqual(400);
-  expect(told).not.toContain('Nobody answered');
-  expect(told).toContain(
-    'n1 got no further before its time ran out: a slowed link held question and answer back for 800 ms.',
-  );
+  expect(told).not.toContain('No node responded');
+  expect(told).toContain('n1 timed out: a slow link delayed the request and the response by 800 ms.');
 });
 
 test('a leader that is cut off link by link: each cut has its own time, and the election has its votes', () => {
@@ -602,31 +616,36 @@ test('a leader that is cut off link by link: each cut has its own time, and the 
     others.find(({ episode }) => episode.kind === kind),
   );
   expect(first?.episode.kind).toBe('fault');
-  expect(second?.steps[0]?.text).toMatch(/^Suffers/);
-  expect(second && headlineOf(second.episode).text).toBe('n1: link with n3 cut. Over after 4.62 s');
+  expect(second?.steps[0]?.text).toMatch(/^Active faults/);
+  expect(second && headlineOf(second.episode).text).toBe('n1: link with n3 cut. Ended after 4.62 s');
   expect(won?.episode.cause).toBe(second?.episode);
-  expect(won?.steps.map(({ text }) => text).join()).toMatch(/n2 asked for votes in term 3.*n3 voted for it/);
+  expect(won?.steps.map(({ text }) => text).join()).toMatch(/n2 requested votes in term 3.*n3 voted for it/);
 });
 
 test('who was cut off is no rival, though it is refused when the links are back', () => {
   const cards = answers('healed-after-election');
   expect(cards.map(({ episode }) => episode.kind).slice(0, 3)).toEqual(['fault', 'outage', 'election']);
   expect(election('healed-after-election')).toMatchObject({
-    question: 'Why does n2 lead, and not n3?',
-    answer: 'Both logs ended alike, and n2 asked first. n1 was cut off from all who voted.',
+    question: 'Why is n2 the leader, and not n3?',
+    answer:
+      'Both logs were equally up to date, and n2 campaigned first. n1 was partitioned from every node that voted.',
   });
-  expect(cards[0] && headlineOf(cards[0].episode).text).toMatch(/^n1 \| n2, n3, n4, n5: the links between/);
+  expect(cards[0] && headlineOf(cards[0].episode).text).toMatch(/^Partition: n1 \| n2, n3, n4, n5/);
 });
 
 test('the time that a candidate waits for its disk is not laid to its voter', () => {
   const told = election('slow-candidate')
     .steps.map(({ text }) => text)
     .join(' ');
-  expect(told).toContain('The question was taken up by n3 460 ms later. A candidate sends it only when');
+  expect(told).toContain(
+    'The request was processed by n3 460 ms later. A candidate sends the request only after',
+  );
 });
 
 test('a refusal after the winner had begun its term is not why the rival lost', () => {
-  expect(election('refused-afterwards').answer).toMatch(/^Both asked at once, and n2 let n1 go first/);
+  expect(election('refused-afterwards').answer).toMatch(
+    /^Both campaigned at the same time, and n2 yielded to n1/,
+  );
 });
 
 test('full disks that kept an election from beginning are named on its card, and it on theirs', () => {
@@ -634,7 +653,7 @@ test('full disks that kept an election from beginning are named on its card, and
   const last = cards.findLast(({ episode }) => episode.kind === 'election');
   expect(last?.answer).toContain('n1’s and n2’s disks were full');
   const faults = cards.filter(({ episode }) => episode.kind === 'fault');
-  expect(faults.map(({ answer }) => answer?.includes('n1 leads term 2'))).toEqual([true, true]);
+  expect(faults.map(({ answer }) => answer?.includes('n1 elected leader (term 2)'))).toEqual([true, true]);
 });
 
 test('a voter whose disk is full is not said to be one that could have led', () => {
