@@ -14,7 +14,7 @@ const FOLDER = inProject('src', 'renderer', 'public', 'recordings');
 /** As lessons (docs/lessons.md), with pauses in which a viewer sees what is usual. */
 const RECORDINGS = {
   failover: `
-title: The leader dies under load
+title: Leader failure under load
 about: Three nodes, 300 writes a second, one SIGKILL.
 steps:
   - do: load 300
@@ -27,7 +27,7 @@ steps:
     expect: [all level within 15s, no election for 2s, nothing lost]
 `,
   'cut-off': `
-title: A leader is cut off, and comes back
+title: A partitioned leader rejoins
 about: It wrote alone for a while. What becomes of that?
 steps:
   - do: [set colour green, load 20]
@@ -81,7 +81,7 @@ function oneAfterTheOther([header = {}, ...first], [laterHeader = {}, ...second]
   for (const { failover } of later) if (failover !== undefined) failover.failover.id += 1;
   const [ownGap, etcdGap] = [first, later].map(gapIn);
   return [
-    { ...header, title: "A killed leader: ours, then etcd's" },
+    { ...header, title: 'Failover in Quorumlab and in etcd' },
     ...first,
     { t, cluster: { clusterId: frame.clusterId, at: frame.at } },
     { t, action: `Writes had stopped for ${ownGap}. Now the same with etcd` },

@@ -62,9 +62,12 @@ export function placeLabels(
   const ranked = [...arrows].sort((left, right) => byRank(left.message, right.message));
   for (const arrow of ranked.slice(0, Math.ceil(PAIRS_MAX / Math.max(1, arrows.length)))) {
     const text = messageWords(arrow.message);
+    const [name = text] = text.split(', ');
     const once = `${arrow.message.from} ${Math.round(arrow.x1 / 4)} ${text}`;
     if (said.has(once)) continue;
-    if (place(text, 'dim', boxesBeside(arrow, measure(text, LABEL_SIZE)))) said.add(once);
+    const placeBeside = (label: string) =>
+      place(label, 'dim', boxesBeside(arrow, measure(label, LABEL_SIZE)));
+    if (placeBeside(text) || (name !== text && placeBeside(name))) said.add(once);
   }
   return labels;
 }
@@ -78,7 +81,7 @@ function leaderLabels(
     .filter(({ at }) => from <= at && at <= to)
     .map(({ nodeId, term, at }) => {
       const end = outline.spans.find((span) => span.nodeId === nodeId && span.at > at)?.at ?? to;
-      return { text: `leads term ${term}`, x: scale.xOf(at), xMax: scale.xOf(end), y: scale.yOf(nodeId) };
+      return { text: `leader, term ${term}`, x: scale.xOf(at), xMax: scale.xOf(end), y: scale.yOf(nodeId) };
     });
 }
 

@@ -1,4 +1,4 @@
-// Puts a message into words, as one node would say it to the other.
+// Labels a message with its name in the Raft paper. Details follow after a comma, so a caller can omit them.
 import type { RecordedField } from '../../protocol/control/recorded-message.ts';
 import type { MessageType } from '../../raft/types.ts';
 import type { TapeMessage } from '../timeline/messages.ts';
@@ -20,40 +20,40 @@ export function messageWords({ type, term, body }: Pick<TapeMessage, 'type' | 't
   const index = (field: RecordedField) => WHOLE.format(number(field));
   switch (type) {
     case 'PreVote':
-      return 'may I ask for votes?';
+      return 'PreVote';
     case 'RequestVote':
-      return term === 0 ? 'vote' : `vote, term ${term}`;
+      return term === 0 ? type : `${type}, term ${term}`;
     case 'PreVoteResponse':
+      return body.voteGranted === true ? 'PreVote granted' : 'PreVote denied';
     case 'RequestVoteResponse':
-      return body.voteGranted === true ? 'yes' : 'no';
+      return body.voteGranted === true ? 'Vote granted' : 'Vote denied';
     case 'AppendEntries':
-      return entriesWords(body.prevLogIndex, number('entries'));
+      return `${type}, ${entriesWords(body.prevLogIndex, number('entries'))}`;
     case 'AppendEntriesResponse':
-      if (body.success === true)
-        return body.matchIndex === undefined ? 'synced' : `synced ${index('matchIndex')}`;
-      if (body.prevLogIndex === undefined) return 'no';
+      if (body.success === true) return body.matchIndex === undefined ? 'ack' : `ack ${index('matchIndex')}`;
+      if (body.prevLogIndex === undefined) return 'Rejected';
       // Every log agrees at 0, so the sender's term is over.
-      if (body.prevLogIndex === 0) return `no, it is term ${term}`;
+      if (body.prevLogIndex === 0) return `Rejected, term is ${term}`;
       // The same, or the log is empty.
-      return body.conflictIndex === 0 ? 'no' : `not after ${index('prevLogIndex')}`;
+      return body.conflictIndex === 0 ? 'Rejected' : `Rejected, mismatch at ${index('prevLogIndex')}`;
     case 'Heartbeat':
-      return 'I lead';
+      return 'Heartbeat';
     case 'HeartbeatResponse':
-      return 'I follow';
+      return 'Heartbeat ack';
     case 'InstallSnapshot':
-      return `snapshot, ${percent(number('offset'), number('totalBytes'))}`;
+      return `InstallSnapshot, ${percent(number('offset'), number('totalBytes'))}`;
     case 'InstallSnapshotResponse':
-      return body.installed === true ? 'snapshot installed' : 'go on';
+      return body.installed === true ? 'Snapshot installed' : 'Snapshot ack';
     case 'TimeoutNow':
-      return 'take over';
+      return 'TimeoutNow';
     case 'ReadIndex':
-      return 'what is committed?';
+      return 'ReadIndex';
     case 'ReadIndexResponse':
-      return number('readIndex') === 0 ? 'I cannot say' : `up to ${index('readIndex')}`;
+      return number('readIndex') === 0 ? 'ReadIndex rejected' : `ReadIndex ack, ${index('readIndex')}`;
     case 'Propose':
-      return number('entries') === 1 ? 'please write this' : `please write these ${index('entries')}`;
+      return `Propose, ${entriesWords(undefined, number('entries'))}`;
     case 'ProposeResponse':
-      return number('firstIndex') === 0 ? 'not now' : `it is ${index('firstIndex')}`;
+      return number('firstIndex') === 0 ? 'Propose rejected' : `Propose ack, index ${index('firstIndex')}`;
     default:
       // A type that only nodes of other programs send.
       return type;
@@ -64,13 +64,11 @@ export function messageWords({ type, term, body }: Pick<TapeMessage, 'type' | 't
 function entriesWords(before: number | boolean | undefined, entries: number): string {
   if (before === undefined) return entries === 1 ? '1 entry' : `${WHOLE.format(entries)} entries`;
   const first = Number(before) + 1;
-  if (entries === 0) return `have you ${WHOLE.format(first - 1)}?`;
+  if (entries === 0) return `probe at ${WHOLE.format(first - 1)}`;
   const last = first + entries - 1;
-  return entries === 1
-    ? `entry ${WHOLE.format(first)}`
-    : `entries ${WHOLE.format(first)}–${WHOLE.format(last)}`;
+  return entries === 1 ? WHOLE.format(first) : `${WHOLE.format(first)}–${WHOLE.format(last)}`;
 }
 
 function percent(part: number, whole: number): string {
-  return `${whole === 0 ? 0 : Math.floor((100 * part) / whole)} %`;
+  return `${whole === 0 ? 0 : Math.floor((100 * part) / whole)}%`;
 }

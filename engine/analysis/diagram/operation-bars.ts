@@ -38,7 +38,7 @@ const ROW_PX_MIN = 18;
 /** Nodes need the room more. */
 const ROW_PX_MAX = { withNodes: 21, alone: 36 };
 /** Of the height, beside nodes; more only for witnesses. */
-const SHARES = { usual: 0.4, witnesses: 0.6 };
+const SHARES = { usual: 0.15, witnesses: 0.6 };
 /** So much each node has before there is a second row of clients. */
 const NODE_PX_MIN = 11;
 /** Without nodes, faults are named above the rows. */
@@ -76,7 +76,7 @@ export function placeBars(input: SpaceTimeInput): PlacedBars {
 
 function roomBesideNodes(operations: readonly ClientOperation[], nodes: number, height: number): number {
   const witnesses = new Set(operations.flatMap(({ client, isWitness }) => (isWitness ? client : [])));
-  const usual = Math.min(height * SHARES.usual, Math.max(ROW_PX_MIN, height - nodes * NODE_PX_MIN));
+  const usual = Math.max(ROW_PX_MIN, Math.min(height * SHARES.usual, height - nodes * NODE_PX_MIN));
   const wanted = Math.max(usual, witnesses.size * ROW_PX_MIN);
   return Math.min(height * SHARES.witnesses, wanted);
 }

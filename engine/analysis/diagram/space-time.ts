@@ -98,13 +98,13 @@ function omittedWords({ width, height, measure }: SpaceTimeInput, omitted: Recor
   const words = counts.map(
     ([name, count]) => `${count.toLocaleString('en-US')} ${name}${count === 1 ? '' : 's'}`,
   );
-  const text = `${words.join(' and ')} left out`;
+  const text = `${words.join(' and ')} not shown`;
   const x = width - RIGHT_PX - measure(text, LABEL_SIZE);
   return [{ kind: 'text', x, y: height - 8, text, colour: 'dim', size: LABEL_SIZE }];
 }
 
 /** Lines differ by more than their colour. */
-const ROLE_LINES: Record<OutlineSpan['role'], { width: number; dash?: readonly number[] }> = {
+export const ROLE_LINES: Record<OutlineSpan['role'], { width: number; dash?: readonly number[] }> = {
   leader: { width: 4 },
   follower: { width: 2 },
   candidate: { width: 3 },
@@ -144,8 +144,8 @@ function nodeShapes(input: SpaceTimeInput, scale: Scale, nodeId: NodeId, name: s
     // A node is stopped before its first start, and has not died.
     if (span.role !== 'dead' || span.at < from || span === spans[0]) continue;
     shapes.push(...cross(left, y, 'dead'));
-    if (measure('dead', LABEL_SIZE) + 16 > right - left) continue;
-    shapes.push({ kind: 'text', x: left + 10, y, text: 'dead', colour: 'dead', size: LABEL_SIZE });
+    if (measure('down', LABEL_SIZE) + 16 > right - left) continue;
+    shapes.push({ kind: 'text', x: left + 10, y, text: 'down', colour: 'dead', size: LABEL_SIZE });
   }
   return shapes;
 }
@@ -156,7 +156,7 @@ function gapShapes({ outline, from, to, end, height, measure }: SpaceTimeInput, 
     if (gap.from > to || (gap.to ?? end) < from) return [];
     const left = scale.xOf(Math.max(from, gap.from));
     const width = scale.xOf(Math.min(to, gap.to ?? end)) - left;
-    const text = 'clients cannot write';
+    const text = 'writes unavailable';
     const room = measure(text, LABEL_SIZE);
     const y = scale.bottom - 6;
     const words: Shape = {

@@ -54,7 +54,7 @@ export async function* excerptParts(
     const chunk = await chunkAt(at);
     // Nothing of the time in between is kept.
     if (chunk.from > to && last !== null) break;
-    if (chunk.from > to) throw new Error('The tape does not reach back so far any more.');
+    if (chunk.from > to) throw new Error('The recording no longer covers that time.');
     const isWhole = from <= chunk.from && chunk.to !== null && chunk.to <= to;
     const text = isWhole ? chunk.text : trimTape(chunk.text, { from, to });
     yield withoutFolders(last === null || chunk.from > at ? withCut(text) : text);

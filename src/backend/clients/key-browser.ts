@@ -47,10 +47,10 @@ export class KeyBrowser {
   /** Answers the calls of src/shared/contract.ts that are about keys. */
   handlers() {
     return {
-      'keys:list': (asked: CallArgument<'keys:list'>) => this.list(asked),
-      'keys:read': (asked: CallArgument<'keys:read'>) => this.read(asked),
+      'keys:list': (asked: CallArgument<'keys:list'>) => this.list(asked).catch(explainRead),
+      'keys:read': (asked: CallArgument<'keys:read'>) => this.read(asked).catch(explainRead),
       'keys:write': (asked: CallArgument<'keys:write'>) => this.write(asked),
-      'keys:count': (asked: CallArgument<'keys:count'>) => this.count(asked),
+      'keys:count': (asked: CallArgument<'keys:count'>) => this.count(asked).catch(explainRead),
       'keys:delete': (asked: CallArgument<'keys:delete'>) => this.deleteBatch(asked),
     };
   }
@@ -128,6 +128,16 @@ export class KeyBrowser {
     const next = page.cursor === null ? null : decodeCursor(page.cursor);
     return { items: page.items, next, index: page.receipt.index ?? 0, node: page.receipt.node };
   }
+}
+
+/** Replaces the client's diagnostics for an unavailable cluster, which list addresses and roles, with the cause and the remedy. */
+function explainRead(error: unknown): never {
+  const code = error instanceof Error && 'code' in error ? error.code : null;
+  if (code !== 'UNAVAILABLE' && code !== 'TIMEOUT') throw error;
+  throw new Error(
+    `The read timed out after ${DEADLINE_MS / 1000} s. Heal any partition, and make sure that a majority of the nodes is running.`,
+    { cause: error },
+  );
 }
 
 async function recordOf(

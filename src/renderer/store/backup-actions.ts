@@ -28,7 +28,7 @@ export function backupActions(options: KeyActionsOptions, perform: Perform) {
     let so = before;
     return perform(
       async (show) => {
-        const permission = await permit(`restore ${count(total)} keys of ${file.name}`);
+        const permission = await permit(`restore ${count(total)} keys from ${file.name}`);
         const from = before.reached;
         if (!backup.goesOn) ui.setState({ begunRestore: null });
         await sendFile(file, async ({ id, text }) => {
@@ -56,7 +56,7 @@ export function backupActions(options: KeyActionsOptions, perform: Perform) {
           show(`Checking ${file.name}.`, piece.share);
           return bridge.call('restore:check', { id: piece.id, text: piece.text });
         });
-        if (summary === null) throw new Error('The file has no end.');
+        if (summary === null) throw new Error('The backup file is incomplete. Select a complete backup.');
         const { keys, takenAt } = summary;
         ui.setState({ checkedBackup: { file, keys, takenAt, goesOn } });
         return `${file.name} is a backup of ${count(keys)} keys.`;
@@ -88,7 +88,7 @@ function saveBackup(
     if (saved.name !== name) return;
     unsubscribe();
     if (ui.getState().keyWork?.stop != null) return;
-    const words = saved.path === null ? `${backup} was not saved.` : `${backup} is in ${saved.path}.`;
+    const words = saved.path === null ? `${backup} was not saved.` : `${backup} was saved to ${saved.path}.`;
     ui.setState({ keyWork: { words, share: null, stop: null } });
   });
   saveFile(name, ...parts);
@@ -148,7 +148,7 @@ function together(before: Restored, now: Restored): Restored {
 export function restoredWords({ keys, replaced, replacedFirst, leftOut }: Restored, total: number): string {
   const named = `${replacedFirst.map(keyWords).join(', ')}${replaced > replacedFirst.length ? ', …' : ''}`;
   const before =
-    replaced === 0 ? 'None was there before' : `${count(replaced)} took the place of older ones: ${named}`;
-  const rest = leftOut === undefined ? '' : ` ${count(leftOut.keys)} stayed out: ${leftOut.why}.`;
+    replaced === 0 ? 'No existing keys were overwritten' : `${count(replaced)} overwritten: ${named}`;
+  const rest = leftOut === undefined ? '' : ` ${count(leftOut.keys)} skipped: ${leftOut.why}.`;
   return `${count(keys)} of ${count(total)} keys restored. ${before}.${rest}`;
 }

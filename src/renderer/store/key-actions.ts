@@ -20,11 +20,11 @@ export function keyActions(options: KeyActionsOptions) {
       return await bridge.call('keys:write', { ...asked, ...permission }).finally(() => lookForKeysAgain(ui));
     },
     countKeys: (asked: CallArgument<'keys:count'>) => bridge.call('keys:count', asked),
-    /** Keys that fit the filter and have not changed since `revision`; `total` of them were counted. */
+    /** Keys matching the filter and have not changed since `revision`; `total` of them were counted. */
     deleteKeys: ({ filter, revision, total }: { filter: string; revision: number; total: number }) =>
       perform(async (show) => {
         const permission = await permit(
-          `delete ${count(total)} keys${filter === '' ? '' : ` that fit ${filter}`}`,
+          `delete ${count(total)} keys${filter === '' ? '' : ` matching ${filter}`}`,
         );
         // What it had restored may be among them.
         ui.setState({ begunRestore: null });
@@ -38,7 +38,7 @@ export function keyActions(options: KeyActionsOptions) {
           );
           [deleted, kept, after] = [deleted + batch.deleted, kept + batch.kept, batch.next];
         } while (after !== null);
-        const stayed = kept === 0 ? '' : ` ${count(kept)} changed meanwhile and were kept.`;
+        const stayed = kept === 0 ? '' : ` ${count(kept)} skipped because of concurrent changes.`;
         return `${count(deleted)} keys deleted.${stayed}`;
       }).finally(() => lookForKeysAgain(ui)),
     ...backupActions(options, perform),

@@ -39,14 +39,14 @@ export function keyWork({ ui, messageOf, clusterId }: KeyActionsOptions): Perfor
     try {
       const words = await work((words, share) => {
         reached = words;
-        if (isStopped || !isThere()) throw new Stopped('It was stopped.');
+        if (isStopped || !isThere()) throw new Stopped('Stopped.');
         ui.setState({ keyWork: { words, share, stop } });
       });
       if (!isThere()) throw new Stopped();
       end(words);
     } catch (error) {
       if (isThere()) end(`${reached} ${messageOf(error)}`, goOn && { goOn });
-      else end(`${reached} The cluster was reset, so this has to begin anew.`);
+      else end(`${reached} The cluster was reset. Start the operation again.`);
     }
   };
 }

@@ -43,7 +43,8 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
   ): Promise<void> => {
     const number = ++worksBegun;
     const former = ui.getState().fileWork?.words;
-    if (former !== undefined) notify(`${former} was given up`, 'The window does one such thing at a time.');
+    if (former !== undefined)
+      notify(`${former} was canceled`, 'Only one file can be read or saved at a time.');
     ui.setState({ fileWork: { words, share: 0 } });
     const isWanted = () => number === worksBegun && ui.getState().fileWork !== null;
     try {
@@ -80,7 +81,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
         });
       // What was broken may be much older than what broke it.
       const isLong = to - from > 2 * EVIDENCE_MS;
-      await open('Broken promise', async () => {
+      await open('Safety violation', async () => {
         const texts = isLong ? [await around(from, from), await around(to, to)] : [await around(from, to)];
         return new Blob(texts.flat());
       });
@@ -94,13 +95,16 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
           const chunk = await bridge.call('tape:chunk', { at });
           begin ??= Math.max(from, chunk.from);
           const share = Math.min(1, ((chunk.to ?? to) - begin) / Math.max(1, to - begin));
-          if (!goOn(share)) throw new Error('It is not wanted any more.');
+          if (!goOn(share)) throw new Error('Saving was canceled.');
           return chunk;
         };
         const { packed, plainBytes } = await packedOf(excerptParts(read, { from: Math.max(0, from), to }));
         // The window may still show what the host has forgotten since.
         if ((begin ?? from) > Math.max(from, tape.edges().from) + FORGOTTEN_MS_MIN) {
-          notify('Only a part is saved', `The tape begins at ${clockTime(begin ?? from)} by now.`);
+          notify(
+            'Only part of the range was saved',
+            `History before ${clockTime(begin ?? from)} is no longer recorded.`,
+          );
         }
         const day = new Date(to - new Date(to).getTimezoneOffset() * 60_000).toISOString();
         const name = `quorumlab-${day.slice(0, 19).replaceAll(':', '-')}`;
@@ -135,10 +139,12 @@ async function packedOf(texts: AsyncIterable<string>): Promise<{ packed: Blob; p
 
 async function pageOf(title: string, packed: Blob): Promise<string> {
   if (packed.size > PAGE_TAPE_BYTES_MAX)
-    throw new Error('It is too long for one page: save a shorter part, or save it as a recording.');
+    throw new Error(
+      'The range is too long for a web page. Select a shorter range, or save it as a recording.',
+    );
   const read = async (name: string) => {
     const response = await fetch(`./${name}`);
-    if (!response.ok) throw new Error(`The panel answered ${response.status}.`);
+    if (!response.ok) throw new Error(`Could not load the page template (HTTP ${response.status}).`);
     return response.text();
   };
   return tapePage(read, { title: `${title}.tape.jsonl`, href: await dataUrl(packed) });

@@ -49,7 +49,7 @@ const COPY_BYTES_MAX = 256 * 1024 * 1024;
 export async function copyOf(file: Blob): Promise<Blob> {
   if (file.size > COPY_BYTES_MAX) return file;
   const bytes = await file.arrayBuffer().catch(() => {
-    throw new Error('It cannot be read. If it is still being written, try again or open a copy.');
+    throw new Error('The file cannot be read. If it is still being written, try again or open a copy.');
   });
   return new Blob([bytes]);
 }
@@ -59,7 +59,7 @@ export async function unpacked(file: Blob): Promise<Blob> {
   const begin = new Uint8Array(await file.slice(0, 2).arrayBuffer());
   if (begin[0] === PAGE_BEGIN) {
     const packed = tapeInPage(await file.text());
-    if (packed === null) throw new Error('It is a web page without a recording in it.');
+    if (packed === null) throw new Error('The file is a web page that contains no recording.');
     const text = atob(packed);
     const bytes = new Uint8Array(text.length).map((_, at) => text.charCodeAt(at));
     return await unpacked(new Blob([bytes]));
@@ -67,7 +67,7 @@ export async function unpacked(file: Blob): Promise<Blob> {
   if (!isGzip(begin)) return file;
   return await new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).blob().catch(() => {
     throw new Error(
-      'It is packed with gzip, and damaged, cut short or joined from several files. Try it unpacked.',
+      'The gzip file is corrupt, truncated or concatenated from several files. Decompress it and try again.',
     );
   });
 }
@@ -95,7 +95,7 @@ export async function openRecording(
   if (!isRead) return null;
   const header = index.header();
   if (!index.isOrdered) return await openRecording(sorted(await file.text()), name, goOn);
-  if (places.length === 0) throw new Error('It has a header, and no line after it.');
+  if (places.length === 0) throw new Error('The file has a header but no records.');
   const end = index.end();
   const clients = header.verdict === undefined && end?.judgement === undefined ? index.judgeClients() : null;
   const witnessed = clients?.shown && {

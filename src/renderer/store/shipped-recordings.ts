@@ -5,15 +5,15 @@ export interface Shipped {
 }
 
 export const SHIPPED: readonly Shipped[] = [
-  { name: 'failover', title: 'The leader dies under load' },
-  { name: 'beside-etcd', title: "A killed leader: ours, then etcd's" },
-  { name: 'cut-off', title: 'A leader is cut off, and comes back' },
+  { name: 'failover', title: 'Leader failure under load' },
+  { name: 'beside-etcd', title: 'Failover in Quorumlab and in etcd' },
+  { name: 'cut-off', title: 'A partitioned leader rejoins' },
 ];
 
 /** Rejects when it cannot be read. */
 export async function fetchShipped({ name }: Shipped): Promise<File> {
   const file = `${name}.tape.jsonl.gz`;
   const response = await fetch(`./recordings/${file}`);
-  if (!response.ok) throw new Error(`The panel answered ${response.status}.`);
+  if (!response.ok) throw new Error(`Could not load the recording (HTTP ${response.status}).`);
   return new File([await response.blob()], file);
 }

@@ -5,7 +5,7 @@ import { type ConsoleEntry, type InterfaceStore, WATCH_LINES_MAX } from './inter
 
 const MISSED: ConsoleLine = {
   tone: 'error',
-  text: '… changes are missing here: the window could not follow. watch --from REVISION shows them again.',
+  text: '… some changes are missing because the window fell behind. Run watch --from REVISION to replay them.',
 };
 
 /** Returns the unsubscribe. */
@@ -37,7 +37,7 @@ export function followWatches(cluster: ClusterFeed, ui: InterfaceStore): () => v
 /** For a watch whose entry is gone: cleared, pushed out by later ones, or left behind by a reload. */
 function goingOn(watchId: number): ConsoleEntry {
   const lines = [
-    { tone: 'note', text: `Watch ${watchId}, begun earlier; unwatch ${watchId} ends it` },
+    { tone: 'note', text: `Watch ${watchId} was started earlier. Run unwatch ${watchId} to stop it.` },
   ] as const;
   const reply = { ok: true, lines, receipt: null, watchId };
   return { id: -watchId, line: 'watch', reply, watched: [], forgotten: 0 };

@@ -21,8 +21,8 @@ export function AttachDialog() {
         <Dialog.Content className="dialog floating">
           <Dialog.Title className="text-figure font-semibold">Attach to a cluster</Dialog.Title>
           <Dialog.Description className="mt-1 text-dim">
-            One that runs elsewhere: etcd, or nodes of Quorumlab. One address finds all members. The window
-            only reads there, and your own cluster goes on.
+            Enter the address of any member of a running Quorumlab or etcd cluster. The window asks before it
+            changes that cluster, and your local cluster keeps running.
           </Dialog.Description>
           <AttachForm onClose={close} />
         </Dialog.Content>
@@ -73,13 +73,13 @@ function AttachForm({ onClose }: { onClose: () => void }) {
       {field('target', 'Address', '10.0.0.5:7001 or https://10.0.0.5:2379')}
       {isSecure ? (
         <>
-          {field('ca', 'Authority', 'file, such as /etc/etcd/ca.pem')}
-          {field('certificate', 'Certificate', 'file, if it asks for one')}
-          {field('key', 'Key', 'file')}
+          {field('ca', 'CA certificate', '/etc/etcd/ca.pem')}
+          {field('certificate', 'Client certificate', 'File path (optional)')}
+          {field('key', 'Client key', 'File path (optional)')}
         </>
       ) : null}
-      {isEtcd ? field('user', 'User', 'if it has users') : null}
-      {field('password', 'Password', 'if it has one; never kept')}
+      {isEtcd ? field('user', 'User', 'Optional') : null}
+      {field('password', 'Password', 'Optional; not saved')}
       {state.failure === null ? null : (
         <p role="alert" className="selectable col-span-2 mt-1 break-words text-bad">
           {state.failure}
@@ -88,7 +88,7 @@ function AttachForm({ onClose }: { onClose: () => void }) {
       <div className="col-span-2 mt-3 flex justify-end gap-2">
         <Button onClick={onClose}>Cancel</Button>
         <Button type="submit" kind="primary" disabled={state.isBusy || draft.target.trim() === ''}>
-          {state.isBusy ? 'Asking …' : 'Attach'}
+          {state.isBusy ? 'Connecting…' : 'Attach'}
         </Button>
       </div>
     </form>

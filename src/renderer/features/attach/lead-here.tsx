@@ -29,10 +29,10 @@ export function LeadHere({ process: { nodeId, state } }: { process: ProcessView 
       <Button
         size="small"
         className="node-lead"
-        aria-label={`Let ${nodeName(nodeId)} lead`}
+        aria-label={`Transfer leadership to ${nodeName(nodeId)}`}
         onClick={() => setAsking(true)}
       >
-        <Crown size={13} /> <span>Lead here…</span>
+        <Crown size={13} /> <span>Make leader…</span>
       </Button>
       {isAsking ? <LeadDialog nodeId={nodeId} onClose={() => setAsking(false)} /> : null}
     </>
@@ -50,11 +50,11 @@ function LeadDialog({ nodeId, onClose }: { nodeId: number; onClose: () => void }
   return (
     <Confirm
       confirmation={{
-        title: `Let ${name} lead?`,
-        description: `${nodeName(leaderId)} hands leadership over. Nothing can be written for a moment.`,
+        title: `Transfer leadership to ${name}?`,
+        description: `${nodeName(leaderId)} will step down. Writes are briefly unavailable during the transfer.`,
         details: [],
-        confirm: `Let ${name} lead`,
-        cancel: 'Leave it as it is',
+        confirm: 'Transfer leadership',
+        cancel: 'Cancel',
         onConfirm: () => void actions.lead(nodeId, isMeasured ? key || PROBE_KEY : null),
       }}
       onClose={onClose}
@@ -62,14 +62,14 @@ function LeadDialog({ nodeId, onClose }: { nodeId: number; onClose: () => void }
       <CommandLine text={command} />
       <label className="mt-4 flex items-center gap-2">
         <input type="checkbox" checked={isMeasured} onChange={(event) => setMeasured(event.target.checked)} />
-        Measure for how long nothing can be written
+        Measure how long writes are unavailable
       </label>
       {isMeasured ? (
         <label className="mt-2 ml-5.5 grid gap-1 text-dim">
-          By writing this key some hundred times. It must not exist yet, and is deleted at the end.
+          The measurement writes this key a few hundred times and then deletes it. The key must not exist.
           <input
             className="field font-mono"
-            aria-label="The key that is written"
+            aria-label="Probe key"
             spellCheck={false}
             placeholder={PROBE_KEY}
             value={key}

@@ -13,10 +13,10 @@ export function PermissionDialog() {
     <Confirm
       confirmation={{
         title: 'Change this cluster?',
-        description: `You are attached to ${attached?.target}, which others may rely on.`,
+        description: `You are attached to ${attached?.target}. Other clients may depend on this cluster.`,
         details: [],
-        confirm: 'Change it',
-        cancel: 'Leave it as it is',
+        confirm: 'Apply the change',
+        cancel: 'Cancel',
         onConfirm: () => answer(true),
       }}
       onClose={() => {

@@ -22,7 +22,7 @@ export function DeleteKeys({ list, onClose }: { list: KeyList; onClose: () => vo
   const { filter } = list;
   const { total, revision, isWhole, trouble } = useCount(filter);
   const words = `${count(total)} ${total === 1 ? 'key' : 'keys'}`;
-  const refusal = trouble ?? (isWhole ? (total === 0 ? 'No key fits.' : null) : `${words} counted so far …`);
+  const refusal = trouble ?? (isWhole ? (total === 0 ? 'No keys match.' : null) : `${words} counted so far…`);
   const named = list.rows.slice(0, NAMED_KEYS).map(({ key }) => keyWords(key));
   return (
     <Confirm
@@ -31,15 +31,15 @@ export function DeleteKeys({ list, onClose }: { list: KeyList; onClose: () => vo
         title: isWhole ? `Delete ${words}?` : 'Delete keys?',
         description:
           filter === '' ? (
-            'These are all keys of the cluster, and no filter is set.'
+            'No filter is set, so every key in the cluster will be deleted.'
           ) : (
             <>
-              All that fit <code className="font-mono">{filter}</code> go, on every node.
+              All keys matching <code className="font-mono">{filter}</code> will be deleted on all nodes.
             </>
           ),
-        details: ['Keys that somebody changes from now on are kept.'],
-        confirm: 'Delete them',
-        cancel: 'Keep them',
+        details: ['Keys that a client changes from now on are kept.'],
+        confirm: 'Delete',
+        cancel: 'Cancel',
         onConfirm: () => void actions.deleteKeys({ filter, revision: revision ?? 0, total }),
       }}
       onClose={onClose}

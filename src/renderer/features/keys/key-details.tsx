@@ -45,9 +45,9 @@ export function KeyDetails({ name, changes }: KeyDetailsProps) {
 }
 
 function absenceWords(answer: Answer<unknown>): string {
-  if (answer.state === 'asked') return 'Asking the cluster …';
-  if (answer.state === 'here') return 'There is no such key any more.';
-  return `The cluster does not answer for this key, so only single nodes can be asked. ${answer.why}`;
+  if (answer.state === 'asked') return 'Loading…';
+  if (answer.state === 'here') return 'This key no longer exists.';
+  return `${answer.why} The values below are local to each node and may be stale.`;
 }
 
 function Head(props: { name: ByteString; record: KeyRecord | null; onEdit: () => void }) {
@@ -63,7 +63,7 @@ function Head(props: { name: ByteString; record: KeyRecord | null; onEdit: () =>
       actions.notify(`Could not delete ${words}`, error.message);
       return { written: true };
     });
-    if (!written) actions.notify(`Did not delete ${words}`, 'It has changed in the meantime.');
+    if (!written) actions.notify(`Did not delete ${words}`, 'Another client changed the key.');
   };
   return (
     <div className="flex h-9 shrink-0 items-center gap-2 border-b border-line px-3">
@@ -73,7 +73,7 @@ function Head(props: { name: ByteString; record: KeyRecord | null; onEdit: () =>
       {record === null ? null : (
         <span className="min-w-0 flex-1 truncate text-small text-faint">
           {bytes(record.valueBytes)} · revision {count(record.revision)}
-          {ends === null ? '' : ` · ends in ${ends}`}
+          {ends === null ? '' : ` · TTL ${ends}`}
         </span>
       )}
       {record === null ? null : (
@@ -81,7 +81,7 @@ function Head(props: { name: ByteString; record: KeyRecord | null; onEdit: () =>
           <Button
             size="small"
             disabled={record.valueBytes > SHOWN_BYTES_MAX}
-            title={record.valueBytes > SHOWN_BYTES_MAX ? 'Too large to be edited here' : undefined}
+            title={record.valueBytes > SHOWN_BYTES_MAX ? 'The value is too large to edit here' : undefined}
             onClick={onEdit}
           >
             <Pencil size={12} /> Edit
@@ -99,10 +99,10 @@ function Head(props: { name: ByteString; record: KeyRecord | null; onEdit: () =>
         <Confirm
           confirmation={{
             title: `Delete ${words}?`,
-            description: 'It is gone on every node. Nothing happens if somebody has changed it since.',
+            description: 'The key is deleted on all nodes, unless another client changes it first.',
             details: [],
-            confirm: 'Delete it',
-            cancel: 'Keep it',
+            confirm: 'Delete',
+            cancel: 'Cancel',
             onConfirm: () => void remove(toDelete),
           }}
           onClose={() => setToDelete(null)}
@@ -117,13 +117,13 @@ function Value({ record }: { record: KeyRecord }) {
   const form = chosen !== null && valueText(record, chosen) !== null ? chosen : usualForm(record);
   return (
     <div className="relative flex min-h-0 flex-1 flex-col">
-      <ScrollRegion label="Value" className="selectable min-h-0 flex-1 overflow-auto px-3 py-2">
+      <ScrollRegion label="Value" className="selectable min-h-0 flex-1 overflow-auto py-2 pr-36 pl-3">
         <pre className={`font-mono ${form === 'hex' ? '' : 'break-words whitespace-pre-wrap'}`}>
           {valueText(record, form)}
         </pre>
         {record.bytes.length < record.valueBytes ? (
           <p className="mt-2 text-warn">
-            The first {bytes(record.bytes.length)} of {bytes(record.valueBytes)}.
+            Showing the first {bytes(record.bytes.length)} of {bytes(record.valueBytes)}.
           </p>
         ) : null}
       </ScrollRegion>

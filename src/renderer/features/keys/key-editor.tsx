@@ -10,7 +10,7 @@ import { useActions } from '../../store/panel-context.tsx';
 import { FormChoice } from './form-choice.tsx';
 import { useKeyDraft } from './key-draft.ts';
 
-const CHANGED = 'It has changed in the meantime.';
+const CHANGED = 'Another client changed the key.';
 
 export interface KeyEditorProps {
   /** Null: a new key, which is named here. */
@@ -42,7 +42,7 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
     try {
       const { written } = await actions.writeKey({ key, value: stored, revision });
       if (written) close(key);
-      else setTrouble(name === null ? `${keyWords(key)} exists already.` : CHANGED);
+      else setTrouble(name === null ? `${keyWords(key)} already exists.` : CHANGED);
     } catch (error) {
       setTrouble(error instanceof Error ? error.message : String(error));
     } finally {
@@ -56,7 +56,7 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
     // The hex digits would become the value.
     const isUnfit = form === 'hex' && text !== '' && typeof typed !== 'string' && shown === null;
     if (isUnfit || (next === 'text' && shown?.includes('\r'))) {
-      setTrouble('That form would change the value.');
+      setTrouble('Converting to that format would change the value.');
       return;
     }
     change({ form: next, text: shown ?? text });
@@ -80,8 +80,8 @@ export function KeyEditor({ name, current, onClose }: KeyEditorProps) {
         {name === null ? (
           <input
             className="field min-w-0 flex-1 font-mono"
-            placeholder="Name of the key"
-            aria-label="Name of the key"
+            placeholder="Key name"
+            aria-label="Key name"
             // biome-ignore lint/a11y/noAutofocus: it has just been asked for.
             autoFocus
             spellCheck={false}
@@ -149,10 +149,10 @@ function hintOf(of: {
   if (typeof stored === 'string') return stored;
   // The conflict is shown above, and there is little room.
   if (hasChanged) return null;
-  if (draft.isJson === null) return 'Written only if there is no such key yet.';
+  if (draft.isJson === null) return 'The key is created only if it does not exist.';
   if (draft.form === 'json' && !draft.isJson)
-    return 'It stays a text, and is written without spaces between.';
-  return 'Written only if it is still as you saw it. Its end stays.';
+    return 'The value is stored as text, without whitespace between tokens.';
+  return 'Saved only if the key is unchanged (compare-and-swap). The TTL is kept.';
 }
 
 function Conflict(props: {
@@ -166,10 +166,10 @@ function Conflict(props: {
     <div role="alert" className="key-conflict">
       <span className="min-w-0 flex-1">
         {current === null ? (
-          'Somebody has deleted it.'
+          'Another client deleted the key.'
         ) : (
           <>
-            Somebody has changed it. Revision {count(current.revision)} is{' '}
+            Another client changed the key. Revision {count(current.revision)} is{' '}
             <code className="selectable font-mono break-words text-text">
               {valueText(current, usualForm(current))?.slice(0, 200)}
             </code>
@@ -180,7 +180,7 @@ function Conflict(props: {
         Keep theirs
       </Button>
       <Button size="small" kind="danger" disabled={isSaving} onClick={onOverwrite}>
-        Write mine
+        Overwrite
       </Button>
     </div>
   );

@@ -3,7 +3,7 @@ import type { ByteString } from '../../../../engine/protocol/bytes/byte-string.t
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { KeyRecord } from '../../../shared/key-view.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
-import { nodeName } from '../../model/text/appearance.ts';
+import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
 import { valueText } from '../../model/text/keys.ts';
 import { useActions, useView } from '../../store/panel-context.tsx';
@@ -19,18 +19,14 @@ export interface KeyOnNodesProps {
 export function KeyOnNodes({ name, agreed, changes }: KeyOnNodesProps) {
   const nodes = useView((view) => view.nodes);
   return (
-    <ul
-      className="key-nodes"
-      aria-label="On each node"
-      style={{ gridTemplateColumns: `repeat(${nodes.length}, minmax(0, 1fr))` }}
-    >
+    <ul className="key-nodes" aria-label="Value on each node">
       {nodes.map(({ process }) =>
         process.state === 'running' ? (
           <OneNode key={process.nodeId} nodeId={process.nodeId} {...{ name, agreed, changes }} />
         ) : (
           <li key={process.nodeId}>
             <NodeTag nodeId={process.nodeId} />
-            <p className="truncate text-faint">{process.state}</p>
+            <p className="truncate text-faint">{isDown({ process }) ? 'down' : process.state}</p>
           </li>
         ),
       )}
@@ -48,17 +44,17 @@ function OneNode({ nodeId, name, agreed, changes }: KeyOnNodesProps & { nodeId: 
       <span className="flex items-center gap-2">
         <NodeTag nodeId={nodeId} />
         <span className={`truncate text-small ${isBehind ? 'font-medium text-warn' : 'text-faint'}`}>
-          {record === null ? '' : `revision ${count(record.revision)}`}
-          {isBehind ? `${record === null ? '' : ', '}behind` : ''}
+          {record === null ? '' : `rev ${count(record.revision)}`}
+          {isBehind ? `${record === null ? '' : ', '}stale` : ''}
         </span>
       </span>
       <p className="selectable truncate font-mono" data-testid={`key-on-${nodeName(nodeId)}`}>
         {answer.state === 'asked'
           ? '…'
           : answer.state === 'failed'
-            ? 'no answer'
+            ? 'no response'
             : record === null
-              ? 'no such key'
+              ? 'not found'
               : previewOf(record)}
       </p>
     </li>

@@ -92,11 +92,11 @@ function RowsToCome({ list }: { list: KeyList }) {
   return (
     <div className="absolute inset-x-0 flex items-center gap-3 px-3 text-dim" style={place}>
       <span className="truncate" title={list.trouble ?? ''}>
-        {list.trouble ?? 'Looking for more …'}
+        {list.trouble ?? 'Loading more keys…'}
       </span>
       {list.trouble === null ? null : (
         <Button size="small" onClick={() => void list.more()}>
-          Try again
+          Retry
         </Button>
       )}
     </div>
@@ -127,8 +127,8 @@ function Row(props: { row: KeyRow; now: number; isSelected: boolean; onSelect: (
       {ends === null ? (
         <span>{bytes(row.valueBytes)}</span>
       ) : (
-        <span title={`It ends in ${ends}`}>
-          <Timer size={11} aria-label="ends in" /> {ends}
+        <span title={`TTL: ${ends}`}>
+          <Timer size={11} aria-label="TTL" /> {ends}
         </span>
       )}
     </div>
@@ -140,23 +140,23 @@ function NoRows({ list }: { list: KeyList }) {
     return (
       <EmptyState
         icon={<SearchX size={20} />}
-        title="The keys cannot be read now"
-        action={<Button onClick={() => void list.more()}>Try again</Button>}
+        title="Cannot list keys"
+        action={<Button onClick={() => void list.more()}>Retry</Button>}
       >
         {list.trouble}
       </EmptyState>
     );
   }
   if (list.hasMore) {
-    return <EmptyState icon={<LoaderCircle size={20} className="animate-spin" />} title="Looking for keys" />;
+    return <EmptyState icon={<LoaderCircle size={20} className="animate-spin" />} title="Loading keys" />;
   }
   return list.filter === '' ? (
-    <EmptyState icon={<SearchX size={20} />} title="There are no keys">
-      Type <code className="font-mono">set colour blue</code>, or put a load on.
+    <EmptyState icon={<SearchX size={20} />} title="No keys">
+      Run <code className="font-mono">set color blue</code> or switch on the load.
     </EmptyState>
   ) : (
-    <EmptyState icon={<SearchX size={20} />} title="No key fits">
-      A filter is how keys begin, or a pattern: <code className="font-mono">*</code>,{' '}
+    <EmptyState icon={<SearchX size={20} />} title="No keys match">
+      Filter by a prefix, or by a pattern with <code className="font-mono">*</code>,{' '}
       <code className="font-mono">?</code>, <code className="font-mono">[a-z]</code>.
     </EmptyState>
   );

@@ -37,10 +37,10 @@ export function KeysPanel() {
   return (
     <EmptyState
       icon={<KeyRound size={20} />}
-      title="Keys are shown live only"
-      action={<Button onClick={() => tape.live()}>Back to live</Button>}
+      title="Keys are not available during playback"
+      action={<Button onClick={() => tape.live()}>Go live</Button>}
     >
-      The rest of the window shows the past. What the log held then stands under the nodes.
+      The Log tab shows the entries at the playback position.
     </EmptyState>
   );
 }
@@ -94,8 +94,8 @@ function Keys() {
           }
         />
       ) : selected === null ? (
-        <EmptyState icon={<KeyRound size={20} />} title="No key is selected">
-          Choose one to see its value, and what each node has of it.
+        <EmptyState icon={<KeyRound size={20} />} title="No key selected">
+          Select a key to see its value on each node.
         </EmptyState>
       ) : (
         <KeyDetails key={selected} name={selected} changes={changes} />
@@ -140,7 +140,7 @@ function Head(props: HeadProps) {
     { kind: 'separator', id: 'delete' },
     {
       ...({ kind: 'item', tone: 'danger', icon: <Trash2 size={14} /> } as const),
-      label: props.filter === '' ? 'Delete all keys…' : `Delete all that fit ${props.filter}`,
+      label: props.filter === '' ? 'Delete all keys…' : `Delete keys matching ${props.filter}…`,
       disabled: isBusy || (isCounted && total === 0),
       onSelect: props.onDelete,
     },
@@ -149,9 +149,9 @@ function Head(props: HeadProps) {
     <div className="flex h-9 shrink-0 items-center gap-1 border-b border-line px-3">
       <input
         className="field min-w-0 flex-1 font-mono"
-        placeholder="user:   or   *:name"
-        title="How keys begin, or a pattern with * ? [a-z]"
-        aria-label="Filter keys: how they begin, or a pattern"
+        placeholder="Prefix or pattern"
+        title="A prefix such as user: or a pattern with *, ? or [a-z]"
+        aria-label="Filter keys by prefix or pattern"
         maxLength={1000}
         spellCheck={false}
         value={props.filter}
@@ -163,7 +163,7 @@ function Head(props: HeadProps) {
       </span>
       {props.onLookAgain === null ? null : (
         <IconButton
-          name="Look again"
+          name="Refresh"
           size="small"
           kind="quiet"
           icon={<RotateCw size={14} />}
@@ -178,7 +178,7 @@ function Head(props: HeadProps) {
         onClick={props.onWrite}
       />
       <MenuButton label="All keys" align="end" entries={entries}>
-        <Button size="small" kind="quiet" data-shape="icon" aria-label="Back up, restore, delete many">
+        <Button size="small" kind="quiet" data-shape="icon" aria-label="Back up, restore or delete keys">
           <Ellipsis size={14} />
         </Button>
       </MenuButton>
@@ -198,13 +198,13 @@ function RestoreDialog() {
     <Confirm
       confirmation={{
         title: `Restore ${count(keys)} ${keys === 1 ? 'key' : 'keys'}?`,
-        description: `As they were on ${new Date(takenAt).toLocaleString()}.`,
+        description: `The backup was taken on ${new Date(takenAt).toLocaleString()}.`,
         details: [
-          ...(restored === 0 ? [] : [`It goes on behind the ${count(restored)} that are restored already.`]),
-          'Keys that are there already are replaced, and counted. All others stay.',
+          ...(restored === 0 ? [] : [`The restore resumes after the ${count(restored)} already restored.`]),
+          'Existing keys with the same names are overwritten. Other keys are kept.',
         ],
-        confirm: 'Restore them',
-        cancel: 'Not now',
+        confirm: 'Restore',
+        cancel: 'Cancel',
         onConfirm: () => void actions.restoreKeys(checked),
       }}
       onClose={() => ui.setState({ checkedBackup: null })}
@@ -224,7 +224,7 @@ function WorkLine() {
       <span className="selectable min-w-0 flex-1 break-words">{words}</span>
       {goOn === undefined ? null : (
         <Button size="small" onClick={goOn}>
-          Go on
+          Resume
         </Button>
       )}
       {stop === null ? (
@@ -258,7 +258,7 @@ function useBegunRestore(): KeyWork | null {
   if (begun === null || begun.clusterId !== clusterId) return null;
   const { restored, keys, fileName } = begun;
   return {
-    words: `${restoredWords(restored, keys)} To go on, choose ${fileName} again.`,
+    words: `${restoredWords(restored, keys)} To resume, select ${fileName} again.`,
     ...{ share: null, stop: null },
     goOn: () => pickFile((file) => void actions.checkBackup(file, true)),
   };

@@ -12,24 +12,13 @@ import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, latency, milliseconds, toldCount, UNKNOWN } from '../../model/text/format.ts';
 import { useView } from '../../store/panel-context.tsx';
 
-const HEAD = [
-  'Member',
-  'Address',
-  'Follows',
-  'Term',
-  'Committed',
-  'Applied',
-  'Sync',
-  'Round trips',
-  'Store',
-  'Alarms',
-];
+const HEAD = ['Member', 'Address', 'Leader', 'Term', 'Commit', 'Applied', 'fsync', 'RTT', 'Size', 'Alarms'];
 
 export function MembersPanel() {
   const view = useView((current) => current);
   return (
-    <ScrollRegion label="The members, as each sees the cluster" className="h-full overflow-auto px-4 py-2">
-      <table className="members" data-testid="members">
+    <ScrollRegion label="The state that each member reports" className="h-full overflow-auto px-4 py-1">
+      <table className="members [&_:is(th,td)]:pr-3 [&_tbody_:is(th,td)]:h-5.25" data-testid="members">
         <thead>
           <tr>
             {HEAD.map((title) => (
@@ -63,8 +52,8 @@ function Member({ view, node }: { view: ClusterView; node: NodeView }) {
     return (
       <tr>
         {head}
-        <td colSpan={HEAD.length - 2} className="text-bad">
-          {process.exit === null ? 'has not spoken yet' : process.exit.reason || 'died'}
+        <td colSpan={HEAD.length - 2} className="whitespace-normal text-bad">
+          {process.exit === null ? 'No status reported yet' : process.exit.reason || 'Down'}
         </td>
       </tr>
     );
@@ -84,10 +73,10 @@ function Member({ view, node }: { view: ClusterView; node: NodeView }) {
       <td>{toldCount(lastApplied)}</td>
       <td>{latency(disk.syncP50Ms)}</td>
       <td>{tripWords(node)}</td>
-      <td title={etcd?.quotaBytes == null ? undefined : `of ${bytes(etcd.quotaBytes)} at most`}>
+      <td title={etcd?.quotaBytes == null ? undefined : `Quota: ${bytes(etcd.quotaBytes)}`}>
         {storeBytes === undefined ? UNKNOWN : bytes(storeBytes)}
       </td>
-      <td className={troubles.length === 0 ? 'text-faint' : 'text-bad'}>
+      <td className={troubles.length === 0 ? 'text-faint' : 'whitespace-normal text-bad'}>
         {troubles.join('; ') || (reports(status, 'alarms') ? 'none' : UNKNOWN)}
       </td>
     </tr>
@@ -95,9 +84,9 @@ function Member({ view, node }: { view: ClusterView; node: NodeView }) {
 }
 
 function followsWords({ process, status }: NodeView): string {
-  if (process.state === 'paused') return 'is paused';
-  if (status?.raft.role === 'leader') return 'leads';
-  return status?.raft.leaderId ? nodeName(status.raft.leaderId) : 'nobody';
+  if (process.state === 'paused') return '(paused)';
+  if (status?.raft.role === 'leader') return 'self';
+  return status?.raft.leaderId ? nodeName(status.raft.leaderId) : 'none';
 }
 
 /** To the other members, from the quickest to the slowest. */

@@ -40,9 +40,9 @@ export function wordsOf(mark: Mark, isTimed: boolean): MarkWords {
   return 'message' in mark ? ofMessage(mark.message) : ofOperation(mark.operation, isTimed);
 }
 
-/** Title and fate in one line. A title may be a question. */
+/** Joins the title and the outcome into one line. */
 export function lineOf({ title, fate }: MarkWords): string {
-  return `${title}${title.endsWith('?') ? '' : '.'} ${fate}`;
+  return `${title}. ${fate}`;
 }
 
 function ofMessage(message: TapeMessage): MarkWords {
@@ -52,40 +52,40 @@ function ofMessage(message: TapeMessage): MarkWords {
 
 function wayWords({ from, to, sentAt, receivedAt, lost, delayMs }: TapeMessage): string {
   if (lost)
-    return receivedAt === null ? 'It never arrived.' : `It was lost before ${nodeName(to)} could read it.`;
-  const slow = delayMs === 0 ? '' : ` The link was slowed by ${milliseconds(delayMs)}.`;
-  if (sentAt === null) return `${nodeName(from)} has not told when it sent this.${slow}`;
-  if (receivedAt === null) return `${nodeName(to)} has not told whether it arrived.${slow}`;
-  return `It took ${milliseconds(receivedAt - sentAt)}.`;
+    return receivedAt === null
+      ? 'Lost: the message never arrived.'
+      : `Lost: the message was dropped before ${nodeName(to)} read it.`;
+  const slow = delayMs === 0 ? '' : ` The link had an injected delay of ${milliseconds(delayMs)}.`;
+  if (sentAt === null) return `${nodeName(from)} did not record when it sent the message.${slow}`;
+  if (receivedAt === null) return `${nodeName(to)} did not record whether the message arrived.${slow}`;
+  return `Delivered in ${milliseconds(receivedAt - sentAt)}.`;
 }
 
 function fieldsOf({ type, term, body, sentAt, receivedAt, lost }: TapeMessage): MarkWords['fields'] {
   const fields = Object.entries(body).filter(([name]) => name !== 'wall' && name !== 'term');
   return [
-    ['message', type],
+    ['type', type],
     ['term', term === 0 ? 'unknown' : count(term)],
     ...fields.map(([name, value]): [string, string] => [
       name,
       typeof value === 'number' ? count(value) : value ? 'yes' : 'no',
     ]),
     ['sent', sentAt === null ? 'unknown' : clockTime(sentAt)],
-    ['received', receivedAt !== null ? clockTime(receivedAt) : lost ? 'never' : 'unknown'],
+    ['received', lost ? 'never' : receivedAt === null ? 'unknown' : clockTime(receivedAt)],
   ];
 }
 
 function ofOperation(operation: ClientOperation, isTimed: boolean): MarkWords {
   const { client, words, from, to, outcome, isWitness } = operation;
-  const took = isTimed && to !== null ? `It took ${milliseconds(to - from)}` : 'It was done';
-  const fate = { ok: took, failed: 'It did not happen', unknown: 'Nobody knows whether it happened' }[
-    outcome
-  ];
+  const took = isTimed && to !== null ? `Completed in ${milliseconds(to - from)}` : 'Completed';
+  const fate = { ok: took, failed: 'Failed without effect', unknown: 'Outcome unknown' }[outcome];
   return {
     title: `${client}: ${words}`,
-    fate: `${fate}.${isWitness ? ' It is one of those that no order explains.' : ''}`,
+    fate: `${fate}.${isWitness ? ' This operation is part of the linearizability violation.' : ''}`,
     fields: isTimed
       ? [
-          ['asked', clockTime(from)],
-          [outcome === 'unknown' ? 'given up' : 'answered', to === null ? 'never' : clockTime(to)],
+          ['invoked', clockTime(from)],
+          [outcome === 'unknown' ? 'abandoned' : 'completed', to === null ? 'never' : clockTime(to)],
         ]
       : [],
   };

@@ -1,7 +1,7 @@
 // The messages between the nodes and what clients asked for, as a space-time diagram: the last election while the window is live,
 // else what happened around the cursor, or what a checker points at.
 
-import { Download, Maximize2, ZoomIn, ZoomOut } from 'lucide-react';
+import { Download, Undo2, ZoomIn, ZoomOut } from 'lucide-react';
 import { useCallback, useMemo, useState } from 'react';
 import { type Shape, svgOf } from '../../../../engine/analysis/diagram/drawing.ts';
 import { drawSpaceTime, FILE_SIZE, type SpaceTime } from '../../../../engine/analysis/diagram/space-time.ts';
@@ -18,7 +18,8 @@ import { nodeName } from '../../model/text/appearance.ts';
 import { saveFile } from '../../store/files.ts';
 import { useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { nodesWithin, spansByNode } from '../timeline/strip-places.ts';
-import { MarkPopover } from './mark-popover.tsx';
+import { Legend } from './legend.tsx';
+import { MarkDetails } from './mark-details.tsx';
 import { isSame, lineOf, type Mark, wordsOf } from './mark-words.ts';
 import { paintShapes, textWidth } from './paint-shapes.ts';
 import type { ShownRange } from './shown-range.ts';
@@ -63,7 +64,7 @@ export function MessagesPanel() {
           aria-valuemin={0}
           aria-valuemax={marks.length}
           aria-valuenow={chosen === null ? 0 : marks.indexOf(chosen) + 1}
-          aria-valuetext={words === null ? 'none chosen' : lineOf(words)}
+          aria-valuetext={words === null ? 'No message selected' : lineOf(words)}
           data-testid="messages"
           data-count={marks.length}
           onKeyDown={(event) => onKey(event, range, step)}
@@ -72,40 +73,29 @@ export function MessagesPanel() {
           <canvas ref={canvas} style={size} />
           {isTimed ? <Cursor range={range.shown} width={size.width} /> : null}
           {hasNodes && drawing.arrows.length === 0 ? <Nothing above={drawing.bars[0]?.y1} /> : null}
-          {pointer.over === null || chosen !== null ? null : (
-            <Tip mark={pointer.over} isTimed={isTimed} width={size.width} />
-          )}
-          {chosen === null || words === null ? null : (
-            <MarkPopover
-              mark={chosen}
-              words={words}
-              step={step}
-              onClose={() => setOpen(null)}
-              onEscape={() => ref.current?.focus()}
-            />
-          )}
+          {pointer.over === null ? null : <Tip mark={pointer.over} isTimed={isTimed} width={size.width} />}
         </div>
         <div className="messages-tools">
           <IconButton
-            name="See less time"
+            name="Zoom in"
             size="small"
             kind="quiet"
             icon={<ZoomIn size={14} />}
             onClick={() => range.zoom(0.5)}
           />
           <IconButton
-            name="See more time"
+            name="Zoom out"
             size="small"
             kind="quiet"
             icon={<ZoomOut size={14} />}
             onClick={() => range.zoom(2)}
           />
           <IconButton
-            name={verdict === null ? 'Back to the election' : 'Back to where it began'}
+            name={verdict === null ? 'Back to the election' : 'Reset the view'}
             size="small"
             kind="quiet"
             disabled={!range.isChosen}
-            icon={<Maximize2 size={14} />}
+            icon={<Undo2 size={14} />}
             onClick={range.reset}
           />
           <IconButton
@@ -117,6 +107,10 @@ export function MessagesPanel() {
           />
         </div>
       </div>
+      <Legend hasNodes={hasNodes} />
+      {chosen === null || words === null ? null : (
+        <MarkDetails mark={chosen} words={words} onClose={() => setOpen(null)} />
+      )}
     </div>
   );
 }
@@ -170,9 +164,7 @@ function VerdictWords({ verdict: { result, reason } }: { verdict: TapeVerdict })
       <p>
         <strong className={COLOURS[result] ?? 'text-warn'}>{result}</strong> {reason}.
       </p>
-      {hasNodes ? null : (
-        <p className="text-dim">This history tells what clients saw, and nothing of the nodes.</p>
-      )}
+      {hasNodes ? null : <p className="text-dim">This history contains only client operations.</p>}
     </div>
   );
 }
@@ -214,8 +206,8 @@ function Nothing({ above }: { above: number | undefined }) {
     >
       <span className="rounded-sm bg-surface px-2">
         {isOthers
-          ? 'The recording has no messages from here.'
-          : 'No messages are kept from here: only nodes that live through an election or a fault tell of theirs.'}
+          ? 'The recording has no messages in this range.'
+          : 'No messages were recorded in this range. Nodes record them only around elections and faults.'}
         {next === undefined ? null : (
           <Button
             size="small"

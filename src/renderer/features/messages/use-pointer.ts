@@ -3,7 +3,6 @@
 import { type KeyboardEvent, type PointerEvent, useRef, useState } from 'react';
 import { nearestOf } from '../../../../engine/analysis/diagram/message-arrows.ts';
 import { shareAt } from '../../../../engine/analysis/diagram/space-time-scale.ts';
-import { isInside } from '../../components/is-inside.ts';
 import type { Mark } from './mark-words.ts';
 import type { ShownRange } from './shown-range.ts';
 import type { RangeView } from './use-range.ts';
@@ -23,16 +22,16 @@ export function usePointer({ marks, range, width, onPick }: PointerOptions) {
   const [over, setOver] = useState<Mark | null>(null);
   const markAt = (event: PointerEvent<HTMLElement>) => {
     const box = event.currentTarget.getBoundingClientRect();
-    return nearestOf(marks, event.clientX - box.left, event.clientY - box.top);
+    const zoom = event.currentTarget.currentCSSZoom || 1;
+    return nearestOf(marks, (event.clientX - box.left) / zoom, (event.clientY - box.top) / zoom);
   };
   const handlers = {
     onPointerDown: (event: PointerEvent<HTMLElement>) => {
-      if (event.button !== 0 || !isInside(event)) return;
+      if (event.button !== 0) return;
       drag.current = { x: event.clientX, start: range.shown, isMoving: false };
       event.currentTarget.setPointerCapture?.(event.pointerId);
     },
     onPointerMove: (event: PointerEvent<HTMLElement>) => {
-      if (!isInside(event)) return;
       const { current } = drag;
       if (current === null) return setOver(markAt(event));
       current.isMoving ||= Math.abs(event.clientX - current.x) >= DRAG_PX;

@@ -23,13 +23,13 @@ export function pastedCommands(text: string): string[] | string {
     const last = commands.at(-1) ?? [];
     const place = placeOf(line, last);
     if (place === 'unclear') {
-      return `${line.text.slice(0, SHOWN_CHARS_MAX)}: indent it if it belongs to the transaction; if not, indent the lines of that.`;
+      return `${line.text.slice(0, SHOWN_CHARS_MAX)}: indent this line if it belongs to the transaction. Otherwise, indent the body of the transaction.`;
     }
     if (place === 'inside') last.push(line);
     else commands.push([line]);
   }
   const joined = commands.map((lines) => inOneLine(lines.map((line) => line.text)));
-  if (joined.some((command) => command.includes('\n'))) return 'A line end in quotes is written as \\n.';
+  if (joined.some((command) => command.includes('\n'))) return 'Write a line break inside quotes as \\n.';
   // The console says what is wrong with a single one.
   for (const command of joined.length > 1 ? joined.filter((each) => each !== CLEAR) : []) {
     const parsed = parseConsoleLine(command);

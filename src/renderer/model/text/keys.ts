@@ -54,11 +54,13 @@ export function storedFrom(
   isJson: boolean | null = null,
 ): StoredBytes | string {
   const bytes = form === 'hex' ? bytesOfHex(text) : byteStringFromText(text);
-  if (bytes === null) return 'Hex is two digits for each byte, from 00 to ff.';
+  if (bytes === null) return 'Invalid hex. Use two digits per byte, from 00 to ff.';
   if (form !== 'json' && isJson !== true) return { bytes, isJson: false };
   const json = textFromByteString(bytes);
   if (json === null || !isJsonText(json)) {
-    return form === 'json' ? 'This is no JSON yet.' : 'The key holds JSON, and this is none yet.';
+    return form === 'json'
+      ? 'The value is not valid JSON.'
+      : 'This key stores JSON, but the value is not valid JSON.';
   }
   return { bytes: byteStringFromText(compact(json)), isJson: isJson ?? true };
 }
@@ -66,7 +68,7 @@ export function storedFrom(
 /** `59 s`; null for a key without an end. `now`: milliseconds since 1970. */
 export function endWords(expiresAt: number | null, now: number): string | null {
   if (expiresAt === null) return null;
-  return expiresAt <= now ? 'ends now' : duration(expiresAt - now);
+  return expiresAt <= now ? 'expired' : duration(expiresAt - now);
 }
 
 function isJsonText(text: string): boolean {

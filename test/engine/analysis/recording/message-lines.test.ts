@@ -47,17 +47,17 @@ it('equal messages are told apart by their ids, also when they overtake each oth
 });
 
 it.each<[type: string, body: object, words: string]>([
-  ['RequestVote', { Term: 4 }, 'vote, term 4'],
-  ['RequestVote', {}, 'vote'],
-  ['RequestVoteResponse', { VoteGranted: true }, 'yes'],
+  ['RequestVote', { Term: 4 }, 'RequestVote, term 4'],
+  ['RequestVote', {}, 'RequestVote'],
+  ['RequestVoteResponse', { VoteGranted: true }, 'Vote granted'],
   ['RequestVoteResponse', {}, 'RequestVoteResponse'],
-  ['AppendEntries', { PrevLogIndex: 6, Entries: [{}, {}] }, 'entries 7–8'],
-  ['AppendEntries', { prevLogIndex: 6, entries: [] }, 'have you 6?'],
-  ['AppendEntries', { entries: 2 }, '2 entries'],
+  ['AppendEntries', { PrevLogIndex: 6, Entries: [{}, {}] }, 'AppendEntries, 7–8'],
+  ['AppendEntries', { prevLogIndex: 6, entries: [] }, 'AppendEntries, probe at 6'],
+  ['AppendEntries', { entries: 2 }, 'AppendEntries, 2 entries'],
   ['AppendEntries', { Entries: null }, 'AppendEntries'],
-  ['AppendEntriesResponse', { Success: true }, 'synced'],
-  ['AppendEntriesResponse', { success: true, matchIndex: 8 }, 'synced 8'],
-  ['AppendEntriesResponse', { success: false }, 'no'],
+  ['AppendEntriesResponse', { Success: true }, 'ack'],
+  ['AppendEntriesResponse', { success: true, matchIndex: 8 }, 'ack 8'],
+  ['AppendEntriesResponse', { success: false }, 'Rejected'],
 ])('%s %j says no more than is known', (type, body, words) => {
   const rows = [
     { tape: 1, nodes: ['1', '2'] },

@@ -116,15 +116,17 @@ test('a clock that is read a moment apart lets no message arrive before it was s
   expect(ways(items)).toEqual(['1>2 10–10']);
 });
 
-test('messages speak plainly', () => {
+test('messages carry the names from the Raft paper', () => {
   const entries = (prevLogIndex: number, count: number) =>
     messageWords({ type: 'AppendEntries', term: 5, body: { prevLogIndex, entries: count } });
   expect([entries(9780, 2), entries(9781, 1), entries(9781, 0)]).toEqual([
-    'entries 9,781–9,782',
-    'entry 9,782',
-    'have you 9,781?',
+    'AppendEntries, 9,781–9,782',
+    'AppendEntries, 9,782',
+    'AppendEntries, probe at 9,781',
   ]);
-  expect(messageWords({ type: 'RequestVoteResponse', term: 5, body: { voteGranted: false } })).toBe('no');
+  expect(messageWords({ type: 'RequestVoteResponse', term: 5, body: { voteGranted: false } })).toBe(
+    'Vote denied',
+  );
 });
 
 /** An election among `nodes`, again and again within 60 ms. */
@@ -189,7 +191,7 @@ test('of too many messages, those of the last kind are chosen from the whole tim
   const shares = Array.from({ length: 10 }, (_, tenth) => arrows.filter(inTenth(tenth)).length);
   expect(Math.min(...shares)).toBeGreaterThan(130);
   expect(arrows.some(({ message }) => message.type === 'RequestVote')).toBe(true);
-  expect(shapes).toContainEqual(expect.objectContaining({ text: '2,501 messages left out' }));
+  expect(shapes).toContainEqual(expect.objectContaining({ text: '2,501 messages not shown' }));
 });
 
 test('what the nodes have left out is counted once, though both ends may miss it', () => {
@@ -197,12 +199,12 @@ test('what the nodes have left out is counted once, though both ends may miss it
   const pair = { type: 'Heartbeat' } as const;
   const wordsOf = (...items: TimedItem[]) =>
     drawSpaceTime({ ...input, messages: messagesIn(items), ...size }).shapes.flatMap((shape) =>
-      shape.kind === 'text' && shape.text.endsWith('left out') ? shape.text : [],
+      shape.kind === 'text' && shape.text.endsWith('not shown') ? shape.text : [],
     );
   const sent = [end('sent', 2, 10, pair), end('sent', 2, 20, pair)];
   const received = [end('received', 1, 11, pair), end('received', 1, 21, pair)];
   expect(wordsOf(toldWithout(6, 1, 50, sent), toldWithout(6, 2, 50, received))).toEqual([
-    '6 messages left out',
+    '6 messages not shown',
   ]);
   expect(wordsOf(toldWithout(6, 1, 50, sent), told(2, 50, ...received))).toEqual([]);
 });

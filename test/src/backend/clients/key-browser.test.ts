@@ -150,3 +150,10 @@ test('a backup goes out in pieces and comes back in others, and says what it rep
   file = file.replace('"kept"', '"kept');
   await expect(send(transfers['restore:check'], 'damaged')).rejects.toThrow(/^line \d+: it is no JSON/);
 });
+
+test('an unavailable cluster is reported without addresses or roles', async () => {
+  const raw = Object.assign(new Error('127.0.0.1:7001: preCandidate in term 3'), { code: 'UNAVAILABLE' });
+  vi.spyOn(client, 'scanPage').mockRejectedValueOnce(raw);
+  const listing = browser.handlers()['keys:list']({ filter: '', after: null, limit: 1 });
+  await expect(listing).rejects.toThrow(/^The read timed out after 3 s\. Heal any partition/);
+});

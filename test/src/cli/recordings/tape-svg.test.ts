@@ -31,7 +31,7 @@ async function drawn(text: string, edges: { from: number; to: number }): Promise
 
 test('a saved part of a recording is drawn from its own beginning on', async () => {
   const saved = trimTape(TAPE, { from: 7_201_000, to: 7_201_100 });
-  expect(await drawn(saved, { from: 0, to: 50 })).toContain('vote, term 4');
+  expect(await drawn(saved, { from: 0, to: 50 })).toContain('RequestVote, term 4');
 });
 
 test('of a long tape, the members and messages of the part that is asked for are drawn', async () => {
@@ -39,7 +39,7 @@ test('of a long tape, the members and messages of the part that is asked for are
 {"t":7200100,"n":"9","role":"follower","term":4}
 `;
   const svg = await drawn(later, { from: 7_200_000, to: 7_200_050 });
-  expect(svg).toContain('vote, term 4');
+  expect(svg).toContain('RequestVote, term 4');
   expect(svg).not.toContain('Gossip');
   expect(svg).toContain('>n2<');
   expect(svg).not.toContain('>n9<');

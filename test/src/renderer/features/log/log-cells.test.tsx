@@ -1,14 +1,19 @@
 // The log under the topology, by keyboard and by number.
 import { act, fireEvent, screen } from '@testing-library/react';
+import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
 import { OutlineBuilder } from '../../../../../engine/analysis/timeline/outline.ts';
 import { LogCells } from '../../../../../src/renderer/features/log/log-cells.tsx';
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { openPanel } from '../../open-panel.tsx';
-import { killed, START, statusItem, viewAfter } from '../../sample-view.ts';
+import { killed, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 
 function Log() {
-  return useCluster(({ view }) => view !== null) ? <LogCells /> : null;
+  return useCluster(({ view }) => view !== null) ? (
+    <Tooltip.Provider>
+      <LogCells />
+    </Tooltip.Provider>
+  ) : null;
 }
 
 test('says how far each log goes, and what is committed', async () => {
@@ -146,4 +151,15 @@ test('any entry is found by its number', async () => {
   expect(screen.getByTestId('entry').textContent).toContain('Entry 17');
   fireEvent.click(screen.getByRole('button', { name: 'Follow the newest entries' }));
   expect(screen.queryByTestId('entry')).toBeNull();
+});
+
+test('a node that is out of range says how far behind it is, and keeps its row during a restart', async () => {
+  const { happen } = await openPanel(<Log />);
+  const log = screen.getByTestId('log');
+  happen(statusItem(2, { raft: { lastIndex: 2430 } }));
+  expect(log.textContent).toContain('← 2,310 entries behind (last index 120)');
+  happen({ type: 'process', process: killed(1) });
+  happen({ type: 'process', process: processOf(1, { state: 'starting', pid: 99 }) });
+  const names = screen.getAllByRole('listitem').map((row) => row.textContent?.slice(0, 2));
+  expect(names).toEqual(['n1', 'n2', 'n3']);
 });

@@ -1,5 +1,6 @@
 // The whole log in its tab.
 import { fireEvent, screen } from '@testing-library/react';
+import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
 import { LogPanel } from '../../../../../src/renderer/features/log/log-panel.tsx';
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
@@ -7,7 +8,11 @@ import { openPanel } from '../../open-panel.tsx';
 import { statusItem } from '../../sample-view.ts';
 
 function Log() {
-  return useCluster(({ view }) => view !== null) ? <LogPanel /> : null;
+  return useCluster(({ view }) => view !== null) ? (
+    <Tooltip.Provider>
+      <LogPanel />
+    </Tooltip.Provider>
+  ) : null;
 }
 
 /** A million entries. n1 does not answer, and the last entry of n2 is of a later term than that of n3. */
@@ -34,7 +39,7 @@ test('shows the end of the log, and both entries where logs differ', async () =>
   await screen.findByText('term 5: 1000000 of n2');
   await screen.findByText('term 4: 1000000 of n3');
   fireEvent.click(screen.getByRole('button', { name: '1,000,000 on n2: term 5, not committed' }));
-  expect(screen.getByTestId('entry').textContent).toMatch(/not committed, on n2\./i);
+  expect(screen.getByTestId('entry').textContent).toMatch(/not committed\. Stored on n2\./i);
 });
 
 test('any place is reached by reading its rows alone, and stays while the log grows', async () => {

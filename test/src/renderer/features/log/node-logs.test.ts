@@ -201,3 +201,8 @@ test('voters that have not spoken yet may hold an entry', () => {
   );
   expect(entryWords(logs, { nodeId: 1, index: 5 })).toContain('possibly committed');
 });
+
+test('terms 2 to 6 have five different colors', () => {
+  const runs = [2, 3, 4, 5, 6].map((term) => [term - 1, term] as const);
+  expect(new Set(termColours(look(said(1, runs, 40)).logs).values()).size).toBe(5);
+});

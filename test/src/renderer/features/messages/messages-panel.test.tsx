@@ -15,10 +15,16 @@ function Messages() {
   return <Tooltip.Provider>{isReady ? <MessagesPanel /> : null}</Tooltip.Provider>;
 }
 
-function told(nodeId: number, direction: 'sent' | 'received', peer: number, at: number): ClusterItem {
+function told(
+  nodeId: number,
+  direction: 'sent' | 'received',
+  peer: number,
+  at: number,
+  lost = false,
+): ClusterItem {
   const body = { lastLogIndex: 120, lastLogTerm: 4 };
   const vote: RecordedMessage = {
-    ...{ direction, peer, body, type: 'RequestVote', term: 5, lost: false, at: START + at },
+    ...{ direction, peer, body, type: 'RequestVote', term: 5, lost, at: START + at },
   };
   const event = { type: 'messages', messages: [vote], dropped: 0 } as const;
   return { type: 'event', event: { nodeId, sequence: at, at: START + at, event } };
@@ -33,7 +39,7 @@ function turned(nodeId: number, to: 'candidate' | 'leader', at: number): Cluster
 test('shows the last election as it happens, message by message', async () => {
   const { happen } = await openPanel(<Messages />);
   const diagram = screen.getByRole('slider', { name: 'Message' });
-  expect(screen.getByText(/No messages are kept/)).toBeTruthy();
+  expect(screen.getByText(/No messages were recorded/)).toBeTruthy();
   happen(
     turned(2, 'candidate', 1),
     told(2, 'sent', 3, 2),
@@ -42,7 +48,7 @@ test('shows the last election as it happens, message by message', async () => {
   );
   expect(diagram.dataset.count).toBe('1');
   fireEvent.keyDown(diagram, { key: 'ArrowRight' });
-  expect(diagram.getAttribute('aria-valuetext')).toBe('n2 to n3: vote, term 5. It took 2.00 ms.');
+  expect(diagram.getAttribute('aria-valuetext')).toBe('n2 to n3: RequestVote, term 5. Delivered in 2.00 ms.');
   const facts = screen.getByTestId('message').textContent;
   expect(facts).toContain('lastLogIndex120');
   expect(facts).toContain('RequestVote');
@@ -74,7 +80,7 @@ test('a range that was chosen while live gives way to the next election', async 
   const { happen } = await openPanel(<Messages />);
   const back = screen.getByRole<HTMLButtonElement>('button', { name: 'Back to the election' });
   happen(turned(2, 'candidate', 1), turned(2, 'leader', 20));
-  fireEvent.click(screen.getByRole('button', { name: 'See more time' }));
+  fireEvent.click(screen.getByRole('button', { name: 'Zoom out' }));
   happen(told(2, 'sent', 3, 21));
   expect(back.disabled).toBe(false);
   happen(turned(3, 'candidate', 900), turned(3, 'leader', 920));
@@ -97,6 +103,13 @@ test('shows what clients asked for below the nodes, with what came of it', async
   });
   const diagram = screen.getByRole('slider', { name: 'Message' });
   fireEvent.keyDown(diagram, { key: 'ArrowRight' });
-  expect(diagram.getAttribute('aria-valuetext')).toBe('c1: set x. Nobody knows whether it happened.');
-  expect(screen.getByTestId('message').textContent).toContain('given up');
+  expect(diagram.getAttribute('aria-valuetext')).toBe('c1: set x. Outcome unknown.');
+  expect(screen.getByTestId('message').textContent).toContain('abandoned');
+});
+
+test('a message that its receiver dropped has no received time', async () => {
+  const { happen } = await openPanel(<Messages />);
+  happen(turned(2, 'candidate', 1), told(3, 'received', 2, 4, true), turned(2, 'leader', 20));
+  fireEvent.keyDown(screen.getByRole('slider', { name: 'Message' }), { key: 'ArrowRight' });
+  expect(screen.getByText('received').nextElementSibling?.textContent).toBe('never');
 });

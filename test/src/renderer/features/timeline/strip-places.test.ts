@@ -37,3 +37,13 @@ test('a node that was removed is there while its time is shown', () => {
   // Dead, and still a member.
   expect(shown(60, [1, 2, 4])).toEqual([1, 2, 4]);
 });
+
+test('the nodes of a deleted cluster have no row, although the range starts before the new cluster', () => {
+  const byNode = spansByNode({
+    spans: [
+      { nodeId: 4, at: 49, role: 'dead', term: 1 },
+      { nodeId: 1, at: 51, role: 'follower', term: 1 },
+    ],
+  });
+  expect([...nodesWithin(byNode, { from: 0, to: 100 }, [1], 50).keys()]).toEqual([1]);
+});
