@@ -1,14 +1,19 @@
 title: The disk is full
-about: No room on the leader, and no write lost.
+about: The leader runs out of disk space, and no acknowledged write is lost.
 steps:
-  - say: $leader leads. Its disk is full from now on.
+  - show: stage
+    say: $leader is the leader. Its disk is about to fill up, so every write to its log will fail with ENOSPC.
     do: fill leader
     expect: [alarm noSpace within 5s, new leader within 10s]
   - expect: [writes within 10s, nothing lost]
-  - say: Writes go on, since two of three disks have room. $leader leads in term $term.
-    ask: There is room again. What has to be done so that the node takes part?
-    options: [It must be restarted, Its folder must be emptied, Nothing]
+  - show: $former
+    say: $former raised an alarm, and $leader took over in term $term. Writes continue because two of the three disks have free space.
+    ask: Space is freed on the full disk. What must an operator do before this Quorumlab node replicates again?
+    options: [Restart the node, Empty its data directory, Nothing]
     answer: 3
-    because: It tries again by itself, and the alarm clears when a write succeeds. [W12]
-  - do: heal
+    because: >-
+      The node retries the failed write and clears the alarm when the write succeeds. Raft does not specify this
+      behavior; other stores may require an operator to clear the alarm.
+  - show: stage
+    do: heal
     expect: all level within 15s

@@ -1,12 +1,14 @@
 title: The leader's disk hangs
-about: A leader that answers everybody and can store nothing.
+about: The leader still sends heartbeats but cannot persist any entry.
 steps:
-  - ask: From now on the leader's disk takes every write and never finishes one. Its process and its links are well. What happens?
-    options: [Writes stop until somebody repairs the disk, Another node takes over, It acknowledges what no disk has]
+  - show: stage
+    say: As an extension to Raft, each Quorumlab node monitors its own disk. The leader's fsync calls are about to hang, while its process and network stay healthy.
+  - ask: The leader detects that its disk hangs. What happens next?
+    options: [Writes stop until the disk is repaired, Another node becomes the leader, It acknowledges writes that no disk has]
     answer: 2
     because: >-
-      A leader that sees its own disk stand still hands leadership away: $leader has it now. Until then writes went on:
-      the other two had them on disk, and two are a majority. $former's own copy did not count. [L8] [W11]
+      $former transferred leadership to $leader. Until then, entries were committed by the two followers, which form a
+      majority. In basic Raft, a leader that keeps sending heartbeats would not be replaced.
   - do: fault leader sync-hangs
     expect: new leader within 10s
   - expect: [writes within 10s, nothing lost]

@@ -1,15 +1,17 @@
 title: A flipped bit
-about: A disk changes one bit of the log, and says nothing.
+about: A disk silently corrupts one record of a follower's log.
 steps:
-  - say: The process of one follower is killed. While it is away, one bit of one record on its disk flips.
+  - show: stage
+    say: One follower is about to be killed. While it is down, one bit of a log record on its disk will be flipped.
     do: [kill follower, corrupt $dead]
     expect: writes within 5s
-  - ask: The node starts again and reads its log. What does it do with the damaged record?
-    options: [It uses it and spreads the error, It refuses to start, It fetches what it lost from the others]
+  - show: log
+    ask: Basic Raft assumes reliable disks; Quorumlab adds checksums and log repair. What does the node do with the corrupt record when it restarts?
+    options: [It applies the record, It fails to start, It fetches the entries from the leader]
     answer: 3
     because: >-
-      Each record carries a checksum. What comes before the damage is kept, and until the rest has come back from the
-      leader the node votes for nobody: it may lack writes that were acknowledged because it had them, and could help a
-      node without them into office. [E11]
+      The checksum exposes the corruption. The node keeps the entries before that record and fetches the rest from the
+      leader. It does not vote until the repair is complete, because its vote could elect a node that lacks a
+      committed entry.
   - do: restart $dead
     expect: [damage found, all level within 20s, nothing lost]

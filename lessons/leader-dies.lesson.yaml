@@ -1,17 +1,20 @@
 title: The leader dies
-about: Three nodes, steady writes, one SIGKILL.
+about: The leader of three nodes receives SIGKILL while a client is writing.
 steps:
-  - say: $leader leads in term $term. A client writes all the time.
+  - show: stage
+    say: $leader is the leader in term $term. A client writes to the cluster continuously.
     expect: writes within 2s
-  - ask: The leader's process is killed. What happens to a write that it had acknowledged a moment before?
+  - ask: The leader is killed. What happens to a write that it acknowledged a moment earlier?
     options: [It may be lost, It survives, It depends on who wins the election]
     answer: 2
     because: >-
-      It was acknowledged only once a majority had it on disk. Whoever wins needs the votes of a majority too, and the
-      two majorities share a node, which votes for nobody whose log lacks the write. [E5]
+      The write was acknowledged only after a majority had stored it. The next leader also needs votes from a majority.
+      The two majorities share a node, and that node rejects any candidate whose log is less up to date than its own
+      (election restriction, Raft paper §5.4.1).
   - do: kill leader
     expect: [new leader within 5s, writes within 5s, nothing lost]
-  - say: $leader took over from $former in term $term. Writes stopped for $gap; $acknowledged were acknowledged, $lost of them are lost.
-  - say: The dead node starts again, on the folder that it had, and catches up.
+  - say: $leader replaced $former as the leader in term $term. Writes were unavailable for $gap. Of $acknowledged acknowledged writes, $lost were lost.
+  - show: log
+    say: $former is about to restart with its existing data directory. Watch its log catch up.
     do: heal
     expect: [all level within 15s, no election for 1s]

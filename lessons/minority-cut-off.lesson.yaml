@@ -1,17 +1,19 @@
-title: One node is cut off, and comes back
-about: Why a node that hears nobody does not disturb the others when it returns.
+title: A partitioned follower rejoins
+about: Pre-vote keeps a returning node from disrupting the leader.
 steps:
-  - say: $leader leads in term $term. Now all links of one follower are cut.
+  - show: stage
+    say: >-
+      $leader is the leader in term $term. One follower is about to be partitioned from the other nodes. This cluster
+      uses the pre-vote extension: a node starts an election only if a majority would vote for it.
     do: partition follower
     expect: [writes within 2s, no election for 2s]
-  - ask: The cut-off node hears no leader. It wants to be elected, again and again. What happens to its term?
-    options: [It rises with each attempt, It stays where it is, It falls behind]
+  - ask: The partitioned node's election timer expires repeatedly. With pre-vote, what happens to its term?
+    options: [It increases with each attempt, It stays the same, It is reset to zero]
     answer: 2
     because: >-
-      Before it campaigns it asks whether the others would vote for it, and raises its term only when a majority would.
-      Nobody heard it, so it stayed in term $term, and did not depose $leader when it returned. Without that question its
-      term would have risen with each attempt, and its return would have ended the term of a leader that did nothing
-      wrong. [E6]
+      No node received its PreVote requests, so it stayed in term $term and did not disrupt $leader when it rejoined.
+      Without pre-vote, its term would increase with each attempt, and its return would force the leader to step down
+      (Raft dissertation §9.6).
   - do: heal
     expect: [all level within 10s, no election for 2s, nothing lost]
-  - say: It caught up and follows $leader, still in term $term. Nobody had to vote.
+  - say: The node has caught up and follows $leader, still in term $term. No election took place.

@@ -1,19 +1,20 @@
-title: One more node
-about: Why two majorities must overlap while the members change.
+title: Adding a node
+about: The old and new majorities must overlap during a membership change.
 steps:
-  - ask: Three nodes become five in one stroke. For a moment two of them still know three members, and three know all five. What could go wrong?
+  - show: members
+    ask: Suppose that a cluster switched directly from three nodes to five, and each node learned of it at a different time. What could go wrong?
     options:
-      - Two leaders, each with a majority of its own list
+      - Two leaders are elected in one term
       - Nothing
-      - The new nodes have no data
+      - Committed entries are applied twice
     answer: 1
     because: >-
-      Two are a majority of three, and three are a majority of five: five nodes, and no voter in common. So for a while
-      both lists must agree, a majority of the old one and a majority of the new one. With a single node more any two
-      majorities overlap anyway; both lists are asked all the same. [M2]
-  - say: One node is added now. It learns first, without a vote, until it has caught up.
+      Two nodes are a majority of the old configuration, and the other three are a majority of the new one, so each
+      group could elect a leader. Joint consensus prevents this by requiring a majority of both configurations during
+      the change (Raft paper §6). Quorumlab uses it for every change of voters.
+  - say: One node is about to be added. It joins as a learner, which does not vote, and becomes a voter after it has caught up.
     do: member add
     expect: [writes within 2s, all level within 15s, nothing lost]
-  - say: $newest votes. Four nodes bear the loss of one, as three did; five would bear two. So it may go again.
+  - say: $newest is now a voter. Four nodes tolerate one failure, as three do; five would tolerate two. The next step removes $newest.
     do: member remove $newest --delete
     expect: [writes within 2s, all level within 10s]

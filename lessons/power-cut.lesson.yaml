@@ -1,22 +1,24 @@
-title: The power goes everywhere
-about: All nodes die in the same moment, in the middle of their writes.
+title: All nodes lose power
+about: Every node stops at the same moment, while writes are in flight.
 steps:
-  - say: $leader leads, and a client writes as fast as a busy shop. Every node is about to lose its power at once.
+  - show: stage
+    say: $leader is the leader. A load of 500 operations per second is about to start. Then all nodes will lose power at the same moment.
     do: load 500
     expect: [writes within 2s, no election for 1s]
-  - ask: What was not yet on a disk is lost, and the last record may be half written. Which writes can be gone afterwards?
+  - ask: Data that was not fsynced is lost, and the last record may be torn. Which writes can be missing afterward?
     options:
-      - The newest ones, whoever was told of them
-      - Only some that nobody was told of
-      - None at all
+      - The newest, even if acknowledged
+      - Only unacknowledged writes
+      - None
     answer: 2
     because: >-
-      A write is acknowledged only after a majority has it on disk. One whose answer had not come when the power went may
-      be there or not. [W1]
+      A write is acknowledged only after a majority has fsynced it. A write that was still in flight has an unknown
+      outcome: it may or may not survive.
   - do: power-cut all
     expect: no writes for 1s
-  - say: Nothing runs. Now the power comes back, and every node reads its own log.
+  - show: log
+    say: All nodes are down. When power returns, each node recovers its state from its own log.
     do: heal
     expect: [a leader within 15s, writes within 15s, nothing lost within 20s, all level within 20s]
-  - say: $acknowledged writes of the lesson's client were acknowledged, and $lost of them are lost. $unknown had no answer.
+  - say: "Of $acknowledged writes acknowledged to the lesson's client, $lost were lost. Writes with an unknown outcome: $unknown."
     do: load stop

@@ -1,19 +1,20 @@
 title: A rolling restart
-about: Every node is stopped and started again, and clients write all the time.
+about: Each node is restarted in turn while a client keeps writing.
 steps:
-  - say: One node after the other is restarted, as for a new version.
+  - show: stage
+    say: The nodes are about to be restarted one at a time, as during an upgrade.
     do: restart n1
     expect: [writes within 5s, all level within 15s]
   - do: restart n2
     expect: [writes within 5s, all level within 15s]
   - do: restart n3
     expect: [writes within 5s, all level within 15s]
-  - ask: $leader leads now, and is restarted once more. For how long can clients not write?
-    options: [Until it is back, For an election timeout, Hardly at all]
+  - ask: The leader, $leader, restarts again. It uses the leadership transfer extension before it stops. How long are writes unavailable?
+    options: [Until $leader is back, For an election timeout, For a few round trips]
     answer: 3
     because: >-
-      A leader that is told to stop brings a follower level first, and asks it to campaign at once. Nobody has to notice
-      that a leader is gone. [E10]
+      The leader brings a follower up to date and asks it to start an election immediately (Raft dissertation §3.10).
+      Without leadership transfer, the followers would first wait for an election timeout.
   - do: restart leader
     expect: [writes within 5s, all level within 15s, nothing lost]
-  - say: Writes stopped for $gap. $acknowledged were acknowledged in all, and $lost of them are lost. $leader leads in term $term.
+  - say: Writes were unavailable for $gap. Of $acknowledged acknowledged writes, $lost were lost. $leader is the leader in term $term.

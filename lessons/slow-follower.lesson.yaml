@@ -1,14 +1,16 @@
 title: A slow follower
-about: One of three is far away. Who waits for it?
+about: One of three nodes has a high network latency to the leader.
 steps:
-  - ask: Every message between the leader and one follower takes 200 ms longer. How much slower do writes become?
+  - show: stage
+    ask: Every message between the leader and one follower is delayed by 200 ms. How much does write latency increase?
     options: [By 200 ms, By 400 ms, Not at all]
     answer: 3
     because: >-
-      A write is acknowledged when a majority has it: the leader and the other follower. The slow one gets the same
-      entries, later. [C2]
-  - do: [load 200, slow leader follower 200]
+      A write is committed as soon as a majority has stored it, and the leader and the other follower are a majority.
+      The slow follower receives the same entries later (Raft paper §5.3).
+  - show: metrics
+    do: [load 200, slow leader follower 200]
     expect: [writes within 5s, no election for 3s]
-  - say: It is behind all the time, and never far, because the leader sends on without waiting for its answers.
+  - say: The slow follower lags, but its lag does not grow. The leader pipelines AppendEntries requests instead of waiting for each reply.
     do: [load stop, heal]
     expect: [all level within 10s, nothing lost]

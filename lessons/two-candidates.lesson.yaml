@@ -1,19 +1,20 @@
-title: Two candidates at once
-about: What a split vote is, and two ways out of it.
+title: A split vote
+about: Two followers time out together, and the cluster must break the tie.
 timeouts: { n1: 200, n2: 200, n3: 200 }
 steps:
-  - say: All three nodes have the same election timeout here, 200 ms at full speed, and every message between them takes 40 ms. $leader leads in term $term.
+  - show: stage
+    say: In this lesson, all three nodes have the same election timeout of 200 ms, and every message is delayed by 40 ms. $leader is the leader in term $term.
     do: [slow n1 n2 40, slow n2 n3 40, slow n1 n3 40]
     expect: writes within 5s
-  - ask: The leader dies, and both others miss it at once. If each votes for itself, nobody has two votes of three, and they try again. What ends that in the Raft paper?
-    options: [The lower number wins, "Chance: each waits for a time of its own", The clients decide]
+  - ask: The leader dies, and both followers time out together. Each votes for itself, so neither wins. How does the Raft paper break this tie?
+    options: [The lower node ID wins, Randomized election timeouts, The clients decide]
     answer: 2
     because: >-
-      There each draws its election timeout at random, so that sooner or later one has won before the other tries [E2]. Here
-      chance was switched off, and $leader leads in term $term all the same: a node asks whether it could win before it
-      campaigns, and of two that ask at once the one with the more up-to-date log goes first, or else the one with the smaller
-      number [E12].
-  - do: kill leader
+      With random timeouts, one node usually wins before the other times out (Raft paper §5.2). Here the timeouts were
+      fixed, yet $leader won term $term, because Quorumlab adds a tie-break to pre-vote: the node with the more
+      up-to-date log goes first, or else the node with the lower ID.
+  - show: messages
+    do: kill leader
     expect: [new leader within 20s, writes within 20s]
   - expect: nothing lost
   - do: heal

@@ -1,26 +1,28 @@
-title: A client on each side
-about: The leader is cut off with a client beside it. Why there is no split brain.
+title: A partitioned leader
+about: Clients write on both sides of a partition, and there is no split brain.
 steps:
-  - say: $leader leads. It is about to be cut off from both others, and a client that reaches only $leader stays with it.
-    do: [set lesson:colour green --ttl 1h, partition leader]
+  - show: stage
+    say: The leader, $leader, is about to be partitioned from both followers. One client will be able to reach only $leader.
+    do: [set lesson:color green --ttl 1h, partition leader]
     expect: [new leader within 5s, writes within 5s]
-  - ask: $former does not know yet that $leader leads now. Its client writes a new colour to it. What is the answer?
-    options: ["OK: it believes that it leads", "No answer that counts: it cannot reach a majority", "OK, and the write is undone later"]
+  - ask: $former does not know that $leader is now the leader. Its client asks it to set a key to black. What is the result?
+    options: [The write is acknowledged, The write is not acknowledged, "It is acknowledged, then undone"]
     answer: 2
     because: >-
-      A write is acknowledged only once a majority has it, and $former has nobody but itself. A leader that has heard no
-      majority for a while stops leading. [E8]
-  - do: at $former set lesson:colour black --ttl 1h
+      A write is acknowledged only after a majority has stored it, and $former cannot reach a majority. With the check
+      quorum extension, which this cluster uses, an isolated leader also steps down (Raft dissertation §6.2).
+  - do: at $former set lesson:color black --ttl 1h
     expect: refused
-  - say: On the other side life goes on.
-    do: [set lesson:colour blue --ttl 1h, get lesson:colour]
+  - say: The majority side still accepts writes. Its client is about to set the key to blue.
+    do: [set lesson:color blue --ttl 1h, get lesson:color]
     expect: answer blue
   - do: heal
     expect: all level within 10s
-  - ask: The links are healed. Which colour will $former tell?
+  - show: log
+    ask: The partition has healed. Which value does a read from $former return?
     options: [green, black, blue]
     answer: 3
-    because: It follows $leader now, whose log replaces whatever it had alone. [L4]
-  - do: at $former get lesson:colour
+    because: $former now follows $leader. The leader's log replaces any uncommitted entries that conflict with it (Raft paper §5.3).
+  - do: at $former get lesson:color
     expect: [answer blue, nothing lost, linearizable]
-  - do: delete lesson:colour
+  - do: delete lesson:color

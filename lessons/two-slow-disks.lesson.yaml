@@ -1,14 +1,15 @@
 title: Two of three disks are slow
-about: What the pager sees, and what it does not mean.
+about: Slow disks on a majority raise write latency but lose no data.
 steps:
-  - say: Under a light load one slow disk is not noticed, since the other two are a majority. Now the disks of n1 and n2 take 100 ms longer for every sync.
+  - show: metrics
+    say: Under a light load, one slow disk has no effect, because the other two nodes are a majority. Now every fsync on n1 and n2 will take 100 ms longer.
     do: [fault n1 sync-delay 100, fault n2 sync-delay 100]
-  - ask: What happens to the writes?
-    options: [They stop, They take as long as the second fastest disk, A new leader is elected again and again]
+  - ask: What happens to writes?
+    options: [They stop, They wait for the second-fastest disk, They trigger repeated elections]
     answer: 2
     because: >-
-      Every majority of three holds one of the slow disks. Slow is not hung: the leader stays, and writes wait for their
-      turn. A pager that watches latency rings; nobody has died, and nothing is lost. [W11]
+      Every majority includes at least one slow disk, so each commit waits for a slow fsync. Heartbeats continue, so
+      the leader does not change. A latency alert would fire, but no node is down and no data is lost.
   - do: load 50
     expect: [writes within 3s, no election for 3s, nothing lost]
   - do: [load stop, heal]

@@ -14,6 +14,11 @@ export interface WindowHost {
   onBatch(listener: (batch: ClusterBatch) => void): () => void;
   /** Called when another cluster is shown from now on. Absent: it is always the same. Returns the unsubscribe. */
   onSwitched?(listener: () => void): () => void;
+  /**
+   * Starts a temporary cluster of the same engine beside this one, and resolves when its nodes have started. Closing
+   * either host stops it and deletes its data.
+   */
+  openTemporary?(nodes: number): Promise<WindowHost>;
   /** Stops what was started, and closes connections and files. Safe to call twice. */
   close(): Promise<void>;
   /** For the last moment of a process: SIGKILL to all nodes that were started, without waiting. */

@@ -9,6 +9,7 @@ import type { LessonRunner } from './lessons/lesson-runner.ts';
 import { createHandlers } from './local/handlers.ts';
 import type { PanelHostOptions } from './local/options.ts';
 import { closeParts, createParts } from './local/parts.ts';
+import { TemporaryClusters } from './temporary-clusters.ts';
 
 export interface PanelHost extends WindowHost {
   /** Resolves when every node serves or has failed. */
@@ -31,8 +32,22 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
     return parts.changes.announceMoved(cluster.moved());
   });
   const handlers = createHandlers(parts, info);
+  const temporaries = new TemporaryClusters((nodes) =>
+    createPanelHost({
+      ...options,
+      nodes,
+      engine: folder.engine,
+      dataDir: null,
+      ports: 'any',
+      isStandIn: true,
+    }),
+  );
   const windows = new Set<unknown>();
   let closing: Promise<void> | null = null;
+  const closeAll = (): Promise<void> => {
+    const others = temporaries.close();
+    return closeParts(parts, folder).finally(() => others);
+  };
   return {
     info,
     started,
@@ -50,15 +65,19 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
         if (windows.size === 0) parts.demoLoad.forgetWindows();
       };
     },
+    openTemporary: (nodes) => temporaries.open(nodes),
     close: () => {
-      closing ??= closeParts(parts, folder);
+      closing ??= closeAll();
       return closing;
     },
-    killNow: () => parts.supervisor.killAll(),
+    killNow: () => {
+      temporaries.killNow();
+      parts.supervisor.killAll();
+    },
   };
 }
 
-function appInfo({ version, host, runtime }: PanelHostOptions, folder: ClusterFolder): AppInfo {
+function appInfo({ version, host, runtime, isStandIn }: PanelHostOptions, folder: ClusterFolder): AppInfo {
   return {
     name: 'Quorumlab',
     version,
@@ -67,6 +86,7 @@ function appInfo({ version, host, runtime }: PanelHostOptions, folder: ClusterFo
     runtime,
     dataDir: folder.path,
     ephemeral: folder.ephemeral,
+    ...(isStandIn && { isStandIn }),
     can: abilitiesOf(PROFILES[folder.engine]),
     attached: null,
   };

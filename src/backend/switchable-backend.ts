@@ -1,8 +1,9 @@
-// Lets the window attach to a cluster that somebody else has started, and go back. The panel's own cluster goes on meanwhile.
+// Shows an attached cluster or a lesson's temporary cluster in place of the user's, which keeps running meanwhile.
 import type { ClusterBatch } from '../../engine/analysis/model/cluster-view.ts';
 import type { AttachRequest, CallChannel, CallResult } from '../shared/contract.ts';
 import { parseCallArgument } from '../shared/contract-schemas.ts';
 import { MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
+import { LessonRouter } from './lessons/lesson-router.ts';
 
 type Batches = (batch: ClusterBatch) => void;
 
@@ -26,7 +27,7 @@ export function createSwitchableHost({ own, attach }: SwitchableHostOptions): Wi
       subscribed.set(listener, next.onBatch(listener));
     }
     for (const listener of switched) listener();
-    if (before !== own) void before.close();
+    if (before !== own) before.close().catch((error: unknown) => console.error(error));
   };
   const attachTo = async (request: AttachRequest | undefined) => {
     attempt += 1;
@@ -37,14 +38,18 @@ export function createSwitchableHost({ own, attach }: SwitchableHostOptions): Wi
     await next.close();
     throw new Error('This was given up.');
   };
+  const lessons = new LessonRouter({ own, current: () => current, show });
   const call = async (channel: CallChannel, argument: unknown): Promise<unknown> => {
     if (channel === 'cluster:attach') await attachTo(parseCallArgument(channel, argument));
     else if (channel === 'cluster:detach') {
       if (current !== own) show(own);
-    } else {
+    } else if (channel === 'lesson:start' && current.info.attached === null) await lessons.start(argument);
+    else {
       // One that somebody else has started knows its own permissions.
       if (current.info.attached === null && isPermitted(argument)) throw new Error(MEANT_FOR_ANOTHER);
-      return current.call(channel, argument);
+      return current.info.isStandIn
+        ? lessons.callTemporary(channel, argument)
+        : current.call(channel, argument);
     }
     return undefined;
   };
@@ -66,8 +71,7 @@ export function createSwitchableHost({ own, attach }: SwitchableHostOptions): Wi
       return () => switched.delete(listener);
     },
     async close() {
-      if (current !== own) await current.close();
-      await own.close();
+      await Promise.all([current === own ? null : current.close(), own.close()]);
     },
     killNow: () => own.killNow(),
   };

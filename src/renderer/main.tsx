@@ -7,6 +7,7 @@ import { createActions } from './store/actions.ts';
 import { createActivityStore } from './store/activity-store.ts';
 import { ClusterFeed } from './store/cluster-store.ts';
 import { createInterfaceStore } from './store/interface-store.ts';
+import { keepPresentMode } from './store/keep-present-mode.ts';
 import type { Notify } from './store/notify.ts';
 import { PanelProvider } from './store/panel-context.tsx';
 import { hostTape, TapeCursor } from './store/tape-cursor.ts';
@@ -25,6 +26,7 @@ if (root === null) {
 const pageTape = findPageTape();
 const bridge = pageTape?.bridge ?? resolveBridge();
 const ui = createInterfaceStore();
+keepPresentMode(ui);
 const cluster = new ClusterFeed(bridge);
 bridge.on('cluster:switched', () => window.location.reload());
 const tape = new TapeCursor(hostTape(bridge), cluster);

@@ -45,6 +45,7 @@ const CALLS: Record<CallChannel, true> = {
   'lesson:list': true,
   'lesson:start': true,
   'lesson:next': true,
+  'lesson:resolve': true,
   'lesson:draft': true,
   'lesson:stop': true,
   'workload:start': true,

@@ -103,6 +103,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
     z.strictObject({ text: z.string(), pace: pace.optional() }),
   ]),
   'lesson:next': z.strictObject({ choice: z.int().min(1).optional() }),
+  'lesson:resolve': z.strictObject({ choice: z.enum(['retry', 'skip']) }),
   'lesson:draft': nothing,
   'lesson:stop': nothing,
   'workload:start': z.strictObject({

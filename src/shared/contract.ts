@@ -45,6 +45,8 @@ export interface AppInfo {
   runtime: string;
   dataDir: string;
   ephemeral: boolean;
+  /** Set if this is a temporary cluster that is shown in place of the user's, which keeps running. */
+  isStandIn?: true;
   /** What can be done to the nodes of its cluster. */
   can: readonly Ability[];
   /** Null: the panel has started the cluster itself. */
@@ -96,6 +98,8 @@ export interface LessonBrief {
   name: string;
   title: string;
   about: string;
+  /** If the cluster has another number of nodes, the lesson runs on a temporary cluster. */
+  nodes: number;
   steps: number;
   /** Why it makes no sense on this cluster; null when it can be taken. */
   refusal: string | null;
@@ -231,11 +235,14 @@ export interface Calls {
   'lesson:list': [undefined, readonly LessonBrief[]];
   /**
    * Starts a built-in lesson, or the one in `text`, whose errors are reported with line and column. `pace` replaces the lesson's
-   * own. `lesson` in the view shows how far it is.
+   * own. `lesson` in the view shows its progress. A lesson that needs other members runs on a temporary cluster, which
+   * is shown until `lesson:stop`.
    */
   'lesson:start': [({ name: string } | { text: string }) & { pace?: number | undefined }, undefined];
   /** Goes on; `choice` answers a question, counted from 1. */
   'lesson:next': [{ choice?: number | undefined }, undefined];
+  /** Retries or skips what the lesson is stalled on: see `stall` in LessonView. */
+  'lesson:resolve': [{ choice: 'retry' | 'skip' }, undefined];
   /** The text of a lesson that repeats what was typed into the console in the last minutes. */
   'lesson:draft': [undefined, string];
   /** Ends the lesson, or closes one that has ended. Also ends all faults. */

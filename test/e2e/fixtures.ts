@@ -128,6 +128,7 @@ async function beginAnew({ window }: Desktop): Promise<void> {
     const { quorumlab } = globalThis as unknown as { quorumlab: { call(channel: string): Promise<unknown> } };
     await quorumlab.call('cluster:reset');
     localStorage.clear();
+    sessionStorage.clear();
   });
   await window.reload();
 }

@@ -223,9 +223,26 @@ export interface LessonView {
   /** Newest last. */
   lines: readonly LessonLine[];
   waitsFor: 'next' | 'answer' | null;
+  /** The view that the latest step with a `show` key asked for: a tab, `stage`, or a node such as `n2`. */
+  show?: { at: number; view: string } | undefined;
+  /** Set while the reader can choose between Retry and Skip. */
+  stall?: LessonStall | undefined;
   /** Null while it goes on. `why`: a sentence, when it could not be taken to its end. */
-  ended: { held: boolean; why: string | null; tally?: LessonTally | undefined } | null;
+  ended: {
+    held: boolean;
+    why: string | null;
+    tally?: LessonTally | undefined;
+    /** Set if the lesson reached its end only because the reader skipped something. */
+    hasSkips?: true;
+  } | null;
 }
+
+/** The reason why a lesson cannot continue by itself. */
+export type LessonStall =
+  | { kind: 'start' }
+  | { kind: 'command'; line: string; error: string }
+  /** `isWaiting`: the lesson continues as soon as all of the expectations hold. */
+  | { kind: 'expectations'; isWaiting: boolean; unmet: readonly { text: string; instead: string }[] };
 
 /** What the lesson's own client saw, which writes all the time. */
 export interface LessonTally {
@@ -248,10 +265,22 @@ export type LessonLine = { at: number } & (
       /** Counted from 1; null: not yet. */
       chosen: number | null;
       /** The right one, and why, once the cluster has shown it. */
-      answer: { option: number; because: string } | null;
+      answer: {
+        option: number;
+        because: string;
+        /** The position of the line after which the answer was revealed. Absent in older recordings. */
+        afterLine?: number;
+      } | null;
     }
   | { kind: 'did'; line: string; ok: boolean; reply: string }
-  | { kind: 'expected'; text: string; held: boolean; afterMs: number; instead: string | null }
+  | {
+      kind: 'expected';
+      text: string;
+      held: boolean;
+      afterMs: number;
+      instead: string | null;
+      isSkipped?: true;
+    }
 );
 
 export type FailoverExperiment =

@@ -3,21 +3,22 @@ import type { LessonTally } from './cluster-view.ts';
 
 export function tallyWords({ acknowledged, unknown, lost, stops }: LessonTally): string {
   const count = (value: number) => value.toLocaleString('en-US');
-  const fate =
+  const writes = `${count(acknowledged)} acknowledged ${acknowledged === 1 ? 'write' : 'writes'}`;
+  const verified =
     lost === null
-      ? 'could not be read back at the end'
+      ? `${writes} could not be verified.`
       : lost === 0
-        ? 'none of them is lost'
-        : `${count(lost)} ARE LOST`;
-  const open = unknown === 0 ? '' : `; ${count(unknown)} more had no answer`;
-  const longest = Math.max(0, ...stops.map(({ ms }) => ms));
-  const stopped =
+        ? `${count(acknowledged)} of ${writes} verified.`
+        : `${count(lost)} of ${writes} LOST.`;
+  const timedOut = unknown === 0 ? '' : ` ${count(unknown)} more had an unknown outcome.`;
+  const longest = spoken(Math.max(0, ...stops.map(({ ms }) => ms)));
+  const unavailable =
     stops.length === 0
-      ? 'Writes never stopped for long.'
+      ? 'There was no long interruption.'
       : stops.length === 1
-        ? `Writes stopped once, for ${spoken(longest)}.`
-        : `Writes stopped ${stops.length} times, for ${spoken(longest)} at most.`;
-  return `${count(acknowledged)} writes were acknowledged, and ${fate}${open}. ${stopped}`;
+        ? `Writes were unavailable for ${longest}.`
+        : `Writes were unavailable ${stops.length} times, for at most ${longest}.`;
+  return `${verified}${timedOut} ${unavailable}`;
 }
 
 function spoken(ms: number): string {

@@ -158,7 +158,8 @@ export async function openClusterFolder({
   wayOut,
 }: ClusterFolderOptions): Promise<ClusterFolder> {
   const ephemeral = path === null;
-  if (ephemeral) void removeAbandonedFolders();
+  // Also for a permanent cluster: a killed application may have left the temporary cluster of a lesson.
+  void removeAbandonedFolders();
   const root = path === null ? makeEphemeralFolder() : resolve(path);
   const lock = await takeFolder(root, wayOut);
   try {

@@ -17,6 +17,7 @@ export async function lessonNames(folder: string): Promise<string[]> {
 /** Rejects with a list of all names when there is no such lesson. */
 export async function readLesson(folder: string, name: string): Promise<string> {
   const names = await lessonNames(folder);
-  if (!names.includes(name)) throw new Error(`there is no lesson "${name}": there are ${names.join(', ')}`);
+  if (!names.includes(name))
+    throw new Error(`there is no lesson "${name}"; the built-in lessons are ${names.join(', ')}`);
   return readFile(join(folder, `${name}${SUFFIX}`), 'utf8');
 }

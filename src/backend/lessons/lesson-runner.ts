@@ -1,13 +1,19 @@
 // Runs lessons on the panel's cluster: step by step for a reader in the window, or without a reader.
 
-import type { ClusterView, LessonView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import type {
+  ClusterView,
+  LessonStall,
+  LessonView,
+  NodeView,
+} from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CallArgument, LessonBrief } from '../../shared/contract.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { parseLesson } from '../../shared/lessons/parse-lesson.ts';
-import type { LessonEvent } from '../../shared/lessons/run-lesson.ts';
+import type { LessonEvent, LessonReader, StallChoice } from '../../shared/lessons/run-lesson.ts';
 import type { Workload } from '../clients/workload.ts';
 import type { Timing } from '../cluster/timing.ts';
 import { lessonRefusal } from '../cluster/unsupported.ts';
@@ -22,6 +28,7 @@ import {
   performLesson,
   removeLessonKeys,
 } from './perform-lesson.ts';
+import { plainError, plainEvent, plainStall } from './plain-error.ts';
 
 export interface LessonRunnerOptions extends PerformLessonOptions {
   /** The folder of the built-in lessons. */
@@ -34,7 +41,17 @@ export interface LessonRunnerOptions extends PerformLessonOptions {
   removeNode: (nodeId: NodeId) => Promise<void>;
 }
 
-const ANOTHER_LESSON = 'Another lesson is being taken. End it first.';
+export const ANOTHER_LESSON = 'Another lesson is running. End it first.';
+
+/** The lesson cannot run on this cluster, but it can on a new one with `nodes` nodes. */
+export class NeedsNewCluster extends Error {
+  readonly nodes: number;
+
+  constructor(nodes: number, message: string) {
+    super(message);
+    this.nodes = nodes;
+  }
+}
 
 export class LessonRunner {
   readonly #options: LessonRunnerOptions;
@@ -57,13 +74,13 @@ export class LessonRunner {
     return Promise.all(
       names.map(async (name) => {
         const lesson = parseLesson(await readLesson(folder, name));
-        const { title, about, steps } = lesson;
-        return { name, title, about, steps: steps.length, refusal: lessonRefusal(engine, lesson) };
+        const { title, about, nodes, steps } = lesson;
+        return { name, title, about, nodes, steps: steps.length, refusal: lessonRefusal(engine, lesson) };
       }),
     );
   }
 
-  /** Rejects when the lesson has an error, or is for another number of nodes. */
+  /** Rejects if the lesson is invalid, and with NeedsNewCluster if it does not fit the cluster's members. */
   async start({ pace, ...which }: CallArgument<'lesson:start'>): Promise<void> {
     const text = 'text' in which ? which.text : await readLesson(this.#options.folder, which.name);
     const lesson = parseLesson(text);
@@ -71,23 +88,8 @@ export class LessonRunner {
     this.#mustMakeSense(lesson);
     // The last one may have added nodes.
     await this.stop();
-    const { nodes } = this.#options.view();
-    const outsider = nodes.find(({ process }) => process.isElsewhere)?.process.nodeId;
-    if (outsider !== undefined) {
-      throw new Error(
-        `A lesson breaks and slows all nodes, and this panel has not started n${outsider}. Remove it first.`,
-      );
-    }
-    const count = nodes.length;
-    if (lesson.nodes !== count) {
-      throw new Error(
-        `This lesson is for ${lesson.nodes} nodes, and there are ${count}. Add or remove some first.`,
-      );
-    }
-    const gone = founderThatLeft(lesson, nodeIdsOf(this.#options.view()));
-    if (gone !== null) {
-      throw new Error(`This lesson is about ${gone}, which has left the cluster. Reset the cluster first.`);
-    }
+    const mismatch = mismatchOf(lesson, this.#options.view());
+    if (mismatch !== null) throw new NeedsNewCluster(lesson.nodes, mismatch);
     // Two windows may have waited here.
     if (this.#run !== null) throw new Error(ANOTHER_LESSON);
     const isOwn = 'name' in which;
@@ -96,6 +98,11 @@ export class LessonRunner {
 
   next(choice: number | undefined): void {
     this.#run?.next(choice);
+  }
+
+  /** Has no effect unless the lesson is stalled. */
+  resolveStall(choice: StallChoice): void {
+    this.#run?.resolveStall(choice);
   }
 
   /** Rejects when the cluster could not be healed. */
@@ -133,7 +140,7 @@ export class LessonRunner {
     const { engine } = this.#options;
     const refusal = lessonRefusal(engine, lesson);
     if (refusal !== null)
-      throw new Error(`"${lesson.title}" cannot be taken on ${PROFILES[engine].label}: ${refusal}.`);
+      throw new Error(`"${lesson.title}" cannot run on ${PROFILES[engine].label}: ${refusal}.`);
   }
 }
 
@@ -146,6 +153,8 @@ class Run {
   /** It ran before the lesson, and is the user's. */
   readonly #loadBefore: Workload['current'];
   #goOn: { resolve: (choice: number | undefined) => void; reject: (error: Error) => void } | null = null;
+  #stall: { resolve: (choice: StallChoice) => void; reject: (error: Error) => void } | null = null;
+  #hasSkips = false;
   readonly #stopping = new AbortController();
   isUnderWay = true;
   #hasBegun = false;
@@ -167,24 +176,38 @@ class Run {
     this.#loadBefore = options.workload.current;
     this.#transcript = new LessonTranscript(lesson, options.onChange);
     const { signal } = this.#stopping;
+    const reader: LessonReader = {
+      show: (view) => {
+        if (!signal.aborted) this.#transcript.show({ show: { at: wallClockMs(), view } });
+      },
+      choose: (stall) => this.#choose(stall),
+      withdraw: () => this.#withdraw(),
+    };
     const perform = async () => {
       this.#hasBegun = true;
       this.#ownsLoadKeys = !(await mayHoldLoadKeys(options));
       signal.throwIfAborted();
-      return performLesson(lesson, { ...options, signal }, (event) => this.#tell(event)).finally(async () => {
-        // Those of a later load are the user's.
-        const isLeftToStop = signal.aborted || leaderOf(options.view()) === null;
-        if (this.#ownsLoadKeys && !isLeftToStop) await this.#removeKeys();
-      });
+      return performLesson(lesson, { ...options, signal, reader }, (event) => this.#tell(event)).finally(
+        async () => {
+          // Those of a later load are the user's.
+          const isLeftToStop = signal.aborted || leaderOf(options.view()) === null;
+          if (this.#ownsLoadKeys && !isLeftToStop) await this.#removeKeys();
+        },
+      );
     };
     const told = isOwn
       ? Promise.resolve()
       : this.#tell({ step: 1, type: 'said', text: warningOf(lesson, this.#timing) });
     this.#done = told.then(perform).then(
-      (end) => this.#end({ ...end, why: null }),
+      (end) =>
+        this.#end({
+          ...end,
+          why: null,
+          ...(end.held && this.#hasSkips ? { held: false, hasSkips: true } : {}),
+        }),
       (error: Error) => {
         if (error instanceof LessonRefused) this.#hasBegun = false;
-        this.#end({ held: false, why: error.message });
+        this.#end({ held: false, why: plainError(error.message) });
       },
     );
   }
@@ -194,6 +217,28 @@ class Run {
     const goOn = this.#goOn;
     this.#goOn = null;
     goOn?.resolve(choice);
+  }
+
+  resolveStall(choice: StallChoice): void {
+    if (this.#stall === null) return;
+    if (choice === 'skip' && this.#transcript.view.stall?.kind !== 'start') this.#hasSkips = true;
+    this.#stall.resolve(choice);
+    this.#withdraw();
+  }
+
+  async #choose(stall: LessonStall): Promise<StallChoice> {
+    this.#stopping.signal.throwIfAborted();
+    return new Promise((resolve, reject) => {
+      this.#stall = { resolve, reject };
+      this.#transcript.show({ stall: plainStall(stall) });
+    });
+  }
+
+  #withdraw(): void {
+    if (this.#stall === null) return;
+    this.#stall.reject(new Error('The lesson has continued.'));
+    this.#stall = null;
+    if (!this.#stopping.signal.aborted) this.#transcript.show({ stall: undefined });
   }
 
   async stop(): Promise<void> {
@@ -233,7 +278,7 @@ class Run {
   /** Ends the lesson without healing. Resolves when it no longer uses the cluster. */
   abandon(): Promise<void> {
     this.#stopping.abort();
-    this.#goOn?.reject(new Error('The lesson was ended.'));
+    for (const waiter of [this.#goOn, this.#stall]) waiter?.reject(new Error('The lesson was ended.'));
     return this.#done;
   }
 
@@ -257,7 +302,7 @@ class Run {
 
   async #tell(event: LessonEvent): Promise<void> {
     this.#stopping.signal.throwIfAborted();
-    this.#transcript.add(event);
+    this.#transcript.add(plainEvent(event));
     if (event.type === 'asked') {
       const chosen = (await this.#wait('answer')) ?? null;
       this.#transcript.changeQuestion({ chosen });
@@ -275,9 +320,20 @@ class Run {
   }
 }
 
+/** Returns why the lesson does not fit the cluster's members, or null if it does. */
+function mismatchOf(lesson: Lesson, view: ClusterView): string | null {
+  const unmanaged = view.nodes.find(({ process }) => process.isElsewhere)?.process.nodeId;
+  if (unmanaged !== undefined)
+    return `A lesson must control every node, but n${unmanaged} was started elsewhere.`;
+  if (lesson.nodes !== view.nodes.length)
+    return `This lesson needs a cluster of ${lesson.nodes}, but this cluster has ${view.nodes.length} nodes.`;
+  const removed = founderThatLeft(lesson, nodeIdsOf(view));
+  return removed === null ? null : `This lesson is about ${removed}, which has left the cluster.`;
+}
+
 /** A lesson may name the nodes with which a cluster begins, as in `restart n2`. The result is the first that is no more. */
 function founderThatLeft({ steps, nodes, timeouts }: Lesson, nodeIds: readonly NodeId[]): string | null {
-  const lines = steps.flatMap((step) => [...step.do, ...step.expect]).join('\n');
+  const lines = steps.flatMap((step) => [...step.do, ...step.expect, step.show ?? '']).join('\n');
   for (let id = 1; id <= nodes; id += 1) {
     const isNamed = id in timeouts || new RegExp(`\\bn${id}\\b`).test(lines);
     if (isNamed && !nodeIds.includes(id)) return `n${id}`;
@@ -289,12 +345,15 @@ function founderThatLeft({ steps, nodes, timeouts }: Lesson, nodeIds: readonly N
 function warningOf(lesson: Lesson, timing: Timing): string {
   const lines = [...new Set(lesson.steps.flatMap((step) => step.do))];
   const typed =
-    lines.length === 0 ? [] : ['This file will type into your console:', ...lines.map((line) => `› ${line}`)];
-  const restarts = newTiming(lesson, timing) === null ? [] : ['All your nodes start anew for it.'];
+    lines.length === 0
+      ? []
+      : ['This lesson file runs the following commands:', ...lines.map((line) => `› ${line}`)];
+  const restarts =
+    newTiming(lesson, timing) === null ? [] : ['The lesson restarts all nodes to change their timing.'];
   const effects = [...typed, ...restarts];
   return effects.length === 0
-    ? 'This file changes nothing in your cluster.'
-    : [...effects, 'Go on only if you want that.'].join('\n');
+    ? 'This lesson file runs no commands.'
+    : [...effects, 'Continue only if you accept these changes.'].join('\n');
 }
 
 /** Nothing is left to heal. */

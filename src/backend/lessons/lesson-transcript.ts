@@ -34,7 +34,7 @@ export class LessonTranscript {
       }
       case 'answered': {
         const { answer: option, because } = event.question;
-        this.changeQuestion({ answer: { option, because } });
+        this.changeQuestion({ answer: { option, because, afterLine: this.#view.lines.length - 1 } });
         return;
       }
       case 'done': {

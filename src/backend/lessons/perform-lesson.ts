@@ -12,15 +12,20 @@ import {
   type WriteReport,
 } from '../../shared/lessons/expectation.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
-import { type LessonCluster, type LessonEvent, runLesson } from '../../shared/lessons/run-lesson.ts';
+import {
+  type LessonCluster,
+  type LessonEvent,
+  type LessonReader,
+  runLesson,
+} from '../../shared/lessons/run-lesson.ts';
 import { holdsLoadKeys, removeLoadKeys } from '../clients/load-keys.ts';
 import { WriteChecker, type WriteCheckerOptions } from '../clients/write-checker.ts';
 import { pacedDeadlineMs, type Timing } from '../cluster/timing.ts';
 import type { PanelConsole } from '../console/console.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
+import { prepareLesson } from './prepare-lesson.ts';
 
 export const LESSON_PREFIX = 'lesson:';
-const LEADER_WITHIN_MS = 30_000;
 const CLEANING_MS_MAX = 10_000;
 const CLIENT_DEADLINE_MS = 5_000;
 /** Messages in a row between two acknowledgements: to a follower and back for the write before, and again for this one. */
@@ -37,6 +42,8 @@ export interface PerformLessonOptions {
   onAcknowledged: WriteCheckerOptions['onAcknowledged'];
   /** Ends the lesson early. Then performLesson rejects. */
   signal?: AbortSignal;
+  /** Decides what happens after a failure or a timeout. Without a reader, either one ends the lesson. */
+  reader?: LessonReader;
 }
 
 export interface LessonEnd {
@@ -54,7 +61,10 @@ export async function performLesson(
   mustBeWhole(options.view());
   const timing = newTiming(lesson, options.timing());
   if (timing !== null) await options.setTiming(timing);
-  const { view, panelConsole, onAcknowledged, signal } = options;
+  const { view, panelConsole, onAcknowledged, reader } = options;
+  // Checks that the reader has skipped may still be running when the lesson ends.
+  const finished = new AbortController();
+  const signal = AbortSignal.any([finished.signal, options.signal ?? finished.signal]);
   const pace = () => options.timing().pace;
   const client = clientOf(options);
   const writeChecker = new WriteChecker({ client, prefix: LESSON_PREFIX, onAcknowledged });
@@ -69,10 +79,10 @@ export async function performLesson(
   const cluster: LessonCluster = {
     ...{ view, now: wallClockMs, pace, readBack },
     wait: (ms) => {
-      signal?.throwIfAborted();
+      signal.throwIfAborted();
       return sleep(ms);
     },
-    ...clusterRequests(options, writeChecker),
+    ...clusterRequests({ ...options, signal }, writeChecker),
     execute: (line) => panelConsole.execute(line),
     writes: () => {
       const { lastAcknowledged, writesSince, acknowledged, unknown } = writeChecker;
@@ -80,21 +90,12 @@ export async function performLesson(
     },
   };
   try {
-    await untilReady(cluster);
-    await writeChecker.removeKeys();
-    writeChecker.start();
-    // The first step begins with a client that writes.
-    const endsAt = cluster.now() + CLIENT_DEADLINE_MS * cluster.pace();
-    while (writeChecker.lastAcknowledged === null) {
-      if (cluster.now() > endsAt) {
-        throw new Error(
-          'A lesson begins with a cluster that takes writes, and this one takes none. Heal it first.',
-        );
-      }
-      await cluster.wait(5);
-    }
-    const wasAsExpected = await runLesson(lesson, cluster, (event) =>
-      writeChecker.restDuring(() => tell(event)),
+    await prepareLesson({ cluster, writeChecker, reader, signal });
+    const wasAsExpected = await runLesson(
+      lesson,
+      cluster,
+      (event) => writeChecker.restDuring(() => tell(event)),
+      reader && restingReader(reader, writeChecker),
     );
     const stops = writeChecker.stops(pacedDeadlineMs(STOP_MS, options.timing(), WRITE_MESSAGES));
     const endedAt = cluster.now();
@@ -110,6 +111,7 @@ export async function performLesson(
     await tell({ step: lesson.steps.length, type: 'expected', at, written: text, outcome });
     return { held: false, tally };
   } finally {
+    finished.abort();
     const stopped = writeChecker.stop();
     const isLed = leaderOf(view()) !== null;
     if (!isLed) client.close();
@@ -118,6 +120,20 @@ export async function performLesson(
     if (isLed) await writeChecker.removeKeys(CLEANING_MS_MAX * pace()).catch(() => {});
     client.close();
   }
+}
+
+/** Lets the lesson's client rest during a long stall, unless the lesson is waiting for a write. */
+function restingReader(reader: LessonReader, writeChecker: WriteChecker): LessonReader {
+  return {
+    ...reader,
+    async choose(stall) {
+      const choice = reader.choose(stall);
+      const needsWrites =
+        stall.kind === 'expectations' && stall.unmet.some(({ text }) => text.startsWith('writes'));
+      if (!needsWrites) await writeChecker.restDuring(async () => void (await choice));
+      return choice;
+    },
+  };
 }
 
 /** For a lesson that ended without a leader, and could not remove its keys. `load`: those of a load too. */
@@ -162,7 +178,7 @@ function clusterRequests(
       if (node !== undefined && !isThere) return `there is no ${node}`;
       const read = `get ${LESSON_PREFIX}`;
       const { ok } = await panelConsole.execute(node === undefined ? read : `at ${node} ${read}`);
-      return ok ? `${node ?? 'the cluster'} answered a read` : null;
+      return ok ? `${node ?? 'the cluster'} served a read` : null;
     },
     compareKeys: async () => {
       await writeChecker.stop();
@@ -193,7 +209,7 @@ async function differenceOf({ nodes }: ClusterView): Promise<string | null> {
     const all = new Set([...(first?.keys.keys() ?? []), ...keys.keys()]);
     const key = [...all].find((each) => first?.keys.get(each) !== keys.get(each));
     if (key !== undefined)
-      return `${first?.name} and ${name} differ in ${key}; a load must be stopped before`;
+      return `${first?.name} and ${name} differ in ${key}; stop any load before this check`;
   }
   return null;
 }
@@ -215,26 +231,14 @@ function mustBeWhole({ nodes }: ClusterView): void {
   if (down !== undefined) {
     const { nodeId, state } = down.process;
     throw new LessonRefused(
-      `A lesson begins with every node up, and n${nodeId} is ${state}. Heal the cluster first.`,
+      `The lesson cannot start because n${nodeId} is ${state === 'paused' ? state : 'down'}. Choose Heal all, then start it again.`,
     );
   }
   const faulty = nodes.find(({ disk, links }) => disk.length + links.length > 0);
   if (faulty !== undefined) {
     const { nodeId } = faulty.process;
     throw new LessonRefused(
-      `A lesson begins without faults, and n${nodeId} has some. Heal the cluster first.`,
+      `The lesson cannot start because n${nodeId} has an active fault. Choose Heal all, then start it again.`,
     );
-  }
-}
-
-async function untilReady(cluster: LessonCluster): Promise<void> {
-  const endsAt = cluster.now() + LEADER_WITHIN_MS * cluster.pace();
-  const areUp = () =>
-    cluster.view().nodes.every(({ process, status }) => process.state === 'running' && status !== null);
-  while (leaderOf(cluster.view()) === null || !areUp()) {
-    if (cluster.now() > endsAt) {
-      throw new Error('A lesson begins with a leader, and with every node up. Heal the cluster first.');
-    }
-    await cluster.wait(20);
   }
 }

@@ -99,7 +99,8 @@ function createLoads(context: Context): Pick<ActionParts, 'workload' | 'demoLoad
     onAcknowledged: (ack) => stopwatch.acknowledged(ack),
   };
   const workload = new Workload(common);
-  const { path: directory, isNew: isNewCluster } = cluster.folder;
+  const { path: directory, isNew } = cluster.folder;
+  const isNewCluster = isNew && !options.isStandIn;
   const demoLoad = new DemoLoad({ ...common, directory, isNewCluster, client: clients.client });
   const hasLesson = (): boolean => recorder.view().lesson !== null;
   recorder.subscribe(() => demoLoad.setPaused('lesson', hasLesson()));

@@ -49,6 +49,7 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
     'lesson:start': (which) => nothing(parts.lessons.start(which)),
     'lesson:draft': () => parts.typed.lesson(),
     'lesson:next': ({ choice }) => nothing(parts.lessons.next(choice)),
+    'lesson:resolve': ({ choice }) => nothing(parts.lessons.resolveStall(choice)),
     'lesson:stop': () => nothing(parts.lessons.stop()),
     'workload:start': (request) => nothing(parts.loads.start(request)),
     'workload:stop': () => nothing(parts.loads.stop()),

@@ -12,6 +12,8 @@ export interface PanelHostOptions extends WantedCluster {
   runtime: string;
   /** The folder of the built-in lessons. */
   lessonsDir: string;
+  /** Set for a temporary cluster that is shown in place of the user's. It does not start the demo load. */
+  isStandIn?: true;
   /** Decides what faults hit and which keys a load uses; absent: chance. */
   seed?: number;
   /** How far the tape reaches back. */

@@ -121,6 +121,7 @@ function lessonActions(ask: Ask, bridge: Bridge, notify: RecordingActionsOptions
         notify('There is no lesson to save', messageOf(error));
       }
     },
+    resolveLessonStall: (choice: 'retry' | 'skip') => ask('continue', 'lesson:resolve', { choice }),
     endLesson: () => ask('end the lesson', 'lesson:stop', undefined),
   };
 }

@@ -52,7 +52,7 @@ export function draftLesson(
   });
   const [first] = lines;
   if (first === undefined) {
-    throw new Error('Nothing was typed that a lesson could repeat. Type into the console what shall happen.');
+    throw new Error('Nothing was typed that a lesson can repeat. Run the commands in the console first.');
   }
   const repeatable = repeatableLines(lines, viewAt);
   const steps: { do: string[]; expect?: string[] }[] = [];
@@ -70,8 +70,8 @@ export function draftLesson(
   const nodes = begin.nodes.length;
   const hasNumbers = repeatable.some((line) => numbersIn(line).length > 0);
   const timeouts = hasNumbers && canSetTimeouts ? timeoutsOf(begin) : undefined;
-  const about = 'What was typed into the console, and what came of it.';
-  const say = '$leader leads in term $term.';
+  const about = 'Console commands and their observed results.';
+  const say = '$leader is the leader in term $term.';
   return stringify(
     { title: 'My lesson', about, nodes, timeouts, steps: [{ say }, ...steps] },
     { lineWidth: 0 },

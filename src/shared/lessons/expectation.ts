@@ -9,6 +9,10 @@ import type { NodeId, Role } from '../../../engine/raft/types.ts';
 export interface Expectation {
   /** As it was written. */
   text: string;
+  /** The expectation as the window describes it, without its time limit. */
+  label: string;
+  /** Whether it checks the reply to the step's last command. */
+  isAboutReply: boolean;
   /** `within`: true once before so many milliseconds have passed. `for`: true all that time. */
   time: { kind: 'within' | 'for'; ms: number };
   /** For what the ClusterView does not tell: asks the cluster itself, before each call of `holds`. The result is `problem`. */
@@ -76,6 +80,7 @@ interface Kind {
   /** For people who write lessons. */
   example: string;
   pattern: RegExp;
+  label(match: RegExpExecArray): string;
   /** When it says no time of its own. */
   time?: Expectation['time'];
   inquire?(requests: ClusterRequests, match: RegExpExecArray): Promise<string | null>;
@@ -96,7 +101,7 @@ const STATES: Readonly<Record<string, readonly string[]>> = {
 
 const NO_PROBLEM = {
   holds: ({ problem }: Observation) => problem === null,
-  instead: ({ problem }: Observation) => problem ?? 'it held in between',
+  instead: ({ problem }: Observation) => problem ?? 'the result changed during the check',
 };
 
 /** All expectations. docs/lessons.md lists the examples; a test compares them. */
@@ -104,24 +109,27 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'new leader within 1s',
     pattern: /^new leader$/,
+    label: () => 'A new leader is elected',
     holds: ({ view, since }) => {
       const leader = leaderOf(view);
       return leader !== null && leader.process.nodeId !== since.leader && termOf(leader) > since.term;
     },
     instead: ({ view, since }) =>
       leaderOf(view)?.process.nodeId === since.leader
-        ? `n${since.leader} leads as before`
+        ? `n${since.leader} is still the leader`
         : leaderWords(view),
   },
   {
     example: 'a leader within 5s',
     pattern: /^(a|some) leader$/,
+    label: () => 'The cluster has a leader',
     holds: ({ view }) => leaderOf(view) !== null,
     instead: ({ view }) => leaderWords(view),
   },
   {
     example: 'no election for 3s',
     pattern: /^no election$/,
+    label: () => 'No election takes place',
     time: { kind: 'for', ms: 3000 },
     holds: ({ view, since }) => highestTerm(view) <= since.term,
     instead: ({ view, since }) => `the term rose from ${since.term} to ${highestTerm(view)}`,
@@ -129,6 +137,7 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'n2 leads within 2s',
     pattern: /^n(\d+) (leads|follows|campaigns)$/,
+    label: ([, id, verb = '']) => `n${id} is ${verb === 'leads' ? 'the' : 'a'} ${ROLES[verb]}`,
     holds: ({ view }, [, id, verb = '']) => {
       const role = roleOf(nodeOf(view, id));
       return role === ROLES[verb] || (verb === 'campaigns' && role === 'preCandidate');
@@ -138,6 +147,7 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'n2 is dead',
     pattern: /^n(\d+) is (up|dead|paused)$/,
+    label: ([, id, state]) => `n${id} is ${state === 'dead' ? 'down' : state}`,
     holds: ({ view }, [, id, state = '']) =>
       STATES[state]?.includes(nodeOf(view, id)?.process.state ?? '') ?? false,
     instead: ({ view }, [, id]) => nodeWords(view, id),
@@ -145,6 +155,7 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'writes within 1s',
     pattern: /^writes$/,
+    label: () => 'Writes are acknowledged',
     holds: (seen) => {
       const last = seen.writes.lastAcknowledged;
       if (quietMs(seen) >= STOP_MS * seen.pace) return false;
@@ -155,6 +166,7 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'no writes for 2s',
     pattern: /^no writes$/,
+    label: () => 'No write is acknowledged',
     time: { kind: 'for', ms: 2000 },
     // One that was under way when the step began may still be answered.
     holds: ({ writes: { lastAcknowledged }, since }) =>
@@ -164,6 +176,7 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'all level within 10s',
     pattern: /^all level$/,
+    label: () => 'All nodes caught up',
     holds: ({ view, pace }) => {
       const leader = leaderOf(view);
       const areUp = view.nodes.every(({ process, status }) => process.state === 'running' && status !== null);
@@ -191,57 +204,66 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'alarm diskHung on n2 within 2s',
     pattern: /^alarm (noSpace|diskHung|refetching|noQuorum)(?: on n(\d+))?$/,
+    label: ([, alarm, id]) => `${id === undefined ? 'A node' : `n${id}`} raises the ${alarm} alarm`,
     holds: ({ view }, [, alarm, id]) => alarmed(view, alarm as Alarm, id).length > 0,
     instead: ({ view }) => {
       const alarms = view.nodes.flatMap(({ status }) =>
         (status?.alarms ?? []).map((alarm) => `${alarm} on n${status?.nodeId}`),
       );
-      return alarms.length === 0 ? 'there is no alarm' : `there is ${alarms.join(', ')}`;
+      return alarms.length === 0 ? 'no alarm is active' : `active alarms: ${alarms.join(', ')}`;
     },
   },
   {
     example: 'damage found',
     pattern: /^damage found$/,
+    label: () => 'A corrupt log record is detected',
     // A node says it while it starts, which is before the command that starts it is done.
     holds: ({ view, since }) =>
       view.nodes.some(({ recovery }) => recovery.some(({ rule, at }) => rule === 'W8' && at >= since.from)),
-    instead: () => 'no node has found a damaged record in its log',
+    instead: () => 'no node has detected a corrupt record',
   },
   {
     example: 'refused',
     pattern: /^refused$/,
+    label: () => 'The command fails',
     time: AT_ONCE,
     holds: ({ reply }) => reply?.ok === false,
-    instead: ({ reply }) => (reply === null ? 'nothing was asked' : `it was done: ${reply.text}`),
+    instead: ({ reply }) =>
+      reply === null ? 'the step has no command' : `the command succeeded: ${reply.text}`,
   },
   {
     example: 'answer blue',
     pattern: /^answer (.+)$/,
+    label: ([, value]) => `The reply is ${value}`,
     time: AT_ONCE,
     holds: ({ reply }, [, value = '']) => reply?.text === value || reply?.text === JSON.stringify(value),
-    instead: ({ reply }) => (reply === null ? 'nothing was asked' : `the answer was ${reply.text}`),
+    instead: ({ reply }) => (reply === null ? 'the step has no command' : `the reply was ${reply.text}`),
   },
   {
     example: 'reads refused on n2 within 5s',
     pattern: /^reads refused(?: on (n\d+))?$/,
+    label: ([, node]) => `${node ?? 'The cluster'} rejects reads`,
     inquire: (requests, [, node]) => requests.tryToRead(node),
     ...NO_PROBLEM,
   },
   {
     example: 'keys equal within 10s',
     pattern: /^keys equal$/,
+    label: () => 'All nodes store the same keys',
     inquire: (requests) => requests.compareKeys(),
     ...NO_PROBLEM,
   },
   {
     example: 'linearizable',
     pattern: /^linearizable$/,
+    label: () => 'The history is linearizable',
     inquire: (requests) => requests.judgeAnswers(),
     ...NO_PROBLEM,
   },
   {
     example: 'nothing lost',
     pattern: /^nothing lost$/,
+    label: () => 'No acknowledged write is lost',
     inquire: (requests) => requests.readBack(),
     holds: ({ writes: { lost } }) => (lost === null ? null : lost === 0),
     instead: ({ writes }) => lossWords(writes),
@@ -264,6 +286,8 @@ export function parseExpectation(text: string): Expectation | { error: string } 
     const time = said === null || known.time === AT_ONCE ? usual : said;
     return {
       text,
+      label: known.label(match),
+      isAboutReply: known.time === AT_ONCE,
       time,
       inquire: known.inquire && ((requests) => known.inquire?.(requests, match) ?? Promise.resolve(null)),
       holds: (seen) => known.holds(seen, match),
@@ -271,13 +295,13 @@ export function parseExpectation(text: string): Expectation | { error: string } 
     };
   }
   const examples = EXPECTATIONS.map(({ example }) => example).join('; ');
-  return { error: `"${text}" is nothing that can be expected. There are: ${examples}.` };
+  return { error: `unknown expectation "${text}". Valid forms: ${examples}.` };
 }
 
 export function lossWords({ lost, acknowledged }: Pick<WriteReport, 'lost' | 'acknowledged'>): string {
   return lost === null
     ? 'the writes could not be read back'
-    : `${lost} of ${acknowledged} acknowledged writes are gone`;
+    : `${lost} of ${acknowledged} acknowledged writes are missing`;
 }
 
 export function highestTerm({ nodes }: ClusterView): number {
@@ -311,12 +335,17 @@ function alarmed({ nodes }: ClusterView, alarm: Alarm, id: string | undefined): 
 
 function leaderWords(view: ClusterView): string {
   const leader = leaderOf(view);
-  return leader === null ? 'nobody leads' : `n${leader.process.nodeId} leads term ${termOf(leader)}`;
+  return leader === null
+    ? 'there is no leader'
+    : `n${leader.process.nodeId} is the leader in term ${termOf(leader)}`;
 }
 
 function nodeWords(view: ClusterView, id: string | undefined): string {
   const node = nodeOf(view, id);
   if (node === undefined) return `there is no n${id}`;
-  const role = node.status === null ? '' : `, ${node.status.raft.role} of term ${termOf(node)}`;
+  const role =
+    node.status === null
+      ? ''
+      : `, ${node.status.raft.role === 'preCandidate' ? 'pre-candidate' : node.status.raft.role} in term ${termOf(node)}`;
   return `n${id} is ${node.process.state}${role}`;
 }

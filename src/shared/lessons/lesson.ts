@@ -2,11 +2,14 @@
 // cluster.
 import type { NodeId } from '../../../engine/raft/types.ts';
 
+/** The tabs of the drawer, and `stage`, which closes the drawer and the inspector. */
+export const VIEWS = ['stage', 'console', 'keys', 'log', 'messages', 'members', 'metrics'] as const;
+
 export interface Lesson {
   title: string;
   /** What it shows, in a sentence. */
   about: string;
-  /** Nodes at its beginning. */
+  /** The number of nodes at the start. */
   nodes: number;
   /** The cluster is made so many times slower. Null: its speed stays as it is. */
   pace: number | null;
@@ -17,10 +20,12 @@ export interface Lesson {
   steps: readonly Step[];
 }
 
-/** The parts of a step happen in this order: say, question, do, expect. */
+/** The parts of a step happen in this order: show, say, question, do, expect. */
 export interface Step {
   /** In the file, from 1. */
   line: number;
+  /** The view that the window opens: one of VIEWS, or a node, which may be a `$name`. */
+  show: string | null;
   /** May hold `$names`: see texts.ts. */
   say: string | null;
   question: Question | null;

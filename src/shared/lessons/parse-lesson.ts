@@ -4,7 +4,7 @@ import { isMap, isScalar, isSeq, LineCounter, parseDocument, type YAMLMap } from
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { parseExpectation } from './expectation.ts';
-import type { Lesson, Question, Step } from './lesson.ts';
+import { type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
 import { NAMES, sampleText, unknownName } from './texts.ts';
 
 export class LessonError extends Error {
@@ -29,12 +29,16 @@ const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/;
 const NODES_MAX = 7;
 export const TIMEOUT_MS: readonly [min: number, max: number] = [100, 1000];
 export const LESSON_FIELDS = ['title', 'about', 'nodes', 'pace', 'timeouts', 'loses', 'steps'];
-export const STEP_FIELDS = ['say', 'ask', 'options', 'answer', 'because', 'do', 'expect'];
+export const STEP_FIELDS = ['show', 'say', 'ask', 'options', 'answer', 'because', 'do', 'expect'];
 
 /** Throws a LessonError. */
 export function parseLesson(text: string): Lesson {
   if (text.length > CHARACTERS_MAX) {
-    throw new LessonError(1, 1, `a lesson has at most ${CHARACTERS_MAX.toLocaleString('en-US')} characters`);
+    throw new LessonError(
+      1,
+      1,
+      `a lesson can have at most ${CHARACTERS_MAX.toLocaleString('en-US')} characters`,
+    );
   }
   const lines = new LineCounter();
   // The reader looks for members that are there twice: the library takes minutes for a file with thousands of them.
@@ -44,7 +48,7 @@ export function parseLesson(text: string): Lesson {
     const { line, col } = lines.linePos(problem.pos[0]);
     const advice = NO_QUOTES_MISSING.includes(problem.code)
       ? ''
-      : '. A text that holds a colon, a # or a quote wants quotes around it';
+      : '. Put quotes around text that contains a colon, a # or a quote';
     throw new LessonError(line, col, `${problem.message}${advice}`);
   }
   return new Reader(lines).lesson(document.contents);
@@ -98,7 +102,17 @@ class Reader {
     if (say === null && question === null && does.length + expect.length === 0) {
       this.#refuse(map, 'a step needs at least one of say, ask, do and expect');
     }
-    return { line: this.#at(map).line, say, question, do: does, expect };
+    return { line: this.#at(map).line, show: this.#view(map), say, question, do: does, expect };
+  }
+
+  #view(map: YAMLMap): string | null {
+    const view = this.#text(map, 'show');
+    if (view === null || VIEWS.some((known) => known === view) || /^n[1-9]\d*$/.test(sampleText(view)))
+      return view;
+    return this.#refuse(
+      map.get('show', true),
+      `"show" must be one of ${VIEWS.join(', ')}, or a node such as n2 or $leader`,
+    );
   }
 
   #question(map: YAMLMap): Question | null {
@@ -106,7 +120,7 @@ class Reader {
     if (ask === null) {
       const stray = ['options', 'answer', 'because'].find((field) => map.has(field));
       if (stray !== undefined)
-        this.#refuse(map.get(stray, true), `"${stray}" belongs to a question: "ask" is missing`);
+        this.#refuse(map.get(stray, true), `"${stray}" is part of a question, but "ask" is missing`);
       return null;
     }
     const options = this.#texts(map, 'options').map(({ text }) => text);
@@ -120,11 +134,12 @@ class Reader {
     ) {
       this.#refuse(
         map.get('answer', true) ?? map,
-        `"answer" must be the number of the right option, from 1 to ${options.length}`,
+        `"answer" must be the number of the correct option, from 1 to ${options.length}`,
       );
     }
     const because =
-      this.#text(map, 'because') ?? this.#refuse(map, 'a question needs "because": why that answer is right');
+      this.#text(map, 'because') ??
+      this.#refuse(map, 'a question needs "because", which explains the answer');
     return { ask, options, answer: answer as number, because };
   }
 
@@ -135,9 +150,9 @@ class Reader {
       this.#refuse(place, parsed.message);
     }
     if (parsed.command?.type === 'watch')
-      this.#refuse(place, 'a lesson cannot show what a watch tells: use get after the change');
+      this.#refuse(place, 'a lesson cannot use watch; use get after the change');
     if (parsed.command?.type === 'reset')
-      this.#refuse(place, 'a lesson cannot reset the cluster on which it is taken: it would end there');
+      this.#refuse(place, 'a lesson cannot reset the cluster, because a reset ends the lesson');
     return text;
   }
 
@@ -154,10 +169,7 @@ class Reader {
     const value = map.get(field);
     if (value === undefined) return null;
     if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) return value;
-    return this.#refuse(
-      map.get(field, true) as Place,
-      `"${field}" must be a whole number from ${min} to ${max}`,
-    );
+    return this.#refuse(map.get(field, true) as Place, `"${field}" must be an integer from ${min} to ${max}`);
   }
 
   #flag(map: YAMLMap, field: string): boolean {
@@ -168,13 +180,14 @@ class Reader {
   }
 
   #map(value: unknown, what: string, fields: readonly string[]): YAMLMap {
-    if (!isMap(value)) return this.#refuse(value as Place, `${what} has members such as ${fields[0]}: …`);
+    if (!isMap(value))
+      return this.#refuse(value as Place, `${what} must be a mapping with keys such as "${fields[0]}"`);
     const names = new Set<string>();
     for (const { key } of value.items) {
       const name = isScalar(key) ? String(key.value) : '';
       if (!fields.includes(name))
-        this.#refuse(key as Place, `${what} has no "${name}": there are ${fields.join(', ')}`);
-      if (names.has(name)) this.#refuse(key as Place, `"${name}" is there twice`);
+        this.#refuse(key as Place, `unknown key "${name}" in ${what}; valid keys are ${fields.join(', ')}`);
+      if (names.has(name)) this.#refuse(key as Place, `duplicate key "${name}"`);
       names.add(name);
     }
     return value;
@@ -207,8 +220,7 @@ class Reader {
     }
     // As it is written: 1.50 stays 1.50.
     const text = String(node.source ?? node.value).trim();
-    if (CONTROLS.test(text))
-      this.#refuse(node, `"${field}" holds a control character, which could change a terminal`);
+    if (CONTROLS.test(text)) this.#refuse(node, `"${field}" contains a control character; remove it`);
     if (field !== 'do') this.#mustKnowNames(text, node);
     return text;
   }
@@ -217,7 +229,7 @@ class Reader {
     const unknown = unknownName(text);
     if (unknown === null) return;
     const known = Object.keys(NAMES).map((name) => `$${name}`);
-    this.#refuse(place, `nothing is known as $${unknown}: there are ${known.join(', ')}`);
+    this.#refuse(place, `unknown variable $${unknown}; valid variables are ${known.join(', ')}`);
   }
 
   #at(place: Place | null | undefined): { line: number; column: number } {

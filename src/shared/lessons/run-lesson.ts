@@ -1,6 +1,6 @@
 // Runs the steps of a lesson on a cluster, and reports what happens.
 
-import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView, LessonStall } from '../../../engine/analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
@@ -47,23 +47,50 @@ export interface Outcome {
   afterMs: number;
   /** What was seen instead; null when it held. */
   instead: string | null;
+  /** Set if the reader chose to continue without it. */
+  isSkipped?: true;
 }
 
 export type Tell = (event: LessonEvent) => void | Promise<void>;
 
+export type StallChoice = 'retry' | 'skip';
+
+/** The user who follows a lesson in the window. */
+export interface LessonReader {
+  show(view: string): void;
+  /** Offers Retry and Skip and resolves to the reader's choice. */
+  choose(stall: LessonStall): Promise<StallChoice>;
+  /** Withdraws an open offer, whose promise then rejects. */
+  withdraw(): void;
+}
+
+interface Check {
+  written: string;
+  since: Observation['since'];
+  outcome: Outcome;
+}
+
 const LOOK_INTERVAL_MS = 10;
+/** Some checks read every key, and a late one may be repeated for a long time. */
+const LATE_INTERVAL_MS = 200;
 
 /**
- * Resolves to true when every command was carried out and every expectation held. Ends with the first step that fails. Waits for
- * the promise that `tell` returns, so that a reader can go through the lesson at his own speed.
+ * Resolves to true if the lesson reached its end. Without a `reader`, the first failed command or expectation ends it;
+ * with one, the reader retries or skips. Waits for the promise that `tell` returns.
  */
-export async function runLesson(lesson: Lesson, cluster: LessonCluster, tell: Tell): Promise<boolean> {
-  return new Run(cluster, tell).take(lesson);
+export async function runLesson(
+  lesson: Lesson,
+  cluster: LessonCluster,
+  tell: Tell,
+  reader?: LessonReader,
+): Promise<boolean> {
+  return new Run(cluster, tell, reader).take(lesson);
 }
 
 class Run {
   readonly #cluster: LessonCluster;
   readonly #tell: Tell;
+  readonly #reader: LessonReader | undefined;
   /** Leader and term before the last step's commands, and when these were done. */
   #since: Observation['since'];
   #reply: Observation['reply'] = null;
@@ -73,7 +100,8 @@ class Run {
   /** The last question, as it was asked. Its answer is told after the next step that does something. */
   #open: { step: number; question: Question } | null = null;
 
-  constructor(cluster: LessonCluster, tell: Tell) {
+  constructor(cluster: LessonCluster, tell: Tell, reader: LessonReader | undefined) {
+    this.#reader = reader;
     this.#cluster = cluster;
     this.#tell = tell;
     this.#since = this.#moment();
@@ -89,7 +117,8 @@ class Run {
     return true;
   }
 
-  async #take({ say, question, do: lines, expect }: Step, step: number): Promise<boolean> {
+  async #take({ show, say, question, do: lines, expect }: Step, step: number): Promise<boolean> {
+    if (show !== null) this.#reader?.show(fillCommand(show, this.#observe()));
     if (say !== null) await this.#tell({ step, type: 'said', text: this.#fill(say) });
     if (question !== null) {
       await this.#answer();
@@ -100,58 +129,118 @@ class Run {
     }
     if (lines.length + expect.length === 0) return true;
     const mayBeRefused = expect.some((text) => text.startsWith('refused'));
-    if (!(await this.#act(lines, { step, mayBeRefused }))) return false;
-    // All at once, because the time of each counts from here.
-    const outcomes = await Promise.all(expect.map((text) => this.#judge(text)));
-    for (const [position, outcome] of outcomes.entries()) {
-      const at = this.#since.at + outcome.afterMs;
-      await this.#tell({ step, type: 'expected', at, written: expect[position] ?? '', outcome });
+    const begin = this.#moment();
+    this.#reply = null;
+    for (const [position, line] of lines.entries()) {
+      if (!(await this.#execute(line, step, mayBeRefused && position === lines.length - 1))) return false;
     }
-    // The answer tells what was expected, as a fact.
-    if (!outcomes.every(({ held }) => held)) return false;
+    this.#since = { ...begin, at: this.#cluster.now() };
+    // Concurrently, because every time limit starts now.
+    const checks = await Promise.all(expect.map((text) => this.#check(text, this.#since)));
+    const repeatCommand = async (): Promise<void> => {
+      for (const line of lines.slice(-1)) await this.#execute(line, step, mayBeRefused);
+    };
+    if (this.#reader !== undefined) await this.#settle(checks, { step, reader: this.#reader, repeatCommand });
+    else {
+      for (const check of checks) await this.#report(check, step);
+      // The explanation of an answer states the expected result as a fact.
+      if (!checks.every(({ outcome }) => outcome.held)) return false;
+    }
     await this.#answer();
     return true;
   }
 
-  async #act(
-    lines: readonly string[],
-    { step, mayBeRefused }: { step: number; mayBeRefused: boolean },
-  ): Promise<boolean> {
-    const begin = this.#moment();
-    this.#reply = null;
-    for (const [position, written] of lines.entries()) {
+  /** Resolves to false if the command's failure ends the lesson. */
+  async #execute(written: string, step: number, mayBeRefused: boolean): Promise<boolean> {
+    for (;;) {
       const line = fillCommand(written, this.#observe());
       const at = this.#cluster.now();
       const reply = await this.#cluster.execute(line);
-      this.#reply = { ok: reply.ok, text: reply.lines.map(({ text }) => text).join(' ') };
+      const text = reply.lines.map((each) => each.text).join(' ');
+      this.#reply = { ok: reply.ok, text };
       await this.#tell({ step, type: 'done', at, line, ...reply });
-      const isLast = position === lines.length - 1;
-      // A line that makes no sense, as when $former is nobody, was not refused by the cluster.
-      const isRefusal = mayBeRefused && isLast && parseConsoleLine(line).ok;
-      if (!reply.ok && !isRefusal) return false;
+      // An invalid line, as when $former is nobody, was not rejected by the cluster.
+      if (reply.ok || (mayBeRefused && parseConsoleLine(line).ok)) return true;
+      if (this.#reader === undefined) return false;
+      if ((await this.#reader.choose({ kind: 'command', line, error: text })) === 'skip') return true;
     }
-    this.#since = { ...begin, at: this.#cluster.now() };
-    return true;
   }
 
-  async #judge(written: string): Promise<Outcome> {
-    const { at } = this.#since;
+  /** Reports each check once it has held or was skipped. */
+  async #settle(
+    first: readonly Check[],
+    {
+      step,
+      reader,
+      repeatCommand,
+    }: { step: number; reader: LessonReader; repeatCommand: () => Promise<void> },
+  ): Promise<void> {
+    let checks = first;
+    for (;;) {
+      for (const check of checks) if (check.outcome.held) await this.#report(check, step);
+      const unmet = checks.filter(({ outcome }) => !outcome.held);
+      if (unmet.length === 0) return;
+      const result = await this.#waitForChange(unmet, reader);
+      if (result === 'skip') {
+        for (const check of unmet)
+          await this.#report({ ...check, outcome: { ...check.outcome, isSkipped: true } }, step);
+        return;
+      }
+      if (result === 'retry') {
+        // Other commands are not repeated: a second `kill leader` would cost the quorum.
+        if (unmet.some((check) => expectationIn(check).isAboutReply)) await repeatCommand();
+        checks = await Promise.all(unmet.map((check) => this.#checkAgain(check)));
+      } else checks = unmet.map((check) => (check.written === result.written ? result : check));
+    }
+  }
+
+  /** Resolves to the reader's choice, or to the first late check that holds. */
+  #waitForChange(unmet: readonly Check[], reader: LessonReader): Promise<StallChoice | Check> {
+    const wait = { isOver: false };
+    const late = unmet.filter((check) => expectationIn(check).time.kind === 'within');
+    const stall: LessonStall = {
+      kind: 'expectations',
+      isWaiting: late.length === unmet.length,
+      unmet: unmet.map(({ outcome }) => ({ text: outcome.text, instead: outcome.instead ?? '' })),
+    };
+    return Promise.race([
+      reader.choose(stall),
+      ...late.map(({ written, since }) => this.#check(written, since, wait)),
+    ]).finally(() => {
+      wait.isOver = true;
+      reader.withdraw();
+    });
+  }
+
+  /** Restarts the time limit. A condition that must hold throughout is compared with the present state. */
+  #checkAgain(check: Check): Promise<Check> {
+    const now = this.#moment();
+    const isContinuous = expectationIn(check).time.kind === 'for';
+    return this.#check(check.written, isContinuous ? now : { ...check.since, at: now.at });
+  }
+
+  async #report({ written, since, outcome }: Check, step: number): Promise<void> {
+    await this.#tell({ step, type: 'expected', at: since.at + outcome.afterMs, written, outcome });
+  }
+
+  /** With `wait`, the check ignores its time limit and continues until it holds or the wait is over. */
+  async #check(written: string, since: Observation['since'], wait?: { isOver: boolean }): Promise<Check> {
     for (;;) {
       // Which node a $name means may be known only now, for example the new leader.
       const text = this.#fill(written);
       const { time, inquire, holds, instead } = expectationOf(text, written);
       // An answer tells about the moment of its question, however long it took.
-      const afterMs = this.#cluster.now() - at;
+      const afterMs = this.#cluster.now() - since.at;
       const problem = (await inquire?.(this.#cluster)) ?? null;
-      const seen = { ...this.#observe(), problem };
-      const isOver = afterMs >= time.ms * seen.pace;
+      const seen = { ...this.#observe(), since, problem };
+      const isOver = wait?.isOver ?? afterMs >= time.ms * seen.pace;
       const held = holds(seen);
       const isWell = held === true && (time.kind === 'for') === isOver;
-      if (isWell) return { text, held: true, afterMs, instead: null };
+      if (isWell) return { written, since, outcome: { text, held: true, afterMs, instead: null } };
       if (isOver || (time.kind === 'for' && held === false)) {
-        return { text, held: false, afterMs, instead: instead(seen) };
+        return { written, since, outcome: { text, held: false, afterMs, instead: instead(seen) } };
       }
-      await this.#cluster.wait(LOOK_INTERVAL_MS);
+      await this.#cluster.wait(wait === undefined ? LOOK_INTERVAL_MS : LATE_INTERVAL_MS);
     }
   }
 
@@ -195,12 +284,16 @@ class Run {
   }
 }
 
+function expectationIn({ written, outcome }: Check): Expectation {
+  return expectationOf(outcome.text, written);
+}
+
 /** While a $name in the text does not mean exactly one node, the expectation is undecided. */
 function expectationOf(text: string, written: string): Expectation {
   const parsed = parseExpectation(text);
   if (!('error' in parsed)) return parsed;
   const usual = parseExpectation(sampleText(written));
   if ('error' in usual) throw new Error(usual.error);
-  const instead = () => `no one node is meant by ${written.match(/\$[a-z]+/g)?.join(', ')}`;
-  return { text, time: usual.time, holds: () => null, instead };
+  const instead = () => `${written.match(/\$[a-z]+/g)?.join(', ')} does not identify exactly one node`;
+  return { ...usual, text, inquire: undefined, holds: () => null, instead };
 }

@@ -19,28 +19,28 @@ const nodes = (ids: readonly number[]) =>
 
 /** Without the `$`. docs/lessons.md lists them; a test compares the two. */
 export const NAMES: Readonly<Record<string, Name>> = {
-  leader: { means: 'who leads now', value: ({ view }) => nodes(leadersOf(view)) },
+  leader: { means: 'the current leader', value: ({ view }) => nodes(leadersOf(view)) },
   former: {
-    means: 'who led before that',
+    means: 'the previous leader',
     value: ({ former }) => (former === null ? 'nobody' : `n${former}`),
   },
   term: { means: 'the highest term', value: ({ view }) => count(highestTerm(view)) },
   followers: {
-    means: 'who follows',
+    means: 'the followers',
     value: ({ view }) =>
       nodes(view.nodes.filter((node) => roleOf(node) === 'follower').map(({ process }) => process.nodeId)),
   },
   dead: {
-    means: 'whose process has ended',
+    means: 'the nodes that are down',
     value: ({ view }) => nodes(idsInState(view, 'crashed', 'stopped')),
   },
-  paused: { means: 'whose process is frozen', value: ({ view }) => nodes(idsInState(view, 'paused')) },
+  paused: { means: 'the paused nodes', value: ({ view }) => nodes(idsInState(view, 'paused')) },
   newest: {
     means: 'the node that was added last',
     value: ({ newest }) => nodes(newest === null ? [] : [newest]),
   },
   committed: {
-    means: 'the highest committed entry',
+    means: 'the highest commit index',
     value: ({ view }) =>
       count(
         Math.max(
@@ -50,7 +50,7 @@ export const NAMES: Readonly<Record<string, Name>> = {
       ),
   },
   holders: {
-    means: 'who has that entry',
+    means: 'the nodes that store the entry at that index',
     value: ({ view }) => {
       const logs = view.nodes.flatMap(({ status, lastWords }) => status ?? lastWords ?? []);
       const index = Math.max(0, ...logs.map(({ raft }) => raft.commitIndex));
@@ -64,7 +64,7 @@ export const NAMES: Readonly<Record<string, Name>> = {
     },
   },
   gap: {
-    means: 'how long clients could not write at the last failover',
+    means: 'how long writes were unavailable during the last failover',
     value: ({ view }) => {
       const gapMs = view.failovers.at(-1)?.gapMs;
       return gapMs == null
@@ -75,12 +75,15 @@ export const NAMES: Readonly<Record<string, Name>> = {
     },
   },
   acknowledged: {
-    means: "writes acknowledged to the lesson's own client",
+    means: "the number of writes acknowledged to the lesson's client",
     value: ({ writes }) => count(writes.acknowledged),
   },
-  unknown: { means: 'writes whose answer never came', value: ({ writes }) => count(writes.unknown) },
+  unknown: {
+    means: 'the number of writes with an unknown outcome',
+    value: ({ writes }) => count(writes.unknown),
+  },
   lost: {
-    means: 'acknowledged writes that were gone when last read back',
+    means: 'the number of acknowledged writes that were missing at the last check',
     value: ({ writes }) => (writes.lost === null ? UNKNOWN : count(writes.lost)),
   },
 };

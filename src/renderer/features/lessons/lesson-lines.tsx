@@ -1,11 +1,35 @@
-// What a lesson has said, asked, done and found true.
-import { Check, X } from 'lucide-react';
+// The lines of a lesson: texts, questions, commands and checked expectations.
+import { Check, SkipForward, X } from 'lucide-react';
 import type { LessonLine } from '../../../../engine/analysis/model/cluster-view.ts';
+import { parseExpectation } from '../../../shared/lessons/expectation.ts';
 import { milliseconds } from '../../model/text/format.ts';
 import { useActions } from '../../store/panel-context.tsx';
 
 /** What was true when it was first looked at took no time. */
 const AT_ONCE_MS = 10;
+
+type QuestionLine = Extract<LessonLine, { kind: 'question' }>;
+
+export function expectationLabel(text: string): string {
+  const parsed = parseExpectation(text);
+  return 'error' in parsed ? text : parsed.label;
+}
+
+/** The explanations that were revealed after the line at `position`. */
+export function Explanations({ lines, position }: { lines: readonly LessonLine[]; position: number }) {
+  return lines.map((line, own) =>
+    line.kind === 'question' && line.answer !== null && (line.answer.afterLine ?? own) === position ? (
+      <p key={line.at} className="lesson-because">
+        <strong>{verdictOf(line, line.answer.option)}</strong> {line.answer.because}
+      </p>
+    ) : null,
+  );
+}
+
+function verdictOf({ chosen, options }: QuestionLine, correct: number): string {
+  if (chosen === correct) return 'Correct.';
+  return `${chosen === null ? '' : 'Not quite. '}The answer is "${options[correct - 1]}".`;
+}
 
 export function Line({ line, isOpen }: { line: LessonLine; isOpen: boolean }) {
   switch (line.kind) {
@@ -22,17 +46,19 @@ export function Line({ line, isOpen }: { line: LessonLine; isOpen: boolean }) {
       );
     case 'expected':
       return (
-        <p className="lesson-expected" data-held={line.held}>
+        <p className="lesson-expected" data-held={line.held} data-skipped={line.isSkipped}>
           {line.held ? (
-            <Check size={13} aria-label="as expected" />
+            <Check size={13} aria-label="Passed" />
+          ) : line.isSkipped ? (
+            <SkipForward size={13} aria-hidden />
           ) : (
-            <X size={13} aria-label="not as expected" />
+            <X size={13} aria-label="Failed" />
           )}
           <span>
-            {line.text}
-            {line.held ? '' : `: ${line.instead}`}
+            {expectationLabel(line.text)}
+            {line.held ? '' : line.isSkipped ? ' (skipped)' : `. Observed: ${line.instead}`}
           </span>
-          {line.afterMs < AT_ONCE_MS ? null : (
+          {line.afterMs < AT_ONCE_MS || line.isSkipped ? null : (
             <span className="text-faint">{milliseconds(line.afterMs)}</span>
           )}
         </p>
@@ -40,13 +66,7 @@ export function Line({ line, isOpen }: { line: LessonLine; isOpen: boolean }) {
   }
 }
 
-function Question({
-  question,
-  isOpen,
-}: {
-  question: Extract<LessonLine, { kind: 'question' }>;
-  isOpen: boolean;
-}) {
+function Question({ question, isOpen }: { question: QuestionLine; isOpen: boolean }) {
   const actions = useActions();
   const { ask, options, chosen, answer } = question;
   return (
@@ -76,11 +96,6 @@ function Question({
           </button>
         );
       })}
-      {answer === null ? null : (
-        <p className="lesson-because">
-          <strong>{chosen === answer.option ? 'Right.' : `It is ${answer.option}.`}</strong> {answer.because}
-        </p>
-      )}
     </fieldset>
   );
 }

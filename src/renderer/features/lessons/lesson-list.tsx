@@ -5,7 +5,7 @@ import { useEffect, useState } from 'react';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
 import { pickFile } from '../../store/files.ts';
-import { useActions, useInterface, usePanel } from '../../store/panel-context.tsx';
+import { useActions, useCluster, useInterface, usePanel } from '../../store/panel-context.tsx';
 import { takenLessons } from './taken-lessons.ts';
 
 export function LessonList() {
@@ -19,7 +19,8 @@ export function LessonList() {
         <Dialog.Content className="dialog floating lesson-list">
           <Dialog.Title className="text-figure font-semibold">Lessons</Dialog.Title>
           <Dialog.Description className="mt-1 text-dim">
-            Each is done to your cluster, asks what will happen before it does, and heals what it broke.
+            A lesson injects faults into a real cluster, asks you to predict the result, and removes the
+            faults when it ends.
           </Dialog.Description>
           <Lessons close={close} />
         </Dialog.Content>
@@ -34,42 +35,53 @@ function Lessons({ close }: { close: () => void }) {
   const [failure, setFailure] = useState<string | null>(null);
   const taken = takenLessons();
   const [pace, setPace] = useState('');
+  const [isStarting, setStarting] = useState(false);
+  // While a temporary cluster is shown, the size of the user's cluster is unknown.
+  const ownNodes = useCluster(({ info, view }) => (info?.isStandIn ? undefined : view?.nodes.length));
   useEffect(() => {
     actions.lessons().then(setLessons, (error: Error) => setFailure(error.message));
   }, [actions]);
   const start = async (which: Parameters<typeof actions.startLesson>[0]) => {
     const slower = pace === '' ? {} : { pace: Number(pace) };
+    setStarting(true);
     if (await actions.startLesson({ ...which, ...slower })) close();
+    setStarting(false);
   };
   return (
     <>
       {failure === null ? null : <p className="mt-3 text-bad">{failure}</p>}
       <label className="mt-3 flex items-center gap-2 whitespace-nowrap text-dim">
-        Speed of the cluster
+        Cluster speed
         <select className="field min-w-0" value={pace} onChange={(event) => setPace(event.target.value)}>
-          <option value="">as the lesson says</option>
-          <option value="1">as fast as it is</option>
+          <option value="">Lesson default</option>
+          <option value="1">Real time</option>
           <option value="5">5 times slower</option>
-          <option value="20">20 times slower, to watch votes</option>
+          <option value="20">20 times slower (shows each vote)</option>
           <option value="50">50 times slower</option>
         </select>
       </label>
       <ul className="my-3 max-h-[56vh] overflow-y-auto" data-testid="lessons">
-        {lessons.map(({ name, title, about, steps, refusal }) => (
+        {lessons.map(({ name, title, about, nodes, steps, refusal }) => (
           <li key={name}>
             <button
               type="button"
               className="lesson-choice"
-              disabled={refusal !== null}
+              disabled={refusal !== null || isStarting}
               onClick={() => void start({ name })}
             >
               <span className="font-semibold">{title}</span>
               <span className="flex items-center gap-1 text-faint">
-                {taken.includes(title) ? <Check size={13} className="text-good" aria-label="taken" /> : null}
+                {taken.includes(title) ? (
+                  <Check size={13} className="text-good" aria-label="Completed" />
+                ) : null}
                 {steps} steps
               </span>
               <span className="col-span-2 text-dim">{about}</span>
-              {refusal === null ? null : <span className="col-span-2 text-faint">Not here: {refusal}.</span>}
+              {refusal !== null ? (
+                <span className="col-span-2 text-faint">Unavailable: {refusal}.</span>
+              ) : (ownNodes ?? nodes) !== nodes ? (
+                <span className="col-span-2 text-faint">Runs on a temporary {nodes}-node cluster.</span>
+              ) : null}
             </button>
           </li>
         ))}
@@ -78,14 +90,15 @@ function Lessons({ close }: { close: () => void }) {
         <Button
           onClick={() => pickFile((file) => void file.text().then((text) => start({ text })), '.yaml,.yml')}
         >
-          <FolderOpen size={13} /> From a file…
+          <FolderOpen size={13} /> Open a file…
         </Button>
         <Button onClick={() => void actions.saveLesson()}>
-          <Download size={13} /> Save what I typed
+          <Download size={13} /> Save console commands
         </Button>
-        <Button className="ml-auto" onClick={close}>
-          Close
-        </Button>
+        <span role="status" className="ml-auto text-dim">
+          {isStarting ? 'Starting…' : ''}
+        </span>
+        <Button onClick={close}>Close</Button>
       </div>
     </>
   );

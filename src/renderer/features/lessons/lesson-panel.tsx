@@ -1,121 +1,131 @@
-// The running lesson, in the place of the inspector. The arrow keys go through its steps: at an earlier one, the whole window
-// shows that moment again.
-import { ArrowLeft, ArrowRight, History, LoaderCircle, Maximize2, Minimize2, X } from 'lucide-react';
-import { useEffect, useRef } from 'react';
+// The running lesson, below the charts. The arrow keys move through its steps; at an earlier step, the whole window
+// replays that moment.
+import { ArrowLeft, ArrowRight, History, LoaderCircle, X } from 'lucide-react';
+import { Fragment, type RefObject, useEffect, useLayoutEffect, useRef } from 'react';
 import type { LessonLine, LessonView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { tallyWords } from '../../../../engine/analysis/model/lesson-text.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { useActions, useCluster, useInterface, usePanel } from '../../store/panel-context.tsx';
 import { isTaken } from '../top-bar/shortcuts.ts';
-import { Line } from './lesson-lines.tsx';
+import { Explanations, Line } from './lesson-lines.tsx';
+import { StallNotice } from './lesson-stall.tsx';
+import { useStepView } from './lesson-view.ts';
 import { rememberLesson } from './taken-lessons.ts';
 
+const SCROLL_MARGIN = 8;
+
 export function LessonPanel({ lesson }: { lesson: LessonView }) {
-  const scroller = useRef<HTMLElement>(null);
-  const count = lesson.lines.length;
+  const { lines, stall, ended } = lesson;
+  const scroller = useCurrentStepInView(lesson);
   const step = useSteps(lesson);
   useAnswerKeys(lesson);
-  const hasEnded = lesson.ended !== null;
+  useStepView(lesson);
   useEffect(() => {
-    const element = scroller.current;
-    if (element !== null && (count > 0 || hasEnded)) element.scrollTop = element.scrollHeight;
-  }, [count, hasEnded]);
-  const answered = lesson.lines.filter((line) => line.kind === 'question' && line.answer !== null).length;
-  useEffect(() => {
-    // The answer appears at its question, above the lines that came after it.
-    const answer =
-      answered === 0 ? undefined : [...(scroller.current?.querySelectorAll('.lesson-question') ?? [])].at(-1);
-    answer?.scrollIntoView?.({ block: 'start' });
-  }, [answered]);
-  useEffect(() => {
-    if (lesson.ended?.held) rememberLesson(lesson.title);
-  }, [lesson]);
+    if (ended?.held || ended?.hasSkips) rememberLesson(lesson.title);
+  }, [ended, lesson.title]);
   return (
     <aside className="lesson" aria-label="Lesson" data-testid="lesson">
       <LessonHead lesson={lesson} />
-      <ScrollRegion ref={scroller} label="The lesson so far" className="lesson-lines selectable">
-        {count === 0 && !hasEnded ? (
-          <p className="text-dim">The cluster gets ready: one leads, all follow.</p>
+      <ScrollRegion ref={scroller} label="Steps of the lesson" className="lesson-lines selectable">
+        {lines.length === 0 && ended === null ? (
+          <p className="text-dim">Waiting for the cluster to elect a leader and accept writes…</p>
         ) : null}
-        {lesson.lines.map((line, position) => (
+        {lines.map((line, position) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: lines are only added
-          <Line key={position} line={line} isOpen={lesson.waitsFor === 'answer' && position === count - 1} />
+          <Fragment key={position}>
+            <Line line={line} isOpen={lesson.waitsFor === 'answer' && position === lines.length - 1} />
+            <Explanations lines={lines} position={position} />
+          </Fragment>
         ))}
-        {lesson.ended === null ? null : <Ending lesson={lesson} />}
+        <Ending lesson={lesson} />
       </ScrollRegion>
+      {stall === undefined ? null : <StallNotice stall={stall} />}
       <footer className="lesson-foot">
         <IconButton
           kind="quiet"
           name="Back"
-          hint="Back (←)"
+          hint="Previous step (←)"
           icon={<ArrowLeft size={15} />}
           onClick={step.back}
         />
-        <span className="text-faint">
-          {lesson.step} of {lesson.steps}
+        <span className="mr-auto whitespace-nowrap text-faint">
+          Step {lesson.step} of {lesson.steps}
         </span>
-        <NextButton lesson={lesson} onNext={step.next} />
+        <StepButtons lesson={lesson} onNext={step.next} />
       </footer>
     </aside>
   );
 }
 
+/** Scrolls to the newest line. A text that is taller than the panel is shown from its start. */
+function useCurrentStepInView({ lines, waitsFor, ended }: LessonView): RefObject<HTMLElement | null> {
+  const scroller = useRef<HTMLElement>(null);
+  const progress = `${lines.length} ${waitsFor} ${ended !== null}`;
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `progress` changes when the content does
+  useLayoutEffect(() => {
+    const element = scroller.current;
+    if (element === null) return;
+    const scroll = (): void => {
+      const last = element.lastElementChild;
+      const isText = last instanceof HTMLElement && !last.matches('.lesson-question');
+      element.scrollTop = isText ? last.offsetTop - SCROLL_MARGIN : element.scrollHeight;
+    };
+    scroll();
+    const observer = new ResizeObserver(scroll);
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, [progress]);
+  return scroller;
+}
+
 function LessonHead({ lesson }: { lesson: LessonView }) {
-  const { ui } = usePanel();
-  const isLarge = useInterface((state) => state.isPresenting);
-  const endLesson = useEndLesson();
+  const actions = useActions();
+  const isTemporary = useCluster(({ info }) => info?.isStandIn === true);
   return (
     <header className="lesson-head">
-      <h2 className="min-w-0 flex-1 truncate text-figure font-semibold">{lesson.title}</h2>
-      <IconButton
-        kind="quiet"
-        name={isLarge ? 'Leave presenter mode' : 'Presenter mode'}
-        hint={isLarge ? 'Back to the usual size' : 'Large, for the last row of a room'}
-        icon={isLarge ? <Minimize2 size={14} /> : <Maximize2 size={14} />}
-        onClick={() => ui.setState({ isPresenting: !isLarge })}
-      />
+      <div className="min-w-0 flex-1">
+        <h2 className="font-semibold">{lesson.title}</h2>
+        {isTemporary ? <p className="text-dim">Temporary cluster. Yours is unchanged.</p> : null}
+      </div>
       <IconButton
         kind="quiet"
         name="End the lesson"
-        hint="End the lesson; what it broke is healed"
+        hint={
+          isTemporary ? 'End the lesson and return to your cluster' : 'End the lesson and remove its faults'
+        }
         icon={<X size={15} />}
-        onClick={endLesson}
+        onClick={() => void actions.endLesson()}
       />
     </header>
   );
 }
 
-function useEndLesson(): () => void {
-  const { ui } = usePanel();
+function StepButtons({ lesson, onNext }: { lesson: LessonView; onNext: () => void }) {
   const actions = useActions();
-  return () => {
-    ui.setState({ isPresenting: false });
-    void actions.endLesson();
-  };
-}
-
-function NextButton({ lesson, onNext }: { lesson: LessonView; onNext: () => void }) {
-  const endLesson = useEndLesson();
   const isPast = useCluster(({ pastAt }) => pastAt !== null);
-  if (isPast) {
+  if (isPast || lesson.waitsFor === 'next') {
     return (
       <Button kind="primary" onClick={onNext}>
-        Go on <ArrowRight size={14} />
+        Continue <ArrowRight size={14} />
       </Button>
     );
   }
-  if (lesson.ended !== null) return <Button onClick={endLesson}>Close</Button>;
-  if (lesson.waitsFor === null) {
+  if (lesson.ended !== null) return <Button onClick={() => void actions.endLesson()}>Close</Button>;
+  if (lesson.stall !== undefined) {
     return (
-      <Button disabled>
-        <LoaderCircle size={13} className="animate-spin" /> Watch
-      </Button>
+      <>
+        <Button onClick={() => void actions.resolveLessonStall('skip')}>Skip</Button>
+        <Button kind="primary" onClick={() => void actions.resolveLessonStall('retry')}>
+          Retry
+        </Button>
+      </>
     );
   }
+  if (lesson.waitsFor === 'answer') return <Button disabled>Choose an answer</Button>;
   return (
-    <Button kind="primary" disabled={lesson.waitsFor === 'answer'} onClick={onNext}>
-      {lesson.waitsFor === 'answer' ? 'Choose an answer' : 'Go on'} <ArrowRight size={14} />
+    <Button disabled>
+      <LoaderCircle size={13} className="animate-spin" /> Running
     </Button>
   );
 }
@@ -197,14 +207,10 @@ function stopsOf({ lines }: LessonView): readonly number[] {
 function Ending({ lesson: { ended, lines } }: { lesson: LessonView }) {
   const { tape } = usePanel();
   if (ended === null) return null;
-  if (!ended.held) {
-    const isMarked = lines.some((line) => line.kind === 'expected' && !line.held);
+  if (!ended.held && !ended.hasSkips) {
     return (
       <p className="lesson-ending" data-held="false">
-        {ended.why ??
-          (isMarked
-            ? 'The cluster did something else than the lesson expects: the line marked ✗ says what. The tape shows when.'
-            : 'The last command was refused.')}
+        {ended.why ?? 'The lesson failed. The last line above shows the cause.'}
       </p>
     );
   }
@@ -212,10 +218,9 @@ function Ending({ lesson: { ended, lines } }: { lesson: LessonView }) {
   const wrong = questions.filter(({ chosen, answer }) => chosen !== answer?.option);
   return (
     <div className="lesson-ending" data-held="true">
-      That was it.
-      {questions.length === 0
-        ? ''
-        : ` You foresaw ${questions.length - wrong.length} of ${questions.length}.`}
+      Lesson complete
+      {questions.length === 0 ? '.' : `: ${questions.length - wrong.length} of ${questions.length} correct.`}
+      {ended.hasSkips ? <p className="font-normal text-dim">Some commands or checks were skipped.</p> : null}
       {wrong.map((question) => (
         <Button
           key={question.at}
@@ -226,7 +231,7 @@ function Ending({ lesson: { ended, lines } }: { lesson: LessonView }) {
             )
           }
         >
-          <History size={13} /> Watch again: {question.ask}
+          <History size={13} /> Replay question {questions.indexOf(question) + 1}
         </Button>
       ))}
       {ended.tally === undefined ? null : (

@@ -6,7 +6,7 @@ import { Button, IconButton } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { milliseconds } from '../../model/text/format.ts';
 import { usePanel, useTape } from '../../store/panel-context.tsx';
-import { Line } from './lesson-lines.tsx';
+import { Explanations, Line } from './lesson-lines.tsx';
 
 export function LessonReport({ lesson: { title, lines, ended } }: { lesson: LessonView }) {
   const { tape } = usePanel();
@@ -17,29 +17,31 @@ export function LessonReport({ lesson: { title, lines, ended } }: { lesson: Less
     if (recording !== null) tape.store.setState({ recording: { ...recording, lesson: null } });
   };
   return (
-    <aside className="lesson" aria-label="Rehearsal" data-testid="rehearsal">
+    <aside className="lesson" aria-label="Lesson report" data-testid="rehearsal">
       <header className="lesson-head">
         <h2 className="min-w-0 flex-1 truncate text-figure font-semibold">{title}</h2>
         <IconButton
           kind="quiet"
           name="Close"
-          hint="Show the selected node instead"
+          hint="Close the report"
           icon={<X size={15} />}
           onClick={close}
         />
       </header>
-      <ScrollRegion label="What was rehearsed" className="lesson-lines selectable">
+      <ScrollRegion label="Steps of the lesson" className="lesson-lines selectable">
         <p className="lesson-ending" data-held={ended?.held ?? false}>
           {ended === null
-            ? 'It did not come to its end.'
+            ? 'The lesson did not finish.'
             : ended.held
-              ? 'All was as expected.'
-              : 'Not as expected.'}
+              ? 'All checks passed.'
+              : ended.hasSkips
+                ? 'Some checks were skipped.'
+                : 'The lesson failed.'}
         </p>
         {ended?.tally === undefined ? null : <p>{tallyWords(ended.tally)}</p>}
         {ended?.tally?.stops.map(({ from, ms }) => (
           <Button key={from} onClick={() => void tape.goTo(from)}>
-            No writes for {milliseconds(ms)}
+            Writes unavailable for {milliseconds(ms)}
           </Button>
         ))}
         <ol>
@@ -53,7 +55,10 @@ export function LessonReport({ lesson: { title, lines, ended } }: { lesson: Less
               <button type="button" className="report-time" onClick={() => void tape.goTo(line.at)}>
                 {((line.at - start) / 1000).toFixed(1)} s
               </button>
-              <Line line={line} isOpen={false} />
+              <div>
+                <Line line={line} isOpen={false} />
+                <Explanations lines={lines} position={position} />
+              </div>
             </li>
           ))}
         </ol>

@@ -1,4 +1,5 @@
 // The right column: the charts, and below them the event log. A selection or a lesson takes the place of the event log.
+// A lesson always stays visible, so during a lesson a selection takes the place of the charts.
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useCluster, useInterface, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { SideCharts } from '../charts/side-charts.tsx';
@@ -20,16 +21,19 @@ export function RightColumn() {
   const lesson = isRecording
     ? report && <LessonReport lesson={report} />
     : liveLesson && <LessonPanel lesson={liveLesson} />;
-  const lower = isInspecting ? <Inspector /> : (lesson ?? (isPresenting ? null : <EventsPanel />));
+  const lower = isInspecting ? <Inspector /> : lesson || isPresenting ? null : <EventsPanel />;
   return (
     <div className="right-column" data-lower={lesson ? 'lesson' : lower || hasDetails ? 'events' : 'none'}>
-      <div className="min-h-0">
-        <SideCharts />
-      </div>
+      {lesson && (isInspecting || hasDetails) ? null : (
+        <div className="min-h-0">
+          <SideCharts />
+        </div>
+      )}
       <div className="relative min-h-0 border-t border-line" hidden={lower === null && !hasDetails}>
         <div id={INSPECTOR_SLOT_ID} className="h-full" hidden={!hasDetails} />
         {hasDetails ? null : lower}
       </div>
+      {lesson ? <div className="min-h-0 border-t border-line">{lesson}</div> : null}
     </div>
   );
 }

@@ -1,6 +1,6 @@
 // Lessons that end where nobody planned it, on real nodes: the panel goes on, and so does the next lesson.
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -8,6 +8,7 @@ import type { LessonView } from '../../../../engine/analysis/model/cluster-view.
 import { createClient } from '../../../../engine/client/client.ts';
 import { createChildProcessLauncher } from '../../../../engine/cluster/local/child-process-launcher.ts';
 import { createPanelHost, type PanelHost } from '../../../../src/backend/local-backend.ts';
+import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
 import { eventually, program } from '../../../integration/cluster/harness.ts';
 import { freeFirstPort } from '../../../support/free-ports.ts';
 
@@ -78,9 +79,7 @@ it('a file says what it will do, and does nothing before its reader agrees', asy
 
 it('a file that only sets the timing says that all nodes start anew', async () => {
   await host.call('lesson:start', { text: 'title: x\npace: 2\nsteps:\n  - say: Slow.' });
-  expect((await shown())?.lines).toMatchObject([
-    { text: expect.stringContaining('All your nodes start anew') },
-  ]);
+  expect((await shown())?.lines).toMatchObject([{ text: expect.stringContaining('restarts all nodes') }]);
   await host.call('lesson:stop', undefined);
 });
 
@@ -228,9 +227,40 @@ it('keys are equal whatever their values are', async () => {
 it('does not begin beside faults, which would be taken for what it shows', async () => {
   await run('partition n3');
   const { ended } = await begin('Cut off', '  - say: Somebody leads.');
-  expect(ended?.why).toContain('begins without faults');
+  expect(ended?.why).toContain('has an active fault');
   await host.call('lesson:stop', undefined);
   await run('heal');
+});
+
+it('a command that times out offers Retry and Skip with a plain message', async () => {
+  await host.call('lesson:start', { text: 'title: x\nsteps:\n  - do: [pause n2, at n2 get a, resume n2]' });
+  await host.call('lesson:next', {});
+  const stall = await eventually('a stall', async () => (await shown())?.stall ?? null);
+  expect(stall).toMatchObject({
+    line: 'at n2 get a',
+    error: 'The cluster did not complete the request in time.',
+  });
+  await host.call('lesson:resolve', { choice: 'skip' });
+  const ended = await eventually('the end', async () => (await shown())?.ended ?? null);
+  expect(ended).toMatchObject({ held: false, hasSkips: true });
+  await host.call('lesson:stop', undefined);
+});
+
+it('a reset of a temporary cluster returns to the own one, and closing deletes a temporary cluster', async () => {
+  const window = createSwitchableHost({ own: host, attach: () => Promise.reject(new Error('unused')) });
+  const start = async () => {
+    await window.call('lesson:start', { text: 'title: x\nnodes: 1\nsteps: [{ say: One node. }]' });
+    expect(window.info.isStandIn).toBe(true);
+    return window.info.dataDir;
+  };
+  const first = await start();
+  await window.call('console:execute', { line: 'reset' });
+  expect(window.info.dataDir).toBe(root);
+  await eventually('its directory is deleted', async () => !existsSync(first));
+  const second = await start();
+  await window.close();
+  expect(existsSync(second)).toBe(false);
+  await open();
 });
 
 it('a reset that is refused leaves it as it is', async () => {

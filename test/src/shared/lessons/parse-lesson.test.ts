@@ -15,14 +15,12 @@ const files = readdirSync(new URL('../../../../lessons', import.meta.url)).filte
 );
 
 describe('what comes along', () => {
-  it.each(files)('%s makes sense, asks something, and cites rules that there are', (file) => {
+  it.each(files)('%s is valid, asks a question, and opens a view', (file) => {
     const text = read(`lessons/${file}`);
     const lesson = parseLesson(text);
     expect(lesson.about).not.toBe('');
     expect(lesson.steps.some(({ question }) => question !== null)).toBe(true);
-    const rules = [...text.matchAll(/\[([A-Z]\d+)\]/g)].map(([, rule]) => rule);
-    const unknown = rules.filter((rule) => !read('engine/SPEC.md').includes(`| ${rule} |`));
-    expect(unknown).toEqual([]);
+    expect(lesson.steps[0]?.show).not.toBeNull();
   });
 });
 
@@ -81,30 +79,37 @@ describe('a file that makes no sense is refused with its place and the way out',
   const step = (text: string) => `title: x\nsteps:\n  - ${text}`;
   it.each([
     ['steps: []', 'line 1, column 8: "steps" must list at least one step'],
-    ['title: x\nstep: 1', 'line 2, column 1: a lesson has no "step": there are title, about, nodes, pace'],
-    ['title: x\nnodes: 9\nsteps: [{say: a}]', 'line 2, column 8: "nodes" must be a whole number from 1 to 7'],
-    ['title: x\npace: 90\nsteps: [{say: a}]', 'line 2, column 7: "pace" must be a whole number from 1 to 50'],
-    ['title: x\ntimeouts: {n4: 200}\nsteps: [{say: a}]', '"timeouts" has no "n4": there are n1, n2, n3'],
-    [step('say: a: b'), 'wants quotes around it'],
+    [
+      'title: x\nstep: 1',
+      'line 2, column 1: unknown key "step" in a lesson; valid keys are title, about, nodes, pace',
+    ],
+    ['title: x\nnodes: 9\nsteps: [{say: a}]', 'line 2, column 8: "nodes" must be an integer from 1 to 7'],
+    ['title: x\npace: 90\nsteps: [{say: a}]', 'line 2, column 7: "pace" must be an integer from 1 to 50'],
+    [
+      'title: x\ntimeouts: {n4: 200}\nsteps: [{say: a}]',
+      'unknown key "n4" in "timeouts"; valid keys are n1, n2, n3',
+    ],
+    [step('say: a: b'), 'Put quotes around text'],
     [step('do: kil leader'), 'line 3, column 9: There is no command "kil". Did you mean "kill"?'],
     [
       step('expect: [writes, luck]'),
-      'line 3, column 22: "luck" is nothing that can be expected. There are: new leader',
+      'line 3, column 22: unknown expectation "luck". Valid forms: new leader',
     ],
-    [step('say: $laeder leads'), 'line 3, column 10: nothing is known as $laeder: there are $leader'],
-    [step('do: kill $laeder'), 'line 3, column 9: nothing is known as $laeder'],
+    [step('say: $laeder leads'), 'line 3, column 10: unknown variable $laeder; valid variables are $leader'],
+    [step('do: kill $laeder'), 'line 3, column 9: unknown variable $laeder'],
     [step('do: kill $term'), 'line 3, column 9: "<term>" is not a node'],
     [step('do: partition $followers'), 'line 3, column 9: "and" is not a node'],
-    [step('expect: $term leads'), 'line 3, column 13: "$term leads" is nothing that can be expected'],
-    [step('say: a\n    say: b'), 'line 4, column 5: "say" is there twice'],
+    [step('expect: $term leads'), 'line 3, column 13: unknown expectation "$term leads"'],
+    [step('say: a\n    say: b'), 'line 4, column 5: duplicate key "say"'],
     [step('say: a\n\t  do: heal'), /line 4, column 1: Tabs are not allowed as indentation$/],
-    [step('say: "\\e[2J"'), 'line 3, column 10: "say" holds a control character'],
+    [step('say: "\\e[2J"'), 'line 3, column 10: "say" contains a control character'],
     [step('do: reset'), 'line 3, column 9: a lesson cannot reset the cluster'],
-    [step('do: watch colour'), 'line 3, column 9: a lesson cannot show what a watch tells'],
-    [step('answer: 2'), '"answer" belongs to a question'],
+    [step('do: watch colour'), 'line 3, column 9: a lesson cannot use watch'],
+    [step('answer: 2'), '"answer" is part of a question'],
     [step('ask: x\n    options: [a, b]\n    answer: 3\n    because: y'), 'from 1 to 2'],
+    [step('show: lgo\n    say: a'), 'line 3, column 11: "show" must be one of stage, console'],
     [step('{}'), 'a step needs at least one of say, ask, do and expect'],
-    ['- a', 'a lesson has members such as title'],
+    ['- a', 'a lesson must be a mapping with keys such as "title"'],
   ])('%s', (text, message) => {
     expect(() => parseLesson(text)).toThrow(message);
   });

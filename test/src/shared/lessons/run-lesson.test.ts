@@ -6,6 +6,7 @@ import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import {
   type LessonCluster,
   type LessonEvent,
+  type LessonReader,
   runLesson,
 } from '../../../../src/shared/lessons/run-lesson.ts';
 import { sampleProcess, sampleStatus } from '../../backend/sample-values.ts';
@@ -63,12 +64,13 @@ function clusterOf(lost = 0, changes: Partial<LessonCluster> = {}) {
   return { cluster, lines };
 }
 
-async function take(text: string, { cluster, lines } = clusterOf()) {
+async function take(text: string, { cluster, lines } = clusterOf(), reader?: LessonReader) {
   const events: LessonEvent[] = [];
   const held = await runLesson(
     parseLesson(`title: x\nsteps:\n${text}`),
     cluster,
     (event) => void events.push(event),
+    reader,
   );
   const outcomes = events.flatMap((event) => (event.type === 'expected' ? [event.outcome] : []));
   return { held, events, outcomes, lines };
@@ -149,7 +151,7 @@ it('says what was seen instead, and ends there', async () => {
   - do: heal`);
   expect(held).toBe(false);
   expect(outcomes).toMatchObject([
-    { held: false, afterMs: 100, instead: 'nobody leads' },
+    { held: false, afterMs: 100, instead: 'there is no leader' },
     { held: false, afterMs: 300, instead: 'the term rose from 1 to 2' },
   ]);
   expect(lines).toEqual(['kill leader']);
@@ -185,7 +187,7 @@ it('a step without a command was refused nothing, whatever the one before was', 
   - do: at n1 get x
     expect: refused
   - expect: refused within 10ms`);
-  expect(outcomes).toMatchObject([{ held: true }, { held: false, instead: 'nothing was asked' }]);
+  expect(outcomes).toMatchObject([{ held: true }, { held: false, instead: 'the step has no command' }]);
 });
 
 it('only the last command of a step may be refused', async () => {
@@ -201,7 +203,7 @@ it('what nobody could tell has not held', async () => {
   const { outcomes } = await take('  - expect: [nothing lost for 50ms, $former is dead for 50ms]', unread);
   expect(outcomes).toMatchObject([
     { held: false, instead: 'the writes could not be read back' },
-    { held: false, instead: 'no one node is meant by $former' },
+    { held: false, instead: '$former does not identify exactly one node' },
   ]);
 });
 
@@ -303,7 +305,7 @@ it('an answer is the one that was expected', async () => {
     '  - do: get colour\n    expect: [answer blue, answer green within 10ms]',
     clusterOf(0, { execute }),
   );
-  expect(outcomes).toMatchObject([{ held: true }, { held: false, instead: 'the answer was "blue"' }]);
+  expect(outcomes).toMatchObject([{ held: true }, { held: false, instead: 'the reply was "blue"' }]);
 });
 
 it('what the picture does not show is asked for until nothing speaks against it', async () => {
@@ -377,5 +379,56 @@ it('says nothing of a failover before it', async () => {
 
 it('a lost write is told', async () => {
   const { outcomes } = await take('  - expect: nothing lost within 1s', clusterOf(2));
-  expect(outcomes).toMatchObject([{ held: false, instead: '2 of 40 acknowledged writes are gone' }]);
+  expect(outcomes).toMatchObject([{ held: false, instead: '2 of 40 acknowledged writes are missing' }]);
+});
+
+/** Makes the given choices in order, and then none. */
+function readerOf(...choices: ('retry' | 'skip')[]) {
+  const stalls: unknown[] = [];
+  const views: string[] = [];
+  const reader: LessonReader = {
+    show: (view) => void views.push(view),
+    withdraw: () => {},
+    choose: (stall) => {
+      stalls.push(stall);
+      const choice = choices.shift();
+      return choice === undefined ? new Promise(() => {}) : Promise.resolve(choice);
+    },
+  };
+  return { reader, stalls, views };
+}
+
+it('with a reader, a late expectation keeps waiting and the lesson continues when it holds', async () => {
+  const { reader, stalls } = readerOf();
+  const text = '  - do: kill leader\n    expect: new leader within 100ms\n  - do: heal';
+  const { outcomes, lines } = await take(text, clusterOf(), reader);
+  expect(stalls).toMatchObject([{ isWaiting: true, unmet: [{ instead: 'there is no leader' }] }]);
+  expect(outcomes).toMatchObject([{ held: true, afterMs: 300 }]);
+  expect(lines).toEqual(['kill leader', 'heal']);
+});
+
+it('Retry checks a violated expectation from the present state and does not repeat the fault', async () => {
+  const { reader, stalls } = readerOf('retry');
+  const { outcomes, lines } = await take(
+    '  - do: kill leader\n    expect: no election for 1s',
+    clusterOf(),
+    reader,
+  );
+  expect(stalls).toMatchObject([{ isWaiting: false }]);
+  expect(outcomes).toMatchObject([{ held: true, afterMs: 1000 }]);
+  expect(lines).toEqual(['kill leader']);
+});
+
+it('Retry repeats a failed command or one with a wrong reply, and Skip continues', async () => {
+  const { reader } = readerOf('retry', 'skip', 'retry', 'skip');
+  const text = '  - do: [at n1 get x, get y]\n    expect: answer blue\n  - do: heal';
+  const { outcomes, lines } = await take(text, clusterOf(), reader);
+  expect(lines).toEqual(['at n1 get x', 'at n1 get x', 'get y', 'get y', 'heal']);
+  expect(outcomes).toMatchObject([{ held: false, isSkipped: true }]);
+});
+
+it('shows the reader the view of each step', async () => {
+  const { reader, views } = readerOf();
+  await take('  - { show: log, say: a }\n  - say: b\n  - { show: $leader, say: c }', clusterOf(), reader);
+  expect(views).toEqual(['log', 'n1']);
 });

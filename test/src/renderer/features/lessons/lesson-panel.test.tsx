@@ -22,7 +22,7 @@ const lesson = (changes: Partial<LessonView>): { type: 'lesson'; lesson: LessonV
 test('goes on when the reader does, and takes an answer', async () => {
   const { bridge, happen } = await openPanel(<App />);
   happen(lesson({ lines: [{ at: START, kind: 'said', text: 'n1 leads.' }], waitsFor: 'next' }));
-  screen.getByRole('button', { name: 'Go on' }).click();
+  screen.getByRole('button', { name: 'Continue' }).click();
   expect(bridge.asked('lesson:next')).toEqual([{ choice: undefined }]);
   happen(lesson({ lines: [question], waitsFor: 'answer' }));
   screen.getByRole('button', { name: '2 nobody' }).click();
@@ -102,17 +102,26 @@ test('presenter mode keeps the way back and forward when it begins in the past',
     cluster.jumpTo({ ...view, lesson: then }, START + 1, []);
   });
   act(() => ui.setState({ isPresenting: true }));
-  screen.getByRole('button', { name: 'Go on' }).click();
+  screen.getByRole('button', { name: 'Continue' }).click();
   expect(goTo).toHaveBeenLastCalledWith(START + 101);
 });
 
-test('presenter mode ends with its lesson, whoever ends that', async () => {
+test('ending a lesson does not end Present mode', async () => {
   const { ui, happen } = await openPanel(<App />);
   happen(lesson({ waitsFor: 'next' }));
   act(() => ui.setState({ isPresenting: true }));
-  expect(screen.queryByRole('button', { name: 'Lessons' })).toBeNull();
+  fireEvent.click(screen.getByRole('button', { name: 'End the lesson' }));
   happen({ type: 'lesson', lesson: null });
-  expect(screen.getByRole('button', { name: 'Lessons' })).toBeTruthy();
+  expect(ui.getState().isPresenting).toBe(true);
+});
+
+test('opens the view of a step, and stays visible beside the inspector', async () => {
+  const { ui, happen } = await openPanel(<App />);
+  await act(async () => happen(lesson({ show: { at: START, view: 'n2' } })));
+  expect(ui.getState().selectedNode).toBe(2);
+  expect(screen.queryByTestId('lesson')).not.toBeNull();
+  await act(async () => happen(lesson({ show: { at: START + 1, view: 'members' } })));
+  expect(ui.getState()).toMatchObject({ selectedNode: null, tab: 'members', drawer: 'open' });
 });
 
 test('says at the end how much was foreseen, and what was not as expected', async () => {
@@ -123,8 +132,10 @@ test('says at the end how much was foreseen, and what was not as expected', asyn
     answer: { option: 1, because: 'n2 has all votes.' },
   } as LessonLine;
   happen(lesson({ lines: [answered], ended: { held: true, why: null } }));
-  expect(screen.getByTestId('lesson').textContent).toContain('It is 1. n2 has all votes.');
-  expect(screen.getByTestId('lesson').textContent).toContain('You foresaw 0 of 1.');
+  expect(screen.getByTestId('lesson').textContent).toContain(
+    'Not quite. The answer is "n2". n2 has all votes.',
+  );
+  expect(screen.getByTestId('lesson').textContent).toContain('Lesson complete: 0 of 1 correct.');
   happen(lesson({ ended: { held: false, why: 'The cluster has no leader.' } }));
   expect(screen.getByTestId('lesson').textContent).toContain('The cluster has no leader.');
 });

@@ -1,0 +1,69 @@
+// Runs a lesson on the user's cluster if it fits, and otherwise on a temporary cluster that is shown until the lesson closes.
+import type { CallChannel } from '../../shared/contract.ts';
+import type { WindowHost } from '../backend.ts';
+import { ANOTHER_LESSON, NeedsNewCluster } from './lesson-runner.ts';
+
+interface Hosts {
+  own: WindowHost;
+  current: () => WindowHost;
+  /** Shows a host in the window, and closes the previous one unless it is `own`. */
+  show: (host: WindowHost) => void;
+}
+
+export class LessonRouter {
+  readonly #hosts: Hosts;
+  #isOpening = false;
+
+  constructor(hosts: Hosts) {
+    this.#hosts = hosts;
+  }
+
+  /** `request` is the argument of `lesson:start`. */
+  async start(request: unknown): Promise<void> {
+    const { own, current, show } = this.#hosts;
+    const isRunning =
+      current() !== own && (await current().call('cluster:view', undefined)).lesson?.ended === null;
+    if (isRunning || this.#isOpening) throw new Error(ANOTHER_LESSON);
+    try {
+      await own.call('lesson:start', request);
+    } catch (error) {
+      if (!(error instanceof NeedsNewCluster)) throw error;
+      if (this.#isOpening) throw new Error(ANOTHER_LESSON);
+      this.#isOpening = true;
+      return await this.#startOnTemporary(error, request).finally(() => {
+        this.#isOpening = false;
+      });
+    }
+    if (current().info.isStandIn) show(own);
+  }
+
+  /** Forwards a call to the temporary cluster, and returns to the user's cluster if the call ends the lesson. */
+  async callTemporary(channel: CallChannel, argument: unknown): Promise<unknown> {
+    const { own, current, show } = this.#hosts;
+    const temporary = current();
+    if (channel === 'lesson:stop') return show(own);
+    const result = await temporary.call(channel, argument);
+    // A reset ends the lesson, and the console can request one too.
+    if (current() === temporary && (channel === 'cluster:reset' || channel === 'console:execute')) {
+      const { lesson } = await temporary.call('cluster:view', undefined);
+      if (lesson === null && current() === temporary) show(own);
+    }
+    return result;
+  }
+
+  async #startOnTemporary(mismatch: NeedsNewCluster, request: unknown): Promise<void> {
+    const { own, current, show } = this.#hosts;
+    if (own.openTemporary === undefined) throw mismatch;
+    const before = current();
+    const temporary = await own.openTemporary(mismatch.nodes);
+    try {
+      await temporary.call('lesson:start', request);
+      if (current() !== before)
+        throw new Error('The lesson was canceled because the window switched clusters.');
+    } catch (error) {
+      await temporary.close();
+      throw error;
+    }
+    show(temporary);
+  }
+}

@@ -1,0 +1,42 @@
+// Tracks the temporary clusters of a backend, so that none outlives it, including those that are starting or stopping.
+import type { WindowHost } from './backend.ts';
+
+type StartingHost = WindowHost & { readonly started: Promise<void> };
+
+export class TemporaryClusters {
+  readonly #create: (nodes: number) => Promise<StartingHost>;
+  readonly #opening = new Set<Promise<unknown>>();
+  readonly #hosts = new Set<WindowHost>();
+  #isClosed = false;
+
+  constructor(create: (nodes: number) => Promise<StartingHost>) {
+    this.#create = create;
+  }
+
+  async open(nodes: number): Promise<WindowHost> {
+    this.#mustBeOpen();
+    const opening = this.#create(nodes).then((host) => {
+      this.#hosts.add(host);
+      return host;
+    });
+    this.#opening.add(opening);
+    const host = await opening.finally(() => this.#opening.delete(opening));
+    await host.started;
+    this.#mustBeOpen();
+    return { ...host, close: () => host.close().finally(() => this.#hosts.delete(host)) };
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.allSettled(this.#opening);
+    await Promise.allSettled([...this.#hosts].map((host) => host.close()));
+  }
+
+  killNow(): void {
+    for (const host of this.#hosts) host.killNow();
+  }
+
+  #mustBeOpen(): void {
+    if (this.#isClosed) throw new Error('Quorumlab is closing.');
+  }
+}

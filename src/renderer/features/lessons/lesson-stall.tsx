@@ -1,0 +1,44 @@
+// Explains why a lesson cannot continue by itself. The panel's footer holds Retry and Skip.
+import type { LessonStall } from '../../../../engine/analysis/model/cluster-view.ts';
+import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { expectationLabel } from './lesson-lines.tsx';
+
+export function StallNotice({ stall }: { stall: LessonStall }) {
+  const { title, details, advice } = describe(stall);
+  return (
+    <ScrollRegion label="Lesson notice" className="lesson-stall selectable">
+      <div role="status" data-testid="lesson-stall">
+        <strong>{title}</strong>
+        {[...new Set(details)].map((detail) => (
+          <p key={detail}>{detail}</p>
+        ))}
+        <p className="text-dim">{advice}</p>
+      </div>
+    </ScrollRegion>
+  );
+}
+
+function describe(stall: LessonStall): { title: string; details: readonly string[]; advice: string } {
+  const waiting = 'The machine may be busy. The lesson keeps waiting.';
+  switch (stall.kind) {
+    case 'start':
+      return { title: 'The cluster is not ready yet', details: [], advice: waiting };
+    case 'command':
+      return {
+        title: `The command "${stall.line}" failed`,
+        details: [stall.error],
+        advice: 'Retry runs the command again. Skip continues without it.',
+      };
+    case 'expectations':
+      return {
+        title: stall.isWaiting
+          ? 'This step is taking longer than expected'
+          : 'This step had an unexpected result',
+        details: stall.unmet.map(
+          ({ text, instead }) =>
+            `Expected: ${expectationLabel(text)}. Observed: ${instead.replace(/\.$/, '')}.`,
+        ),
+        advice: stall.isWaiting ? waiting : 'Retry checks again. Skip continues with the next step.',
+      };
+  }
+}
