@@ -49,7 +49,7 @@ export function parseCondition(text: string, names: Names = new Map()): Conditio
   const parser = new Parser(words, names);
   const condition = parser.either();
   const rest = parser.next();
-  if (rest !== undefined) throw new ConditionError(`Before "${rest}" belongs "and" or "or".`);
+  if (rest !== undefined) throw new ConditionError(`Expected "and" or "or" before "${rest}".`);
   return condition;
 }
 
@@ -125,15 +125,17 @@ class Parser {
     if (field !== undefined) return this.#comparison(field);
     const kind = MARK_KINDS.find((name) => name === word || `${name}s` === word);
     if (kind !== undefined) return (facts) => facts.kind === kind;
-    const found = word === undefined ? 'Something is missing at the end' : `"${word}" means nothing here`;
-    throw new ConditionError(`${found}: write ${MARK_KINDS.join(', ')}, or compare ${FIELDS.join(', ')}.`);
+    const found = word === undefined ? 'The condition is incomplete' : `Unknown term "${word}"`;
+    throw new ConditionError(`${found}. Use ${MARK_KINDS.join(', ')}, or compare ${FIELDS.join(', ')}.`);
   }
 
   #comparison(field: (typeof FIELDS)[number]): Condition {
     const sign = this.next() ?? '';
     const comparison = sign === '==' ? '=' : sign;
     if (!isComparison(comparison)) {
-      throw new ConditionError(`After "${field}" belongs one of ${Object.keys(COMPARISONS).join(' ')}`);
+      throw new ConditionError(
+        `Expected an operator after "${field}": ${Object.keys(COMPARISONS).join(' ')}`,
+      );
     }
     const value = this.next() ?? '';
     if (field === 'role') return roleIs(comparison, value);
@@ -144,7 +146,7 @@ class Parser {
           ? ['a node', [...this.#names.values()][0]]
           : ['a whole number', 2];
       throw new ConditionError(
-        `"${field} ${comparison}" wants ${what}, as in ${field} ${comparison} ${example}`,
+        `"${field} ${comparison}" needs ${what}, for example ${field} ${comparison} ${example}`,
       );
     }
     return (facts) => COMPARISONS[comparison](facts[field], number);
@@ -166,9 +168,10 @@ function roleIs(comparison: Comparison, value: string): Condition {
   // The window writes `Pre-candidate`.
   const role = Object.keys(ROLES).find((name) => name.toLowerCase() === value.toLowerCase().replace('-', ''));
   if (comparison !== '=' && comparison !== '!=') {
-    throw new ConditionError('A role is compared with = or !=, as in role = leader');
+    throw new ConditionError('Compare a role with = or !=, for example role = leader');
   }
-  if (role === undefined) throw new ConditionError(`A role is one of ${Object.keys(ROLES).join(', ')}.`);
+  if (role === undefined)
+    throw new ConditionError(`Unknown role "${value}". Use one of ${Object.keys(ROLES).join(', ')}.`);
   return (facts) => (facts.role === role) === (comparison === '=');
 }
 

@@ -6,13 +6,13 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 export function actionWords(action: NodeAction, nodeId: NodeId): string {
   switch (action.kind) {
     case 'stepDown':
-      return `Asked n${nodeId} to hand leadership ${action.target ? `to n${action.target}` : 'over'}`;
+      return `Asked n${nodeId} to transfer leadership${action.target ? ` to n${action.target}` : ''}`;
     case 'campaign':
-      return `Asked n${nodeId} to campaign`;
+      return `Asked n${nodeId} to start an election`;
     case 'powerCut':
       return `Cut the power of n${nodeId}`;
     case 'snapshot':
-      return `Asked n${nodeId} for a snapshot`;
+      return `Asked n${nodeId} to take a snapshot`;
   }
 }
 

@@ -24,7 +24,7 @@ export async function campaign(
   }
   if (before === null || leads() !== before) return;
   throw new Error(
-    `n${nodeId} asked for votes, and was refused: n${before} leads and is well [E7]. ` +
-      `To make n${nodeId} lead, let n${before} hand over: step-down leader n${nodeId}.`,
+    `n${nodeId} started an election, but it was rejected because the leader, n${before}, is healthy (leader stickiness, thesis §4.2.3). ` +
+      `To make n${nodeId} the leader, transfer leadership: step-down leader n${nodeId}.`,
   );
 }

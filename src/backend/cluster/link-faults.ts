@@ -12,11 +12,15 @@ export function cutsBetween(
   const [only, ...others] = groups;
   const rest = all.filter((id) => !only?.includes(id));
   const sides = only !== undefined && others.length === 0 ? [only, rest] : groups;
-  if (new Set(sides.flat()).size < sides.flat().length) throw new Error('A node can be on one side only.');
+  if (new Set(sides.flat()).size < sides.flat().length)
+    throw new Error('A node cannot be on more than one side of a partition. List each node once.');
   const cuts = sides.flatMap((side, position) =>
     sides.slice(position + 1).flatMap((other) => side.flatMap((from) => other.map((to) => ({ from, to })))),
   );
-  if (cuts.length === 0) throw new Error('Nothing to cut: name the nodes of one side, as in partition n1.');
+  if (cuts.length === 0)
+    throw new Error(
+      'A partition needs at least two sides. List the nodes of one side, for example: partition n1.',
+    );
   return cuts;
 }
 

@@ -40,7 +40,7 @@ const CHANGE_ATTEMPTS_MAX = 4;
 /** Fewer entries than a leader sends in a moment: the engine says what is few enough. */
 const NEARLY_LEVEL_ENTRIES = 5_000;
 
-export const END_IT = 'end its process where it was started';
+export const END_IT = 'stop its process on the machine where it runs';
 
 export interface MemberChangesOptions {
   supervisor: Supervisor;
@@ -97,7 +97,7 @@ export class MemberChanges {
 
   async promote(nodeId: NodeId): Promise<void> {
     this.#mustExist(nodeId);
-    if (this.#membership(nodeId) === 'voter') throw new Error(`n${nodeId} votes already.`);
+    if (this.#membership(nodeId) === 'voter') throw new Error(`n${nodeId} is already a voter.`);
     await this.#run(nodeId, 'promote', (work) => this.#giveVote(work));
   }
 
@@ -107,7 +107,7 @@ export class MemberChanges {
     const { refusal } = forecastRemoval(this.#options.view(), nodeId);
     if (refusal !== null) throw new Error(`n${nodeId} cannot be removed now. ${refusal}`);
     if (this.#work?.nodeId === nodeId && this.#work.kind !== 'remove') {
-      this.#work.cancelled = `n${nodeId} is to be removed instead.`;
+      this.#work.cancelled = `n${nodeId} is being removed instead.`;
       await this.#work.ended.catch(() => undefined);
     }
     await this.#run(nodeId, 'remove', async (work) => {
@@ -119,11 +119,14 @@ export class MemberChanges {
         await this.#change(work, call, (role) => role === null);
       }
       if (!isOwn) return this.#options.onRemark(`n${nodeId} has left the cluster; ${END_IT}`, null);
-      this.#enter(work, 'stopping', `n${nodeId} is no member any more`);
+      this.#enter(work, 'stopping', `n${nodeId} is no longer a member`);
       const place = await this.#options.supervisor.removeNode(nodeId, fate);
       // Without the way to the data folder, since recordings are given to others.
       const kept = place === null ? null : relative(this.#options.folder.path, place);
-      const folder = kept === null ? 'its folder is deleted' : `${kept} in the data folder keeps what it had`;
+      const folder =
+        kept === null
+          ? 'its data directory was deleted'
+          : `its data is kept in ${kept} in the cluster’s data directory`;
       this.#options.onRemark(`n${nodeId} has left the cluster; ${folder}`, null);
     });
   }
@@ -134,11 +137,11 @@ export class MemberChanges {
       const member = { id: nodeId, client: `${HOST}:${client}`, peer: `${HOST}:${peer}` };
       try {
         await this.#options.members().update(member, { deadlineMs: STUCK_MS_MAX });
-        this.#options.onRemark(`The cluster knows that n${nodeId} has moved to other ports`, nodeId);
+        this.#options.onRemark(`Updated the ports of n${nodeId} in the cluster configuration`, nodeId);
       } catch (error) {
         if (this.#closed) return;
         this.#options.onRemark(
-          `n${nodeId} has moved to other ports, and ${errorWords(error, this.#options.view())}`,
+          `n${nodeId} moved to other ports, but the cluster configuration was not updated: ${errorWords(error, this.#options.view())}`,
           nodeId,
         );
       }
@@ -147,7 +150,8 @@ export class MemberChanges {
 
   /** Throws while a change is under way. `why`: it is in the way, in a sentence without a full stop. */
   mustBeIdle(why: string): void {
-    if (this.#work !== null) throw new Error(`${doing(this.#work)}. ${why}: wait until it is done.`);
+    if (this.#work !== null)
+      throw new Error(`${doing(this.#work)}. ${why}, so wait until this change completes.`);
   }
 
   /** The cluster was reset: what is under way is not for the next one. */
@@ -161,7 +165,7 @@ export class MemberChanges {
 
   async #startNew(work: Work): Promise<void> {
     const { supervisor, choosePorts } = this.#options;
-    this.#enter(work, 'starting', `n${work.nodeId} is being added: its process starts`);
+    this.#enter(work, 'starting', `Adding n${work.nodeId}: starting its process`);
     const ports = await choosePorts(work.nodeId);
     try {
       await supervisor.addNode(ports);
@@ -175,9 +179,9 @@ export class MemberChanges {
   async #join(work: Work, isOlder: boolean): Promise<void> {
     const { supervisor, members, folder } = this.#options;
     const { nodeId } = work;
-    this.#enter(work, 'joining', `n${nodeId} asks to be taken in as a learner`);
+    this.#enter(work, 'joining', `n${nodeId} is joining as a learner`);
     const ports = folder.nodes.find((node) => node.nodeId === nodeId);
-    if (ports === undefined) throw new Error(`n${nodeId} has no ports.`);
+    if (ports === undefined) throw new Error(`n${nodeId} has no assigned ports.`);
     const member = { id: nodeId, client: `${HOST}:${ports.client}`, peer: `${HOST}:${ports.peer}` };
     try {
       const call = () => members().add(member, { deadlineMs: CHANGE_DEADLINE_MS });
@@ -193,7 +197,7 @@ export class MemberChanges {
   async #giveVote(work: Work): Promise<void> {
     const { nodeId } = work;
     if (this.#membership(nodeId) === 'voter') return;
-    this.#enter(work, 'catchingUp', `n${nodeId} is a learner: it gets the log and has no vote yet`);
+    this.#enter(work, 'catchingUp', `n${nodeId} is catching up as a learner and cannot vote yet`);
     let matchIndex = -1;
     let levelSince: number | null = null;
     let movedAt = performance.now();
@@ -213,13 +217,13 @@ export class MemberChanges {
       }
       if (performance.now() - movedAt > STUCK_MS_MAX) {
         throw new Error(
-          `n${nodeId} has got nothing for ${STUCK_MS_MAX / 1000} s. It stays a learner, which harms nobody: ` +
-            `see whether it runs and is reached, then promote n${nodeId}.`,
+          `n${nodeId} has made no progress for ${STUCK_MS_MAX / 1000} s. It remains a learner and does not affect the quorum. ` +
+            `Check that it is running and reachable, then promote n${nodeId}.`,
         );
       }
       await sleep(POLL_MS);
     }
-    this.#options.onRemark(`n${nodeId} has caught up and votes now`, nodeId);
+    this.#options.onRemark(`n${nodeId} has caught up and is now a voter`, nodeId);
   }
 
   /** False: it is not level yet. */
@@ -243,10 +247,12 @@ export class MemberChanges {
     const { nodeId } = work;
     const leads = () => leaderOf(view())?.process.nodeId ?? null;
     if (leads() !== nodeId) return;
-    this.#enter(work, 'handingOver', `n${nodeId} leads: it hands leadership over before it goes`);
+    this.#enter(work, 'handingOver', `n${nodeId} is transferring leadership before its removal`);
     await supervisor.act(nodeId, { kind: 'stepDown' });
     await until(() => leads() !== null && leads() !== nodeId, HANDOVER_MS_MAX).catch(() => {
-      throw new Error(`n${nodeId} leads, and nobody took over within ${HANDOVER_MS_MAX / 1000} s.`);
+      throw new Error(
+        `n${nodeId} is the leader, and no node took over within ${HANDOVER_MS_MAX / 1000} s. Check the other voters and try again.`,
+      );
     });
   }
 
@@ -280,7 +286,9 @@ export class MemberChanges {
       });
       if (committed && !joint) return members.find(({ id }) => id === nodeId)?.role ?? null;
       if (performance.now() > deadline)
-        throw new Error('A change of members is not committed yet. Try again when a majority can write.');
+        throw new Error(
+          'A previous membership change is not committed yet. Try again when the cluster has a quorum.',
+        );
       await sleep(POLL_MS);
     }
   }
@@ -294,7 +302,7 @@ export class MemberChanges {
     kind: MemberChangeView['kind'],
     steps: (work: Work) => Promise<void>,
   ): Promise<void> {
-    this.mustBeIdle('One change of the members at a time');
+    this.mustBeIdle('Only one membership change can run at a time');
     const since = this.#options.now();
     const work: Work = { nodeId, kind, since, stage: 'starting', cancelled: null, ended: Promise.resolve() };
     this.#work = work;
@@ -346,7 +354,7 @@ export class MemberChanges {
     const state = this.#process(nodeId)?.state;
     if (state === 'running' || state === 'starting') return;
     throw new Error(
-      `n${nodeId} stopped before it had caught up. It stays without a vote, which harms nobody: ` +
+      `n${nodeId} stopped before it caught up. It remains a non-voter and does not affect the quorum. To continue, ` +
         `${state === 'paused' ? 'resume' : state === 'unreachable' ? 'start' : 'restart'} n${nodeId}, then promote n${nodeId}.`,
     );
   }
@@ -375,21 +383,21 @@ export class MemberChanges {
     const { supervisor } = this.#options;
     if (isThere) {
       if (this.#membership(nodeId) !== 'voter') return;
-      throw new Error(`n${nodeId} is a member already, and votes.`);
+      throw new Error(`n${nodeId} is already a voting member.`);
     }
     if (supervisor.nodeIds.length >= NODES_MAX) {
-      throw new Error(`${NODES_MAX} nodes are the most that one panel runs. Remove one first.`);
+      throw new Error(`Quorumlab runs at most ${NODES_MAX} nodes. Remove a node first.`);
     }
-    if (nodeId > 99) throw new Error('A node has a number from 1 to 99.');
+    if (nodeId > 99) throw new Error(`Invalid node ID ${nodeId}. Use an ID from 1 to 99.`);
     const used = this.#usedIds();
     const next = nextNodeId(used);
     if (this.#membership(nodeId) !== 'outside') {
-      throw new Error(`n${nodeId} is a member that runs outside of this panel: add n${next} instead.`);
+      throw new Error(`n${nodeId} is already a member that this app does not manage. Add n${next} instead.`);
     }
     if (used.includes(nodeId)) {
       throw new Error(
-        `n${nodeId} was a member before and has left. An id is used once, since votes of its former life may ` +
-          `still be remembered: add n${next} instead.`,
+        `n${nodeId} is a former member. A node ID cannot be reused, because its earlier votes may ` +
+          `still count. Add n${next} instead.`,
       );
     }
   }
@@ -403,7 +411,7 @@ function doing({ nodeId, kind }: Work): string {
 async function until(done: () => boolean, timeoutMs: number): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   while (!done()) {
-    if (performance.now() > deadline) throw new Error('it took too long');
+    if (performance.now() > deadline) throw new Error('the operation timed out');
     await sleep(POLL_MS);
   }
 }

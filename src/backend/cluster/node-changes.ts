@@ -10,7 +10,7 @@ export class NodeChanges {
   /** Rejects at once while another change of this node is under way. `mustGoOn`: call it after each wait. */
   async run<Result>(nodeId: NodeId, steps: (mustGoOn: () => void) => Promise<Result>): Promise<Result> {
     if (this.#running.has(nodeId))
-      throw new Error(`n${nodeId} is being started, stopped or damaged already: try again in a moment.`);
+      throw new Error(`n${nodeId} is already being started, stopped or modified. Try again in a moment.`);
     const change = steps(this.guard(nodeId));
     this.#running.set(nodeId, change);
     try {
@@ -25,7 +25,9 @@ export class NodeChanges {
     const generation = this.#generation;
     return () => {
       if (generation !== this.#generation) {
-        throw new Error(`The cluster was reset in the meantime: n${nodeId} belongs to the new one.`);
+        throw new Error(
+          `The operation was canceled because the cluster was reset; n${nodeId} now belongs to the new cluster.`,
+        );
       }
     };
   }

@@ -49,7 +49,7 @@ export async function openCluster({
   const isFound =
     engine === undefined &&
     CLUSTER_ENGINES.some((other) => other !== 'quorumlab' && dataDir?.endsWith(panelFolder(other)));
-  const wayOut = `${ANOTHER_FOLDER}${isFound ? ', or --engine quorumlab for our own nodes' : ''}`;
+  const wayOut = `${ANOTHER_FOLDER}${isFound ? ', or --engine quorumlab for Quorumlab nodes' : ''}`;
   const open = (path: string | null) => openClusterFolder({ path, nodes, engine, wayOut });
   const folder = await open(dataDir).catch((error: unknown) => {
     if (orTemporary && error instanceof FolderInUse) return open(null);
@@ -59,7 +59,7 @@ export async function openCluster({
   const { profile, firstPort, hasFixedPorts, checkInstalled } = ENGINES[folder.engine];
   // The cluster of the other program may come back to the usual ports.
   const wishes = ports === 'any' || isOther ? { anyPorts: true } : { firstPort: ports ?? firstPort };
-  const why = isOther ? [`Another program has ${dataDir}: this cluster is a temporary one`] : [];
+  const why = isOther ? [`Started a temporary cluster because another process is using ${dataDir}`] : [];
   let notes: readonly string[] = [];
   const moved = new Set<NodeId>();
   const choose = async () => {
@@ -85,7 +85,7 @@ function refuseMoved({ label }: EngineProfile, moved: readonly NodePorts[]): voi
   if (moved.length === 0) return;
   const names = moved.map(({ nodeId }) => `n${nodeId}`).join(', ');
   throw new Error(
-    `The ports where members of ${label} look for ${names} are taken. End what uses them, or start this one first: ` +
-      'our own nodes go to other ports.',
+    `The ports that ${label} has configured for ${names} are in use. Stop the process that uses them. If it is another Quorumlab cluster, start this one first: ` +
+      'Quorumlab nodes move to free ports.',
   );
 }

@@ -99,7 +99,7 @@ export class Supervisor {
 
   /** Starts a new node with an empty folder, which is not a member yet. Resolves once it serves. */
   async addNode(ports: NodePorts): Promise<void> {
-    if (this.nodeIds.includes(ports.nodeId)) throw new Error(`There is an n${ports.nodeId} already.`);
+    if (this.nodeIds.includes(ports.nodeId)) throw new Error(`n${ports.nodeId} already exists.`);
     this.mustNotReset();
     const node = this.#cluster.join(ports);
     this.#options.listener.onProcess(node.view);
@@ -176,7 +176,10 @@ export class Supervisor {
   async powerCutAll(seed = this.#drawSeed()): Promise<void> {
     const nodes = this.#nodes.filter((node) => node.alive);
     if (nodes.length === 0) throw new Error('No node is running.');
-    this.#tell(`Cut the power of ${nodes.map(({ name }) => name).join(', ')} at once (seed ${seed})`, null);
+    this.#tell(
+      `Cut the power of ${nodes.map(({ name }) => name).join(', ')} simultaneously (seed ${seed})`,
+      null,
+    );
     for (const { nodeId } of nodes) this.#options.listener.onDisruption(nodeId);
     const outcomes = await Promise.allSettled(
       nodes.map(async (node) => {
@@ -196,11 +199,11 @@ export class Supervisor {
     const node = this.#node(nodeId);
     const flip = () => node.corruptRecord({ index, seed });
     const record = await this.#changes.run(nodeId, flip).catch((error: Error) => {
-      throw new Error(`Nothing was corrupted on ${node.name}: ${error.message}`);
+      throw new Error(`Could not corrupt a record on ${node.name}: ${error.message}`);
     });
     this.#wholeVoters.damaged(nodeId);
     const where = `bit ${record.bit} at offset ${record.offsetBytes} of ${record.file}`;
-    const when = node.alive ? '; it shows when the node starts again' : '';
+    const when = node.alive ? '; the node will detect it at its next start' : '';
     this.#tell(`Corrupted entry ${record.index} on ${node.name}'s disk (${where})${when}`, nodeId);
     return record;
   }
@@ -219,7 +222,7 @@ export class Supervisor {
       mustGoOn();
       folder.wipe(nodeId);
       node.noteWiped();
-      this.#tell(`Wiped the folder of ${node.name}`, nodeId);
+      this.#tell(`Wiped the data directory of ${node.name}`, nodeId);
     });
     await wiped.finally(() => this.#beingWiped.delete(node));
   }
@@ -236,12 +239,12 @@ export class Supervisor {
     if (forgetful.length === 0) {
       if (this.#wholeVoters.canDoWithout(node.nodeId, this.nodeIds)) return;
       throw new Error(
-        `Without the memory of ${node.name} no majority would be left, and the cluster would stop for good. Add a voter first, restart damaged nodes and let them catch up, or reset the cluster.`,
+        `Cannot wipe ${node.name}: no majority with intact data would remain, and the cluster would be permanently unavailable. Add a voter first, restart damaged nodes and let them catch up, or reset the cluster.`,
       );
     }
     throw new Error(
-      `${forgetful.map(({ name }) => name).join(' and ')} has no memory yet. Without that of ${node.name} no majority would ` +
-        'remember what was acknowledged, and none of it could be trusted again. Let it catch up first, or reset the cluster.',
+      `Cannot wipe ${node.name} while ${forgetful.map(({ name }) => name).join(' and ')} ${forgetful.length === 1 ? 'is' : 'are'} recovering lost data: no majority would ` +
+        'have the acknowledged writes. Wait for the recovery to complete, or reset the cluster.',
     );
   }
 
@@ -277,7 +280,7 @@ export class Supervisor {
     }
     const node = this.#node(nodeId);
     const fault = { ...asked, effect: paced(asked.effect, this.#timing) };
-    if (fault.peer === nodeId) throw new Error('A link joins two different nodes.');
+    if (fault.peer === nodeId) throw new Error('A link fault needs two different nodes.');
     this.#mustBeKnown(fault.peer);
     const links = [...node.faults.links.filter(({ id }) => id !== fault.id), fault];
     await node.setFaults({ ...node.faults, links });
@@ -289,7 +292,7 @@ export class Supervisor {
     const disk = node.faults.disk.filter(({ id }) => id !== faultId);
     const links = node.faults.links.filter(({ id }) => id !== faultId);
     if (disk.length + links.length === node.faults.disk.length + node.faults.links.length) {
-      throw new Error(`n${nodeId} has no fault "${faultId}" in force.`);
+      throw new Error(`n${nodeId} has no active fault "${faultId}".`);
     }
     await node.setFaults({ disk, links });
     this.#tell(`Removed the fault ${faultId} from n${nodeId}`, nodeId);
@@ -319,7 +322,7 @@ export class Supervisor {
 
   /** Kills all nodes, empties their folders and starts a new cluster on the same ports. */
   reset(): Promise<void> {
-    return this.#startAnew('Reset: all keys are being removed', 'to delete all data', () => {
+    return this.#startAnew('Reset: deleting all data', 'to delete all data', () => {
       this.#timing = USUAL_TIMING;
       this.#backToFounders();
       this.#wholeVoters.forget();
@@ -332,10 +335,10 @@ export class Supervisor {
     const [outsider] = this.outsiders;
     if (outsider !== undefined && timing.pace !== 1) {
       throw new Error(
-        `n${outsider} was not started by this panel, and would keep its pace. Remove it first.`,
+        `n${outsider} is not managed by this app, so its speed cannot be changed. Remove it from the cluster first.`,
       );
     }
-    return this.#startAnew(timingWords(timing), 'to start with another timing', () => {
+    return this.#startAnew(timingWords(timing), 'to restart with different timing', () => {
       this.#timing = timing;
     });
   }
@@ -390,7 +393,9 @@ export class Supervisor {
 
   mustNotReset(): void {
     if (this.#resetting)
-      throw new Error('The cluster is being reset, or started at another pace: wait until it is up.');
+      throw new Error(
+        'The cluster is being reset or restarted at a different speed. Wait until it is running.',
+      );
   }
 
   #forget(node: ManagedNode): void {
@@ -431,12 +436,12 @@ export class Supervisor {
     if (runs(from)) return { nodeId: from, peer: to };
     if (runs(to)) return { nodeId: to, peer: from };
     throw new Error(
-      `Nothing was cut: the link n${from}–n${to} needs a running node at one end. Resume or restart one.`,
+      `Cannot cut the link n${from}–n${to}, because neither node is running. Resume or restart one of them.`,
     );
   }
 
   #node(nodeId: NodeId): ManagedNode {
-    if (this.outsiders.includes(nodeId)) throw new Error(`n${nodeId} was not started by this panel.`);
+    if (this.outsiders.includes(nodeId)) throw new Error(`n${nodeId} is not managed by this app.`);
     return this.#cluster.node(nodeId);
   }
 
@@ -446,7 +451,9 @@ export class Supervisor {
 
   #mustHaveOwnEnd(from: NodeId, to: NodeId): void {
     if (!this.outsiders.includes(from) || !this.outsiders.includes(to)) return;
-    throw new Error(`Neither n${from} nor n${to} was started by this panel, so it cannot break their link.`);
+    throw new Error(
+      `Neither n${from} nor n${to} is managed by this app, so it cannot inject a fault into their link.`,
+    );
   }
 
   #tell(text: string, nodeId: NodeId | null): void {

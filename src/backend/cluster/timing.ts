@@ -84,10 +84,8 @@ export function eventWithoutPace(told: NodeEvent, view: () => ClusterView): Node
 }
 
 export function timingWords({ pace, timeouts }: Timing): string {
-  const own = Object.entries(timeouts).map(([id, ms]) => `n${id} waits ${ms * pace} ms for a leader`);
+  const own = Object.entries(timeouts).map(([id, ms]) => `the election timeout of n${id} is ${ms * pace} ms`);
   const speed =
-    pace === 1
-      ? 'as fast as it is'
-      : `${pace} times slower, and each message between nodes takes ${MESSAGE_MS * pace} ms`;
-  return [`All nodes start anew: the cluster is ${speed}`, ...own].join('; ');
+    pace === 1 ? 'in real time' : `${pace} times slower, with a message delay of ${MESSAGE_MS * pace} ms`;
+  return [`Restarting all nodes to run ${speed}`, ...own].join('; ');
 }

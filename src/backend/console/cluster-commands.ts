@@ -119,7 +119,7 @@ export class ClusterCommands {
       case 'pace':
         supervisor.mustNotReset();
         if (command.factor === supervisor.timing.pace) return done(`The pace is ${command.factor} already`);
-        this.#options.changes.mustBeIdle('Another pace starts all nodes anew');
+        this.#options.changes.mustBeIdle('Changing the speed restarts all nodes');
         await setPace(command.factor);
         return done(
           command.factor === 1

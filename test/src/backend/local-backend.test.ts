@@ -250,7 +250,7 @@ it('says what became of a campaign, cuts off whoever leads, and knows which entr
   const { nodeId } = leader();
   const follower = nodeId === 1 ? 2 : 1;
   await expect(run(`campaign n${follower}`)).rejects.toThrow(
-    `was refused: n${nodeId} leads and is well [E7]`,
+    `was rejected because the leader, n${nodeId}, is healthy`,
   );
   await run('partition leader');
   await waitUntil(

@@ -93,7 +93,7 @@ it('a fourth and a fifth node become voters, two of five may die, the leader can
   expect(stages.filter((stage, position) => stage !== stages[position - 1])).toEqual(
     expected.map((stage) => `4 ${stage}`),
   );
-  await expect(host.call('member:add', { nodeId: 4 })).rejects.toThrow(/n4 is a member already/);
+  await expect(host.call('member:add', { nodeId: 4 })).rejects.toThrow(/n4 is already a voting member/);
   await expect(host.call('member:add', {})).resolves.toEqual({ nodeId: 5 });
   await waitUntil('five vote', () => membersOf(view).voters.length === 5, DEADLINE_MS);
   await waitUntil('nothing is under way', () => view.changes.length === 0, DEADLINE_MS);
@@ -137,7 +137,7 @@ it('a fourth and a fifth node become voters, two of five may die, the leader can
   await allUp();
   expect(addresses()).not.toEqual(places);
   const told = () =>
-    view.feed.filter((item) => item.source === 'userAction' && /knows that n\d has moved/.test(item.text));
+    view.feed.filter((item) => item.source === 'userAction' && /Updated the ports of n\d/.test(item.text));
   const movedCount = members.filter((id) => id >= 4).length;
   await waitUntil('the cluster knows where they are', () => told().length === movedCount, DEADLINE_MS);
   for (const server of squatters) server.close();
@@ -154,7 +154,7 @@ it('a wipe is refused beside a node whose damage has not shown yet', async () =>
   const [damaged = 0, other = 0] = nodeIds().filter((id) => id !== leaderId());
   for (const key of ['a', 'b', 'c']) await run(`set ${key} v`);
   await run(`corrupt n${damaged} 1`);
-  await expect(run(`wipe n${other}`)).rejects.toThrow(/would stop for good/);
+  await expect(run(`wipe n${other}`)).rejects.toThrow(/would be permanently unavailable/);
   await run(`restart n${damaged}`);
   await run('set d v');
   const isWhole = () => view.nodes.every(({ status }) => status?.alarms.length === 0);
@@ -171,8 +171,8 @@ it('what would lose the majority is refused in words, and nothing has changed', 
   );
   expect(await run(`member remove n${doomed} --delete`)).toContain(`n${doomed} has left`);
   expect(await run('member list')).toContain('2 of 2 votes, 2 up');
-  await expect(run(`member add n${doomed}`)).rejects.toThrow(/An id is used once.*add n4 instead/);
-  await expect(run(`wipe n${other}`)).rejects.toThrow(/would stop for good/);
+  await expect(run(`member add n${doomed}`)).rejects.toThrow(/ID cannot be reused.*Add n4 instead/);
+  await expect(run(`wipe n${other}`)).rejects.toThrow(/would be permanently unavailable/);
   await expect(run('member remove n9')).rejects.toThrow(/There is no n9/);
   expect(existsSync(join(root, 'removed'))).toBe(false);
   expect(await run('set k v')).toBe('OK');
@@ -223,7 +223,7 @@ it('the number of a member that was added from elsewhere is not given to another
     .add({ id: 4, client: '127.0.0.1:1', peer: '127.0.0.1:2' })
     .finally(() => client.close());
   await waitUntil('it is told', () => membersOf(view).learners.includes(4), DEADLINE_MS);
-  await expect(run('member add n4')).rejects.toThrow(/outside of this panel: add n5/);
+  await expect(run('member add n4')).rejects.toThrow(/does not manage\. Add n5/);
   await host.call('member:add', {});
   await waitUntil('it is shown', () => nodeIds().length === 5, DEADLINE_MS);
   expect(view.nodes.map(({ process }) => process.state).slice(3)).toEqual(['unreachable', 'running']);
@@ -270,8 +270,8 @@ it('a member that was started by hand is in the picture: it leads, is cut off, d
   await letItLead();
   expect(await run('status')).toMatch(/^n4 leads in term \d+; 4 of 4 nodes run/);
   expect(nextFailoverStep(view)).toEqual({ kind: 'elsewhere', nodeId: 4 });
-  await expect(run('kill leader')).rejects.toThrow('n4 was not started by this panel.');
-  await expect(run('pace 5')).rejects.toThrow('would keep its pace');
+  await expect(run('kill leader')).rejects.toThrow('n4 is not managed by this app.');
+  await expect(run('pace 5')).rejects.toThrow('its speed cannot be changed');
   await run('partition n4');
   await waitUntil('another one leads', () => leaderOf(view) !== null && !itLeads(), DEADLINE_MS);
   await run('heal');
@@ -283,6 +283,8 @@ it('a member that was started by hand is in the picture: it leads, is cut off, d
   await kill();
   await waitUntil('it is missed', () => view.nodes[3]?.process.state === 'unreachable', DEADLINE_MS);
   expect(await run('set k v')).toBe('OK');
-  expect(await run('member remove n4')).toMatch(/^n4 has left; end its process where it was started/);
+  expect(await run('member remove n4')).toMatch(
+    /^n4 has left; stop its process on the machine where it runs/,
+  );
   await waitUntil('it is gone', () => nodeIds().length === 3, DEADLINE_MS);
 });

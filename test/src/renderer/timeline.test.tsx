@@ -113,7 +113,7 @@ test('a condition picks the marks, and a wrong one says what would be right', as
   await press(',');
   expect(timeline.getAttribute('aria-valuenow')).toBe(position);
   fireEvent.change(field, { target: { value: 'deaths' } });
-  expect(screen.getByText(/"deaths" means nothing here: write election/)).toBeDefined();
+  expect(screen.getByText(/Unknown term "deaths"\. Use election/)).toBeDefined();
 });
 
 const broken = {

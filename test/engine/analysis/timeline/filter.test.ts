@@ -50,14 +50,14 @@ test.each([
 });
 
 test.each([
-  ['rle = leader', '"rle" means nothing here: write election, process,'],
-  ['term', 'After "term" belongs one of = != < <= > >='],
+  ['rle = leader', 'Unknown term "rle". Use election, process,'],
+  ['term', 'Expected an operator after "term": = != < <= > >='],
   ['term > four', '"term >" wants a whole number, as in term > 2'],
-  ['role = boss', 'A role is one of leader, follower,'],
-  ['role > leader', 'A role is compared with = or !='],
+  ['role = boss', 'Unknown role "boss". Use one of leader, follower,'],
+  ['role > leader', 'Compare a role with = or !='],
   ['election fault', 'Before "fault" belongs "and" or "or"'],
   ['(election', 'A ")" is missing'],
-  ['election and', 'Something is missing at the end'],
+  ['election and', 'The condition is incomplete'],
 ])('%s is refused with what would be right', (condition, message) => {
   expect(() => parseCondition(condition)).toThrow(message);
 });
@@ -70,5 +70,5 @@ test('nodes are called by their own names, where they have some', () => {
   const fits = (condition: string) => facts.filter(parseCondition(condition, names)).map(({ mark }) => mark);
   expect(fits('node = alice')).toEqual([death]);
   expect(fits('node = n1')).toEqual([elected]);
-  expect(() => fits('node = bob')).toThrow('wants a node, as in node = alice');
+  expect(() => fits('node = bob')).toThrow('needs a node, for example node = alice');
 });

@@ -290,7 +290,7 @@ describe('faults', () => {
     await supervisor.pause(1);
     await supervisor.pause(3);
     remarks.length = 0;
-    await expect(supervisor.partition([[1]])).rejects.toThrow(/Nothing was cut: the link n1–n3/);
+    await expect(supervisor.partition([[1]])).rejects.toThrow(/Cannot cut the link n1–n3/);
     expect(remarks).toEqual([]);
   });
 
@@ -388,7 +388,7 @@ describe('the folder', () => {
     setMode(1, 'ignores-stop');
     await supervisor.startAll();
     const restart = supervisor.restart(1);
-    const refused = expect(restart).rejects.toThrow(/cluster was reset in the meantime/);
+    const refused = expect(restart).rejects.toThrow(/canceled because the cluster was reset/);
     await supervisor.reset();
     await refused;
     for (const id of nodeIds) {

@@ -129,10 +129,10 @@ test('other programs tell who led and who asked, and not why', async () => {
     const shownRows = rowsOf(episodes, { hidden: [], search: '', unfolded: new Set() });
     return shownRows.map((row) => (row.type === 'episode' ? row.headline : row.sentence).text);
   };
-  expect(await events(5000)).toEqual(['a leads term 3']);
+  expect(await events(5000)).toEqual(['a elected leader (term 3)']);
   expect(await events(25_000)).toEqual([
-    'a leads term 3',
-    'b leads term 4. a stepped down',
+    'a elected leader (term 3)',
+    'b elected leader (term 4). a stepped down',
     'a asked for votes',
   ]);
 });
