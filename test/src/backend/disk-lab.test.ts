@@ -127,7 +127,7 @@ it('of two nodes that are wiped at once one keeps its data; the other has no vot
   expect(more).toEqual([]);
   await waitUntil('it is stopped', () => node(nodeId).process.state === 'stopped');
   expect(node(nodeId).process.exit?.reason).toMatch(/folder was emptied/);
-  await expect(run(`wipe n${other}`)).rejects.toThrow(/no memory yet/);
+  await expect(run(`wipe n${other}`)).rejects.toThrow(/is recovering lost data/);
   expect(node(other).process.state).toBe('running');
   await expect(run(`corrupt n${nodeId}`)).rejects.toThrow(/it has no log until it is started again/);
   await run(`restart n${nodeId}`);

@@ -20,11 +20,9 @@ export function IncidentLine({ row, onToggle }: { row: EpisodeRow; onToggle: () 
       <button type="button" aria-expanded={isOpen} className="min-w-0 text-left" onClick={onToggle}>
         {summary}
         <ChevronRight size={12} className="feed-chevron" aria-hidden="true" />
-        {details.length === 0 ? null : (
-          <span className="block text-small text-dim"> {details.join('. ')}.</span>
-        )}
       </button>
       <WhyButton asked={{ episode, item: null }} />
+      {details.length === 0 ? null : <p className="feed-details">{details.join('. ')}.</p>}
     </li>
   );
 }

@@ -40,7 +40,7 @@ export const EventsPanel = memo(function EventsPanel() {
   );
   const missed = (live.at(-1)?.id ?? 0) - (feed.at(-1)?.id ?? 0);
   return (
-    <div className="relative flex h-full flex-col bg-surface">
+    <div className="@container relative flex h-full flex-col bg-surface">
       <header className="flex h-9 shrink-0 items-center gap-2 pr-2 pl-4">
         <h2 className="mr-auto font-semibold">Events</h2>
         {dropped > 0 ? (

@@ -1,6 +1,6 @@
 // Answers one question in the inspector: what happened, with its figures, what would have come of something else, what
 // clients saw, and the rules behind it.
-import { RotateCcw, X } from 'lucide-react';
+import { ArrowLeft, RotateCcw } from 'lucide-react';
 import { type ReactNode, useRef } from 'react';
 import { useShallow } from 'zustand/react/shallow';
 import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
@@ -28,16 +28,16 @@ export function WhyCard({ asked }: { asked: Question }) {
   return (
     <article aria-label={question} data-testid="why" className="selectable flex flex-col gap-4 px-4 py-3">
       <header>
-        <div className="flex items-start gap-2">
-          <h2 className="min-w-0 flex-1 text-title font-semibold break-words">{question}</h2>
+        <div className="flex items-start gap-1">
           <IconButton
-            name="Close"
-            hint="Close the explanation"
+            name="Back"
             kind="quiet"
             size="small"
-            icon={<X size={14} />}
+            className="-ml-1.5"
+            icon={<ArrowLeft size={14} />}
             onClick={() => ui.setState({ why: null })}
           />
+          <h2 className="min-w-0 flex-1 pt-0.5 text-title font-semibold break-words">{question}</h2>
         </div>
         {answer === null ? null : <p className="mt-1 text-dim">{answer}</p>}
       </header>

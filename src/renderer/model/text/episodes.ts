@@ -248,7 +248,12 @@ function partitionWords(faults: Episode['faults']): string | null {
   const isCut = links.every(({ effect, direction }) => effect.kind === 'cut' && direction === 'both');
   if (!isCut || faults.some(({ disk }) => disk.length > 0)) return null;
   const sides = sidesWords(links.map(({ nodeId, peer }) => [nodeId, peer]));
-  return sides && `Partition: ${sides}`;
+  if (sides !== null) return `Partition: ${sides}`;
+  const peers = new Set(links.map(({ peer }) => peer));
+  const nodes = new Set(links.map(({ nodeId }) => nodeId));
+  return nodes.size === 1 && peers.size > 1
+    ? `${namesOf([...nodes])} partitioned from ${namesOf([...peers])}`
+    : null;
 }
 
 export interface MemberChange {

@@ -52,10 +52,10 @@ test.each([
 test.each([
   ['rle = leader', 'Unknown term "rle". Use election, process,'],
   ['term', 'Expected an operator after "term": = != < <= > >='],
-  ['term > four', '"term >" wants a whole number, as in term > 2'],
+  ['term > four', '"term >" needs a whole number, for example term > 2'],
   ['role = boss', 'Unknown role "boss". Use one of leader, follower,'],
   ['role > leader', 'Compare a role with = or !='],
-  ['election fault', 'Before "fault" belongs "and" or "or"'],
+  ['election fault', 'Expected "and" or "or" before "fault"'],
   ['(election', 'A ")" is missing'],
   ['election and', 'The condition is incomplete'],
 ])('%s is refused with what would be right', (condition, message) => {

@@ -265,13 +265,13 @@ describe('faults', () => {
     await supervisor.applyDisk(1, slow('a'));
     await supervisor.applyDisk(1, slow('a'));
     await supervisor.removeFault(1, 'a');
-    await expect(supervisor.removeFault(1, 'a')).rejects.toThrow(/no fault "a"/);
+    await expect(supervisor.removeFault(1, 'a')).rejects.toThrow(/no active fault "a"/);
     await supervisor.applyDisk(1, slow('b'));
     void supervisor.kill(1);
     await waitUntil('n1 is dead', () => view(1).state === 'crashed');
     expect(remarks).toContain('The faults of n1 ended with its process');
     await supervisor.restart(1);
-    await expect(supervisor.removeFault(1, 'b')).rejects.toThrow(/no fault "b"/);
+    await expect(supervisor.removeFault(1, 'b')).rejects.toThrow(/no active fault "b"/);
   });
 
   it('a partition cuts every link between its sides, and one side alone means the rest', async () => {
@@ -281,7 +281,7 @@ describe('faults', () => {
     remarks.length = 0;
     await supervisor.partition([[1], [2], [3]]);
     expect(remarks.length).toBe(3);
-    await expect(supervisor.partition([[1, 2, 3]])).rejects.toThrow(/Nothing to cut/);
+    await expect(supervisor.partition([[1, 2, 3]])).rejects.toThrow(/needs at least two sides/);
     await expect(supervisor.partition([[1], [7]])).rejects.toThrow(/no n7/);
   });
 

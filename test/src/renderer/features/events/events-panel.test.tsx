@@ -70,7 +70,7 @@ test('what belongs together is one row, which unfolds; what is said again stands
   const { rows, list } = await openEvents('leader-cut-off');
   const folded = [
     'n2 elected leader (term 4). n3 was partitioned and lost contact with all followers',
-    'n3: link with n1 cut, link with n2 cut. Ended after 3.21 s',
+    'n3 partitioned from n1 and n2. Ended after 3.21 s',
   ];
   expect(rows()).toEqual(folded);
   fireEvent.click(within(list).getByRole('button', { name: /n2 elected leader \(term 4\)/ }));
@@ -124,7 +124,7 @@ test('why it happened stands in the inspector, with the text of each rule, and c
   fireEvent.click(within(card).getByRole('button', { name: 'Replay slowly' }));
   await act(settled);
   expect(bridge.asked('tape:chunk').length).toBe(1);
-  fireEvent.click(within(card).getByRole('button', { name: 'Close' }));
+  fireEvent.click(within(card).getByRole('button', { name: 'Back' }));
   expect(screen.queryByTestId('why')).toBeNull();
 });
 

@@ -33,6 +33,15 @@ test('a vote says who, for whom, why, and under which rule', () => {
   });
 });
 
+test('a recorded reason is reworded for display, and an unknown reason is kept', () => {
+  const text = (reason: string) =>
+    sentenceOf(said({ type: 'electionStarted', term: 2, preVote: true, logEnd, reason, rule: 'E2' })).text;
+  expect(text('heard from no leader for an election timeout')).toBe(
+    'Requested pre-votes for term 2: its election timer expired',
+  );
+  expect(text('tick $1')).toBe('Requested pre-votes for term 2: tick $1');
+});
+
 test('an election names its voters in order', () => {
   const sentence = sentenceOf(
     said({ type: 'leaderElected', term: 9, leaderId: 3, votes: [3, 1], rule: 'E4' }),
