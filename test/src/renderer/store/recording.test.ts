@@ -131,9 +131,9 @@ test('other programs tell who led and who asked, and not why', async () => {
   };
   expect(await events(5000)).toEqual(['a elected leader (term 3)']);
   expect(await events(25_000)).toEqual([
-    'a elected leader (term 3)',
+    'a requested votes',
     'b elected leader (term 4). a stepped down',
-    'a asked for votes',
+    'a elected leader (term 3)',
   ]);
 });
 
