@@ -70,19 +70,14 @@ export function nextFailoverStep(view: Pick<ClusterView, 'nodes'>): FailoverStep
 /** Describes the result: the outcome, and the figures behind it. */
 export function findingsWords(findings: FailoverFindings): { headline: string; detail: string } {
   const { successor, acknowledged, lost, unknown } = findings;
-  const outcome =
-    lost === 0
-      ? 'Nothing acknowledged was lost.'
-      : `${lost} of ${acknowledged} acknowledged writes are lost.`;
   const { writesStoppedMs: ms } = findings;
   const stopped = ms < 999.5 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(2)} s`;
-  const readBack = lost === 0 ? ` All ${acknowledged} were read back.` : '';
-  const open =
-    unknown.count === 0
-      ? ''
-      : ` ${unknown.count} more had no answer, and ${unknown.written} of them ${unknown.written === 1 ? 'is' : 'are'} there.`;
+  const writes = `${acknowledged} acknowledged ${acknowledged === 1 ? 'write' : 'writes'}`;
+  const outcome = lost === 0 ? `${acknowledged} of ${writes} verified.` : `${lost} of ${writes} lost.`;
+  const timedOut =
+    unknown.count === 0 ? '' : ` ${unknown.count} more timed out, of which ${unknown.written} committed.`;
   return {
-    headline: `n${successor} took over. ${outcome}`,
-    detail: `Writes stopped for ${stopped}.${readBack}${open}`,
+    headline: `n${successor} took over as leader. ${outcome}`,
+    detail: `Writes were unavailable for ${stopped}.${timedOut}`,
   };
 }

@@ -62,7 +62,7 @@ export const DISK_EFFECTS: {
 } = {
   error: {
     words: ({ code }) => `fails with ${code}`,
-    name: ({ code }) => (code === 'ENOSPC' ? 'disk full' : 'disk fails'),
+    name: ({ code }) => (code === 'ENOSPC' ? 'disk full' : 'disk error'),
     costs: ({ code }) => (code === 'ENOSPC' ? 'service' : 'process'),
     fits: DISK_OPERATIONS,
     of: () => ({ kind: 'error', code: 'EIO' }),
@@ -72,33 +72,33 @@ export const DISK_EFFECTS: {
     name: () => 'slow disk',
     costs: () => 'time',
     fits: DISK_OPERATIONS,
-    figure: { label: 'Longer by', unit: 'ms', usual: 200, min: 1, max: 60_000 },
+    figure: { label: 'Delay by', unit: 'ms', usual: 200, min: 1, max: 60_000 },
     of: (delayMs) => ({ kind: 'delay', delayMs }),
   },
   hang: {
     words: () => 'never returns',
-    name: () => 'disk hangs',
+    name: () => 'hung disk',
     costs: () => 'service',
     fits: DISK_OPERATIONS,
     of: () => ({ kind: 'hang' }),
   },
   shortWrite: {
-    words: () => 'fails half-way',
+    words: () => 'fails after half of the bytes',
     name: () => 'torn write',
     costs: () => 'process',
     fits: ['write'],
     of: () => ({ kind: 'shortWrite' }),
   },
   bitFlip: {
-    words: () => 'turns one bit',
-    name: () => 'bit flips',
+    words: () => 'flips one bit',
+    name: () => 'bit flip',
     costs: () => 'data',
     fits: ['write', 'read'],
     of: () => ({ kind: 'bitFlip' }),
   },
   lyingSync: {
-    words: () => 'reports success, syncs nothing',
-    name: () => 'disk lies',
+    words: () => 'succeeds without writing',
+    name: () => 'lost fsync',
     costs: () => 'data',
     fits: ['sync', 'syncFolder'],
     of: () => ({ kind: 'lyingSync' }),
@@ -126,7 +126,7 @@ function factsOf({ kind }: DiskEffect): EffectFacts<DiskEffect> {
 export function diskFaultWords({ operations, effect, countMax, probability: odds = 1 }: DiskFault): string {
   const { words } = factsOf(effect);
   const often = countMax === undefined ? '' : countMax === 1 ? ', once' : `, ${countMax} times`;
-  const share = odds < 1 ? `, ${Math.round(odds * 100)} % of calls` : '';
+  const share = odds < 1 ? `, ${Math.round(odds * 100)}% of calls` : '';
   return `${operations.join(', ')} ${words(effect)}${often}${share}`;
 }
 
@@ -142,39 +142,39 @@ export function diskFaultCost({ effect }: Pick<DiskFault, 'effect'>): DiskFaultC
 /** The disk faults that have a name: console and menus offer them, chaos runs and simulations draw them. */
 export const NAMED_DISK_FAULTS = {
   'next-sync-fails': {
-    ...{ label: 'Next sync fails', hint: 'EIO, once' },
+    ...{ label: 'Next fsync fails', hint: 'EIO, once' },
     fault: { operations: ['sync'], effect: { kind: 'error', code: 'EIO' }, countMax: 1 },
   },
   'sync-fails': {
-    ...{ label: 'Every sync fails', hint: 'EIO' },
+    ...{ label: 'Every fsync fails', hint: 'EIO' },
     fault: { operations: ['sync'], effect: { kind: 'error', code: 'EIO' } },
   },
   'sync-hangs': {
-    ...{ label: 'Syncs hang', hint: 'until removed' },
+    ...{ label: 'fsync hangs', hint: 'until removed' },
     fault: { operations: ['sync'], effect: { kind: 'hang' } },
   },
   'sync-lies': {
-    ...{ label: 'Syncs lie', hint: 'report success' },
+    ...{ label: 'fsync succeeds without writing', hint: 'until removed' },
     fault: { operations: ['sync'], effect: { kind: 'lyingSync' } },
   },
   'sync-delay': {
-    ...{ label: 'Syncs take longer', hint: 'until removed' },
+    ...{ label: 'Slow fsync', hint: 'until removed' },
     fault: { operations: ['sync'], effect: { kind: 'delay', delayMs: 200 } },
   },
   'disk-full': {
-    ...{ label: 'Fill the disk', hint: 'ENOSPC until healed' },
+    ...{ label: 'Disk full', hint: 'ENOSPC until removed' },
     fault: { operations: ['write'], effect: { kind: 'error', code: 'ENOSPC' } },
   },
   'write-fails': {
-    ...{ label: 'Writes fail', hint: 'EIO' },
+    ...{ label: 'Every write fails', hint: 'EIO' },
     fault: { operations: ['write'], effect: { kind: 'error', code: 'EIO' } },
   },
   'torn-write': {
-    ...{ label: 'Next write is torn', hint: 'once' },
+    ...{ label: 'Tear the next write', hint: 'once' },
     fault: { operations: ['write'], effect: { kind: 'shortWrite' }, countMax: 1 },
   },
   'bit-flip': {
-    ...{ label: 'Next write turns a bit', hint: 'once' },
+    ...{ label: 'Flip a bit in the next write', hint: 'once' },
     fault: { operations: ['write'], effect: { kind: 'bitFlip' }, countMax: 1 },
   },
 } as const satisfies Record<string, { label: string; hint: string; fault: Omit<DiskFault, 'id'> }>;
@@ -233,7 +233,7 @@ export const LINK_EFFECTS: {
 } = {
   cut: {
     command: 'cut',
-    summary: 'Cuts one link, both ways unless told.',
+    summary: 'Cuts one link, in both directions by default.',
     examples: ['cut n1 n2', 'cut n1 n2 --one-way'],
     label: 'Cut',
     adjective: 'cut',
@@ -244,9 +244,9 @@ export const LINK_EFFECTS: {
   },
   delay: {
     command: 'slow',
-    summary: 'Delays every message on a link, both ways unless told.',
+    summary: 'Delays every message on a link, in both directions by default.',
     examples: ['slow n1 n2 50', 'slow n1 n2 50 20'],
-    label: 'Slow by',
+    label: 'Delay',
     adjective: 'slow',
     figures: [
       { name: 'ms', unit: 'ms', max: 60_000, usual: [10, 50, 200] },
@@ -258,9 +258,9 @@ export const LINK_EFFECTS: {
   },
   loss: {
     command: 'lose',
-    summary: 'Loses a share of the messages on a link, both ways unless told.',
+    summary: 'Drops a percentage of the messages on a link, in both directions by default.',
     examples: ['lose n1 n2 20'],
-    label: 'Lose',
+    label: 'Packet loss',
     adjective: 'lossy',
     figures: [{ name: 'percent', unit: '%', max: 100, usual: [5, 20, 50] }],
     words: ({ probability }) => `loses ${Math.round(probability * 100)} %`,

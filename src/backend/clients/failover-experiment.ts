@@ -59,7 +59,7 @@ export class ExperimentRunner {
 
   /** Begins; what comes of it is told by `onChange`. Throws when the leader cannot be killed now. */
   start(): void {
-    if (this.#run?.isUnderWay) throw new Error('The leader is being killed already.');
+    if (this.#run?.isUnderWay) throw new Error('A failover test is already running.');
     const step = nextFailoverStep(this.#options.view());
     if (step.kind !== 'kill') throw new Error(refusal(step));
     this.#run?.abandon();
@@ -68,7 +68,7 @@ export class ExperimentRunner {
 
   /** The user ends the experiment. Nodes that were killed stay down; the keys are removed. */
   stop(): void {
-    this.#run?.stop('You stopped it before it was done.');
+    this.#run?.stop('You stopped the test before it finished.');
   }
 
   /** To be called before the cluster ends or is reset. No write of the experiment arrives after that. */
@@ -81,10 +81,11 @@ export class ExperimentRunner {
 
 function refusal(step: FailoverStep): string {
   const { kind } = step;
-  if (kind === 'elsewhere') return `That depends on n${step.nodeId}, which was not started by this panel.`;
-  if (kind === 'wait') return 'The others cannot elect a leader at the moment. Try again when all are ready.';
+  if (kind === 'elsewhere') return `The test depends on n${step.nodeId}, which Quorumlab did not start.`;
+  if (kind === 'wait')
+    return 'The other nodes cannot elect a leader yet. Try again when all nodes are ready.';
   const wayOut = kind === 'add' ? 'Add a node first.' : 'Heal the cluster first.';
-  return `Without the leader no majority would be left, and nothing could be written. ${wayOut}`;
+  return `Killing the leader would leave the cluster without a quorum. ${wayOut}`;
 }
 
 class Run {
@@ -159,7 +160,7 @@ class Run {
   /** Resolves to the gap once writes are acknowledged again. */
   async #killLeader(): Promise<FailoverGap> {
     const step = nextFailoverStep(this.#options.view());
-    if (step.kind !== 'kill') throw new Error(`Nobody was killed. ${refusal(step)}`);
+    if (step.kind !== 'kill') throw new Error(`No node was killed. ${refusal(step)}`);
     this.#victim = step.leader;
     this.#stage = 'electing';
     const known = new Set(this.#options.view().failovers.map(({ id }) => id));
@@ -176,7 +177,7 @@ class Run {
     const before = this.#writeChecker.acknowledged;
     return this.#until(
       () => (performance.now() >= endsAt && this.#writeChecker.acknowledged > before) || undefined,
-      'The cluster acknowledges no writes.',
+      'The cluster did not acknowledge any writes.',
     );
   }
 
@@ -190,7 +191,7 @@ class Run {
       if (found !== undefined) return found;
       const short = votingSides(this.#options.view()).find(({ up, needed }) => up < needed);
       if (short !== undefined) {
-        throw new Error(`Only ${short.up} of ${short.voters.length} were up, which is no majority.`);
+        throw new Error(`Only ${short.up} of ${short.voters.length} nodes were up, which is not a quorum.`);
       }
       if (performance.now() > endsAt) throw new Error(tooLate);
       await sleep(LOOK_INTERVAL_MS);
@@ -198,7 +199,7 @@ class Run {
   }
 
   #show(): void {
-    if (!this.isUnderWay) throw new Error('The cluster begins anew.');
+    if (!this.isUnderWay) throw new Error('The cluster was reset.');
     const acknowledged = this.#writeChecker.acknowledged;
     this.#options.onChange({ stage: this.#stage, victim: this.#victim, acknowledged });
   }

@@ -9,6 +9,8 @@ export type MenuEntry =
       label: string;
       icon?: ReactNode;
       hint?: string;
+      /** A second line below the label. */
+      description?: string;
       tone?: 'plain' | 'danger';
       disabled?: boolean;
       onSelect: () => void;
@@ -75,7 +77,13 @@ function Entry({ entry, of }: { entry: MenuEntry; of: Primitives }) {
           onSelect={entry.onSelect}
         >
           {entry.icon}
-          {entry.label}
+          {entry.description === undefined ? (
+            entry.label
+          ) : (
+            <span className="menu-lines">
+              {entry.label} <small>{entry.description}</small>
+            </span>
+          )}
           {entry.hint === undefined ? null : <span className="menu-hint">{entry.hint}</span>}
         </of.Item>
       );

@@ -95,10 +95,10 @@ export function AskFault({ nodeId, onClose }: { nodeId: number; onClose: () => v
         <Dialog.Overlay className="backdrop" />
         <Dialog.Content className="dialog floating">
           <Dialog.Title className="text-figure font-semibold">
-            A fault for {nodeName(nodeId)}'s disk
+            Custom disk fault on {nodeName(nodeId)}
           </Dialog.Title>
           <Dialog.Description className="mt-1 text-dim">
-            It is in force from the next such call on, and shows as a chip that removes it.
+            The fault applies from the next matching call. To remove it, use the badge on the node.
           </Dialog.Description>
           <form
             className="mt-4 grid grid-cols-[auto_1fr] items-center gap-x-4 gap-y-2"
@@ -110,7 +110,7 @@ export function AskFault({ nodeId, onClose }: { nodeId: number; onClose: () => v
             }}
           >
             <Choice
-              label="Call"
+              label="Operation"
               value={draft.operation}
               options={DISK_OPERATIONS.map((name) => [name, name])}
               onChange={(value) =>
@@ -132,26 +132,26 @@ export function AskFault({ nodeId, onClose }: { nodeId: number; onClose: () => v
               />
             )}
             <Field
-              label="Share of calls"
+              label="Probability"
               unit="%"
               value={draft.percent}
               onChange={(percent) => change({ percent })}
             />
             <Field
-              label="Times"
+              label="Count"
               unit="empty: until removed"
               value={draft.countMax}
               onChange={(countMax) => change({ countMax })}
             />
             <Field
-              label="Files with"
-              unit="empty: all"
+              label="Path contains"
+              unit="empty: all files"
               placeholder=".snap"
               value={draft.pathContains}
               onChange={(pathContains) => change({ pathContains })}
             />
             <p className={`col-span-2 mt-1 ${fault === null ? 'text-bad' : 'text-dim'}`} aria-live="polite">
-              {fault === null ? 'A figure is missing or out of range.' : sentence(fault)}
+              {fault === null ? 'A value is missing or out of range.' : sentence(fault)}
             </p>
             <div className="col-span-2 mt-3 flex justify-end gap-2">
               <Button onClick={onClose}>Cancel</Button>

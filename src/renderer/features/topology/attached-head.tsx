@@ -25,8 +25,8 @@ export function AttachedHead() {
         </p>
         <p className="text-dim">
           {gapMs === null
-            ? 'The window only reads. What would change something asks first.'
-            : `Leadership moved: nothing could be written for ${milliseconds(gapMs)}.`}
+            ? 'Read-only. Any change to the cluster needs your confirmation.'
+            : `The leader changed. Writes were unavailable for ${milliseconds(gapMs)}.`}
         </p>
       </div>
     </div>

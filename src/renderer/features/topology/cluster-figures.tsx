@@ -1,91 +1,63 @@
-import type { ReactNode } from 'react';
-import { type ClusterView, paceOf } from '../../../../engine/analysis/model/cluster-view.ts';
+// The line below the nodes: the leader, the quorum and the duration of the last failover.
+import {
+  type ClusterView,
+  type FailoverGap,
+  paceOf,
+} from '../../../../engine/analysis/model/cluster-view.ts';
 import { followedLeader } from '../../../../engine/analysis/model/membership.ts';
+import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { useNow } from '../../components/use-now.ts';
 import { currentLeader } from '../../model/cluster/health.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { atPace, count, milliseconds, UNKNOWN } from '../../model/text/format.ts';
-import { useView } from '../../store/panel-context.tsx';
+import { quorumSentence } from './member-text.ts';
 
-interface FigureProps {
-  label: string;
-  /** In place of the label in a narrow window. */
-  short?: string;
-  testId?: string;
-  title?: string;
-  children: ReactNode;
-}
-
-function Figure(props: FigureProps) {
+export function ClusterFigures({ view }: { view: ClusterView }) {
+  const { majority, up, spare, why, isJoint, holds } = quorumSentence(view);
+  // Recordings of other implementations do not show which nodes reach each other.
+  const knowsLinks = view.nodes.every(({ status }) => status === null || reports(status, 'links'));
+  const gap = view.failovers.at(-1);
+  const pace = gap === undefined || gap.pace === paceOf(view) ? '' : atPace({ pace: gap.pace ?? 1 });
   return (
-    <div className="min-w-0" title={props.title}>
-      <div className="text-small leading-3.5 whitespace-nowrap text-faint">
-        <span className="narrow:sr-only">{props.label}</span>
-        <span className="hidden narrow:inline" aria-hidden="true">
-          {props.short ?? props.label}
-        </span>
-      </div>
-      <div className="text-title leading-4.5 font-semibold whitespace-nowrap" data-testid={props.testId}>
-        {props.children}
-      </div>
-    </div>
+    <>
+      <p>
+        Leader <b data-testid="leader">{leaderText(view)}</b>
+      </p>
+      <p title={gapTitle(gap)}>
+        {gap?.gapMs === null ? 'Writes unavailable for' : `Last failover${pace}`}{' '}
+        <b data-testid="failover-gap">{gap === undefined ? UNKNOWN : <GapDuration gap={gap} />}</b>
+      </p>
+      <p className="quorum" data-testid="quorum" data-joint={isJoint} data-holds={holds} title={why}>
+        {isJoint ? 'Joint quorum' : 'Quorum'} <b>{majority}</b>{' '}
+        <span className={holds ? '' : 'font-semibold text-bad'}>· {up}</span>
+        {spare === '' || !knowsLinks ? null : <span className="quorum-spare">, {spare}</span>}
+      </p>
+    </>
   );
 }
 
-export function LeaderFigure() {
-  const words = useView((view) => {
-    const leader = currentLeader(view);
-    const term = leader?.status?.raft.currentTerm;
-    // It may be out of reach from here, and lead all the same.
-    const followed = followedLeader(view)?.process.nodeId ?? null;
-    if (leader === null && followed !== null) return nodeName(followed);
-    return leader === null || term === undefined
-      ? UNKNOWN
-      : `${nodeName(leader.process.nodeId)}, term ${count(term)}`;
-  });
-  return (
-    <Figure label="Leader" testId="leader">
-      {words}
-    </Figure>
-  );
+/** Counts up while writes are still unavailable. */
+export function GapDuration({ gap }: { gap: FailoverGap }) {
+  const now = useNow(250, gap.gapMs === null);
+  if (gap.gapMs !== null) return milliseconds(gap.gapMs);
+  return <span className="text-bad">{milliseconds(Math.max(0, now - gap.lastAcknowledgedAt))}</span>;
 }
 
-export function GapFigure() {
-  const last = useView((view) => view.failovers.at(-1) ?? null);
-  const open = last !== null && last.gapMs === null;
-  const pace = useView(paceOf);
-  const now = useNow(100, open);
-  if (last === null) {
-    return (
-      <Figure
-        label="Last failover gap"
-        short="Last gap"
-        testId="failover-gap"
-        title="From the last write acknowledged before to the first after"
-      >
-        {UNKNOWN}
-      </Figure>
-    );
-  }
-  const gapMs = last.gapMs ?? Math.max(0, now - last.lastAcknowledgedAt);
-  const then = last.pace === pace ? null : `Gap${atPace({ pace: last.pace ?? 1 })}`;
-  return (
-    <Figure
-      label={open ? 'No writes for' : (then ?? 'Last failover gap')}
-      short={open ? 'No writes' : (then ?? 'Last gap')}
-      testId="failover-gap"
-      title={gapTitle(last)}
-    >
-      <span className={open ? 'text-bad' : ''}>{milliseconds(gapMs)}</span>
-    </Figure>
-  );
+function leaderText(view: ClusterView): string {
+  const leader = currentLeader(view);
+  if (leader?.status)
+    return `${nodeName(leader.process.nodeId)}, term ${count(leader.status.raft.currentTerm)}`;
+  // The leader may be unreachable from this machine.
+  const followed = followedLeader(view);
+  return followed === null ? UNKNOWN : nodeName(followed.process.nodeId);
 }
 
-function gapTitle(last: ClusterView['failovers'][number]): string {
-  const to = last.toLeader === null ? '' : ` to ${nodeName(last.toLeader)}, term ${last.toTerm}`;
-  const from =
-    last.measuredFrom === 'loss'
-      ? 'No client was writing, so it is measured from the loss of the leader.'
-      : 'From the last write acknowledged before to the first after.';
-  return `From ${nodeName(last.fromLeader)}, term ${last.fromTerm}${to}: ${last.cause}. ${from}`;
+function gapTitle(gap: FailoverGap | undefined): string {
+  const method =
+    gap?.measuredFrom === 'loss'
+      ? 'No client was writing, so the time is measured from the loss of the leader.'
+      : 'The time between the last acknowledged write before a failover and the first one after it.';
+  if (gap === undefined) return method;
+  const to = gap.toLeader === null ? '' : ` to ${nodeName(gap.toLeader)}, term ${gap.toTerm}`;
+  return `From ${nodeName(gap.fromLeader)}, term ${gap.fromTerm}${to}: ${gap.cause}. ${method}`;
 }

@@ -1,7 +1,6 @@
 // The election countdown around a node's sign. Drawn frame by frame past React, from the node's own timer.
 import { useEffect, useRef } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { RoleGlyph } from '../../components/role-glyph.tsx';
 import { useReducedMotion } from '../../components/use-reduced-motion.ts';
 import { countdownAt } from '../../model/cluster/countdown.ts';
 import { APPEARANCE_STYLES, type Appearance } from '../../model/text/appearance.ts';
@@ -9,9 +8,8 @@ import { usePanel } from '../../store/panel-context.tsx';
 
 const RADIUS = 20;
 const LENGTH = 2 * Math.PI * RADIUS;
-const STEPS = 6;
-/** A node that has fallen silent sends no status that would empty its ring. */
-const STALE_CHECK_MS = 500;
+/** Shorter election timeouts are not animated. */
+const ANIMATED_TIMEOUT_MS_MIN = 2500;
 
 export function CountdownRing({ nodeId, appearance }: { nodeId: NodeId; appearance: Appearance }) {
   const { cluster, activity } = usePanel();
@@ -27,16 +25,16 @@ export function CountdownRing({ nodeId, appearance }: { nodeId: NodeId; appearan
       frame = 0;
       const own = activity.getState()[nodeId];
       const countdown = own === undefined ? null : countdownAt(own, cluster.shownTime());
-      // While heartbeats reset it, it moves by steps, and mostly not at all.
-      const remaining = countdown?.remaining ?? 0;
-      const shown = countdown?.runs === false ? Math.ceil(remaining * STEPS) / STEPS : remaining;
-      element.style.strokeDashoffset = String(LENGTH * (1 - shown));
-      // Frames only while the timer runs; otherwise the next status draws.
       const isLive = cluster.store.getState().pastAt === null;
-      if (countdown?.runs === true && isLive && !calm) frame = requestAnimationFrame(draw);
+      const isSlow = (countdown?.timeoutMs ?? 0) >= ANIMATED_TIMEOUT_MS_MIN;
+      const remaining = countdown?.remaining ?? 0;
+      // In real time, heartbeats reset the timer faster than the eye can follow. A full ring avoids constant repaints.
+      const isHeld = isLive && !isSlow && appearance === 'follower' && own?.latest.raft.leaderId !== 0;
+      const offset = String(isHeld ? 0 : Math.round(LENGTH * (1 - remaining)));
+      if (element.style.strokeDashoffset !== offset) element.style.strokeDashoffset = offset;
+      if (countdown?.runs === true && isLive && isSlow && !calm) frame = requestAnimationFrame(draw);
     };
     draw();
-    const fading = setInterval(draw, STALE_CHECK_MS);
     const unsubscribe = activity.subscribe((state, before) => {
       if (state[nodeId] !== before[nodeId] && frame === 0) draw();
     });
@@ -46,15 +44,14 @@ export function CountdownRing({ nodeId, appearance }: { nodeId: NodeId; appearan
     return () => {
       unsubscribe();
       stopFollowing();
-      clearInterval(fading);
       cancelAnimationFrame(frame);
     };
-  }, [cluster, activity, nodeId, counts, calm]);
+  }, [cluster, activity, nodeId, appearance, counts, calm]);
 
-  const { colour } = APPEARANCE_STYLES[appearance];
+  const { colour, letter } = APPEARANCE_STYLES[appearance];
   return (
-    <div className="countdown">
-      <svg viewBox="0 0 46 46" width="46" height="46" aria-hidden="true">
+    <div className="countdown" title={counts ? 'Election timer' : undefined}>
+      <svg viewBox="0 0 46 46" aria-hidden="true">
         <circle cx="23" cy="23" r={RADIUS} className="countdown-track" />
         {counts ? (
           <circle
@@ -65,16 +62,15 @@ export function CountdownRing({ nodeId, appearance }: { nodeId: NodeId; appearan
             className="countdown-arc"
             style={{ stroke: colour }}
             strokeDasharray={LENGTH}
-            strokeDashoffset={LENGTH}
             transform="rotate(-90 23 23)"
           />
         ) : null}
-        {appearance === 'leader' ? (
+        {!counts ? (
           <circle cx="23" cy="23" r={RADIUS} className="countdown-arc" style={{ stroke: colour }} />
         ) : null}
       </svg>
-      <span className="countdown-glyph">
-        <RoleGlyph appearance={appearance} size={25} />
+      <span className="countdown-letter" aria-hidden="true">
+        {letter === 'X' ? '✕' : letter}
       </span>
     </div>
   );

@@ -1,6 +1,6 @@
-// The disk's part of a node's menu: every fault that it can be given, what it can lose, and what must be asked
-// before it happens.
-import { Database, HardDrive, Zap } from 'lucide-react';
+// The menu of a node's disk faults.
+import { Database, Play } from 'lucide-react';
+import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import {
   figureOfFault,
   NAMED_DISK_FAULTS,
@@ -43,38 +43,81 @@ const item = (entry: Omit<Item, 'kind'>): MenuEntry => ({ kind: 'item', ...entry
 export function snapshotEntry(actions: Actions, { nodeId, running }: DiskInMenu): MenuEntry {
   return item({
     label: 'Snapshot now',
-    hint: 'a long log is cut',
+    hint: 'compacts the log',
     icon: <Database size={ICON} />,
     disabled: !running,
     onSelect: () => void actions.snapshot(nodeId),
   });
 }
 
-export function powerCutEntry(actions: Actions, { nodeId, running }: DiskInMenu): MenuEntry {
-  return item({
-    label: 'Power cut',
-    hint: 'unsynced is lost',
-    icon: <Zap size={ICON} />,
-    tone: 'danger',
-    disabled: !running,
-    onSelect: () => void actions.powerCut(nodeId),
-  });
+export function diskOf(node: () => NodeView, ask: DiskInMenu['ask']): DiskInMenu {
+  const { nodeId, state } = node().process;
+  const log = () => {
+    const raft = (node().status ?? node().lastWords)?.raft;
+    return { first: raft?.firstIndex ?? 1, last: Math.max(1, raft?.lastIndex ?? 1) };
+  };
+  const running = state === 'running';
+  return { nodeId, running, alive: running || state === 'paused' || state === 'starting', log, ask };
 }
 
-export function diskEntry(actions: Actions, disk: DiskInMenu): MenuEntry {
-  return {
-    kind: 'sub',
-    label: 'Disk',
-    icon: <HardDrive size={ICON} />,
-    entries: [
-      ...SYNC_FAULTS.map((name) => faultEntry(actions, disk, name)),
-      { kind: 'separator', id: 'writes' },
-      ...OTHER_FAULTS.map((name) => faultEntry(actions, disk, name)),
-      item({ label: 'Another fault…', disabled: !disk.running, onSelect: () => disk.ask({ kind: 'fault' }) }),
-      { kind: 'separator', id: 'damage' },
-      ...damageEntries(actions, disk),
-    ],
-  };
+export function isWriting({ workload }: ClusterView): boolean {
+  return workload.running && workload.writeRatio > 0;
+}
+
+/** Lists the five most instructive faults, then a submenu with all faults. Without writes, it first offers the load. */
+export function diskFaultEntries(actions: Actions, disk: DiskInMenu, hasWrites: boolean): MenuEntry[] {
+  const { nodeId, running, alive } = disk;
+  const named = (name: NamedDiskFault, label: string, description: string) =>
+    item({
+      label,
+      description,
+      disabled: !running,
+      onSelect: () => void actions.applyDisk(nodeId, name, namedDiskFault(name)),
+    });
+  const startLoad = item({
+    label: 'Start the load',
+    description: 'Most disk faults have no effect until a client writes.',
+    icon: <Play size={ICON} />,
+    onSelect: (event?: Event) => {
+      // Keeps the menu open for the choice of a fault.
+      event?.preventDefault();
+      void actions.startDemoLoad();
+    },
+  });
+  return [
+    ...(hasWrites ? [] : [startLoad, { kind: 'separator', id: 'load' } as const]),
+    named(
+      'sync-delay',
+      'Slow fsync',
+      `Each fsync takes ${figureOfFault('sync-delay')?.usual} ms longer, so this node's log lags.`,
+    ),
+    named('next-sync-fails', 'Failing fsync', 'The node exits rather than acknowledge a lost write.'),
+    named('disk-full', 'Disk full', 'The node cannot append entries until the fault is removed.'),
+    item({
+      label: 'Power cut',
+      description: 'The node stops and loses data that was not fsynced.',
+      disabled: !running,
+      onSelect: () => void actions.powerCut(nodeId),
+    }),
+    item({
+      label: 'Corrupt record',
+      description: `${alive ? 'Restart the node afterwards' : 'At restart'}: a checksum detects the damage.`,
+      onSelect: () => void actions.corruptRecord(nodeId),
+    }),
+    { kind: 'separator', id: 'more' },
+    { kind: 'sub', label: 'More faults', entries: allFaultEntries(actions, disk) },
+  ];
+}
+
+function allFaultEntries(actions: Actions, disk: DiskInMenu): MenuEntry[] {
+  return [
+    ...SYNC_FAULTS.map((name) => faultEntry(actions, disk, name)),
+    { kind: 'separator', id: 'writes' },
+    ...OTHER_FAULTS.map((name) => faultEntry(actions, disk, name)),
+    item({ label: 'Custom fault…', disabled: !disk.running, onSelect: () => disk.ask({ kind: 'fault' }) }),
+    { kind: 'separator', id: 'damage' },
+    ...damageEntries(actions, disk),
+  ];
 }
 
 function faultEntry(actions: Actions, { nodeId, running, ask }: DiskInMenu, name: NamedDiskFault): MenuEntry {
@@ -84,8 +127,12 @@ function faultEntry(actions: Actions, { nodeId, running, ask }: DiskInMenu, name
   if (range === undefined) return item({ label, hint, disabled: !running, onSelect: () => apply() });
   const { unit, usual, min, max } = range;
   const question: NumberQuestion = {
-    ...{ title: label, unit, initial: usual, min, max },
-    description: `On ${nodeName(nodeId)}'s disk, until the fault is removed.`,
+    title: label,
+    unit,
+    initial: usual,
+    min,
+    max,
+    description: `Applies to ${nodeName(nodeId)}'s disk until the fault is removed.`,
     confirm: 'Apply fault',
     onAnswer: apply,
   };
@@ -103,28 +150,21 @@ function faultEntry(actions: Actions, { nodeId, running, ask }: DiskInMenu, name
 
 function damageEntries(actions: Actions, { nodeId, alive, log, ask }: DiskInMenu): MenuEntry[] {
   const name = nodeName(nodeId);
-  const when = alive
-    ? ` ${name} goes on with what it has in memory; the damage shows when it starts again.`
-    : '';
+  const when = alive ? ` ${name} continues from memory and detects the damage when it restarts.` : '';
   const record = ({ first, last }: ReturnType<typeof log>): NumberQuestion => ({
-    title: `Which entry of ${name}'s log shall be damaged?`,
-    description: `One bit of its record on disk is turned.${when}`,
+    title: `Corrupt an entry in ${name}'s log`,
+    description: `Flips one bit of the entry's record on disk.${when}`,
     unit: 'index',
     initial: last,
     min: first,
     max: last,
-    confirm: 'Turn a bit',
+    confirm: 'Flip a bit',
     onAnswer: (index) => void actions.corruptRecord(nodeId, Math.floor(index)),
   });
   return [
-    item({
-      label: 'Corrupt a log record',
-      hint: alive ? 'shows at restart' : 'any',
-      onSelect: () => void actions.corruptRecord(nodeId),
-    }),
     item({ label: 'Corrupt entry…', onSelect: () => ask({ kind: 'number', question: record(log()) }) }),
     item({
-      label: 'Wipe folder…',
+      label: 'Wipe data directory…',
       tone: 'danger',
       onSelect: () => ask({ kind: 'confirm', confirmation: wipeConfirmation(actions, nodeId, alive) }),
     }),
@@ -134,14 +174,14 @@ function damageEntries(actions: Actions, { nodeId, alive, log, ask }: DiskInMenu
 export function wipeConfirmation(actions: Actions, nodeId: number, alive: boolean): Confirmation {
   const name = nodeName(nodeId);
   return {
-    title: `Wipe ${name}'s folder?`,
-    description: `${alive ? `${name} is killed, and its` : 'Its'} log, snapshots and votes are gone for good.`,
+    title: `Wipe ${name}'s data directory?`,
+    description: `${alive ? `${name} is killed, and its` : 'Its'} log, snapshots and votes are permanently deleted.`,
     details: [
-      'Until it has caught up, the others are all that remembers what was acknowledged: without a majority of them the cluster stops, rather than elect a leader that might lack something.',
-      `Started again, ${name} first hears the term of the others, then follows without a vote, and votes once it has everything back (rule E14). Wiping a second node meanwhile is refused.`,
+      `Until ${name} has caught up, only the other nodes store the acknowledged writes. If too few of them are up, the cluster becomes unavailable rather than elect a leader that may lack entries.`,
+      `After a restart, ${name} learns the current term and follows the leader without voting. It votes again once it has caught up (rule E14). Until then, no other node can be wiped.`,
     ],
     confirm: `Wipe ${name}`,
-    cancel: 'Keep it',
+    cancel: 'Cancel',
     onConfirm: () => void actions.wipe(nodeId),
   };
 }

@@ -4,7 +4,13 @@ import { useEffect, useRef } from 'react';
 import type { ClusterItem } from '../../../../engine/analysis/model/cluster-view.ts';
 import { useReducedMotion } from '../../components/use-reduced-motion.ts';
 import { linkStates } from '../../model/cluster/links.ts';
-import { pointAt, type TopologyLayout, wordsPath } from '../../model/cluster/topology-layout.ts';
+import {
+  type Box,
+  messagePath,
+  overlaps,
+  pointAt,
+  type TopologyLayout,
+} from '../../model/cluster/topology-layout.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { EMPTY_PLAN, type Flight, planFlights } from './flights.ts';
 import { signSize, signWords } from './sign.ts';
@@ -17,8 +23,14 @@ const COLOURS: Record<Flight['message'], string> = {
   TimeoutNow: 'var(--leader)',
 };
 
-/** Among more nodes, words would cover each other faster than they are read: they are dots, and the replay has the words. */
-const NODES_WITH_WORDS_MAX = 4;
+/** A labeled message that is being animated. */
+interface Track {
+  startMs: number;
+  endMs: number;
+  boxAt: (timeMs: number) => Box;
+}
+
+const tracks = new WeakMap<Element, Track>();
 
 export function FlightLayer({ layout }: { layout: TopologyLayout }) {
   const { cluster } = usePanel();
@@ -72,23 +84,37 @@ function isEventItem(item: ClusterItem): item is Extract<ClusterItem, { type: 'e
   return item.type === 'event';
 }
 
+function collide(one: Track, other: Track): boolean {
+  const endMs = Math.min(one.endMs, other.endMs);
+  for (let timeMs = Math.max(one.startMs, other.startMs) + 1; timeMs < endMs; timeMs += 20) {
+    if (overlaps(one.boxAt(timeMs), other.boxAt(timeMs))) return true;
+  }
+  return false;
+}
+
 function launch(layer: HTMLElement, flight: Flight, layout: TopologyLayout, lost: boolean): void {
-  const sign = signOf(flight, layout);
-  const path = wordsPath(layout, flight, signSize(sign.textContent));
-  if (path === null) return;
-  // A node that is not heard asks again before the first question has gone.
-  sign.dataset.way = `${flight.from} ${flight.to} ${sign.textContent}`;
-  if (
-    [...layer.children].some(
-      (other) => other instanceof HTMLElement && other.dataset.way === sign.dataset.way,
-    )
-  )
-    return;
-  if (layout.nodes.length > NODES_WITH_WORDS_MAX) sign.textContent = '';
-  // Not as far as the mark of the cut.
-  const reached = lost ? 0.25 : 1;
+  const sign = signOf(flight);
+  const size = signSize(sign.textContent);
+  const route = messagePath(layout, flight, size);
+  if (route === null) return;
+  const others = [...layer.children];
+  // A node that gets no response repeats its request before the first animation has ended.
+  const way = `${flight.from} ${flight.to} ${sign.textContent}`;
+  if (others.some((other) => other.getAttribute('data-way') === way)) return;
+  sign.dataset.way = way;
+  const { startMs } = flight;
+  const duration = flight.durationMs * (lost ? 0.7 : 1);
+  const pointOf = (share: number) => pointAt(route.path, share * (lost ? 0.25 : 1));
+  const track: Track = {
+    startMs,
+    endMs: startMs + duration,
+    boxAt: (timeMs) => ({ ...pointOf((timeMs - startMs) / duration), ...size }),
+  };
+  const isCovered = others.flatMap((other) => tracks.get(other) ?? []).some((other) => collide(track, other));
+  if (route.fitsLabel && !isCovered) tracks.set(sign, track);
+  else sign.textContent = '';
   const at = (share: number) => {
-    const { x, y } = pointAt(path, share * reached);
+    const { x, y } = pointOf(share);
     return `translate(${x}px, ${y}px)`;
   };
   layer.append(sign);
@@ -102,7 +128,7 @@ function launch(layer: HTMLElement, flight: Flight, layout: TopologyLayout, lost
     ],
     {
       delay: Math.max(0, flight.startMs - performance.now()),
-      duration: flight.durationMs * (lost ? 0.7 : 1),
+      duration,
       easing: 'linear',
       fill: 'both',
     },
@@ -112,15 +138,12 @@ function launch(layer: HTMLElement, flight: Flight, layout: TopologyLayout, lost
 }
 
 /** A question is hollow; an answer is filled and says yes or no. */
-function signOf({ message, term, granted }: Flight, layout: TopologyLayout): HTMLElement {
+function signOf({ message, granted }: Flight): HTMLElement {
   const colour = COLOURS[message];
-  const isUnknown = granted === null && message.endsWith('Response');
   const sign = document.createElement('div');
   sign.className = 'flight';
   sign.dataset.filled = String(granted !== null || message === 'TimeoutNow');
   sign.style.setProperty('--sign', granted === null ? colour : granted ? 'var(--leader)' : 'var(--dead)');
-  sign.textContent = isUnknown
-    ? 'answer'
-    : signWords({ type: message, term, body: { voteGranted: granted === true } }, layout);
+  sign.textContent = signWords({ type: message, body: granted === null ? {} : { voteGranted: granted } });
   return sign;
 }

@@ -32,7 +32,7 @@ export interface Flight {
   durationMs: number;
 }
 
-export const FLIGHT_MS = 420;
+export const FLIGHT_MS = 600;
 /** The animation is never more than this behind: flights that would be later start at once. */
 export const FLIGHT_DELAY_MAX_MS = 2200;
 export const FLIGHTS_MAX = 48;

@@ -27,24 +27,24 @@ export function membershipBadge(membership: Membership): string | null {
     case 'voter':
       return null;
     case 'incoming':
-      return 'gets its vote';
+      return 'becoming a voter';
     case 'outgoing':
-      return 'leaves';
+      return 'leaving';
     case 'learner':
-      return 'no vote yet';
+      return 'non-voting';
     case 'outside':
-      return 'no member';
+      return 'not a member';
   }
 }
 
 const STAGE_WORDS: Record<MemberChangeView['stage'], string> = {
-  starting: 'its process starts',
-  joining: 'joins as a learner',
-  catchingUp: 'catches up',
-  promoting: 'gets its vote',
-  handingOver: 'hands over',
-  removing: 'leaves',
-  stopping: 'its process stops',
+  starting: 'starting',
+  joining: 'joining as a learner',
+  catchingUp: 'catching up',
+  promoting: 'becoming a voter',
+  handingOver: 'transferring leadership',
+  removing: 'leaving',
+  stopping: 'stopping',
   done: 'done',
 };
 
@@ -66,7 +66,7 @@ export function catchUpOf(view: Pick<ClusterView, 'nodes'>, nodeId: NodeId): Cat
   if (progress.snapshot !== null) {
     const { sentBytes, totalBytes } = progress.snapshot;
     const share = totalBytes === 0 ? 0 : Math.min(1, sentBytes / totalBytes);
-    return { share, words: `snapshot ${Math.floor(share * 100)} % of ${bytes(totalBytes)}` };
+    return { share, words: `snapshot ${Math.floor(share * 100)}% of ${bytes(totalBytes)}` };
   }
   const total = progress.matchIndex + progress.lagEntries;
   const share = total === 0 ? 1 : progress.matchIndex / total;
@@ -78,7 +78,7 @@ export interface QuorumSentence {
   majority: string;
   /** `3 up`, `2 up and 2 up` */
   up: string;
-  /** `can lose 1 more`; empty when too few are up, or nobody knows. */
+  /** `tolerates 1 failure`; empty when too few are up, or nobody knows. */
   spare: string;
   isJoint: boolean;
   holds: boolean;
@@ -95,25 +95,27 @@ export function quorumSentence(view: Pick<ClusterView, 'nodes'>): QuorumSentence
   const rest =
     learners === ''
       ? ''
-      : ` ${learners} ${members.learners.length === 1 ? 'is' : 'are'} sent everything and not counted.`;
+      : ` ${learners} ${members.learners.length === 1 ? 'receives the log but does' : 'receive the log but do'} not vote.`;
   const holds = standstillOf(view) === null;
   // Whether members are up that do not answer here is not known.
   const isUnknown = !holds && view.nodes.some(({ process }) => process.state === 'unreachable');
   return {
     majority,
-    up: sides.map((side) => `${side.up} ${isUnknown ? 'in reach' : 'up'}`).join(' and '),
-    spare: holds ? spareWords(spareVoters(view, sides)) : hasMajority(view) ? 'too few can take part' : '',
+    up: sides.map((side) => `${side.up} ${isUnknown ? 'reachable' : 'up'}`).join(' and '),
+    spare: holds ? spareWords(spareVoters(view, sides)) : hasMajority(view) ? 'too few can participate' : '',
     isJoint,
     holds,
     why: isJoint
-      ? `The members are changing: until it is done every election and every write needs a majority of the old voters and of the new ones, ${majority} [M2].${rest}`
+      ? `Joint consensus: until the membership change completes, every election and every write needs a majority of both the old and the new voters, ${majority}.${rest}`
       : `Every election and every write needs ${majority}.${rest}`,
   };
 }
 
 function spareWords(spare: number | null): string {
   if (spare === null || spare < 0 || !Number.isFinite(spare)) return '';
-  return `can lose ${spare === 0 ? 'no more' : `${spare} more`}`;
+  return spare === 0
+    ? 'tolerates no further failure'
+    : `tolerates ${spare} ${spare === 1 ? 'failure' : 'failures'}`;
 }
 
 export function badgeOf(view: Pick<ClusterView, 'nodes'>, node: NodeView): string | null {
@@ -133,17 +135,17 @@ export function removalWords(
   if (!isVoter) {
     return {
       refusal,
-      details: [`${name} has no vote: a majority stays ${before.needed} of ${before.voters}.`],
+      details: [`${name} does not vote, so the quorum remains ${before.needed} of ${before.voters}.`],
     };
   }
   const leads = leaderOf(view)?.process.nodeId === nodeId;
   const spare = (nodes: number) => `${NUMBERS[nodes] ?? nodes} ${nodes < 2 ? 'node' : 'nodes'} may fail`;
   const details = [
-    `A majority is ${before.needed} of ${before.voters} votes now, and ${after.needed} of ${after.voters} then: ` +
+    `The quorum changes from ${before.needed} of ${before.voters} votes to ${after.needed} of ${after.voters}: ` +
       (after.spare === before.spare
         ? `${spare(after.spare)}, as before.`
         : `${spare(after.spare)} instead of ${NUMBERS[before.spare] ?? before.spare}.`),
-    ...(leads ? [`${name} leads: it hands leadership over first.`] : []),
+    ...(leads ? [`${name} is the leader and transfers leadership first.`] : []),
   ];
   return { refusal, details };
 }

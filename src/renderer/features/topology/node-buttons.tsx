@@ -1,6 +1,6 @@
 // The buttons at the foot of a node's card. Redrawn when they change, not with every status of their node.
-import { MoreHorizontal, RotateCcw } from 'lucide-react';
-import { type MouseEvent, memo, useEffect, useRef } from 'react';
+import { ChevronDown, MoreHorizontal } from 'lucide-react';
+import { type MouseEvent, memo } from 'react';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import { Button } from '../../components/button.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
@@ -8,28 +8,45 @@ import { nodeName } from '../../model/text/appearance.ts';
 import { useActions, useCan, useCanOn } from '../../store/panel-context.tsx';
 import { LeadHere } from '../attach/lead-here.tsx';
 
-const SMALL = { size: 'small', kind: 'quiet' } as const;
-
 export interface NodeButtonsProps {
   process: ProcessView;
   entries: readonly MenuEntry[];
+  diskEntries: readonly MenuEntry[];
 }
 
-export const NodeButtons = memo(function NodeButtons({ process, entries }: NodeButtonsProps) {
-  const name = nodeName(process.nodeId);
-  const down = process.state === 'crashed' || process.state === 'stopped';
-  const footer = useKeptFocus(down);
+export const NodeButtons = memo(function NodeButtons({ process, entries, diskEntries }: NodeButtonsProps) {
+  const actions = useActions();
+  const { nodeId, state } = process;
+  const name = nodeName(nodeId);
+  const down = state === 'crashed' || state === 'stopped';
   const canKillSome = useCan('processes');
-  const canKill = useCanOn(process.nodeId, 'processes');
+  const canKill = useCanOn(nodeId, 'processes');
+  const verb = down ? 'Restart' : 'Kill';
   return (
-    <footer ref={footer} className="node-buttons" onClickCapture={dropSecondClick}>
-      {canKill ? down ? <StartAgain process={process} /> : <Actions process={process} /> : null}
-      {canKillSome && !canKill ? <span className="truncate text-dim">started by hand</span> : null}
+    <footer className="node-buttons" onClickCapture={dropSecondClick}>
+      {canKill ? (
+        <Button
+          size="small"
+          kind={down ? 'primary' : 'danger'}
+          aria-label={`${verb} ${name}`}
+          onClick={() => void (down ? actions.restart(nodeId) : actions.kill(nodeId))}
+        >
+          {verb}
+        </Button>
+      ) : null}
+      {canKillSome && !canKill ? <span className="text-small text-dim">unmanaged</span> : null}
+      {diskEntries.length === 0 ? null : (
+        <MenuButton label={`Disk faults of ${name}`} entries={diskEntries}>
+          <Button size="small" aria-label={`Disk fault on ${name}`}>
+            Disk fault <ChevronDown size={12} className="node-chevron" />
+          </Button>
+        </MenuButton>
+      )}
       <LeadHere process={process} />
       {entries.length === 0 ? null : (
         <MenuButton label={`Actions and faults of ${name}`} entries={entries} align="end">
-          <Button {...SMALL} data-shape="icon" className="ml-auto" aria-label={`More for ${name}`}>
-            <MoreHorizontal size={15} />
+          <Button size="small" data-shape="icon" className="node-more" aria-label={`More for ${name}`}>
+            <MoreHorizontal size={14} />
           </Button>
         </MenuButton>
       )}
@@ -40,79 +57,4 @@ export const NodeButtons = memo(function NodeButtons({ process, entries }: NodeB
 /** After the first click of a double click, the button that undoes it is under the pointer. */
 function dropSecondClick(event: MouseEvent): void {
   if (event.detail > 1) event.stopPropagation();
-}
-
-/** Killing a node takes the button away that had the keyboard: it goes to the first one that is there then. */
-function useKeptFocus(down: boolean) {
-  const footer = useRef<HTMLElement>(null);
-  const hadFocus = useRef(false);
-  useEffect(() => {
-    const note = (event: FocusEvent) => {
-      hadFocus.current = event.target instanceof Node && footer.current?.contains(event.target) === true;
-    };
-    document.addEventListener('focusin', note);
-    return () => document.removeEventListener('focusin', note);
-  }, []);
-  const was = useRef(down);
-  useEffect(() => {
-    if (was.current === down) return;
-    was.current = down;
-    const lost = document.activeElement === null || document.activeElement === document.body;
-    if (hadFocus.current && lost) footer.current?.querySelector('button')?.focus();
-  }, [down]);
-  return footer;
-}
-
-function StartAgain({ process }: { process: ProcessView }) {
-  const actions = useActions();
-  return (
-    <Button
-      size="small"
-      aria-label={`Restart ${nodeName(process.nodeId)}`}
-      onClick={() => void actions.restart(process.nodeId)}
-    >
-      <RotateCcw size={13} /> Restart
-    </Button>
-  );
-}
-
-function Actions({ process }: { process: ProcessView }) {
-  const actions = useActions();
-  const { nodeId, state } = process;
-  const name = nodeName(nodeId);
-  return (
-    <>
-      <Button
-        size="small"
-        kind="danger"
-        aria-label={`Kill ${name}`}
-        onClick={() => void actions.kill(nodeId)}
-      >
-        Kill
-      </Button>
-      {state === 'paused' ? (
-        <Button {...SMALL} aria-label={`Resume ${name}`} onClick={() => void actions.resume(nodeId)}>
-          Resume
-        </Button>
-      ) : (
-        <Button
-          {...SMALL}
-          aria-label={`Pause ${name}`}
-          disabled={state !== 'running'}
-          onClick={() => void actions.pause(nodeId)}
-        >
-          Pause
-        </Button>
-      )}
-      <Button
-        {...SMALL}
-        className="node-restart"
-        aria-label={`Restart ${name}`}
-        disabled={state === 'starting'}
-        onClick={() => void actions.restart(nodeId)}
-      >
-        Restart
-      </Button>
-    </>
-  );
 }

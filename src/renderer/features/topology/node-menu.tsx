@@ -1,6 +1,7 @@
 // Everything that can be done to one node, as menu entries: shared by its button, its right click and the palette.
 import {
   Ban,
+  HardDrive,
   LogOut,
   Megaphone,
   Pause,
@@ -20,13 +21,15 @@ import { abilitiesOn } from '../../../shared/abilities.ts';
 import type { MenuEntry } from '../../components/menu.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import type { Actions } from '../../store/actions.ts';
-import { useAbilities, useActions } from '../../store/panel-context.tsx';
-import { diskEntry, powerCutEntry, type Question, snapshotEntry } from './disk-menu.tsx';
+import { useAbilities, useActions, useView } from '../../store/panel-context.tsx';
+import { diskFaultEntries, diskOf, isWriting, type Question, snapshotEntry } from './disk-menu.tsx';
 
 const ICON = 14;
 
 export interface NodeMenu {
   entries: readonly MenuEntry[];
+  /** The entries of the Disk fault button. Empty if the node's disk cannot be controlled. */
+  diskEntries: readonly MenuEntry[];
   /** A question that an entry asked; the caller shows it. */
   question: Question | null;
   closeQuestion: () => void;
@@ -44,13 +47,12 @@ export function useNodeMenu(node: NodeView, peers: readonly number[]): NodeMenu 
   const hearsLeader = (status?.raft.leaderId ?? 0) !== 0;
   const latest = useRef(node);
   latest.current = node;
-  const entries = useMemo(() => {
+  const hasWrites = useView(isWriting);
+  const menus = useMemo(() => {
     const leads = role === 'leader';
     const state = { nodeId: process.nodeId, peers, state: process.state, leads, hearsLeader };
     const running = process.state === 'running';
-    const alive = running || process.state === 'paused' || process.state === 'starting';
-    const log = () => logOf(latest.current);
-    const inMenu = { nodeId: process.nodeId, running, alive, log, ask: setQuestion };
+    const inMenu = diskOf(() => latest.current, setQuestion);
     const healEntry: MenuEntry = {
       kind: 'item',
       label: `Remove all faults of ${nodeName(process.nodeId)}`,
@@ -63,7 +65,14 @@ export function useNodeMenu(node: NodeView, peers: readonly number[]): NodeMenu 
     const hasDisks = can.includes('disks');
     const hasLinks = can.includes('links');
     const member = { nodeId: process.nodeId, running, membership, ask: setQuestion };
-    return withSeparators([
+    const diskEntries = hasDisks ? diskFaultEntries(actions, inMenu, hasWrites) : [];
+    const diskEntry: MenuEntry = {
+      kind: 'sub',
+      label: 'Disk fault',
+      icon: <HardDrive size={ICON} />,
+      entries: diskEntries,
+    };
+    const entries = withSeparators([
       [
         ...(can.includes('processes')
           ? lifeEntries(actions, { ...state, canCampaign: can.includes('elections') })
@@ -71,14 +80,27 @@ export function useNodeMenu(node: NodeView, peers: readonly number[]): NodeMenu 
         ...(hasDisks ? [snapshotEntry(actions, inMenu)] : []),
       ],
       [
-        ...(hasDisks ? [powerCutEntry(actions, inMenu), diskEntry(actions, inMenu)] : []),
+        ...(hasDisks ? [diskEntry] : []),
         ...(hasLinks ? [linkEntry(actions, state)] : []),
         ...(hasLinks && can.includes('processes') ? [healEntry] : []),
       ],
       can.includes('members') ? memberEntries(actions, member) : [],
     ]);
-  }, [actions, can, process.nodeId, process.state, role, hearsLeader, peers, disk, links, membership]);
-  return { entries, question, closeQuestion: () => setQuestion(null) };
+    return { entries, diskEntries };
+  }, [
+    actions,
+    can,
+    hasWrites,
+    process.nodeId,
+    process.state,
+    role,
+    hearsLeader,
+    peers,
+    disk,
+    links,
+    membership,
+  ]);
+  return { ...menus, question, closeQuestion: () => setQuestion(null) };
 }
 
 function withSeparators(groups: readonly (readonly MenuEntry[])[]): MenuEntry[] {
@@ -87,11 +109,6 @@ function withSeparators(groups: readonly (readonly MenuEntry[])[]): MenuEntry[] 
     .flatMap((group, position) =>
       position === 0 ? group : [{ kind: 'separator', id: `group ${position}` } as const, ...group],
     );
-}
-
-function logOf({ status, lastWords }: NodeView): { first: number; last: number } {
-  const raft = (status ?? lastWords)?.raft;
-  return { first: raft?.firstIndex ?? 1, last: Math.max(1, raft?.lastIndex ?? 1) };
 }
 
 function memberEntries(
@@ -112,7 +129,7 @@ function memberEntries(
     entries.unshift({
       kind: 'item',
       label: membership === 'learner' ? 'Promote to voter' : 'Add to the cluster',
-      hint: membership === 'learner' ? 'once it is level' : 'as a learner first',
+      hint: membership === 'learner' ? 'after it has caught up' : 'joins as a learner',
       icon: <Vote size={ICON} />,
       disabled: !running,
       onSelect: () => void (membership === 'learner' ? actions.promote(nodeId) : actions.addNode(nodeId)),
@@ -173,7 +190,7 @@ function lifeEntries(
       onSelect: () => void actions.stop(nodeId),
     }),
     item({
-      label: down ? 'Start again' : 'Restart',
+      label: 'Restart',
       icon: <RotateCcw size={ICON} />,
       disabled: state === 'starting',
       onSelect: () => void actions.restart(nodeId),
@@ -181,11 +198,11 @@ function lifeEntries(
     { kind: 'separator', id: 'leadership' },
     {
       kind: 'sub',
-      label: 'Step down',
+      label: 'Transfer leadership',
       icon: <UserMinus size={ICON} />,
       entries: [
         item({
-          label: 'To the most up-to-date',
+          label: 'To the most up-to-date follower',
           disabled: !leads,
           onSelect: () => void actions.stepDown(nodeId),
         }),
@@ -201,8 +218,8 @@ function lifeEntries(
     ...(canCampaign
       ? [
           item({
-            label: 'Campaign',
-            hint: hearsLeader ? 'refused while a leader is well' : 'start an election',
+            label: 'Start election',
+            hint: hearsLeader ? 'rejected while the leader is healthy' : 'without waiting for the timeout',
             icon: <Megaphone size={ICON} />,
             disabled: !running || leads,
             onSelect: () => void actions.campaign(nodeId),
@@ -230,7 +247,7 @@ function linkEntry(actions: Actions, { nodeId, peers, state }: NodeInMenu): Menu
       { kind: 'separator', id: 'isolate' },
       {
         kind: 'item',
-        label: 'To everyone',
+        label: 'To all nodes',
         hint: 'isolate',
         icon: <Ban size={ICON} />,
         disabled,

@@ -5,7 +5,7 @@ import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts
 import { Button } from '../../components/button.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { isEcho, sentenceOf } from '../../model/text/events.ts';
-import { milliseconds } from '../../model/text/format.ts';
+import { clockTime, milliseconds } from '../../model/text/format.ts';
 import { useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 
 /** What is older says nothing about the moment. */
@@ -29,14 +29,14 @@ export function PastHead() {
       ) : null}
       <div className="experiment-words">
         <p className="experiment-headline">
-          {news === undefined || ageMs > NEWS_MS ? 'This is the past' : newsWords(news)}
+          {news === undefined || ageMs > NEWS_MS ? `Replay, ${clockTime(at)}` : newsWords(news)}
         </p>
         <p className="text-dim">
           {ageMs > NEWS_MS
-            ? 'No event in the half minute before.'
+            ? 'No events in the previous 30 s'
             : ageMs < 0.1
-              ? 'At this very moment'
-              : `${milliseconds(ageMs)} before this moment`}
+              ? 'At this moment'
+              : `${milliseconds(ageMs)} earlier`}
         </p>
       </div>
     </div>

@@ -1,8 +1,7 @@
 // The messages between the nodes as they were at the moment that is shown. Live ones are flight-layer.tsx's.
 import type { TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
-import { linkStates } from '../../model/cluster/links.ts';
 import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
-import { useCluster, useTape, useView } from '../../store/panel-context.tsx';
+import { useCluster, useTape } from '../../store/panel-context.tsx';
 import { useMessages } from '../messages/use-messages.ts';
 import { messagesUnderWay } from './messages-in-flight.ts';
 import { placeSigns } from './sign.ts';
@@ -11,12 +10,6 @@ import { placeSigns } from './sign.ts';
 const LEGIBLE_MS = 700;
 /** Faster than this nobody reads anything. */
 const SPEED_MAX = 0.5;
-
-/** Whether messages are shown: the labels of links make room for them. */
-export function useShowsMessages(): boolean {
-  const isPast = useCluster((state) => state.pastAt !== null);
-  return useTape(({ speed }) => speed <= SPEED_MAX) && isPast;
-}
 
 export function PastMessages({ layout }: { layout: TopologyLayout }) {
   const at = useCluster((state) => state.pastAt);
@@ -30,24 +23,18 @@ function Messages({ at, speed, layout }: { at: number; speed: number; layout: To
   // Among many small cards they would cover what matters, and entries are seen to flow anyway.
   const isTight = layout.nodes.length > 3 && ['small', 'tiny'].includes(layout.card.density);
   const messages = isTight ? all.filter(({ type }) => !type.startsWith('AppendEntries')) : all;
-  const faulty = linkStates(useView(({ nodes }) => nodes)).filter(({ faults }) => faults.length > 0);
-  const labels = layout.links.flatMap(({ a, b, middle }) =>
-    faulty.some((link) => link.a === a && link.b === b) ? middle : [],
-  );
   return (
     <div className="topology-layer topology-signs" aria-hidden="true" data-testid="past-messages">
-      {placeSigns(messagesUnderWay(messages, at, legibleMs), layout, labels).map(
-        ({ message, words, x, y }) => (
-          <div
-            key={`${message.from} ${message.to}`}
-            className="flight"
-            data-filled={isAnswer(message)}
-            style={{ transform: `translate(${x}px, ${y}px)`, ['--sign' as string]: colourOf(message) }}
-          >
-            {words}
-          </div>
-        ),
-      )}
+      {placeSigns(messagesUnderWay(messages, at, legibleMs), layout).map(({ message, words, x, y }) => (
+        <div
+          key={`${message.from} ${message.to}`}
+          className="flight"
+          data-filled={isAnswer(message)}
+          style={{ transform: `translate(${x}px, ${y}px)`, ['--sign' as string]: colourOf(message) }}
+        >
+          {words}
+        </div>
+      ))}
     </div>
   );
 }

@@ -14,10 +14,10 @@ export function RemoveNode({ nodeId, onClose }: { nodeId: number; onClose: () =>
   const { refusal, details } = view === null ? { refusal: null, details: [] } : removalWords(view, nodeId);
   const confirmation = {
     title: `Remove ${name} from the cluster?`,
-    description: `It is taken out of the members${isOwn ? ', and then its process stops' : ''}. No key is lost.`,
+    description: `${name} leaves the cluster configuration${isOwn ? ', and its process stops' : ''}. No keys are lost.`,
     details,
     confirm: `Remove ${name}`,
-    cancel: `Keep ${name}`,
+    cancel: 'Cancel',
     onConfirm: () => void actions.removeNode(nodeId, deletes ? 'delete' : 'setAside'),
   };
   return (
@@ -25,7 +25,7 @@ export function RemoveNode({ nodeId, onClose }: { nodeId: number; onClose: () =>
       {isOwn ? (
         <label className="mt-4 flex items-center gap-2">
           <input type="checkbox" checked={deletes} onChange={(event) => setDeletes(event.target.checked)} />
-          <span>Delete its folder; otherwise it is set aside in the folder “removed”</span>
+          <span>Delete its data directory instead of moving it to “removed”</span>
         </label>
       ) : null}
     </Confirm>

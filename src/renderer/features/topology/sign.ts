@@ -1,62 +1,51 @@
-// How a message between two nodes is drawn on the stage.
-import { messageWords } from '../../../../engine/analysis/diagram/message-text.ts';
+// The labels of messages on the stage.
+import type { TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
 import {
+  type Box,
+  messagePath,
+  overlaps,
   type Point,
   pointAt,
   type Size,
   type TopologyLayout,
-  wordsPath,
 } from '../../model/cluster/topology-layout.ts';
-import { textWidth } from '../messages/paint-shapes.ts';
+import { count } from '../../model/text/format.ts';
 import type { MessageUnderWay } from './messages-in-flight.ts';
 
-/** What the message says; among many nodes or on a low stage only the first words of it, for which there is room. */
-export function signWords(
-  message: Parameters<typeof messageWords>[0],
-  { nodes, card }: TopologyLayout,
-): string {
-  const words = messageWords(message);
-  if (nodes.length <= 3 && card.isBare !== true) return words;
-  return message.type === 'PreVote' ? 'may I?' : (words.split(', ')[0] ?? words);
+/** Returns the name that the Raft paper uses for a request, or the outcome of a response. */
+export function signWords({ type, body }: Pick<TapeMessage, 'type' | 'body'>): string {
+  if (type === 'PreVoteResponse' || type === 'RequestVoteResponse') {
+    const outcome = body.voteGranted === undefined ? 'response' : body.voteGranted ? 'granted' : 'denied';
+    return `${type === 'PreVoteResponse' ? 'PreVote' : 'Vote'} ${outcome}`;
+  }
+  if (type !== 'AppendEntriesResponse') return type.replace(/Response$/, ' ack');
+  if (body.success === false) return 'rejected';
+  return body.matchIndex === undefined ? 'ack' : `ack ${count(Number(body.matchIndex))}`;
 }
 
-/** `.flight` in topology.css decides it. */
+/** Returns an upper estimate of the size of a `.flight` or `.link-label` element. */
 export function signSize(words: string): Size {
-  // Bold letters are a little wider.
-  return { width: textWidth(words, 11) * 1.07 + 17, height: 18 };
+  return { width: words.length * 6.4 + 20, height: 22 };
 }
-
-/** Of the label of a link that is cut. */
-const LABEL_WIDTH = 52;
 
 export interface PlacedSign extends Point, Pick<MessageUnderWay, 'message'> {
-  /** Empty where it is a dot. */
+  /** Empty if the message is drawn as a dot. */
   words: string;
 }
 
-/**
- * Where words would cover each other, the message that has come further keeps them, and the other one passes as a dot. So
- * does one that would cover any of `labels`, the middles of links that have something to say.
- */
-export function placeSigns(
-  messages: readonly MessageUnderWay[],
-  layout: TopologyLayout,
-  labels: readonly Point[],
-): PlacedSign[] {
+/** If two labels would overlap, the message that has traveled further keeps its label. */
+export function placeSigns(messages: readonly MessageUnderWay[], layout: TopologyLayout): PlacedSign[] {
   const placed: PlacedSign[] = [];
-  const taken = labels.map((middle) => ({ ...middle, width: LABEL_WIDTH }));
+  const taken: Box[] = [];
   for (const { message, share } of [...messages].sort((left, right) => right.share - left.share)) {
-    const words = `${message.lost ? '✕ ' : ''}${signWords(message, layout)}`;
+    const words = `${message.lost ? '✕ ' : ''}${signWords(message)}`;
     const size = signSize(words);
-    const path = wordsPath(layout, message, size);
-    if (path === null) continue;
-    const { x, y } = pointAt(path, share);
-    const isCovering = taken.some(
-      (other) =>
-        Math.abs(other.x - x) < (other.width + size.width) / 2 && Math.abs(other.y - y) < size.height,
-    );
-    if (!isCovering) taken.push({ x, y, width: size.width });
-    placed.push({ message, x, y, words: isCovering ? '' : words });
+    const route = messagePath(layout, message, size);
+    if (route === null) continue;
+    const box = { ...pointAt(route.path, share), ...size };
+    const isLabeled = route.fitsLabel && !taken.some((other) => overlaps(box, other));
+    if (isLabeled) taken.push(box);
+    placed.push({ message, x: box.x, y: box.y, words: isLabeled ? words : '' });
   }
   return placed;
 }

@@ -1,140 +1,72 @@
-// The nodes, the links and the messages between them, laid out in the space that there is.
-import { useCallback, useMemo, useRef, useState } from 'react';
-import { otherLeaderOf } from '../../../../engine/analysis/model/disagreement.ts';
+// The stage: the result strip, the nodes with their links and messages, and the cluster's key metrics.
+import { useMemo, useRef } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { SaveImageButton } from '../../components/save-image.tsx';
 import { useSize } from '../../components/use-size.ts';
-import { currentLeader } from '../../model/cluster/health.ts';
-import {
-  cutPairs,
-  type LinkState,
-  linkCondition,
-  linkStates,
-  reuseLinks,
-} from '../../model/cluster/links.ts';
-import { layoutTopology, type TopologyLayout } from '../../model/cluster/topology-layout.ts';
-import { nodeName } from '../../model/text/appearance.ts';
-import { sidesWords } from '../../model/text/partition.ts';
-import { useInterface, useTape, useView } from '../../store/panel-context.tsx';
+import { linkStates } from '../../model/cluster/links.ts';
+import { layoutTopology } from '../../model/cluster/topology-layout.ts';
+import { useCan, useCluster } from '../../store/panel-context.tsx';
+import { AttachedHead } from './attached-head.tsx';
+import { cardContent } from './card-content.ts';
+import { ClusterFigures } from './cluster-figures.tsx';
 import { FlightLayer } from './flight-layer.tsx';
-import { LaneFlow } from './lane-flow.tsx';
-import { LinkLines } from './link-lines.tsx';
-import { LinkMenu } from './link-menu.tsx';
-import { badgeOf, catchUpOf } from './member-text.ts';
+import { Links } from './links.tsx';
 import { NodeCard } from './node-card.tsx';
-import { PastMessages, useShowsMessages } from './past-messages.tsx';
-import { TopologyHead } from './topology-head.tsx';
+import { partitionSides } from './partition-sides.ts';
+import { PartitionWalls } from './partition-walls.tsx';
+import { PastHead } from './past-head.tsx';
+import { PastMessages } from './past-messages.tsx';
+import { ResultStrip } from './result-strip.tsx';
+import { useStageView } from './use-stage-view.ts';
 
 export function Topology() {
-  const ids = useView((view) => view.nodes.map(({ process }) => process.nodeId).join(' '));
+  const view = useStageView();
+  const isPast = useCluster(({ pastAt }) => pastAt !== null);
+  const canKill = useCan('processes');
+  const section = useRef<HTMLElement>(null);
   const { ref, size } = useSize<HTMLDivElement>();
-  const nodeIds = useMemo(() => (ids === '' ? [] : ids.split(' ').map(Number)), [ids]);
-  const layout = useMemo(() => layoutTopology(nodeIds, size), [nodeIds, size]);
+  const links = linkStates(view.nodes);
+  const ids = useStable(view.nodes.map(({ process }) => process.nodeId));
+  const sides = useStable(partitionSides(view, links));
+  const layout = useMemo(() => layoutTopology(ids, size, sides), [ids, size, sides]);
+  const peers = useMemo(() => new Map(ids.map((id) => [id, ids.filter((other) => other !== id)])), [ids]);
+  const walledPeers = (id: NodeId) => sides.filter((side) => !side.includes(id)).flat();
   return (
-    <section className="topology" aria-label="Topology">
-      <TopologyHead />
+    <section ref={section} className="topology" aria-label="Topology" data-past={isPast}>
+      <div className="topology-head">
+        {isPast ? <PastHead /> : canKill ? <ResultStrip view={view} sides={sides} /> : <AttachedHead />}
+      </div>
       <div ref={ref} className="topology-stage">
-        <Links layout={layout} width={size.width} height={size.height} />
+        <PartitionWalls view={view} sides={sides} layout={layout} />
+        <Links view={view} states={links} layout={layout} />
         <FlightLayer layout={layout} />
         <PastMessages layout={layout} />
-        <Nodes layout={layout} nodeIds={nodeIds} />
+        {view.nodes.map((node) => {
+          const { nodeId } = node.process;
+          const placed = layout.nodes.find(({ id }) => id === nodeId);
+          return placed === undefined ? null : (
+            <NodeCard
+              key={nodeId}
+              node={node}
+              content={cardContent(view, node)}
+              peers={peers.get(nodeId) ?? []}
+              walledPeers={walledPeers(nodeId)}
+              center={placed.center}
+              card={layout.card}
+            />
+          );
+        })}
+      </div>
+      <div className="topology-foot">
+        <ClusterFigures view={view} />
+        <SaveImageButton target={section} subject="stage" />
       </div>
     </section>
   );
 }
 
-/** Each other round trip makes the browser draw the window again: all of them change together. */
-const ROUND_TRIPS_MS = 1000;
-
-function useLinkStates(): readonly LinkState[] {
-  const view = useView((current) => current);
-  const previous = useRef<readonly LinkState[]>([]);
-  const changedAt = useRef(0);
-  return useMemo(() => {
-    const isSoon = Math.abs(view.at - changedAt.current) < ROUND_TRIPS_MS;
-    if (!isSoon) changedAt.current = view.at;
-    previous.current = reuseLinks(previous.current, linkStates(view.nodes), isSoon);
-    return previous.current;
-  }, [view]);
-}
-
-function Links({ layout, width, height }: { layout: TopologyLayout; width: number; height: number }) {
-  const states = useLinkStates();
-  const showsMessages = useShowsMessages();
-  const isStill = useTape(({ at, plays }) => at !== null && !plays);
-  const leaderId = useView((view) => currentLeader(view)?.process.nodeId ?? 0);
-  const [open, setOpen] = useState<string | null>(null);
-  const onOpenChange = useCallback((key: string, next: boolean) => setOpen(next ? key : null), []);
-  const placed = layout.links.flatMap((place) => {
-    const link = states.find(({ a, b }) => a === place.a && b === place.b);
-    return link === undefined ? [] : [{ key: `${place.a}-${place.b}`, place, link }];
-  });
-  const isCrowded = layout.links.some((link) => link.isCrowded);
-  // The cuts of a partition cross everything that still works: they are drawn faintly, and without labels.
-  const isSplit = isCrowded && sidesWords(cutPairs(states)) !== null;
-  const isFaint = (link: LinkState) => isSplit && linkCondition(link) === 'cut';
-  return (
-    <>
-      <svg className="topology-links" width={width} height={height} aria-hidden="true">
-        {placed.map(({ key, place, link }) => (
-          <LinkLines key={key} link={link} placed={place} isFaint={isFaint(link)} onPick={setOpen} />
-        ))}
-      </svg>
-      <div className="topology-layer" data-still={isStill}>
-        {placed
-          .filter(({ link }) => link.runs.a && link.runs.b)
-          .flatMap(({ key, place, link }) => [
-            <LaneFlow key={`${key} forward`} lane={link.forward} path={place.forward} />,
-            <LaneFlow key={`${key} backward`} lane={link.backward} path={place.backward} />,
-          ])}
-      </div>
-      {placed.map(({ key, place, link }) => (
-        <LinkMenu
-          key={key}
-          link={link}
-          middle={place.middle}
-          brief={layout.card.density !== 'full'}
-          crowded={isCrowded}
-          unseen={isFaint(link)}
-          quiet={
-            showsMessages ||
-            isCrowded ||
-            (layout.nodes.length > 3 && place.a !== leaderId && place.b !== leaderId)
-          }
-          open={open === key}
-          onOpenChange={onOpenChange}
-        />
-      ))}
-    </>
-  );
-}
-
-function Nodes({ layout, nodeIds }: { layout: TopologyLayout; nodeIds: readonly NodeId[] }) {
-  const selected = useInterface((state) => state.selectedNode);
-  const peers = useMemo(
-    () => new Map(nodeIds.map((id) => [id, nodeIds.filter((other) => other !== id)])),
-    [nodeIds],
-  );
-  const view = useView((current) => current);
-  return layout.nodes.map(({ id, center }) => {
-    const node = view.nodes.find(({ process }) => process.nodeId === id);
-    if (node === undefined) return null;
-    const change = view.changes.find(({ nodeId }) => nodeId === id) ?? null;
-    const catchUp = catchUpOf(view, id);
-    return (
-      <NodeCard
-        key={id}
-        node={node}
-        name={nodeName(id)}
-        peers={peers.get(id) ?? []}
-        center={center}
-        card={layout.card}
-        selected={selected === id}
-        badge={badgeOf(view, node)}
-        otherLeader={otherLeaderOf(view, node)}
-        change={change}
-        catchUpShare={catchUp?.share ?? null}
-        catchUpWords={catchUp?.words ?? null}
-      />
-    );
-  });
+/** Returns the same object for as long as its JSON is the same. */
+function useStable<T>(value: T): T {
+  const json = JSON.stringify(value);
+  return useMemo(() => JSON.parse(json) as T, [json]);
 }

@@ -91,29 +91,6 @@ function hasProcess({ process }: NodeView): boolean {
   return process.state === 'running' || process.state === 'paused';
 }
 
-/** Smaller changes of a round trip are not shown. A share of the value before. */
-const ROUND_TRIP_CHANGE_MIN = 0.3;
-
-/**
- * `next`, with every link that did not change as the object it was in `previous`. `keepsFigures`: other round trips are
- * not shown yet.
- */
-export function reuseLinks(
-  previous: readonly LinkState[],
-  next: readonly LinkState[],
-  keepsFigures = false,
-): readonly LinkState[] {
-  return next.map((link) => {
-    const old = previous.find(({ a, b }) => a === link.a && b === link.b);
-    if (old === undefined) return link;
-    const [was, is] = [old.roundTripMs, link.roundTripMs];
-    const isKept =
-      was !== null && is !== null && (keepsFigures || Math.abs(is - was) < was * ROUND_TRIP_CHANGE_MIN);
-    const same = isKept ? { ...link, roundTripMs: was } : link;
-    return JSON.stringify(old) === JSON.stringify(same) ? old : link;
-  });
-}
-
 function isConnected(node: NodeView, peer: NodeId): boolean {
   if (node.process.state !== 'running') return false;
   // Simulated nodes and those of other programs do not report their links, and etcd does only in its metrics.

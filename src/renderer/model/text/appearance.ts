@@ -31,13 +31,13 @@ export const APPEARANCE_STYLES: Record<Appearance, AppearanceStyle> = {
   leader: { word: 'Leader', letter: 'L', shape: 'hexagon', colour: 'var(--leader)' },
   follower: { word: 'Follower', letter: 'F', shape: 'circle', colour: 'var(--follower)' },
   learner: { word: 'Learner', letter: 'n', shape: 'ring', colour: 'var(--follower)' },
-  outside: { word: 'No member', letter: '·', shape: 'ring', colour: 'var(--paused)' },
+  outside: { word: 'Non-member', letter: '·', shape: 'ring', colour: 'var(--paused)' },
   preCandidate: { word: 'Pre-candidate', letter: 'P', shape: 'diamond', colour: 'var(--pre-candidate)' },
   candidate: { word: 'Candidate', letter: 'C', shape: 'triangle', colour: 'var(--candidate)' },
   paused: { word: 'Paused', letter: 'Z', shape: 'square', colour: 'var(--paused)' },
-  crashed: { word: 'Dead', letter: 'X', shape: 'cross', colour: 'var(--dead)' },
+  crashed: { word: 'Down', letter: 'X', shape: 'cross', colour: 'var(--dead)' },
   stopped: { word: 'Stopped', letter: 'X', shape: 'cross', colour: 'var(--paused)' },
-  unreachable: { word: 'No answer', letter: '?', shape: 'cross', colour: 'var(--paused)' },
+  unreachable: { word: 'Unreachable', letter: '?', shape: 'cross', colour: 'var(--paused)' },
   starting: { word: 'Starting', letter: '…', shape: 'ring', colour: 'var(--paused)' },
 };
 

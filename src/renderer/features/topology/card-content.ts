@@ -1,0 +1,134 @@
+// Computes the metrics and the vote tally that a node's card shows.
+import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { otherLeaderOf } from '../../../../engine/analysis/model/disagreement.ts';
+import { membersOf } from '../../../../engine/analysis/model/membership.ts';
+import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
+import { type ProcessView, WIPED } from '../../../../engine/protocol/control/process-view.ts';
+import { currentLeader } from '../../model/cluster/health.ts';
+import { briefName, isDown } from '../../model/text/appearance.ts';
+import { count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
+import { badgeOf, catchUpOf, stageWords } from './member-text.ts';
+
+export interface Metric {
+  label: string;
+  value: string;
+  isBad?: boolean;
+}
+
+export interface Tally {
+  granted: number;
+  voters: number;
+  kind: 'preVote' | 'vote' | 'won';
+}
+
+export interface CardContent {
+  /** The commit index; the lag or the write rate; the fsync time or the cause of a crash. */
+  metrics: readonly [Metric, Metric, Metric];
+  tally: Tally | null;
+  isStaleLeader: boolean;
+  /** Set if the node follows no leader, or a leader other than the cluster's. */
+  disagreement: string | null;
+  /** Set if the node is not an ordinary voter. */
+  membership: string | null;
+  /** The reason why a membership change failed. */
+  failure: string | null;
+  catchUp: { share: number; words: string } | null;
+}
+
+/** An election takes milliseconds, so the winner's tally stays for this long. */
+const TALLY_MS = 6000;
+const SLOW_SYNC_MS = 100;
+const HIGH_LAG_ENTRIES = 50;
+
+export function cardContent(view: ClusterView, node: NodeView): CardContent {
+  const { nodeId } = node.process;
+  const leader = currentLeader(view);
+  const status = node.status ?? node.lastWords;
+  const commit = status === null ? undefined : reportedFigures(status).commitIndex;
+  const change = view.changes.find((each) => each.nodeId === nodeId);
+  const other = otherLeaderOf(view, node);
+  const isStaleLeader = node.status?.raft.role === 'leader' && leader !== null && leader !== node;
+  return {
+    metrics: [
+      { label: 'Commit', value: commit === undefined ? UNKNOWN : fitted(commit) },
+      leader === node ? writeRate(view) : lagOf(node, leader, commit),
+      isDown(node) ? { label: 'Cause', value: causeOf(node.process) } : syncTime(node),
+    ],
+    tally: tallyOf(view, node),
+    isStaleLeader,
+    disagreement:
+      other === null || other === nodeId ? null : other === 0 ? 'no leader' : `follows ${briefName(other)}`,
+    membership: change?.failure === null ? stageWords(change) : badgeOf(view, node),
+    failure: change?.failure ?? null,
+    catchUp: isDown(node) ? null : catchUpOf(view, nodeId),
+  };
+}
+
+function fitted(value: number): string {
+  return value < 1_000_000 ? count(value) : shortCount(value);
+}
+
+function writeRate({ samples, at }: ClusterView): Metric {
+  const recent = samples.slice(-40).filter((sample) => at - sample.at < 1500);
+  const durationMs = recent.reduce((sum, { intervalMs }) => sum + intervalMs, 0);
+  const weighted = recent.reduce(
+    (sum, { writesPerSecond, intervalMs }) => sum + writesPerSecond * intervalMs,
+    0,
+  );
+  return { label: 'Writes/s', value: durationMs === 0 ? UNKNOWN : count(weighted / durationMs) };
+}
+
+function lagOf(node: NodeView, leader: NodeView | null, commit: number | undefined): Metric {
+  const raft = leader?.status?.raft;
+  const progress = raft?.progress.find(({ id }) => id === node.process.nodeId);
+  // A new leader has no match index for a node that it has not reached yet.
+  const lag =
+    progress !== undefined && progress.matchIndex > 0
+      ? progress.lagEntries
+      : raft === undefined || commit === undefined
+        ? null
+        : Math.max(0, raft.commitIndex - commit);
+  return { label: 'Lag', value: lag === null ? UNKNOWN : fitted(lag), isBad: (lag ?? 0) >= HIGH_LAG_ENTRIES };
+}
+
+function syncTime({ status }: NodeView): Metric {
+  const { syncP50Ms = 0, syncInFlightMs = 0 } = status?.disk ?? {};
+  const ms = syncInFlightMs > SLOW_SYNC_MS ? Math.max(syncInFlightMs, syncP50Ms) : syncP50Ms;
+  const value = ms >= 0.1 && ms < 10 ? `${ms.toFixed(1)} ms` : latency(ms);
+  return { label: 'fsync', value, isBad: ms > SLOW_SYNC_MS };
+}
+
+const EXIT_CAUSES: Readonly<Record<number, string>> = {
+  0: 'Shutdown',
+  2: 'Bad config',
+  70: 'Assertion',
+  74: 'Disk error',
+  75: 'Power cut',
+};
+
+/** Names the cause in at most two words. The inspector has the full message. */
+function causeOf({ exit, state }: ProcessView): string {
+  if (state === 'unreachable') return 'Unknown';
+  if (exit === null) return state === 'stopped' ? 'Shutdown' : 'Unknown';
+  if (exit.reason === WIPED) return 'Wiped';
+  if (/power/i.test(exit.reason)) return 'Power cut';
+  if (exit.signal !== null) return exit.signal;
+  return exit.code === null ? 'Unknown' : (EXIT_CAUSES[exit.code] ?? `Exit ${exit.code}`);
+}
+
+function tallyOf(view: ClusterView, { process, status }: NodeView): Tally | null {
+  if (status === null || process.state !== 'running') return null;
+  const { role, votes, currentTerm } = status.raft;
+  if (role === 'follower') return null;
+  const voters = membersOf(view).voters.length;
+  if (role !== 'leader') {
+    const granted = votes.filter((vote) => vote.granted).length;
+    return granted === 0 ? null : { granted, voters, kind: role === 'candidate' ? 'vote' : 'preVote' };
+  }
+  const won = view.feed.findLast((item) => item.source === 'node' && item.event.type === 'leaderElected');
+  if (won?.source !== 'node' || won.event.type !== 'leaderElected') return null;
+  const isRecent = won.event.term === currentTerm && view.at - won.at < TALLY_MS;
+  return isRecent && won.event.votes.length > 0
+    ? { granted: won.event.votes.length, voters, kind: 'won' }
+    : null;
+}

@@ -1,0 +1,95 @@
+// The inspector of a link: its traffic in each direction, and its faults.
+import { useState } from 'react';
+import { linkEffectWords } from '../../../../engine/protocol/control/faults.ts';
+import { AskNumber, type NumberQuestion } from '../../components/ask-number.tsx';
+import { Button } from '../../components/button.tsx';
+import { InInspector } from '../../components/inspector-slot.tsx';
+import type { MenuEntry } from '../../components/menu.tsx';
+import type { LinkState } from '../../model/cluster/links.ts';
+import { type LaneTraffic, SILENT } from '../../model/cluster/traffic.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { count, milliseconds } from '../../model/text/format.ts';
+import { useCan, usePanel } from '../../store/panel-context.tsx';
+import { linkEntries } from './link-menu.tsx';
+
+const RATES: readonly (readonly [string, keyof LaneTraffic])[] = [
+  ['AppendEntries/s', 'appendsPerSecond'],
+  ['Acks/s', 'acknowledgementsPerSecond'],
+  ['Heartbeats/s', 'heartbeatsPerSecond'],
+  ['Entries/s', 'entriesPerSecond'],
+  ['Bytes/s', 'bytesPerSecond'],
+  ['Dropped/s', 'droppedPerSecond'],
+];
+
+export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () => void }) {
+  const { actions, activity } = usePanel();
+  const canBreak = useCan('links');
+  const canLose = useCan('loss');
+  const [question, ask] = useState<NumberQuestion | null>(null);
+  const lanes = [link.forward, link.backward];
+  const entries = canBreak ? linkEntries({ actions, link, canLose, ask }) : [];
+  const roundTrip = link.roundTripMs === null ? '' : `, round-trip time ${milliseconds(link.roundTripMs)}`;
+  return (
+    <InInspector title={`Link ${nodeName(link.a)}–${nodeName(link.b)}`} onClose={onClose}>
+      <div className="grid gap-2.5">
+        <p className="text-dim">{link.connected ? `Connected${roundTrip}` : 'Not connected'}</p>
+        <Buttons entries={entries} />
+        {entries.map((entry) =>
+          entry.kind === 'sub' ? (
+            <fieldset key={entry.label}>
+              <legend className="eyebrow">{entry.label}</legend>
+              <Buttons entries={entry.entries} />
+            </fieldset>
+          ) : null,
+        )}
+        <table className="link-rates">
+          <thead>
+            <tr>
+              <th>Direction</th>
+              {lanes.map(({ from, to }) => (
+                <th key={from}>{`${nodeName(from)} → ${nodeName(to)}`}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            <tr>
+              <th>Faults</th>
+              {lanes.map(({ from, effects }) => (
+                <td key={from}>{effects.map(linkEffectWords).join(', ') || 'none'}</td>
+              ))}
+            </tr>
+            {RATES.map(([label, field]) => (
+              <tr key={field}>
+                <th>{label}</th>
+                {lanes.map(({ from, to }) => (
+                  <td key={from}>{count((activity.getState()[from]?.lanes.get(to) ?? SILENT)[field])}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+      {question === null ? null : <AskNumber question={question} onClose={() => ask(null)} />}
+    </InInspector>
+  );
+}
+
+function Buttons({ entries }: { entries: readonly MenuEntry[] }) {
+  return (
+    <div className="flex flex-wrap gap-1.5">
+      {entries.map((entry) =>
+        entry.kind === 'item' ? (
+          <Button
+            key={entry.label}
+            size="small"
+            kind={entry.tone ?? 'plain'}
+            disabled={entry.disabled}
+            onClick={entry.onSelect}
+          >
+            {entry.label}
+          </Button>
+        ) : null,
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,189 @@
+// The links between the nodes. Each has one label, which shrinks to a dot if it would cover anything.
+import { ArrowRight, Scissors } from 'lucide-react';
+import { memo, useRef, useState } from 'react';
+import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { type LinkCondition, type LinkState, linkCondition } from '../../model/cluster/links.ts';
+import {
+  type Box,
+  type PlacedLink,
+  placeLabel,
+  pointAt,
+  type TopologyLayout,
+} from '../../model/cluster/topology-layout.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { usePanel } from '../../store/panel-context.tsx';
+import { LinkDetails } from './link-details.tsx';
+import { type LinkSummary, summarizeLink } from './link-summary.ts';
+import { signSize } from './sign.ts';
+
+const PRIORITY: readonly LinkSummary['kind'][] = ['fault', 'entries', 'heartbeat', 'idle'];
+const ICON_WIDTH = 14;
+const DOT = { width: 24, height: 24 };
+
+interface DrawnLink {
+  id: string;
+  link: LinkState;
+  place: PlacedLink;
+  summary: LinkSummary;
+}
+
+export function Links({
+  view,
+  states,
+  layout,
+}: {
+  view: ClusterView;
+  states: readonly LinkState[];
+  layout: TopologyLayout;
+}) {
+  const activity = usePanel().activity.getState();
+  const [selected, select] = useState<string | null>(null);
+  const rates = useRef(new Map<string, number>());
+  const leaders = view.nodes.flatMap(({ process, status }) =>
+    status?.raft.role === 'leader' ? process.nodeId : [],
+  );
+  const drawn = states.flatMap((link): DrawnLink[] => {
+    const place = layout.links.find(({ a, b }) => a === link.a && b === link.b);
+    if (place === undefined) return [];
+    const id = `${link.a}-${link.b}`;
+    const summary = summarizeLink(link, { leaders, activity, shownRate: rates.current.get(id) ?? 0 });
+    rates.current.set(id, summary.rate);
+    return [{ id, link, place, summary }];
+  });
+  const labels = placeLabels(drawn, layout);
+  const inspected = drawn.find(({ id }) => id === selected)?.link;
+  return (
+    <>
+      <svg className="topology-layer" width="100%" height="100%" aria-hidden="true">
+        {drawn.map((each) =>
+          each.place.crossesWall ? null : (
+            <Line key={each.id} {...each} isSelected={each.id === selected} onSelect={select} />
+          ),
+        )}
+      </svg>
+      {drawn.map(({ id, link, place, summary }) => {
+        const { start, end } = place.path;
+        const angle = Math.atan2(end.y - start.y, end.x - start.x) + (summary.from === link.b ? Math.PI : 0);
+        const { x, y, text } = labels.get(id) ?? { ...pointAt(place.path, 0.5), text: null };
+        return (
+          <Label
+            key={id}
+            id={id}
+            name={`Link ${nodeName(link.a)}–${nodeName(link.b)}: ${summary.texts[0]}`}
+            text={text}
+            kind={summary.kind}
+            condition={linkCondition(link)}
+            isHidden={place.crossesWall}
+            angle={summary.from === null ? null : angle}
+            x={Math.round(x)}
+            y={Math.round(y)}
+            onSelect={select}
+          />
+        );
+      })}
+      {inspected === undefined ? null : <LinkDetails link={inspected} onClose={() => select(null)} />}
+    </>
+  );
+}
+
+function placeLabels(
+  links: readonly DrawnLink[],
+  layout: TopologyLayout,
+): Map<string, Box & { text: string | null }> {
+  const labels = new Map<string, Box & { text: string | null }>();
+  const rank = ({ summary }: DrawnLink) => PRIORITY.indexOf(summary.kind);
+  const visible = links.filter(({ place }) => !place.crossesWall);
+  for (const { id, place, summary } of visible.sort((left, right) => rank(left) - rank(right))) {
+    for (const text of [...(summary.kind === 'idle' ? [] : summary.texts), null]) {
+      // Every rate gets the same room, so that labels do not move when it changes.
+      const size = text === null ? DOT : signSize(text.replace(/[\d.]+k?\/s/, '000/s'));
+      const width = size.width + (text === null ? 0 : ICON_WIDTH);
+      const box = placeLabel(layout, place.path, { width, height: 24 }, [...labels.values()]);
+      if (box === null) continue;
+      labels.set(id, { ...box, text });
+      break;
+    }
+  }
+  return labels;
+}
+
+function Line({
+  id,
+  link,
+  place,
+  summary,
+  isSelected,
+  onSelect,
+}: DrawnLink & { isSelected: boolean; onSelect: (id: string) => void }) {
+  const { start, bend, end } = place.path;
+  const points = [start, ...(bend === undefined ? [] : [bend]), end].map(({ x, y }) => `${x},${y}`).join(' ');
+  const { stroke, width, dash } = strokeOf(link, summary);
+  return (
+    <g className="link" data-selected={isSelected}>
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: this widens the pointer target; the label is the button. */}
+      <polyline className="link-target" points={points} fill="none" onClick={() => onSelect(id)} />
+      <polyline points={points} fill="none" style={{ stroke }} strokeWidth={width} strokeDasharray={dash} />
+    </g>
+  );
+}
+
+function strokeOf(link: LinkState, { kind }: LinkSummary): { stroke: string; width: number; dash?: string } {
+  const condition = linkCondition(link);
+  if (condition === 'faulty') return { stroke: 'var(--warn)', width: 1.5, dash: '8 4' };
+  if (condition !== 'whole') return { stroke: 'var(--bad)', width: 1.5, dash: '5 6' };
+  if (!link.runs.a || !link.runs.b || !link.connected)
+    return { stroke: 'var(--line-strong)', width: 1.25, dash: '2 6' };
+  if (kind === 'idle') return { stroke: 'var(--line-strong)', width: 1 };
+  return { stroke: 'var(--leader)', width: kind === 'entries' ? 2 : 1.25 };
+}
+
+interface LabelProps {
+  id: string;
+  name: string;
+  /** Null draws a dot. */
+  text: string | null;
+  kind: LinkSummary['kind'];
+  condition: LinkCondition;
+  /** The label appears only when it has the keyboard focus. */
+  isHidden: boolean;
+  /** The direction of the messages, in radians. */
+  angle: number | null;
+  x: number;
+  y: number;
+  onSelect: (id: string) => void;
+}
+
+const Label = memo(function Label({
+  id,
+  name,
+  text,
+  kind,
+  condition,
+  isHidden,
+  angle,
+  x,
+  y,
+  onSelect,
+}: LabelProps) {
+  return (
+    <button
+      type="button"
+      className="link-label"
+      aria-label={name}
+      title={name}
+      data-testid={`link-${id}`}
+      data-kind={kind}
+      data-condition={condition}
+      data-hidden={isHidden}
+      style={{ left: x, top: y }}
+      onClick={() => onSelect(id)}
+      onContextMenu={() => onSelect(id)}
+    >
+      {text !== null && (condition === 'cut' || condition === 'halfCut') ? <Scissors size={11} /> : null}
+      {text}
+      {text === null || angle === null ? null : (
+        <ArrowRight size={11} strokeWidth={2.5} style={{ rotate: `${angle}rad` }} />
+      )}
+    </button>
+  );
+});

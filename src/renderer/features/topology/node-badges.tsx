@@ -1,0 +1,140 @@
+// The badges on the top edge of a node's card.
+import { Play, X } from 'lucide-react';
+import type { ReactNode } from 'react';
+import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { diskFaultName, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import { useToldFaults } from '../../components/use-told-faults.ts';
+import { alarmWords } from '../../model/text/alarms.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { linkFaultName, linkFaultWords } from '../../model/text/faults.ts';
+import { useActions, useCan, useCanOn } from '../../store/panel-context.tsx';
+import type { CardContent, Tally } from './card-content.ts';
+
+export interface NodeBadgesProps {
+  node: NodeView;
+  content: CardContent;
+  /** The peers behind a partition wall. The wall already shows that the links to them are cut. */
+  walledPeers: readonly NodeId[];
+}
+
+/** Shows the node's faults and its most important state. */
+export function NodeBadges({ node, content, walledPeers }: NodeBadgesProps) {
+  const actions = useActions();
+  const { nodeId, state } = node.process;
+  const canRemove = useCan('links');
+  const canResume = useCanOn(nodeId, 'processes') && state === 'paused';
+  const recorded = useToldFaults().flatMap((fault) => (fault.nodeId === nodeId ? fault.text : []));
+  const links = node.links.filter(({ peer, effect }) => effect.kind !== 'cut' || !walledPeers.includes(peer));
+  const names = [...recorded, ...node.disk.map(diskFaultName), ...links.map(linkFaultName)];
+  const details = [...recorded, ...node.disk.map(diskFaultWords), ...links.map(linkFaultWords)].join('; ');
+  const remove = (): void => {
+    for (const { id } of [...node.disk, ...links]) void actions.removeFault(nodeId, id);
+  };
+  return (
+    <div className="node-badges">
+      {canResume ? (
+        <button
+          type="button"
+          className="chip"
+          data-tone="info"
+          aria-label={`Resume ${nodeName(nodeId)}`}
+          onClick={() => void actions.resume(nodeId)}
+        >
+          <Play size={10} /> Resume
+        </button>
+      ) : (
+        <StateBadge node={node} content={content} hasFault={names.length > 0} />
+      )}
+      {names.length === 0 ? null : (
+        <Badge
+          tone="warn"
+          text={names.length === 1 ? (names[0] ?? '') : `${names.length} faults`}
+          title={details}
+        >
+          {canRemove ? (
+            <button
+              type="button"
+              className="badge-remove"
+              aria-label={`Remove from ${nodeName(nodeId)}: ${details}`}
+              onClick={remove}
+            >
+              <X size={11} strokeWidth={2.5} />
+            </button>
+          ) : null}
+        </Badge>
+      )}
+    </div>
+  );
+}
+
+function StateBadge({
+  node,
+  content,
+  hasFault,
+}: Omit<NodeBadgesProps, 'walledPeers'> & { hasFault: boolean }) {
+  const { tally, isStaleLeader, failure, membership, disagreement } = content;
+  const alarms = node.status?.alarms ?? [];
+  // The badge of the injected fault already explains a disk alarm.
+  const alarm = alarms.find(
+    (each) => each !== 'noQuorum' && !(node.disk.length > 0 && (each === 'noSpace' || each === 'diskHung')),
+  );
+  if (failure !== null) return <Badge tone="bad" text="change failed" title={failure} />;
+  if (isStaleLeader)
+    return <Badge tone="bad" text="stale leader" title="Another node is the leader of a newer term." />;
+  if (alarm !== undefined) {
+    return (
+      <Badge
+        tone="bad"
+        text={alarm === 'refetching' ? 'repairing log' : alarmWords(alarm)}
+        title={alarms.map(alarmWords).join('; ')}
+      />
+    );
+  }
+  if (tally !== null) return <VoteTally {...tally} isBrief={hasFault} />;
+  if (alarms.includes('noQuorum') && node.status?.raft.leaderId === 0) {
+    return <Badge tone="bad" text="no leader" title={alarmWords('noQuorum')} />;
+  }
+  if (membership !== null) return <Badge tone="info" text={membership} title={membership} />;
+  if (disagreement === null) return null;
+  return (
+    <span className="node-disagrees">
+      <Badge tone="warn" text={disagreement} title="This node does not follow the current leader." />
+    </span>
+  );
+}
+
+function Badge({
+  tone,
+  text,
+  title,
+  children,
+}: {
+  tone: 'bad' | 'warn' | 'info';
+  text: string;
+  title: string;
+  children?: ReactNode;
+}) {
+  return (
+    <span className="chip" data-tone={tone} title={title}>
+      <span className="truncate">{text}</span>
+      {children}
+    </span>
+  );
+}
+
+function VoteTally({ granted, voters, kind, isBrief }: Tally & { isBrief: boolean }) {
+  const text = `${granted} of ${voters} ${kind === 'preVote' ? 'pre-votes' : 'votes'}`;
+  return (
+    <span className="chip node-tally" data-testid="vote-tally" data-kind={kind} title={text}>
+      {isBrief ? null : (
+        <span className="tally-dots" aria-hidden="true">
+          {Array.from({ length: voters }, (_, seat) => seat).map((seat) => (
+            <i key={seat} data-granted={seat < granted} />
+          ))}
+        </span>
+      )}
+      {isBrief ? `${granted}/${voters}` : text}
+    </span>
+  );
+}

@@ -1,0 +1,63 @@
+// The sides of a partition and the walls between them.
+import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { linkStates } from '../../model/cluster/links.ts';
+import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
+import type { Actions } from '../../store/actions.ts';
+import { useActions, useCan } from '../../store/panel-context.tsx';
+import { quorumOf, type Sides } from './partition-sides.ts';
+
+/** Removes every cut. Other faults stay, and nodes that are down stay down. */
+export async function healCuts(actions: Actions, view: Pick<ClusterView, 'nodes'>): Promise<void> {
+  const cuts = linkStates(view.nodes).flatMap(({ faults }) =>
+    faults.filter(({ fault }) => fault.effect.kind === 'cut'),
+  );
+  const [first, ...others] = cuts.map(
+    ({ nodeId, fault }) =>
+      () =>
+        actions.removeFault(nodeId, fault.id),
+  );
+  // If the first request is rejected, as during a replay, one notice is enough.
+  if (await first?.()) await Promise.all(others.map((remove) => remove()));
+}
+
+export function PartitionWalls({
+  view,
+  sides,
+  layout,
+}: {
+  view: ClusterView;
+  sides: Sides;
+  layout: TopologyLayout;
+}) {
+  const actions = useActions();
+  const canHeal = useCan('links');
+  const isRoomy = layout.card.density === 'full' || layout.card.density === 'compact';
+  return layout.columns.map((column, position) => {
+    const side = sides[position] ?? [];
+    const { name, up, voters, hasQuorum } = quorumOf(view, side);
+    const next = layout.columns[position + 1];
+    return (
+      <div key={side.join()}>
+        <div className="partition-side" data-testid="partition-side" data-quorum={hasQuorum} style={column}>
+          <p>
+            <span className="partition-name">{name} · </span>
+            {up} of {voters} · {hasQuorum ? 'has a quorum' : 'no quorum'}
+          </p>
+        </div>
+        {next === undefined ? null : (
+          <div
+            className="partition-wall"
+            data-testid="partition-wall"
+            style={{ left: (column.left + column.width + next.left) / 2 }}
+          >
+            {canHeal ? (
+              <button type="button" aria-label="Heal partition" onClick={() => void healCuts(actions, view)}>
+                {isRoomy ? 'Heal partition' : 'Heal'}
+              </button>
+            ) : null}
+          </div>
+        )}
+      </div>
+    );
+  });
+}
