@@ -7,7 +7,7 @@ import { LoadPopover } from '../../../src/renderer/features/load/load-popover.ts
 import { CommandPalette } from '../../../src/renderer/features/top-bar/command-palette.tsx';
 import { ResetDialog, ShortcutsDialog } from '../../../src/renderer/features/top-bar/dialogs.tsx';
 import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
-import { TopologyHead } from '../../../src/renderer/features/topology/topology-head.tsx';
+import { FaultControls } from '../../../src/renderer/features/topology/fault-controls.tsx';
 import { Drawer } from '../../../src/renderer/features/workspace/drawer.tsx';
 import type { Question } from '../../../src/renderer/model/why/explanation.ts';
 import type { InterfaceStore } from '../../../src/renderer/store/interface-store.ts';
@@ -23,7 +23,7 @@ function Keyboard() {
   return (
     <Tooltip.Provider>
       <LoadPopover />
-      <TopologyHead />
+      <FaultControls />
       <MenuButton label="A menu" entries={[{ kind: 'item', label: 'Save', onSelect: () => {} }]}>
         <button type="button">Menu</button>
       </MenuButton>
@@ -54,7 +54,7 @@ const touched = (bridge: MemoryBridge) => bridge.calls.filter(({ channel }) => !
 
 test.each([
   ['nothing', () => {}],
-  ['a button', () => screen.getByText('Add node').focus()],
+  ['a button', () => screen.getByText('Kill leader').focus()],
   ['a scrolling list', () => screen.getByTestId('console-output').focus()],
   ['another tab', () => fireEvent.mouseDown(tab('Events'))],
 ])(

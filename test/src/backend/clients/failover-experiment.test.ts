@@ -96,12 +96,14 @@ test('it says who leads, for how long writes stopped, and that nothing was lost;
   const { runner, keys, remarks, ended, view } = sampleCluster();
   keys.set('mine', 'stays');
   runner.start();
-  expect(() => runner.start()).toThrow('being killed already');
+  expect(() => runner.start()).toThrow('already running');
   await ended();
   const { experiment } = view();
   expect(experiment).toMatchObject({ stage: 'done', victim: 1, successor: 2, writesStoppedMs: 71, lost: 0 });
   expect(experiment?.stage === 'done' && experiment.acknowledged).toBeGreaterThan(10);
-  expect(remarks).toEqual([expect.stringMatching(/^n2 took over\. Nothing acknowledged was lost\. Writes /)]);
+  expect(remarks).toEqual([
+    expect.stringMatching(/^n2 took over as leader\. (\d+) of \1 acknowledged writes verified\. Writes /),
+  ]);
   expect([...keys]).toEqual([['mine', 'stays']]);
 });
 
@@ -165,8 +167,11 @@ test('it ends when a person stops it, when the majority goes, and without a word
   anew.runner.start();
   anew.runner.abandon();
   await Promise.all([stopped.ended(), short.ended()]);
-  expect(stopped.view().experiment).toEqual({ stage: 'stopped', why: 'You stopped it before it was done.' });
-  expect(short.view().experiment).toMatchObject({ why: 'Only 1 of 3 were up, which is no majority.' });
+  expect(stopped.view().experiment).toEqual({
+    stage: 'stopped',
+    why: 'You stopped the test before it finished.',
+  });
+  expect(short.view().experiment).toMatchObject({ why: 'Only 1 of 3 nodes were up, which is not a quorum.' });
   expect(anew.view().experiment).toMatchObject({ stage: 'writing' });
   await waitUntil('the keys are gone', () => stopped.keys.size + short.keys.size === 0);
 });
@@ -192,11 +197,14 @@ test('the findings in words', () => {
     lost: 0,
   };
   expect(findingsWords({ ...findings, unknown: { count: 0, written: 0 } })).toEqual({
-    headline: 'n2 took over. Nothing acknowledged was lost.',
-    detail: 'Writes stopped for 71 ms. All 214 were read back.',
+    headline: 'n2 took over as leader. 214 of 214 acknowledged writes verified.',
+    detail: 'Writes were unavailable for 71 ms.',
   });
+  expect(
+    findingsWords({ ...findings, acknowledged: 1, unknown: { count: 0, written: 0 } }).headline,
+  ).toContain('1 of 1 acknowledged write verified');
   expect(findingsWords({ ...findings, lost: 3, unknown: { count: 2, written: 1 } })).toEqual({
-    headline: 'n2 took over. 3 of 214 acknowledged writes are lost.',
-    detail: 'Writes stopped for 71 ms. 2 more had no answer, and 1 of them is there.',
+    headline: 'n2 took over as leader. 3 of 214 acknowledged writes lost.',
+    detail: 'Writes were unavailable for 71 ms. 2 more timed out, of which 1 committed.',
   });
 });

@@ -7,7 +7,6 @@ import {
   linkCondition,
   linkFaultsInWords,
   linkStates,
-  reuseLinks,
 } from '../../../../../src/renderer/model/cluster/links.ts';
 import { killed, linkOf, processOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 
@@ -107,14 +106,4 @@ test('a round trip counts only while a leader measures it', () => {
     null,
   ]);
   expect(trips(statusItem(1, { links, at: START + 1 }))).toEqual([null, null, null]);
-});
-
-test('a link whose round trip only trembles is the same link', () => {
-  const [link] = linkStates(viewAfter().nodes);
-  if (link === undefined) throw new Error('no link');
-  const trip = (roundTripMs: number) => ({ ...link, roundTripMs });
-  const shown = [trip(10)];
-  expect(reuseLinks(shown, [trip(12)])[0]).toBe(shown[0]);
-  expect(reuseLinks(shown, [trip(14)])[0]?.roundTripMs).toBe(14);
-  expect(reuseLinks(shown, [trip(14)], true)[0]).toBe(shown[0]);
 });

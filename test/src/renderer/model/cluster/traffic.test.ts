@@ -1,11 +1,7 @@
 // @vitest-environment node
 // Rates from counters: real ones, of one process only, and silence when nothing moves.
 import { expect, test } from 'vitest';
-import {
-  type LaneTraffic,
-  laneTraffic,
-  laneWidth,
-} from '../../../../../src/renderer/model/cluster/traffic.ts';
+import { type LaneTraffic, laneTraffic } from '../../../../../src/renderer/model/cluster/traffic.ts';
 import { linkOf, START, statusOf } from '../../sample-view.ts';
 
 const said = (uptimeMs: number, entriesSent: number, extra: { pid?: number; heartbeats?: number } = {}) =>
@@ -43,12 +39,4 @@ test('a new process counts from zero: no rate is made of two processes', () => {
 test('heartbeats are counted apart from entries', () => {
   const rates = laneTraffic(new Map(), said(START, 0), said(START + 100, 0, { heartbeats: 2 }));
   expect(rates.get(2)).toMatchObject({ entriesPerSecond: 0, heartbeatsPerSecond: 20 });
-});
-
-test('a lane widens with its rate and stays within bounds', () => {
-  expect(laneWidth(0)).toBe(0);
-  const widths = [1, 10, 100, 1000, 20_000].map(laneWidth);
-  expect([...widths].sort((left, right) => left - right)).toEqual(widths);
-  expect(new Set(widths).size).toBe(widths.length);
-  expect(laneWidth(1e9)).toBe(8);
 });

@@ -1,0 +1,152 @@
+// The stage and the top bar's fault controls.
+import { act, fireEvent, screen } from '@testing-library/react';
+import { Tooltip } from 'radix-ui';
+import { beforeEach, expect, test } from 'vitest';
+import { FaultControls } from '../../../../../src/renderer/features/topology/fault-controls.tsx';
+import { Topology } from '../../../../../src/renderer/features/topology/topology.tsx';
+import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
+import { settled } from '../../hand-turned-host.ts';
+import { closePanels, openPanel } from '../../open-panel.tsx';
+import { failoverOf, killed, processOf, START, statusItem } from '../../sample-view.ts';
+
+function Stage() {
+  return useCluster(({ view }) => view !== null) ? (
+    <Tooltip.Provider>
+      <FaultControls />
+      <Topology />
+    </Tooltip.Provider>
+  ) : null;
+}
+
+beforeEach(() => localStorage.clear());
+
+const button = (name: string | RegExp) => screen.getByRole<HTMLButtonElement>('button', { name });
+const press = async (name: string | RegExp) => {
+  fireEvent.click(button(name));
+  await act(settled);
+};
+const strip = () => screen.getByTestId('experiment').textContent;
+const leads = (nodeId: number, currentTerm: number) =>
+  statusItem(nodeId, { raft: { role: 'leader', currentTerm, leaderId: nodeId } });
+const cut = (...peers: number[]) => ({
+  disk: [],
+  links: peers.map(
+    (peer) => ({ id: `cut-${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const,
+  ),
+});
+const failover = failoverOf({ id: 1, toLeader: 2, toTerm: 5, gapMs: 184, firstAcknowledgedAt: START });
+const findings = { failoverId: 1, victim: 1, successor: 2, writesStoppedMs: 184, acknowledged: 214, lost: 0 };
+const FAILOVER = [
+  { type: 'process', process: killed(1) },
+  leads(2, 5),
+  { type: 'failover', failover },
+  { type: 'experiment', experiment: { stage: 'done', ...findings, unknown: { count: 0, written: 0 } } },
+] as const;
+
+test('Kill leader runs the test, which can be stopped and ends with three figures', async () => {
+  const { bridge, happen } = await openPanel(<Stage />);
+  await press('Kill leader');
+  expect(bridge.asked('experiment:start')).toHaveLength(1);
+  happen({ type: 'experiment', experiment: { stage: 'electing', victim: 1, acknowledged: 1 } });
+  expect(strip()).toContain('n1 killedAcknowledged writes1');
+  await press('Stop');
+  expect(bridge.asked('experiment:stop')).toHaveLength(1);
+  happen(...FAILOVER);
+  expect(strip()).toContain(
+    'New leadern2, term 5Writes unavailable for184 msAcknowledged writes lost0 of 214',
+  );
+  happen({ type: 'process', process: processOf(1) });
+  expect(strip()).toContain('0 of 214');
+});
+
+test('a result does not return after a later fault is healed', async () => {
+  const { happen } = await openPanel(<Stage />);
+  happen(...FAILOVER, { type: 'process', process: processOf(1) });
+  happen({ type: 'process', process: processOf(3, { state: 'paused', at: START + 60_000 }) });
+  happen({ type: 'process', process: processOf(3, { at: START + 61_000 }) });
+  expect(strip()).not.toContain('0 of 214');
+});
+
+test('a dismissed result stays dismissed when the stage is mounted again', async () => {
+  (await openPanel(<Stage />)).happen(...FAILOVER);
+  await press('Dismiss the result');
+  expect(strip()).toMatch(/^n1 is down/);
+  closePanels();
+  (await openPanel(<Stage />)).happen(...FAILOVER);
+  expect(strip()).toMatch(/^n1 is down/);
+});
+
+test('a partition shows its sides and the stale leader, and healing removes its cuts', async () => {
+  const { bridge, happen } = await openPanel(<Stage />);
+  happen(statusItem(1, { raft: { role: 'leader' }, faults: cut(2, 3) }), leads(2, 5));
+  expect(strip()).toContain('Partitionn1 | n2 n3Current leadern2, term 5Stale leadern1, term 4');
+  expect(screen.getByTestId('node-1').textContent).toContain('stale leader');
+  await press('Dismiss the result');
+  expect(strip()).not.toContain('Stale leader');
+  fireEvent.keyDown(button('Partition'), { key: 'Enter' });
+  fireEvent.click(screen.getByRole('menuitem', { name: 'Heal partition' }));
+  await act(settled);
+  expect(bridge.asked('fault:remove')).toEqual([2, 3].map((peer) => ({ nodeId: 1, faultId: `cut-${peer}` })));
+});
+
+test('Isolate the leader separates the leader from the other nodes', async () => {
+  const { bridge } = await openPanel(<Stage />);
+  fireEvent.keyDown(button('Partition'), { key: 'Enter' });
+  fireEvent.click(screen.getByRole('menuitem', { name: /Isolate the leader/ }));
+  await act(settled);
+  expect(bridge.asked('cluster:partition')).toEqual([{ groups: [[1], [2, 3]] }]);
+});
+
+test('the body of a card selects its node, and its buttons do not', async () => {
+  const { ui } = await openPanel(<Stage />);
+  await press('Kill n2');
+  expect(ui.getState().selectedNode).toBeNull();
+  fireEvent.click(screen.getByTestId('node-2'));
+  expect(ui.getState().selectedNode).toBe(2);
+});
+
+test('a candidate shows its votes, and the badge of a fault removes it', async () => {
+  const { bridge, happen } = await openPanel(<Stage />);
+  const votes = [
+    { id: 2, granted: true },
+    { id: 3, granted: false },
+  ];
+  const disk = [{ id: 'hang', operations: ['sync'], effect: { kind: 'hang' } }] as const;
+  happen(
+    statusItem(2, { raft: { role: 'candidate', votes } }),
+    statusItem(3, { faults: { disk, links: [] } }),
+  );
+  expect(screen.getByTestId('vote-tally').textContent).toBe('1 of 3 votes');
+  await press(/^Remove from n3/);
+  expect(bridge.asked('fault:remove')).toEqual([{ nodeId: 3, faultId: 'hang' }]);
+});
+
+test('without a majority, the strip offers to bring a node back', async () => {
+  const { bridge, happen } = await openPanel(<Stage />);
+  happen({ type: 'process', process: killed(2) }, { type: 'process', process: killed(3) });
+  expect(strip()).toContain('n2 and n3 are down.Writes are unavailable');
+  await press('Start n2');
+  expect(bridge.asked('node:restart')).toEqual([{ nodeId: 2 }]);
+});
+
+test('when a majority has lost entries, the strip explains how to recover [E11]', async () => {
+  const { happen } = await openPanel(<Stage />);
+  const raft = { role: 'follower', leaderId: 0 } as const;
+  happen(
+    statusItem(1, { raft }),
+    ...[2, 3].map((id) => statusItem(id, { raft, alarms: ['refetching', 'noQuorum'] })),
+  );
+  expect(strip()).toContain('n2 and n3 lost entries and cannot vote.Run "quorumlab wal repair"');
+});
+
+test.each([
+  ['noSpace', 'The cluster would lose its quorum if n1 failed.'],
+  ['refetching', 'Too few nodes could vote if n1 failed.'],
+] as const)('Kill leader is disabled while a follower has the alarm %s', async (alarm, text) => {
+  const { happen } = await openPanel(<Stage />);
+  happen(statusItem(2, { alarms: [alarm] }));
+  expect(strip()).toContain(text);
+  expect(button('Kill leader').disabled).toBe(true);
+  happen(statusItem(2, { alarms: [] }));
+  expect(button('Kill leader').disabled).toBe(false);
+});
