@@ -135,7 +135,7 @@ function explainRead(error: unknown): never {
   const code = error instanceof Error && 'code' in error ? error.code : null;
   if (code !== 'UNAVAILABLE' && code !== 'TIMEOUT') throw error;
   throw new Error(
-    `The read timed out after ${DEADLINE_MS / 1000} s. Heal any partition, and make sure that a majority of the nodes is running.`,
+    `The read timed out after ${DEADLINE_MS / 1000} s. Heal any partition and restart nodes that are down.`,
     { cause: error },
   );
 }

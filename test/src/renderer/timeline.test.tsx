@@ -1,5 +1,5 @@
 // The window while it shows the past: how it gets there and back, what it says, and that nothing acts on it.
-import { act, fireEvent, screen, waitFor } from '@testing-library/react';
+import { act, fireEvent, screen, waitFor, within } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
 import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
@@ -85,16 +85,16 @@ test('in the past nothing acts on the cluster, and each view says that it is the
   const { press, bridge, timeline } = await afterADeath();
   act(() => timeline.focus());
   await press('Home');
-  expect(screen.getByTestId('health').textContent).toMatch(/ ago:In the past: Healthy/);
+  expect(screen.getByTestId('health').textContent).toMatch(/ ago:Replay: Healthy/);
   expect(screen.getByTestId('past')).toBeDefined();
   fireEvent.click(screen.getByLabelText('Kill n1'));
   await act(settled);
   expect(bridge.asked('node:kill')).toEqual([]);
   expect(notices).toEqual([
-    'Did not kill n1: You see the past, which nobody can change. Esc brings you back to live.',
+    'Did not kill n1: The window shows a replay. Press Esc to return to the live cluster.',
   ]);
-  expect(screen.getByText(/for the cluster as it is now/)).toBeDefined();
-  fireEvent.click(screen.getByText('Back to live'));
+  expect(screen.getByText(/Commands run on the live cluster/)).toBeDefined();
+  fireEvent.click(within(screen.getByTestId('moment')).getByText('Go live'));
   fireEvent.click(screen.getByLabelText('Kill n2'));
   await act(settled);
   expect(bridge.asked('node:kill')).toEqual([{ nodeId: 2 }]);
@@ -121,7 +121,7 @@ const broken = {
   ...{ from: START, to: START + 900 },
 };
 const VERDICT: ClusterItem = { type: 'judgement', judgement: { operations: 7, broken } };
-const alarm = () => screen.getByRole('button', { name: 'Broken promise' });
+const alarm = () => screen.getByRole('button', { name: 'Safety violation' });
 
 test('a broken promise opens the tape where it was broken, and stays in sight', async () => {
   const { happen, role, timeline } = await afterADeath();
@@ -130,7 +130,7 @@ test('a broken promise opens the tape where it was broken, and stays in sight', 
   await act(settled);
   expect(timeline.getAttribute('aria-valuetext')).toMatch(/:00\.900, /);
   expect(role()).toBe('leader');
-  expect(notices).toContain('Broken promise: n1 and n2 lead term 3.');
+  expect(notices).toContain('Safety violation: n1 and n2 lead term 3.');
   expect(alarm()).toBeTruthy();
 });
 

@@ -35,7 +35,7 @@ export function KeyDetails({ name, changes }: KeyDetailsProps) {
     <div className="flex min-w-0 flex-col" data-testid="key">
       <Head name={name} record={record} onEdit={() => begin(record)} />
       {record === null ? (
-        <p className="min-h-0 flex-1 overflow-y-auto px-3 py-2 text-dim">{absenceWords(answer)}</p>
+        <p className="min-h-0 flex-1 overflow-y-auto px-3 py-1 text-dim">{absenceWords(answer)}</p>
       ) : (
         <Value record={record} />
       )}
@@ -47,7 +47,7 @@ export function KeyDetails({ name, changes }: KeyDetailsProps) {
 function absenceWords(answer: Answer<unknown>): string {
   if (answer.state === 'asked') return 'Loading…';
   if (answer.state === 'here') return 'This key no longer exists.';
-  return `${answer.why} The values below are local to each node and may be stale.`;
+  return `${answer.why} The values below may be stale.`;
 }
 
 function Head(props: { name: ByteString; record: KeyRecord | null; onEdit: () => void }) {

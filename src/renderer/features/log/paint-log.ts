@@ -149,7 +149,7 @@ function paintPart(
   const paint = colour(termColour(termColours, part.term));
   brush.fillStyle = paint;
   brush.strokeStyle = paint;
-  brush.globalAlpha = part.committed ? (isDead ? 0.35 : 1) : 0.2;
+  brush.globalAlpha = part.committed ? (isDead ? 0.35 : 0.88) : 0.2;
   roundedPath(brush, box);
   brush.fill();
   brush.globalAlpha = 1;
@@ -171,7 +171,7 @@ function paintTerms(
   const { entriesPerCell } = window;
   brush.font = `600 ${rowHeight > 16 ? 11 : 9.5}px ${CANVAS_FONT}`;
   brush.textAlign = 'center';
-  let free = Number.NEGATIVE_INFINITY;
+  let free = 1;
   for (const { term, first: runFirst, last } of log.runs) {
     if (term === 0 || !parts.some((part) => part.term === term)) continue;
     const first = Math.min(last, Math.max(runFirst, Math.ceil(window.from)));
@@ -182,8 +182,8 @@ function paintTerms(
     const label = String(term);
     const width = brush.measureText(label).width;
     const fits = width + 2 * GAP_PX <= right - left;
-    // The number of a term that is too narrow is written next to it, with a halo.
-    const x = Math.max(free + width / 2, fits ? (left + right) / 2 : right + width / 2 + GAP_PX);
+    // The number of a term that is too narrow overflows its cell, and gets a halo.
+    const x = Math.max(free + width / 2, (left + right) / 2);
     const y = top + (rowHeight - 2) / 2 + 0.5;
     if (!fits) {
       brush.strokeStyle = colour('--surface');

@@ -34,7 +34,7 @@ export function paintStrips(brush: Brush, scene: Scene): void {
   let namesEnd = 0;
   for (const [nodeId, spans] of nodes) {
     brush.fillStyle = scene.colour('--dim');
-    brush.font = `500 ${Math.max(8, Math.min(10.5, places.pitch))}px ${CANVAS_FONT}`;
+    brush.font = `500 ${Math.max(7.5, Math.min(10.5, places.pitch))}px ${CANVAS_FONT}`;
     brush.textBaseline = 'middle';
     // Of many nodes, some have their names.
     if (top >= namesEnd) {
@@ -65,14 +65,16 @@ function paintNode(brush: Brush, scene: Scene, spans: readonly OutlineSpan[], ro
   for (let position = first; position < spans.length; position++) {
     const span = spans[position] as OutlineSpan;
     if (span.at > edges.to) break;
-    if (span.role === 'gone') continue;
+    const isBeforeFirstStart = position === 0 && span.role === 'dead' && span.term === 0 && spans.length > 1;
+    if (span.role === 'gone' || isBeforeFirstStart) continue;
     const left = xOf(Math.max(span.at, edges.from), edges, places.width);
     const right = xOf(Math.min(spans[position + 1]?.at ?? end, edges.to), edges, places.width);
     // What took a moment is seen all the same, but for the moment before a node's first start.
     const widthMin = span.role === 'follower' || position === 0 ? 0 : 1.5;
     const width = Math.max(right - left, widthMin);
     brush.fillStyle = scene.colour(`--${ROLE_COLOURS[span.role]}`);
-    paintRole(brush, span, { left, top, width, height });
+    const inset = span.role === 'leader' ? 0 : Math.max(0, Math.round((height - places.pitch * 0.75) / 2));
+    paintRole(brush, span, { left, top: top + inset, width, height: height - 2 * inset });
     if (span.role === 'leader') paintTerm(brush, scene, span.term, { left, top, width, height });
   }
 }
@@ -96,7 +98,7 @@ function paintRole(brush: Brush, { role }: OutlineSpan, { left, top, width, heig
   // A hair of room, so that two terms of one leader are two strips.
   const solid = width > 4 ? width - 1 : width;
   const narrow = role === 'dead' ? 4 : 6;
-  const band = Math.max(1, Math.round(height / 3));
+  const band = Math.max(1, Math.round(height * 0.45));
   if (role === 'follower') brush.fillRect(left, Math.round(middle - band / 2), solid, band);
   else if (role === 'paused') dashes(2, 2, middle - height / 5, (2 * height) / 5);
   else if (role === 'starting') dashes(2, 3, middle - 1, 2);

@@ -61,19 +61,18 @@ export function spansByNode({ spans }: Pick<Outline, 'spans'>): ReadonlyMap<Node
 }
 
 /**
- * Omits nodes that were removed before the visible range or added after it. `present` lists the nodes of the current view. The
- * range of a new cluster starts before `recordedFrom`; nodes that ended by then belong to the previous cluster.
+ * Omits nodes that were removed before the visible range or added after it, and nodes of a deleted cluster, which never ran in
+ * this recording. `present` lists the nodes of the current view.
  */
 export function nodesWithin<Spans extends readonly OutlineSpan[]>(
   byNode: ReadonlyMap<NodeId, Spans>,
   { from, to }: Edges,
   present: readonly NodeId[],
-  recordedFrom = from,
 ): ReadonlyMap<NodeId, Spans> {
   const isSeen = ([nodeId, spans]: [NodeId, Spans]) => {
     const last = spans.at(-1);
-    const isBefore =
-      (last?.role === 'dead' || last?.role === 'gone') && last.at <= Math.max(from, recordedFrom);
+    const isEnded = ({ role }: OutlineSpan) => role === 'dead' || role === 'gone';
+    const isBefore = last !== undefined && isEnded(last) && (last.at < from || spans.every(isEnded));
     return present.includes(nodeId) || (!isBefore && (spans[0]?.at ?? 0) <= to);
   };
   return new Map([...byNode].filter(isSeen));

@@ -37,8 +37,8 @@ export function Strips({ marks, isCompact }: { marks: readonly MarkFacts[]; isCo
   const byNode = useMemo(() => spansByNode(outline ?? { spans: [] }), [outline]);
   const present = useView((view) => view.nodes.map(({ process }) => process.nodeId).join(' '));
   const nodes = useMemo(
-    () => nodesWithin(byNode, edges, present.split(' ').map(Number), from),
-    [byNode, edges, present, from],
+    () => nodesWithin(byNode, edges, present.split(' ').map(Number)),
+    [byNode, edges, present],
   );
   const places = useMemo(
     () => placesFor(nodes.size, size.width, isCompact),

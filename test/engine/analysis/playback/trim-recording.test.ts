@@ -182,7 +182,7 @@ test('it names no folder, not even in an error', async () => {
 
 test('a time that the tape has forgotten is not replaced by another one', async () => {
   const later: TapeChunk = { from: 9000, to: null, text: '{"tape":1,"nodes":[],"startedAt":0}\n' };
-  await expect(excerptOf(async () => later, { from: 1000, to: 2000 })).rejects.toThrow('does not reach back');
+  await expect(excerptOf(async () => later, { from: 1000, to: 2000 })).rejects.toThrow('no longer covers');
 });
 
 test('a death that was told behind the first picture stays a line', () => {

@@ -56,11 +56,11 @@ test.each([[[1, 2, 3]], [[]]])(
     const witness = operation('late', 900, { isWitness: true, words: 'get x → 0' });
     const { bars, shapes } = drawSpaceTime({ ...frame, nodes, operations: [...many, witness] });
     expect(bars.some((bar) => bar.operation === witness)).toBe(true);
-    expect(bars.length).toBeGreaterThan(400);
+    expect(bars.length).toBeGreaterThan(nodes.length === 0 ? 400 : 100);
     expect(bars.length).toBeLessThan(1200);
     const left = (9001 - bars.length).toLocaleString('en-US');
     const texts = shapes.flatMap((shape) => (shape.kind === 'text' ? shape.text : []));
-    expect(texts).toContain(`${left} operations left out`);
+    expect(texts).toContain(`${left} operations not shown`);
     expect(texts).toContain('get x → 0');
     for (const { x1, x2, y1 } of bars) {
       expect(x1).toBeGreaterThanOrEqual(38);

@@ -166,7 +166,7 @@ test.each([
     const { x, y, text, size } = shape;
     return { left: x, right: x + input.measure(text, size), top: y - size / 2, bottom: y + size / 2, text };
   });
-  expect(boxes.filter(({ text }) => text.startsWith('vote')).length).toBeGreaterThan(0);
+  expect(boxes.filter(({ text }) => text.startsWith('RequestVote')).length).toBeGreaterThan(0);
   for (const [position, one] of boxes.entries()) {
     for (const other of boxes.slice(position + 1)) {
       const isApart =

@@ -29,7 +29,9 @@ test('a restore goes on in its own cluster, and not in one that was reset since'
   const file = new File(['{"a backup":1}'], 'monday.jsonl');
   bridge.answers['restore:write'] = () => ({ ...done(1000), trouble: 'Nobody leads.' });
   await actions.restoreKeys({ file, keys: 5000, takenAt: '', goesOn: false });
-  expect(work()?.words).toBe('1,000 of 5,000 keys restored. None was there before. Nobody leads.');
+  expect(work()?.words).toBe(
+    '1,000 of 5,000 keys restored. No existing keys were overwritten. Nobody leads.',
+  );
   work()?.goOn?.();
   await expect
     .poll(() => bridge.asked('restore:write'))
@@ -39,7 +41,7 @@ test('a restore goes on in its own cluster, and not in one that was reset since'
   work()?.goOn?.();
   await expect
     .poll(() => work()?.words)
-    .toMatch(/2,000 of 5,000 .* The cluster was reset, so this has to begin anew\.$/);
+    .toMatch(/2,000 of 5,000 .* The cluster was reset\. Start the operation again\.$/);
   expect(bridge.asked('restore:write')).toHaveLength(2);
   expect(work()?.goOn).toBeUndefined();
 });
@@ -68,7 +70,7 @@ test('a backup is said to be there when it is on disk', async () => {
   expect(work()?.words).toBe('The backup of 5 keys was not saved.');
   await actions.backUpKeys();
   bridge.onSaved({ name: link.download, path: '/home/monday.jsonl' });
-  expect(work()?.words).toBe('The backup of 5 keys is in /home/monday.jsonl.');
+  expect(work()?.words).toBe('The backup of 5 keys was saved to /home/monday.jsonl.');
   vi.unstubAllGlobals();
 });
 

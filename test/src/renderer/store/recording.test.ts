@@ -62,7 +62,7 @@ test('a page that was sent gives its recording back, and another page says that 
   const href = `data:application/gzip;base64,${gzipSync(HEADER).toString('base64')}`;
   const page = await tapePage(read, { title: 'a "cable"', href });
   expect(await (await unpacked(new Blob([page]))).text()).toBe(HEADER);
-  await expect(unpacked(new Blob([empty]))).rejects.toThrow('a web page without a recording');
+  await expect(unpacked(new Blob([empty]))).rejects.toThrow('a web page that contains no recording');
 });
 
 test('a line may tell of a message or a fault, and of what that has changed', async () => {

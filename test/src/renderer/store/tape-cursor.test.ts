@@ -169,7 +169,10 @@ test('a replay of what is forgotten says so, and plays nothing else', async () =
   const { cursor, lose } = await looking();
   lose(START + 300);
   await cursor.replaySlowly({ from: START + 100, to: START + 200 });
-  expect(cursor.store.getState()).toMatchObject({ plays: false, failure: 'That is no longer recorded.' });
+  expect(cursor.store.getState()).toMatchObject({
+    plays: false,
+    failure: 'The recording no longer covers that time.',
+  });
 });
 
 test('the timeline follows to the oldest moment that is kept', async () => {

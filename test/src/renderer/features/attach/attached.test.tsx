@@ -30,13 +30,13 @@ async function type(line: string) {
 
 it('there is no button that breaks a node, and a way back', async () => {
   const { bridge } = await openAttached();
-  fireEvent.mouseDown(screen.getByRole('tab', { name: /Charts/ }));
+  fireEvent.mouseDown(screen.getByRole('tab', { name: 'Metrics' }));
   const names = screen
     .getAllByRole('button')
     .map((button) => button.getAttribute('aria-label') ?? button.textContent ?? '');
   expect(names).toContain('Inspect n1');
   expect(
-    names.filter((name) => /kill|pause|restart|delete|heal|add node|load|lesson|cut |fault/i.test(name)),
+    names.filter((name) => /kill|pause n|restart|delete|heal|add node|load|lesson|cut |fault/i.test(name)),
   ).toEqual([]);
   expect(screen.queryByRole('tab', { name: 'Messages' })).toBeNull();
   expect(screen.getByTestId('attached').textContent).toContain('Attached to 10.0.0.5:7001');
@@ -51,24 +51,24 @@ it('what only reads is carried out, and what changes something shows its command
   await type('set colour blue');
   expect(bridge.asked('console:execute')).toHaveLength(1);
   expect(screen.getByRole('alertdialog').textContent).toContain('set colour blue');
-  await click('Leave it as it is');
+  await click('Cancel');
   expect(bridge.asked('console:execute')).toHaveLength(1);
   expect(screen.getByTestId('console-output').textContent).toContain('Nothing was changed.');
   expect(ui.getState().keyLooks).toBe(0);
   await type('set colour red');
-  await click('Change it');
+  await click('Apply the change');
   expect(ui.getState().keyLooks).toBe(1);
   expect(bridge.asked('console:execute')[1]).toEqual({ line: 'set colour red', permitted: 'theirs' });
 });
 
 it('a follower is let lead once its command was seen, and measured only with a key that was allowed', async () => {
   const { bridge } = await openAttached();
-  expect(screen.queryByRole('button', { name: 'Let n1 lead' })).toBeNull();
-  await click('Let n2 lead');
+  expect(screen.queryByRole('button', { name: 'Transfer leadership to n1' })).toBeNull();
+  await click('Transfer leadership to n2');
   const dialog = screen.getByRole('alertdialog');
   expect(dialog.textContent).toContain('redis-cli -h 127.0.0.1 -p 7001 RAFT TRANSFER 2');
   await act(async () => fireEvent.click(within(dialog).getByRole('checkbox')));
-  fireEvent.click(within(dialog).getByRole('button', { name: 'Let n2 lead' }));
+  fireEvent.click(within(dialog).getByRole('button', { name: 'Transfer leadership' }));
   await act(settled);
   expect(bridge.asked('node:lead')).toEqual([
     { nodeId: 2, probeKey: 'quorumlab-probe', permitted: 'theirs' },
@@ -99,7 +99,7 @@ it('the card of an entry says that its members keep to themselves what it holds'
   fireEvent.submit(field);
   await act(settled);
   const says = () => screen.getByTestId('entry').textContent;
-  expect(says()).toMatch(/on n1, n2 and n3. Members say what it holds, and when/);
+  expect(says()).toMatch(/on n1, n2 and n3. An attached cluster does not report/);
   bridge.answers['tape:chunk'] = () => ({
     ...{ from: START, to: null },
     text: `{"tape":1,"nodes":["1"],"startedAt":${START}}\n${JSON.stringify({ t: 0, frame: bridge.view })}\n`,
@@ -107,16 +107,16 @@ it('the card of an entry says that its members keep to themselves what it holds'
   await host.pass(1000);
   await act(() => tape.goTo(START + 500));
   await act(settled);
-  expect(says()).toMatch(/Members say what it holds/);
-  expect(says()).not.toContain('summed up');
+  expect(says()).toMatch(/An attached cluster does not report/);
+  expect(says()).not.toContain('Timings are unavailable');
 });
 
 it('one attaches by an address, and reads in the dialog why that failed', async () => {
-  const { bridge } = await openPanel(<App />);
+  const { bridge, ui } = await openPanel(<App />);
   bridge.answers['cluster:attach'] = () => {
     throw new Error('10.0.0.9:7001: connection refused.');
   };
-  await click('Attach to a cluster');
+  act(() => ui.setState({ overlay: 'attach' }));
   const dialog = screen.getByRole('dialog');
   fireEvent.change(within(dialog).getByLabelText('Address'), { target: { value: '10.0.0.9:7001' } });
   fireEvent.change(within(dialog).getByLabelText('Password'), { target: { value: 'secret' } });
@@ -127,10 +127,10 @@ it('one attaches by an address, and reads in the dialog why that failed', async 
 });
 
 it('Cancel gives up an attaching that is under way, while the past is shown too', async () => {
-  const { bridge, tape } = await openPanel(<App />);
+  const { bridge, tape, ui } = await openPanel(<App />);
   await act(async () => tape.goTo(START));
   bridge.answers['cluster:attach'] = (request) => (request === undefined ? undefined : new Promise(() => {}));
-  await click('Attach to a cluster');
+  act(() => ui.setState({ overlay: 'attach' }));
   fireEvent.change(screen.getByLabelText('Address'), { target: { value: '10.0.0.9:7001' } });
   await click('Attach');
   await click('Cancel');

@@ -42,7 +42,7 @@ test('the end of a list that is not whole says so, and why', async () => {
   );
   render(<KeyRows list={list} height={400} changes={null} selected={null} onSelect={() => {}} />);
   expect(await screen.findByText('Nobody leads.')).toBeTruthy();
-  fireEvent.click(screen.getByRole('button', { name: 'Try again' }));
-  expect(await screen.findByText('Looking for more …')).toBeTruthy();
+  fireEvent.click(screen.getByRole('button', { name: 'Retry' }));
+  expect(await screen.findByText('Loading more keys…')).toBeTruthy();
   expect(screen.getByText('colour')).toBeTruthy();
 });

@@ -60,14 +60,14 @@ test('what somebody else wrote meanwhile is shown, and only replaced on purpose'
   fireEvent.change(screen.getByRole('textbox', { name: 'Value' }), { target: { value: 'green' } });
   write('black');
   fireEvent.click(screen.getByRole('button', { name: 'Save' }));
-  expect(await screen.findByText('It has changed in the meantime.')).toBeTruthy();
+  expect(await screen.findByText('Another client changed the key.')).toBeTruthy();
   expect(value()).toBe('black');
   happen(applied(9));
   const conflict = await waitFor(() => screen.getByRole('alert'));
   expect(conflict.textContent).toContain('Revision 8 is black');
-  fireEvent.click(screen.getByRole('button', { name: 'Write mine' }));
+  fireEvent.click(screen.getByRole('button', { name: 'Overwrite' }));
   await waitFor(() => expect(value()).toBe('green'));
-  const behind = await screen.findByText('revision 7, behind');
+  const behind = await screen.findByText('rev 7, stale');
   expect(behind.closest('li')?.textContent).toContain('blue');
 });
 
@@ -101,7 +101,7 @@ test('a value is edited in a form that keeps each of its bytes', async () => {
   const field = screen.getByRole<HTMLTextAreaElement>('textbox', { name: 'Value' });
   expect(field.value).toBe('74 77 6f 0d 0a 6c 69 6e 65 73');
   fireEvent.click(screen.getByRole('button', { name: 'Text' }));
-  expect(screen.getByText('That form would change the value.')).toBeTruthy();
+  expect(screen.getByText('Converting to that format would change the value.')).toBeTruthy();
   fireEvent.change(field, { target: { value: 'ff 0d 0' } });
   expect(screen.getByRole<HTMLButtonElement>('button', { name: 'Save' }).disabled).toBe(true);
   fireEvent.change(field, { target: { value: 'ff 0d 0a' } });
@@ -171,7 +171,7 @@ test('a key is deleted as it was when that was asked for', async () => {
   write('black');
   happen(applied(9));
   await screen.findAllByText(/revision 8/);
-  fireEvent.click(screen.getByRole('button', { name: 'Delete it' }));
+  fireEvent.click(screen.getByRole('button', { name: 'Delete' }));
   await waitFor(() =>
     expect(bridge.asked('keys:write')).toEqual([{ key: 'colour', value: null, revision: 7 }]),
   );
@@ -188,8 +188,8 @@ test('a node that has more than the cluster said a moment ago is not behind', as
   bridge.answers['keys:read'] = ({ nodeId }) => answers.get(nodeId) ?? null;
   await openPanel(<Keys />, bridge);
   fireEvent.click(await screen.findByText('colour'));
-  expect(await screen.findByText('revision 5, behind')).toBeTruthy();
-  expect(screen.getByText('revision 8')).toBeTruthy();
+  expect(await screen.findByText('rev 5, stale')).toBeTruthy();
+  expect(screen.getByText('rev 8')).toBeTruthy();
 });
 
 test('how many keys there are is not said by a node that is cut off', async () => {
@@ -212,7 +212,7 @@ test('the past has no keys', async () => {
     await tape.goTo(START);
     host.frame();
   });
-  expect(await screen.findByText('Keys are shown live only')).toBeTruthy();
+  expect(await screen.findByText('Keys are not available during playback')).toBeTruthy();
 });
 
 test('a pattern is looked for in a cluster of somebody else only when a person asks', async () => {
@@ -229,7 +229,7 @@ test('a pattern is looked for in a cluster of somebody else only when a person a
   for (let step = 0; step < 3; step++) await act(async () => vi.advanceTimersByTime(1_000));
   vi.useRealTimers();
   expect(asked()).toBe(1);
-  fireEvent.click(screen.getByRole('button', { name: 'Look again' }));
+  fireEvent.click(screen.getByRole('button', { name: 'Refresh' }));
   await waitFor(() => expect(asked()).toBe(2));
 });
 
@@ -244,10 +244,10 @@ test('a key that one deletes in a cluster of somebody else goes from the list of
     bridge.answers['keys:list'] = () => ({ rows: [], next: null });
     return { written: true };
   };
-  fireEvent.click(screen.getByRole('button', { name: 'Delete it' }));
+  fireEvent.click(screen.getByRole('button', { name: 'Delete' }));
   await waitFor(() => expect(ui.getState().permission).not.toBeNull());
   await act(async () => ui.getState().permission?.answer(true));
-  expect(await screen.findByText('No key fits')).toBeTruthy();
+  expect(await screen.findByText('No keys match')).toBeTruthy();
 });
 
 test('a restore whose page has gone is gone on with by the next one', async () => {
@@ -260,23 +260,23 @@ test('a restore whose page has gone is gone on with by the next one', async () =
   };
   const restore = async (opened: { ui: InterfaceStore }, goesOn = false) => {
     const said = await check(opened, goesOn);
-    fireEvent.click(screen.getByRole('button', { name: 'Restore them' }));
+    fireEvent.click(screen.getByRole('button', { name: 'Restore' }));
     return said;
   };
   const reached = { done: 2000, began: 9 };
   const half = { keys: 2000, replaced: 1, replacedFirst: ['colour'], reached };
   bridge.answers['restore:write'] = ({ text }) => (text === null ? new Promise(() => {}) : half);
-  expect(await restore(await openPanel(<Keys />, bridge))).not.toContain('restored already');
+  expect(await restore(await openPanel(<Keys />, bridge))).not.toContain('already restored');
   await waitFor(() => expect(bridge.asked('restore:write')).toHaveLength(2));
   cleanup();
   const next = await openPanel(<Keys />, bridge);
   expect(screen.getByRole('status').textContent).toContain(
-    '2,000 of 5,000 keys restored. 1 took the place of older ones: colour. To go on, choose monday.jsonl again.',
+    '2,000 of 5,000 keys restored. 1 overwritten: colour. To resume, select monday.jsonl again.',
   );
   bridge.answers['restore:write'] = () => ({ keys: 3000, replaced: 0, replacedFirst: [], reached });
-  expect(await check(next, false)).not.toContain('restored already');
-  expect(await restore(next, true)).toContain('It goes on behind the 2,000 that are restored already.');
-  expect(await screen.findByText(/^5,000 of 5,000 keys restored\. 1 took the place/)).toBeTruthy();
+  expect(await check(next, false)).not.toContain('already restored');
+  expect(await restore(next, true)).toContain('The restore resumes after the 2,000 already restored.');
+  expect(await screen.findByText(/^5,000 of 5,000 keys restored\. 1 overwritten/)).toBeTruthy();
   expect(bridge.asked('restore:write').at(-1)).toMatchObject({ from: reached });
   expect(createInterfaceStore().getState().begunRestore).toBeNull();
 });

@@ -42,8 +42,9 @@ test('the nodes of a deleted cluster have no row, although the range starts befo
   const byNode = spansByNode({
     spans: [
       { nodeId: 4, at: 49, role: 'dead', term: 1 },
+      { nodeId: 4, at: 50, role: 'gone', term: 1 },
       { nodeId: 1, at: 51, role: 'follower', term: 1 },
     ],
   });
-  expect([...nodesWithin(byNode, { from: 0, to: 100 }, [1], 50).keys()]).toEqual([1]);
+  expect([...nodesWithin(byNode, { from: 0, to: 100 }, [1]).keys()]).toEqual([1]);
 });

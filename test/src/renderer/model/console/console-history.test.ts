@@ -60,8 +60,8 @@ test('a pasted transaction of several lines is one command', () => {
     'txn if lock missing then set lock me; delete job else get lock',
     'get a',
   ]);
-  expect(pastedCommands('txn then set a "1\n  2"')).toMatch(/line end in quotes/);
-  expect(pastedCommands('txn if a exists then get a;\ndelete job')).toMatch(/^delete job: indent it/);
+  expect(pastedCommands('txn then set a "1\n  2"')).toMatch(/line break inside quotes/);
+  expect(pastedCommands('txn if a exists then get a;\ndelete job')).toMatch(/^delete job: indent this line/);
   expect(pastedCommands('txn if a exists then get a\n  delete job')).toHaveLength(1);
   expect(pastedCommands('txn if a exists then get a\nget b')).toHaveLength(2);
 });
@@ -76,6 +76,8 @@ test('indentation says which pasted lines belong to a transaction, and where it 
     'get a',
   ]);
   expect(pastedCommands('  txn if a = 9 then set b 3\n  set c 1\n  clear')).toHaveLength(3);
-  expect(pastedCommands('txn if a = 9\nthen get a\nelse get b\nset c 1')).toMatch(/^set c 1: indent it/);
-  expect(pastedCommands('txn if a = 9 then\nset b 1\n\ndelete a')).toMatch(/^delete a: indent it/);
+  expect(pastedCommands('txn if a = 9\nthen get a\nelse get b\nset c 1')).toMatch(
+    /^set c 1: indent this line/,
+  );
+  expect(pastedCommands('txn if a = 9 then\nset b 1\n\ndelete a')).toMatch(/^delete a: indent this line/);
 });

@@ -21,7 +21,7 @@ test('JSON is set out with all its digits, and stored as it was', () => {
   const text = valueText(value, 'json') ?? '';
   expect(text).toBe('{\n  "id": 9007199254740993,\n  "of": [\n    1.10,\n    {}\n  ],\n  "s": "{, \\""\n}');
   expect(storedFrom(text, 'json')).toEqual(value);
-  expect(storedFrom('{', 'json')).toBe('This is no JSON yet.');
+  expect(storedFrom('{', 'json')).toBe('The value is not valid JSON.');
 });
 
 test('a key that holds JSON keeps doing so in each form, and so does a text', () => {
@@ -29,7 +29,7 @@ test('a key that holds JSON keeps doing so in each form, and so does a text', ()
   expect(storedFrom('{\n  "a": 1\n}', 'json', false)).toEqual({ bytes: '{"a":1}', isJson: false });
   expect(storedFrom('{"a": 1}', 'text', true)).toEqual({ bytes: '{"a":1}', isJson: true });
   expect(storedFrom('5b 5d', 'hex', true)).toEqual({ bytes: '[]', isJson: true });
-  for (const form of ['text', 'hex'] as const) expect(storedFrom('ab', form, true)).toMatch(/none yet/);
+  for (const form of ['text', 'hex'] as const) expect(storedFrom('ab', form, true)).toMatch(/stores JSON/);
 });
 
 test('bytes go to hex and back', () => {
@@ -44,7 +44,7 @@ test('bytes go to hex and back', () => {
 });
 
 test('the end of a key counts down', () => {
-  expect([endWords(null, 0), endWords(61_000, 0), endWords(5, 10)]).toEqual([null, '1 min 1 s', 'ends now']);
+  expect([endWords(null, 0), endWords(61_000, 0), endWords(5, 10)]).toEqual([null, '1 min 1 s', 'expired']);
 });
 
 test('a long key is shown by its two ends', () => {
