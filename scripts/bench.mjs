@@ -1,4 +1,5 @@
 // `npm run bench [-- WHAT --seconds N …]`: builds when stale, then `quorumlab bench`.
+// `npm run bench -- desktop [--before DIR]` measures the desktop app instead.
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { runInForeground } from './lib/processes.mjs';
@@ -6,6 +7,12 @@ import { runMain } from './lib/terminal.mjs';
 
 runMain(async () => {
   await prepare();
+  if (process.argv[2] === 'desktop') {
+    const script = inProject('scripts', 'bench-desktop.mjs');
+    return runInForeground(process.execPath, [script, ...process.argv.slice(3)], {
+      cwd: process.env.INIT_CWD ?? projectRoot,
+    });
+  }
   const cli = inProject('out', 'main', 'cli.js');
   return runInForeground(process.execPath, [cli, 'bench', ...process.argv.slice(2)], { cwd: projectRoot });
 });

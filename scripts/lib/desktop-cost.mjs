@@ -1,0 +1,203 @@
+// Launches one build of the desktop app with a new cluster and measures its cost. It uses only requests that every release has.
+/// <reference lib="dom" />
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { _electron as electron } from '@playwright/test';
+import { resolveElectronRuntime } from '../electron-runtime.mjs';
+import { PlainError } from './terminal.mjs';
+
+/** @typedef {import('@playwright/test').ElectronApplication} App */
+/** @typedef {import('@playwright/test').Page} Page */
+/** @typedef {import('../../engine/analysis/model/cluster-view.ts').ClusterView} ClusterView */
+
+const LIMIT_MS = 60_000;
+const SIZE = { width: 1440, height: 900 };
+/** The time for animations to end and for hot code to be compiled. */
+const SETTLE_MS = 8000;
+const FRAMES_MS = 4000;
+const KILLS = 3;
+const KINDS = ['nodes', 'renderer', 'main', 'GPU', 'total'];
+
+/** @param {number[]} values */
+export function median(values) {
+  const sorted = values.toSorted((a, b) => a - b);
+  const middle = (sorted.length - 1) / 2;
+  return ((sorted[Math.floor(middle)] ?? Number.NaN) + (sorted[Math.ceil(middle)] ?? Number.NaN)) / 2;
+}
+
+/**
+ * Returns the metrics by their labels.
+ * @param {string} root a built checkout
+ * @param {number} seconds the length of each CPU measurement
+ */
+export async function measureDesktop(root, seconds) {
+  const runtime = await resolveElectronRuntime();
+  const dataDir = await mkdtemp(join(tmpdir(), 'quorumlab-bench-'));
+  const inherited = /** @type {Record<string, string>} */ (process.env);
+  const launchedAt = performance.now();
+  /** @type {App | undefined} */
+  let app;
+  try {
+    app = await electron.launch({
+      executablePath: runtime.executable,
+      args: [...(process.getuid?.() === 0 ? ['--no-sandbox'] : []), root],
+      env: { ...inherited, QUORUMLAB_DATA_DIR: dataDir, QUORUMLAB_PORTS: 'any' },
+      timeout: LIMIT_MS,
+    });
+    const page = await app.firstWindow({ timeout: LIMIT_MS });
+    await page.waitForFunction(() => document.querySelector('[data-role="leader"]') !== null, null, {
+      timeout: LIMIT_MS,
+    });
+    const startupMs = performance.now() - launchedAt;
+    return new Map([
+      ...(await measureWindow(app, page, seconds)),
+      ['Launch to a leader on screen, ms', startupMs],
+    ]);
+  } finally {
+    await app?.close();
+    await rm(dataDir, { recursive: true, force: true });
+  }
+}
+
+/** @param {App} app @param {Page} page @param {number} seconds */
+async function measureWindow(app, page, seconds) {
+  /** @type {Map<string, number>} */
+  const metrics = new Map();
+  await app.evaluate(({ BrowserWindow }, { width, height }) => {
+    BrowserWindow.getAllWindows()[0]?.setContentSize(width, height);
+  }, SIZE);
+  // Earlier releases show their charts in a tab.
+  if ((await page.getByTestId('chart-throughput').count()) === 0)
+    await page.getByRole('tab', { name: 'Charts' }).click();
+  await call(page, 'workload:stop');
+  await sleep(SETTLE_MS);
+  for (const [kind, percent] of await cpuPercent(app, seconds))
+    metrics.set(`Idle: CPU of ${kind}, % of a core`, percent);
+  metrics.set('Idle: redraws per second', await redrawsPerSecond(page));
+
+  await execute(page, 'load 100');
+  await sleep(SETTLE_MS);
+  const startedAt = Date.now();
+  for (const [kind, percent] of await cpuPercent(app, seconds))
+    metrics.set(`Load: CPU of ${kind}, % of a core`, percent);
+  const samples = (await view(page)).samples.filter(({ at }) => at >= startedAt);
+  metrics.set(
+    'Load: operations per second',
+    median(samples.map((each) => each.writesPerSecond + each.readsPerSecond)),
+  );
+  metrics.set('Load: frames per second', await framesPerSecond(page));
+  if (process.platform === 'linux') metrics.set('Load: memory (PSS), MiB', await memoryMiB(app));
+  metrics.set(`Failover, median of ${KILLS}, ms`, await failoverMs(page));
+  return metrics;
+}
+
+/** @param {Page} page @param {string} channel @param {unknown} [request] */
+function call(page, channel, request) {
+  return page.evaluate(
+    ([name, value]) => Reflect.get(window, 'quorumlab').call(name, value),
+    [channel, request],
+  );
+}
+
+/** @param {Page} page @returns {Promise<ClusterView>} */
+function view(page) {
+  return call(page, 'cluster:view');
+}
+
+/** @param {Page} page @param {string} line */
+async function execute(page, line) {
+  const reply = await call(page, 'console:execute', { line });
+  if (!reply.ok) throw new PlainError(`The command "${line}" failed: ${JSON.stringify(reply.lines)}`);
+}
+
+/** @param {App} app */
+async function processes(app) {
+  const all = await app.evaluate((electronModule) => electronModule.app.getAppMetrics());
+  /** @type {Record<string, string>} */
+  const kinds = { Tab: 'renderer', Browser: 'main', GPU: 'GPU' };
+  return all.map(({ pid, type, name, cpu }) => ({
+    pid,
+    kind: name?.startsWith('quorumlab n') ? 'nodes' : kinds[type],
+    cpuSeconds: cpu.cumulativeCPUUsage ?? Number.NaN,
+  }));
+}
+
+/** Measures CPU time, which depends less on other programs than wall-clock time does. @param {App} app @param {number} seconds */
+async function cpuPercent(app, seconds) {
+  const before = new Map((await processes(app)).map(({ pid, cpuSeconds }) => [pid, cpuSeconds]));
+  const startedAt = performance.now();
+  await sleep(seconds * 1000);
+  const after = await processes(app);
+  const elapsedSeconds = (performance.now() - startedAt) / 1000;
+  const used = (/** @type {string} */ wanted) =>
+    after
+      .filter(({ kind }) => wanted === 'total' || kind === wanted)
+      .reduce((sum, { pid, cpuSeconds }) => sum + cpuSeconds - (before.get(pid) ?? 0), 0);
+  return new Map(KINDS.map((kind) => [kind, (100 * used(kind)) / elapsedSeconds]));
+}
+
+/** Counts the frames that the compositor draws. @param {Page} page */
+async function redrawsPerSecond(page) {
+  const session = await page.context().newCDPSession(page);
+  let frames = 0;
+  session.on('Tracing.dataCollected', ({ value }) => {
+    frames += value.filter(({ name }) => name === 'DrawFrame').length;
+  });
+  const completed = new Promise((resolve) => session.once('Tracing.tracingComplete', resolve));
+  await session.send('Tracing.start', {
+    traceConfig: { includedCategories: ['disabled-by-default-devtools.timeline.frame'] },
+  });
+  await sleep(FRAMES_MS);
+  await session.send('Tracing.end');
+  await completed;
+  await session.detach();
+  return (frames * 1000) / FRAMES_MS;
+}
+
+/** Counts the animation frames that the page can deliver. This costs CPU time, so it runs on its own. @param {Page} page */
+function framesPerSecond(page) {
+  return page.evaluate(async (durationMs) => {
+    const startedAt = await new Promise(requestAnimationFrame);
+    let [frames, now] = [0, startedAt];
+    for (; now - startedAt < durationMs; frames++) now = await new Promise(requestAnimationFrame);
+    return (frames * 1000) / (now - startedAt);
+  }, FRAMES_MS);
+}
+
+/** @param {App} app */
+async function memoryMiB(app) {
+  const reports = await Promise.all(
+    (await processes(app)).map(({ pid }) => readFile(`/proc/${pid}/smaps_rollup`, 'utf8')),
+  );
+  return reports.reduce((sum, report) => sum + Number(/^Pss:\s+(\d+)/m.exec(report)?.[1]), 0) / 1024;
+}
+
+/** Kills the leader under load and returns the median time without an acknowledged write. @param {Page} page */
+async function failoverMs(page) {
+  const gaps = [];
+  for (let kill = 0; kill < KILLS; kill++) {
+    const { nodeId, known } = await until(page, 'a healthy cluster', ({ nodes, failovers, samples }) => {
+      const leader = nodes.find(({ status }) => status?.raft.role === 'leader');
+      const isHealthy =
+        nodes.every(({ status }) => status !== null) &&
+        samples.at(-1)?.lag.every(({ entries }) => entries < 20);
+      return leader && isHealthy ? { nodeId: leader.process.nodeId, known: failovers.length } : undefined;
+    });
+    await execute(page, `kill n${nodeId}`);
+    gaps.push(await until(page, 'the failover', ({ failovers }) => failovers[known]?.gapMs ?? undefined));
+    await execute(page, `restart n${nodeId}`);
+  }
+  return median(gaps);
+}
+
+/** @template T @param {Page} page @param {string} what @param {(view: ClusterView) => T | undefined} select */
+async function until(page, what, select) {
+  for (const deadline = Date.now() + LIMIT_MS; Date.now() < deadline; ) {
+    await sleep(1000);
+    const found = select(await view(page));
+    if (found !== undefined) return found;
+  }
+  throw new PlainError(`Timed out after ${LIMIT_MS / 1000} s while waiting for ${what}.`);
+}
