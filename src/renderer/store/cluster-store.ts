@@ -43,7 +43,8 @@ export type WatchListener = (items: readonly WatchItem[], missed: boolean) => vo
 
 /** The window's clock and frames, so that tests can turn them by hand. */
 export interface FeedHost {
-  requestFrame(callback: () => void): void;
+  /** Runs `callback` in the next frame, or after `delayMs` if that is later. */
+  requestFrame(callback: () => void, delayMs: number): void;
   /** Returns the cancel. */
   setTimer(callback: () => void, delayMs: number): () => void;
   now(): number;
@@ -52,6 +53,8 @@ export interface FeedHost {
 /** More batches than this between two frames: asking anew is cheaper than catching up. */
 export const WAITING_BATCHES_MAX = 200;
 const FRAME_MS = 16;
+/** Batches that only advance counters are drawn at most once in this time, because each update costs a layout and a paint. */
+export const ROUTINE_MS = 250;
 /** Lines of watches are gathered for so long. Drawn batch by batch, they could take longer than batches take to come. */
 export const WATCHED_MS = 100;
 /** Statuses come ten times a second; this long without a word is worth a question. */
@@ -82,7 +85,9 @@ export class ClusterFeed {
   readonly #watched: WatchItem[] = [];
   /** Of the last batch that came, whatever became of it. */
   #receivedSequence = Number.POSITIVE_INFINITY;
-  #frameAsked = false;
+  /** The delay of the earliest frame that has been requested; null if there is none. */
+  #frameDelayMs: number | null = null;
+  #flushedAt = Number.NEGATIVE_INFINITY;
   #loading = false;
   #disposed = false;
   readonly #missedListeners = new Set<() => void>();
@@ -208,7 +213,10 @@ export class ClusterFeed {
       void this.#reload();
     }
     this.#waiting.push(batch);
-    this.#askFrame();
+    const canWait = batch.items.every((item) => isRoutine(item, this.#live));
+    this.#askFrame(
+      canWait ? Math.min(ROUTINE_MS, Math.max(0, this.#flushedAt + ROUTINE_MS - this.#heardAt)) : 0,
+    );
   }
 
   #tellWatches({ sequence, items }: ClusterBatch): void {
@@ -228,13 +236,14 @@ export class ClusterFeed {
     if (watched.length > 0) for (const listener of this.#watchListeners) listener(watched, false);
   }
 
-  #askFrame(): void {
-    if (this.#frameAsked) return;
-    this.#frameAsked = true;
+  #askFrame(delayMs = 0): void {
+    if (this.#frameDelayMs === 0 || (this.#frameDelayMs !== null && delayMs > 0)) return;
+    this.#frameDelayMs = delayMs;
     this.#host.requestFrame(() => {
-      this.#frameAsked = false;
+      this.#frameDelayMs = null;
+      this.#flushedAt = this.#host.now();
       this.#flush();
-    });
+    }, delayMs);
   }
 
   #flush(): void {
@@ -305,7 +314,7 @@ export class ClusterFeed {
       this.#bridge.call('app:info', undefined),
     ]);
     return new Promise((resolve, reject) => {
-      const late = () => reject(new Error('The panel does not answer.'));
+      const late = () => reject(new Error('The backend did not respond within 3 seconds.'));
       const cancel = this.#host.setTimer(late, ANSWER_WITHIN_MS);
       answer.then(resolve, reject).finally(cancel);
     });
@@ -328,10 +337,27 @@ export class ClusterFeed {
   }
 }
 
+/** Whether the item only advances counters. Changes of role arrive as events, and a running election timer is not routine. */
+function isRoutine(item: ClusterItem, view: ClusterView | null): boolean {
+  switch (item.type) {
+    case 'status': {
+      const { role, electionElapsedMs, electionTimeoutMs } = item.status.raft;
+      return role === 'leader' || electionElapsedMs * 2 < electionTimeoutMs;
+    }
+    case 'workload':
+      return item.workload.running && view?.workload.running === true;
+    case 'judgement':
+      return item.judgement.broken === null;
+    default:
+      return item.type === 'sample' || item.type === 'operations';
+  }
+}
+
 function browserHost(): FeedHost {
   return {
     // A timer, because the browser would draw a whole frame for each call, though an idle window mostly stays as it is.
-    requestFrame: (callback) => void setTimeout(callback, document.hidden ? 200 : FRAME_MS),
+    requestFrame: (callback, delayMs) =>
+      void setTimeout(callback, Math.max(delayMs, document.hidden ? 200 : FRAME_MS)),
     setTimer: (callback, delayMs) => {
       const timer = setTimeout(callback, delayMs);
       return () => clearTimeout(timer);

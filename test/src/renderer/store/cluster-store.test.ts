@@ -1,11 +1,12 @@
 // @vitest-environment node
 // The window's copy of the cluster: batches by frame, holes, floods, silence and loss.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { ClusterItem } from '../../../../engine/analysis/model/cluster-view.ts';
 import {
   ANSWER_WITHIN_MS,
   ClusterFeed,
   RETRY_MS,
+  ROUTINE_MS,
   SILENCE_MS,
   WAITING_BATCHES_MAX,
 } from '../../../../src/renderer/store/cluster-store.ts';
@@ -111,7 +112,7 @@ test('a bridge that never answers is lost too', async () => {
   await host.pass(ANSWER_WITHIN_MS + RETRY_MS);
   expect(feed.store.getState().connection).toMatchObject({
     state: 'lost',
-    message: 'The panel does not answer.',
+    message: 'The backend did not respond within 3 seconds.',
   });
 });
 
@@ -120,4 +121,15 @@ test('after dispose nothing listens and no timer runs', async () => {
   feed.dispose();
   expect(bridge.listenerCount).toBe(0);
   expect(host.pendingTimers).toBe(0);
+});
+
+test('counters wait for the routine interval, but a kill is drawn in the next frame', async () => {
+  const { bridge, host } = await connected();
+  const requestFrame = vi.spyOn(host, 'requestFrame');
+  bridge.push(commits(130));
+  host.frame();
+  bridge.push(commits(131));
+  bridge.push(commits(132));
+  bridge.push({ type: 'process', process: killed(1) });
+  expect(requestFrame.mock.calls.map((call: unknown[]) => call[1])).toEqual([0, ROUTINE_MS, 0]);
 });
