@@ -38,6 +38,8 @@ export class RateSampler {
   /** Of etcd: the newest, that at the last sample, and the rate up to it. */
   #revisions: { newest: Revision; sampled: Revision; rate: number } | null = null;
   #lastAt: number | null = null;
+  /** The last index that each follower shared with the leader at the previous sample. */
+  #shared = new Map<NodeId, number>();
 
   /** This node has answered a read by which the panel times a failover. That is no client's work, and is not counted. */
   probed(nodeId: NodeId): void {
@@ -95,12 +97,7 @@ export class RateSampler {
       readsPerSecond: rounded(readsPerSecond),
       writeP50Ms: rounded(leader?.clients.writeP50Ms ?? 0),
       writeP99Ms: rounded(leader?.clients.writeP99Ms ?? 0),
-      lag: (leader?.raft.progress ?? [])
-        .filter(({ id }) => id !== leader?.nodeId)
-        .flatMap((follower) => {
-          const entries = entriesBehind(view, follower);
-          return entries === null ? [] : [{ nodeId: follower.id, entries, ms: rounded(follower.lagMs) }];
-        }),
+      lag: this.#lag(view, leader),
       sync: view.nodes.flatMap(({ status }) =>
         status === null
           ? []
@@ -113,6 +110,21 @@ export class RateSampler {
             ],
       ),
     };
+  }
+
+  /** A restarting node has no status yet, so its lag is counted from its position at the previous sample. */
+  #lag(view: ClusterView, leader: NodeStatus | null): RateSample['lag'] {
+    const lastIndex = leader?.raft.lastIndex ?? 0;
+    const lag = (leader?.raft.progress ?? [])
+      .filter(({ id }) => id !== leader?.nodeId)
+      .flatMap((follower) => {
+        const shared = this.#shared.get(follower.id);
+        const entries =
+          entriesBehind(view, follower) ?? (shared === undefined ? null : Math.max(0, lastIndex - shared));
+        return entries === null ? [] : [{ nodeId: follower.id, entries, ms: rounded(follower.lagMs) }];
+      });
+    this.#shared = new Map(lag.map(({ nodeId, entries }) => [nodeId, lastIndex - entries]));
+    return lag;
   }
 
   /** Unlike the counters, it comes with every status, so that writes are seen to stop when they do. */

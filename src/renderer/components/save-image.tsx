@@ -20,6 +20,8 @@ export function SaveImageButton({ target, subject }: SaveImageButtonProps) {
     if (target.current === null) return;
     const image = await toBlob(target.current, {
       pixelRatio: 2,
+      // Unlike the default list, this one has the custom properties, from which SVG shapes take their colors.
+      includeStyleProperties: [...document.documentElement.computedStyleMap().keys()],
       backgroundColor: getComputedStyle(document.documentElement).getPropertyValue('--surface'),
       filter: (node) => !(node instanceof HTMLElement && node.hasAttribute('data-no-image')),
     });

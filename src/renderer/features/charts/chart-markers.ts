@@ -76,34 +76,43 @@ function describeFaults(nodeId: NodeId, before: NodeFaults, after: NodeFaults): 
 
 export interface MarkerLabel {
   marker: ChartMarker;
+  /** 0 is the row next to the plot. */
+  row: number;
+  side: 'left' | 'right';
   left: number;
   right: number;
 }
 
 /** An upper estimate for the 11 px font of the labels. */
-const CHARACTER_PX = 6.1;
-const PADDING_PX = 4;
-/** A label further than this from its line would be read as the label of another. */
-const DISTANCE_MAX_PX = 70;
+const CHARACTER_PX = 6;
+export const LABEL_PADDING_PX = 4;
+const PRIORITY: readonly ChartMarker['kind'][] = ['kill', 'fault', 'election', 'recovery'];
 
 /**
- * Places labels in one row from 0 to `width`, in the order of their markers and without overlap. A cause stands to the left of its
- * line and an election to the right. Newer labels push older ones to the left; a label without room is omitted.
+ * Places each label directly beside its line, between 0 and `width`, without overlap. A cause prefers the left side and its
+ * consequence the right. If there is no room for all labels, those of kills and faults win, and then the newer ones.
  */
 export function placeLabels(
   markers: readonly ChartMarker[],
-  xOf: (at: number) => number,
-  width: number,
+  { xOf, width, rows }: { xOf: (at: number) => number; width: number; rows: number },
 ): MarkerLabel[] {
   const labels: MarkerLabel[] = [];
-  let limit = width;
-  for (const marker of markers.toReversed()) {
-    const [x, length] = [xOf(marker.at), marker.label.length * CHARACTER_PX];
-    const wanted = marker.kind === 'election' ? x + PADDING_PX + length : x - PADDING_PX;
-    const right = Math.min(Math.max(wanted, length), limit);
-    if (right < length || x - right > DISTANCE_MAX_PX) continue;
-    labels.unshift({ marker, left: right - length, right });
-    limit = right - length - PADDING_PX;
+  const isFree = ({ row, left, right }: MarkerLabel): boolean =>
+    left >= 0 &&
+    right <= width &&
+    labels.every((other) => other.row !== row || other.right <= left || right <= other.left);
+  for (const marker of PRIORITY.flatMap((kind) => markers.filter((each) => each.kind === kind).reverse())) {
+    const [x, length] = [xOf(marker.at), marker.label.length * CHARACTER_PX + LABEL_PADDING_PX];
+    const sides = [
+      { side: 'left', left: x - length, right: x },
+      { side: 'right', left: x, right: x + length },
+    ] as const;
+    const preferred = marker.kind === 'kill' || marker.kind === 'fault' ? sides : sides.toReversed();
+    const places = Array.from({ length: rows }, (_, row) =>
+      preferred.map((side) => ({ marker, row, ...side })),
+    );
+    const place = places.flat().find(isFree);
+    if (place !== undefined) labels.push(place);
   }
   return labels;
 }

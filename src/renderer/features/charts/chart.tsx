@@ -29,8 +29,10 @@ export function Chart({ title, unit, testId, children, empty, ...plot }: ChartPr
     >
       <figcaption>
         <span className="chart-title">{title}</span>
-        <span className="text-small text-faint">{unit}</span>
-        <SaveButton target={figure} subject={`${title.toLowerCase()} chart`} />
+        <span className="truncate text-small text-faint">{unit}</span>
+        <span className="flex flex-none">
+          <SaveButton target={figure} subject={`${title.toLowerCase()} chart`} />
+        </span>
         <span className="chart-values">{children}</span>
       </figcaption>
       {emptyText ? <p className="chart-empty">{emptyText}</p> : <Plot {...plot} />}

@@ -6,7 +6,7 @@ import { useSize } from '../../components/use-size.ts';
 import { clockTime, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { type ChartRow, withWriteGaps } from './chart-data.ts';
-import { type ChartMarker, placeLabels } from './chart-markers.ts';
+import { type ChartMarker, LABEL_PADDING_PX, type MarkerLabel, placeLabels } from './chart-markers.ts';
 import type { Series } from './series.ts';
 import type { ChartData } from './use-chart-data.ts';
 
@@ -26,8 +26,9 @@ const MARKER_COLOURS: Record<ChartMarker['kind'], string> = {
   recovery: 'var(--accent)',
 };
 
-/** The room for the labels of the markers, and for those of the time axis. */
-const TOP_PX = 18;
+const LABEL_ROW_PX = 12;
+/** A lower plot has one row of marker labels instead of two. */
+const TWO_ROWS_MIN_PX = 96;
 const BOTTOM_PX = 16;
 const GAP_WIDTH_MIN_PX = 5;
 /** A pointer within this share of the time span from a marker or a gap refers to it. */
@@ -43,11 +44,18 @@ export function Plot(props: PlotProps) {
   const hasWrites = series.some(({ key }) => key === 'writes');
   const rows = hasWrites ? withWriteGaps(data.rows, gaps) : data.rows;
   const highest = Math.max(axisMin, ...series.flatMap(({ key }) => rows.map((row) => row[key] ?? 0)));
-  const ticks = getNiceTickValues([0, highest], 3);
+  const ticks = getNiceTickValues([0, highest], height > 300 ? 5 : 3, true, 'snap125');
   const left = Math.max(32, ...ticks.map((tick) => axisFormat(tick).length * 6.5 + 6));
+  const labelRows = height < TWO_ROWS_MIN_PX ? 1 : 2;
+  const top = labelRows * LABEL_ROW_PX + 5;
   const bottom = height - BOTTOM_PX;
   const xOf = (at: number): number => left + ((at - from) / (to - from)) * (width - left);
-  const yOf = (value: number): number => bottom - (value / (ticks.at(-1) ?? highest)) * (bottom - TOP_PX);
+  const yOf = (value: number): number => bottom - (value / (ticks.at(-1) ?? highest)) * (bottom - top);
+  const labels = placeLabels(markers, { xOf, width, rows: labelRows });
+  const lineTop = (id: number): number => {
+    const label = labels.find(({ marker }) => marker.id === id);
+    return label === undefined ? top : top - 4 - (label.row + 1) * LABEL_ROW_PX;
+  };
   const timeAt = (x: number): number => from + (Math.max(0, x - left) / (width - left)) * (to - from);
   // Presentation mode zooms the page, so client pixels differ from the pixels of the drawing.
   const xOfEvent = ({ clientX, currentTarget }: MouseEvent): number => {
@@ -60,7 +68,7 @@ export function Plot(props: PlotProps) {
   };
   return (
     <div ref={ref} className="chart-plot">
-      {width > left && bottom > TOP_PX ? (
+      {width > left && bottom > top ? (
         <Surface
           width={width}
           height={height}
@@ -75,7 +83,7 @@ export function Plot(props: PlotProps) {
           />
           <g fill="var(--faint)">
             {ticks.map((tick, index) =>
-              index === 1 && bottom - TOP_PX < 36 ? null : (
+              index === 1 && bottom - top < 36 ? null : (
                 <text key={tick} x={left - 6} y={yOf(tick) + 4} textAnchor="end">
                   {axisFormat(tick)}
                 </text>
@@ -104,9 +112,9 @@ export function Plot(props: PlotProps) {
                   key={gap.from}
                   data-testid="write-gap"
                   x={(start + end - gapWidth) / 2}
-                  y={TOP_PX}
+                  y={top}
                   width={gapWidth}
-                  height={bottom - TOP_PX}
+                  height={bottom - top}
                   fill="var(--dead)"
                   fillOpacity={0.18}
                 />
@@ -115,7 +123,7 @@ export function Plot(props: PlotProps) {
             {markers.map(({ id, at, kind }) => (
               <path
                 key={id}
-                d={`M${Math.round(xOf(at)) - 0.5} ${TOP_PX - 4}V${bottom}`}
+                d={`M${Math.round(xOf(at)) - 0.5} ${lineTop(id)}V${bottom}`}
                 stroke={MARKER_COLOURS[kind]}
                 strokeDasharray="3 3"
               />
@@ -142,21 +150,9 @@ export function Plot(props: PlotProps) {
               );
             })}
           </svg>
-          {placeLabels(markers, (at) => xOf(at) - left, width - left).map((label) => (
-            <text
-              key={label.marker.id}
-              data-testid="chart-marker"
-              x={left + (label.left + label.right) / 2}
-              y={10}
-              textAnchor="middle"
-              fontWeight={500}
-              fill={MARKER_COLOURS[label.marker.kind]}
-            >
-              {label.marker.label}
-            </text>
-          ))}
+          <MarkerLabels labels={labels} xOf={xOf} top={top} />
           {pointerX === null ? null : (
-            <path d={`M${pointerX} ${TOP_PX}V${bottom}`} stroke="var(--line-strong)" />
+            <path d={`M${pointerX} ${top}V${bottom}`} stroke="var(--line-strong)" />
           )}
         </Surface>
       ) : null}
@@ -170,6 +166,33 @@ export function Plot(props: PlotProps) {
       )}
     </div>
   );
+}
+
+function MarkerLabels({
+  labels,
+  xOf,
+  top,
+}: {
+  labels: readonly MarkerLabel[];
+  xOf: (at: number) => number;
+  top: number;
+}) {
+  return labels.map(({ marker, row, side }) => (
+    <text
+      key={marker.id}
+      data-testid="chart-marker"
+      x={xOf(marker.at) + (side === 'left' ? -LABEL_PADDING_PX : LABEL_PADDING_PX)}
+      y={top - 7 - row * LABEL_ROW_PX}
+      textAnchor={side === 'left' ? 'end' : 'start'}
+      fontWeight={500}
+      fill={MARKER_COLOURS[marker.kind]}
+      stroke="var(--surface)"
+      strokeWidth={3}
+      paintOrder="stroke"
+    >
+      {marker.label}
+    </text>
+  ));
 }
 
 function Readout({ data, series, format, at }: PlotProps & { at: number }) {

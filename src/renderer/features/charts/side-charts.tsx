@@ -14,6 +14,8 @@ const SLOW_SPAN_MS = 32_000;
 const STALE_MS = 3000;
 /** A healthy follower under load is a few entries behind. */
 const NORMAL_LAG_ENTRIES = 10;
+/** Fewer reads than this share of the writes get no line. */
+const READS_SHARE_MIN = 0.02;
 
 export const SideCharts = memo(function SideCharts() {
   const isPresenting = useInterface((state) => state.isPresenting);
@@ -28,12 +30,12 @@ export const SideCharts = memo(function SideCharts() {
 
 function ThroughputChart({ data }: { data: ChartData }) {
   const operations = useView(operationsPerSecond);
-  const hasReads = data.rows.some(({ reads }) => reads > 0);
+  const hasReads = total(data, 'reads') > total(data, 'writes') * READS_SHARE_MIN;
   const series = hasReads ? [WRITES, READS] : [WRITES];
   return (
     <Chart
       title="Throughput"
-      unit={hasReads ? 'ops/s' : 'writes/s'}
+      unit="ops/s"
       testId="chart-throughput"
       data={data}
       series={series}
@@ -55,6 +57,10 @@ function ThroughputChart({ data }: { data: ChartData }) {
   );
 }
 
+function total({ rows }: ChartData, key: 'reads' | 'writes'): number {
+  return rows.reduce((sum, row) => sum + row[key], 0);
+}
+
 function operationsPerSecond({ samples, at }: ClusterView): string {
   const sample = samples.at(-1);
   // Recordings of other implementations may have no samples.
@@ -66,7 +72,8 @@ function operationsPerSecond({ samples, at }: ClusterView): string {
 
 function LagChart({ data }: { data: ChartData }) {
   const reason = useView(noLagReason);
-  const series = nodeSeries(data.rows, 'lag');
+  // The header names the node that is furthest behind, so the lines need no dashes.
+  const series = nodeSeries(data.rows, 'lag').map((line) => ({ ...line, dash: '0' }));
   const last = data.rows.at(-1);
   const [worst] = series
     .flatMap(({ key, name, colour }) => {

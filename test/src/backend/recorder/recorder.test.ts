@@ -229,3 +229,33 @@ it('of statuses without news a window gets the last of each node, and the tape a
   expect(batches.map(({ items }) => items.length)).toEqual([4, 4]);
   expect(shown.map(({ items }) => items.length)).toEqual([4, 2]);
 });
+
+it('the lag of a restarting follower keeps growing until it reports a status', () => {
+  const lagAt = (lastIndex: number) => {
+    const progress = [
+      {
+        id: 3,
+        state: 'probe' as const,
+        matchIndex: 0,
+        nextIndex: 1,
+        inflightMessages: 0,
+        inflightBytes: 0,
+        recentActive: false,
+        learner: false,
+        lagEntries: lastIndex,
+        lagMs: 900,
+        snapshot: null,
+      },
+    ];
+    const leader = sampleStatus(1, { role: 'leader', progress });
+    recorder.add({ type: 'status', status: { ...leader, raft: { ...leader.raft, lastIndex } } });
+    vi.advanceTimersByTime(1000);
+    return recorder.view().samples.at(-1)?.lag[0]?.entries;
+  };
+  const follower = sampleStatus(3);
+  recorder.add({ type: 'status', status: { ...follower, raft: { ...follower.raft, lastIndex: 100 } } });
+  recorder.add({ type: 'process', process: sampleProcess(3, 'crashed') });
+  expect(lagAt(150)).toBe(50);
+  recorder.add({ type: 'process', process: sampleProcess(3, 'starting', { pid: 555 }) });
+  expect(lagAt(200)).toBe(100);
+});

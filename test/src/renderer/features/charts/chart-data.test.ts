@@ -147,16 +147,18 @@ test('a kill and its election both have a label at any position, and no labels o
     kind,
     label,
   });
+  const area = { xOf: (at: number) => at, width: 300, rows: 2 };
   for (let x = 0; x < 300; x += 7) {
     const pair = [marker(x, 'kill', 'n1 killed'), marker(x + 1, 'election', 'n2 elected')];
-    if (x > 55) expect(placeLabels(pair, (at) => at, 300)).toHaveLength(2);
+    expect(placeLabels(pair, area)).toHaveLength(2);
     const crowd = Array.from({ length: 12 }, (_, index) => marker((x * index) / 11, 'fault', 'n3 slow disk'));
-    const edges = [
-      0,
-      ...placeLabels(crowd, (at) => at, 300).flatMap(({ left, right }) => [left, right]),
-      300,
-    ];
-    expect(edges.length).toBeGreaterThan(2);
-    expect(edges).toEqual(edges.toSorted((a, b) => a - b));
+    for (const row of [0, 1]) {
+      const labels = placeLabels(crowd, area)
+        .filter((label) => label.row === row)
+        .sort((a, b) => a.left - b.left);
+      const edges = [0, ...labels.flatMap(({ left, right }) => [left, right]), 300];
+      expect(edges.length).toBeGreaterThan(2);
+      expect(edges).toEqual(edges.toSorted((a, b) => a - b));
+    }
   }
 });
