@@ -6,6 +6,7 @@ import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts
 import { TapeWriter } from '../../../engine/analysis/recording/writer.ts';
 import { OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
 import { Timeline } from '../../../src/renderer/features/timeline/timeline.tsx';
+import { JudgementBadge } from '../../../src/renderer/features/top-bar/judgement-badge.tsx';
 import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
 import { TopBar } from '../../../src/renderer/features/top-bar/top-bar.tsx';
 import { Topology } from '../../../src/renderer/features/topology/topology.tsx';
@@ -24,7 +25,7 @@ function Window() {
       <TopBar />
       <Topology />
       <Drawer>{null}</Drawer>
-      <Timeline />
+      <Timeline aside={<JudgementBadge />} />
     </Tooltip.Provider>
   );
 }
@@ -94,7 +95,7 @@ test('in the past nothing acts on the cluster, and each view says that it is the
     'Did not kill n1: The window shows a replay. Press Esc to return to the live cluster.',
   ]);
   expect(screen.getByText(/Commands run on the live cluster/)).toBeDefined();
-  fireEvent.click(within(screen.getByTestId('moment')).getByText('Go live'));
+  fireEvent.click(within(screen.getByTestId('moment')).getByText('Back to live'));
   fireEvent.click(screen.getByLabelText('Kill n2'));
   await act(settled);
   expect(bridge.asked('node:kill')).toEqual([{ nodeId: 2 }]);

@@ -38,7 +38,7 @@ export function KeysPanel() {
     <EmptyState
       icon={<KeyRound size={20} />}
       title="Keys are not available during playback"
-      action={<Button onClick={() => tape.live()}>Go live</Button>}
+      action={<Button onClick={() => tape.live()}>Back to live</Button>}
     >
       The Log tab shows the entries at the playback position.
     </EmptyState>

@@ -160,7 +160,7 @@ function paintPart(
   }
 }
 
-/** Writes each term's number into the first cell that the term fills, or else into its widest part of a cell. */
+/** Writes each term's number into the first cell that the term mostly fills, or else into a part of a cell. */
 function paintTerms(
   brush: Brush,
   colour: Colour,
@@ -177,7 +177,7 @@ function paintTerms(
     const first = Math.min(last, Math.max(runFirst, Math.ceil(window.from)));
     const boundary = Math.min(last + 1, Math.ceil(first / entriesPerCell) * entriesPerCell);
     const end = Math.min(last + 1, boundary + entriesPerCell);
-    const [from, to] = end - boundary >= boundary - first ? [boundary, end] : [first, boundary];
+    const [from, to] = end - boundary >= 1.5 * (boundary - first) ? [boundary, end] : [first, boundary];
     const [left, right] = [xOfEntry(from, window, grid), xOfEntry(to, window, grid)];
     const label = String(term);
     const width = brush.measureText(label).width;

@@ -14,6 +14,8 @@ import { GUTTER_PX, MARGIN_PX, type PlacedMark, type Places, TOP_PX, xOf } from 
 export interface Scene {
   places: Places;
   edges: Edges;
+  /** The start of the recording. A span may be older. */
+  start: number;
   /** The last moment there is. */
   end: number;
   nodes: ReadonlyMap<NodeId, readonly OutlineSpan[]>;
@@ -67,7 +69,7 @@ function paintNode(brush: Brush, scene: Scene, spans: readonly OutlineSpan[], ro
     if (span.at > edges.to) break;
     const isBeforeFirstStart = position === 0 && span.role === 'dead' && span.term === 0 && spans.length > 1;
     if (span.role === 'gone' || isBeforeFirstStart) continue;
-    const left = xOf(Math.max(span.at, edges.from), edges, places.width);
+    const left = xOf(Math.max(span.at, edges.from, scene.start), edges, places.width);
     const right = xOf(Math.min(spans[position + 1]?.at ?? end, edges.to), edges, places.width);
     // What took a moment is seen all the same, but for the moment before a node's first start.
     const widthMin = span.role === 'follower' || position === 0 ? 0 : 1.5;

@@ -46,7 +46,16 @@ export function Strips({ marks, isCompact }: { marks: readonly MarkFacts[]; isCo
   );
   const placed = useMemo(() => placeMarks(marks, edges, places.width), [marks, edges, places.width]);
   const canvas = useCanvas(places, (brush, colour) =>
-    paintStrips(brush, { places, edges, end, nodes, gaps: outline?.gaps ?? [], marks: placed, colour }),
+    paintStrips(brush, {
+      places,
+      edges,
+      start: from,
+      end,
+      nodes,
+      gaps: outline?.gaps ?? [],
+      marks: placed,
+      colour,
+    }),
   );
   const pointer = usePointer(tape, { places, edges, placed });
   useWheel(ref, (event, element) => onWheel(event, element, tape));

@@ -104,7 +104,7 @@ function Moment() {
   const goLive = (
     <Hint text="Return to the live cluster (Esc)">
       <Button size="small" kind="primary" onClick={() => tape.live()}>
-        {past === null ? 'Scroll to now' : 'Go live'}
+        {past === null ? 'Scroll to now' : 'Back to live'}
       </Button>
     </Hint>
   );
