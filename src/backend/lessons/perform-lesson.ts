@@ -9,6 +9,7 @@ import {
   type ClusterRequests,
   lossWords,
   STOP_MS,
+  stateWords,
   type WriteReport,
 } from '../../shared/lessons/expectation.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
@@ -196,7 +197,7 @@ function clusterRequests(
 /** Asks each node for its own keys. Returns how two nodes differ, or null. */
 async function differenceOf({ nodes }: ClusterView): Promise<string | null> {
   const silent = nodes.find(({ process }) => process.state !== 'running');
-  if (silent !== undefined) return `n${silent.process.nodeId} is ${silent.process.state}`;
+  if (silent !== undefined) return `n${silent.process.nodeId} is ${stateWords(silent.process.state)}`;
   const contents = await Promise.all(
     nodes.map(async ({ process }) => {
       const client = createClient({ addresses: [process.clientAddress], stay: true, json: 'text' });
@@ -231,7 +232,7 @@ function mustBeWhole({ nodes }: ClusterView): void {
   if (down !== undefined) {
     const { nodeId, state } = down.process;
     throw new LessonRefused(
-      `The lesson cannot start because n${nodeId} is ${state === 'paused' ? state : 'down'}. Choose Heal all, then start it again.`,
+      `The lesson cannot start because n${nodeId} is ${stateWords(state)}. Choose Heal all, then start it again.`,
     );
   }
   const faulty = nodes.find(({ disk, links }) => disk.length + links.length > 0);

@@ -193,10 +193,10 @@ export const EXPECTATIONS: readonly Kind[] = [
     instead: ({ view }) => {
       const down = view.nodes.filter(({ process }) => process.state !== 'running');
       if (down.length > 0)
-        return down.map(({ process }) => `n${process.nodeId} is ${process.state}`).join(', ');
+        return down.map(({ process }) => `n${process.nodeId} is ${stateWords(process.state)}`).join(', ');
       const behind = leaderOf(view)?.status?.raft.progress.filter(({ lagEntries }) => lagEntries > 0) ?? [];
       return (
-        behind.map(({ id, lagEntries }) => `n${id} is ${lagEntries} entries behind`).join(', ') ||
+        behind.map(({ id, lagEntries }) => `n${id} is ${lagEntries} ${lagEntries === 1 ? 'entry' : 'entries'} behind`).join(', ') ||
         leaderWords(view)
       );
     },
@@ -333,6 +333,10 @@ function alarmed({ nodes }: ClusterView, alarm: Alarm, id: string | undefined): 
   );
 }
 
+export function stateWords(state: string): string {
+  return STATES.dead?.includes(state) ? 'down' : state;
+}
+
 function leaderWords(view: ClusterView): string {
   const leader = leaderOf(view);
   return leader === null
@@ -347,5 +351,5 @@ function nodeWords(view: ClusterView, id: string | undefined): string {
     node.status === null
       ? ''
       : `, ${node.status.raft.role === 'preCandidate' ? 'pre-candidate' : node.status.raft.role} in term ${termOf(node)}`;
-  return `n${id} is ${node.process.state}${role}`;
+  return `n${id} is ${stateWords(node.process.state)}${role}`;
 }

@@ -86,7 +86,7 @@ function LessonHead({ lesson }: { lesson: LessonView }) {
     <header className="lesson-head">
       <div className="min-w-0 flex-1">
         <h2 className="font-semibold">{lesson.title}</h2>
-        {isTemporary ? <p className="text-dim">Temporary cluster. Yours is unchanged.</p> : null}
+        {isTemporary ? <p className="text-dim">Temporary cluster</p> : null}
       </div>
       <IconButton
         kind="quiet"
@@ -114,12 +114,13 @@ function StepButtons({ lesson, onNext }: { lesson: LessonView; onNext: () => voi
   if (lesson.ended !== null) return <Button onClick={() => void actions.endLesson()}>Close</Button>;
   if (lesson.stall !== undefined) {
     return (
-      <>
+      // The key keeps Skip from inheriting the keyboard focus of Continue.
+      <Fragment key="stall">
         <Button onClick={() => void actions.resolveLessonStall('skip')}>Skip</Button>
         <Button kind="primary" onClick={() => void actions.resolveLessonStall('retry')}>
           Retry
         </Button>
-      </>
+      </Fragment>
     );
   }
   if (lesson.waitsFor === 'answer') return <Button disabled>Choose an answer</Button>;
