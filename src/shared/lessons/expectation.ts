@@ -196,8 +196,12 @@ export const EXPECTATIONS: readonly Kind[] = [
         return down.map(({ process }) => `n${process.nodeId} is ${stateWords(process.state)}`).join(', ');
       const behind = leaderOf(view)?.status?.raft.progress.filter(({ lagEntries }) => lagEntries > 0) ?? [];
       return (
-        behind.map(({ id, lagEntries }) => `n${id} is ${lagEntries} ${lagEntries === 1 ? 'entry' : 'entries'} behind`).join(', ') ||
-        leaderWords(view)
+        behind
+          .map(
+            ({ id, lagEntries }) =>
+              `n${id} is ${lagEntries} ${lagEntries === 1 ? 'entry' : 'entries'} behind`,
+          )
+          .join(', ') || leaderWords(view)
       );
     },
   },
