@@ -10,7 +10,9 @@ import { type EpisodeRow, type EventRow, timeOf } from './event-rows.ts';
 
 export function IncidentLine({ row, onToggle }: { row: EpisodeRow; onToggle: () => void }) {
   const { episode, headline, isOpen } = row;
-  const [summary, ...details] = headline.text.split('. ');
+  const [summary = '', ...details] = headline.text.split('. ');
+  // The chevron wraps together with the last word.
+  const lastWordAt = summary.lastIndexOf(' ');
   if (isOpen && episode.items.some(({ isAfterGap }) => isAfterGap))
     details.push('Repeated events are omitted');
   return (
@@ -18,8 +20,11 @@ export function IncidentLine({ row, onToggle }: { row: EpisodeRow; onToggle: () 
       <Moment at={timeOf(episode)} />
       <span className="feed-dot" data-tone={headline.tone} />
       <button type="button" aria-expanded={isOpen} className="min-w-0 text-left" onClick={onToggle}>
-        {summary}
-        <ChevronRight size={12} className="feed-chevron" aria-hidden="true" />
+        {summary.slice(0, lastWordAt + 1)}
+        <span className="whitespace-nowrap">
+          {summary.slice(lastWordAt + 1)}
+          <ChevronRight size={12} className="feed-chevron" aria-hidden="true" />
+        </span>
       </button>
       <WhyButton asked={{ episode, item: null }} />
       {details.length === 0 ? null : <p className="feed-details">{details.join('. ')}.</p>}
