@@ -92,6 +92,15 @@ function collide(one: Track, other: Track): boolean {
   return false;
 }
 
+/** The labels of faulty links stay visible while messages pass. */
+function faultLabels(layer: HTMLElement): Track[] {
+  const selector = '.link-label[data-kind="fault"][data-hidden="false"]';
+  return [...(layer.parentElement?.querySelectorAll<HTMLElement>(selector) ?? [])].map((label) => {
+    const { offsetLeft: x, offsetTop: y, offsetWidth: width, offsetHeight: height } = label;
+    return { startMs: 0, endMs: Number.POSITIVE_INFINITY, boxAt: () => ({ x, y, width, height }) };
+  });
+}
+
 function launch(layer: HTMLElement, flight: Flight, layout: TopologyLayout, lost: boolean): void {
   const sign = signOf(flight);
   const size = signSize(sign.textContent);
@@ -102,6 +111,7 @@ function launch(layer: HTMLElement, flight: Flight, layout: TopologyLayout, lost
   const way = `${flight.from} ${flight.to} ${sign.textContent}`;
   if (others.some((other) => other.getAttribute('data-way') === way)) return;
   sign.dataset.way = way;
+  sign.dataset.main = String(route.isOnMainSide);
   const { startMs } = flight;
   const duration = flight.durationMs * (lost ? 0.7 : 1);
   const pointOf = (share: number) => pointAt(route.path, share * (lost ? 0.25 : 1));
@@ -110,7 +120,7 @@ function launch(layer: HTMLElement, flight: Flight, layout: TopologyLayout, lost
     endMs: startMs + duration,
     boxAt: (timeMs) => ({ ...pointOf((timeMs - startMs) / duration), ...size }),
   };
-  const isCovered = others.flatMap((other) => tracks.get(other) ?? []).some((other) => collide(track, other));
+  const isCovered = [...others.flatMap((other) => tracks.get(other) ?? []), ...faultLabels(layer)].some((other) => collide(track, other));
   if (route.fitsLabel && !isCovered) tracks.set(sign, track);
   else sign.textContent = '';
   const at = (share: number) => {

@@ -5,7 +5,7 @@ import { AskNumber, type NumberQuestion } from '../../components/ask-number.tsx'
 import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import type { MenuEntry } from '../../components/menu.tsx';
-import type { LinkState } from '../../model/cluster/links.ts';
+import { type LinkState, linkCondition } from '../../model/cluster/links.ts';
 import { type LaneTraffic, SILENT } from '../../model/cluster/traffic.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, milliseconds } from '../../model/text/format.ts';
@@ -32,7 +32,7 @@ export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () =>
   return (
     <InInspector title={`Link ${nodeName(link.a)}–${nodeName(link.b)}`} onClose={onClose}>
       <div className="grid gap-2.5">
-        <p className="text-dim">{link.connected ? `Connected${roundTrip}` : 'Not connected'}</p>
+        <p className="text-dim">{linkCondition(link) === 'cut' ? 'Cut in both directions' : link.connected ? `Connected${roundTrip}` : 'Not connected'}</p>
         <Buttons entries={entries} />
         {entries.map((entry) =>
           entry.kind === 'sub' ? (

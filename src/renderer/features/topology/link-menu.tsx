@@ -70,7 +70,7 @@ export function linkEntries({
       const choices = usual.map(
         (given): MenuEntry => ({
           kind: 'item',
-          label: `${given} ${unit}`,
+          label: unit === '%' ? `${given}%` : `${given} ${unit}`,
           disabled: neither,
           onSelect: () => breakLink(given),
         }),

@@ -74,6 +74,7 @@ export function Links({
             kind={summary.kind}
             condition={linkCondition(link)}
             isHidden={place.crossesWall}
+            isOnMainSide={place.isOnMainSide}
             angle={summary.from === null ? null : angle}
             x={Math.round(x)}
             y={Math.round(y)}
@@ -133,7 +134,7 @@ function strokeOf(link: LinkState, { kind }: LinkSummary): { stroke: string; wid
   if (condition !== 'whole') return { stroke: 'var(--bad)', width: 1.5, dash: '5 6' };
   if (!link.runs.a || !link.runs.b || !link.connected)
     return { stroke: 'var(--line-strong)', width: 1.25, dash: '2 6' };
-  if (kind === 'idle') return { stroke: 'var(--line-strong)', width: 1 };
+  if (kind === 'idle') return { stroke: 'color-mix(in srgb, var(--line-strong) 70%, transparent)', width: 1 };
   return { stroke: 'var(--leader)', width: kind === 'entries' ? 2 : 1.25 };
 }
 
@@ -146,6 +147,7 @@ interface LabelProps {
   condition: LinkCondition;
   /** The label appears only when it has the keyboard focus. */
   isHidden: boolean;
+  isOnMainSide: boolean;
   /** The direction of the messages, in radians. */
   angle: number | null;
   x: number;
@@ -160,6 +162,7 @@ const Label = memo(function Label({
   kind,
   condition,
   isHidden,
+  isOnMainSide,
   angle,
   x,
   y,
@@ -175,6 +178,7 @@ const Label = memo(function Label({
       data-kind={kind}
       data-condition={condition}
       data-hidden={isHidden}
+      data-main={isOnMainSide}
       style={{ left: x, top: y }}
       onClick={() => onSelect(id)}
       onContextMenu={() => onSelect(id)}

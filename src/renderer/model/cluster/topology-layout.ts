@@ -33,6 +33,8 @@ export interface PlacedLink {
   path: LinkPath;
   /** The link joins two sides of a partition. The wall is drawn in its place. */
   crossesWall: boolean;
+  /** The link is on the last side of a partition, which is the largest, or there is no partition. */
+  isOnMainSide: boolean;
 }
 
 /** `full` has three metrics, `compact` and `small` have one line of text, and `tiny` has a menu in place of its buttons. */
@@ -209,7 +211,7 @@ function withLinks(
     const group = groups.find((members) => members.includes(left) && members.includes(right));
     const bends = group !== undefined && isObstructed(left, right, group, card);
     const path = bends ? pathBetweenRows(left, right, group, card) : straightPath(left, right, card);
-    return { a: left.id, b: right.id, path, crossesWall: group === undefined };
+    return { a: left.id, b: right.id, path, crossesWall: group === undefined, isOnMainSide: group === groups.at(-1) };
   });
   return { card, nodes, links, columns };
 }
@@ -300,6 +302,7 @@ export interface MessagePath {
   path: LinkPath;
   /** False if the label would cover a card anywhere on the link. The message is then drawn as a dot. */
   fitsLabel: boolean;
+  isOnMainSide: boolean;
 }
 
 /** Returns the part of a link on which a message's label covers no card, or null if the link is not drawn. */
@@ -312,11 +315,12 @@ export function messagePath(
   if (link === undefined || link.crossesWall) return null;
   const path = link.a === from ? link.path : { ...link.path, start: link.path.end, end: link.path.start };
   const isFree = (share: number) => !coversCard(layout, { ...pointAt(path, share), ...label });
-  if (!isFree(0.5)) return { path, fitsLabel: false };
+  const { isOnMainSide } = link;
+  if (!isFree(0.5)) return { path, fitsLabel: false, isOnMainSide };
   const lastFree = (step: number): Point => {
     let share = 0.5;
     while (Math.abs(share - 0.5) < 0.48 && isFree(share + step)) share += step;
     return pointAt(path, share);
   };
-  return { path: { ...path, start: lastFree(-0.02), end: lastFree(0.02) }, fitsLabel: true };
+  return { path: { ...path, start: lastFree(-0.02), end: lastFree(0.02) }, fitsLabel: true, isOnMainSide };
 }
