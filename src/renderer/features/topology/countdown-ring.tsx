@@ -51,22 +51,24 @@ export function CountdownRing({ nodeId, appearance }: { nodeId: NodeId; appearan
   const { colour, letter } = APPEARANCE_STYLES[appearance];
   return (
     <div className="countdown" title={counts ? 'Election timer' : undefined}>
-      <svg viewBox="0 0 46 46" aria-hidden="true">
-        <circle cx="23" cy="23" r={RADIUS} className="countdown-track" />
+      <svg
+        viewBox="0 0 46 46"
+        aria-hidden="true"
+        fill="none"
+        stroke="currentColor"
+        strokeWidth="4"
+        style={{ color: colour }}
+      >
+        <circle cx="23" cy="23" r={RADIUS} opacity={counts ? 0.2 : 1} />
         {counts ? (
           <circle
             ref={arc}
             cx="23"
             cy="23"
             r={RADIUS}
-            className="countdown-arc"
-            style={{ stroke: colour }}
             strokeDasharray={LENGTH}
             transform="rotate(-90 23 23)"
           />
-        ) : null}
-        {!counts ? (
-          <circle cx="23" cy="23" r={RADIUS} className="countdown-arc" style={{ stroke: colour }} />
         ) : null}
       </svg>
       <span className="countdown-letter" aria-hidden="true">

@@ -120,7 +120,9 @@ function launch(layer: HTMLElement, flight: Flight, layout: TopologyLayout, lost
     endMs: startMs + duration,
     boxAt: (timeMs) => ({ ...pointOf((timeMs - startMs) / duration), ...size }),
   };
-  const isCovered = [...others.flatMap((other) => tracks.get(other) ?? []), ...faultLabels(layer)].some((other) => collide(track, other));
+  const isCovered = [...others.flatMap((other) => tracks.get(other) ?? []), ...faultLabels(layer)].some(
+    (other) => collide(track, other),
+  );
   if (route.fitsLabel && !isCovered) tracks.set(sign, track);
   else sign.textContent = '';
   const at = (share: number) => {

@@ -32,7 +32,13 @@ export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () =>
   return (
     <InInspector title={`Link ${nodeName(link.a)}–${nodeName(link.b)}`} onClose={onClose}>
       <div className="grid gap-2.5">
-        <p className="text-dim">{linkCondition(link) === 'cut' ? 'Cut in both directions' : link.connected ? `Connected${roundTrip}` : 'Not connected'}</p>
+        <p className="text-dim">
+          {linkCondition(link) === 'cut'
+            ? 'Cut in both directions'
+            : link.connected
+              ? `Connected${roundTrip}`
+              : 'Not connected'}
+        </p>
         <Buttons entries={entries} />
         {entries.map((entry) =>
           entry.kind === 'sub' ? (

@@ -54,13 +54,11 @@ export function Links({
   const inspected = drawn.find(({ id }) => id === selected)?.link;
   return (
     <>
-      <svg className="topology-layer" width="100%" height="100%" aria-hidden="true">
-        {drawn.map((each) =>
-          each.place.crossesWall ? null : (
-            <Line key={each.id} {...each} isSelected={each.id === selected} onSelect={select} />
-          ),
-        )}
-      </svg>
+      {drawn.map((each) =>
+        each.place.crossesWall ? null : (
+          <Line key={each.id} {...each} isSelected={each.id === selected} onSelect={select} />
+        ),
+      )}
       {drawn.map(({ id, link, place, summary }) => {
         const { start, end } = place.path;
         const angle = Math.atan2(end.y - start.y, end.x - start.x) + (summary.from === link.b ? Math.PI : 0);
@@ -120,11 +118,25 @@ function Line({
   const points = [start, ...(bend === undefined ? [] : [bend]), end].map(({ x, y }) => `${x},${y}`).join(' ');
   const { stroke, width, dash } = strokeOf(link, summary);
   return (
-    <g className="link" data-selected={isSelected}>
+    // A saved image keeps the styles of an svg element but not those of its children, which therefore use currentColor.
+    <svg
+      className="topology-layer link"
+      width="100%"
+      height="100%"
+      aria-hidden="true"
+      data-selected={isSelected}
+      style={{ color: stroke }}
+    >
       {/* biome-ignore lint/a11y/noStaticElementInteractions: this widens the pointer target; the label is the button. */}
       <polyline className="link-target" points={points} fill="none" onClick={() => onSelect(id)} />
-      <polyline points={points} fill="none" style={{ stroke }} strokeWidth={width} strokeDasharray={dash} />
-    </g>
+      <polyline
+        points={points}
+        fill="none"
+        stroke="currentColor"
+        strokeWidth={width}
+        strokeDasharray={dash}
+      />
+    </svg>
   );
 }
 

@@ -106,7 +106,7 @@ export function quorumSentence(view: Pick<ClusterView, 'nodes'>): QuorumSentence
     isJoint,
     holds,
     why: isJoint
-      ? `Joint consensus: until the membership change completes, every election and every write needs a majority of both the old and the new voters, ${majority}.${rest}`
+      ? `Joint consensus: until the membership change completes, every election and every write needs a majority of both the old and the new voters, ${majority} [M2].${rest}`
       : `Every election and every write needs ${majority}.${rest}`,
   };
 }

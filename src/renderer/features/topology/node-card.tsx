@@ -105,6 +105,14 @@ export function NodeCard({ node, content, peers, walledPeers, center, card }: No
 
 function Body({ node, content, density }: { node: NodeView; content: CardContent; density: Density }) {
   const { catchUp, metrics } = content;
+  const { state, exit } = node.process;
+  if (state === 'unreachable' && exit !== null) {
+    return (
+      <p className="node-reason" title={exit.reason}>
+        {exit.reason}
+      </p>
+    );
+  }
   if (catchUp !== null) {
     return (
       <div className="node-catch-up">
@@ -123,7 +131,7 @@ function Body({ node, content, density }: { node: NodeView; content: CardContent
       : [commit];
   const shown = density === 'full' ? metrics : density === 'tiny' ? [urgent ? third : lag] : brief;
   return (
-    <dl className="node-figures" title={down ? node.process.exit?.reason : undefined}>
+    <dl className="node-figures" title={down ? exit?.reason : undefined}>
       {shown.map(({ label, value, isBad }) => (
         <div key={label} data-metric={label}>
           <dt>{label}</dt>

@@ -61,7 +61,7 @@ export interface TopologyLayout {
 const FULL: CardSize = { density: 'full', width: 236, height: 128 };
 const COMPACT: CardSize = { density: 'compact', width: 188, height: 96 };
 const SMALL: CardSize = { density: 'small', width: 156, height: 76 };
-const TINY: CardSize = { density: 'tiny', width: 148, height: 42 };
+const TINY: CardSize = { density: 'tiny', width: 156, height: 42 };
 
 const MARGIN = 14;
 const SIDE_HEADING_HEIGHT = 24;
@@ -70,7 +70,7 @@ const CLEARANCE = 4;
 const GAPS: Record<Density, Size> = {
   full: { width: 70, height: 56 },
   compact: { width: 44, height: 40 },
-  small: { width: 12, height: 28 },
+  small: { width: 8, height: 28 },
   tiny: { width: 6, height: 10 },
 };
 /** The maximum ratio of a ring's width to its height. A flatter triangle looks like a line. */
@@ -113,8 +113,8 @@ function layoutSides(
   card: CardSize,
 ): TopologyLayout | null {
   const isRoomy = card === FULL || card === COMPACT;
-  const wall = isRoomy ? 64 : 36;
-  const padding = isRoomy ? 22 : 10;
+  const wall = isRoomy ? 64 : 34;
+  const padding = isRoomy ? 22 : 7;
   const gap = GAPS[card.density].width;
   const needed = sides.map(({ length }) => Math.ceil(length / 2) * (card.width + gap) - gap + 2 * padding);
   const available = area.width - 2 * MARGIN - wall * (sides.length - 1);
@@ -129,7 +129,7 @@ function layoutSides(
       x: left + width / 2,
       y: (area.height + SIDE_HEADING_HEIGHT) / 2,
       width: width - 2 * padding,
-      height: area.height - SIDE_HEADING_HEIGHT - 2 * (padding + 8),
+      height: area.height - SIDE_HEADING_HEIGHT - 2 * (isRoomy ? 30 : 18),
     };
     const arrangements = ids.length === 2 ? [inRows] : [inRing, inRows];
     const arrange = arrangements.find((each) => fits(ids, region, card, each));
@@ -150,7 +150,10 @@ function inRing(ids: readonly NodeId[], region: Box, card: CardSize): PlacedNode
   const reach = reachIn(region, card);
   // Three nodes need no more room than this, and look better away from the edges.
   const inset = ids.length <= 3 && reach.y > 1.2 * card.height ? 0.9 : 1;
-  const reachX = Math.min(reach.x, Math.max(reach.y * STRETCH_MAX, card.width * 1.3));
+  const reachX = Math.min(
+    reach.x,
+    Math.max(reach.y * STRETCH_MAX, card.width * (ids.length > 3 ? 2.2 : 1.3)),
+  );
   return ids.map((id, position) => ({
     id,
     center: {
@@ -185,9 +188,9 @@ function normalize(values: readonly number[]): number[] {
 }
 
 function fits(ids: readonly NodeId[], region: Box, card: CardSize, arrange: Arrangement): boolean {
-  if (region.height < card.height) return false;
-  const nodes = arrange(ids, region, card);
   const gap = GAPS[card.density];
+  if (region.height < (ids.length > 1 ? 2 * card.height + gap.height : card.height)) return false;
+  const nodes = arrange(ids, region, card);
   return pairsOf(nodes).every(([left, right]) => {
     const apartX = Math.abs(left.center.x - right.center.x) - card.width;
     const apartY = Math.abs(left.center.y - right.center.y) - card.height;
@@ -211,7 +214,13 @@ function withLinks(
     const group = groups.find((members) => members.includes(left) && members.includes(right));
     const bends = group !== undefined && isObstructed(left, right, group, card);
     const path = bends ? pathBetweenRows(left, right, group, card) : straightPath(left, right, card);
-    return { a: left.id, b: right.id, path, crossesWall: group === undefined, isOnMainSide: group === groups.at(-1) };
+    return {
+      a: left.id,
+      b: right.id,
+      path,
+      crossesWall: group === undefined,
+      isOnMainSide: group === groups.at(-1),
+    };
   });
   return { card, nodes, links, columns };
 }

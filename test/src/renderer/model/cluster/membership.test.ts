@@ -50,7 +50,7 @@ test('the majority is a sentence, and two of them while the members change', () 
   expect(quorumSentence(viewAfter())).toMatchObject({
     majority: '2 of 3 votes',
     up: '3 up',
-    spare: 'can lose 1 more',
+    spare: 'tolerates 1 failure',
     holds: true,
   });
   const joint = quorumSentence(viewAfter(...says(JOINT)));
@@ -78,21 +78,27 @@ test('no majority stores what a node sends that is cut off, or whose others are 
 
 test('a node that runs and follows nobody cannot take the place of another', () => {
   const cutOff = statusItem(3, { raft: { leaderId: 0, role: 'preCandidate' } });
-  expect(quorumSentence(viewAfter(cutOff))).toMatchObject({ spare: 'can lose no more', holds: true });
+  expect(quorumSentence(viewAfter(cutOff))).toMatchObject({
+    spare: 'tolerates no further failure',
+    holds: true,
+  });
   const links = [2, 3].map(
     (peer) => ({ id: `cut-n${peer}`, peer, direction: 'both', effect: { kind: 'cut' } }) as const,
   );
   const alone = statusItem(1, { faults: { disk: [], links }, raft: { role: 'leader' } });
-  expect(quorumSentence(viewAfter(alone))).toMatchObject({ spare: 'can lose no more' });
+  expect(quorumSentence(viewAfter(alone))).toMatchObject({ spare: 'tolerates no further failure' });
   // Without n1, nobody would hear a majority.
   const apart = statusItem(2, { faults: { disk: [], links: links.slice(1) } });
-  expect(quorumSentence(viewAfter(apart))).toMatchObject({ spare: 'can lose no more' });
+  expect(quorumSentence(viewAfter(apart))).toMatchObject({ spare: 'tolerates no further failure' });
   // It has voted for the new leader, and is about to hear from it.
   const voter = statusItem(3, { raft: { leaderId: 0 } });
-  expect(quorumSentence(viewAfter(voter))).toMatchObject({ spare: 'can lose 1 more' });
+  expect(quorumSentence(viewAfter(voter))).toMatchObject({ spare: 'tolerates 1 failure' });
   for (const alarm of ['refetching', 'noSpace', 'diskHung'] as const) {
     const hindered = statusItem(3, { alarms: [alarm] });
-    expect(quorumSentence(viewAfter(hindered))).toMatchObject({ spare: 'can lose no more', holds: true });
+    expect(quorumSentence(viewAfter(hindered))).toMatchObject({
+      spare: 'tolerates no further failure',
+      holds: true,
+    });
     expect(canWrite(viewAfter(hindered))).toBe(true);
     expect(canWrite(viewAfter(hindered, { type: 'process', process: killed(2) }))).toBe(false);
   }
@@ -102,21 +108,21 @@ test('a learner is drawn as one, does not count, and shows how far it is', () =>
   const view = viewAfter(...says(LEARNING, { matchIndex: 30, lagEntries: 90, lagMs: 9000 }));
   const n4 = view.nodes.find(({ process }) => process.nodeId === 4);
   expect(n4 && appearanceOf(n4)).toBe('learner');
-  expect(n4 && badgeOf(view, n4)).toBe('no vote yet');
+  expect(n4 && badgeOf(view, n4)).toBe('non-voting');
   expect(quorumSentence(view)).toMatchObject({ majority: '2 of 3 votes', up: '3 up' });
   expect(healthOf(view).words).toBe('Healthy');
   expect(catchUpOf(view, 4)).toEqual({ share: 0.25, words: '30 of 120 entries' });
   expect(catchUpOf(view, 2)).toBeNull();
   const installing = viewAfter(...says(LEARNING, { snapshot: { sentBytes: 512, totalBytes: 2048 } }));
-  expect(catchUpOf(installing, 4)).toEqual({ share: 0.25, words: 'snapshot 25 % of 2.00 KiB' });
+  expect(catchUpOf(installing, 4)).toEqual({ share: 0.25, words: 'snapshot 25% of 2.00 KiB' });
 });
 
 test('a removal says what it does to the majority, and refuses what would lose it', () => {
   const healthy = removalWords(viewAfter(), 1);
   expect(healthy.refusal).toBeNull();
   expect(healthy.details).toEqual([
-    'A majority is 2 of 3 votes now, and 2 of 2 then: no node may fail instead of one.',
-    'n1 leads: it hands leadership over first.',
+    'The quorum changes from 2 of 3 votes to 2 of 2: no node may fail instead of one.',
+    'n1 is the leader and transfers leadership first.',
   ]);
   const short = viewAfter({ type: 'process', process: killed(3) });
   expect(removalWords(short, 2).refusal).toMatch(/only n1 is up, and a majority is 2/);

@@ -12,8 +12,8 @@ import {
 } from '../../../../../src/renderer/model/cluster/topology-layout.ts';
 import { property } from '../../../../support/property.ts';
 
-/** The space for nodes at 1100 × 700 with seven nodes, and at 1440 × 900. */
-const SMALLEST = { width: 760, height: 280 };
+/** The space for nodes in a presentation at 1100 × 700 with seven nodes, and at 1440 × 900. */
+const SMALLEST = { width: 736, height: 280 };
 const USUAL = { width: 1064, height: 520 };
 const LABEL = { width: 110, height: 22 };
 const SHARES = Array.from({ length: 21 }, (_, step) => step / 20);
