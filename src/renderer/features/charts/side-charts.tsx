@@ -14,8 +14,8 @@ const SLOW_SPAN_MS = 32_000;
 const STALE_MS = 3000;
 /** A healthy follower under load is a few entries behind. */
 const NORMAL_LAG_ENTRIES = 10;
-/** Fewer reads than this share of the writes get no line. */
-const READS_SHARE_MIN = 0.02;
+/** Occasional reads, such as those that verify a failover, get no line: they stay below this share of the writes. */
+const READS_SHARE_MIN = 0.5;
 
 export const SideCharts = memo(function SideCharts() {
   const isPresenting = useInterface((state) => state.isPresenting);
@@ -30,12 +30,13 @@ export const SideCharts = memo(function SideCharts() {
 
 function ThroughputChart({ data }: { data: ChartData }) {
   const operations = useView(operationsPerSecond);
-  const hasReads = total(data, 'reads') > total(data, 'writes') * READS_SHARE_MIN;
+  const loadHasReads = useView(({ workload }) => workload.running && workload.writeRatio < 1);
+  const hasReads = loadHasReads || total(data, 'reads') > total(data, 'writes') * READS_SHARE_MIN;
   const series = hasReads ? [WRITES, READS] : [WRITES];
   return (
     <Chart
       title="Throughput"
-      unit="ops/s"
+      unit={hasReads ? '' : 'ops/s'}
       testId="chart-throughput"
       data={data}
       series={series}
@@ -46,7 +47,7 @@ function ThroughputChart({ data }: { data: ChartData }) {
       {hasReads ? (
         <span className="chart-legend">
           {series.map((line) => (
-            <LegendItem key={line.key} series={line} />
+            <LegendItem key={line.key} series={{ ...line, name: `${line.name}/s` }} />
           ))}
         </span>
       ) : null}
