@@ -8,7 +8,13 @@ import type { WorkloadRequest } from '../../shared/contract.ts';
 import { Workload, type WorkloadOptions } from './workload.ts';
 import { deleteKeys } from './write-checker.ts';
 
-const REQUEST: WorkloadRequest = { ratePerSecond: 100, valueBytes: 32, clients: 4, writeRatio: 1 };
+export const DEMO_RATE_PER_SECOND = 100;
+const REQUEST: WorkloadRequest = {
+  ratePerSecond: DEMO_RATE_PER_SECOND,
+  valueBytes: 32,
+  clients: 4,
+  writeRatio: 1,
+};
 /** Few keys, so that they do not bury the user's keys in a scan. */
 const KEYS = Array.from({ length: 10 }, (_, number) => `quorumlab:demo:${number}`);
 const RETRY_MS = 1000;
@@ -74,15 +80,17 @@ export class DemoLoad {
   }
 
   /** Suspends the load, and the deletion of its keys, until every reason has been lifted. */
-  setPaused(reason: 'lesson' | 'reset' | 'closing', isPaused: boolean): void {
+  setPaused(reason: 'experiment' | 'lesson' | 'reset' | 'closing', isPaused: boolean): void {
     if (this.#pauses.has(reason) === isPaused) return;
     if (isPaused) this.#pauses.add(reason);
     else this.#pauses.delete(reason);
+    // The experiment writes at the same rate in its place, so the window keeps showing the load as running.
+    if (isPaused && reason === 'experiment') this.#ownsStatus = false;
     this.#update();
     if (!isPaused) return;
     // A lesson may start a load of its own, and no write may reach the cluster that follows a reset.
     this.#ownsStatus = false;
-    if (reason !== 'lesson') this.#workload.abandon();
+    if (reason === 'reset' || reason === 'closing') this.#workload.abandon();
   }
 
   #update(): void {

@@ -12,6 +12,7 @@ import { votingSides } from '../../../engine/analysis/model/membership.ts';
 import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { type FailoverStep, findingsWords, nextFailoverStep } from '../../shared/failover-experiment.ts';
+import { DEMO_RATE_PER_SECOND } from './demo-load.ts';
 import { WriteChecker, type WriteCheckerClient } from './write-checker.ts';
 
 export const EXPERIMENT_PREFIX = 'quorumlab:kill-the-leader:';
@@ -105,6 +106,7 @@ class Run {
     this.#writeChecker = new WriteChecker({
       client: this.#client,
       prefix: EXPERIMENT_PREFIX,
+      ratePerSecond: DEMO_RATE_PER_SECOND,
       onAcknowledged,
     });
     void this.#perform(cleaned);

@@ -18,6 +18,8 @@ export interface WriteCheckerOptions {
   client: WriteCheckerClient;
   /** All keys begin with it. */
   prefix: string;
+  /** Writes at this steady rate and reads only every tenth key. By default, each writer pauses briefly and reads every key. */
+  ratePerSecond?: number;
   /** Each acknowledged write. */
   onAcknowledged: (ack: Acknowledgement) => void;
 }
@@ -43,6 +45,8 @@ export class WriteChecker {
   /** When the last acknowledged write was sent and answered, in milliseconds since 1970; null before the first. */
   lastAcknowledged: { startedAt: number; at: number } | null = null;
   #isStarted = false;
+  /** When the last paced write was due, by `performance.now()`. */
+  #dueAt = 0;
   #rests = false;
   readonly #stops: { from: number; ms: number }[] = [];
 
@@ -141,6 +145,7 @@ export class WriteChecker {
   }
 
   async #keepWriting(): Promise<void> {
+    const { ratePerSecond } = this.#options;
     while (this.#isStarted) {
       if (this.#rests) {
         await sleep(WRITE_INTERVAL_MS);
@@ -157,14 +162,22 @@ export class WriteChecker {
         this.#noteStop(at);
         this.lastAcknowledged = { startedAt, at };
         // This read is only for LiveJudge, which checks the answer if there is one.
-        void this.#options.client.get(key).catch(() => {});
+        if (ratePerSecond === undefined || this.acknowledged % 10 === 0)
+          void this.#options.client.get(key).catch(() => {});
         this.#options.onAcknowledged({ startedAt, at, nodeId: receipt.nodeId, term: receipt.term });
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
         if (error.outcome === 'unknown') this.#unknown.set(key, value);
       }
-      await sleep(WRITE_INTERVAL_MS);
+      await sleep(ratePerSecond === undefined ? WRITE_INTERVAL_MS : this.#reserveSlotMs(ratePerSecond));
     }
+  }
+
+  /** Returns the delay until the next free slot, which all writers share. */
+  #reserveSlotMs(ratePerSecond: number): number {
+    const now = performance.now();
+    this.#dueAt = Math.max(now, this.#dueAt + 1000 / ratePerSecond);
+    return this.#dueAt - now;
   }
 }
 

@@ -103,7 +103,11 @@ function createLoads(context: Context): Pick<ActionParts, 'workload' | 'demoLoad
   const isNewCluster = isNew && !options.isStandIn;
   const demoLoad = new DemoLoad({ ...common, directory, isNewCluster, client: clients.client });
   const hasLesson = (): boolean => recorder.view().lesson !== null;
-  recorder.subscribe(() => demoLoad.setPaused('lesson', hasLesson()));
+  recorder.subscribe(() => {
+    const stage = recorder.view().experiment?.stage;
+    demoLoad.setPaused('lesson', hasLesson());
+    demoLoad.setPaused('experiment', stage === 'writing' || stage === 'electing');
+  });
   // A lesson's `load` commands leave the switch as the user set it.
   const replaceDemo = (): void => (hasLesson() ? undefined : demoLoad.switchOff());
   const loads: ActionParts['loads'] = {
