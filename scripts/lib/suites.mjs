@@ -64,7 +64,7 @@ async function prepareDesktop(timeLimitMs) {
   if (missing.length > 0) throw new PlainError(`the Electron runtime misses ${missing.join(', ')}`);
   const direct = playwrightCommand('desktop', timeLimitMs, {});
   if (hasDisplay) return direct;
-  const screen = '-screen 0 1440x900x24';
+  const screen = '-screen 0 1920x1200x24';
   return { ...direct, command: 'xvfb-run', args: ['-a', '-s', screen, direct.command, ...direct.args] };
 }
 
