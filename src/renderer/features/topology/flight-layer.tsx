@@ -139,12 +139,13 @@ function launch(layer: HTMLElement, flight: Flight, layout: TopologyLayout, lost
       { transform: at(1), opacity: 0 },
     ],
     {
-      delay: Math.max(0, flight.startMs - performance.now()),
       duration,
       easing: 'linear',
       fill: 'both',
     },
   );
+  // An absolute start time keeps the animation on its track, even if the next frame is late.
+  animation.startTime = startMs;
   animation.onfinish = () => sign.remove();
   animation.oncancel = () => sign.remove();
 }

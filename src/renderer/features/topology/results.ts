@@ -87,8 +87,11 @@ function failoverResult(view: ClusterView): Result | null {
   if (gap === undefined || isOutdated(view, gap)) return null;
   const { experiment } = view;
   const findings = experiment?.stage === 'done' && experiment.failoverId === gap.id ? experiment : null;
+  // A gap has no successor until the first write is acknowledged.
+  const isElected = (currentLeader(view)?.status?.raft.currentTerm ?? 0) > gap.fromTerm;
+  const pending = isElected ? leaderText(view) : 'Electing…';
   const successor =
-    gap.toLeader === null ? 'Electing…' : `${nodeName(gap.toLeader)}, term ${count(gap.toTerm ?? 0)}`;
+    gap.toLeader === null ? pending : `${nodeName(gap.toLeader)}, term ${count(gap.toTerm ?? 0)}`;
   const figures: ResultFigure[] = [
     { label: gap.toTerm === gap.fromTerm ? 'Leader' : 'New leader', value: successor },
     { label: 'Writes unavailable for', value: gap },
