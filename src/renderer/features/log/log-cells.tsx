@@ -37,6 +37,10 @@ function LogsOfNodes() {
     setOpen(false);
     view.unchoose();
   };
+  const showFound = () => {
+    setOpen(true);
+    ref.current?.focus();
+  };
   return (
     <section className="log" aria-label="Logs of all nodes" data-testid="log">
       <ul className="log-names">
@@ -81,7 +85,7 @@ function LogsOfNodes() {
           );
         })}
       </div>
-      <LogSummary logs={logs} view={view} onGoTo={() => setOpen(true)} />
+      <LogSummary logs={logs} view={view} onGoTo={showFound} />
       {isOpen && view.chosen !== null ? (
         <EntryDetails logs={logs} chosen={view.chosen} onClose={close} />
       ) : null}
