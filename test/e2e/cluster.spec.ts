@@ -34,7 +34,7 @@ test('the first minute', async ({ window }) => {
     const { nodeId } = await panel.ready();
     expect(await panel.run('set greeting "hello world"')).toMatch(/OK/);
     expect(await panel.run('get greeting')).toContain('"hello world"');
-    await panel.button('Unfold the receipt').last().click();
+    await panel.button('Show the receipt').last().click();
     await expect(window.getByTestId('console-output')).toContainText(`n${nodeId}`);
     expect(await panel.run('get nothing')).toContain('(nil)');
     expect(await panel.run('sett greeting x')).toContain('Did you mean "set"?');
@@ -44,16 +44,16 @@ test('the first minute', async ({ window }) => {
 
   await test.step('a button that keeps the focus is pressed neither by a held Enter nor by ↑ and Enter', async () => {
     const [follower = 0] = panel.followersOf((await panel.ready()).nodeId);
-    await panel.button(`Pause n${follower}`).focus();
+    await panel.button(`Kill n${follower}`).focus();
     await window.keyboard.down('Enter');
-    await expect(panel.node(follower)).toHaveAttribute('data-state', 'paused');
+    await expect(panel.node(follower)).toHaveAttribute('data-state', 'crashed');
     await window.keyboard.down('Enter');
     await window.keyboard.up('Enter');
     await window.keyboard.press('ArrowUp');
     await expect(window.getByTestId('console-input')).toHaveValue('scan');
     await window.keyboard.press('Enter');
     expect(await panel.run('get a')).toContain('"1"');
-    await expect(panel.node(follower)).toHaveAttribute('data-state', 'paused');
+    await expect(panel.node(follower)).toHaveAttribute('data-state', 'crashed');
   });
 });
 
@@ -70,7 +70,7 @@ async function savedRecording({ app, window }: Desktop, path: string): Promise<s
       }),
     path,
   );
-  await new PanelPage(window).recordings('Save as a recording', 'Everything');
+  await new PanelPage(window).recordings('Save as a recording', 'Entire history');
   expect(await saved).toBe('completed');
   return await readFile(path, 'utf8');
 }
@@ -83,18 +83,20 @@ test('kill the leader, watch the failover, and play it from a file', async ({
   const panel = new PanelPage(window);
   const before = await panel.ready();
   expect(await panel.run('set survivor yes')).toMatch(/OK/);
-  await panel.button('Kill the leader').click();
+  await panel.button('Kill leader').click();
   await expect(panel.node(before.nodeId)).toHaveAttribute('data-state', 'crashed');
-  await expect(panel.node(before.nodeId)).toContainText(/killed by SIGKILL/i);
+  await expect(panel.node(before.nodeId)).toContainText('SIGKILL');
   const after = await panel.leader();
   expect(after.nodeId).not.toBe(before.nodeId);
   expect(after.term).toBeGreaterThan(before.term);
   await expect(window.getByTestId('health')).toContainText(`n${before.nodeId} is down`);
   expect(await panel.run('get survivor')).toContain('"yes"');
   const findings = window.getByTestId('experiment');
-  await expect(findings).toContainText(`n${after.nodeId} took over. Nothing acknowledged was lost.`);
-  await expect(findings).toContainText(/Writes stopped for [\d.]+ m?s\. All [\d,]+ were read back\./);
-  await window.getByRole('tab', { name: 'Events' }).click();
+  await expect(findings).toContainText(`n${after.nodeId} took over as leader.`);
+  await expect(findings).toContainText(/Acknowledged writes lost\s*0 of [1-9]/);
+  await expect(findings).toContainText(
+    / ([1-9]\d*) of \1 acknowledged writes verified\. Writes were unavailable for [\d.]+ m?s\./,
+  );
   const election = window
     .getByTestId('events')
     .locator('li', { hasText: `n${before.nodeId} was killed by SIGKILL` });
@@ -102,17 +104,17 @@ test('kill the leader, watch the failover, and play it from a file', async ({
   await election.getByRole('button', { name: 'Why?' }).first().click();
   const why = window.getByTestId('why');
   await expect(why.getByRole('heading', { level: 2 })).toHaveText(
-    new RegExp(`^Why does n${after.nodeId} lead`),
+    new RegExp(`^Why is n${after.nodeId} the leader`),
   );
   await expect(why).toContainText(
-    /For [\d.]+ m?s no write was acknowledged\. .*Of [\d,]+ acknowledged writes none was lost\./,
+    /No write was acknowledged for [\d.]+ m?s\..*Acknowledged writes lost: 0 of [1-9]/,
   );
-  await expect(window.getByTestId('log')).toContainText(/committed up to [\d,]+/);
+  await expect(window.getByTestId('log')).toContainText(/commit index [\d,]+/);
   await window.getByRole('tab', { name: 'Messages' }).click();
   await expect(window.getByTestId('messages')).toHaveAttribute('data-count', /^[1-9]/);
-  await panel.button(`Start n${before.nodeId} again`).click();
+  await panel.button(`Restart n${before.nodeId}`).click();
   await panel.ready();
-  await expect(panel.button('Kill the leader')).toBeEnabled();
+  await expect(panel.button('Kill leader')).toBeEnabled();
 
   const text = await savedRecording(sharedDesktop.desktop, join(dataDir, 'failover.tape.jsonl'));
   const dataTransfer = await window.evaluateHandle((content) => {
@@ -147,12 +149,12 @@ test('followers die, and come back', async ({ window }) => {
   await test.step('a sync failure on a follower ends it with the reason on its card, and writes go on', async () => {
     const { nodeId } = await panel.ready();
     const [follower] = panel.followersOf(nodeId);
-    await panel.choose(follower, 'Disk', /^Every sync fails/);
+    await panel.choose(follower, 'Disk fault', 'More faults', /^Every fsync fails/);
     expect(await panel.run('set k v')).toMatch(/OK/);
     await expect(panel.node(follower)).toHaveAttribute('data-state', 'crashed');
-    await expect(panel.node(follower)).toContainText(/disk failed/i);
+    await expect(panel.node(follower)).toContainText('Disk error');
     expect(await panel.run('set k w')).toMatch(/OK/);
-    expect(await panel.run('heal')).toMatch(/all nodes up/);
+    expect(await panel.run('heal')).toMatch(/All faults removed, all nodes up/);
     await panel.ready();
     expect(await panel.run('get k')).toContain('"w"');
   });
@@ -181,18 +183,18 @@ test('leaders are replaced in every way', async ({ window }) => {
 
   await test.step('a paused leader is replaced and follows when it is resumed', async () => {
     const before = await panel.ready();
-    await panel.button(`Pause n${before.nodeId}`).click();
+    await panel.choose(before.nodeId, /^Pause/);
     await expect(panel.node(before.nodeId)).toHaveAttribute('data-state', 'paused');
     const after = await panel.leader();
     expect(after.nodeId).not.toBe(before.nodeId);
-    await panel.button(`Resume n${before.nodeId}`).click();
+    await panel.choose(before.nodeId, /^Resume/);
     await expect(panel.node(before.nodeId)).toHaveAttribute('data-role', 'follower');
     await panel.ready();
   });
 
   await test.step('step down hands leadership over in a higher term', async () => {
     const before = await panel.ready();
-    await panel.choose(before.nodeId, 'Step down', 'To the most up-to-date');
+    await panel.choose(before.nodeId, 'Transfer leadership', 'To the most up-to-date');
     await expect(panel.node(before.nodeId)).toHaveAttribute('data-role', 'follower');
     const after = await panel.ready();
     expect(after.nodeId).not.toBe(before.nodeId);
@@ -206,7 +208,9 @@ test('leaders are replaced in every way', async ({ window }) => {
     await panel.button(`Kill n${nodeId}`).click();
     await expect(window.getByTestId('failover-gap')).toHaveText(/^[\d.,]+ (ms|s)$/);
     expect(await panel.run('load stop')).toMatch(/stopped/);
-    await window.getByRole('tab', { name: 'Charts' }).click();
-    await expect(window.locator('.recharts-surface').first()).toBeVisible();
+    await window.getByRole('tab', { name: 'Metrics' }).click();
+    await expect(
+      window.getByRole('tabpanel', { name: 'Metrics' }).locator('figure svg svg').first(),
+    ).toBeVisible();
   });
 });

@@ -35,7 +35,7 @@ test('quit and start again: key and size are still there; and SIGKILL leaves no 
   const [follower] = again.followersOf(after.nodeId);
   const newPids = (await again.processes()).map(({ pid }) => pid);
   expect(livePids(newPids)).toEqual(newPids);
-  await again.button(`Pause n${follower}`).click();
+  await again.choose(follower, /^Pause/);
   await expect(again.node(follower)).toHaveAttribute('data-state', 'paused');
   const main = second.app.process();
   const gone = new Promise((done) => main.once('exit', done));

@@ -16,21 +16,21 @@ test('disks that lose what they had', async ({ window }) => {
     const { nodeId } = await panel.ready();
     for (const turn of [0, 4, 9]) await panel.run(`set key:${turn} value-${turn}`);
     const [follower] = panel.followersOf(nodeId);
-    await panel.choose(follower, 'Disk', /^Corrupt a log record/);
-    await window.getByRole('tab', { name: 'Events' }).click();
-    await window.getByLabel('Filter events').fill('corrupted entry');
-    await expect(window.getByText(/^Corrupted entry \d+ on n\d's disk/)).toBeVisible();
-    await panel.button(`Restart n${follower}`).click();
+    await panel.choose(follower, 'Disk fault', /^Corrupt record/);
+    await expect(
+      (await panel.events('corrupted entry')).getByText(/^Corrupted entry \d+ on n\d's disk/),
+    ).toBeVisible();
+    await panel.choose(follower, 'Restart');
     const inspector = await inspect(panel, follower);
     await expect(inspector.getByTestId('recovery')).toContainText(/Corrupt at offset \d+ of segment-/, SLOW);
-    await window.getByLabel('Filter events').fill('refetch');
-    await expect(window.getByText(/Alarm, refetching its log/)).toBeVisible(SLOW);
-    await expect(window.getByText(/Alarm over: it has refetched its log/)).toBeVisible(SLOW);
+    const alarms = await panel.events('alarm');
+    await expect(alarms.getByText(/Alarm raised \(repairing log\)/)).toBeVisible(SLOW);
+    await expect(alarms.getByText(/Alarm cleared: the log is repaired/)).toBeVisible(SLOW);
+    await inspect(panel, follower);
     // The verdict stays to be read; the vote is back: with the leader gone, this one can be led or lead.
     await expect(inspector.getByTestId('recovery')).toBeVisible();
     await expect(inspector.getByTestId('alarms')).toHaveCount(0);
     await panel.button(`Kill n${nodeId}`).click();
-    await window.getByRole('tab', { name: 'Console' }).click();
     expect(await panel.run('get key:9')).toContain('"value-9"');
     await panel.button(`Restart n${nodeId}`).click();
   });
@@ -53,13 +53,13 @@ test('disks that lose what they had', async ({ window }) => {
     const { nodeId } = await panel.ready();
     await panel.run('set precious yes');
     const [wiped, other] = panel.followersOf(nodeId);
-    await panel.choose(wiped, 'Disk', 'Wipe folder…');
-    await expect(window.getByRole('alertdialog')).toContainText(/votes once it has everything back/);
+    await panel.choose(wiped, 'Disk fault', 'More faults', 'Wipe data directory…');
+    await expect(window.getByRole('alertdialog')).toContainText(/votes again once it has caught up/);
     expect(await panel.barriers()).toEqual([]);
     await panel.button(`Wipe n${wiped}`).click();
     await expect(panel.node(wiped)).toHaveAttribute('data-state', 'stopped');
-    await expect(panel.node(wiped)).toContainText(/folder was emptied/);
-    expect(await panel.run(`wipe n${other}`)).toMatch(/no memory yet/);
+    await expect(panel.node(wiped)).toContainText('Wiped');
+    expect(await panel.run(`wipe n${other}`)).toMatch(/is recovering lost data/);
     await panel.button(`Restart n${wiped}`).click();
     await panel.ready();
     await expect(window.getByTestId('health')).toHaveText(/Healthy/, SLOW);
@@ -74,30 +74,29 @@ test('disks that are slow and full', async ({ window }) => {
     const { nodeId } = await panel.ready();
     await panel.run('set some key');
     const inspector = await inspect(panel, nodeId);
-    await expect(inspector.getByTestId('snapshots')).toContainText('None yet');
+    await expect(inspector.getByTestId('snapshots')).toContainText('No snapshots yet');
     await panel.choose(nodeId, /^Snapshot now/);
     await expect(inspector.getByTestId('snapshots').getByRole('row')).toHaveCount(2, SLOW);
-    await window.getByRole('tab', { name: 'Events' }).click();
-    await expect(window.getByText(/Took a snapshot up to index/)).toBeVisible();
     expect(await panel.barriers()).toEqual([]);
-    await window.getByRole('tab', { name: 'Console' }).click();
+    await expect((await panel.events('snapshot')).getByText(/Took a snapshot up to index/)).toBeVisible();
+    expect(await panel.barriers()).toEqual([]);
   });
 
   await test.step('a fault with its own parameters is a chip that removes it', async () => {
     const { nodeId } = await panel.ready();
     const [follower] = panel.followersOf(nodeId);
     const inspector = await inspect(panel, follower);
-    await panel.choose(follower, 'Disk', 'Another fault…');
+    await panel.choose(follower, 'Disk fault', 'More faults', 'Custom fault…');
     const dialog = window.getByRole('dialog');
-    await dialog.getByLabel('Call', { exact: true }).selectOption('sync');
+    await dialog.getByLabel('Operation', { exact: true }).selectOption('sync');
     await dialog.getByLabel('Effect').selectOption('delay');
-    await dialog.getByLabel('Longer by').fill('35');
-    await dialog.getByLabel('Share of calls').fill('50');
-    await expect(dialog).toContainText('Sync takes 35 ms longer, 50 % of calls.');
+    await dialog.getByLabel('Delay by').fill('35');
+    await dialog.getByLabel('Probability').fill('50');
+    await expect(dialog).toContainText('Sync takes 35 ms longer, 50% of calls.');
     expect(await panel.barriers()).toEqual([]);
     await dialog.getByRole('button', { name: 'Apply fault' }).click();
     const remove = inspector.getByRole('button', {
-      name: 'Remove fault: sync takes 35 ms longer, 50 % of calls',
+      name: 'Remove fault: sync takes 35 ms longer, 50% of calls',
     });
     await remove.click();
     await expect(remove).toHaveCount(0);
@@ -106,7 +105,7 @@ test('disks that are slow and full', async ({ window }) => {
   await test.step('fill the leader: the alarm shows, another node leads, healing clears it', async () => {
     const before = await panel.ready();
     await panel.run('load 100 --clients 4');
-    await panel.choose(before.nodeId, 'Disk', /^Fill the disk/);
+    await panel.choose(before.nodeId, 'Disk fault', /^Disk full/);
     const inspector = await inspect(panel, before.nodeId);
     await expect(inspector.getByTestId('alarms')).toContainText(/disk is full/, SLOW);
     await expect.poll(async () => (await panel.leader()).nodeId, SLOW).not.toBe(before.nodeId);
@@ -118,8 +117,7 @@ test('disks that are slow and full', async ({ window }) => {
     await window.getByRole('button', { name: 'Heal all' }).click();
     await expect(inspector.getByTestId('alarms')).toHaveCount(0, SLOW);
     await expect(window.getByTestId('health')).toHaveText(/Healthy/, SLOW);
-    await window.getByRole('tab', { name: 'Events' }).click();
-    await window.getByLabel('Filter events').fill('alarm over');
-    await expect(window.getByText(/Alarm over: its disk has room again/)).toBeVisible();
+    const cleared = await panel.events('alarm cleared');
+    await expect(cleared.getByText(/Alarm cleared: the disk has free space/)).toBeVisible();
   });
 });

@@ -1,5 +1,5 @@
 // The real programs for end-to-end tests: `window` is that of an Electron app which is shared by
-// the tests of a worker, with a new cluster for each, and `panelUrl` the browser host. Nothing of them outlives the run.
+// the tests of a worker, with a new, idle cluster for each, and `panelUrl` the browser host. Nothing of them outlives the run.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -133,6 +133,15 @@ async function beginAnew({ window }: Desktop): Promise<void> {
   await window.reload();
 }
 
+/** Switches off the demo load, which a new cluster starts with. */
+async function stopDemoLoad({ window }: Desktop): Promise<void> {
+  await window.getByTestId('health').waitFor();
+  await window.evaluate(async () => {
+    const { quorumlab } = globalThis as unknown as { quorumlab: { call(channel: string): Promise<unknown> } };
+    await quorumlab.call('workload:stop');
+  });
+}
+
 interface TestFixtures {
   dataDir: string;
   window: Page;
@@ -161,6 +170,7 @@ export const test = base.extend<TestFixtures, { sharedDesktop: { desktop: Deskto
     const { desktop, isUsed } = sharedDesktop;
     if (isUsed) await beginAnew(desktop);
     sharedDesktop.isUsed = true;
+    await stopDemoLoad(desktop);
     await startTrace(desktop);
     await use(desktop.window);
     await keepEvidence(desktop, testInfo);

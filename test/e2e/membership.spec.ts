@@ -6,13 +6,16 @@ import { PanelPage } from './panel-page.ts';
 const CHANGE_MS = 60_000;
 
 async function addNode(window: Page, nodeId: number, majority: string): Promise<void> {
-  await window.getByRole('button', { name: 'Add node' }).click();
-  const card = new PanelPage(window).node(nodeId);
+  const panel = new PanelPage(window);
+  await panel.chooseFrom('More actions', 'Add node');
+  const card = panel.node(nodeId);
   await expect(card).toBeVisible();
   await expect(card).toHaveAttribute('data-membership', 'voter', { timeout: CHANGE_MS });
   await expect(card).toHaveAttribute('data-role', /follower|leader/, { timeout: CHANGE_MS });
   await expect(window.getByTestId('quorum')).toContainText(majority, { timeout: CHANGE_MS });
-  await expect(window.getByRole('button', { name: 'Add node' })).toBeEnabled({ timeout: CHANGE_MS });
+  await panel.button('More actions').click();
+  await expect(window.getByRole('menuitem', { name: 'Add node' })).toBeEnabled({ timeout: CHANGE_MS });
+  await window.keyboard.press('Escape');
 }
 
 test('members come and go', async ({ window }) => {
@@ -25,7 +28,7 @@ test('members come and go', async ({ window }) => {
     await panel.choose(needed, 'Remove from cluster…');
     await expect(window.getByRole('alertdialog')).toContainText(/Not now\..*a majority is 2/);
     await expect(panel.button(`Remove n${needed}`)).toBeDisabled();
-    await panel.button(`Keep n${needed}`).click();
+    await panel.button('Cancel').click();
     expect(await panel.run('heal')).toMatch(/all nodes up/);
   });
 
@@ -33,19 +36,17 @@ test('members come and go', async ({ window }) => {
     expect(await panel.run('set before yes')).toMatch(/OK/);
     await addNode(window, 4, '3 of 4 votes');
     await expect.poll(async () => Number(await panel.node(4).getAttribute('data-commit'))).toBeGreaterThan(0);
-    await window.getByRole('tab', { name: 'Events' }).click();
-    const filter = window.getByLabel('Filter events');
-    await filter.fill('caught up');
-    await expect(window.getByText(/n4 has caught up and votes now/)).toBeVisible();
-    await filter.fill('settled');
-    await expect(window.getByText(/The members are settled: n1, n2, n3 and n4 vote/).first()).toBeVisible();
+    const events = await panel.events('caught up');
+    await expect(events.getByText(/n4 has caught up and is now a voter/)).toBeVisible();
+    await panel.events('configuration committed');
+    await expect(events.getByText(/Configuration committed: voters n1, n2, n3 and n4/).first()).toBeVisible();
     expect(await panel.barriers()).toEqual([]);
   });
 
   await test.step('the leader can be removed, and hands over first', async () => {
     const { nodeId: old } = await panel.leader();
     await panel.choose(old, 'Remove from cluster…');
-    await expect(window.getByRole('alertdialog')).toContainText(/hands leadership over first/);
+    await expect(window.getByRole('alertdialog')).toContainText(/transfers leadership first/);
     await panel.button(`Remove n${old}`).click();
     await expect(panel.node(old)).toHaveCount(0, { timeout: CHANGE_MS });
     expect((await panel.leader()).nodeId).not.toBe(old);

@@ -21,13 +21,18 @@ export class PanelPage {
   }
 
   /** Through the menu of a node. A menu closes when its window is left, as it is when windows stand side by side. */
-  async choose(nodeId: number, ...path: (string | RegExp)[]): Promise<void> {
+  choose(nodeId: number, ...path: (string | RegExp)[]): Promise<void> {
+    return this.chooseFrom(`More for n${nodeId}`, ...path);
+  }
+
+  /** Opens the menu of the named button and follows `path` through its submenus. */
+  async chooseFrom(button: string, ...path: (string | RegExp)[]): Promise<void> {
     const menu = this.page.getByRole('menu');
     // Each try is twice as patient as the last: on a busy machine one click takes seconds.
     let timeout = 1_000;
     await expect(async () => {
       timeout *= 2;
-      if ((await menu.count()) === 0) await this.button(`More for n${nodeId}`).click({ timeout });
+      if ((await menu.count()) === 0) await this.button(button).click({ timeout });
       for (const [depth, name] of path.entries()) {
         const item = menu.nth(depth).getByRole('menuitem', { name, disabled: false });
         // A click has several steps, and on a busy machine a submenu has closed between them six times in a row.
@@ -43,6 +48,16 @@ export class PanelPage {
     await this.button('Recordings').click();
     for (const [depth, name] of path.entries())
       await this.page.getByRole('menu').nth(depth).getByRole('menuitem', { name }).press('Enter');
+  }
+
+  /** Filters the event log, which first has to replace an open inspector. Returns the list. */
+  async events(search: string): Promise<Locator> {
+    if (await this.page.getByTestId('inspector').isVisible())
+      await this.button('Close the inspector').click();
+    const filter = this.page.getByRole('textbox', { name: 'Filter events' });
+    if (!(await filter.isVisible())) await this.button('Search and filter events').click();
+    await filter.fill(search);
+    return this.page.getByTestId('events');
   }
 
   /** Waits until one node leads and the others follow it in its term; resolves to who and in which term. */
@@ -73,6 +88,9 @@ export class PanelPage {
   async run(line: string): Promise<string> {
     const output = this.page.getByTestId('console-output');
     const answers = output.locator('[data-ok]');
+    // Earlier answers can be counted only while the console is shown.
+    if (!(await output.isVisible())) await this.page.getByRole('tab', { name: 'Console' }).click();
+    await expect(output).toBeVisible();
     const before = await answers.count();
     await this.page.getByTestId('console-input').fill(line);
     await this.page.getByTestId('console-input').press('Enter');

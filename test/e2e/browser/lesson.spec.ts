@@ -13,14 +13,14 @@ test('foresee what becomes of a write when the leader dies, and look at it again
   await panel.button('Lessons').click();
   await page.getByTestId('lessons').getByText('The leader dies').click();
   const lesson = page.getByTestId('lesson');
-  const onward = lesson.getByRole('button', { name: 'Go on' });
+  const onward = lesson.getByRole('button', { name: 'Continue' });
   const goOn = async () => {
     await expect(onward).toBeEnabled();
     await page.keyboard.press('ArrowRight');
   };
   await goOn();
   await lesson.getByRole('button', { name: 'It survives' }).click();
-  await expect(lesson).toContainText('Right.');
+  await expect(lesson).toContainText('Correct.');
   await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'crashed');
 
   await page.keyboard.press('ArrowLeft');
@@ -30,15 +30,15 @@ test('foresee what becomes of a write when the leader dies, and look at it again
   await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'crashed');
 
   await goOn();
-  await expect(lesson).toContainText('0 of them are lost');
+  await expect(lesson).toContainText('0 were lost');
   await goOn();
-  await expect(lesson).toContainText('starts again');
+  await expect(lesson).toContainText('is about to restart');
   await goOn();
-  await expect(lesson).toContainText('You foresaw 1 of 1.');
+  await expect(lesson).toContainText('Lesson complete: 1 of 1 correct.');
   await expect(panel.node(nodeId)).toHaveAttribute('data-role', 'follower');
 });
 
-test('in presenter mode the pointer, the menus and the words above the stage keep their places', async ({
+test('a presentation keeps the menus and the words above the stage in place, and the pointer after it', async ({
   page,
   panelUrl,
 }) => {
@@ -48,22 +48,30 @@ test('in presenter mode the pointer, the menus and the words above the stage kee
   await panel.ready();
   await panel.button('Lessons').click();
   await page.getByTestId('lessons').getByText('The leader dies').click();
-  await panel.button('Presenter mode').click();
+  await panel.button('Present').click();
   const boxOf = async (selector: string) =>
     (await page.locator(selector).boundingBox()) ?? { x: 0, y: 0, width: 0 };
 
-  await panel.button('Recordings').click();
+  await panel.button('Partition').click();
   await expect(page.getByRole('menu')).toBeInViewport({ ratio: 1 });
   await page.keyboard.press('Escape');
   await expect(page.getByRole('menu')).toBeHidden();
 
+  // A presentation has no timeline, so the lesson leads to the past.
+  const lesson = page.getByTestId('lesson');
+  await lesson.getByRole('button', { name: 'Continue' }).click();
+  await expect(lesson.getByRole('button', { name: 'It survives' })).toBeVisible();
+  await page.keyboard.press('ArrowLeft');
+  await expect(page.getByTestId('past')).toBeInViewport({ ratio: 0.99 });
+  expect((await boxOf('[data-testid="past"]')).width).toBeGreaterThan(400);
+
+  await panel.button('Exit presentation').click();
   // The range stands still from here on.
   await page.getByTestId('timeline').press('Home');
   await expect(page.getByTestId('past')).toBeVisible();
   const { x, y } = await boxOf('.strips-cursor');
   // A click close to the left edge moves the range.
-  const goal = Math.max(x + 20, 140);
+  const goal = Math.max(x + 20, (await boxOf('[data-testid="timeline"]')).x + 140);
   await page.mouse.click(goal, y + 12);
   await expect.poll(async () => Math.abs((await boxOf('.strips-cursor')).x - goal)).toBeLessThan(4);
-  expect((await boxOf('[data-testid="past"]')).width).toBeGreaterThan(400);
 });

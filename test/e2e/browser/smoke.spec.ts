@@ -32,10 +32,9 @@ test('only the token opens the panel, and a key survives the death of the leader
   await expect(page.getByTestId('failover-gap')).toHaveText(/^[\d.,]+ (ms|s)$/);
   // Trouble, a gap and the load are the most that the top bar has to say.
   await page.setViewportSize({ width: 1100, height: 700 });
-  await page.getByRole('tab', { name: 'Console' }).click();
   await panel.run('load 100');
   await expect(panel.button('Load, running')).toBeVisible();
-  await expect(panel.button('Delete all data…')).toBeInViewport({ ratio: 1 });
+  await expect(panel.button('More actions')).toBeInViewport({ ratio: 1 });
   await panel.run('load stop');
   await panel.button(`Restart n${before.nodeId}`).click();
   await panel.ready();

@@ -39,21 +39,21 @@ test('the buttons of the timeline play, stand still and step, and Messages leads
   await expect(leader).toHaveText(/term 1$/);
   await page.getByRole('tab', { name: 'Messages' }).click();
   await button('Go to the next election').click();
-  await expect(page.getByText('No messages are kept')).toBeHidden();
+  await expect(page.getByText(/no messages/i)).toBeHidden();
   await expect(leader).toHaveText(/term 2$/);
 
   const moment = page.getByTestId('moment');
   const elected = await moment.innerText();
-  await button('Previous mark').click();
+  await button('Previous marker').click();
   await expect(moment).not.toHaveText(elected, { useInnerText: true });
-  await button('Next mark').click();
+  await button('Next marker').click();
   await expect(moment).toHaveText(elected, { useInnerText: true });
 
   await button(/^Speed/).click();
   await page.getByRole('menuitem', { name: '0.01 ×' }).click();
   await button('Play').click();
   await expect(moment).not.toHaveText(elected, { useInnerText: true });
-  await button('Stand still').click();
+  await button('Pause playback').click();
   await expect(button('Play')).toBeVisible();
 });
 

@@ -24,7 +24,7 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   const panel = new PanelPage(page);
   const { nodeId } = await panel.ready();
   const victim = panel.node(nodeId);
-  await panel.button('Kill the leader').click();
+  await panel.button('Kill leader').click();
   await expect(page.getByTestId('experiment')).toContainText('took over');
   const after = await panel.leader();
 
@@ -48,7 +48,7 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   expect(await panel.leader()).toEqual(after);
 
   const rolesOfVictim = await rolesFromNow(victim);
-  await page.getByRole('button', { name: /^Show the failover slowly/ }).click();
+  await page.getByRole('button', { name: 'Replay the last failover' }).click();
   await expect(page.getByRole('button', { name: /^Speed: 0\.\d+ ×/ })).toBeVisible();
   await expect.poll(() => rolesOfVictim()).toEqual(['leader', 'crashed']);
   await expect(panel.node(after.nodeId)).toHaveAttribute('data-role', /candidate|leader/i);
@@ -61,16 +61,15 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   await page.getByTestId('timeline').press('Escape');
   await page.getByLabel('Go to entry').fill('5');
   await page.getByLabel('Go to entry').press('Enter');
-  await expect(page.getByTestId('entry')).toContainText(
-    'Milliseconds since the first step that is still known',
-  );
+  await expect(page.getByTestId('entry')).toContainText('Milliseconds since the earliest known step');
   // The card asks nothing, so typed text is the console's.
   await page.keyboard.type('get colour');
   await expect(page.getByTestId('console-input')).toHaveValue('get colour');
+  await panel.button('Close the inspector').click();
   await expect(page.getByTestId('entry')).toBeHidden();
 
   await page.getByRole('tab', { name: 'Log' }).click();
-  await page.getByRole('slider', { name: 'Place in the whole log' }).press('Home');
+  await page.getByRole('slider', { name: 'Position in the log' }).press('Home');
   await expect(page.getByRole('row', { name: /^1 .*an empty entry/ })).toBeVisible();
 });
 
@@ -80,14 +79,11 @@ test('what was saved is opened again, in place of the live cluster', async ({ pa
   const panel = new PanelPage(page);
   const { nodeId } = await panel.ready();
   const save = async (as: string) => {
-    const [file] = await Promise.all([
-      page.waitForEvent('download'),
-      panel.recordings(as, 'The last minute'),
-    ]);
+    const [file] = await Promise.all([page.waitForEvent('download'), panel.recordings(as, 'Last minute')]);
     return file.path();
   };
   const saved = await save('Save as a recording');
-  const savedPage = await save('Save as a web page');
+  const savedPage = await save('Save as a standalone web page');
   await panel.button(`Kill n${nodeId}`).click();
   await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'crashed');
   const [chooser] = await Promise.all([
@@ -98,7 +94,7 @@ test('what was saved is opened again, in place of the live cluster', async ({ pa
   await expect(page.getByTestId('past')).toBeVisible();
   await page.getByTestId('timeline').press('End');
   await expect(panel.node(nodeId)).toHaveAttribute('data-role', 'leader');
-  await panel.button('Back to live').click();
+  await page.getByTestId('past').getByRole('button', { name: 'Back to live' }).click();
   await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'crashed');
 
   // Without a server, and so without a policy that would let scripts run only from there.

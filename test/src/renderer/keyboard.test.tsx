@@ -3,6 +3,7 @@ import { act, fireEvent, screen, waitFor } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { expect, test } from 'vitest';
 import { MenuButton } from '../../../src/renderer/components/menu.tsx';
+import { EventsPanel } from '../../../src/renderer/features/events/events-panel.tsx';
 import { LoadPopover } from '../../../src/renderer/features/load/load-popover.tsx';
 import { CommandPalette } from '../../../src/renderer/features/top-bar/command-palette.tsx';
 import { ResetDialog, ShortcutsDialog } from '../../../src/renderer/features/top-bar/dialogs.tsx';
@@ -28,6 +29,7 @@ function Keyboard() {
         <button type="button">Menu</button>
       </MenuButton>
       <Drawer>{null}</Drawer>
+      <EventsPanel />
       <ResetDialog />
       <ShortcutsDialog />
       <CommandPalette />
@@ -56,11 +58,12 @@ test.each([
   ['nothing', () => {}],
   ['a button', () => screen.getByText('Kill leader').focus()],
   ['a scrolling list', () => screen.getByTestId('console-output').focus()],
-  ['another tab', () => fireEvent.mouseDown(tab('Events'))],
+  ['another tab', () => fireEvent.mouseDown(tab('Members'))],
 ])(
   'with the focus on %s, typed text is written in the console from its first letter',
-  async (_name, focus) => {
+  async (name, focus) => {
     const { bridge } = await openPanel(<Keyboard />);
+    if (name !== 'nothing') fireEvent.mouseDown(tab('Console'));
     bridge.answers['console:execute'] = () => ({ ok: true, lines: [], receipt: null });
     act(focus);
     typeKeys('set colour black');
@@ -94,7 +97,7 @@ test('the prompt has the focus again when a reset is not wanted', async () => {
   typeKeys('reset');
   fireEvent.keyDown(prompt(), { key: 'Enter' });
   await act(settled);
-  fireEvent.click(screen.getByText('Keep it'));
+  fireEvent.click(screen.getByText('Cancel'));
   await waitFor(() => expect(document.activeElement).toBe(prompt()));
 });
 
@@ -127,7 +130,7 @@ test('? shows the keys and / goes to the console, but only where a line begins',
   fireEvent.change(input, { target: { value: '' } });
   act(() => input.blur());
   typeKeys('?');
-  expect(screen.getByRole('dialog', { name: 'Keyboard' })).toBeDefined();
+  expect(screen.getByRole('dialog', { name: 'Keyboard shortcuts' })).toBeDefined();
   expect(screen.getByText(/^Quorumlab \d.*data/)).toBeDefined();
 });
 
@@ -156,7 +159,7 @@ test('a line that is typed into an open menu chooses nothing; after an arrow, En
 });
 
 test.each([
-  ['log', 'Show the whole log'],
+  ['log', 'Show the log'],
   ['record', 'Open a recording…'],
   ['reset', 'Delete all data…'],
   ['n1', 'Inspect n1'],
@@ -165,7 +168,7 @@ test.each([
 ])('in the palette, Enter after %s would run %s', async (value, label) => {
   const { ui } = await openPanel(<Keyboard />);
   act(() => ui.setState({ overlay: 'palette' }));
-  fireEvent.change(screen.getByPlaceholderText('What shall happen?'), { target: { value } });
+  fireEvent.change(screen.getByPlaceholderText('Search commands'), { target: { value } });
   const chosen = () => document.querySelector('[role="option"][aria-selected="true"]');
   await waitFor(() => expect(chosen()?.firstChild?.textContent).toBe(label));
 });
@@ -181,7 +184,7 @@ test('Escape leads back to live from any field, and empties that first', async (
   expect(pressEscape(prompt(), 'set x')).toBe('past');
   expect(prompt().value).toBe('');
   expect(pressEscape(prompt(), '')).toBe('live');
-  fireEvent.mouseDown(tab('Events'));
+  fireEvent.click(screen.getByLabelText('Search and filter events'));
   const filter = screen.getByLabelText<HTMLInputElement>('Filter events');
   expect(pressEscape(filter, 'vote')).toBe('past');
   expect(filter.value).toBe('');

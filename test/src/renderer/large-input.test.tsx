@@ -3,6 +3,7 @@ import { fireEvent, screen } from '@testing-library/react';
 import { expect, test } from 'vitest';
 import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
 import { ConsolePanel } from '../../../src/renderer/features/console/console-panel.tsx';
+import { ConsolePrompt } from '../../../src/renderer/features/console/console-prompt.tsx';
 import { HISTORY_LINE_CHARS_MAX } from '../../../src/renderer/model/console/console-history.ts';
 import { ClusterFeed, WAITING_BATCHES_MAX, WATCHED_MS } from '../../../src/renderer/store/cluster-store.ts';
 import { createInterfaceStore } from '../../../src/renderer/store/interface-store.ts';
@@ -16,7 +17,7 @@ const longValue = 'x'.repeat(2_000_000);
 
 test('a long line is carried out and not remembered, nor is one that an older version wrote down', async () => {
   localStorage.setItem('quorumlab:console-history', JSON.stringify([`set old ${longValue}`, 'get a']));
-  const { bridge, ui } = await openPanel(<ConsolePanel />);
+  const { bridge, ui } = await openPanel(<ConsolePrompt />);
   expect(ui.getState().consoleLines).toEqual(['get a']);
   bridge.answers['console:execute'] = () => ({ ok: true, lines: [], receipt: null });
   const input = screen.getByTestId('console-input');
@@ -53,11 +54,11 @@ test('of many long lines less is drawn of each', async () => {
 });
 
 test('a word too long for the prompt is refused with its limit and the way out', async () => {
-  await openPanel(<ConsolePanel />);
+  await openPanel(<ConsolePrompt />);
   const input = screen.getByTestId('console-input');
   expect(fireEvent.paste(input, { clipboardData: { getData: () => longValue } })).toBe(false);
   expect(notices).toEqual([
-    expect.stringMatching(/100,000 characters, and these are 2,000,000\..*KEY < FILE/),
+    expect.stringMatching(/100,000 characters, and the text has 2,000,000\..*KEY < FILE/),
   ]);
   expect(fireEvent.paste(input, { clipboardData: { getData: () => 'short' } })).toBe(true);
 });
@@ -114,5 +115,5 @@ test('where batches never came, the watch says that changes are missing', async 
   bridge.push(change(1));
   bridge.send({ sequence: bridge.view.sequence + 5, at: START, dropped: 0, items: [change(9)] });
   await host.pass(WATCHED_MS);
-  expect(shown()).toEqual(['change 1', expect.stringContaining('changes are missing here'), 'change 9']);
+  expect(shown()).toEqual(['change 1', expect.stringContaining('some changes are missing'), 'change 9']);
 });

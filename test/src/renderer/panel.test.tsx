@@ -14,6 +14,11 @@ const openWindow = (bridge?: MemoryBridge) => openPanel(<App />, bridge);
 
 const card = (nodeId: number) => screen.getByTestId(`node-${nodeId}`);
 
+function choose(button: string, item: string | RegExp) {
+  fireEvent.keyDown(screen.getByRole('button', { name: button }), { key: 'Enter' });
+  fireEvent.click(screen.getByRole('menuitem', { name: item }));
+}
+
 test('shows role, term, commit and state of each node', async () => {
   await openWindow();
   expect(card(1).dataset).toMatchObject({ role: 'leader', term: '4', state: 'running', commit: '118' });
@@ -26,7 +31,7 @@ test('before the first picture it says what is happening, and after a failure wh
   const bridge = new MemoryBridge(viewAfter());
   bridge.broken = 'Open the address that the terminal printed.';
   await openWindow(bridge);
-  expect(screen.getByText('The panel cannot be reached')).toBeDefined();
+  expect(screen.getByText('Cannot connect to Quorumlab')).toBeDefined();
   expect(screen.getByText(/Open the address that the terminal printed/)).toBeDefined();
 });
 
@@ -35,7 +40,7 @@ test('a window that has lost its panel does not say Live', async () => {
   expect(screen.getByTestId('moment').textContent).toBe('Live');
   bridge.broken = 'The panel has ended.';
   await act(() => host.pass(SILENCE_MS + 3 * RETRY_MS));
-  expect(screen.getByTestId('moment').textContent).toBe('No connection');
+  expect(screen.getByTestId('moment').textContent).toBe('Offline');
 });
 
 test('a killed leader is dead in the next frame, and no frame shows it leading', async () => {
@@ -95,7 +100,7 @@ test('a paused node can be resumed', async () => {
   const { bridge, happen } = await openWindow();
   happen({ type: 'process', process: processOf(2, { state: 'paused' }) });
   expect(card(2).dataset.role).toBe('paused');
-  fireEvent.click(screen.getByRole('button', { name: 'Resume n2' }));
+  choose('More for n2', /^Resume/);
   await act(settled);
   expect(bridge.asked('node:resume')).toEqual([{ nodeId: 2 }]);
 });
@@ -126,14 +131,15 @@ test('a cut link is drawn cut on its label, with the fault removable in the insp
 test('the inspector keeps a dead node’s last words and says that they are', async () => {
   const { happen } = await openWindow();
   happen({ type: 'process', process: killed(1) });
+  fireEvent.click(screen.getByRole('button', { name: 'Inspect n1' }));
   const inspector = within(screen.getByTestId('inspector'));
-  expect(inspector.getByText('n1 is dead. Below is the last it said.')).toBeDefined();
+  expect(inspector.getByText(/^n1 is down \(.*SIGKILL\)\. Last known state:$/)).toBeDefined();
   expect(inspector.getByText('Last exit')).toBeDefined();
 });
 
 test('reset asks first', async () => {
   const { bridge } = await openWindow();
-  fireEvent.click(screen.getByRole('button', { name: 'Delete all data…' }));
+  choose('More actions', 'Delete all data…');
   const dialog = within(screen.getByRole('alertdialog'));
   expect(bridge.asked('cluster:reset')).toEqual([]);
   fireEvent.click(dialog.getByRole('button', { name: 'Delete all data' }));
@@ -159,7 +165,7 @@ test('the console shows the answer, its tone and its receipt, and remembers the 
   const input = await typeLine('set greeting hello');
   const output = within(screen.getByTestId('console-output'));
   expect(output.getByText('OK').dataset.tone).toBe('ok');
-  fireEvent.click(output.getByRole('button', { name: 'Unfold the receipt' }));
+  fireEvent.click(output.getByRole('button', { name: 'Show the receipt' }));
   expect(output.getByText('121')).toBeDefined();
   expect(input.value).toBe('');
   fireEvent.keyDown(input, { key: 'ArrowUp' });
@@ -232,7 +238,7 @@ test('pasted lines that wait can still be forgotten after a look at another tab'
     });
   const paste = 'set a 1\nset b 2\nset c 3\n';
   fireEvent.paste(screen.getByTestId('console-input'), { clipboardData: { getData: () => paste } });
-  fireEvent.mouseDown(screen.getByRole('tab', { name: /Charts/ }));
+  fireEvent.mouseDown(screen.getByRole('tab', { name: /Metrics/ }));
   fireEvent.mouseDown(screen.getByRole('tab', { name: /Console/ }));
   expect(screen.getByText(/2 more lines/)).toBeTruthy();
   fireEvent.keyDown(screen.getByTestId('console-input'), { key: 'Escape' });
@@ -250,7 +256,7 @@ test('lines that wait are not run on the cluster that follows a reset', async ()
   bridge.answers['console:execute'] = () => promise.then(() => ({ ok: true, lines: [], receipt: null }));
   await typeLine('set a 1');
   await typeLine('set b 2');
-  fireEvent.click(screen.getByRole('button', { name: 'Delete all data…' }));
+  choose('More actions', 'Delete all data…');
   fireEvent.click(within(screen.getByRole('alertdialog')).getByRole('button', { name: 'Delete all data' }));
   resolve();
   await act(settled);
@@ -261,7 +267,7 @@ test('the command palette opens with Ctrl K and carries out what is chosen', asy
   const { bridge } = await openWindow();
   fireEvent.keyDown(document.body, { key: 'k', ctrlKey: true });
   const palette = within(screen.getByRole('dialog', { name: 'Command palette' }));
-  fireEvent.change(palette.getByRole('combobox'), { target: { value: 'kill the leader' } });
+  fireEvent.change(palette.getByRole('combobox'), { target: { value: 'kill leader' } });
   fireEvent.keyDown(palette.getByRole('combobox'), { key: 'Enter' });
   await act(settled);
   expect(bridge.asked('experiment:start')).toHaveLength(1);

@@ -11,7 +11,7 @@ const ROWS = [
   '{"t":0,"n":"b","role":"follower","term":3}',
 ];
 const ACTS =
-  /kill|pause|restart|delete|remove|heal|add node|load|lesson|cut |faults of|attach|step down|campaign/i;
+  /kill|pause|restart|delete|remove|heal|add node|load|lesson|cut |attach|transfer|election|partition|fault/i;
 
 async function openRecorded({ hasLive, rows = ROWS }: { hasLive: boolean; rows?: string[] }) {
   const panel = await openPanel(<App />);
@@ -27,7 +27,7 @@ const buttons = () =>
   screen
     .getAllByRole('button')
     .map((button) => button.getAttribute('aria-label') ?? button.textContent ?? '')
-    .filter((name) => ACTS.test(name));
+    .filter((name) => name !== 'Pause playback' && ACTS.test(name));
 
 function palette(): string[] {
   fireEvent.keyDown(document.body, { key: 'k', ctrlKey: true });
@@ -41,15 +41,14 @@ test('a recording in the live window has no buttons that would act on the live c
   expect(buttons()).toEqual([]);
   const offered = palette();
   expect(offered).toContain('Inspect b');
-  expect(offered.filter((label) => ACTS.test(label))).toEqual([
-    'Attach to a cluster…etcd, or nodes elsewhere',
-  ]);
+  expect(offered.filter((label) => ACTS.test(label))).toEqual(['Attach to a cluster…Quorumlab or etcd']);
 });
 
 test('a page that carries a recording has no console, and no cluster to go back to', async () => {
   const { ui } = await openRecorded({ hasLive: false });
   fireEvent.keyDown(document.body, { key: 'x' });
-  expect(ui.getState().tab).toBe('events');
+  expect(ui.getState().drawer).toBe('closed');
+  expect(screen.queryByTestId('console-input')).toBeNull();
   expect(buttons()).toEqual([]);
   expect(palette().filter((label) => ACTS.test(label) || /live|console|keys/i.test(label))).toEqual([]);
 });
@@ -57,7 +56,7 @@ test('a page that carries a recording has no console, and no cluster to go back 
 test('what a tape does not tell is not shown as zero', async () => {
   const { ui } = await openRecorded({ hasLive: false });
   expect(screen.getByTestId('operations').textContent).toBe('–');
-  act(() => ui.setState({ tab: 'members' }));
+  act(() => ui.setState({ tab: 'members', drawer: 'open' }));
   const cells = within(await screen.findByTestId('members')).getAllByRole('cell');
   expect(cells.map(({ textContent }) => textContent).filter((text) => /^0/.test(text))).toEqual([]);
 });
@@ -66,6 +65,6 @@ test('a tape of clients alone says what came of judging them', async () => {
   const call = '{"t":1,"process":"a","type":"invoke","f":"write","key":"x","value":1}';
   await openRecorded({ hasLive: false, rows: ['{"tape":1}', call, '{"t":2,"process":"a","type":"ok"}'] });
   expect(screen.getByTestId('promises').title).toBe(
-    '1 operation of the clients of this recording: linearizable',
+    '1 operation from the clients of this recording: linearizable',
   );
 });
