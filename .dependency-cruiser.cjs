@@ -38,7 +38,6 @@ const AREAS = {
     uses: ['src/shared', 'engine/protocol', 'engine/analysis'],
     types: ['engine/raft'],
     packages: [
-      '@tanstack/react-virtual',
       'cmdk',
       'html-to-image',
       'lucide-react',

@@ -12,7 +12,7 @@ export const DEMO_RATE_PER_SECOND = 100;
 const REQUEST: WorkloadRequest = {
   ratePerSecond: DEMO_RATE_PER_SECOND,
   valueBytes: 32,
-  clients: 4,
+  clients: 8,
   writeRatio: 1,
 };
 /** Few keys, so that they do not bury the user's keys in a scan. */

@@ -21,7 +21,7 @@ type Description = Pick<ChartMarker, 'kind' | 'label'>;
 
 export const MARKERS_MAX = 24;
 /** A partition is reported by several nodes. Equal markers within this time count as one. */
-const REPEAT_MS = 500;
+const REPEAT_MS = 2000;
 
 /** Returns the newest markers, oldest first. */
 export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
@@ -31,6 +31,8 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
   for (const item of feed) {
     let found: Description | null = null;
     if (item.source === 'process') {
+      // A node that is being added is listed as stopped before its first start.
+      if (item.process.state === 'stopped' && item.process.pid === 0 && !states.has(item.nodeId)) continue;
       found = describeProcess(item.process, states.get(item.nodeId));
       states.set(item.nodeId, item.process.state);
     } else if (item.source === 'userAction') {
@@ -43,8 +45,8 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
     }
     if (found === null) continue;
     const last = markers.at(-1);
-    if (last?.label !== found.label || item.at - last.at > REPEAT_MS)
-      markers.push({ id: item.id, at: item.at, ...found });
+    const isRepeat = last?.label === found.label && found.kind !== 'kill' && item.at - last.at <= REPEAT_MS;
+    if (!isRepeat) markers.push({ id: item.id, at: item.at, ...found });
   }
   return markers.sort((left, right) => left.at - right.at).slice(-MARKERS_MAX);
 }

@@ -20,8 +20,6 @@ export const SHORTCUTS: readonly { keys: readonly string[]; does: string; live?:
 
 const FIELDS = 'input, textarea, select, [contenteditable]';
 const OPEN = '[role="menu"], [role="dialog"], [role="alertdialog"]';
-/** A card that asks nothing lets typed text pass, and closes when the focus has left it. */
-const ASKING = `:is(${OPEN}):not([data-only-tells])`;
 
 /** A space so soon after a letter is text. */
 const LINE_PAUSE_MS_MAX = 3000;
@@ -44,7 +42,7 @@ export function useShortcuts(): void {
       }
       if (event.target instanceof HTMLButtonElement) onButton(panel, event, event.target);
       const isSlider = event.target instanceof HTMLInputElement && event.target.type === 'range';
-      if (isWriting(event) && !isTaken(isSlider ? null : event.target, ASKING)) write(panel, event);
+      if (isWriting(event) && !isTaken(isSlider ? null : event.target)) write(panel, event);
     };
     /** Before anything else, so that a tooltip under the pointer does not take the key for itself. */
     const onEscape = (event: KeyboardEvent) => {
@@ -87,8 +85,8 @@ function isWriting(event: KeyboardEvent): boolean {
 }
 
 /** Someone writes elsewhere, or something is open that must be answered first. */
-export function isTaken(target: EventTarget | null, overlays = OPEN): boolean {
-  return (target instanceof Element && target.closest(FIELDS) !== null) || isOpen(overlays);
+export function isTaken(target: EventTarget | null): boolean {
+  return (target instanceof Element && target.closest(FIELDS) !== null) || isOpen();
 }
 
 function isButtonOfDialog(target: EventTarget | null): boolean {
@@ -97,8 +95,8 @@ function isButtonOfDialog(target: EventTarget | null): boolean {
   );
 }
 
-function isOpen(overlays = OPEN): boolean {
-  return document.querySelector(overlays) !== null;
+function isOpen(): boolean {
+  return document.querySelector(OPEN) !== null;
 }
 
 /** A line of the console or a filter is emptied first, and the editor of a key closed. */

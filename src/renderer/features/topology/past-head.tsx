@@ -27,11 +27,11 @@ export function PastHead() {
           <History size={14} /> Back to live
         </Button>
       ) : null}
-      <div className="experiment-words">
+      <div className="experiment-words flex items-center justify-between gap-3">
         <p className="experiment-headline">
           {news === undefined || ageMs > NEWS_MS ? `Replay, ${clockTime(at)}` : newsWords(news)}
         </p>
-        <p className="text-dim">
+        <p className="shrink-0 text-dim">
           {ageMs > NEWS_MS
             ? 'No events in the previous 30 s'
             : ageMs < 0.1
