@@ -152,7 +152,7 @@ it('killing the leader under load: one gap between acknowledgements, and never a
   const gapsBefore = view.failovers.length;
   await run('load 300 --clients 8 --bytes 32');
   const heavy = { ratePerSecond: 0, clients: 1000, valueBytes: 2 ** 20, writeRatio: 1 };
-  await expect(host.call('workload:start', heavy)).rejects.toThrow('up to 32 clients, or smaller values');
+  await expect(host.call('workload:start', heavy)).rejects.toThrow('at most 32 clients, or smaller values');
   await waitUntil('the load runs', () => view.workload.acknowledged > 100, DEADLINE_MS);
   await run('kill leader');
   const ended = () => view.failovers[gapsBefore]?.gapMs != null;
