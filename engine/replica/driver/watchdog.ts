@@ -96,7 +96,7 @@ export class Watchdog {
     // On a full disk, a write waits for room, and does not hang.
     const stillMsMax = config.electionTimeoutMs[1] + config.leaderPatienceMs * DISK_PATIENCE;
     const isHung = !noSpace && hungMs > stillMsMax;
-    const full = 'the disk is full: nothing is acknowledged until there is room';
+    const full = 'this node cannot append entries until its disk has free space';
     const silent = () => `the disk has given no sign of life for ${Math.round(hungMs)} ms`;
     const hasChanged = alarms.set('diskHung', isHung, silent);
     if (hasChanged && !isHung) this.#slow = { tookMs: stillBeforeMs, agoMs: 0 };

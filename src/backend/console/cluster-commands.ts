@@ -55,31 +55,31 @@ export class ClusterCommands {
         await supervisor.partition(
           command.groups.map((group) => group.map((target) => this.#nodeOf(target))),
         );
-        return done('Partitioned; heal brings the links back');
+        return done('Partitioned. Run "heal" to restore the links');
       case 'link': {
         const { direction, effect } = command;
         const [from, to] = [this.#nodeOf(command.from), this.#nodeOf(command.to)];
         await supervisor.applyLink(from, { id: `${effect.kind}-n${to}`, peer: to, direction, effect });
-        return done(`Link n${from} – n${to} is faulty; heal brings it back`);
+        return done(`Applied a fault to the link n${from} – n${to}. Run "heal" to remove it`);
       }
       case 'fault': {
         const nodeId = this.#nodeOf(command.target);
         await supervisor.applyDisk(nodeId, command.fault);
-        return done(`${command.fault.id} is in force on n${nodeId}`);
+        return done(`${command.fault.id} is active on n${nodeId}`);
       }
       case 'faultClear': {
         const nodeId = this.#nodeOf(command.target);
         await supervisor.clearFaults(nodeId);
-        return done(`n${nodeId} has no faults any more`);
+        return done(`Removed all faults from n${nodeId}`);
       }
       case 'powerCut': {
         if (command.target === null) {
           await supervisor.powerCutAll(command.seed ?? undefined);
-          return done(`All ${this.#nodesWord()} are without power; heal starts them again`);
+          return done(`Cut the power of all ${this.#nodesWord()}. Run "heal" to restart them`);
         }
         const nodeId = this.#nodeOf(command.target);
         await supervisor.powerCut(nodeId, command.seed ?? undefined);
-        return done(`n${nodeId} is without power; restart n${nodeId} starts it`);
+        return done(`Cut the power of n${nodeId}. Run "restart n${nodeId}" to start it`);
       }
       case 'corrupt': {
         const nodeId = this.#nodeOf(command.target);
@@ -88,14 +88,14 @@ export class ClusterCommands {
         const place = `bit ${bit} at offset ${offsetBytes} of ${file}`;
         return [
           ...done(`Entry ${record.index} on n${nodeId}'s disk is corrupt: ${place}`),
-          { tone: 'note', text: `It shows when the node starts: restart n${nodeId}` },
+          { tone: 'note', text: `The node detects the damage at its next start. Run "restart n${nodeId}"` },
         ];
       }
       case 'load': {
         const { type: _, ...request } = command;
         this.#options.startWorkload(request);
-        const rate = request.ratePerSecond === 0 ? 'as fast as they go' : `${request.ratePerSecond} a second`;
-        return done(`Load: ${counted(request.clients, 'client')}, ${rate}; load stop ends it`);
+        const rate = request.ratePerSecond === 0 ? 'no rate limit' : `${request.ratePerSecond} operations/s`;
+        return done(`Load: ${counted(request.clients, 'client')}, ${rate}. Run "load stop" to stop it`);
       }
       case 'loadStop':
         this.#options.stopWorkload();
@@ -103,7 +103,7 @@ export class ClusterCommands {
       case 'stepDown': {
         const nodeId = this.#nodeOf(command.target);
         await supervisor.act(nodeId, { kind: 'stepDown', target: command.successor ?? undefined });
-        return done(`n${nodeId} hands leadership over`);
+        return done(`n${nodeId} is transferring leadership`);
       }
       default:
         return this.#node(command.type, this.#nodeOf(command.target));
@@ -118,13 +118,14 @@ export class ClusterCommands {
         return done(`All faults removed, all ${this.#nodesWord()} up`);
       case 'pace':
         supervisor.mustNotReset();
-        if (command.factor === supervisor.timing.pace) return done(`The pace is ${command.factor} already`);
+        if (command.factor === supervisor.timing.pace)
+          return done(`The slowdown factor is already ${command.factor}`);
         this.#options.changes.mustBeIdle('Changing the speed restarts all nodes');
         await setPace(command.factor);
         return done(
           command.factor === 1
-            ? 'The cluster is as fast as it was'
-            : `The cluster is ${command.factor} times slower; pace 1 ends that`,
+            ? 'The cluster runs in real time'
+            : `The cluster is ${command.factor} times slower. Run "pace 1" to return to real time`,
         );
       case 'reset':
         await reset();
@@ -137,18 +138,19 @@ export class ClusterCommands {
     switch (command.type) {
       case 'memberAdd': {
         const nodeId = await changes.add(command.nodeId ?? undefined);
-        return [...done(`n${nodeId} has caught up and votes`), ...memberLines(view())];
+        return [...done(`n${nodeId} has caught up and is now a voter`), ...memberLines(view())];
       }
       case 'memberPromote':
         await changes.promote(command.nodeId);
-        return [...done(`n${command.nodeId} votes now`), ...memberLines(view())];
+        return [...done(`n${command.nodeId} is now a voter`), ...memberLines(view())];
       case 'memberRemove': {
         const nodeId = this.#nodeOf(command.target);
         const isOutsider = this.#options.supervisor.outsiders.includes(nodeId);
         await changes.remove(nodeId, command.folder);
-        const folder = command.folder === 'delete' ? 'its folder is deleted' : 'its folder is set aside';
+        const folder =
+          command.folder === 'delete' ? 'its data directory was deleted' : 'its data directory was kept';
         const rest = isOutsider ? END_IT : `its process has stopped and ${folder}`;
-        return [...done(`n${nodeId} has left; ${rest}`), ...memberLines(view())];
+        return [...done(`n${nodeId} was removed; ${rest}`), ...memberLines(view())];
       }
     }
   }
@@ -161,13 +163,13 @@ export class ClusterCommands {
     switch (verb) {
       case 'kill':
         await supervisor.kill(nodeId);
-        return done(`SIGKILL sent to n${nodeId}: its process is dead`);
+        return done(`SIGKILL sent to n${nodeId}; the process has exited`);
       case 'pause':
         supervisor.pause(nodeId);
-        return done(`n${nodeId} is frozen; resume n${nodeId} wakes it`);
+        return done(`n${nodeId} is paused. Run "resume n${nodeId}" to continue`);
       case 'resume':
         supervisor.resume(nodeId);
-        return done(`n${nodeId} goes on`);
+        return done(`n${nodeId} resumed`);
       case 'restart':
         await supervisor.restart(nodeId);
         return done(`n${nodeId} is up`);
@@ -179,21 +181,21 @@ export class ClusterCommands {
         return done(`n${nodeId} campaigns`);
       case 'snapshot':
         await supervisor.act(nodeId, { kind: 'snapshot' });
-        return done(`n${nodeId} was asked for a snapshot; the feed tells what became of it`);
+        return done(`Requested a snapshot on n${nodeId}. The event log shows the result`);
       case 'wipe':
         await supervisor.wipe(nodeId);
         return [
-          ...done(`n${nodeId} is stopped and its folder is empty`),
+          ...done(`n${nodeId} is stopped and its data directory is empty`),
           {
             tone: 'note',
-            text: `restart n${nodeId}: it has no vote until it has heard all others and caught up`,
+            text: `Run "restart n${nodeId}". The node cannot vote until it has contacted all other members and caught up`,
           },
         ];
     }
   }
 
   #nodesWord(): string {
-    return this.#options.supervisor.outsiders.length === 0 ? 'nodes' : 'nodes of the panel';
+    return this.#options.supervisor.outsiders.length === 0 ? 'nodes' : 'managed nodes';
   }
 
   #nodeOf(target: NodeTarget): NodeId {

@@ -15,7 +15,7 @@ import { type Answer, shownKey, shownValue } from './console-values.ts';
 const KEY_TYPES = ['operations', 'txn', 'scan', 'ping'] as const;
 /** Nothing more is read for an answer that is so long. */
 const ANSWER_CHARS_MAX = 8 * 1024 * 1024;
-const ALL_THAT_FIT = 'these are all that fit here';
+const ALL_THAT_FIT = 'the console cannot show more';
 /** Of the keys of one `get`. */
 const READS_AT_ONCE = 4;
 /** Of a scan: well below what a node gives at once. */
@@ -81,7 +81,10 @@ async function answerTransaction(client: Client, request: TransactionRequest): P
   const { succeeded, results, receipt } = await client.txn(request);
   const done = (succeeded ? request.success : request.failure) ?? [];
   const head: ConsoleLine = succeeded
-    ? { tone: 'ok', text: request.compare?.length ? 'then: the conditions hold' : 'Done, in one log entry' }
+    ? {
+        tone: 'ok',
+        text: request.compare?.length ? 'then: the conditions hold' : 'Committed as one log entry',
+      }
     : { tone: 'note', text: 'else: a condition does not hold' };
   return { lines: [head, ...results.map((result, at) => lineOf(done[at], result))], receipt };
 }
@@ -115,11 +118,11 @@ async function scanKeys(
       cursor = page.cursor;
       continue;
     }
-    const way = lines.length < limit ? ALL_THAT_FIT : `ask again with --limit ${limit * 10}`;
-    const more = page.cursor === null ? '' : `, and there are more: ${way}`;
+    const way = lines.length < limit ? ALL_THAT_FIT : `use --limit ${limit * 10}`;
+    const more = page.cursor === null ? '' : `; more keys exist: ${way}`;
     const star =
       lines.length === 0 && prefix.includes('*')
-        ? '. A star in a prefix is a star: --match takes patterns'
+        ? '. A * in a prefix is literal; use --match for patterns'
         : '';
     lines.push({ tone: 'note', text: `${counted(lines.length, 'key')}${more}${star}` });
     return { lines, receipt: page.receipt };

@@ -20,8 +20,8 @@ export function statusLines(view: ClusterView): ConsoleLine[] {
   const up = view.nodes.filter((node) => node.process.state === 'running').length;
   const head =
     leader === null
-      ? `Nobody leads; ${up} of ${view.nodes.length} nodes run`
-      : `${nameOf(leader.process)} leads${term}; ${up} of ${view.nodes.length} nodes run`;
+      ? `No leader; ${up} of ${view.nodes.length} nodes are running`
+      : `${nameOf(leader.process)} is the leader${term}; ${up} of ${view.nodes.length} nodes are running`;
   return [{ tone: 'note', text: head }, ...view.nodes.map(statusLine)];
 }
 
@@ -35,7 +35,7 @@ function statusLine({ process, status }: NodeView): ConsoleLine {
   if (status === null) {
     const isSilent =
       process.state === 'starting' || process.state === 'running' || process.state === 'paused';
-    const why = isSilent ? 'it has not told anything yet' : (process.exit?.reason ?? 'not started yet');
+    const why = isSilent ? 'no status reported yet' : (process.exit?.reason ?? 'not started yet');
     return { tone: 'table', text: `${name}  ${process.state}  ${why}` };
   }
   const { role, currentTerm, commitIndex, lastApplied, lastIndex } = status.raft;
@@ -51,10 +51,10 @@ function statusLine({ process, status }: NodeView): ConsoleLine {
 
 const MEMBERSHIP_WORDS = {
   voter: 'votes',
-  incoming: 'gets a vote',
-  outgoing: 'loses its vote',
+  incoming: 'becoming a voter',
+  outgoing: 'leaving the voters',
   learner: 'learner, no vote',
-  outside: 'no member',
+  outside: 'not a member',
 } as const;
 
 export function memberLines(view: ClusterView): ConsoleLine[] {
@@ -62,11 +62,11 @@ export function memberLines(view: ClusterView): ConsoleLine[] {
   const sides = votingSides(view, members);
   const progress = leaderOf(view)?.status?.raft.progress ?? [];
   const up = sides.map((side) => `${side.up} up`).join(' and ');
-  const isJoint = members.votersOutgoing.length > 0 ? '; the change under way needs both' : '';
+  const isJoint = members.votersOutgoing.length > 0 ? '; joint consensus requires both' : '';
   const known = [...members.voters, ...members.votersOutgoing, ...members.learners];
   const ids = new Set([...known, ...view.nodes.map(({ process }) => process.nodeId)]);
   return [
-    { tone: 'note', text: `A majority is ${majorityWords(sides)}, ${up}${isJoint}` },
+    { tone: 'note', text: `A quorum is ${majorityWords(sides)}, ${up}${isJoint}` },
     ...[...ids]
       .sort((left, right) => left - right)
       .map((nodeId): ConsoleLine => {

@@ -41,7 +41,9 @@ export class ConsoleWatches {
     command: Extract<ConsoleCommand, { type: 'watch' }>,
   ): Promise<{ watchId: number; from: number | null }> {
     if (this.#running.size >= WATCHES_MAX) {
-      throw new Error(`${WATCHES_MAX} watches run already: unwatch ends them all, unwatch 1 one of them.`);
+      throw new Error(
+        `The limit of ${WATCHES_MAX} watches is reached. Run "unwatch ID" to stop one, or "unwatch" to stop all.`,
+      );
     }
     const { prefix, key, fromRevision } = command;
     const watch = this.#options.client().watch({
@@ -61,7 +63,7 @@ export class ConsoleWatches {
       this.#running.delete(watchId);
       watch.close();
       const isClosed = error instanceof ClientError && error.code === 'CLOSED';
-      throw isClosed ? new Error('The watch was ended before it began.') : error;
+      throw isClosed ? new Error('The watch was canceled before it started.') : error;
     }
   }
 
@@ -69,7 +71,7 @@ export class ConsoleWatches {
   end(watchId: number | null): number {
     if (watchId !== null && !this.#running.has(watchId)) {
       const there = [...this.#running.keys()];
-      const known = there.length === 0 ? 'none runs' : `there are ${there.join(', ')}`;
+      const known = there.length === 0 ? 'no watch is active' : `the active watches are ${there.join(', ')}`;
       throw new Error(`There is no watch ${watchId}: ${known}.`);
     }
     const ids = watchId === null ? [...this.#running.keys()] : [watchId];
@@ -79,7 +81,7 @@ export class ConsoleWatches {
 
   #tellStart(watchId: number, watch: Watch): void {
     const tell = (from: number) =>
-      this.#options.onLines(watchId, [{ tone: 'note', text: `It begins, from revision ${from} on` }], false);
+      this.#options.onLines(watchId, [{ tone: 'note', text: `Watching from revision ${from}` }], false);
     // Why it ended before is told with its end.
     watch.started.then(tell, () => undefined);
   }
@@ -107,7 +109,7 @@ export class ConsoleWatches {
     running.waiting = [];
     running.skipped = 0;
     const more: ConsoleLine[] =
-      skipped === 0 ? [] : [{ tone: 'note', text: `… and ${skipped} more in this moment` }];
+      skipped === 0 ? [] : [{ tone: 'note', text: `… and ${skipped} more changes` }];
     this.#options.onLines(watchId, [...waiting, ...more, ...last], last.length > 0);
   }
 }
@@ -123,15 +125,15 @@ async function within<Result>(timeoutMs: number, work: Promise<Result>): Promise
 
 function eventLine({ type, key, value, revision, expiresAt, expired }: WatchEvent): ConsoleLine {
   const at = `@${revision}`.padEnd(8);
-  if (type === 'flush') return { tone: 'table', text: `${at}  flush   every key is gone` };
+  if (type === 'flush') return { tone: 'table', text: `${at}  flush   all keys deleted` };
   if (type === 'delete') {
-    return { tone: 'table', text: `${at}  delete  ${shownKey(key)}${expired ? '  (its end had come)' : ''}` };
+    return { tone: 'table', text: `${at}  delete  ${shownKey(key)}${expired ? '  (expired)' : ''}` };
   }
   const text = shownValue(value);
   const shown = text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text;
   const end =
     expiresAt === null
       ? ''
-      : `  until ${new Date(expiresAt).toISOString().replace('T', ' ').slice(0, -5)} UTC`;
+      : `  expires ${new Date(expiresAt).toISOString().replace('T', ' ').slice(0, -5)} UTC`;
   return { tone: 'table', text: `${at}  put     ${shownKey(key)}  ${shown}${end}` };
 }

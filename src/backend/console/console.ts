@@ -65,17 +65,16 @@ export class PanelConsole {
   async #watch(command: Extract<ConsoleCommand, { type: 'watch' }>): Promise<ConsoleReply> {
     const { watchId, from } = await this.#options.watches.begin(command);
     const what = command.key ?? (command.prefix === null ? 'every key' : `${command.prefix}*`);
-    const since =
-      from === null
-        ? 'no node takes it yet, since nobody leads; it begins by itself'
-        : `from revision ${from} on`;
-    const star = what.endsWith('**') ? '. Its prefix ends with a star: leave that out to watch more' : '';
-    const text = `Watch ${watchId}: ${what}, ${since}; unwatch ${watchId} ends it${star}`;
+    const since = from === null ? 'waiting for a leader' : `from revision ${from}`;
+    const star = what.endsWith('**')
+      ? '. The trailing * of the prefix is literal; omit it to watch more keys'
+      : '';
+    const text = `Watch ${watchId}: ${what}, ${since}. Run "unwatch ${watchId}" to stop it${star}`;
     return { ok: true, lines: [{ tone: 'note', text }], receipt: null, watchId };
   }
 
   async #at({ target, command }: Extract<ConsoleCommand, { type: 'at' }>): Promise<ConsoleReply> {
-    if (!isKeyCommand(command)) throw new Error('Only commands about keys can be sent to one node.');
+    if (!isKeyCommand(command)) throw new Error('Only key commands can be sent to one node.');
     const client = this.#options.clientAt(nodeOf(this.#options.view(), target));
     try {
       return await this.#keys(command, client);
@@ -112,7 +111,9 @@ export class PanelConsole {
         return memberLines(this.#options.view());
       case 'unwatch': {
         const count = this.#options.watches.end(command.watchId);
-        return done(count === 0 ? 'No watch runs' : count === 1 ? 'The watch ends' : `${count} watches end`);
+        return done(
+          count === 0 ? 'No watch is active' : `Stopped ${count} ${count === 1 ? 'watch' : 'watches'}`,
+        );
       }
       default:
         return this.#options.perform(command);
@@ -127,11 +128,11 @@ export function nodeOf(view: ClusterView, target: NodeTarget): NodeId {
   if (target.kind === 'follower') {
     const followers = view.nodes.filter((node) => node !== leader && node.process.state === 'running');
     const follower = followers.find(({ process }) => process.isElsewhere === undefined) ?? followers[0];
-    if (follower === undefined)
-      throw new Error('No running node follows at the moment. Name a node, as in n1.');
+    if (follower === undefined) throw new Error('No follower is running. Specify a node, such as n1.');
     return follower.process.nodeId;
   }
-  if (leader === null) throw new Error('Nobody leads at the moment. Name a node, as in n1, or see status.');
+  if (leader === null)
+    throw new Error('The cluster has no leader. Specify a node, such as n1, or run "status".');
   return leader.process.nodeId;
 }
 
@@ -145,11 +146,14 @@ function shownReceipt({ nodeId, index, term, attempts, elapsedMs }: Receipt): Co
 }
 
 function errorLines(error: ClientError, view: ClusterView): ConsoleLine[] {
-  if (error.code === 'CLOSED') return [{ tone: 'error', text: 'The cluster was reset before it answered.' }];
+  if (error.code === 'CLOSED') return [{ tone: 'error', text: 'The cluster was reset before it replied.' }];
   const message = errorWords(error, view);
   const lines: ConsoleLine[] = [{ tone: 'error', text: `${error.code}: ${message}` }];
   if (error.outcome === 'unknown' && !message.includes('Read the key')) {
-    lines.push({ tone: 'note', text: 'Unknown, not failed: read the key to see whether it was written.' });
+    lines.push({
+      tone: 'note',
+      text: 'The outcome is unknown. Read the key to check whether the write was applied.',
+    });
   }
   return lines;
 }

@@ -79,7 +79,7 @@ export function createActions(options: RecordingActionsOptions) {
       if (tape.store.getState().recording !== null) throw new Error('Recordings do not contain log entries.');
       return await bridge.call('node:entries', { nodeId, ...range });
     },
-    ...nodeActions(ask),
+    ...nodeActions(ask, notify),
     ...faultActions(ask),
     ...lines,
     ...keyActions({ bridge, ui, messageOf, permit, attached, clusterId }),
@@ -128,12 +128,13 @@ function lessonActions(ask: Ask, bridge: Bridge, notify: RecordingActionsOptions
 
 type Ask = <C extends CallChannel>(what: string, channel: C, argument: CallArgument<C>) => Promise<boolean>;
 
-function nodeActions(ask: Ask) {
+function nodeActions(ask: Ask, notify: RecordingActionsOptions['notify']) {
+  const restart = (nodeId: NodeId) => ask(`restart ${nodeName(nodeId)}`, 'node:restart', { nodeId });
   return {
     kill: (nodeId: NodeId) => ask(`kill ${nodeName(nodeId)}`, 'node:kill', { nodeId }),
     pause: (nodeId: NodeId) => ask(`pause ${nodeName(nodeId)}`, 'node:pause', { nodeId }),
     resume: (nodeId: NodeId) => ask(`resume ${nodeName(nodeId)}`, 'node:resume', { nodeId }),
-    restart: (nodeId: NodeId) => ask(`restart ${nodeName(nodeId)}`, 'node:restart', { nodeId }),
+    restart,
     stop: (nodeId: NodeId) => ask(`stop ${nodeName(nodeId)}`, 'node:stop', { nodeId }),
     stepDown: (nodeId: NodeId, target?: NodeId) =>
       ask(`make ${nodeName(nodeId)} step down`, 'node:stepDown', { nodeId, target }),
@@ -141,8 +142,17 @@ function nodeActions(ask: Ask) {
       ask(`start an election on ${nodeName(nodeId)}`, 'node:campaign', { nodeId }),
     powerCut: (nodeId: NodeId) => ask(`cut the power of ${nodeName(nodeId)}`, 'node:powerCut', { nodeId }),
     snapshot: (nodeId: NodeId) => ask(`take a snapshot on ${nodeName(nodeId)}`, 'node:snapshot', { nodeId }),
-    corruptRecord: (nodeId: NodeId, index?: number) =>
-      ask(`corrupt ${nodeName(nodeId)}'s log`, 'node:corruptRecord', { nodeId, index }),
+    corruptRecord: async (nodeId: NodeId, index?: number): Promise<boolean> => {
+      const name = nodeName(nodeId);
+      if (!(await ask(`corrupt ${name}'s log`, 'node:corruptRecord', { nodeId, index }))) return false;
+      const way = { label: `Restart ${name} now`, go: () => void restart(nodeId) };
+      notify(
+        `A log record on ${name} is corrupt`,
+        `${name} detects the damage when it next reads its log, at startup.`,
+        way,
+      );
+      return true;
+    },
     wipe: (nodeId: NodeId) => ask(`wipe ${nodeName(nodeId)}'s data directory`, 'node:wipe', { nodeId }),
   };
 }
@@ -162,9 +172,12 @@ function faultActions(ask: Ask) {
   /** Unique in a node also after the window was loaded again. */
   const faultId = (kind: string) => `${kind}-${Date.now().toString(36)}-${++faultNumber}`;
   const applyDisk = (nodeId: NodeId, fault: DiskFault) =>
-    ask(`break ${nodeName(nodeId)}'s disk`, 'fault:applyDisk', { nodeId, fault });
+    ask(`apply the disk fault on ${nodeName(nodeId)}`, 'fault:applyDisk', { nodeId, fault });
   const applyLink = (nodeId: NodeId, fault: LinkFault) =>
-    ask(`break the link ${nodeName(nodeId)}–${nodeName(fault.peer)}`, 'fault:applyLink', { nodeId, fault });
+    ask(`apply the fault to the link ${nodeName(nodeId)}–${nodeName(fault.peer)}`, 'fault:applyLink', {
+      nodeId,
+      fault,
+    });
   const removeFault = (nodeId: NodeId, id: string) =>
     ask(`remove the fault from ${nodeName(nodeId)}`, 'fault:remove', { nodeId, faultId: id });
   return {

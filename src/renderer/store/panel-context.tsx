@@ -85,7 +85,3 @@ export function useInterface<T>(select: (state: InterfaceState) => T): T {
 export function useTape<T>(select: (state: TapeState) => T): T {
   return useStore(usePanel().tape.store, select);
 }
-
-export function useActivity<T>(select: (state: ActivityState) => T): T {
-  return useStore(usePanel().activity, select);
-}

@@ -19,7 +19,7 @@ export function findPageTape(): PageTape | null {
 
 async function unpack({ href, title }: HTMLLinkElement): Promise<File> {
   const { body } = await fetch(href);
-  if (body === null) throw new Error('The page has lost its recording.');
+  if (body === null) throw new Error('The recording in this page is missing.');
   const unpacked = new Response(body.pipeThrough(new DecompressionStream('gzip')));
   return new File([await unpacked.blob()], title);
 }
@@ -38,7 +38,7 @@ const ANSWERS: { readonly [C in CallChannel]?: () => CallResult<C> } = {
 const NO_HOST: Bridge = {
   call: async (channel) => {
     const answer = ANSWERS[channel];
-    if (answer === undefined) throw new Error('This page plays a recording: there is no cluster behind it.');
+    if (answer === undefined) throw new Error('This page plays a recording and has no live cluster.');
     return answer();
   },
   on: () => () => {},

@@ -9,10 +9,10 @@ const RETRY_MS_MAX = 3000;
 const TOKEN_ENTRY = 'quorumlab.token';
 
 const NO_TOKEN =
-  'This page has no key to the panel. Open the address that the terminal printed; it ends in ?token=…';
+  'The access token is missing. Open the full address that the terminal printed, which ends in ?token=…';
 const NOT_CONNECTED =
-  'The panel does not answer. If it was started anew, open the address that the terminal printed then.';
-const LOST = 'The connection to the panel broke before the answer came: it may have been carried out.';
+  'Quorumlab is not responding. If it was restarted, open the new address that the terminal printed.';
+const LOST = 'The connection was lost before a reply arrived. The action may have been executed.';
 
 interface Waiting {
   resolve: (result: unknown) => void;

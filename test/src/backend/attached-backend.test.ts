@@ -56,7 +56,7 @@ test('one address finds all members, and shows the cluster as each of them sees 
   expect(leaderOf(view())?.process.nodeId).toBe(leader().id);
   expect(view().nodes.map((node) => otherLeaderOf(view(), node))).toEqual([null, null, null]);
   expect(host.info).toMatchObject({ can: [], attached: { engine: 'quorumlab' } });
-  expect(await run('status')).toContain(`n${leader().id} leads in term`);
+  expect(await run('status')).toContain(`n${leader().id} is the leader in term`);
 });
 
 test('it reads, and changes only what a person has permitted', async () => {

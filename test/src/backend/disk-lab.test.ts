@@ -91,7 +91,7 @@ it('a snapshot on demand stands in the status', async () => {
 });
 
 it('power cut of all three at once: every acknowledged key is there', async () => {
-  expect(await run('power-cut all 8842')).toMatch(/without power/);
+  expect(await run('power-cut all 8842')).toMatch(/Cut the power/);
   await waitUntil('all are dead', () => view.nodes.every(({ process }) => process.exit?.code === 75));
   await run('heal');
   await whole();

@@ -82,7 +82,7 @@ it('the console speaks every key command with the cluster', async () => {
   await expect(run('incr greeting')).rejects.toThrow(/INVALID_ARGUMENT/);
   expect(await run('bulk-set a:1=x a:2=y')).toBe('OK, 2 keys');
   expect(await run('scan a:')).toBe('a:1  "x"\na:2  "y"\n2 keys');
-  expect(await run('scan a: --limit 1')).toMatch(/1 key, and there are more/);
+  expect(await run('scan a: --limit 1')).toMatch(/1 key; more keys exist/);
   expect(await run('del a:1 a:2')).toBe('delete a:1: OK\ndelete a:2: OK');
   await expect(run('del a:1')).rejects.toThrow('Not done: there is no such key');
   expect(await run('ping')).toBe('PONG');
@@ -130,7 +130,7 @@ it('the console gives keys an end, does transactions, and watches what happens',
     expect.stringMatching(/^@\d+ +put +tx:n {2}2$/),
     expect.stringMatching(/^@\d+ +delete +tx:a$/),
   ]);
-  expect(await run(`unwatch ${watch.watchId}`)).toBe('The watch ends');
+  expect(await run(`unwatch ${watch.watchId}`)).toBe('Stopped 1 watch');
   await waitUntil('its end is told', () => seen().at(-1) === 'The watch has ended', DEADLINE_MS);
   await expect(run(`unwatch ${watch.watchId}`)).rejects.toThrow(/There is no watch/);
 });
@@ -141,7 +141,7 @@ it('a receipt names the leader, the term, and an index that rises', async () => 
   expect(first.receipt).toMatchObject({ node: leader().nodeId, term: leader().term });
   expect(second.receipt?.index).toBeGreaterThan(first.receipt?.index ?? Infinity);
   expect(await run('status')).toMatch(
-    new RegExp(`n${leader().nodeId} leads in term ${leader().term}; 3 of 3`),
+    new RegExp(`n${leader().nodeId} is the leader in term ${leader().term}; 3 of 3`),
   );
 });
 

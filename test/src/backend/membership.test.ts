@@ -88,7 +88,9 @@ afterEach(async () => {
 
 it('a fourth and a fifth node become voters, two of five may die, the leader can go, and all that is remembered', async () => {
   await run('set before yes');
-  expect(await run('member add')).toMatch(/n4 has caught up and votes[\s\S]*majority is 3 of 4 votes, 4 up/);
+  expect(await run('member add')).toMatch(
+    /n4 has caught up and is now a voter[\s\S]*quorum is 3 of 4 votes, 4 up/,
+  );
   const expected: MemberStage[] = ['starting', 'joining', 'catchingUp', 'promoting', 'done'];
   expect(stages.filter((stage, position) => stage !== stages[position - 1])).toEqual(
     expected.map((stage) => `4 ${stage}`),
@@ -268,7 +270,7 @@ it('a member that was started by hand is in the picture: it leads, is cut off, d
   await waitUntil('it is shown', () => view.nodes[3]?.process.state === 'running', DEADLINE_MS);
   await run('member promote n4');
   await letItLead();
-  expect(await run('status')).toMatch(/^n4 leads in term \d+; 4 of 4 nodes run/);
+  expect(await run('status')).toMatch(/^n4 is the leader in term \d+; 4 of 4 nodes are running/);
   expect(nextFailoverStep(view)).toEqual({ kind: 'elsewhere', nodeId: 4 });
   await expect(run('kill leader')).rejects.toThrow('n4 is not managed by this app.');
   await expect(run('pace 5')).rejects.toThrow('its speed cannot be changed');
@@ -284,7 +286,7 @@ it('a member that was started by hand is in the picture: it leads, is cut off, d
   await waitUntil('it is missed', () => view.nodes[3]?.process.state === 'unreachable', DEADLINE_MS);
   expect(await run('set k v')).toBe('OK');
   expect(await run('member remove n4')).toMatch(
-    /^n4 has left; stop its process on the machine where it runs/,
+    /^n4 was removed; stop its process on the machine where it runs/,
   );
   await waitUntil('it is gone', () => nodeIds().length === 3, DEADLINE_MS);
 });

@@ -75,8 +75,8 @@ export function rowsOf(
       { type: 'episode', episode, headline, isOpen },
       ...(isOpen ? shown.toReversed() : []),
     ];
-    // The repair of a log conflict discards entries, so it is visible even while its incident is collapsed.
-    const repairs = wanted === '' ? events.filter(isLogRepair) : [];
+    // Events that damage or discard entries are visible even while their incident is collapsed.
+    const repairs = wanted === '' ? events.filter(altersLog) : [];
     return [{ at: timeOf(episode), rows }, ...repairs.map(standalone)];
   });
   return groups
@@ -100,7 +100,8 @@ function standalone(row: EventRow): Group {
   return { at: row.item.at, rows: [{ ...row, isNested: false }] };
 }
 
-function isLogRepair({ item }: EventRow): boolean {
+function altersLog({ item }: EventRow): boolean {
+  if (item.source === 'userAction') return item.text.startsWith('Corrupted entry');
   return item.source === 'node' && item.event.type === 'logTruncated';
 }
 

@@ -23,7 +23,7 @@ export const NodeButtons = memo(function NodeButtons({ process, entries, diskEnt
   const canKill = useCanOn(nodeId, 'processes');
   const verb = down ? 'Restart' : 'Kill';
   return (
-    <footer className="node-buttons" onClickCapture={dropSecondClick}>
+    <footer data-no-image className="node-buttons" onClickCapture={dropSecondClick}>
       {canKill ? (
         <Button
           size="small"

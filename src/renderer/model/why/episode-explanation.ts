@@ -207,7 +207,11 @@ function faultOutcome(episode: Episode, context: Context): string {
     episode.to === null
       ? 'The fault has not caused an election so far'
       : 'The fault did not cause an election';
-  return `${so}. An election requires a majority to lose contact with the leader for a full election timeout.`;
+  const disk =
+    faultyIn([episode], 'disk').length === 0
+      ? ''
+      : ' A node acknowledges an entry only after its fsync, so a node with a slow or full disk falls behind, as the replication lag shows. Writes continue as long as the other nodes form a quorum.';
+  return `${so}. An election requires a majority to lose contact with the leader for a full election timeout.${disk}`;
 }
 
 /** Where a leader heard no majority any more, and another one was elected while the fault lasted. */

@@ -20,7 +20,7 @@ test('keys that come in several pages are listed up to the limit', async () => {
   expect(lines.map(({ text }) => text)).toEqual([
     'k0  "v"',
     'k1  "v"',
-    '2 keys, and there are more: ask again with --limit 20',
+    '2 keys; more keys exist: use --limit 20',
   ]);
 });
 
@@ -35,5 +35,5 @@ test('of many long values only so many are read as fit an answer', async () => {
   const { lines } = await answerKeyCommand({ run } as unknown as Client, { type: 'operations', operations });
   expect(reads).toBe(4);
   expect(lines[0]?.text.slice(0, 16)).toBe('get k: "\\xab\\xab');
-  expect(lines.at(-1)?.text).toBe('4 of 200 keys: these are all that fit here');
+  expect(lines.at(-1)?.text).toBe('4 of 200 keys: the console cannot show more');
 });

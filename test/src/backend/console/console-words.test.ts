@@ -40,7 +40,7 @@ test('a watch that no node serves is answered all the same, and tells when it be
   expect(await answer).toEqual({ watchId: 1, from: null });
   start(7);
   await vi.advanceTimersByTimeAsync(0);
-  expect(told.map(({ text }) => text)).toEqual(['It begins, from revision 7 on']);
+  expect(told.map(({ text }) => text)).toEqual(['Watching from revision 7']);
 });
 
 test('errors name nodes that are there, and no address of one that has left', async () => {

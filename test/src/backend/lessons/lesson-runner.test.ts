@@ -60,7 +60,7 @@ it('the pace that the cluster has already starts no node anew', async () => {
   const pids = async () =>
     (await host.call('cluster:view', undefined)).nodes.map(({ process }) => process.pid);
   const before = await pids();
-  expect(await run('pace 1')).toBe('The pace is 1 already');
+  expect(await run('pace 1')).toBe('The slowdown factor is already 1');
   expect(await pids()).toEqual(before);
 });
 
