@@ -11,7 +11,7 @@ import { PlainError, runMain, step } from './lib/terminal.mjs';
 
 const FOLDER = inProject('src', 'renderer', 'public', 'recordings');
 
-/** As lessons (docs/lessons.md), with pauses in which a viewer sees what is usual. */
+/** As lessons (docs/reference/lesson-format.md), with pauses in which a viewer sees what is usual. */
 const RECORDINGS = {
   failover: `
 title: Leader failure under load

@@ -117,7 +117,7 @@ export interface Client {
     operation: TransactionOperation,
     options?: ReadOptions & WriteOptions,
   ): Promise<WithReceipt & TransactionResult>;
-  /** Compares keys, then does one or the other list of operations, all in one log entry. For JsonText see docs/json-lines.md. */
+  /** Compares keys, then does one or the other list of operations, all in one log entry. For JsonText see docs/reference/json-protocol.md. */
   txn(
     request: TransactionRequest | JsonText,
     options?: WriteOptions,

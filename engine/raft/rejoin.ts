@@ -1,6 +1,6 @@
 // How a member comes back whose folder was emptied. It may have voted in a term that it no longer knows, and entries may
 // be committed only because it once had them. So before it votes or acknowledges anything, it asks every other member for
-// its term; and before it has a vote again, it fetches all that was committed. engine/SPEC.md tells it in full. [E14]
+// its term; and before it has a vote again, it fetches all that was committed. docs/internals/rules.md tells it in full. [E14]
 
 import type { Core } from './core.ts';
 import { hasLeft, members } from './quorum.ts';

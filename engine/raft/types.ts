@@ -274,7 +274,7 @@ export interface LogEnd {
 }
 
 /**
- * What happened inside the core, for people. Carries the rule of engine/SPEC.md that was at work and,
+ * What happened inside the core, for people. Carries the rule of docs/internals/rules.md that was at work and,
  * where there is one, the paper's section. Never read by the core itself.
  */
 export type RaftEvent =

@@ -1,4 +1,4 @@
-// The tape: everything that happened in a cluster, one JSON object a line. docs/tape.md describes the format for
+// The tape: everything that happened in a cluster, one JSON object a line. docs/reference/recording-format.md describes the format for
 // those who write or read it elsewhere; this is its shape for our own code.
 import type { EntryBatch } from '../../protocol/control/entry-view.ts';
 import type { MessagesEvent, NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
@@ -87,7 +87,7 @@ export interface TapeLine extends NodeState {
   /** The number of the event. Each node counts its own. */
   sequence?: number;
   nodeProcess?: ProcessView;
-  /** A client: the line is a call or a reply, as engine/analysis/checks/linearizability/HISTORY.md has them. */
+  /** A client: the line is a call or a reply, as docs/reference/history-format.md has them. */
   process?: string | number;
   /** A message leaves `n` for `to`; the value is its id, which the other three name. */
   send?: string | number;

@@ -127,7 +127,7 @@ function lifeOf({ state, exit }: ProcessView): NodeState {
   return { life: exit.reason === WIPED ? 'wiped' : life, reason: exit.reason };
 }
 
-/** The rules of SPEC.md for a start that found more missing than a torn end: the node may contradict what it said before. */
+/** The rules of docs/internals/rules.md for a start that found more missing than a torn end: the node may contradict what it said before. */
 const LOSSES: readonly string[] = ['W1', 'W8', 'S3', 'E14'];
 
 /** What an event tells of its node's state, before the next status does. Only a leader certainly has its term on disk. */

@@ -12,7 +12,7 @@ export interface Answer {
   voter: NodeId;
   granted: boolean;
   reason: string;
-  /** A rule of engine/SPEC.md. */
+  /** A rule of docs/internals/rules.md. */
   rule: string;
   /** Of the voter's log at that time, if it is known. */
   logEnd: LogEnd | undefined;

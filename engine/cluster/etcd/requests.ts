@@ -1,5 +1,5 @@
 // Answers clients that speak JSON lines from the keys of etcd. Any member answers any request, as etcd does: nobody is
-// redirected. docs/etcd.md says what is different from our own nodes.
+// redirected. docs/guides/etcd.md says what is different from our own nodes.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ByteString } from '../../protocol/bytes/byte-string.ts';

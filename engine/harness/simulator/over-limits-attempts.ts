@@ -1,4 +1,4 @@
-// Requests that are a little over one of the limits, and the replies that docs/json-lines.md and docs/resp.md promise.
+// Requests that are a little over one of the limits, and the replies that docs/reference/json-protocol.md and docs/reference/redis.md promise.
 import { bulks } from '../../replica/api/redis/reply.ts';
 import type { Random } from '../../replica/platform/random.ts';
 import type { SizeLimits } from './plan.ts';

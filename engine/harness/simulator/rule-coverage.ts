@@ -1,4 +1,4 @@
-// Finds out which rules of engine/SPEC.md were used in a simulation. Events of the core name most of them; here are those that
+// Finds out which rules of docs/internals/rules.md were used in a simulation. Events of the core name most of them; here are those that
 // show in messages, on disks and in replies.
 import type { Message } from '../../raft/types.ts';
 

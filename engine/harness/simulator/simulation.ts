@@ -25,7 +25,7 @@ import { TIME_PER_MS } from './world.ts';
 export interface SimulationOptions {
   /** Told of every line of the trace. */
   trace?: ((line: string) => void) | undefined;
-  /** Told of every line of the run's tape, see docs/tape.md. Those of clients come last. */
+  /** Told of every line of the run's tape, see docs/reference/recording-format.md. Those of clients come last. */
   tape?: ((line: object) => void) | undefined;
   /** Messages too. */
   tracesMessages?: boolean | undefined;

@@ -17,7 +17,7 @@ import type { MemberCommand } from './members.ts';
 export type ClientCommand =
   | (TransactionOperation & { consistency?: Consistency | undefined })
   | ({ command: 'txn' } & TransactionRequest)
-  /** `json` is an object with the members of the request, as docs/json-lines.md has them. */
+  /** `json` is an object with the members of the request, as docs/reference/json-protocol.md has them. */
   | { command: 'txn'; json: JsonText }
   | {
       command: 'scan';

@@ -1,7 +1,7 @@
 import type { HostEvent } from '../../protocol/control/node-status.ts';
 import type { RecoveryVerdict } from '../storage/types.ts';
 
-/** The rule of SPEC.md behind each verdict. */
+/** The rule of docs/internals/rules.md behind each verdict. */
 const RULES: Record<RecoveryVerdict['kind'], string> = {
   tornTail: 'W7',
   corruption: 'W8',

@@ -1,4 +1,4 @@
-// txn: carries out a transaction, given as in the console or as JSON as in docs/json-lines.md.
+// txn: carries out a transaction, given as in the console or as JSON as in docs/reference/json-protocol.md.
 
 import type { Command } from 'commander';
 import { namesSession } from '../../../engine/client/options.ts';

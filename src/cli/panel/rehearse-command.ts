@@ -29,7 +29,7 @@ export function addRehearse(program: Command): void {
       'after',
       `
 A lesson is a YAML file: what is said, what is typed into the console, and what is expected of the cluster then.
-docs/lessons.md describes it. It runs on a temporary cluster of three nodes, or as many as its "nodes" key sets.
+docs/reference/lesson-format.md describes it. It runs on a temporary cluster of three nodes, or as many as its "nodes" key sets.
 
 Examples:
   quorumlab rehearse

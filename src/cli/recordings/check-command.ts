@@ -35,7 +35,7 @@ One JSON object a line, an invocation and later its completion:
   {"process":0,"type":"invoke","f":"write","key":"x","value":1,"time":10}
   {"process":0,"type":"ok","f":"write","key":"x","value":1,"time":14}
 f is read, write, cas (value [expected, new]) or append; type is invoke, ok, fail (it did not happen) or
-info (nobody knows). engine/analysis/checks/linearizability/HISTORY.md has the whole format.
+info (nobody knows). docs/reference/history-format.md has the whole format.
 
 The page of --html is the panel's own window. It opens at the operations that no order explains, with the nodes above
 them if the file is a tape that tells of nodes. It needs no server and no network.

@@ -34,7 +34,7 @@ export function addTape(program: Command): void {
 A tape is one JSON object a line; term and role are enough to begin with:
   {"tape":1,"nodes":["1","2","3"]}
   {"t":0.5,"n":"1","term":3,"role":"leader"}
-docs/tape.md has the whole format.
+docs/reference/recording-format.md has the whole format.
 
 Rules:
 ${rules.join('\n')}

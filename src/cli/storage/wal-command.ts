@@ -24,7 +24,7 @@ export function addWal(program: Command): void {
       'after',
       `
 They work on the folder of a node that is not running (with \`cluster --data-dir data\`: data/n1, data/n2, …),
-and hold its lock while they do. engine/replica/storage/FORMAT.md has the format byte by byte.
+and hold its lock while they do. docs/internals/storage-format.md has the format byte by byte.
 
 Examples:
   quorumlab wal verify data/n1

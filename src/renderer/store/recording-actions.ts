@@ -1,4 +1,4 @@
-// Recordings that people open and save: files of the public format (docs/tape.md).
+// Recordings that people open and save: files of the public format (docs/reference/recording-format.md).
 import { excerptOf, excerptParts } from '../../../engine/analysis/playback/trim-recording.ts';
 import type { AttachedTo, Bridge } from '../../shared/contract.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';

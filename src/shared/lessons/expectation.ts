@@ -104,7 +104,7 @@ const NO_PROBLEM = {
   instead: ({ problem }: Observation) => problem ?? 'the result changed during the check',
 };
 
-/** All expectations. docs/lessons.md lists the examples; a test compares them. */
+/** All expectations. docs/reference/lesson-format.md lists the examples; a test compares them. */
 export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'new leader within 1s',

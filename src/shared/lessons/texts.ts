@@ -17,7 +17,7 @@ const count = (value: number) => value.toLocaleString('en-US');
 const nodes = (ids: readonly number[]) =>
   listed([...ids].sort((a, b) => a - b).map((id) => `n${id}`)) || 'nobody';
 
-/** Without the `$`. docs/lessons.md lists them; a test compares the two. */
+/** Without the `$`. docs/reference/lesson-format.md lists them; a test compares the two. */
 export const NAMES: Readonly<Record<string, Name>> = {
   leader: { means: 'the current leader', value: ({ view }) => nodes(leadersOf(view)) },
   former: {

@@ -1,4 +1,4 @@
-// The examples of docs/client.md, as they stand there: each must compile against the package's types, run against
+// The examples of docs/reference/client.md, as they stand there: each must compile against the package's types, run against
 // three real nodes, and print what its comments say.
 
 import { readFile } from 'node:fs/promises';
@@ -10,7 +10,7 @@ import { ClientError } from '../../../engine/client/client-error.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import { type InProcessCluster, startCluster } from '../node/in-process-cluster.ts';
 
-const page = await readFile(new URL('../../../docs/client.md', import.meta.url), 'utf8');
+const page = await readFile(new URL('../../../docs/reference/client.md', import.meta.url), 'utf8');
 const examples = [...page.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, code = '']) => code);
 
 let cluster: InProcessCluster;
@@ -76,7 +76,7 @@ async function run(code: string): Promise<string[]> {
   return printed;
 }
 
-describe('docs/client.md', () => {
+describe('docs/reference/client.md', () => {
   test('has examples', () => expect(examples.length).toBeGreaterThan(8));
 
   test.each(

@@ -1,4 +1,4 @@
-// The dialogues of docs/json-lines.md, word for word, with a real node; `…` stands for a number, and the session of the
+// The dialogues of docs/reference/json-protocol.md, word for word, with a real node; `…` stands for a number, and the session of the
 // page for the one that the node opens.
 import { readFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { waitUntil } from '../../support/wait-until.ts';
 import { type InProcessCluster, startCluster } from '../node/in-process-cluster.ts';
 
-const page = await readFile(new URL('../../../docs/json-lines.md', import.meta.url), 'utf8');
+const page = await readFile(new URL('../../../docs/reference/json-protocol.md', import.meta.url), 'utf8');
 const dialogues = [...page.matchAll(/^```text\n([\s\S]*?)^```$/gm)].map(([, text = '']) =>
   text.trim().split('\n'),
 );

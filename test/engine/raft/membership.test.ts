@@ -1,4 +1,4 @@
-// How members come and go, by rule of SPEC.md and by situation of the paper's §6.
+// How members come and go, by rule of docs/internals/rules.md and by situation of the paper's §6.
 import { describe, expect, test } from 'vitest';
 import { configurationCodec } from '../../../engine/protocol/operations/configuration-codec.ts';
 import { DEFAULT_RAFT_OPTIONS } from '../../../engine/raft/options.ts';

@@ -141,7 +141,7 @@ describe('quorumlab testbed', () => {
   });
 
   test.skipIf(!isInstalled('python3'))('the example in Python does what it says', async () => {
-    const page = await readFile('docs/testing.md', 'utf8');
+    const page = await readFile('docs/guides/testing.md', 'utf8');
     const example = /```python\n(import[\s\S]*?)```/.exec(page)?.[1] ?? '';
     const command = JSON.stringify([process.execPath, await program('cli.js'), 'testbed']);
     const script = example.replace('["npx", "quorumlab", "testbed"]', command);
@@ -151,7 +151,7 @@ describe('quorumlab testbed', () => {
   });
 
   test.skipIf(!isInstalled('go', 'version'))('and so does the one in Go', async () => {
-    const page = await readFile('docs/testing.md', 'utf8');
+    const page = await readFile('docs/guides/testing.md', 'utf8');
     const example = /```go\n([\s\S]*?)```/.exec(page)?.[1] ?? '';
     const words = [process.execPath, await program('cli.js'), 'testbed'].map((word) => JSON.stringify(word));
     const source = example.replace('"npx", "quorumlab", "testbed"', words.join(', '));

@@ -17,7 +17,7 @@ export interface CheckedText {
   readonly errors: readonly HistoryError[];
 }
 
-/** Never throws on bad text. `text` is JSON Lines as documented in HISTORY.md. */
+/** Never throws on bad text. `text` is JSON Lines as documented in docs/reference/history-format.md. */
 export function checkText(text: string, options: CheckOptions = {}): CheckedText {
   return checkParsed(parseHistory(text), options);
 }

@@ -1,5 +1,5 @@
 // A history: the operations of several processes, with the times of call and reply, and the faults in between.
-// The file format is documented in HISTORY.md and read by parse-history.ts.
+// The file format is documented in docs/reference/history-format.md and read by parse-history.ts.
 import { isJsonList, type JsonValue } from './json-values.ts';
 
 export const HISTORY_FUNCTIONS = ['read', 'write', 'cas', 'append'] as const;

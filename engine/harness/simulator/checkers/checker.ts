@@ -11,7 +11,7 @@ import type { ShadowLog } from '../shadow-log.ts';
 export class Violation extends Error {
   override readonly name = 'Violation';
   readonly checker: string;
-  /** Of engine/SPEC.md. */
+  /** Of docs/internals/rules.md. */
   readonly rule: string;
 
   constructor(checker: string, rule: string, message: string) {

@@ -1,5 +1,5 @@
 // Writes the log: one write and sync at a time, which takes all batches that have come meanwhile (group commit). The first
-// failed write ends the log, but for a full disk. file-log-store.ts opens it, recovery.ts reads it, FORMAT.md has its bytes.
+// failed write ends the log, but for a full disk. file-log-store.ts opens it, recovery.ts reads it, docs/internals/storage-format.md has its bytes.
 import {
   type Done,
   type FileSystem,

@@ -1,5 +1,5 @@
 // The records of a segment file besides entries: its header, and the head of each batch. Also the names of these files.
-// FORMAT.md has the bytes; entries are written as in engine/protocol/operations/entry-frame.ts.
+// docs/internals/storage-format.md has the bytes; entries are written as in engine/protocol/operations/entry-frame.ts.
 import { crc32 } from '../../../protocol/bytes/crc32.ts';
 import { readU32, readU48, writeU32, writeU48 } from '../../../protocol/bytes/little-endian.ts';
 import {

@@ -1,4 +1,4 @@
-// The format of a snapshot file: a header block, data blocks and a trailer block, each with its number and CRC. FORMAT.md
+// The format of a snapshot file: a header block, data blocks and a trailer block, each with its number and CRC. docs/internals/storage-format.md
 // has the bytes. The format of the data is in engine/replica/kv/keyspace-dump.ts.
 import { crc32 } from '../../../protocol/bytes/crc32.ts';
 import { readU32, readU48, writeU32, writeU48 } from '../../../protocol/bytes/little-endian.ts';

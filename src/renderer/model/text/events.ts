@@ -19,7 +19,7 @@ export interface Sentence {
   text: string;
   kind: EventKind;
   tone: 'plain' | 'good' | 'warn' | 'bad';
-  /** Of engine/SPEC.md, such as `E3`; null where none was at work. */
+  /** Of docs/internals/rules.md, such as `E3`; null where none was at work. */
   rule: string | null;
 }
 

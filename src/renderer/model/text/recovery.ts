@@ -2,7 +2,7 @@
 import type { RecoveryNote } from '../../../../engine/analysis/model/cluster-view.ts';
 import { bytes, count } from './format.ts';
 
-/** By the rule of engine/SPEC.md that decided. */
+/** By the rule of docs/internals/rules.md that decided. */
 const HEADLINES: Record<string, (lostBytes: number) => string> = {
   W7: (lostBytes) => `Truncated a torn record of ${bytes(lostBytes)}`,
   W8: () => 'Found a corrupt log and kept the intact entries',

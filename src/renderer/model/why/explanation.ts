@@ -18,7 +18,7 @@ export interface Step {
   /** Who did it; null where the text names them. */
   nodeId: NodeId | null;
   text: string;
-  /** Of engine/SPEC.md */
+  /** Of docs/internals/rules.md */
   rules: readonly string[];
   /** What it tells of, where that has a card of its own. */
   about?: Episode;

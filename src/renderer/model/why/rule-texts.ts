@@ -1,4 +1,4 @@
-// What the rules of engine/SPEC.md say, for somebody who reads about Raft for the first time. Every rule that an event
+// What the rules of docs/internals/rules.md say, for somebody who reads about Raft for the first time. Every rule that an event
 // can name is here.
 
 export interface RuleText {

@@ -1,4 +1,4 @@
-// Does docs/tape.md tell the truth? Its examples are judged, each against the verdict written beside it, and played.
+// Does docs/reference/recording-format.md tell the truth? Its examples are judged, each against the verdict written beside it, and played.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { judgeTape } from '../../../../engine/analysis/checks/recording/check-recording.ts';
@@ -7,7 +7,10 @@ import { Playback } from '../../../../engine/analysis/playback/playback.ts';
 import { TapeError } from '../../../../engine/analysis/recording/parse-line.ts';
 import { readTape } from '../../../../engine/analysis/recording/reader.ts';
 
-const document = readFileSync(new URL('../../../../docs/tape.md', import.meta.url), 'utf8');
+const document = readFileSync(
+  new URL('../../../../docs/reference/recording-format.md', import.meta.url),
+  'utf8',
+);
 const examples = Array.from(document.matchAll(/```json (\w+)\n(.*?)```/gs), ([, verdict, text = '']) => {
   return { verdict, text };
 });

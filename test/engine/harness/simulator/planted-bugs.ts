@@ -5,7 +5,7 @@ import type { Theme } from '../../../../engine/harness/simulator/plan.ts';
 
 export interface PlantedBug {
   name: string;
-  /** Of engine/SPEC.md: the rule that it breaks. */
+  /** Of docs/internals/rules.md: the rule that it breaks. */
   rule: string;
   /** Below engine/. Each `from` stands there exactly once. */
   edits: readonly { file: string; from: string; to: string }[];

@@ -9,7 +9,7 @@ import { NAMES } from '../../../../src/shared/lessons/texts.ts';
 import { documentedLessons } from './documented-lessons.ts';
 
 const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), 'utf8');
-const page = read('docs/lessons.md');
+const page = read('docs/reference/lesson-format.md');
 const files = readdirSync(new URL('../../../../lessons', import.meta.url)).filter((name) =>
   name.endsWith('.yaml'),
 );

@@ -1,11 +1,11 @@
-// Does HISTORY.md tell the truth? Its examples are checked, each against the verdict written beside it.
+// Does docs/reference/history-format.md tell the truth? Its examples are checked, each against the verdict written beside it.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { checkText } from '../../../../../engine/analysis/checks/linearizability/check-text.ts';
 import { parseHistory } from '../../../../../engine/analysis/checks/linearizability/parse-history.ts';
 
 const document = readFileSync(
-  new URL('../../../../../engine/analysis/checks/linearizability/HISTORY.md', import.meta.url),
+  new URL('../../../../../docs/reference/history-format.md', import.meta.url),
   'utf8',
 );
 const blocks = [...document.matchAll(/```json(?: (\w+))?\n(.*?)```/gs)].map(([, verdict, text]) => ({

@@ -1,5 +1,5 @@
 // @vitest-environment node
-// Whatever rule an event names has a text, and the text names the source that engine/SPEC.md names.
+// Whatever rule an event names has a text, and the text names the source that docs/internals/rules.md names.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -23,7 +23,9 @@ function citedRules(): readonly string[] {
 
 /** Of each rule of the table: what the column `source` says. */
 function sourcesInSpec(): ReadonlyMap<string, string> {
-  const rows = readFileSync(join(engine, 'SPEC.md'), 'utf8').matchAll(/^\| ([A-Z]\d+) \|.*\| ([^|]+) \|$/gm);
+  const rows = readFileSync(join(engine, '../docs/internals/rules.md'), 'utf8').matchAll(
+    /^\| ([A-Z]\d+) \|.*\| ([^|]+) \|$/gm,
+  );
   return new Map([...rows].map(([, rule = '', source = '']) => [rule, source]));
 }
 
