@@ -1,5 +1,5 @@
 // rehearse: runs a lesson without a window. The code for it is loaded only when the command is used.
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { programFiles } from '../../backend/app-paths.ts';
 import { integer } from '../common/client-options.ts';
@@ -9,9 +9,12 @@ import type { RehearseFlags } from './rehearse.ts';
 // Found here and not in rehearse.ts, because the build puts files that are loaded later into another folder.
 const { lessonsDir, rendererDir } = programFiles(import.meta.dirname);
 
+type LessonFlags = Omit<RehearseFlags, 'lessonsDir' | 'rendererDir'> & { recording?: string };
+
 export function addRehearse(program: Command): void {
   program
-    .command('rehearse')
+    .command('lesson')
+    .alias('rehearse')
     .description('take a lesson on a cluster of its own, and say whether all was as expected')
     .argument('[lesson]', 'a file, or the name of one that comes along; without it they are listed')
     .option('--all', 'all that come along, one after the other')
@@ -19,7 +22,11 @@ export function addRehearse(program: Command): void {
     .option('--pace <n>', 'make everything between the nodes so many times slower', integer(1, PACE_MAX))
     .option('--seed <n>', 'choose what faults hit and which keys a load uses', integer(0, 2 ** 31))
     .addOption(engineOption())
-    .option('--tape <file>', 'record the last run that failed, or else the last')
+    .option(
+      '--recording <file>',
+      'save a recording of the last failed run, or of the last run if none failed',
+    )
+    .addOption(new Option('--tape <file>', 'alias of --recording').hideHelp())
     .option(
       '--report <page>',
       'write the same run as an HTML page, with its steps and everything that happened',
@@ -40,8 +47,8 @@ Examples:
 
 Exit codes: 0 all was as expected, 1 something was not (which, when and what was seen instead), 2 the file makes no sense, or the recording could not be written, 3 the cluster could not be started, or took no writes before the first step.`,
     )
-    .action(async (name: string | undefined, flags: Omit<RehearseFlags, 'lessonsDir' | 'rendererDir'>) => {
+    .action(async (name: string | undefined, { recording, ...flags }: LessonFlags) => {
       const { rehearse } = await import('./rehearse.ts');
-      await rehearse(name, { ...flags, lessonsDir, rendererDir });
+      await rehearse(name, { ...flags, tape: recording ?? flags.tape, lessonsDir, rendererDir });
     });
 }

@@ -33,7 +33,7 @@ export interface RehearseFlags {
   pace?: number;
   seed?: number;
   engine?: ClusterEngine;
-  tape?: string;
+  tape?: string | undefined;
   report?: string;
   json?: true;
   /** The folder of the built-in lessons. */

@@ -20,11 +20,13 @@ const EXIT_CODES = { ok: 0, violation: 1, undecided: 2 } as const;
 
 export function addTape(program: Command): void {
   const tape = program
-    .command('tape')
+    .command('recording')
+    .alias('tape')
     .description('judge and play what was recorded of a cluster, of ours or any other');
   const rules = Object.entries(RULES).map(([rule, what]) => `  ${rule.padEnd(20)}${what}`);
   tape
-    .command('judge')
+    .command('check')
+    .alias('judge')
     .argument('<file>', 'the tape, or the name of one that comes along; - for standard input')
     .description('say which of the promises of Raft was broken first, and where')
     .option('--json', 'print the verdict as one line of JSON')

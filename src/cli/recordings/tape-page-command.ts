@@ -13,10 +13,10 @@ export function addTapePages(program: Command): void {
     const { writeTextPage } = await import('./tape-page.ts');
     await writeTextPage(rows, { rendererDir, ...options });
   });
-  const tape = program.commands.find((command) => command.name() === 'tape');
+  const tape = program.commands.find((command) => command.name() === 'recording');
   // The engine's command knows files only: the recordings come with the window.
   tape?.commands
-    .find((command) => command.name() === 'judge')
+    .find((command) => command.name() === 'check')
     ?.hook('preAction', async ({ processedArgs }) => {
       const { pathOfTape } = await import('./find-tape.ts');
       processedArgs[0] = pathOfTape({ file: processedArgs[0], rendererDir });

@@ -14,8 +14,12 @@ export function cliEntries(): string[] {
   return commandEntries(createProgram([addPanel, addAttach, addRehearse, addTapePages]), 'cli');
 }
 
+/** Lists the flags, arguments and subcommands under the command's name and under each alias. */
 function commandEntries(command: Command, parent: string): string[] {
-  const path = `${parent} ${command.name()}`;
+  return [command.name(), ...command.aliases()].flatMap((name) => entriesAt(`${parent} ${name}`, command));
+}
+
+function entriesAt(path: string, command: Command): string[] {
   const flags = command.options.flatMap(({ short, long, required, argChoices = [] }) => [
     ...[short, long].flatMap((flag) => (flag === undefined ? [] : [required ? `${flag} <value>` : flag])),
     ...argChoices.map((choice) => `${long} = ${choice}`),
@@ -30,7 +34,6 @@ function commandEntries(command: Command, parent: string): string[] {
   });
   return [
     path,
-    ...command.aliases().map((alias) => `${parent} ${alias}`),
     ...[...flags, ...positionals].map((entry) => `${path} ${entry}`),
     ...command.commands.flatMap((subcommand) => commandEntries(subcommand, path)),
   ];

@@ -34,6 +34,7 @@ const CLIENT_COMMANDS = [
   'watch k --from 1 --count 1',
   'delete k',
   'delete k',
+  'del k',
   'member list',
 ];
 
@@ -101,9 +102,12 @@ export async function jsonOutputEntries(
   for (const line of ['wal dump', 'wal verify', 'wal repair', 'snapshot inspect'])
     await run(line, join(directory, 'n1'));
   await run('check', file('history.jsonl', HISTORY));
-  await run('tape judge', file('recording.tape.jsonl', RECORDING));
-  await run('rehearse');
-  await run('rehearse', file('lesson.yaml', LESSON));
+  for (const line of ['recording check', 'recording judge', 'tape check', 'tape judge'])
+    await run(line, file('recording.tape.jsonl', RECORDING));
+  for (const line of ['lesson', 'rehearse']) {
+    await run(line);
+    await run(line, file('lesson.yaml', LESSON));
+  }
   const port = await freeFirstPort();
   await runServer('cluster', '--ephemeral', '--nodes', '1', '--base-port', `${port}`);
   await runServer(
