@@ -29,12 +29,13 @@ async function tool(name) {
 async function fetchTools() {
   const stamp = join(toolsFolder, 'complete.txt');
   if (existsSync(stamp)) return;
-  await step('fetching what builds packages (43 MB, once)', async () => {
+  await step('downloading the packaging tools (43 MB, once)', async () => {
     await mkdir(toolsFolder, { recursive: true });
     await writeFile(join(toolsFolder, 'package.json'), '{ "private": true }\n');
     const manner = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
     const { code, output } = await runNpm(['install', ...TOOLS, ...manner], { cwd: toolsFolder });
-    if (code !== 0) throw new PlainError(`npm could not install them: ${output.trim().slice(-600)}`);
+    if (code !== 0)
+      throw new PlainError(`npm could not install the packaging tools: ${output.trim().slice(-600)}`);
     await writeFile(stamp, TOOLS.join('\n'));
   });
 }
@@ -159,14 +160,18 @@ async function buildDebianPackage({ folder, name }) {
 
 runMain(async () => {
   await prepare();
-  await withLock(`${toolsFolder}.lock`, { onWait: () => say('  waiting for another packaging') }, fetchTools);
+  await withLock(
+    `${toolsFolder}.lock`,
+    { onWait: () => say('  waiting for another packaging process') },
+    fetchTools,
+  );
   const work = join(tmpdir(), `quorumlab-package-${process.pid}`);
   try {
-    const built = await step('putting the app together', () => buildFolder(work));
+    const built = await step('assembling the app', () => buildFolder(work));
     const results = [built.folder, await step('archive', () => buildArchive(built))];
     const hasDebian = (await findProgram(['dpkg-deb'])) && (await findProgram(['fakeroot']));
     if (hasDebian) results.push(await step('Debian package', () => buildDebianPackage(built)));
-    else say('  no .deb: that takes the programs dpkg-deb and fakeroot');
+    else say('  skipping the .deb, which needs dpkg-deb and fakeroot');
     for (const result of results) say(result);
   } finally {
     await rm(work, { recursive: true, force: true });

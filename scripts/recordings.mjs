@@ -56,7 +56,7 @@ async function record(lesson, folder, engine) {
   const cli = inProject('out', 'main', 'cli.js');
   const args = [cli, 'rehearse', file, '--engine', engine, '--tape', tape];
   const { code, output } = await run(process.execPath, args);
-  if (code !== 0) throw new PlainError(`${output}\n\nIt did not go as expected: try again.`);
+  if (code !== 0) throw new PlainError(`${output}\n\nThe lesson failed. Run the script again.`);
   const rows = (await readFile(tape, 'utf8')).split('\n').filter((row) => row !== '');
   // The lesson by which it was made says nothing to a viewer.
   return rows.map((row) => JSON.parse(row)).filter((line) => line.lesson === undefined);
@@ -77,7 +77,7 @@ function oneAfterTheOther([header = {}, ...first], [laterHeader = {}, ...second]
   const shiftMs = laterHeader.startedAt - header.startedAt;
   const later = second.map((line) => /** @type {Record<string, any>} */ ({ ...line, t: line.t + shiftMs }));
   const [{ t = 0, frame } = {}] = later;
-  if (frame === undefined) throw new PlainError('The tape does not begin with a picture.');
+  if (frame === undefined) throw new PlainError('The recording does not start with a cluster view.');
   for (const { failover } of later) if (failover !== undefined) failover.failover.id += 1;
   const [ownGap, etcdGap] = [first, later].map(gapIn);
   return [
@@ -95,7 +95,7 @@ function oneAfterTheOther([header = {}, ...first], [laterHeader = {}, ...second]
     ...later.slice(1),
     {
       t: later.at(-1)?.t,
-      action: `Writes stopped for ${ownGap} with our nodes, for ${etcdGap} with etcd`,
+      action: `Writes stopped for ${ownGap} with Quorumlab and for ${etcdGap} with etcd`,
     },
   ];
 }
@@ -103,7 +103,7 @@ function oneAfterTheOther([header = {}, ...first], [laterHeader = {}, ...second]
 /** For how long writes stopped, such as `1,300 ms`. @param {Record<string, any>[]} lines */
 function gapIn(lines) {
   const gapMs = lines.findLast(({ failover }) => failover !== undefined)?.failover.failover.gapMs;
-  if (typeof gapMs !== 'number') throw new PlainError('Writes did not stop and go on.');
+  if (typeof gapMs !== 'number') throw new PlainError('The recording has no completed failover.');
   return `${Math.round(gapMs).toLocaleString('en')} ms`;
 }
 

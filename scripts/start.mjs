@@ -2,6 +2,7 @@
 // same panel to a browser and says why. `--browser` asks for the browser; other arguments go to the app.
 import { missingLibraries, missingSandbox, resolveElectronRuntime } from './electron-runtime.mjs';
 import { DESKTOP_PACKAGES, installCommand } from './lib/debian-packages.mjs';
+import { FALLBACK_NOTICE, isNpmRuntime } from './lib/electron-from-npm.mjs';
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { runInForeground } from './lib/processes.mjs';
@@ -19,11 +20,13 @@ async function findDesktop() {
     const missing = await missingLibraries(runtime);
     if (missing.length > 0) {
       const remedy = `On Debian, as root: ${installCommand(DESKTOP_PACKAGES)}`;
-      return { reason: `the Electron runtime misses ${missing.join(', ')}. ${remedy}` };
+      return { reason: `the Electron runtime needs the missing libraries ${missing.join(', ')}. ${remedy}` };
     }
     const remedy = await missingSandbox(runtime);
-    if (remedy === undefined) return { executable: runtime.executable };
-    return { reason: `this system denies Chromium its sandbox. Once, as root: ${remedy}` };
+    if (remedy !== undefined)
+      return { reason: `this system blocks Chromium's sandbox. Run this once as root: ${remedy}` };
+    if (isNpmRuntime(runtime.distPath)) say(yellow(FALLBACK_NOTICE));
+    return { executable: runtime.executable };
   } catch (error) {
     if (error instanceof PlainError) return { reason: error.message };
     throw error;
@@ -56,7 +59,7 @@ runMain(async () => {
   if (wantsBrowser) return await serveToBrowser(forwarded);
   const desktop = await findDesktop();
   if ('executable' in desktop) return await openDesktop(desktop.executable, forwarded);
-  say(yellow(`No desktop window: ${desktop.reason}`));
-  say('The same panel is served to a browser on this machine instead.');
+  say(yellow(`Cannot open the desktop app: ${desktop.reason}`));
+  say('Serving the window to a browser on this machine instead.');
   return await serveToBrowser(forwarded);
 });

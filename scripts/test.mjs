@@ -14,7 +14,7 @@ function pickSuites(names) {
   const known = SUITES.map((suite) => suite.name);
   const unknown = wanted.filter((name) => !known.includes(name));
   if (unknown.length > 0)
-    throw new PlainError(`No suite ${unknown.join(', ')}: there are ${known.join(', ')}, and e2e.`);
+    throw new PlainError(`Unknown suite ${unknown.join(', ')}. Use one of: ${known.join(', ')}, e2e.`);
   return wanted.length === 0 ? SUITES : SUITES.filter((suite) => wanted.includes(suite.name));
 }
 

@@ -117,7 +117,7 @@ async function tryOut(root, program) {
 }
 
 runMain(async () => {
-  if (process.getuid?.() !== 0) throw new PlainError('A bare Debian is made by root on Debian only.');
+  if (process.getuid?.() !== 0) throw new PlainError('This test must run as root on Debian.');
   await installDebianPackages('the package and a bare Debian', ['fakeroot', 'mmdebstrap']);
   const file = await step('building the package', buildPackage);
   const root = await mkdtemp(join(tmpdir(), 'quorumlab-debian-'));
@@ -137,11 +137,11 @@ runMain(async () => {
     await step('removing it', async () => {
       await inside(root, ['apt-get', 'purge', '-qy', name]);
       const left = await inside(root, ['find', '/usr', '/etc', '/opt', '-name', `*${name}*`]);
-      if (left !== '') throw new PlainError(`It leaves behind:\n${left}`);
+      if (left !== '') throw new PlainError(`Removing the package left these files:\n${left}`);
     });
   } finally {
     await rm(root, { recursive: true, force: true });
   }
-  say('installed, used and removed: all well');
+  say('The package was installed, used and removed successfully.');
   return 0;
 });

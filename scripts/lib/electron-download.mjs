@@ -51,8 +51,8 @@ export async function downloadOfficialRuntime() {
       const env = { ...process.env, TMPDIR: temporary, ELECTRON_GET_NO_PROGRESS: '1' };
       const script = join(electronFolder, 'install.js');
       const result = await run(process.execPath, [script], { env, timeLimitMs: TOTAL_LIMIT_MS, isStuck });
-      if (result.timedOut) throw new PlainError('the official download of Electron stood still');
-      if (result.code !== 0) throw new PlainError('the official download of Electron is out of reach');
+      if (result.timedOut) throw new PlainError("Electron's official download stalled");
+      if (result.code !== 0) throw new PlainError("Electron's official download is unreachable");
     });
     await rm(failureStamp, { force: true });
   } catch (error) {

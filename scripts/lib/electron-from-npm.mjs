@@ -19,6 +19,8 @@ const ARCHIVE_SHA256 = '9461fc54dadc6b2d018c428522d520882d057ed826cda40ebc9272aa
 const EXECUTABLE_SHA256 = '20828dd41e2247931844e04fc4af25b1ca0bca8469c4536e2cd2a8f9e115ac35';
 const DOWNLOAD_LIMIT_MS = 600_000;
 
+export const FALLBACK_NOTICE = `Using the fallback runtime: Electron ${VERSION}, extracted from the npm package ${PACKAGE}. It is past its end of life and receives no security fixes. To get the official runtime, run: node scripts/electron-runtime.mjs --retry-download`;
+
 const runtimeFolder = join(cacheRoot, `electron-${VERSION}`);
 const downloadFolder = `${runtimeFolder}.download`;
 const buildPrefix = `${runtimeFolder}.build-`;
@@ -67,7 +69,7 @@ async function fetchArchive() {
     const limits = { cwd: downloadFolder, timeLimitMs: DOWNLOAD_LIMIT_MS };
     const { code, output, timedOut } = await runNpm([...wanted, ...manner, ...cache], limits);
     if (timedOut)
-      throw new PlainError(`${PACKAGE} did not arrive within ${DOWNLOAD_LIMIT_MS / 60_000} minutes`);
+      throw new PlainError(`${PACKAGE} was not downloaded within ${DOWNLOAD_LIMIT_MS / 60_000} minutes`);
     if (code !== 0) throw new PlainError(`npm could not install ${PACKAGE}: ${output.trim().slice(-600)}`);
   });
   await checkHash(archive, ARCHIVE_SHA256);

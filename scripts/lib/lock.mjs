@@ -50,7 +50,9 @@ export async function withLock(lock, { onWait, waitMsMax = 600_000 }, work) {
       continue;
     }
     if (Date.now() > deadlineMs)
-      throw new PlainError(`Another process holds ${lock}. Delete that folder to go on.`);
+      throw new PlainError(
+        `Another process holds ${lock}. If that process has exited, delete the directory and try again.`,
+      );
     if (!said) onWait();
     said = true;
     await sleep(POLL_MS);

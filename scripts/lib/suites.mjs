@@ -61,7 +61,8 @@ async function prepareDesktop(timeLimitMs) {
     (await missingLibraries(runtime)).length > 0 || !(hasDisplay || (await findProgram(['xvfb-run'])));
   if (await lacks()) await installDebianPackages('the desktop suite', DESKTOP_PACKAGES);
   const missing = await missingLibraries(runtime);
-  if (missing.length > 0) throw new PlainError(`the Electron runtime misses ${missing.join(', ')}`);
+  if (missing.length > 0)
+    throw new PlainError(`the Electron runtime needs the missing libraries ${missing.join(', ')}`);
   const direct = playwrightCommand('desktop', timeLimitMs, {});
   if (hasDisplay) return direct;
   const screen = '-screen 0 1920x1200x24';
@@ -172,7 +173,7 @@ export async function runSuite(suite, { command, args, env }) {
   const result = await run(command, args, options);
   const counted = suite.readReport(report);
   if (result.timedOut) {
-    const limit = `${suite.name} was ended after its ${suite.timeLimitMs / MINUTE_MS} minutes`;
+    const limit = `${suite.name} timed out after ${suite.timeLimitMs / MINUTE_MS} minutes`;
     return tally({ ...counted, failed: (counted?.failed ?? 0) + 1, reasons: [limit] });
   }
   if (counted === undefined) {
