@@ -45,9 +45,9 @@ async function film(page) {
   await click(/^Kill leader/);
   await record(6000);
   await click(/^Restart n/);
-  await record(3000);
+  await record(4500);
   await click(/^Replay slowly/);
-  await record(7000);
+  await record(12_000);
   return shots;
 }
 
