@@ -25,7 +25,7 @@ export class MembersOperator {
   readonly #random: Random;
   /**
    * The ids of nodes that were taken away with their disks. They must not be used again: a new node that catches up would find
-   * old configurations in which its id had a vote, and use it. See docs/BUGS.md.
+   * old configurations in which its id had a vote, and use it. [M9]
    */
   readonly #usedIds = new Set<NodeId>();
   /** Nodes that a leader has begun to add, and that are not known as members yet. */

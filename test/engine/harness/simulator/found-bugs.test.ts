@@ -1,4 +1,4 @@
-// Bugs that the simulator found in the engine, each as the smallest setting that shows it. docs/BUGS.md tells of them.
+// Bugs that the simulator found in the engine, each as the smallest setting that shows it.
 
 import { describe, expect, it } from 'vitest';
 import { drawPlan, type FaultKind, type SimulationPlan } from '../../../../engine/harness/simulator/plan.ts';
