@@ -1,7 +1,7 @@
 // Waiting times between attempts. They double each time, and are partly random, so that many clients that lost the same
 // node do not all come back at the same moment.
 
-/** A random time between half and all of `baseMs * 2^attempt`, of which `maxMs` is the most. `attempt` counts from 0. */
+/** Returns a random delay of 50% to 100% of `min(maxMs, baseMs * 2^attempt)`. `attempt` starts at 0. */
 export function backoffMs(
   random: () => number,
   { attempt, baseMs, maxMs }: { attempt: number; baseMs: number; maxMs: number },

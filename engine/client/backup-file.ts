@@ -63,8 +63,8 @@ const NO_LIMITS = { ...DEFAULT_JSON_LIMITS, keyBytesMax: Infinity, valueBytesMax
 export function readItem(line: string): BulkItem | string {
   try {
     const parsed: unknown = JSON.parse(line);
-    const { key, value, kind, expiry } = itemOf(parsed, 'it', new ExactLine(line, NO_LIMITS));
-    if (expiry.type === 'keep') return '"keep_ttl" is not taken here: give "expires_at"';
+    const { key, value, kind, expiry } = itemOf(parsed, 'the item', new ExactLine(line, NO_LIMITS));
+    if (expiry.type === 'keep') return '"keep_ttl" is not supported here; use "expires_at"';
     const ends = 'ms' in expiry ? { [expiry.type === 'at' ? 'expiresAt' : 'ttlMs']: expiry.ms } : {};
     const text = (parsed as Fields).encoding === 'base64' ? null : textFromByteString(value);
     const given =
@@ -72,7 +72,7 @@ export function readItem(line: string): BulkItem | string {
     return [textFromByteString(key) ?? bytesFromByteString(key), given, ends];
   } catch (error) {
     if (error instanceof Refusal) return error.message;
-    if (error instanceof SyntaxError) return `it is no JSON: ${error.message.slice(0, 200)}`;
+    if (error instanceof SyntaxError) return `invalid JSON: ${error.message.slice(0, 200)}`;
     throw error;
   }
 }
@@ -150,7 +150,7 @@ export async function checkBackup(lines: AsyncIterable<string>): Promise<BackupS
   for await (const line of lines) {
     number++;
     if (line === '') continue;
-    if (end !== null) throw new BackupFileError(number, 'something follows the end of the backup');
+    if (end !== null) throw new BackupFileError(number, 'unexpected data after the end of the backup');
     if (head === null) {
       head = headOf(line, number);
       continue;
@@ -162,9 +162,9 @@ export async function checkBackup(lines: AsyncIterable<string>): Promise<BackupS
     keys++;
   }
   if (head === null) throw new BackupFileError(1, 'the file is empty');
-  if (end === null) throw new BackupFileError(number, 'the backup is cut off here: its last line is missing');
+  if (end === null) throw new BackupFileError(number, 'the backup is truncated: its end marker is missing');
   if (end.keys !== keys)
-    throw new BackupFileError(number, `${end.keys} keys are announced, and ${keys} are there`);
+    throw new BackupFileError(number, `the backup declares ${end.keys} keys but contains ${keys}`);
   return { keys, revision: Number(head.revision), takenAt: String(head.taken_at) };
 }
 
@@ -172,11 +172,11 @@ function headOf(line: string, number: number): Fields {
   const head = fieldsOf(line);
   if (head.format !== FORMAT) {
     const reason =
-      'this is no file of `quorumlab backup`; plain lines of keys and values are for `quorumlab bulk-set`';
+      'the file was not created by `quorumlab backup`; to load plain key-value lines, use `quorumlab bulk-set`';
     throw new BackupFileError(number, reason);
   }
   if (head.version !== VERSION) {
-    const reason = `a backup of version ${head.version}; this program reads version ${VERSION}`;
+    const reason = `unsupported backup version ${head.version}; this release reads version ${VERSION}`;
     throw new BackupFileError(number, reason);
   }
   return head;

@@ -7,18 +7,18 @@ import { ClientError, type ClientErrorCode, type WriteSession, writeSession } fr
 import type { NextWrite } from './client-session.ts';
 import type { Exchange, NodeLink } from './node-link.ts';
 
-/** Where a reply came from and what it cost. */
+/** Response metadata: the node that responded, the log position, and the attempts and time that the call took. */
 export interface Receipt {
-  /** `host:port` of the node that answered. */
+  /** The `host:port` of the node that responded. */
   node: string;
-  /** Null while the node has not told its id. */
+  /** The node's ID, or null if the node has not reported it yet. */
   nodeId: number | null;
-  /** Log index of the write, or up to which a read has seen the state. Null when the reply has none. */
+  /** The log index of a write, or the last index that a read observed. Null if the reply has no index. */
   index: number | null;
   term: number | null;
-  /** How often the request was handed to a node: 1 when nothing went wrong. */
+  /** The number of times the request was sent to a node: 1 if there was no retry or redirect. */
   attempts: number;
-  /** From the call to the reply. */
+  /** The time from the call to the reply, in milliseconds. */
   elapsedMs: number;
 }
 
@@ -27,13 +27,13 @@ export interface Settled {
   receipt: Receipt;
 }
 
-/** Whether the operation may be sent again when its connection breaks: see `Dispatcher.lost`. */
+/** Determines whether an operation can be retried after its connection is lost. See `Dispatcher.lost`. */
 export type Effect =
-  /** Changes nothing, so it can always be repeated. */
+  /** Changes no data and can always be retried. */
   | 'read'
-  /** Has a session, so it can be repeated and is applied once. */
+  /** Has a session, so a retry is applied at most once. */
   | 'sessionWrite'
-  /** Has none, so it is not repeated when it may have been applied. */
+  /** Has no session and is not retried if it may have been applied. */
   | 'plainWrite';
 
 export type Target = 'leader' | 'any' | NodeLink;
@@ -56,7 +56,7 @@ export interface OperationOptions {
 }
 
 export class Operation implements Exchange {
-  /** Rises with each call: the order in which waiting operations go. */
+  /** Increases with each call. Waiting operations are sent in this order. */
   readonly id: number;
   readonly jsonForm: JsonForm;
   readonly effect: Effect;
@@ -64,24 +64,24 @@ export class Operation implements Exchange {
   readonly startedAt: number;
   readonly deadlineAt: number;
   readonly deadlineMs: number;
-  /** Length of the request without a session, for `pendingBytesMax`. */
+  /** The length of the request without its session, counted toward `pendingBytesMax`. */
   readonly chars: number;
-  /** The request, with its session once it has one. */
+  /** The encoded request, including its session once one is assigned. */
   line: string;
   readonly #request: string;
   session: WriteSession | null = null;
-  /** The session is this client's own, not the caller's. */
+  /** True if the client, not the caller, supplied the session. */
   isSessionOwn = false;
   attempts = 0;
-  /** How often a node could not serve it just then. The time until the next try grows with it. */
+  /** The number of retryable errors so far. The retry delay grows with it. */
   refusals = 0;
   redirectsInRow = 0;
-  /** An earlier try may have been applied. */
+  /** True if an earlier attempt may have been applied. */
   unknown = false;
-  /** The link that it was sent on; null while it waits. */
+  /** The link on which the request was sent, or null while the request waits. */
   link: NodeLink | null = null;
   lastNode: string | null = null;
-  /** Why the last try failed, for error messages. */
+  /** The reason that the last attempt failed, for error messages. */
   lastReason: string | null = null;
   retryTimer: ReturnType<typeof setTimeout> | null = null;
   settled = false;
@@ -106,13 +106,13 @@ export class Operation implements Exchange {
     this.deadlineAt = this.startedAt + options.deadlineMs;
   }
 
-  /** Adds the write's identity to the request. All tries have the same one, unless the cluster has forgotten the session. */
+  /** Adds the write's identity to the request. All attempts share it, unless the cluster evicts the session. */
   adoptSession({ id, seq }: WriteSession): void {
     this.session = writeSession(id, seq);
     this.line = `${this.#request.slice(0, -1)},"${isUuid(id) ? 'client' : 'session'}":"${id}","seq":${seq}}`;
   }
 
-  /** As `adoptSession`, for the client's own session. */
+  /** Adds an identity from the client's own session to the request. */
   joinClientSession(write: NextWrite): void {
     this.adoptSession(write);
     this.isSessionOwn = true;
@@ -166,5 +166,6 @@ export class Operation implements Exchange {
 }
 
 export interface CallOptions {
+  /** The time limit for this call, including retries, in milliseconds. Overrides the client's `deadlineMs`. */
   deadlineMs?: number | undefined;
 }

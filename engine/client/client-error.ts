@@ -4,21 +4,21 @@ import type { Outcome } from '../protocol/json-lines/client.ts';
 import { isUuid } from '../protocol/json-lines/client-id.ts';
 import type { ErrorCode } from '../protocol/json-lines/line.ts';
 
-/** The codes of a node's errors, and two for errors of the client itself. */
+/** The error codes that nodes return, plus two that originate in the client. */
 export type ClientErrorCode =
   | ErrorCode
-  /** More requests are pending than the client allows. Nothing was sent. */
+  /** The client's limit on pending requests was reached. The request was not sent. */
   | 'BUSY'
   /** `close()` was called. */
   | 'CLOSED';
 
-/** Identifies a write. A write that is sent again with the same pair is applied only once. */
+/** Identifies a write. A write that is retried with the same ID and sequence number is applied at most once. */
 export interface WriteSession {
   /** The result of `openSession`, or a client ID (a UUID). */
   id: string;
   /** An alias of `id`. */
   client?: string;
-  /** A whole number from 0 up, another one for each write of the session. */
+  /** The sequence number: a non-negative integer that is unique to each write in the session. */
   seq: number;
 }
 
@@ -30,15 +30,16 @@ export function writeSession(id: string, seq: number): WriteSession {
 export interface ClientErrorDetails {
   code: ClientErrorCode;
   outcome: Outcome;
-  /** How often the request was handed to a node. */
+  /** The number of times the request was sent to a node. */
   attempts: number;
   elapsedMs: number;
-  /** `host:port` of the node that answered last, null when none did. */
+  /** The `host:port` of the last node that responded, or null if no node responded. */
   node: string | null;
-  /** When the outcome is unknown, the write can be repeated with this pair and is applied only once. Null: it cannot. */
+  /** The session with which to retry a write whose outcome is unknown. Null if the write cannot be retried safely. */
   session: WriteSession | null;
 }
 
+/** The error with which client calls reject. `outcome` reports whether the request may have taken effect. */
 export class ClientError extends Error {
   override readonly name = 'ClientError';
   readonly code: ClientErrorCode;
@@ -59,7 +60,7 @@ export class ClientError extends Error {
   }
 }
 
-/** An error that has nothing to do with the outcome of a write: nothing was sent, or only a watch. */
+/** Creates an error with a definite outcome, for a request that was not sent or for a watch. */
 export function refusedLocally(code: ClientErrorCode, message: string): ClientError {
   return new ClientError(message, {
     code,
@@ -72,17 +73,17 @@ export function refusedLocally(code: ClientErrorCode, message: string): ClientEr
 }
 
 /**
- * The error of a write that its caller has numbered. It may be a repetition, so that this call did nothing is not the outcome of the
- * write; unless the request is one that no node would have taken before either.
+ * Converts the error of a write that has a caller-supplied session. The call may be a retry of a write that was
+ * applied, so a definite outcome becomes unknown, unless the request is invalid or too large.
  */
 export function ofRepetition(error: ClientError, session: WriteSession): ClientError {
   const { code, outcome, attempts, elapsedMs, node } = error;
   if (outcome !== 'definite' || code === 'INVALID_ARGUMENT' || code === 'TOO_LARGE') return error;
-  const message = `${error.message}. This try did nothing, but an earlier one may have: repeat it with the same session and seq`;
+  const message = `${error.message}. This attempt had no effect, but an earlier attempt may have been applied; retry with the same session and seq`;
   return new ClientError(message, { code, outcome: 'unknown', attempts, elapsedMs, node, session });
 }
 
-/** The message, without its advice to read the key or repeat the write: for callers that have another way out. No full stop. */
+/** Returns the error's message without the advice to read the key or retry, and without a final period. */
 export function withoutWayOut({ message }: ClientError): string {
-  return message.replace(/[.;,]? Read the key to find out.*$/, '');
+  return message.replace(/[.;,]? Read the key to (check|find out).*$/, '');
 }

@@ -6,14 +6,14 @@
 import { SESSION_REPLIES_MAX } from '../protocol/operations/session-name.ts';
 import type { WriteSession } from './client-error.ts';
 
-/** The identity of a write. The client has the replies to all writes with a `seq` below `pendingFrom`. */
+/** The identity of a write. The client has received the replies to all writes with a `seq` below `pendingFrom`. */
 export interface NextWrite extends WriteSession {
   pendingFrom?: number;
 }
 
-/** Gives each write of a client its identity. */
+/** Assigns an identity to each write of a client. */
 export interface WriteNumbering {
-  /** False while a session must be opened first. */
+  /** False until a session has been opened. */
   readonly isOpen: boolean;
   /** Returns null while the next write must wait. */
   next(): NextWrite | null;
@@ -45,7 +45,7 @@ export class ClientSession implements WriteNumbering {
     this.#pending.clear();
   }
 
-  /** Gives the next write its identity. Null while there is no session, or while too many writes are under way in it. */
+  /** Returns the identity of the next write, or null if no session is open or too many writes are in flight. */
   next(): NextWrite | null {
     if (this.#id === null || this.#pending.size >= this.#writesMax) return null;
     while (this.#pendingFrom < this.#nextSeq && !this.#pending.has(this.#pendingFrom)) this.#pendingFrom++;
@@ -56,13 +56,13 @@ export class ClientSession implements WriteNumbering {
     return { id: this.#id, seq, pendingFrom: this.#pendingFrom };
   }
 
-  /** The write is over. `isInDoubt`: its outcome is unknown. */
+  /** Records that a write has completed. `isInDoubt` is true if its outcome is unknown. */
   settled({ id, seq }: WriteSession, { isInDoubt }: { isInDoubt: boolean }): void {
     if (isInDoubt) this.leave(id);
     else if (id === this.#id) this.#pending.delete(seq);
   }
 
-  /** The next write needs a new session. */
+  /** Abandons the session, so that the next write opens a new one. */
   leave(id: string): void {
     if (id === this.#id) this.#id = null;
   }

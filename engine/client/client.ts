@@ -35,17 +35,18 @@ import {
 } from './options.ts';
 import { type Watch, type WatchHost, type WatchOptions, WatchStream } from './watch.ts';
 
+/** An item of `bulkSet`: a key, a value and an optional expiry. */
 export type BulkItem = readonly [key: ClientKey, value: ClientValue, expiry?: ExpiryOptions | undefined];
 
-/** The members of `StatusReply` in protocol/json-lines/reply.ts, as they came. */
+/** The fields of a node's reply to `status`, unchanged. */
 export type StatusFields = Readonly<Record<string, unknown>>;
 
-/** All pages of a backup show the same revision. */
+/** One page of a backup. All pages of a backup have the same revision. */
 export interface BackupPage {
   revision: number;
   /** Estimated number of keys in the whole backup. */
   count: number;
-  /** JSON values as JsonText. */
+  /** The keys in this page. JSON values are returned as JsonText. */
   items: readonly ReplyItem[];
 }
 
@@ -53,48 +54,56 @@ interface WithReceipt {
   receipt: Receipt;
 }
 
+/**
+ * A client for one cluster. It finds the leader and retries requests when that is safe. Calls reject with a
+ * ClientError. Concurrent calls are not ordered: to order two calls, await the first.
+ */
 export interface Client {
-  /** `written` is false when `onlyIf` did not hold. `previous` is the value before, if `returnPrevious` is set. */
+  /**
+   * Sets a key. `written` is false if the `onlyIf` condition failed. With `returnPrevious`, `previous` holds the old
+   * value.
+   */
   set(
     key: ClientKey,
     value: ClientValue,
     options?: WriteOptions & SetOptions,
   ): Promise<WithReceipt & { written: boolean; previous: ReplyValue; revision: number | null }>;
-  /** `found` is false, and `value` null, when there is no such key. */
+  /** Reads a key. If the key does not exist, `found` is false and `value` is null. */
   get(
     key: ClientKey,
     options?: ReadOptions,
   ): Promise<WithReceipt & { found: boolean; value: ReplyValue; revision: number | null }>;
+  /** Deletes a key. `existed` is false if the key did not exist. */
   delete(key: ClientKey, options?: WriteOptions): Promise<WithReceipt & { existed: boolean }>;
-  /** Writes all items or none. Of two items with the same key, the later one counts. */
+  /** Writes all items atomically. If a key appears more than once, the last item wins. */
   bulkSet(items: Iterable<BulkItem>, options?: WriteOptions): Promise<WithReceipt & { count: number }>;
-  /** A missing key counts as 0. Values are signed 64-bit integers. */
+  /** Adds `by` (default 1) to a signed 64-bit integer and returns the result. A missing key is treated as 0. */
   incr(
     key: ClientKey,
     by?: number | bigint,
     options?: WriteOptions,
   ): Promise<WithReceipt & { value: bigint }>;
-  /** Sets the key if it has the value `expected`; `expected` null: if there is no such key. */
+  /** Sets a key if its value equals `expected` (compare-and-swap). An `expected` of null requires a missing key. */
   cas(
     key: ClientKey,
     expected: ClientValue,
     value: ClientValue,
     options?: WriteOptions,
   ): Promise<WithReceipt & { swapped: boolean; current: ReplyValue }>;
-  /** When a key expires. Both are null when it does not. */
+  /** Returns a key's remaining TTL and its expiry time. Both are null if the key does not expire. */
   ttl(
     key: ClientKey,
     options?: ReadOptions,
   ): Promise<WithReceipt & { exists: boolean; ttlMs: number | null; expiresAt: number | null }>;
-  /** How many bytes its value has; 0 for a missing key. */
+  /** Returns the length of a value in bytes, or 0 for a missing key. */
   strlen(key: ClientKey, options?: ReadOptions): Promise<WithReceipt & { length: number }>;
-  /** Adds to the end of a value, and returns how many bytes it has then. A missing key counts as empty. */
+  /** Appends to a value and returns the new length in bytes. A missing key is treated as empty. */
   append(
     key: ClientKey,
     value: ClientValue,
     options?: WriteOptions,
   ): Promise<WithReceipt & { length: number }>;
-  /** Bytes `start` to `end` of a value, both included; negative ones count from its end. */
+  /** Returns bytes `start` through `end` of a value, inclusive. Negative offsets count from the end. */
   getrange(
     key: ClientKey,
     start: number,
@@ -102,47 +111,53 @@ export interface Client {
     options?: ReadOptions,
   ): Promise<WithReceipt & { value: ReplyValue }>;
   /**
-   * Makes a key expire, after a number of milliseconds or at a time in milliseconds since 1970. `changed` is false when there
-   * is no such key, or when `onlyIf` did not hold.
+   * Sets a key's expiry, as a TTL in milliseconds or as a Unix time in milliseconds. `changed` is false if the key
+   * does not exist or the `onlyIf` condition failed.
    */
   expire(
     key: ClientKey,
     end: number | { expiresAt: number },
     options?: WriteOptions & Pick<ExpireCommand, 'onlyIf'>,
   ): Promise<WithReceipt & { changed: boolean }>;
-  /** Removes a key's expiry. */
+  /** Removes a key's TTL so that the key does not expire. */
   persist(key: ClientKey, options?: WriteOptions): Promise<WithReceipt & { changed: boolean }>;
-  /** One operation by itself, given and answered as in a transaction: for whoever has it as data. */
+  /** Executes a single operation. The operation and its result have the same form as in a transaction. */
   run(
     operation: TransactionOperation,
     options?: ReadOptions & WriteOptions,
   ): Promise<WithReceipt & TransactionResult>;
-  /** Compares keys, then does one or the other list of operations, all in one log entry. For JsonText see docs/reference/json-protocol.md. */
+  /**
+   * Evaluates the `compare` conditions, then executes the `success` or `failure` operations atomically. A JsonText
+   * request uses the transaction format of the JSON protocol.
+   */
   txn(
     request: TransactionRequest | JsonText,
     options?: WriteOptions,
   ): Promise<WithReceipt & { succeeded: boolean; results: readonly TransactionResult[] }>;
   /**
-   * Opens a session for writes that the caller numbers itself, for example to repeat them after a restart. Each number is
-   * applied once for as long as the cluster remembers the session: until 10,000 other sessions have been used since.
+   * Opens a session in which the caller assigns sequence numbers, for example to retry writes after a restart. Each
+   * sequence number is applied at most once. The cluster retains the 10,000 most recently used sessions.
    */
   openSession(options?: CallOptions): Promise<WithReceipt & { id: string }>;
-  /** Reports every change of some keys, in order. When its node is lost, it continues at another one without a gap. */
+  /**
+   * Streams changes to a key or prefix in order. If its node fails, the watch resumes on another node without a gap.
+   */
   watch(options?: WatchOptions): Watch;
-  /** Reads one page in the order of keys. `cursor` is null on the last page. With `match`, a page before it may be empty. */
+  /** Reads one page in key order. `cursor` is null on the last page. With `match`, earlier pages may be empty. */
   scanPage(
     options?: ScanOptions,
   ): Promise<WithReceipt & { items: readonly ReplyItem[]; cursor: string | null }>;
-  /** Reads page after page. Writes between two pages may be seen. */
+  /** Iterates over keys in order, one page at a time. The scan may observe writes made between pages. */
   scan(options?: ScanOptions): AsyncGenerator<ReplyItem, void, undefined>;
-  /** Reads all keys as of one revision. After an error it cannot continue: a new one must begin. */
+  /** Reads all keys at a single revision. A backup cannot resume after an error; start a new one. */
   backup(options?: CallOptions): AsyncGenerator<BackupPage, void, undefined>;
-  /** The status of the node at `address`, or of any node. With `address`, fails at once when it cannot be reached. */
+  /** Returns the status of the node at `address`, or of any node. Fails immediately if `address` is unreachable. */
   status(
     options?: CallOptions & { address?: string | undefined },
   ): Promise<WithReceipt & { status: StatusFields }>;
   /** Lists and changes the members of the cluster. */
   readonly members: Members;
+  /** Checks that the node at `address`, or any node, responds. */
   ping(options?: CallOptions & { address?: string | undefined }): Promise<WithReceipt>;
   /** Closes the connections. Pending calls reject with `CLOSED`. */
   close(): void;
@@ -153,7 +168,10 @@ const LOOKOUT_MS = 1000;
 const DEADLINE_MS = 5_000;
 const REPLY_CHARS_MAX = 256 * 1024 * 1024;
 
-/** Connects at the first call. Throws a TypeError when there is no address, or one that is not `host:port`. */
+/**
+ * Creates a client, which connects on its first call. Throws a TypeError if `addresses` is empty, an address is not
+ * `host:port`, or an option is misspelled.
+ */
 export function createClient(options: ClientOptions): Client {
   return new ClusterClient(options);
 }
@@ -259,7 +277,7 @@ class ClusterClient implements Client {
     if (!/^-?\d+$/.test(String(reply.value)))
       throw refusedLocally(
         'INVALID_ARGUMENT',
-        'another write has had this number of the session: take a new seq',
+        'the sequence number was already used for a different write in this session; use a new seq',
       );
     return { value: BigInt(String(reply.value)), receipt };
   }
@@ -338,13 +356,10 @@ class ClusterClient implements Client {
   }
 
   watch(options: WatchOptions = {}): Watch {
-    if (this.#isClosed) throw refusedLocally('CLOSED', 'this client is closed');
+    if (this.#isClosed) throw refusedLocally('CLOSED', 'the client is closed');
     asOptions(options, "{ prefix: 'user:' }", ['prefix', 'key', 'fromRevision', 'signal'], 'watch');
     if (!Number.isFinite(options.fromRevision ?? 0))
-      throw refusedLocally(
-        'INVALID_ARGUMENT',
-        `fromRevision is ${options.fromRevision}, and must be a number`,
-      );
+      throw refusedLocally('INVALID_ARGUMENT', `fromRevision must be a number, not ${options.fromRevision}`);
     if (typeof (options.prefix ?? '') !== 'string' || typeof (options.key ?? '') !== 'string')
       throw refusedLocally('INVALID_ARGUMENT', 'the prefix or key of a watch must be a string');
     const watch = new WatchStream(this.#watchHost, options);
@@ -460,7 +475,7 @@ class ClusterClient implements Client {
       line = encodeRequest(request, { forward: this.#forward || undefined });
     } catch (error) {
       // Such as a key that is a number, or an object that contains a bigint or itself.
-      const message = `this cannot be sent: ${(error as Error).message}`;
+      const message = `cannot encode the request: ${(error as Error).message}`;
       return Promise.reject(refusedLocally('INVALID_ARGUMENT', message));
     }
     return this.#dispatcher.submit({

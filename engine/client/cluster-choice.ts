@@ -13,16 +13,16 @@ interface Cluster {
 }
 
 export interface ClusterChoiceOptions {
-  /** The id that the caller wants; null: any. */
+  /** Returns the cluster ID that the caller requires. Null accepts any cluster. */
   wantedId: (() => string) | null;
   links(): Iterable<NodeLink>;
   isNamed(link: NodeLink): boolean;
-  /** Makes the link answer a status, or close. */
+  /** Requests a status on the link, which either responds or closes. */
   ask(link: NodeLink): void;
 }
 
 export class ClusterChoice {
-  /** Rises when one cluster follows on another. */
+  /** Increases each time the client switches clusters. */
   generation = 0;
   readonly #options: ClusterChoiceOptions;
   #present: Cluster | null = null;
@@ -33,12 +33,12 @@ export class ClusterChoice {
     this.#options = options;
   }
 
-  /** From now on a node may be of the wrong cluster. */
+  /** True once a cluster is selected. Nodes must then be checked before use. */
   get isMade(): boolean {
     return this.#options.wantedId !== null || (this.#present?.id ?? null) !== null;
   }
 
-  /** Whether the node that has answered this status may be used. */
+  /** Returns true if the node that returned this status may be used. */
   accepts(link: NodeLink, status: Readonly<Record<string, unknown>>): boolean {
     const { wantedId, links, isNamed, ask } = this.#options;
     const told = clusterOf(status);
@@ -58,7 +58,7 @@ export class ClusterChoice {
     return this.#present !== null && isSame(this.#present, told);
   }
 
-  /** The link does not lead to the present cluster. */
+  /** Records that the link does not connect to the current cluster. */
   tried(link: NodeLink): void {
     this.#next?.untried.delete(link);
     if (this.#next?.untried.size === 0) this.#choose(this.#next.cluster);

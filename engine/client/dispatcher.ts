@@ -46,22 +46,22 @@ export interface DispatcherOptions {
   suspectAfterMs: number;
   random: () => number;
   link: NodeLinkOptions;
-  /** Requests ask the node to pass them on to a leader that is out of reach from here. */
+  /** Whether requests ask a node to forward them when the client cannot reach the leader. */
   forward: boolean;
   /** See ClientOptions. */
   clusterId: (() => string) | null;
-  /** Each time that a node says that it leads. */
+  /** Called each time a node reports that it is the leader. */
   onLeads: (address: string, term: number) => void;
 }
 
 export interface Submission {
-  /** The request as one line of JSON, without session and line end. */
+  /** The request as one line of JSON, without the session or a trailing newline. */
   line: string;
   jsonForm: JsonForm;
   effect: Effect;
   target: Target;
   deadlineMs: number;
-  /** The identity that the caller has given the write. Null: a `sessionWrite` gets one from the client's session. */
+  /** The caller-supplied identity of the write. If null, a `sessionWrite` uses the client's session. */
   session: WriteSession | null;
 }
 
@@ -93,17 +93,17 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
 
   submit({ line, session, ...how }: Submission): Promise<Settled> {
     const { pendingMax, pendingBytesMax } = this.#options;
-    if (this.#closed) return Promise.reject(refusedLocally('CLOSED', 'this client is closed'));
+    if (this.#closed) return Promise.reject(refusedLocally('CLOSED', 'the client is closed'));
     if (typeof how.deadlineMs !== 'number' || !(how.deadlineMs > 0)) {
-      const message = `deadlineMs must be a number above 0, not ${typeof how.deadlineMs === 'string' ? 'a string' : how.deadlineMs}`;
+      const message = `deadlineMs must be a positive number, not ${typeof how.deadlineMs === 'string' ? 'a string' : how.deadlineMs}`;
       return Promise.reject(refusedLocally('INVALID_ARGUMENT', message));
     }
     if (this.#pending.size - (this.#sessionQueue.isOpening ? 1 : 0) >= pendingMax) {
-      const message = `${pendingMax} requests are pending already: await some first, or raise pendingMax`;
+      const message = `${pendingMax} requests are already pending; wait for some to complete, or increase pendingMax`;
       return Promise.reject(refusedLocally('BUSY', message));
     }
     if (this.#pendingBytes + line.length > pendingBytesMax && this.#pending.size > 0) {
-      const message = `${pendingBytesMax} bytes of requests are pending already: await some first, or raise pendingBytesMax`;
+      const message = `pending requests would exceed ${pendingBytesMax} bytes; wait for some to complete, or increase pendingBytesMax`;
       return Promise.reject(refusedLocally('BUSY', message));
     }
     return new Promise((resolve, reject) => {
@@ -142,9 +142,9 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     this.#closed = true;
     for (const operation of this.#pending) {
       if (operation.link !== null && operation.effect !== 'read') operation.unknown = true;
-      this.#fail(operation, 'CLOSED', 'the client was closed before the reply came');
+      this.#fail(operation, 'CLOSED', 'the client was closed before the reply arrived');
     }
-    this.finder.close('this client was closed');
+    this.finder.close('the client was closed');
     if (this.#watchTimer !== null) clearInterval(this.#watchTimer);
     if (this.#deadlineTimer !== null) clearTimeout(this.#deadlineTimer);
   }
@@ -182,7 +182,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
   linkDown(link: NodeLink): void {
     for (const operation of this.#waiting) {
       if (operation.target !== link) continue;
-      this.#fail(operation, 'UNAVAILABLE', `${link.address}: ${link.failure ?? 'not reachable'}`);
+      this.#fail(operation, 'UNAVAILABLE', `${link.address}: ${link.failure ?? 'unreachable'}`);
     }
     // Operations that were on this link go to another one, if one is open.
     const leaderIsOpen = this.finder.leader?.state === 'open';
@@ -194,7 +194,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     operation.lastReason = `${link.address}: ${link.failure ?? 'connection lost'}`;
     if (sent && operation.effect !== 'read') operation.unknown = true;
     if (sent && operation.effect === 'plainWrite') {
-      const message = `the connection to ${link.address} broke (${link.failure ?? 'closed'}) before the reply came: the write may have happened. ${this.#wayOut(operation)}`;
+      const message = `the connection to ${link.address} was lost (${link.failure ?? 'closed'}) before the reply arrived; the write may have been applied. ${this.#wayOut(operation)}`;
       this.#fail(operation, 'TIMEOUT', message);
     } else if (operation.target === link) {
       this.#fail(operation, 'UNAVAILABLE', `${link.address}: ${link.failure ?? 'connection lost'}`);
@@ -221,8 +221,8 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
   #redirected(operation: Operation, reply: RedirectReply, link: NodeLink): void {
     operation.lastReason =
       reply.leader === null
-        ? `${link.address} knows no leader`
-        : `${link.address} says that ${reply.leader} leads`;
+        ? `${link.address} has no known leader`
+        : `${link.address} redirected to ${reply.leader}`;
     operation.redirectsInRow++;
     this.finder.forget(link);
     if (operation.redirectsInRow > REDIRECTS_IN_ROW_MAX) {
@@ -344,7 +344,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     }
     // Its silence has cost an operation, and none of the others wants to wait any longer.
     for (const link of silent) {
-      if (!awaited.has(link)) link?.abandon(`no answer for ${Math.round(link.quietMs(now))} ms`);
+      if (!awaited.has(link)) link?.abandon(`no response for ${Math.round(link.quietMs(now))} ms`);
     }
   }
 
@@ -354,16 +354,16 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     const within = `within ${Math.round(operation.deadlineMs)} ms`;
     if (operation.unknown) {
       const where = operation.lastReason === null ? '' : ` (${operation.lastReason})`;
-      const message = `no answer ${within}${where}: the write may have happened, or may happen yet. ${this.#wayOut(operation)}`;
+      const message = `no response ${within}${where}; the write may have been applied, or may still be applied. ${this.#wayOut(operation)}`;
       this.#fail(operation, 'TIMEOUT', message);
     } else if (link !== null) {
-      this.#fail(operation, 'TIMEOUT', `no answer from ${link.address} ${within}`);
+      this.#fail(operation, 'TIMEOUT', `no response from ${link.address} ${within}`);
     } else if (this.#sessionQueue.isHeldUp(operation)) {
-      this.#fail(operation, 'BUSY', `its turn did not come ${within}: too many writes are in flight`);
+      this.#fail(operation, 'BUSY', `the write could not be sent ${within}: too many writes are in flight`);
     } else {
       const state = this.finder.describe();
       const reason = operation.lastReason ?? this.#sessionQueue.lastReason ?? 'No leader was found';
-      const message = `nobody could serve this ${within}. ${reason}. Nodes: ${state}`;
+      const message = `no node could serve the request ${within}. ${reason}. Nodes: ${state}`;
       this.#fail(operation, 'UNAVAILABLE', message);
     }
   }
@@ -385,7 +385,7 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
     for (const link of this.finder.links) {
       if (link.state !== 'open' || link.quietMs(now) < this.#options.suspectAfterMs) continue;
       if (link === this.finder.leader || this.finder.leader === null) this.finder.suspect();
-      else if (this.#holdsMovable(link)) link.abandon(`silent for ${Math.round(link.quietMs(now))} ms`);
+      else if (this.#holdsMovable(link)) link.abandon(`no response for ${Math.round(link.quietMs(now))} ms`);
     }
   }
 
@@ -402,8 +402,8 @@ export class Dispatcher implements OperationHost, LeaderFinderListener {
   /** What the caller can do after a write with an unknown outcome. */
   #wayOut(operation: Operation): string {
     return operation.session === null
-      ? 'Read the key to find out'
-      : `Read the key to find out, or repeat the write as seq ${operation.session.seq} of session ${operation.session.id}: it applies once`;
+      ? 'Read the key to check'
+      : `Read the key to check, or retry the write as seq ${operation.session.seq} of session ${operation.session.id}, which applies it at most once`;
   }
 
   #fail(operation: Operation, code: ClientErrorCode, message: string, outcome?: Outcome): void {

@@ -7,14 +7,14 @@ import type { LookupFunction } from 'node:net';
 
 export type Resolver = (host: string, options: LookupOptions) => Promise<LookupAddress[]>;
 
-/** So long a new answer is waited for where there is a former one. Well below the time that a connection may take. */
+/** How long to wait for a lookup before using the cached result. Well below the connection timeout. */
 export const PATIENCE_MS = 200;
 /** Whose last answers are kept: far more than a cluster has. */
 const NAMES_MAX = 1000;
 
 /**
- * A `lookup` for `net.connect`. It asks for a name once at a time. While an answer is late, or when the resolver cannot be
- * reached (EAI_AGAIN), the last one serves, also one that came too late for the connection that asked.
+ * Creates a `lookup` function for `net.connect` that runs one query per name at a time. If a query is slow or the
+ * resolver is unreachable (EAI_AGAIN), it returns the last result, including one that arrived late.
  */
 export function createLookup(resolve: Resolver): LookupFunction {
   const asked = new Map<string, Promise<LookupAddress[]>>();
@@ -55,5 +55,5 @@ export function createLookup(resolve: Resolver): LookupFunction {
   };
 }
 
-/** One for the whole process, as the resolver's threads are. */
+/** The lookup function shared by the whole process, because the resolver's threads are shared too. */
 export const lookup = createLookup((host, options) => promises.lookup(host, { ...options, all: true }));

@@ -22,17 +22,17 @@ const PROBE_QUIET_MS_MAX = 2_000;
 const PROBE_LINE = '{"command":"status"}';
 
 export interface LeaderFinderListener {
-  /** Requests may be sent to it. */
+  /** Called when a leader is found and can receive requests. */
   leaderFound(link: NodeLink): void;
-  /** A link has opened: requests that any node may answer can be sent. */
+  /** Called when a link opens and can carry requests that any node may serve. */
   linkReady(link: NodeLink): void;
-  /** A link has closed. `lost` was called for all its requests before. */
+  /** Called when a link closes, after `lost` has been called for each of its requests. */
   linkDown(link: NodeLink): void;
-  /** The node refuses this client, because its password is missing or wrong. */
+  /** Called when a node rejects the client because the password is missing or incorrect. */
   denied(message: string): void;
-  /** True while requests wait for a node. Otherwise the search stops. */
+  /** Returns true while requests are waiting for a node. The search stops otherwise. */
   isWanted(): boolean;
-  /** True while requests wait on this link that no other node may answer. Their deadlines decide how long it is kept. */
+  /** Returns true while the link has requests that no other node can serve. It stays open until their deadlines. */
   isNeeded(link: NodeLink): boolean;
 }
 
@@ -67,7 +67,7 @@ export class LeaderFinder implements NodeLinkListener {
       link: NodeLinkOptions;
       forward: boolean;
       clusterId: (() => string) | null;
-      /** Each time that a node says that it leads. */
+      /** Called each time a node reports that it is the leader. */
       onLeads: (address: string, term: number) => void;
     },
   ) {
@@ -96,7 +96,7 @@ export class LeaderFinder implements NodeLinkListener {
     return this.#links.values();
   }
 
-  /** Returns the link to an address, and creates it when it is new. Throws a TypeError for a malformed address. */
+  /** Returns the link to an address, creating it if necessary. Throws a TypeError for an invalid address. */
   link(address: string): NodeLink {
     let link = this.#links.get(address);
     if (link === undefined) {
@@ -106,21 +106,21 @@ export class LeaderFinder implements NodeLinkListener {
     return link;
   }
 
-  /** First the leader's, then those with an open link, then the others. All are asked now who else there is. */
+  /** Returns the addresses in order: the leader, connected nodes, then the rest. Also starts member discovery. */
   addressesByUse(): string[] {
     if (!this.#closed) for (const link of this.#links.values()) this.#approach(link);
     const rank = (link: NodeLink) => (link === this.#leader ? 0 : link.state === 'open' ? 1 : 2);
     return [...this.#ours].sort((a, b) => rank(a) - rank(b)).map((link) => link.address);
   }
 
-  /** True while a node has neither answered nor failed: `addressesByUse` may name more when it has. */
+  /** True while a node has neither responded nor failed, so `addressesByUse` may still gain addresses. */
   get isAsking(): boolean {
     const mayAnswer = (link: NodeLink) =>
       link.failure === null && link.quietMs(performance.now()) <= PROBE_QUIET_MS_MAX;
     return [...this.#links.values()].some((link) => !this.#lastStates.has(link) && mayAnswer(link));
   }
 
-  /** The next open link, each in turn; null when none is open. */
+  /** Returns the next open link in round-robin order, or null if none is open. */
   anyOpenLink(): NodeLink | null {
     const links = [...this.#links.values()];
     for (let i = 0; i < links.length; i++) {
@@ -133,7 +133,7 @@ export class LeaderFinder implements NodeLinkListener {
     return null;
   }
 
-  /** Starts looking, unless that is under way. */
+  /** Starts a search for the leader, unless one is in progress. */
   search(): void {
     if (this.#closed || this.#roundTimer !== null) return;
     this.#rounds = 0;
@@ -145,7 +145,7 @@ export class LeaderFinder implements NodeLinkListener {
     this.#roundTimer = null;
   }
 
-  /** A redirect has named this address as the leader's. Used until a node's `status` says something else. */
+  /** Uses the address from a redirect as the leader until a node's status contradicts it. */
   followHint(address: string): void {
     const link = this.#learn(address);
     if (link === null) return;
@@ -154,25 +154,25 @@ export class LeaderFinder implements NodeLinkListener {
     link.connect();
   }
 
-  /** To be called when the node says that it does not lead. */
+  /** Records that the node is not the leader. */
   forget(link: NodeLink): void {
     if (this.#leader !== link) return;
     this.#leader = null;
     if (this.#listener.isWanted()) this.search();
   }
 
-  /** The leader does not answer: asks the others whether there is a new one. Until then it stays the leader. */
+  /** Queries the other nodes for a new leader. The current leader remains in use until one is found. */
   suspect(): void {
     for (const link of this.#links.values()) if (link !== this.#leader) this.#approach(link);
   }
 
-  /** `127.0.0.1:7001: connection refused; 127.0.0.1:7002: follower in term 3, no leader` */
+  /** Describes each node's last known state, such as `127.0.0.1:7001: connection refused`. */
   describe(): string {
     const words = [];
     for (const link of this.#links.values()) {
       // A node that was connected again, but has not answered yet, is described by its last failure.
       const said = this.#lastStates.get(link) ?? link.failure;
-      words.push(`${link.address}: ${said ?? (link.state === 'open' ? 'no answer' : link.state)}`);
+      words.push(`${link.address}: ${said ?? (link.state === 'open' ? 'no response' : link.state)}`);
     }
     return words.join('; ');
   }
@@ -232,7 +232,7 @@ export class LeaderFinder implements NodeLinkListener {
       const isSilent = link !== this.#leader && link.quietMs(performance.now()) > PROBE_QUIET_MS_MAX;
       if (isSilent && !this.#listener.isNeeded(link)) {
         // When a machine fails, its connections stay open on this side.
-        link.abandon(`no answer for ${PROBE_QUIET_MS_MAX} ms`);
+        link.abandon(`no response for ${PROBE_QUIET_MS_MAX} ms`);
       } else this.#probe(link);
     } else if (link.state === 'closed' && performance.now() >= link.retryAt) link.connect();
   }
@@ -259,12 +259,12 @@ export class LeaderFinder implements NodeLinkListener {
       this.#listener.denied(`${link.address}: ${reply.message}`);
     }
     if (reply.status !== 'ok') {
-      this.#lastStates.set(link, reply.status === 'error' ? reply.message : 'it redirects');
+      this.#lastStates.set(link, reply.status === 'error' ? reply.message : 'redirected the request');
       return;
     }
     const { role, currentTerm, leaderAddress, members } = readProbe(link, reply);
     if (!this.#isOurs(link, reply)) {
-      if (this.cluster.isMade) link.abandon('a node of another cluster');
+      if (this.cluster.isMade) link.abandon('the node belongs to a different cluster');
       return;
     }
     this.#lastStates.set(link, `${role} in term ${currentTerm}, ${leaderAddress ?? 'no leader'}`);

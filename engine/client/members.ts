@@ -2,7 +2,7 @@
 import type { ListedMember, MemberCommand } from '../protocol/json-lines/members.ts';
 import type { CallOptions, Receipt, Settled } from './call.ts';
 
-/** A node and its ports, `host:port`. */
+/** A node's ID and its client and peer addresses, as `host:port`. */
 export interface MemberPlace {
   id: number;
   client: string;
@@ -11,30 +11,30 @@ export interface MemberPlace {
 
 export interface MemberList {
   members: readonly ListedMember[];
-  /** Null while nobody leads. */
+  /** The leader's node ID, or null if there is no leader. */
   leaderId: number | null;
-  /** A change of voters is under way, during which the old and the new voters must both agree. */
+  /** True during joint consensus, when decisions need a majority of both the old and the new voters. */
   joint: boolean;
-  /** False: a change is under way. */
+  /** False while a membership change is in progress. */
   committed: boolean;
   receipt: Receipt;
 }
 
 /**
- * Changes resolve when they are committed. They reject with a ClientError: `REFUSED` when the present members do not allow
- * the change (a learner is behind, or a majority would be lost), `INVALID_ARGUMENT` for a wrong id, and `TIMEOUT` with an
- * unknown outcome when the reply was lost: look at the list before trying again.
+ * Membership operations. A change resolves when it is committed. It rejects with `REFUSED` if it is unsafe (a learner
+ * is behind, or the quorum would be lost), `INVALID_ARGUMENT` for an invalid ID, or `TIMEOUT` if the reply was lost.
+ * After a timeout the outcome is unknown, so list the members before retrying.
  */
 export interface Members {
-  /** As the leader knows them, with how far each is behind. With `address`, as the node there knows them. */
+  /** Lists the members and their replication lag as reported by the leader, or by the node at `address`. */
   list(options?: CallOptions & { address?: string | undefined }): Promise<MemberList>;
-  /** Adds a learner: a member without a vote, which gets all data. Its process must be started with `join`. */
+  /** Adds a learner: a non-voting member that replicates all data. Start its process with `--join`. */
   add(member: MemberPlace, options?: CallOptions): Promise<{ receipt: Receipt }>;
-  /** Gives a vote to a learner that has caught up. */
+  /** Promotes a learner that has caught up to a voter. */
   promote(id: number, options?: CallOptions): Promise<{ receipt: Receipt }>;
-  /** Removes any member. A leader that removes itself hands leadership over. */
+  /** Removes a voter or learner. A leader that is removed transfers leadership. */
   remove(id: number, options?: CallOptions): Promise<{ receipt: Receipt }>;
-  /** Removes the voter `id` and gives its vote to the learner `by`, in one step. */
+  /** Removes the voter `id` and promotes the learner `by` in a single change. */
   replace(id: number, by: number, options?: CallOptions): Promise<{ receipt: Receipt }>;
   /** Changes the addresses of a member. */
   update(member: MemberPlace, options?: CallOptions): Promise<{ receipt: Receipt }>;

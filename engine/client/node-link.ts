@@ -7,22 +7,22 @@ import { dial, splitAddress } from './dial.ts';
 import type { Route } from './route.ts';
 import { startTimer } from './timer.ts';
 
-/** A request. Either `answered` or `lost` is called, once. */
+/** A request on a link. Exactly one of `answered` and `lost` is called, once. */
 export interface Exchange {
-  /** One request, without its line end. */
+  /** The encoded request, without a trailing newline. */
   readonly line: string;
-  /** How JSON values of the reply are wanted; parsed when absent. */
+  /** How JSON values in the reply are returned. Default: `parsed`. */
   readonly jsonForm?: JsonForm;
-  /** Later requests leave only when this one is answered. */
+  /** If true, later requests are held until the reply to this request arrives. */
   readonly isGate?: boolean;
   answered(reply: Reply, link: NodeLink): void;
-  /** The connection was lost before the reply came. `sent` is false when the request had not been sent. */
+  /** Called if the connection is lost before the reply arrives. `sent` is false if the request was not sent. */
   lost(sent: boolean, link: NodeLink): void;
 }
 
 export interface NodeLinkListener {
   linkOpened(link: NodeLink): void;
-  /** Called after `lost` of all its requests. */
+  /** Called after `lost` has been called for each of the link's requests. */
   linkClosed(link: NodeLink): void;
 }
 
@@ -33,19 +33,19 @@ const RECONNECT_MS_MAX = 500;
 
 export interface NodeLinkOptions {
   connectTimeoutMs: number;
-  /** A longer reply closes the connection. */
+  /** The maximum length of a reply. A longer reply closes the connection. */
   replyCharsMax: number;
-  /** Sent before anything else. Null: none. */
+  /** The password to send before the first request, or null. */
   password: string | null;
   route: Route;
 }
 
 export class NodeLink {
   readonly address: string;
-  /** Null until the node has told its id. */
+  /** The node's ID, or null until the node reports it. */
   nodeId: number | null = null;
   state: 'closed' | 'connecting' | 'open' = 'closed';
-  /** Why it is not open, in plain words; null before the first failure. */
+  /** The reason for the last connection failure, or null if there has been none. */
   failure: string | null = null;
 
   readonly #listener: NodeLinkListener;
@@ -76,12 +76,12 @@ export class NodeLink {
     return this.#awaiting.length - this.#awaitingHead;
   }
 
-  /** For how long requests have been waiting without a single reply, in milliseconds. 0 when none waits. */
+  /** Returns how long requests have waited without any reply, in milliseconds, or 0 if none is waiting. */
   quietMs(now: number): number {
     return this.awaitingCount === 0 ? 0 : now - this.#heardAt;
   }
 
-  /** When a closed link may connect again, in `performance.now()` time. Later after each failure. */
+  /** The `performance.now()` time at which a closed link may reconnect. The delay grows with each failure. */
   get retryAt(): number {
     return this.#retryAt;
   }
@@ -94,7 +94,7 @@ export class NodeLink {
     socket.setKeepAlive(true, 5_000);
     socket.setEncoding('utf8');
     this.#connectTimer = startTimer(() => {
-      this.abandon(`no connection within ${this.#options.connectTimeoutMs} ms`);
+      this.abandon(`connection timed out after ${this.#options.connectTimeoutMs} ms`);
     }, this.#options.connectTimeoutMs);
     socket.on('connect', () => this.#connected(socket));
     socket.on('data', (chunk: string) => {
@@ -114,7 +114,7 @@ export class NodeLink {
     });
   }
 
-  /** Sends the request at the end of this turn of the event loop. The link must be open. */
+  /** Sends the request at the end of the current event-loop iteration. The link must be open. */
   send(exchange: Exchange): void {
     this.#unsent.push(exchange);
     if (this.#flushScheduled) return;
@@ -125,7 +125,7 @@ export class NodeLink {
     });
   }
 
-  /** Drops the connection, and calls `lost` for all its requests in their order. */
+  /** Closes the connection and calls `lost` for each of its requests, in order. */
   abandon(reason: string): void {
     const socket = this.#socket;
     if (socket === null) return;
@@ -203,7 +203,7 @@ export class NodeLink {
     this.#partial.push(start === 0 ? chunk : chunk.slice(start));
     this.#partialChars += chunk.length - start;
     if (this.#partialChars > this.#options.replyCharsMax) {
-      this.abandon(`a reply of more than ${this.#options.replyCharsMax} characters`);
+      this.abandon(`the reply exceeds ${this.#options.replyCharsMax} characters`);
     }
   }
 
@@ -213,12 +213,12 @@ export class NodeLink {
     const exchange = this.#awaiting[this.#awaitingHead];
     const reply = parseReply(line, exchange?.jsonForm);
     if (reply === null) {
-      this.abandon(`this is no Quorumlab client port: it answered ${JSON.stringify(line.slice(0, 80))}`);
+      this.abandon(`not a Quorumlab client port: the server replied ${JSON.stringify(line.slice(0, 80))}`);
       return false;
     }
     if (exchange === undefined) {
       // A node that accepts no further connections says so without being asked.
-      this.abandon(reply.status === 'error' ? reply.message : 'a reply without a request');
+      this.abandon(reply.status === 'error' ? reply.message : 'the node sent an unexpected reply');
       return false;
     }
     this.#awaitingHead++;
@@ -247,7 +247,7 @@ function authentication(password: string): Exchange {
   return { line: JSON.stringify({ command: 'auth', password }), answered: () => {}, lost: () => {} };
 }
 
-/** Why a connection failed, in words. */
+/** Returns a short description of a connection error. */
 export function plainReason(error: Error & { code?: string | undefined }): string {
   switch (error.code) {
     case 'ECONNREFUSED':
@@ -256,11 +256,11 @@ export function plainReason(error: Error & { code?: string | undefined }): strin
     case 'EPIPE':
       return 'connection reset';
     case 'ENOTFOUND':
-      return 'no such host';
+      return 'host not found';
     case 'ETIMEDOUT':
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
-      return 'host not reachable';
+      return 'host unreachable';
     default:
       return error.message;
   }

@@ -13,11 +13,12 @@ import { ClientSession, type WriteNumbering } from './client-session.ts';
 import { splitAddress } from './dial.ts';
 
 export interface ClientOptions {
-  /** Client ports of one or more nodes, as `host:port`. The client asks them for the others. */
+  /** The client addresses of one or more nodes, as `host:port`. The client discovers the other nodes from these. */
   addresses: readonly string[];
   /**
-   * Only nodes of this cluster are used: `cluster_id` of a status. When absent, it is the cluster of the first address that answers,
-   * and another one only after all its nodes have gone, as in a reset. A function is asked at each new connection.
+   * Restricts the client to nodes whose status has this `cluster_id`. A function is called for each new connection. By
+   * default, the client uses the cluster of the first node that responds, and switches only when all nodes of that
+   * cluster are gone, as after a reset.
    */
   clusterId?: string | (() => string) | undefined;
   /**
@@ -28,39 +29,41 @@ export interface ClientOptions {
   /** The sequence number of the first write under `clientId`. Default: 1. */
   firstSequence?: number | undefined;
   /**
-   * How long a call may take, all attempts together, in milliseconds. 5,000 when absent; each call may set its own. A function
-   * is asked at each call.
+   * The time limit for a call, including retries, in milliseconds. Each call can override it. A function is called
+   * once per call. Default: 5,000.
    */
   deadlineMs?: number | (() => number) | undefined;
-  /** How many calls may be pending at a time. Further ones reject with `BUSY`. 65,536 when absent. */
+  /** The maximum number of pending calls. Further calls reject with `BUSY`. Default: 65,536. */
   pendingMax?: number | undefined;
-  /** Total size of the pending requests, in characters. 64 Mi when absent. A single larger request is allowed. */
+  /** The maximum total size of pending requests, in characters. A single larger request is allowed. Default: 64 Mi. */
   pendingBytesMax?: number | undefined;
-  /** How many writes may be sent without a reply yet. Further ones wait in the client. 256 when absent. */
+  /** The maximum number of writes in flight. Further writes are queued in the client. Default: 256. */
   writesInFlightMax?: number | undefined;
   /**
-   * Uses only the first address, and asks that node to pass requests on to the leader. For clients that can reach no other
-   * node. Writes then have no session.
+   * Connects only to the first address. That node forwards requests to the leader, and writes have no session. Use
+   * this option when the other nodes are unreachable. Default: false.
    */
   stay?: boolean | undefined;
-  /** While the leader cannot be reached from here, another node passes requests on to it. */
+  /** Lets another node forward requests while the client cannot reach the leader. Default: false. */
   forward?: boolean | undefined;
-  /** False: writes have no session, so a write whose reply is lost fails with an unknown outcome. True when absent. */
+  /**
+   * Whether writes use a session. If false, a write whose reply is lost fails with an unknown outcome. Default: true.
+   */
   sessions?: boolean | undefined;
-  /** When the leader has not answered for so long, the client asks the others whether there is a new one. Default: 250 ms. */
+  /** How long the leader may be unresponsive before the client looks for a new one, in milliseconds. Default: 250. */
   suspectAfterMs?: number | undefined;
-  /** 1,000 ms when absent. */
+  /** The time limit for opening a connection, in milliseconds. Default: 1,000. */
   connectTimeoutMs?: number | undefined;
-  /** The password of the cluster's client ports, if they have one. */
+  /** The cluster's client password, if one is set. */
   password?: string | undefined;
   /**
-   * Where the node with this address is reached from here, as through a tunnel; null: nowhere at present. The address itself when
-   * absent.
+   * Maps a node's address to the address to connect to, such as the local end of a tunnel. Return null if the node is
+   * currently unreachable. By default, addresses are used unchanged.
    */
   route?: ((address: string) => string | null) | undefined;
-  /** `text`: returns JSON values as JsonText, exactly as they were stored. `parsed` when absent. */
+  /** How JSON values are returned: `parsed` (default), or `text` for JsonText exactly as stored. */
   json?: JsonForm | undefined;
-  /** Random numbers from 0 to below 1, for the time between retries. `Math.random` when absent. */
+  /** The source of random numbers in [0, 1) for retry jitter. Default: `Math.random`. */
   random?: (() => number) | undefined;
 }
 
@@ -71,13 +74,13 @@ const CLIENT_MEMBERS = [
   'firstSequence',
 ] as const satisfies readonly (keyof ClientOptions)[];
 
-/** Throws a TypeError: a misspelt `password` or `deadlineMs` would show much later, and as something else. */
+/** Validates client options. Throws a TypeError for a misspelled option or a missing or invalid address. */
 export function checkClientOptions(options: ClientOptions): void {
   const stray = findNearMiss(options, CLIENT_MEMBERS, 'client');
   if (stray !== undefined)
-    throw new TypeError(`there is no option ${stray}, only ${CLIENT_MEMBERS.join(', ')}`);
+    throw new TypeError(`unknown option ${stray}; valid options: ${CLIENT_MEMBERS.join(', ')}`);
   if (!Array.isArray(options.addresses) || options.addresses.length === 0)
-    throw new TypeError('a client needs the address of at least one node, in a list');
+    throw new TypeError('addresses must be an array with at least one node address');
   for (const address of options.addresses) splitAddress(address);
 }
 
@@ -88,40 +91,44 @@ export function writeNumberingOf(options: ClientOptions): WriteNumbering {
   const writesMax = options.writesInFlightMax ?? 256;
   if (clientId === null) return new ClientSession({ writesMax });
   if (!isUuid(clientId))
-    throw new TypeError(`clientId "${clientId}" is no UUID: create one with crypto.randomUUID()`);
+    throw new TypeError(`clientId "${clientId}" is not a UUID; create one with crypto.randomUUID()`);
   if (!Number.isSafeInteger(firstSequence) || firstSequence < 0)
     throw new TypeError(`firstSequence must be a non-negative integer, not ${firstSequence}`);
   return new ClientLanes({ clientId, firstSequence, writesMax });
 }
 
 export interface ReadOptions extends CallOptions {
-  /** `linearizable` (default) sees every acknowledged write. `stale` is answered by any node at once, and may miss some. */
+  /**
+   * The read consistency. A `linearizable` read (default) observes every acknowledged write. A `stale` read is served
+   * by any node from its local state and may miss recent writes.
+   */
   consistency?: Consistency | undefined;
 }
 
 export interface WriteOptions extends CallOptions {
   /**
-   * The write's identity. To repeat a write whose outcome is unknown, take it from the error. A caller can also number its
-   * writes in a session that it has opened. When absent, the client uses its own session.
+   * The write's identity: `error.session` to retry a write whose outcome is unknown, or a sequence number in a session
+   * that the caller opened. By default, the client uses its own session.
    */
   session?: WriteSession | { client: string; seq: number } | undefined;
 }
 
 export interface ScanOptions extends ReadOptions {
+  /** Returns only keys that start with this prefix. */
   prefix?: string | undefined;
-  /** Only keys that fit this pattern: `*`, `?`, `[a-z]`, and `\\` before one of these that stands for itself. */
+  /** Returns only keys that match this glob pattern. Supports `*`, `?` and `[a-z]`; a backslash escapes them. */
   match?: string | undefined;
-  /** The first key, if it exists. */
+  /** The start of the key range, inclusive. */
   start?: string | undefined;
-  /** Only keys before this one. */
+  /** The end of the key range, exclusive. */
   end?: string | undefined;
-  /** Most items in a page. */
+  /** The maximum number of items per page. */
   limit?: number | undefined;
-  /** The cursor of the page before. */
+  /** The cursor returned with the previous page. */
   cursor?: string | undefined;
 }
 
-/** Of reads and writes alike, so that one object serves for both. */
+/** The options that both reads and writes accept, so that one options object works for both. */
 export const CALL_MEMBERS = ['deadlineMs', 'session', 'consistency'];
 
 const SET_MEMBERS = ['ttlMs', 'expiresAt', 'keepTtl', 'onlyIf', 'returnPrevious', ...CALL_MEMBERS];
@@ -131,8 +138,8 @@ export const SCAN_MEMBERS = [
 ] as const satisfies readonly (keyof ScanOptions)[];
 
 /**
- * Throws a ClientError for what is no object, or has a near miss of a `known` option: in JavaScript, `scan('user:')` and
- * `scan({ pattern })` would read all keys.
+ * Validates the options of a call. Throws a ClientError if `given` is not an object or misspells a `known` option.
+ * Without this check, `scan('user:')` and `scan({ pattern })` would read all keys.
  */
 export function asOptions<Options>(
   given: Options,
@@ -141,17 +148,20 @@ export function asOptions<Options>(
   owner: FieldOwner = 'read',
 ): Options {
   if (typeof given !== 'object' || given === null || Array.isArray(given) || given instanceof Date)
-    throw refusedLocally('INVALID_ARGUMENT', `options are an object, such as ${example}`);
+    throw refusedLocally('INVALID_ARGUMENT', `options must be an object, such as ${example}`);
   const stray = known && findNearMiss(given, known, owner);
   if (stray === undefined) return given;
-  throw refusedLocally('INVALID_ARGUMENT', `there is no option ${stray}, only ${known?.join(', ')}`);
+  throw refusedLocally('INVALID_ARGUMENT', `unknown option ${stray}; valid options: ${known?.join(', ')}`);
 }
 
-/** Throws a ClientError for a near miss of an option of `set`. */
+/** Validates the options of `set`. Throws a ClientError for a misspelled option. */
 export function checkSetOptions(options: SetOptions): void {
   const name = findNearMiss(options, SET_MEMBERS, 'write');
   if (name === undefined) return;
-  throw refusedLocally('INVALID_ARGUMENT', `set has no option ${name}, only ${SET_MEMBERS.join(', ')}`);
+  throw refusedLocally(
+    'INVALID_ARGUMENT',
+    `set has no option ${name}; valid options: ${SET_MEMBERS.join(', ')}`,
+  );
 }
 
 /** Converts an item of `bulkSet` to its form in a request. Throws a ClientError for a malformed item. */
@@ -159,27 +169,32 @@ export function bulkItemFields(
   item: readonly [ClientKey, ClientValue, (ExpiryOptions | undefined)?],
 ): { key: ClientKey; value: ClientValue } & SetOptions {
   // A string of two letters would pass for a pair.
-  if (!Array.isArray(item)) throw refusedLocally('INVALID_ARGUMENT', 'each item is a pair: [key, value]');
+  if (!Array.isArray(item)) throw refusedLocally('INVALID_ARGUMENT', 'each item must be a [key, value] pair');
   const [key, value, expiry] = item;
   const isOptions = typeof (expiry ?? {}) === 'object' && !(expiry instanceof Date);
   if (!isOptions || findNearMiss(expiry ?? {}, ['ttlMs', 'expiresAt', 'keepTtl'], 'write', ['revision']))
-    throw refusedLocally('INVALID_ARGUMENT', 'the third of an item is its end, such as { ttlMs: 1000 }');
+    throw refusedLocally(
+      'INVALID_ARGUMENT',
+      'the third element of an item must be an expiry, such as { ttlMs: 1000 }',
+    );
   const { ttlMs, expiresAt, keepTtl }: SetOptions = expiry ?? {};
   return { key, value, ttlMs, expiresAt, keepTtl };
 }
 
-/** Null when the caller names none. Throws a ClientError for a near miss of an option. */
+/**
+ * Returns the caller's session for a write, or null. Throws a ClientError for a misspelled option or invalid session.
+ */
 export function sessionOfWrite(request: { command: string }, options: WriteOptions): WriteSession | null {
   const { session = null } = asOptions(options, '{ deadlineMs: 1000 }');
   const stray = findNearMiss(options, CALL_MEMBERS, 'write');
   if (stray !== undefined) {
-    const message = `${request.command} has no option ${stray}: set has ttlMs, expiresAt, keepTtl and onlyIf, and txn has conditions`;
+    const message = `${request.command} has no option ${stray}; use set for ttlMs, expiresAt, keepTtl and onlyIf, or txn for conditions`;
     throw refusedLocally('INVALID_ARGUMENT', message);
   }
   if (namesSession(request))
     throw refusedLocally(
       'INVALID_ARGUMENT',
-      'a session is an option of the call, and not a member of its request',
+      'pass the session as an option of the call, not as a field of the request',
     );
   if (session === null) return null;
   const { seq } = session;
@@ -187,12 +202,12 @@ export function sessionOfWrite(request: { command: string }, options: WriteOptio
   if ((!isUuid(id) && parseSessionName(id) === null) || !Number.isSafeInteger(seq) || seq < 0)
     throw refusedLocally(
       'INVALID_ARGUMENT',
-      'a session is { id, seq } with an ID from openSession, or { client, seq } with a UUID; seq is a whole number',
+      'session must be { id, seq } with an ID from openSession, or { client, seq } with a UUID; seq must be a non-negative integer',
     );
   return writeSession(id, seq);
 }
 
-/** The client would send its own session in place of that, and a repetition would apply twice. */
+/** Returns true if the request has session fields. The client would replace them, so a retry could be applied twice. */
 export function namesSession(request: object): boolean {
   if ('session' in request || 'seq' in request) return true;
   const text = 'json' in request ? String(request.json) : '';

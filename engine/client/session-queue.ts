@@ -6,9 +6,9 @@ import type { ClientError, ClientErrorCode } from './client-error.ts';
 import type { WriteNumbering } from './client-session.ts';
 
 export interface SessionQueueHost {
-  /** Asks the leader for a session. */
+  /** Requests a session from the leader. */
   openSession(resolve: (settled: Settled) => void, reject: (error: ClientError) => void): Operation;
-  /** Sends a write that has its identity now. */
+  /** Sends a write that has been assigned its identity. */
   dispatch(operation: Operation): void;
   fail(operation: Operation, code: ClientErrorCode, message: string): void;
 }
@@ -24,18 +24,18 @@ export class SessionQueue {
     this.#host = host;
   }
 
-  /** A request to open a session is under way. It is not one of the caller's. */
+  /** True while the client's own request to open a session is in flight. */
   get isOpening(): boolean {
     return this.#opening !== null;
   }
 
-  /** Why no session could be opened so far. */
+  /** The reason that no session has been opened yet. */
   get lastReason(): string | null {
     const { link = null, lastReason = null } = this.#opening ?? {};
     return link === null ? lastReason : `${link.address} has not opened a session yet`;
   }
 
-  /** True when it waits because too many writes are under way. */
+  /** Returns true if the operation is queued because too many writes are in flight. */
   isHeldUp(operation: Operation): boolean {
     return this.#waiting.has(operation) && this.#session.isOpen;
   }
@@ -45,7 +45,7 @@ export class SessionQueue {
     if (this.#waiting.size === 1 || !this.#session.isOpen) this.#goOn();
   }
 
-  /** To be called when an operation has succeeded or failed. */
+  /** Records that an operation has succeeded or failed. */
   settled(operation: Operation): void {
     this.#waiting.delete(operation);
     const { session, isSessionOwn, unknown } = operation;
@@ -55,8 +55,8 @@ export class SessionQueue {
   }
 
   /**
-   * The cluster has forgotten the operation's session. Returns true when the operation goes on in a new one, and false when
-   * it cannot, because an earlier try may have been applied.
+   * Handles the eviction of the operation's session. Returns true if the operation continues in a new session, or
+   * false if an earlier attempt may have been applied.
    */
   forgotten(operation: Operation): boolean {
     const { session, unknown } = operation;

@@ -11,52 +11,55 @@ import type { Route } from './route.ts';
 import { startTimer } from './timer.ts';
 
 export interface WatchEvent {
-  /** `flush`: all keys were deleted at once. */
+  /** The kind of change. `flush` means that all keys were deleted. */
   type: 'put' | 'delete' | 'flush';
-  /** Bytes only when the key is not UTF-8. Empty for `flush`. */
+  /** The key, as a string, or as bytes if it is not valid UTF-8. Empty for `flush`. */
   key: ClientKey;
-  /** Null for `delete` and `flush`. */
+  /** The new value. Null for `delete` and `flush`. */
   value: ReplyValue;
-  /** Index of the log entry that made the change. Several events may have the same. */
+  /** The index of the log entry that made the change. Several events can share a revision. */
   revision: number;
-  /** Milliseconds since 1970; null for never. */
+  /** The key's expiry as a Unix time in milliseconds, or null if the key does not expire. */
   expiresAt: number | null;
-  /** For `delete`: the key has expired. */
+  /** True for a `delete` caused by expiry. */
   expired: boolean;
-  /** Another event of the same revision follows: to take a watch up again later, begin with this revision. */
+  /** True if another event of the same revision follows. To resume after such an event, watch from this revision. */
   more: boolean;
 }
 
 export interface WatchOptions {
-  /** Keys that begin with this; all of them when neither this nor `key` is given. */
+  /** Watches keys that start with this prefix. Without `prefix` or `key`, all keys are watched. */
   prefix?: string | undefined;
+  /** Watches a single key. */
   key?: string | undefined;
-  /** The first revision whose changes are reported. When absent, those from now on. */
+  /** The first revision to report. By default, the watch reports only new changes. */
   fromRevision?: number | undefined;
-  /** Ends the watch. */
+  /** Closes the watch when aborted. */
   signal?: AbortSignal | undefined;
 }
 
 /**
- * Can be iterated over once. The iteration ends with `close()`. It throws a ClientError with the code `COMPACTED` when all
- * nodes have forgotten the changes that come next: read the keys again, and watch from there.
+ * A stream of changes that can be iterated once. `close()` ends the iteration. The iteration throws a ClientError with
+ * the code `COMPACTED` if no node retains the next changes; read the keys again and start a new watch.
  */
 export interface Watch extends AsyncIterableIterator<WatchEvent> {
-  /** Resolves with the first revision that is reported, once a node serves the watch. Rejects when the watch ends before. */
+  /** Resolves to the watch's first revision when a node accepts the watch. Rejects if the watch ends first. */
   readonly started: Promise<number>;
-  /** All changes before this revision have arrived, though some may not have been iterated over. Null before the start. */
+  /** The next revision to receive; earlier changes have arrived but may still be queued. Null before the start. */
   readonly nextRevision: number | null;
-  /** False while the watch looks for a node. */
+  /** False while the watch is connecting to a node. */
   readonly isConnected: boolean;
   close(): void;
 }
 
 export interface WatchHost {
-  /** The addresses of the nodes, the best one first. */
+  /** Returns the node addresses in order of preference. */
   addresses(): readonly string[];
-  /** True while there may soon be more addresses. */
+  /** Returns true while discovery may still find more addresses. */
   isAsking(): boolean;
-  /** Whether the node with this status is of the cluster that the client uses, and a number that rises when that changes. */
+  /**
+   * Reports whether a node belongs to the client's cluster. `generation` increases when the client switches clusters.
+   */
   judge(address: string, status: Fields): { isUsed: boolean; generation: number };
   password: string | null;
   route: Route;
@@ -171,7 +174,7 @@ export class WatchStream implements Watch {
     this.#finish('closed');
   }
 
-  /** This node leads in this term. If the watch's own node was in an earlier one, it may have been left behind. */
+  /** Handles a report of the leader and its term. Reconnects if the watch's node was in an earlier term. */
   follow(address: string, term: number): void {
     if (address === this.#address) this.#term = term;
     else if (term > this.#term && this.#socket?.isPaused() === false) {
@@ -318,7 +321,8 @@ export class WatchStream implements Watch {
       this.#begun(this.#next);
       return;
     }
-    const text = typeof message === 'string' ? message : 'refused without a reason';
+    const text =
+      typeof message === 'string' ? message : 'the node rejected the watch without giving a reason';
     if (code === 'COMPACTED') this.#isForgotten(text);
     else if (isFinal(code)) this.#finish(refusedLocally(code, text));
     else this.#again();
@@ -328,7 +332,7 @@ export class WatchStream implements Watch {
     if (typeof status.currentTerm === 'number') this.#term = status.currentTerm;
     const { isUsed, generation } = this.#host.judge(this.#address, status);
     if (generation !== (this.#generation ?? generation)) {
-      const message = `${this.#address} belongs to another cluster now, which has none of the changes so far`;
+      const message = `${this.#address} now belongs to a different cluster; read the keys again and start a new watch`;
       this.#finish(refusedLocally('COMPACTED', message));
     } else if (isUsed) {
       this.#generation = generation;
@@ -348,7 +352,7 @@ export class WatchStream implements Watch {
   #checkLevel({ status, index }: Fields): void {
     if (status !== 'ok') this.#again();
     else if (typeof index === 'number' && index < this.#missedIndex) {
-      const message = `the cluster was set back to revision ${index}, and this watch had come to ${this.#missedIndex}`;
+      const message = `the cluster was rolled back to revision ${index}, but this watch had reached revision ${this.#missedIndex}; read the keys again and start a new watch`;
       this.#finish(refusedLocally('COMPACTED', message));
     }
   }

@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process';
 
 const HOW_TO_GET_ETCD =
-  'install it (Debian and Ubuntu: apt install etcd-server; macOS: brew install etcd; all others: https://etcd.io/docs/latest/install), ' +
-  'so that `etcd --version` works';
+  'install it (Debian and Ubuntu: apt install etcd-server; macOS: brew install etcd; other systems: https://etcd.io/docs/latest/install) ' +
+  'and check that `etcd --version` works';
 
 /** Resolves to the version of the etcd that is installed, such as `3.4.23`. Rejects with a sentence when there is none. */
 export function findEtcd(): Promise<string> {
@@ -14,10 +14,10 @@ export function findEtcd(): Promise<string> {
         const why =
           error !== null && 'code' in error && error.code === 'ENOENT'
             ? 'etcd is not installed'
-            : `etcd cannot be run (${error?.message.trim() ?? 'it does not tell its version'})`;
+            : `etcd cannot be run (${error?.message.trim() ?? 'it did not report a version'})`;
         reject(new Error(`${why}: ${HOW_TO_GET_ETCD}`));
       } else if (Number(version[1]) < 3 || (version[1] === '3' && Number(version[2]) < 4)) {
-        reject(new Error(`etcd ${version.slice(1).join('.')} is too old: 3.4 or later is needed`));
+        reject(new Error(`etcd ${version.slice(1).join('.')} is too old: version 3.4 or later is required`));
       } else resolve(version.slice(1).join('.'));
     });
   });

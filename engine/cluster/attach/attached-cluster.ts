@@ -32,7 +32,7 @@ export class AttachedCluster {
     const stranger = refusals.find((reason) => reason instanceof OtherCluster);
     if (stranger !== undefined) {
       source.close();
-      throw new Error(`${stranger.message}: name members of one cluster only.`);
+      throw new Error(`${stranger.message}. All addresses must belong to the same cluster.`);
     }
     const heard = answers.flatMap((answer, at) =>
       answer.status === 'fulfilled' ? { status: answer.value, address: addresses[at] ?? '' } : [],
@@ -73,8 +73,8 @@ export class AttachedCluster {
   /** Resolves when the leader hands over, and rejects with the reason when it does not. */
   async moveLeadership(to: NodeId): Promise<void> {
     const { leader } = this;
-    if (leader === null) throw new Error('No leader can be reached from here');
-    if (leader.nodeId === to) throw new Error('It leads already');
+    if (leader === null) throw new Error('The leader is unreachable');
+    if (leader.nodeId === to) throw new Error('This member is already the leader');
     await this.#source.moveLeadership(leader, to);
   }
 

@@ -33,7 +33,7 @@ function losses({ raft: before }: NodeStatus, { nodeId, raft }: NodeStatus, wasA
   const hasRejoined = wasAway && hasOtherVote && votedFor === nodeId;
   if (before.refetching !== null || (refetching === null && !hasRejoined)) return [];
   const rule = refetching === null || refetching.from <= 1 || refetching.to === 0 ? 'E14' : 'W8';
-  return [{ type: 'recovery', message: 'what it has lost comes from the others', lostBytes: 0, rule }];
+  return [{ type: 'recovery', message: 'recovering lost data from the other members', lostBytes: 0, rule }];
 }
 
 function leadership({ raft: before }: NodeStatus, { nodeId, raft }: NodeStatus): Event[] {

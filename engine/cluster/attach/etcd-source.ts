@@ -86,16 +86,18 @@ export class EtcdSource implements MemberSource {
       if (error instanceof OtherCluster) throw error;
       const { message } = error as Error;
       if (this.#scheme === 'http:' && CLOSED_BY_TLS.test(message)) {
-        throw new Error(`${address}: it closes the connection. If it speaks TLS, write https://`);
+        throw new Error(`${address}: the member closed the connection. If it uses TLS, use https://`);
       }
       if (message.includes(NO_COMMON_NAME)) {
         throw new Error(
-          `${address}: since it has users, it takes only certificates without a CommonName here`,
+          `${address}: authentication is enabled, so etcd's gateway requires a client certificate without a CommonName`,
         );
       }
-      if (message.includes(NO_USER)) throw new Error(`${address}: it has users: say which one you are`);
+      if (message.includes(NO_USER)) throw new Error(`${address}: authentication is enabled; specify a user`);
       if (message.includes(NO_PERMISSION)) {
-        throw new Error(`${address}: it tells its status only to users with the role root`);
+        throw new Error(
+          `${address}: permission denied; reading the status requires a user with the root role`,
+        );
       }
       throw new Error(message.startsWith(address) ? message : `${address}: ${message}`);
     }
@@ -143,7 +145,7 @@ export class EtcdSource implements MemberSource {
 
   #connect(address: string): Promise<Connected> {
     // Whoever was asking when it was closed may try again.
-    if (this.#isClosed) return Promise.reject(new Error('the cluster was left'));
+    if (this.#isClosed) return Promise.reject(new Error('the cluster was detached'));
     const known = this.#connected.get(address);
     if (known !== undefined) return known;
     const connecting = this.#open(address);
@@ -201,7 +203,10 @@ export class EtcdSource implements MemberSource {
       this.#listed = await listMembersOf(gateway, deadlineMs);
     } catch (error) {
       if (!(error as Error).message.includes(IS_LEARNER)) throw error;
-      if (this.#listed === null) throw new Error('it is a learner, which names no others: write a voter');
+      if (this.#listed === null)
+        throw new Error(
+          "this member is a learner and cannot list the cluster's members; use a voter's address",
+        );
     }
     return this.#listed;
   };

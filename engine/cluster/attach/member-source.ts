@@ -14,7 +14,7 @@ export class OtherCluster extends Error {
   override readonly name = 'OtherCluster';
 
   constructor(address: string) {
-    super(`${address}: a member of another cluster answers there`);
+    super(`${address}: this address belongs to a member of a different cluster`);
   }
 }
 

@@ -39,20 +39,20 @@ export class NodeSource implements MemberSource {
   async read(address: string): Promise<NodeStatus> {
     const { statusCode, text } = await this.#page(address);
     if (statusCode === 401) {
-      const what = this.#password === null ? 'it asks for a password' : 'the password is wrong';
+      const what = this.#password === null ? 'a password is required' : 'the password is incorrect';
       throw new Error(`${address}: ${what}`);
     }
     const status = statusCode === 200 ? statusIn(text) : null;
     if (status === null) {
       const said = text.trim().slice(0, SAID_CHARS_MAX);
       throw new Error(
-        `${address}: no node of Quorumlab answers there, but ${statusCode} ${JSON.stringify(said)}`,
+        `${address}: not a Quorumlab node: the server replied ${statusCode} ${JSON.stringify(said)}`,
       );
     }
     if (status.version !== NODE_STATUS_VERSION) {
       const which = status.version > NODE_STATUS_VERSION ? 'newer' : 'older';
       throw new Error(
-        `${address}: its status has a ${which} form than this program reads; use the same version`,
+        `${address}: the node's status format is ${which} than this release supports; use the same Quorumlab version as the node`,
       );
     }
     this.#clusterId ??= status.clusterId;
@@ -104,11 +104,11 @@ export class NodeSource implements MemberSource {
           });
         },
       );
-      const timer = setTimeout(() => fail(`no answer within ${ANSWER_MS_MAX / 1000} s`), ANSWER_MS_MAX);
+      const timer = setTimeout(() => fail(`no response within ${ANSWER_MS_MAX / 1000} s`), ANSWER_MS_MAX);
       request.on('error', (error: NodeJS.ErrnoException) => {
         clearTimeout(timer);
         const isOther = error.code?.startsWith('HPE_') === true;
-        fail(isOther ? 'no node of Quorumlab answers there' : plainReason(error));
+        fail(isOther ? 'not a Quorumlab node' : plainReason(error));
       });
     });
   }
@@ -134,7 +134,7 @@ function exchange(address: string, commands: readonly (readonly string[])[]): Pr
   return new Promise((resolve, reject) => {
     let text = '';
     const socket = connect({ ...splitAddress(address), lookup });
-    socket.setTimeout(TRANSFER_MS_MAX, () => socket.destroy(new Error('no answer')));
+    socket.setTimeout(TRANSFER_MS_MAX, () => socket.destroy(new Error('no response')));
     socket.write(commands.map(redisCommand).join(''));
     socket.on('data', (chunk) => {
       text += chunk.toString();

@@ -40,9 +40,10 @@ const URL_BEGIN = /^https?:\/\//;
 export async function openAttached(asked: AttachTarget): Promise<Attached> {
   const addresses = listedAddresses(asked.target);
   const urls = addresses.filter((address) => URL_BEGIN.test(address));
-  if (addresses.length === 0) throw new Error('Write host:port, or https://host:port for etcd.');
+  if (addresses.length === 0) throw new Error('Enter an address: host:port, or https://host:port for etcd.');
   if (urls.length === 0) return openNodes(addresses, asked.password);
-  if (urls.length < addresses.length) throw new Error('Write https:// before each address of etcd.');
+  if (urls.length < addresses.length)
+    throw new Error('Every etcd address must start with https:// or http://.');
   return openEtcd(urls, asked);
 }
 
@@ -50,11 +51,9 @@ async function openNodes(addresses: readonly string[], password: string | undefi
   for (const address of addresses) splitAddress(address);
   const source = new NodeSource(password ?? null, addresses);
   const cluster = await AttachedCluster.open(source, addresses).catch(({ message }: Error) => {
-    const isOther = /no node of Quorumlab|connection reset/.test(message);
+    const isOther = /not a Quorumlab node|connection reset/.test(message);
     throw new Error(
-      isOther
-        ? `${message} An etcd is written as https://host:port, or with http:// if it speaks no TLS.`
-        : message,
+      isOther ? `${message} For etcd, use https://host:port, or http://host:port without TLS.` : message,
     );
   });
   return attached('quorumlab', cluster, {
@@ -67,7 +66,9 @@ async function openEtcd(urls: readonly string[], asked: AttachTarget): Promise<A
   const [first = ''] = urls;
   const { protocol } = new URL(first);
   if (urls.some((url) => new URL(url).username !== '')) {
-    throw new Error('Name the user and the password apart from the address, which is shown and kept.');
+    throw new Error(
+      'Specify the user and password separately from the address, because the address is displayed and saved.',
+    );
   }
   const { user, password } = asked;
   const [ca, certificate, key] = await Promise.all([asked.ca, asked.certificate, asked.key].map(contentOf));
@@ -102,7 +103,7 @@ function attached(
       // Only members that have answered: another cluster may be at the address of one that has not.
       const members = answered().filter(({ address }) => (at ?? address) === address);
       const addresses = members.map(({ address }) => address).filter((address) => route(address) !== null);
-      if (addresses.length === 0) throw new Error('This member cannot be reached from here.');
+      if (addresses.length === 0) throw new Error('This member is unreachable.');
       const stay = at !== undefined;
       // Members of etcd pass requests on unasked.
       const forward = engine === 'quorumlab';
@@ -119,10 +120,10 @@ function rankOf({ process }: AttachedCluster['members'][number]): number {
 async function contentOf(path: string | undefined): Promise<string | undefined> {
   if (path === undefined) return undefined;
   const content = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
-    const why = error.code === 'ENOENT' ? 'there is no such file' : error.message;
-    throw new Error(`${path} cannot be read: ${why}.`);
+    const why = error.code === 'ENOENT' ? 'no such file' : error.message;
+    throw new Error(`Cannot read ${path}: ${why}.`);
   });
-  if (!content.includes('-----BEGIN ')) throw new Error(`${path} is no certificate or key in PEM.`);
+  if (!content.includes('-----BEGIN ')) throw new Error(`${path} is not a PEM certificate or key.`);
   return content;
 }
 
@@ -132,6 +133,6 @@ function mustFit(files: SecureContextOptions): void {
     createSecureContext(files);
   } catch (error) {
     const why = (error as Error).message.split('::').at(-1);
-    throw new Error(`The certificate and its key cannot be used together: ${why}.`);
+    throw new Error(`Cannot use the certificate with this key: ${why}.`);
   }
 }

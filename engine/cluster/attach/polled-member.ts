@@ -92,7 +92,7 @@ export class AskedMember {
   /** Once. Never rejects: a member that does not answer is `unreachable`. */
   async ask(): Promise<void> {
     try {
-      if (this.address === '') throw new Error('it has not told where it serves clients');
+      if (this.address === '') throw new Error('the member has not advertised a client address');
       const status = await this.#read();
       if (status.nodeId === this.#process.nodeId) this.heard(status);
       else await this.#askElsewhere(status);
@@ -170,7 +170,7 @@ export class AskedMember {
   async #askElsewhere({ members }: NodeStatus): Promise<void> {
     const told = members.find(({ id }) => id === this.#process.nodeId)?.client ?? '';
     if (this.#isClosed || told === '' || told === this.address) {
-      throw new Error('another member answers there, so its address is not right');
+      throw new Error('a different member responded at this address; check the advertised client address');
     }
     this.change({ clientAddress: told });
     await this.ask();

@@ -39,7 +39,8 @@ const DEADLINE_MS = 8_000;
 const STATUS_DEADLINE_MS = 2_000;
 const STOP_MS_MAX = 2_000;
 const START_ATTEMPTS = 3;
-const NO_REDIS = '-ERR this is a member of etcd: it speaks JSON lines and gRPC here, and no Redis\r\n';
+const NO_REDIS =
+  '-ERR this is an etcd member: the port supports JSON lines and gRPC, but not the Redis protocol\r\n';
 
 export interface EtcdNodeHost {
   events(events: readonly NodeEvent[]): void;
@@ -92,7 +93,7 @@ export class EtcdNode implements ServedNode {
     });
     this.#serves = new Promise((resolve, reject) => {
       this.#served = resolve;
-      void this.#ended.then(() => reject(new Error(`etcd ended at once: ${this.#lastError}`)));
+      void this.#ended.then(() => reject(new Error(`etcd exited during startup: ${this.#lastError}`)));
     });
     this.#etcd = startEtcd({
       ...{ name: `n${config.nodeId}`, dataDir: config.dataDir, clusterId: config.clusterId, ports },
@@ -112,7 +113,7 @@ export class EtcdNode implements ServedNode {
     const isEmpty = !existsSync(config.dataDir) || readdirSync(config.dataDir).length === 0;
     if (config.wasMember && isEmpty) {
       throw new Error(
-        'its folder is empty, and etcd takes no member back that has forgotten its votes: reset the cluster',
+        'the data directory is empty, and an etcd member cannot rejoin after losing its data; reset the cluster',
       );
     }
     for (let attempt = 1; ; attempt++) {
@@ -181,13 +182,13 @@ export class EtcdNode implements ServedNode {
     if (action.kind !== 'stepDown')
       throw new ActionRefused(ETCD_PROFILE.unsupported[NEEDED_FOR[action.kind]]);
     const { raft } = this.#last ?? {};
-    if (raft?.role !== 'leader') throw new ActionRefused(`n${this.config.nodeId} does not lead`);
+    if (raft?.role !== 'leader') throw new ActionRefused(`n${this.config.nodeId} is not the leader`);
     const best = raft.progress
       .filter(({ recentActive, learner }) => recentActive && !learner)
       .reduce((most, each) => (each.matchIndex > most.matchIndex ? each : most), { id: 0, matchIndex: -1 });
     const target = action.target ?? best.id;
-    if (target === 0) throw new ActionRefused('no other member is up that could lead');
-    if (target === this.config.nodeId) throw new ActionRefused(`n${target} leads already`);
+    if (target === 0) throw new ActionRefused('no other member is available to become the leader');
+    if (target === this.config.nodeId) throw new ActionRefused(`n${target} is already the leader`);
     const targetID = BigInt(`0x${this.#nodeIds.memberIdOf(target)}`).toString();
     await this.#gateway.call('/v3/maintenance/transfer-leadership', { targetID }).catch((error: Error) => {
       throw new ActionRefused(error.message);

@@ -219,7 +219,7 @@ export class EtcdGateway {
         request.destroy();
         reject(error);
       };
-      const timer = setTimeout(() => fail(this.#lost(`no answer within ${deadlineMs} ms`)), deadlineMs);
+      const timer = setTimeout(() => fail(this.#lost(`no response within ${deadlineMs} ms`)), deadlineMs);
       request.on('error', (error) => fail(this.#failure(error)));
     });
   }
@@ -250,7 +250,7 @@ export class EtcdGateway {
 
   #tooLarge(): EtcdError {
     const most = `${ANSWER_BYTES_MAX / 1024 / 1024} MiB`;
-    return new EtcdError(`${this.#address}: the answer is larger than ${most}`, { wasSent: true });
+    return new EtcdError(`${this.#address}: the response is larger than ${most}`, { wasSent: true });
   }
 
   #failure(error: NodeJS.ErrnoException): EtcdError {
@@ -267,7 +267,7 @@ export class EtcdGateway {
   #noGateway(status: number | undefined, text: string): EtcdError {
     const said = text.trim().slice(0, ERROR_CHARS_MAX);
     return this.#lost(
-      `this is no JSON gateway of etcd 3.4 or later: it answered ${status} ${JSON.stringify(said)}`,
+      `not an etcd JSON gateway (3.4 or later): the server replied ${status} ${JSON.stringify(said)}`,
     );
   }
 }
@@ -284,9 +284,9 @@ interface Sent {
 /** Errors before a request could be sent. */
 const UNSENT: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
-  ENOTFOUND: 'no such host',
-  EHOSTUNREACH: 'host not reachable',
-  ENETUNREACH: 'host not reachable',
+  ENOTFOUND: 'host not found',
+  EHOSTUNREACH: 'host unreachable',
+  ENETUNREACH: 'host unreachable',
 };
 
 interface Line {

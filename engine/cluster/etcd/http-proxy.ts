@@ -22,7 +22,7 @@ export function createHttpProxy({ hostName, ...etcd }: Etcd): (stream: ByteStrea
   const server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) => {
     const { method, url: path } = request;
     if (isFromPage(request.headers)) {
-      response.writeHead(403).end('web pages may not use this port\n');
+      response.writeHead(403).end('requests from web pages are not allowed on this port\n');
       return;
     }
     const headers = { ...request.headers, host: hostName };

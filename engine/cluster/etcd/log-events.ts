@@ -25,8 +25,8 @@ const ROLES: Readonly<Record<string, Role>> = {
   ...{ follower: 'follower', candidate: 'candidate', leader: 'leader', 'pre-candidate': 'preCandidate' },
 };
 
-const TIMEOUT = 'no leader was heard for an election timeout';
-const HEARD_LATELY = 'it had heard the leader less than an election timeout before';
+const TIMEOUT = 'its election timer expired';
+const HEARD_LATELY = 'the voter had heard from the leader within the election timeout';
 
 export class EtcdLog {
   readonly #own: NodeId;
@@ -106,14 +106,14 @@ export class EtcdLog {
     [
       /(?<why>stepped down to follower since quorum is not active)/,
       () => {
-        this.#reason = 'it heard no majority for an election timeout';
+        this.#reason = 'it lost contact with the majority';
         return [{ type: 'quorumLost', term: this.term, active: [], rule: 'E8' }];
       },
     ],
     [
       /received MsgTimeoutNow from (?<peer>\w+) and starts an election/,
       ({ peer = '' }) => {
-        this.#reason = `n${this.#nodeIdOf(peer)} hands leadership over`;
+        this.#reason = `n${this.#nodeIdOf(peer)} transferred leadership`;
         this.#isChosen = true;
         return [];
       },
@@ -223,9 +223,9 @@ function refusalOf({
   preVote: boolean;
   votedFor: NodeId;
 }) {
-  if (isBehind) return { reason: 'its log is behind the one here', rule: 'E5' };
-  if (preVote) return { reason: 'that term has begun here already', rule: 'E6' };
-  if (votedFor === 0) return { reason: 'this term has a leader, or is over', rule: '' };
+  if (isBehind) return { reason: 'the candidate’s log is behind the voter’s', rule: 'E5' };
+  if (preVote) return { reason: 'the voter had already reached that term', rule: 'E6' };
+  if (votedFor === 0) return { reason: 'this term already has a leader or has ended', rule: '' };
   return { reason: `already voted for n${votedFor} in this term`, rule: 'E3' };
 }
 

@@ -21,14 +21,14 @@ async function main(): Promise<void> {
     ended: ({ code, signal, reason }) => {
       // Ends by the same signal, so that the parent sees how etcd was killed.
       if (signal !== null) process.kill(process.pid, signal);
-      else fail(ExitCode.badConfiguration, `etcd ended with code ${code}: ${reason}`);
+      else fail(ExitCode.badConfiguration, `etcd exited with code ${code}: ${reason}`);
     },
   });
   serveNode(node, channel, () => process.exit(ExitCode.stopped));
 }
 
 process.on('uncaughtException', (error) => {
-  say('warn', { stack: error.stack }, `stopped by a programmer's error: ${error.message}`);
+  say('warn', { stack: error.stack }, `stopped by an internal error: ${error.message}`);
   process.exit(ExitCode.programmerError);
 });
 

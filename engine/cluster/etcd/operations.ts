@@ -104,11 +104,11 @@ export function compareOf(guard: Guard): object {
 function mustCompareAlike(relation: Relation, { value, kind }: StoredValue): void {
   if (relation === '!=') {
     throw new NotInEtcd(
-      'to etcd, a key that does not exist is not unequal to a value: compare that alone, or compare revisions',
+      'etcd evaluates "!=" as false for a missing key; use this comparison as the only condition, or compare revisions',
     );
   }
   if (relation !== '=' && kind === ValueKind.json && !Number.isNaN(Number(value))) {
-    throw new NotInEtcd('etcd compares numbers as text, by which 9 is more than 10: compare revisions');
+    throw new NotInEtcd('etcd compares numbers as text, so 9 is greater than 10; compare revisions instead');
   }
 }
 
@@ -152,7 +152,7 @@ function revisionOf(found: EtcdKeyValue | null): number {
   return Number(found?.mod_revision ?? 0);
 }
 
-/** Throws a NotInEtcd for what etcd has nothing like. */
+/** Throws a NotInEtcd for what etcd does not support. */
 export function translate(operation: Operation, leaseFor: LeaseFor): Translation {
   switch (operation.type) {
     case 'get':
@@ -181,12 +181,12 @@ export function translate(operation: Operation, leaseFor: LeaseFor): Translation
       return translateEnd(operation, leaseFor);
     case 'incr':
       throw new NotInEtcd(
-        'etcd cannot add inside of a transaction: read the key, and compare its revision when you write',
+        'etcd does not support incr in a transaction; read the key, then compare its revision when you write',
       );
     case 'ttl':
-      throw new NotInEtcd("etcd does not tell a key's end inside of a transaction: ask for it alone");
+      throw new NotInEtcd('etcd does not support ttl in a transaction; send it as a separate request');
     default:
-      throw new NotInEtcd(`etcd has nothing like ${operation.type}`);
+      throw new NotInEtcd(`etcd does not support ${operation.type}`);
   }
 }
 
@@ -243,7 +243,7 @@ function translateBulk(
   leaseFor: LeaseFor,
 ): Translation {
   if (items.some(({ expiry }) => expiry.type === 'keep')) {
-    throw new NotInEtcd('etcd cannot keep the ends of several keys at once: write each alone');
+    throw new NotInEtcd('etcd does not support keep_ttl in bulk_set; write each key separately');
   }
   // etcd refuses a transaction that writes a key twice. Here the later one counts.
   const last = [...new Map(items.map((item) => [item.key, item])).values()];
@@ -284,7 +284,8 @@ function translateEnd(
   const when = operation.type === 'persist' ? 'ifSome' : operation.when;
   if (when === 'ifSome') compare.push(hasLease(key, 'NOT_EQUAL') as never);
   else if (when === 'ifNone') compare.push(hasLease(key, 'EQUAL') as never);
-  else if (when !== 'always') throw new NotInEtcd('etcd cannot compare the ends of keys');
+  else if (when !== 'always')
+    throw new NotInEtcd('etcd cannot compare expiry times, so "later" and "earlier" are not supported');
   const lease = operation.type === 'persist' ? '0' : (leaseFor(operation.expiry) ?? '0');
   const put = putOf({ key, value: '', kind: ValueKind.bytes }, { ignore_value: true, lease });
   return {

@@ -56,8 +56,8 @@ const BACKUP_PAGE_ITEMS = 1_000;
 
 const LEADER_MS_MAX = 2_000;
 const LOOK_INTERVAL_MS = 20;
-const NO_LEADER = 'this member hears no leader';
-const SILENT = 'etcd does not answer: it is paused, or has not found its cluster yet';
+const NO_LEADER = 'this member has no leader';
+const SILENT = 'etcd is not responding: it is paused or has not joined its cluster yet';
 
 type AnyRead = GetRequest | ReadRequest | ScanRequest | BackupRequest;
 
@@ -165,7 +165,7 @@ export class EtcdRequests {
     }
     if (session !== null && !this.#sessions.isNew(session)) {
       const why =
-        'etcd would apply a repeated write twice, so it was not repeated: read the key to find out what it did';
+        'the write was not retried because etcd could apply it twice. Read the key to check whether it was applied';
       return errorReply(id, 'SESSION_UNKNOWN', why, 'unknown');
     }
     const { result, hasChanged } = await this.#store.write(command);
@@ -208,7 +208,11 @@ export class EtcdRequests {
     const [asOf = '', key = ''] = (cursor ?? '').split('@');
     const after = cursor === null ? null : decodeCursor(key);
     if (cursor !== null && (after === null || !/^\d+$/.test(asOf))) {
-      return errorReply(id, 'INVALID_ARGUMENT', '"cursor" is not one that a backup returned');
+      return errorReply(
+        id,
+        'INVALID_ARGUMENT',
+        'invalid "cursor": use the cursor from the previous backup page',
+      );
     }
     const range = { prefix: '', start: '', end: null, after, limit: BACKUP_PAGE_ITEMS };
     const page = await this.#store.scan(range, { revision: cursor === null ? null : Number(asOf) });

@@ -103,7 +103,7 @@ export class EtcdStore {
   async write(command: Command): Promise<Written> {
     if (command.type === 'incr') return this.#add(command);
     if (command.type === 'openSession' || command.type === 'advanceTime') {
-      throw new NotInEtcd(`etcd has nothing like ${command.type}`);
+      throw new NotInEtcd(`etcd does not support ${command.type}`);
     }
     if (command.type !== 'txn') {
       const { result, header } = await this.#carryOut(
@@ -237,7 +237,7 @@ export class EtcdStore {
   ): Promise<{ result: OperationResult; header: AnswerHeader }> {
     const { request, result } = translate(operation, leaseFor);
     const [[kind, body] = []] = Object.entries(request) as [keyof typeof PATHS, object][];
-    if (kind === undefined) throw new NotInEtcd(`etcd has nothing like ${operation.type}`);
+    if (kind === undefined) throw new NotInEtcd(`etcd does not support ${operation.type}`);
     const answer = await this.#call<{ header: AnswerHeader }>(PATHS[kind], { ...body, ...more });
     const wrapped = { [kind.replace('request', 'response')]: answer } as EtcdAnswer;
     return { result: result(wrapped, Number(answer.header.revision ?? 0)), header: answer.header };
@@ -251,7 +251,7 @@ export class EtcdStore {
       const before = found === undefined ? '0' : storedOf(found).value;
       const sum = WHOLE_NUMBER.test(before) ? BigInt(before) + BigInt(by) : null;
       if (sum === null || sum > INT64_MAX || sum < -INT64_MAX - 1n) {
-        throw new NotInEtcd('the value is not a whole number of 64 bits');
+        throw new NotInEtcd('the value is not a 64-bit integer');
       }
       const revision = found?.mod_revision ?? '0';
       const put: EtcdRequest = {
@@ -268,7 +268,7 @@ export class EtcdStore {
       const result = { type: 'incr', value: String(sum), revision: Number(header.revision ?? 0) } as const;
       return { result: { ...result, ...placeOf(header) }, hasChanged: true };
     }
-    throw new NotInEtcd(`the key was written by others ${ADD_ATTEMPTS_MAX} times meanwhile: try again`);
+    throw new NotInEtcd(`incr conflicted with concurrent writes ${ADD_ATTEMPTS_MAX} times; try again`);
   }
 
   /** When the leases of these keys end, by their ids. */

@@ -10,18 +10,18 @@ export const CLOSED_EARLY = 'before secure TLS connection was established';
 
 export function tlsWords({ code = '', message }: NodeJS.ErrnoException): string {
   if (SIGNED_BY_A_STRANGER.test(code)) {
-    return 'its certificate was signed by nobody that you trust: name the authority that signed it';
+    return 'the server certificate is not trusted; specify the CA certificate that signed it';
   }
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
-    return 'its certificate is for other names: use an address that stands in it';
+    return 'the server certificate does not match this address; use a name or IP address listed in the certificate';
   }
-  if (code === 'CERT_HAS_EXPIRED') return 'its certificate has expired';
+  if (code === 'CERT_HAS_EXPIRED') return 'the server certificate has expired';
   if (WANTS_A_CERTIFICATE.test(message)) {
-    return 'it asks for a certificate of yours, signed by an authority that it trusts';
+    return 'a client certificate is required, signed by a CA that the server trusts';
   }
-  if (SPEAKS_NO_TLS.test(message)) return 'it speaks no TLS: write http://';
+  if (SPEAKS_NO_TLS.test(message)) return 'the server does not use TLS; use http://';
   if (message.includes(CLOSED_EARLY)) {
-    return 'it closes the connection before that is secure. If it speaks no TLS, write http://';
+    return 'the server closed the connection during the TLS handshake. If it does not use TLS, use http://';
   }
-  return `no secure connection (${message})`;
+  return `TLS connection failed (${message})`;
 }

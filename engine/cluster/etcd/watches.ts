@@ -56,7 +56,7 @@ const PROGRESS_INTERVAL_MS = 5_000;
 /** etcd reads up to a thousand revisions of history before it sends the first, and may report meanwhile. */
 const HISTORY_INTERVALS = 12;
 const TOO_LARGE =
-  'Old versions of etcd pass on no more than 4 MiB of changes at once: watch from a later revision, or use a newer one';
+  'this etcd version cannot send more than 4 MiB of changes in one response; watch from a later revision, or upgrade etcd';
 const WATCHES_PER_CONNECTION_MAX = 256;
 
 export class EtcdWatches {
@@ -82,9 +82,9 @@ export class EtcdWatches {
     const watch = request.watch ?? unusedName(watches);
     if (watches.has(watch) || watches.size >= WATCHES_PER_CONNECTION_MAX) {
       const why = watches.has(watch)
-        ? `a watch ${JSON.stringify(watch)} already`
-        : `${watches.size} watches, the most it can`;
-      reply(errorReply(id, 'INVALID_ARGUMENT', `this connection has ${why}`));
+        ? `a watch named ${JSON.stringify(watch)}`
+        : `${watches.size} watches, which is the limit`;
+      reply(errorReply(id, 'INVALID_ARGUMENT', `this connection already has ${why}`));
       return;
     }
     const running: Running = {
@@ -103,7 +103,7 @@ export class EtcdWatches {
         const lowest = Number(message.compact_revision ?? 0);
         const { refuse } = running;
         if (refuse !== null) {
-          if (lowest > 0) refuse('COMPACTED', `etcd has forgotten the changes before revision ${lowest}`);
+          if (lowest > 0) refuse('COMPACTED', `etcd has compacted the changes before revision ${lowest}`);
           else void this.#refusal(message.cancel_reason).then(([code, why]) => refuse(code, why));
         } else if (lowest > 0) {
           watches.delete(watch);
@@ -144,7 +144,7 @@ export class EtcdWatches {
     const watches = this.#connected.get(connection);
     const running = watches?.get(watch);
     running?.stream?.close();
-    running?.refuse?.('REFUSED', 'the watch was ended before etcd had begun it');
+    running?.refuse?.('REFUSED', 'the watch was canceled before etcd started it');
     watches?.delete(watch);
     return unwatchReply(id, running !== undefined);
   }
@@ -160,7 +160,7 @@ export class EtcdWatches {
   }
 
   /** The client asks again when it is `UNAVAILABLE`. */
-  async #refusal(why = 'etcd refused the watch'): Promise<['UNAVAILABLE' | 'REFUSED', string]> {
+  async #refusal(why = 'etcd rejected the watch'): Promise<['UNAVAILABLE' | 'REFUSED', string]> {
     const mayAsk = await this.#gateway.logInAgain(why).catch(() => true);
     return [mayAsk ? 'UNAVAILABLE' : 'REFUSED', why];
   }

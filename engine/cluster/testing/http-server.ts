@@ -86,18 +86,19 @@ export class TestbedServer {
     this.#wasAsked = true;
     const { method = '', url = '', headers } = message;
     if (!/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(headers.host ?? ''))
-      throw new Refusal(403, 'loopback only');
+      throw new Refusal(403, 'the Host header must be 127.0.0.1 or localhost');
     const [, root, id = '', act = '', more = ''] = url.split('/');
-    if (root !== 'clusters') throw new Refusal(404, 'there is /clusters alone');
+    if (root !== 'clusters') throw new Refusal(404, 'unknown path; all endpoints are under /clusters');
     if (more !== '' || (act !== '' && method !== 'POST'))
-      throw new Refusal(404, 'a fault is POST /clusters/ID/FAULT, with the node in the body');
+      throw new Refusal(404, 'to inject a fault, use POST /clusters/ID/FAULT with the node in the body');
     if (method === 'POST') {
       const body = await bodyOf(message);
       if (id === '') return this.#start(body);
       return this.#act(this.#find(id), act, body);
     }
     if (method === 'GET') return describe(id, this.#find(id));
-    if (method !== 'DELETE') throw new Refusal(405, 'GET, POST or DELETE');
+    if (method !== 'DELETE')
+      throw new Refusal(405, `method ${method} is not allowed; use GET, POST or DELETE`);
     await this.#find(id).stop();
     this.#clusters.delete(id);
     return {};
@@ -110,7 +111,7 @@ export class TestbedServer {
     });
     if (this.#isClosed) {
       await cluster.stop();
-      throw new Refusal(503, 'the testbed is stopping');
+      throw new Refusal(503, 'the testbed is shutting down');
     }
     const id = String(++this.#lastId);
     this.#clusters.set(id, cluster);
@@ -123,15 +124,20 @@ export class TestbedServer {
       return { leader: await cluster.leader() };
     }
     const act = ACTS.get(name);
-    if (act === undefined) throw new Refusal(404, `there are ${[...ACTS.keys(), 'heal'].join(', ')}`);
+    if (act === undefined)
+      throw new Refusal(
+        404,
+        `unknown action "${name}"; valid actions: ${[...ACTS.keys(), 'heal'].join(', ')}`,
+      );
     const { node = 'leader', delay_ms: delay, ...others } = body;
     // Passed over, a misspelt "node" would strike the leader.
     const [stray] = Object.keys(others);
-    if (stray !== undefined) throw new Refusal(400, `there is no "${stray}", only "node" and "delay_ms"`);
+    if (stray !== undefined)
+      throw new Refusal(400, `unknown field "${stray}"; valid fields: "node", "delay_ms"`);
     if (node !== 'leader' && typeof node !== 'number')
       throw new Refusal(400, '"node" must be a number or "leader"');
     if (node !== 'leader' && !(Number.isInteger(node) && node >= 1 && node <= cluster.addresses.length))
-      throw new Refusal(400, `"node" is from 1 to ${cluster.addresses.length}`);
+      throw new Refusal(400, `"node" must be an integer from 1 to ${cluster.addresses.length}, not ${node}`);
     const delayMs = (): number => {
       if (typeof delay === 'number' && delay >= 0) return delay;
       throw new Refusal(400, '"delay_ms" must be a number of milliseconds');
@@ -141,7 +147,7 @@ export class TestbedServer {
 
   #find(id: string): RunningTestCluster {
     const cluster = this.#clusters.get(id);
-    if (cluster === undefined) throw new Refusal(404, `there is no cluster "${id}"`);
+    if (cluster === undefined) throw new Refusal(404, `cluster "${id}" does not exist`);
     return cluster;
   }
 }
@@ -157,10 +163,10 @@ async function bodyOf(message: IncomingMessage): Promise<Request> {
   let text = '';
   for await (const chunk of message.setEncoding('utf8')) {
     text += chunk;
-    if (text.length > BODY_BYTES_MAX) throw new Refusal(413, `more than ${BODY_BYTES_MAX} bytes`);
+    if (text.length > BODY_BYTES_MAX) throw new Refusal(413, `the body exceeds ${BODY_BYTES_MAX} bytes`);
   }
   if (!(message.headers['content-type'] ?? '').startsWith('application/json')) {
-    throw new Refusal(415, 'content-type: application/json');
+    throw new Refusal(415, 'the content type must be application/json');
   }
   try {
     const body: unknown = JSON.parse(text || '{}');

@@ -39,9 +39,9 @@ export class RunningTestCluster implements TestCluster {
 
   static async start({ nodes = NODES_DEFAULT, ...others }: TestClusterOptions): Promise<RunningTestCluster> {
     const [stray] = Object.keys(others);
-    if (stray !== undefined) throw new RangeError(`there is no "${stray}", only "nodes"`);
+    if (stray !== undefined) throw new RangeError(`unknown option "${stray}"; the only option is "nodes"`);
     if (!Number.isInteger(nodes) || nodes < 1 || nodes > NODES_MAX) {
-      throw new RangeError(`a cluster has from 1 to ${NODES_MAX} nodes, not ${nodes}`);
+      throw new RangeError(`"nodes" must be an integer from 1 to ${NODES_MAX}, not ${nodes}`);
     }
     let sentinel: SentinelServer | null = null;
     const cluster = await startLocalCluster({
@@ -81,7 +81,7 @@ export class RunningTestCluster implements TestCluster {
     const able = nodes.filter((node) => canLead(node));
     if (able.length * 2 <= nodes.length) {
       const names = nodes.flatMap((node) => (able.includes(node) ? [] : [node.name]));
-      throw new Error(`Nobody can lead without ${names.join(' and ')}: heal the cluster first.`);
+      throw new Error(`No leader can be elected without ${names.join(' and ')}. Heal the cluster first.`);
     }
     const find = () => able.find(({ nodeId }) => nodeId === this.#cluster.leader?.nodeId);
     // A leader notices its full disk only at its next write, and nobody may be writing.
@@ -116,7 +116,7 @@ export class RunningTestCluster implements TestCluster {
   }
 
   #mustNotBeStopped(): void {
-    if (this.#stopped !== null) throw new Error('This cluster was stopped.');
+    if (this.#stopped !== null) throw new Error('The cluster has been stopped.');
   }
 
   #do(target: Target, what: (node: ManagedNode) => Promise<void>): Promise<number> {
@@ -124,7 +124,7 @@ export class RunningTestCluster implements TestCluster {
       const node = target === 'leader' ? await this.#leading() : this.#cluster.node(target);
       const { alive, name, view } = node;
       if (!alive || (view.state === 'paused' && what !== killNode)) {
-        throw new Error(`${name} is ${alive ? 'paused' : 'down'}: heal the cluster first.`);
+        throw new Error(`${name} is ${alive ? 'paused' : 'down'}. Heal the cluster first.`);
       }
       await what(node);
       return node.nodeId;
@@ -225,5 +225,5 @@ async function killNode(node: ManagedNode): Promise<void> {
 /** A test that slows nothing by mistake would pass. */
 function checkedDelay(delayMs: number): number {
   if (Number.isFinite(delayMs) && delayMs >= 0) return delayMs;
-  throw new TypeError(`the delay is ${delayMs}, and must be a number of milliseconds, such as 200`);
+  throw new TypeError(`the delay must be a non-negative number of milliseconds, not ${delayMs}`);
 }

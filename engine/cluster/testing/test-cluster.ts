@@ -2,44 +2,46 @@
 import type { Client } from '../../client/client.ts';
 import type { ClientOptions } from '../../client/options.ts';
 
-/** The number of a node, or the present leader. */
+/** A node ID, or `leader` for the current leader. */
 export type Target = number | 'leader';
 
 export interface TestClusterOptions {
-  /** From 1 to 9; 3 when absent. */
+  /** The number of nodes, from 1 to 9. Default: 3. */
   nodes?: number;
 }
 
 /**
- * A cluster on this machine, on free ports and in a temporary folder. It ends with the process that has started it, even if
- * that is killed. Calls that do something to a node take the leader unless a node is given, and resolve to the number of the
- * node. A call that is not possible rejects with an Error that says why.
+ * A local cluster that uses free ports and a temporary directory. It stops when the process that started it exits or
+ * is killed. Fault methods target the leader by default and resolve to the ID of the affected node. They reject with
+ * an Error if the fault cannot be injected.
  */
 export interface TestCluster {
-  /** `host:port` of every node, for Quorumlab and Redis clients. */
+  /** The `host:port` of every node, for Quorumlab and Redis clients. */
   readonly addresses: readonly string[];
+  /** Returns the `host:port` of a node. */
   addressOf(node: number): string;
-  /** `host:port` of a Redis Sentinel that knows the leader under the name `mymaster`. */
+  /** The `host:port` of a Redis Sentinel endpoint that reports the leader as the master `mymaster`. */
   readonly sentinel: string;
-  /** Resolves to the number of the leader, as soon as there is one. */
+  /** Waits for a leader and resolves to its node ID. */
   leader(): Promise<number>;
-  /** Creates a client, which is closed with the cluster. */
+  /** Creates a client that is closed when the cluster stops. */
   client(options?: Omit<ClientOptions, 'addresses'>): Client;
   /** Kills the node's process with SIGKILL. */
   kill(node?: Target): Promise<number>;
-  /** Stops the process with SIGSTOP: its connections stay open, but it does not answer. */
+  /** Pauses the node's process with SIGSTOP. Its connections stay open, but it does not respond. */
   pause(node?: Target): Promise<number>;
-  /** Cuts all links between the node and the others. Clients still reach it. */
+  /** Partitions the node from the other nodes. Clients can still reach it. */
   cutOff(node?: Target): Promise<number>;
-  /** Delays all messages between the node and the others by `delayMs`. */
+  /** Delays all messages between the node and the other nodes by `delayMs`. */
   slowLinks(delayMs: number, node?: Target): Promise<number>;
-  /** Makes each sync of the node's disk take `delayMs` longer. */
+  /** Adds `delayMs` to every fsync on the node. */
   slowDisk(delayMs: number, node?: Target): Promise<number>;
+  /** Makes the node's disk writes fail as if the disk were full. */
   fillDisk(node?: Target): Promise<number>;
-  /** Ends the node's process, and removes from its disk what was not synced. */
+  /** Simulates a power failure: stops the node's process and discards data that was not fsynced. */
   cutPower(node?: Target): Promise<number>;
-  /** Ends all faults, starts all dead nodes, and resolves when all nodes follow one leader and have applied all writes. */
+  /** Clears all faults and restarts nodes that are down. Resolves when all nodes have caught up with one leader. */
   heal(): Promise<void>;
-  /** Ends the nodes and removes their folder. */
+  /** Stops the nodes and deletes their data directories. */
   stop(): Promise<void>;
 }

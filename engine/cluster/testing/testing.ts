@@ -5,7 +5,7 @@ import type { TestCluster, TestClusterOptions } from './test-cluster.ts';
 
 export type { Target, TestCluster, TestClusterOptions } from './test-cluster.ts';
 
-/** Resolves when all nodes are up and one leads. */
+/** Starts a local test cluster. Resolves when all nodes are running and a leader is elected. */
 export function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   return RunningTestCluster.start(options);
 }

@@ -275,19 +275,19 @@ describe('a file that is not whole is refused by its line, before anything is wr
   const head = '{"format":"quorumlab-backup","version":1,"revision":1,"taken_at":"now"}';
   test.each([
     [[], 'line 1: the file is empty'],
-    [['{"key":"a","value":1}'], 'line 1: this is no file of `quorumlab backup`'],
-    [[head.replace('"version":1', '"version":2')], 'line 1: a backup of version 2'],
-    [[head, '{"key":"a","value":1}'], 'line 2: the backup is cut off here'],
+    [['{"key":"a","value":1}'], 'line 1: the file was not created by `quorumlab backup`'],
+    [[head.replace('"version":1', '"version":2')], 'line 1: unsupported backup version 2'],
+    [[head, '{"key":"a","value":1}'], 'line 2: the backup is truncated'],
     [
       [head, '{"key":"a","value":1}', '{"end":true,"keys":2}'],
-      'line 3: 2 keys are announced, and 1 are there',
+      'line 3: the backup declares 2 keys but contains 1',
     ],
-    [[head, '{"key":"a","value":', '{"end":true,"keys":1}'], 'line 2: it is no JSON'],
+    [[head, '{"key":"a","value":', '{"end":true,"keys":1}'], 'line 2: invalid JSON'],
     [[head, '', '{"key":"a","value":"AB==","encoding":"base64"}'], 'line 3: "value" is not base64'],
     [[head, '{"key":"?","key_encoding":"base64","value":1}'], 'line 2: "key" is not base64'],
     [[head, '{"key":"a","value":"x","encoding":"hex"}'], 'line 2: the encoding must be "base64"'],
     [[head, '{"key":"a","value":1,"expires_at":"soon"}'], 'line 2: "expires_at" must be a whole number'],
-    [[head, '{"end":true,"keys":0}', head], 'line 3: something follows the end'],
+    [[head, '{"end":true,"keys":0}', head], 'line 3: unexpected data after the end'],
   ])('%j', async (lines, message) => {
     await expect(checkBackup(each(lines))).rejects.toThrow(message);
   });

@@ -160,13 +160,13 @@ describe('transactions', () => {
 
   test('a misspelt option of the client is refused', () => {
     const options = { addresses: ['127.0.0.1:1'], timeoutMs: 50 };
-    expect(() => createClient(options)).toThrow('there is no option timeoutMs, only addresses');
+    expect(() => createClient(options)).toThrow('unknown option timeoutMs; valid options: addresses');
   });
 
   test('a condition or an end under a name that the call does not have is refused, not dropped', async () => {
     const client = clientOf(await cluster(1));
     await client.set('k', 1);
-    await expect(client.get('k', { revision: 1 } as never)).rejects.toThrow('there is no option revision');
+    await expect(client.get('k', { revision: 1 } as never)).rejects.toThrow('unknown option revision');
     const success = [{ command: 'delete', key: 'k' }] as const;
     const guarded = { if: [{ key: 'k', value: 2 }], success };
     const [lease, expected] = [
@@ -176,12 +176,16 @@ describe('transactions', () => {
     await expect(client.txn(guarded)).rejects.toThrow('but no if');
     await expect(client.incr('k', 1, lease)).rejects.toThrow('incr has no option ttlMs');
     await expect(client.set('k', 2, expected)).rejects.toThrow('set has no option revision');
-    await expect(client.set('k', 2, new Date() as never)).rejects.toThrow('options are an object');
-    await expect(client.get('k', null as never)).rejects.toThrow('options are an object');
-    await expect(client.bulkSet([['k', 2, new Date() as never]])).rejects.toThrow('the third of an item');
-    await expect(client.scan('user:' as never).next()).rejects.toThrow('options are an object');
-    await expect(client.scan({ pattern: 'user:*' } as never).next()).rejects.toThrow('no option pattern');
-    expect(() => client.watch({ from: 1 } as never)).toThrow('no option from');
+    await expect(client.set('k', 2, new Date() as never)).rejects.toThrow('options must be an object');
+    await expect(client.get('k', null as never)).rejects.toThrow('options must be an object');
+    await expect(client.bulkSet([['k', 2, new Date() as never]])).rejects.toThrow(
+      'the third element of an item',
+    );
+    await expect(client.scan('user:' as never).next()).rejects.toThrow('options must be an object');
+    await expect(client.scan({ pattern: 'user:*' } as never).next()).rejects.toThrow(
+      'unknown option pattern',
+    );
+    expect(() => client.watch({ from: 1 } as never)).toThrow('unknown option from');
     await expect(client.get('k', { deadlineMs: '50' as never })).rejects.toThrow('not a string');
     const repeated = new JsonText('{"then":[{"command":"incr","key":"k"}],"session":"5-1","seq":1}');
     await expect(client.txn(repeated)).rejects.toThrow('an option of the call');

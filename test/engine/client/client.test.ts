@@ -241,7 +241,7 @@ describe('finding the leader', () => {
       ),
     );
     const client = clientOf([follower], { deadlineMs: 300 });
-    expect((await failure(client.set('k', 'v'))).message).toContain('a node of another cluster');
+    expect((await failure(client.set('k', 'v'))).message).toContain('belongs to a different cluster');
     expect(stranger.requests).toEqual([]);
     const leader = await node(of('ours', leads(3, ok)));
     follower.script = of(
@@ -335,7 +335,7 @@ describe('when the reply is lost', () => {
     second.script = follows(2, () => first.address);
     const error = await failure(clientOf([first, second], { sessions: false }).set('k', 'v'));
     expect(error).toMatchObject({ code: 'TIMEOUT', outcome: 'unknown', attempts: 1, session: null });
-    expect(error.message).toContain('Read the key to find out');
+    expect(error.message).toContain('Read the key to check');
     expect(first.requests[0]).not.toHaveProperty('seq');
     expect(second.requests).toHaveLength(0);
   });
@@ -370,7 +370,7 @@ describe('when the reply is lost', () => {
     const error = await failure(client.set('k', 'v', { deadlineMs: 300 }));
     expect(only.requests[0]).toMatchObject({ session: SESSION, seq: 1 });
     expect(error).toMatchObject({ code: 'TIMEOUT', outcome: 'unknown', session: { id: SESSION, seq: 1 } });
-    expect(error.message).toContain(`seq 1 of session ${SESSION}: it applies once`);
+    expect(error.message).toContain(`seq 1 of session ${SESSION}, which applies it at most once`);
   });
 
   test('a repetition that reaches nobody leaves the write in doubt, and can be repeated again', async () => {
@@ -504,7 +504,7 @@ describe('when the reply is lost', () => {
     const web = await node((_request, connection) => void connection.raw('HTTP/1.1 400 Bad Request\r\n\r\n'));
     const error = await failure(clientOf([web], { deadlineMs: 500 }).get('k'));
     expect(error.message).toContain(
-      'this is no Quorumlab client port: it answered "HTTP/1.1 400 Bad Request',
+      'not a Quorumlab client port: the server replied "HTTP/1.1 400 Bad Request',
     );
   });
 
@@ -593,7 +593,9 @@ describe('bounds', () => {
     const client = clientOf([await node(leads(1, ok))]);
     expect((await failure(client.set(1 as never, 'v'))).message).toContain('a key is a string or');
     expect((await failure(client.set('k', 'v', { ttlMs: Number.NaN }))).message).toContain('ttlMs is NaN');
-    expect(() => client.watch({ fromRevision: Number.NaN })).toThrow('fromRevision is NaN');
+    expect(() => client.watch({ fromRevision: Number.NaN })).toThrow(
+      'fromRevision must be a number, not NaN',
+    );
   });
 
   test('a closed client refuses', async () => {

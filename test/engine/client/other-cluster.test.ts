@@ -34,7 +34,7 @@ async function replaceLeader(options: Partial<ClientOptions> = {}, name = 'other
 test('it is sent nothing while a node of the first cluster answers', async () => {
   const { client, follower, stranger } = await replaceLeader();
   await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
-  await expect(client.ping({ address: stranger.address })).rejects.toThrow('a node of another cluster');
+  await expect(client.ping({ address: stranger.address })).rejects.toThrow('belongs to a different cluster');
   expect(stranger.requests).toEqual([]);
   await follower.kill();
   expect((await client.get('k')).value).toBe('other');
@@ -70,7 +70,7 @@ test('and never when the cluster is named', async () => {
   const { client, follower, stranger } = await replaceLeader({ clusterId: 'ours' });
   await follower.kill();
   await expect(client.get('k', { deadlineMs: 300 })).rejects.toMatchObject({ outcome: 'definite' });
-  await expect(client.ping({ address: stranger.address })).rejects.toThrow('a node of another cluster');
+  await expect(client.ping({ address: stranger.address })).rejects.toThrow('belongs to a different cluster');
   expect(stranger.requests).toEqual([]);
 });
 

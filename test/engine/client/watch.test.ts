@@ -131,12 +131,12 @@ test('ends with COMPACTED when another cluster has taken the address', async () 
   await node.start(node.port);
   await expect(watch.next()).rejects.toMatchObject({
     code: 'COMPACTED',
-    message: expect.stringContaining('belongs to another cluster now'),
+    message: expect.stringContaining('now belongs to a different cluster'),
   });
 });
 
 test.each([
-  [4, { code: 'COMPACTED', message: expect.stringContaining('set back to revision 4') }],
+  [4, { code: 'COMPACTED', message: expect.stringContaining('rolled back to revision 4') }],
   [100, { value: { revision: 101 } }],
 ])('at a node whose log is short, a read of index %i tells whether it only lags', async (index, next) => {
   let lastIndex = 100;

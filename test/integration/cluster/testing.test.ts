@@ -67,11 +67,13 @@ describe('startCluster', () => {
     const cut = await cluster.cutOff();
     // No longer the leader, though it does not know it yet.
     expect(await cluster.kill()).not.toBe(cut);
-    await expect(cluster.leader()).rejects.toThrow(/^Nobody can lead without n\d and n\d: heal the cluster/);
+    await expect(cluster.leader()).rejects.toThrow(
+      /^No leader can be elected without n\d and n\d\. Heal the cluster/,
+    );
     const healing = expect(cluster.heal()).rejects.toThrow();
     await cluster.stop();
     await healing;
-    await expect(cluster.heal()).rejects.toThrow('This cluster was stopped.');
+    await expect(cluster.heal()).rejects.toThrow('The cluster has been stopped.');
     for (const address of cluster.addresses) await expect(fetch(`http://${address}/livez`)).rejects.toThrow();
   });
 
@@ -79,7 +81,7 @@ describe('startCluster', () => {
     const [one, two] = await Promise.all([start(1), start(1)]);
     await one.client().set('k', 'one');
     expect((await two.client().get('k')).value).toBeNull();
-    await expect(startCluster({ nodes: 0 })).rejects.toThrow('from 1 to 9 nodes');
+    await expect(startCluster({ nodes: 0 })).rejects.toThrow('an integer from 1 to 9');
     await expect(one.kill(7)).rejects.toThrow('There is no n7: this cluster has n1.');
   });
 });

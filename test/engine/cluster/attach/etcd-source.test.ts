@@ -57,7 +57,7 @@ test('a learner, which does not tell the members, is there as the others are', a
   ]);
   cluster.close();
   await expect(AttachedCluster.open(new EtcdSource('http:', {}), [learner.address])).rejects.toThrow(
-    'it is a learner, which names no others',
+    'this member is a learner',
   );
 });
 
@@ -100,12 +100,12 @@ test('a member whose address leads to another cluster is out of reach, and our c
   const source = new EtcdSource('http:', {});
   const cluster = await AttachedCluster.open(source, [own.address]);
   expect(cluster.members.map(({ process }) => process.state)).toEqual(['running', 'unreachable']);
-  expect(cluster.members[1]?.process.exit?.reason).toContain('of another cluster');
+  expect(cluster.members[1]?.process.exit?.reason).toContain('of a different cluster');
   expect(source.localPortOf(stranger.address)).toBeNull();
   cluster.close();
   const both = [own.address, stranger.address];
   await expect(AttachedCluster.open(new EtcdSource('http:', {}), both)).rejects.toThrow(
-    'name members of one cluster only',
+    'must belong to the same cluster',
   );
 });
 
@@ -171,7 +171,7 @@ test('a member that has forgotten a login is logged in to again', async () => {
   token = 'second';
   expect((await source.read(address)).nodeId).toBe(1);
   source.close();
-  await expect(source.read(address)).rejects.toThrow('the cluster was left');
+  await expect(source.read(address)).rejects.toThrow('the cluster was detached');
 });
 
 test('a user is named to a cluster that has none', async () => {
@@ -193,8 +193,8 @@ test('where the status is for users, and for some of them only, it says so', asy
     const source = new EtcdSource('http:', {});
     await source.read(address).finally(() => source.close());
   };
-  await expect(read('etcdserver: user name is empty')).rejects.toThrow('say which one you are');
-  await expect(read('etcdserver: permission denied')).rejects.toThrow('only to users with the role root');
+  await expect(read('etcdserver: user name is empty')).rejects.toThrow('specify a user');
+  await expect(read('etcdserver: permission denied')).rejects.toThrow('requires a user with the root role');
 });
 
 test('a login is renewed where somebody answers', async () => {

@@ -61,7 +61,7 @@ test('a refusal says why, and a pre-vote is about the next term', () => {
     'bb7d [logterm: 2, index: 38, vote: 4999] ignored MsgPreVote from e285 [logterm: 2, index: 38] at term 2: lease is not expired (remaining ticks: 1)',
   ]);
   expect(events[0]).toMatchObject({ type: 'voteCast', term: 3, candidate: 2, preVote: true, granted: false });
-  expect(events[0]).toHaveProperty('reason', expect.stringContaining('heard the leader'));
+  expect(events[0]).toHaveProperty('reason', expect.stringContaining('heard from the leader'));
 });
 
 test('what is no line of the log tells nothing', () => {

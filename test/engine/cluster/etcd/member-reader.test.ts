@@ -110,7 +110,7 @@ test('what is no gateway of etcd is told in a sentence', async () => {
   const gateway = await serve({});
   const failure = await gateway.call('/v3/kv/range', {}).catch((error: EtcdError) => error);
   expect(failure).toBeInstanceOf(EtcdError);
-  expect((failure as EtcdError).message).toMatch(/no JSON gateway of etcd .* answered 502/);
+  expect((failure as EtcdError).message).toMatch(/not an etcd JSON gateway .* replied 502/);
   gateway.close();
 });
 

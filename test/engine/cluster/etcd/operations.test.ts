@@ -71,7 +71,7 @@ test('a key whose end is past is removed, and ends of several are not kept', () 
   const bulk = { type: 'bulkSetWith', ifAllAbsent: false } as const;
   expect(translate({ ...bulk, items: [{ ...item, expiry }] }, past).request).toMatchObject(removed);
   const kept = { ...bulk, items: [{ ...item, expiry: { type: 'keep' } as const }] };
-  expect(() => translate(kept, leaseFor)).toThrow('write each alone');
+  expect(() => translate(kept, leaseFor)).toThrow('write each key separately');
 });
 
 test('of two items with the same key the later one is written', () => {
@@ -98,9 +98,9 @@ test('an absent key is compared by its creation, a value by its bytes', () => {
 
 test('what etcd would compare otherwise than our own nodes is refused', () => {
   const different = { type: 'value', key, relation: '!=', value: { value: 'b', kind } } as const;
-  expect(() => compareOf(different)).toThrow('a key that does not exist');
+  expect(() => compareOf(different)).toThrow('false for a missing key');
   const number = { type: 'value', key, relation: '<', value: { value: '10', kind: ValueKind.json } } as const;
-  expect(() => compareOf(number)).toThrow('9 is more than 10');
+  expect(() => compareOf(number)).toThrow('9 is greater than 10');
 });
 
 test('a prefix ends before the next one of its length', () => {

@@ -84,7 +84,7 @@ test('a watch that ends before etcd has begun it is answered once', async () => 
   expect(JSON.parse(unwatch())).toMatchObject({ status: 'ok' });
   await Promise.resolve();
   expect(lines.map((line) => JSON.parse(line))).toMatchObject([{ status: 'error', code: 'REFUSED' }]);
-  expect(lines[0]).toContain('ended before');
+  expect(lines[0]).toContain('canceled before');
 });
 
 test('a report that has overtaken changes does not count', () => {
