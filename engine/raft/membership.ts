@@ -59,13 +59,22 @@ export function proposeConfiguration(core: Core, change: ConfigurationChange): C
 /** Why no change at all can begin now. One at a time: two uncommitted ones could have majorities without a common node. [M3] */
 function refusalNow(core: Core): Refusal | null {
   const { log, configurations } = core;
-  if (core.role !== 'leader') return refuse('notLeader', 'this node does not lead', 'M3');
-  if (core.leadTransferee !== 0) return refuse('transferring', 'leadership is being handed over', 'E10');
+  if (core.role !== 'leader') return refuse('notLeader', 'this node is not the leader', 'M3');
+  if (core.leadTransferee !== 0)
+    return refuse('transferring', 'a leadership transfer is in progress; try again', 'E10');
   if (log.termAt(log.commitIndex) !== core.currentTerm) {
-    return refuse('notReady', `no entry of term ${core.currentTerm} is committed yet`, 'M3');
+    return refuse(
+      'notReady',
+      `the leader has not committed an entry in term ${core.currentTerm} yet; try again`,
+      'M3',
+    );
   }
   if (core.isJoint || configurations.latestIndex > log.commitIndex) {
-    return refuse('changeUnderWay', `the change at index ${configurations.latestIndex} is under way`, 'M3');
+    return refuse(
+      'changeUnderWay',
+      `another membership change is in progress at index ${configurations.latestIndex}; try again`,
+      'M3',
+    );
   }
   return null;
 }
@@ -75,21 +84,21 @@ function refusalOf(core: Core, change: ConfigurationChange): Refusal | null {
   const known = members(configuration);
   const id = 'member' in change ? change.member.id : change.id;
   if (change.type === 'addLearner') {
-    if (known.includes(id)) return refuse('alreadyMember', `n${id} is a member already`, 'M8');
+    if (known.includes(id)) return refuse('alreadyMember', `n${id} is already a member`, 'M8');
     if (!configuration.former?.includes(id)) return refusalOfAddresses(configuration, change.member);
     // With an empty folder it would catch up through configurations in which it had a vote, and could elect itself; and
     // late answers of the old node would pass for those of the new one.
-    const reason = `n${id} was a member once and left: give the new node an id that was never used`;
+    const reason = `n${id} is a former member, and IDs cannot be reused; give the new node a new ID`;
     return refuse('formerMember', reason, 'M9');
   }
-  if (!known.includes(id)) return refuse('unknownMember', `n${id} is no member`, 'M8');
+  if (!known.includes(id)) return refuse('unknownMember', `n${id} is not a member`, 'M8');
   if (change.type === 'relocate') return null;
   if (change.type === 'promote' || change.type === 'replace') {
     const refusal = refusalToPromote(core, change.type === 'promote' ? id : change.by);
     if (refusal !== null) return refusal;
   }
   if (change.type === 'replace' && !configuration.voters.includes(id)) {
-    return refuse('unknownMember', `n${id} is no voter`, 'M8');
+    return refuse('unknownMember', `n${id} is not a voter`, 'M8');
   }
   return refusalOfVoters(core, changed(configuration, change).voters);
 }
@@ -99,15 +108,20 @@ function refusalOfAddresses({ addresses = [] }: Configuration, added: MemberAddr
   for (const { id, client, peer } of addresses) {
     const taken = [client, peer].find((address) => address === added.client || address === added.peer);
     if (taken)
-      return refuse('addressTaken', `${taken} belongs to n${id}: give the new node its own ports`, 'M8');
+      return refuse(
+        'addressTaken',
+        `${taken} is already used by n${id}; give the new node a different address`,
+        'M8',
+      );
   }
   return null;
 }
 
 /** A voter that lacks much of the log would raise the majority without helping to reach it. [M5] */
 function refusalToPromote(core: Core, id: NodeId): Refusal | null {
-  if (!members(core.configuration).includes(id)) return refuse('unknownMember', `n${id} is no member`, 'M8');
-  if (!core.configuration.learners.includes(id)) return refuse('notLearner', `n${id} is no learner`, 'M8');
+  if (!members(core.configuration).includes(id))
+    return refuse('unknownMember', `n${id} is not a member`, 'M8');
+  if (!core.configuration.learners.includes(id)) return refuse('notLearner', `n${id} is not a learner`, 'M8');
   const progress = core.progress.get(id);
   const matchIndex = progress?.matchIndex ?? 0;
   // Without the entry that took it in it grants no vote [M9], though an election may need that vote.
@@ -115,14 +129,14 @@ function refusalToPromote(core: Core, id: NodeId): Refusal | null {
   const isLevel = isTakenIn && matchIndex >= core.catchUpIndex;
   if (progress?.state === 'replicate' && core.isActive(id) && isLevel) return null;
   const missing = Math.max(0, core.log.lastIndex - matchIndex);
-  const how = core.isActive(id) ? '' : ' and has not been heard from';
-  const reason = `n${id} has entries up to ${matchIndex}, ${missing} behind the leader${how}`;
+  const how = core.isActive(id) ? '' : ' and is not responding';
+  const reason = `n${id} has not caught up: it is at index ${matchIndex}, ${missing} behind the leader${how}`;
   return refuse('learnerBehind', reason, 'M5');
 }
 
 /** A change after which no majority is up could never be committed, nor could one that takes it back. [M8] */
 function refusalOfVoters(core: Core, voters: readonly NodeId[]): Refusal | null {
-  if (voters.length === 0) return refuse('noVoters', 'nobody would be left to vote', 'M8');
+  if (voters.length === 0) return refuse('noVoters', 'the last voter cannot be removed', 'M8');
   const { voters: today } = core.configuration;
   if (voters.length === today.length && voters.every((id) => today.includes(id))) return null;
   return refusalOfMajority(core, voters, voters);
@@ -142,8 +156,8 @@ export function refusalOfMajority(
   const unheard = counted.filter((id) => isAble(id) === null);
   const named = (ids: readonly NodeId[]) => ids.map((id) => `n${id}`).join(', ') || 'none';
   if (able.length + unheard.length >= needed)
-    return refuse('notReady', `this leader has not heard from ${named(unheard)} yet`, 'M8');
-  const reason = `of the voters after the change, ${named(able)} can vote and write, and a majority is ${needed}`;
+    return refuse('notReady', `the leader has not heard from ${named(unheard)} yet; try again`, 'M8');
+  const reason = `the cluster would lose its quorum: it would need ${needed} healthy voters and have ${able.length} (${named(able)})`;
   return refuse('wouldLoseMajority', reason, 'M8');
 }
 

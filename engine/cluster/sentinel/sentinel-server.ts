@@ -216,7 +216,9 @@ class SentinelClient {
       case 'command':
         return resp.EMPTY_ARRAY;
       default:
-        return resp.error(`ERR unknown command '${argv[0]}': this is a sentinel, ask it for the master`);
+        return resp.error(
+          `ERR unknown command '${argv[0]}': this is a Sentinel port; send data commands to the master`,
+        );
     }
   }
 
@@ -227,7 +229,7 @@ class SentinelClient {
   /** One reply for each name. */
   #subscribe(how: string, names: readonly ByteString[]): ByteString {
     if (this.#subscriptions + names.length > SUBSCRIPTIONS_MAX && !how.includes('unsub')) {
-      return resp.error(`ERR a client may have ${SUBSCRIPTIONS_MAX} subscriptions`);
+      return resp.error(`ERR subscription limit of ${SUBSCRIPTIONS_MAX} per connection reached`);
     }
     const ofPatterns = how.startsWith('p');
     const isEnd = how.includes('unsub');

@@ -22,7 +22,7 @@ export class ByteReader {
   skip(count: number): number {
     const start = this.offset;
     if (count > this.end - start) {
-      throw new DecodeError(`${count} bytes expected, ${this.end - start} left`, start);
+      throw new DecodeError(`expected ${count} bytes but found ${this.end - start}`, start);
     }
     this.offset = start + count;
     return start;
@@ -42,7 +42,7 @@ export class ByteReader {
 
   u53(): number {
     const value = readU53(this.bytes, this.skip(8));
-    if (!Number.isSafeInteger(value)) this.fail('a number beyond 2^53');
+    if (!Number.isSafeInteger(value)) this.fail('number exceeds 2^53');
     return value;
   }
 
@@ -55,11 +55,11 @@ export class ByteReader {
       const byte = this.u8();
       value += (byte & 0x7f) * 2 ** (7 * index);
       if (byte >= 0x80) continue;
-      if (byte === 0) this.fail('a length that is not in its shortest form');
-      if (value > 0xffff_ffff) this.fail('a length beyond 32 bits');
+      if (byte === 0) this.fail('length is not in its shortest encoding');
+      if (value > 0xffff_ffff) this.fail('length exceeds 32 bits');
       return value;
     }
-    return this.fail('a length of more than five bytes');
+    return this.fail('length encoding exceeds 5 bytes');
   }
 
   byteString(length: number): ByteString {
@@ -78,7 +78,7 @@ export class ByteReader {
 
   /** Throws when bytes are left. */
   finish(): void {
-    if (this.offset !== this.end) this.fail(`${this.end - this.offset} bytes too many`);
+    if (this.offset !== this.end) this.fail(`${this.end - this.offset} unexpected trailing bytes`);
   }
 
   fail(message: string): never {

@@ -72,19 +72,19 @@ export class ParseBudget {
         const end = skipString(json, at);
         const isLongName = end - at > HASHED_CHARS_MAX && json[skipSpace(json, end)] === ':';
         if (isLongName && ++this.#longNames > LONG_NAMES_MAX)
-          return over(`${LONG_NAMES_MAX} names of more than ${HASHED_CHARS_MAX} characters`);
+          return over(`${LONG_NAMES_MAX} field names longer than ${HASHED_CHARS_MAX} characters`);
         at = end - 1;
       } else if (unit === 0x3a) this.#values += VALUES_A_NAME;
       else if (unit === 0x2c || unit === 0x5b || unit === 0x7b) this.#values += 1;
       if (this.#values > VALUES_MAX)
-        return over(`${VALUES_MAX} JSON values (a member of an object counts as ${VALUES_A_NAME + 1})`);
+        return over(`${VALUES_MAX} JSON values (each object field counts as ${VALUES_A_NAME + 1})`);
     }
     return null;
   }
 }
 
 function over(limit: string): string {
-  return `over the limit of ${limit} in one request: send less at a time, or the value as a string`;
+  return `the request is over the limit of ${limit}; split the request, or send the value as a string`;
 }
 
 /** Why `json` must not be given to JSON.parse, in words; null when it may. */

@@ -103,10 +103,13 @@ export class ParseContext {
 export function stringBytes(text: unknown, encoding: unknown, name: string): ByteString {
   if (typeof text !== 'string') invalid(`"${name}" must be a string`);
   if (encoding === undefined) {
-    return bytesOfText(text) ?? invalid(`"${name}" holds half a surrogate pair, which has no UTF-8 form`);
+    return (
+      bytesOfText(text) ??
+      invalid(`"${name}" contains an unpaired surrogate, which cannot be encoded as UTF-8`)
+    );
   }
-  if (encoding !== 'base64') invalid('the encoding must be "base64", or "json" of a value');
-  return bytesOfBase64(text) ?? invalid(`"${name}" is not base64`);
+  if (encoding !== 'base64') invalid('the encoding must be "base64" or, for a value, "json"');
+  return bytesOfBase64(text) ?? invalid(`"${name}" is not valid base64`);
 }
 
 export function keyOf(body: Body, { limits }: ParseContext): ByteString {
@@ -157,7 +160,7 @@ function storedFromText(text: unknown, name: string, budget: ParseBudget): Store
   try {
     value = JSON.parse(text);
   } catch {
-    invalid(`"${name}" must be the text of a JSON value when its encoding is "json"`);
+    invalid(`"${name}" must contain valid JSON when its encoding is "json"`);
   }
   if (typeof value === 'string') return { value: stringBytes(value, undefined, name), kind: ValueKind.bytes };
   return { value: stringBytes(compact(text), undefined, name), kind: ValueKind.json };
@@ -165,7 +168,7 @@ function storedFromText(text: unknown, name: string, budget: ParseBudget): Store
 
 function millisecondsOf(value: unknown, name: string, least: number): number {
   if (typeof value !== 'number' || !Number.isSafeInteger(value) || value < least || value > U48_MAX) {
-    invalid(`"${name}" must be a whole number of milliseconds from ${least} to 2^48 - 1`);
+    invalid(`"${name}" must be an integer number of milliseconds from ${least} to 2^48 - 1`);
   }
   return value;
 }
@@ -176,7 +179,7 @@ export function expiryOf(body: Body): Expiry | null {
   const given = [ttlMs ?? null, expiresAt ?? null, keeps === true ? keeps : null].filter(
     (each) => each !== null,
   );
-  if (given.length > 1) invalid('of "ttl_ms", "expires_at" and "keep_ttl" only one makes sense');
+  if (given.length > 1) invalid('specify only one of "ttl_ms", "expires_at" and "keep_ttl"');
   if (keeps !== undefined && typeof keeps !== 'boolean') invalid('"keep_ttl" must be true or false');
   if (keeps === true) return { type: 'keep' };
   if (ttlMs !== undefined && ttlMs !== null) return { type: 'after', ms: millisecondsOf(ttlMs, 'ttl_ms', 1) };

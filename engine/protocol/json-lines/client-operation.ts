@@ -94,7 +94,8 @@ export function lineMembers(request: object): Fields {
   const members: Fields = {};
   for (const [name, value] of Object.entries(request)) {
     // JSON would make null of it, which stands for no such option.
-    if (typeof value === 'number' && !Number.isFinite(value)) throw new TypeError(`${name} is ${value}`);
+    if (typeof value === 'number' && !Number.isFinite(value))
+      throw new TypeError(`${name} must be a finite number, but is ${value}`);
     if (typeof value?.getTime === 'function' && Number.isNaN(value.getTime()))
       throw new TypeError(`${name} is an invalid Date`);
     if (name === 'key') Object.assign(members, keyFields(value));
@@ -122,7 +123,9 @@ export function lineMembers(request: object): Fields {
 export function transactionMembers(request: TransactionRequest): Fields {
   const stray = findNearMiss(request, ['compare', 'success', 'failure', 'onFailure'], 'txn', ['command']);
   if (stray !== undefined)
-    throw new TypeError(`a txn has compare, success, failure and onFailure, but no ${stray}`);
+    throw new TypeError(
+      `unknown transaction field "${stray}"; the valid fields are compare, success, failure and onFailure`,
+    );
   const { compare = [], success = [], failure = [], onFailure } = request;
   return {
     command: 'txn',

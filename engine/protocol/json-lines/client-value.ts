@@ -29,7 +29,8 @@ export function keyFields(key: ClientKey): { key: string; key_encoding?: 'base64
   if (typeof key === 'string') return { key };
   const bytes = asBytes(key);
   // From JavaScript anything may come, and would pass for no bytes at all.
-  if (bytes === null) throw new TypeError(`a key is a string or a Uint8Array, not of type ${typeof key}`);
+  if (bytes === null)
+    throw new TypeError(`a key must be a string or a Uint8Array, but has type ${typeof key}`);
   return { key: base64(bytes), key_encoding: 'base64' };
 }
 
@@ -49,12 +50,14 @@ export function valueFields(value: ClientValue): { value: JsonValue; encoding?: 
 /** A replacer for `JSON.stringify`, which has called `toJSON` already. */
 function refuseHollow(member: string, value: unknown): unknown {
   if (typeof value === 'number' && !Number.isFinite(value))
-    throw new TypeError(`"${member}" in this value is ${value}, of which JSON would make null`);
+    throw new TypeError(`field "${member}" of the value is ${value}, which JSON cannot represent`);
   const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (typeof value !== 'object' || (JSON_KINDS.includes(kind) && !(value instanceof JsonText))) return value;
-  if (member === '') throw new TypeError(`a ${kind} is no value: JSON would make {} of it`);
+  if (member === '') throw new TypeError(`a ${kind} cannot be stored as JSON; convert it first`);
   const name = value instanceof JsonText ? 'JsonText' : kind;
-  throw new TypeError(`"${member}" in this value is a ${name}, which JSON does not keep: convert it first`);
+  throw new TypeError(
+    `field "${member}" of the value is a ${name}, which JSON cannot represent; convert it first`,
+  );
 }
 
 /** The key of an item or an event. */

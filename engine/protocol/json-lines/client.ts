@@ -56,7 +56,8 @@ export function encodeRequest(request: ClientCommand, options: RequestOptions = 
   if (request.command !== 'txn' || !('json' in request)) return `${line}\n`;
   // It goes into the line as it is: with a line end in it, it would be two requests.
   JSON.parse(request.json.text);
-  if (!request.json.text.trimStart().startsWith('{')) throw new TypeError('a transaction is a JSON object');
+  if (!request.json.text.trimStart().startsWith('{'))
+    throw new TypeError('a transaction must be a JSON object');
   // `command` and the options come last, because JSON.parse takes the last one of two members with the same name.
   const members = compact(request.json.text).slice(1, -1);
   return `{${members}${members === '' ? '' : ','}${line.slice(1)}\n`;

@@ -62,14 +62,14 @@ export function memberRequestOf(
     const value = body[field];
     if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= NODE_ID_MAX)
       return value;
-    return invalid(`"${field}" must be a node's id, from 1 to ${NODE_ID_MAX}`);
+    return invalid(`"${field}" must be a node ID from 1 to ${NODE_ID_MAX}`);
   };
   const addressOf = (field: 'client_address' | 'peer_address'): string => {
     const value = body[field];
     const parts = typeof value === 'string' && value.length <= ADDRESS_CHARS_MAX ? ADDRESS.exec(value) : null;
     const port = Number(parts?.[2]);
     if (typeof value === 'string' && parts !== null && port >= 1 && port <= PORT_MAX) return value;
-    return invalid(`"${field}" must be host:port`);
+    return invalid(`"${field}" must have the form host:port`);
   };
   const memberOf = (): MemberAddress => ({
     id: nodeIdOf('node_id'),

@@ -52,6 +52,34 @@ export function findNearMiss(
   return undefined;
 }
 
+/** Matches other names of a field, in snake case. The first match that the request supports is suggested. */
+const SYNONYMS: readonly (readonly [RegExp, string])[] = [
+  [/^(expir[a-z]*_(at|time).*|exat|pxat)$/, 'expires_at'],
+  [/^((ttl|expir[a-z]*)(_.*)?|ex|px)$/, 'ttl_ms'],
+  [/^(if|when|conditions?)$/, 'compare'],
+  [/^expect(ed)?(_value)?$/, 'expected'],
+  [/^((if|only_if)(_.*)?|nx|xx|conditions?|overwrite)$/, 'only_if'],
+  [/^value_encoding$/, 'encoding'],
+  [/^(value|amount|delta|increment|step)$/, 'by'],
+  [/^success$/, 'then'],
+  [/^failure$/, 'else'],
+  [/^(operator|relation|result)$/, 'op'],
+  [/^(pattern|glob)$/, 'match'],
+  [/^(from|since|revision|start_revision)$/, 'from_revision'],
+  [/^(key|match|pattern)$/, 'prefix'],
+  [/^(from|after)$/, 'start'],
+  [/^to$/, 'end'],
+];
+
+/** Returns the field of `known` that the near miss `name` most likely stands for, if there is one. */
+export function intendedField(name: string, known: readonly string[]): string | undefined {
+  const spelling = snakeCase(name);
+  return (
+    known.find((real) => isMisspelling(spelling, snakeCase(real))) ??
+    SYNONYMS.find(([pattern, real]) => pattern.test(spelling) && known.includes(real))?.[1]
+  );
+}
+
 function snakeCase(name: string): string {
   return name
     .replace(/([a-z])([A-Z])/g, '$1_$2')

@@ -48,7 +48,8 @@ function setOf(body: Body, context: ParseContext): Operation {
 
 function casOf(body: Body, context: ParseContext): Operation {
   const key = keyOf(body, context);
-  if (body.expected === undefined) invalid('"expected" is missing; null means that the key must not exist');
+  if (body.expected === undefined)
+    invalid('"expected" is missing; use null to require that the key does not exist');
   // `encoding` also covers `expected`, so it may accompany a value that is not a string.
   const isShared = body.encoding === 'base64' && body.expected_encoding === undefined;
   const text = body.expected;
@@ -72,7 +73,7 @@ export function expectText({ operation, text }: AmbiguousCas): void {
 /** `{"key":k,"value":v}` with its encodings and its end, or `[k,v]`. */
 export function itemOf(item: unknown, what: string, context: ParseContext): ExpiringItem {
   if (Array.isArray(item)) {
-    if (item.length !== 2) invalid(`${what} must be a pair of key and value`);
+    if (item.length !== 2) invalid(`${what} must be a [key, value] pair`);
     const key = boundedKey(stringBytes(item[0], undefined, 'key'), context.limits);
     const source = () => context.second();
     const { value, kind } = storedOf(item[1], { name: 'value', encoding: undefined, context, source });
@@ -114,11 +115,11 @@ function incrementOf(body: Body): string {
   if (by === undefined) return '1';
   if (typeof by === 'number') {
     if (Number.isSafeInteger(by)) return String(by);
-    invalid('"by" must be a whole number; beyond 2^53, write it as a string');
+    invalid('"by" must be an integer; send an integer beyond 2^53 as a string');
   }
-  if (typeof by !== 'string' || !SIGNED_DECIMAL.test(by)) invalid('"by" must be a whole number');
+  if (typeof by !== 'string' || !SIGNED_DECIMAL.test(by)) invalid('"by" must be an integer');
   const value = BigInt(by);
-  if (value > INT64_MAX || value < INT64_MIN) invalid('"by" does not fit 64 bits');
+  if (value > INT64_MAX || value < INT64_MIN) invalid('"by" is outside the signed 64-bit range');
   return by;
 }
 
@@ -145,7 +146,7 @@ function keyOperationOf(name: KeyOperationName, body: Body, context: ParseContex
     }
     const [min, max] = range;
     const isInRange = typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
-    return [member, isInRange ? value : invalid(`"${member}" must be a whole number from ${min} to ${max}`)];
+    return [member, isInRange ? value : invalid(`"${member}" must be an integer from ${min} to ${max}`)];
   });
   return { type: name, key: keyOf(body, context), ...Object.fromEntries(given) } as Operation;
 }
@@ -179,10 +180,9 @@ function transactionOperationOf(item: unknown, what: string, context: ParseConte
   const body = item as Body;
   const name = body.command ?? body.type;
   if ((body.session ?? body.seq ?? null) !== null)
-    invalid(`${what}: "session" and "seq" are those of the whole txn`);
+    invalid(`${what}: "session" and "seq" belong on the txn, not on its operations`);
   return (
-    operationOf(name, body, context) ??
-    invalid(`${what}: "command" must be an operation on keys, such as set`)
+    operationOf(name, body, context) ?? invalid(`${what}: "command" must be a key operation, such as set`)
   );
 }
 
@@ -192,8 +192,9 @@ function guardOf(item: unknown, what: string, context: ParseContext): Guard {
   refuseStrayMembers('condition', body);
   const key = keyOf(body, context);
   const given = ['value', 'revision', 'exists'].filter((name) => body[name] !== undefined);
-  if (given.length !== 1) invalid(`${what} needs one of "value", "revision" and "exists"`);
-  if (body.exists !== undefined && (body.op ?? '=') !== '=') invalid(`${what}: "exists" takes no "op"`);
+  if (given.length !== 1) invalid(`${what} must have exactly one of "value", "revision" and "exists"`);
+  if (body.exists !== undefined && (body.op ?? '=') !== '=')
+    invalid(`${what}: "op" cannot be used with "exists"`);
   if (body.exists !== undefined) return { type: 'exists', key, exists: flagOf(body, 'exists') };
   const relation = wordOf<Relation>(body, 'op', ['=', '!=', '<', '>']);
   const { revision, value } = body;
@@ -204,7 +205,7 @@ function guardOf(item: unknown, what: string, context: ParseContext): Guard {
       revision < 0 ||
       revision >= 2 ** 48
     ) {
-      invalid(`${what}: "revision" must be a whole number; 0 is that of a key that does not exist`);
+      invalid(`${what}: "revision" must be a non-negative integer; use 0 for a key that does not exist`);
     }
     return { type: 'revision', key, relation, revision };
   }
@@ -226,7 +227,8 @@ export function transactionOf(body: Body, context: ParseContext): Command {
   };
   const [compare, success, failure] = [listOf('compare'), listOf('then'), listOf('else')];
   refuseTooMany(compare.length + success.length + failure.length, context);
-  if (success.length + failure.length === 0) invalid('a txn without "then" and "else" does nothing');
+  if (success.length + failure.length === 0)
+    invalid('a txn requires at least one operation in "then" or "else"');
   const operations = (list: readonly unknown[], name: 'then' | 'else') =>
     list.map((item, at) => transactionOperationOf(item, `"${name}" ${at}`, context.element(name, at)));
   return {

@@ -31,17 +31,16 @@ export function errorReply(
   return `${opening(id)}"status":"error","code":"${code}","message":${JSON.stringify(message)}${doubt}}\n`;
 }
 
-export const PASSWORD_MISSING =
-  'this node asks for a password, and got none or a wrong one: send {"command":"auth","password":…} first';
+export const PASSWORD_MISSING = 'authentication required; send {"command":"auth","password":…} first';
 
 /**
  * The reply to a line that could not be read. After LINE_TOO_LONG the caller closes the connection. `lineBytesMax` null: the
  * client may send nothing long before the password.
  */
 export function lineFaultReply(fault: LineFault, lineBytesMax: number | null): string {
-  if (fault !== LINE_TOO_LONG) return errorReply(null, 'INVALID_JSON', 'the line is not UTF-8');
+  if (fault !== LINE_TOO_LONG) return errorReply(null, 'INVALID_JSON', 'the line is not valid UTF-8');
   if (lineBytesMax === null) return errorReply(null, 'UNAUTHENTICATED', PASSWORD_MISSING);
-  const message = `a line is over the limit of ${lineBytesMax} bytes (setting lineBytesMax), and the connection closes`;
+  const message = `a line is over the limit of ${lineBytesMax} bytes (setting lineBytesMax); closing the connection`;
   return errorReply(null, 'TOO_LARGE', message);
 }
 
@@ -51,7 +50,7 @@ export function redirectReply(id: RequestId, leader: { id: NodeId; address: stri
   return `${opening(id)}"status":"redirect","leader_id":${leader === null ? 'null' : leader.id},"leader":${address}}\n`;
 }
 
-const TOO_LONG = 'its reply would take over 64 MiB as JSON: read the values one by one';
+const TOO_LONG = 'the reply is over the limit of 64 MiB of JSON; read the values individually';
 
 /** The reply to a write that was applied. It may have failed then, for example an `incr` of text. */
 export function writeReply(id: RequestId, result: CommandResult): string {
@@ -61,7 +60,7 @@ export function writeReply(id: RequestId, result: CommandResult): string {
   }
   if (result.type === 'failed') return errorReply(id, result.code, result.message, result.outcome);
   if (result.type === 'txn' && isTooLong(result.results)) {
-    return errorReply(id, 'TOO_LARGE', `the transaction was done, but ${TOO_LONG}`, 'applied');
+    return errorReply(id, 'TOO_LARGE', `the transaction was applied, but ${TOO_LONG}`, 'applied');
   }
   const members = result.type === 'txn' ? transactionMembers(result) : resultMembers(result);
   const revision = revisionMember(result);

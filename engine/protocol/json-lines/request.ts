@@ -50,21 +50,22 @@ import { refuseStrayMembers } from './unknown-fields.ts';
 function sessionOf(body: Body): SessionWrite | null {
   const { session, seq, pending_from: pendingFrom = 0 } = body;
   if (session === undefined && seq === undefined) return null;
-  if (session === undefined) invalid('"seq" needs a "session": {"command":"open_session"} gives one');
+  if (session === undefined)
+    invalid('"seq" requires a "session"; create one with {"command":"open_session"}');
   const id = typeof session === 'string' ? parseSessionName(session) : null;
-  if (id === null) invalid('"session" must be what {"command":"open_session"} gave');
-  if (!isSequence(seq)) invalid('"session" needs a "seq", a whole number from 0 to 2^48 - 1');
+  if (id === null) invalid('"session" must be a session ID returned by {"command":"open_session"}');
+  if (!isSequence(seq)) invalid('"session" requires a "seq", an integer from 0 to 2^48 - 1');
   if (!isSequence(pendingFrom) || pendingFrom > seq) {
-    invalid('"pending_from" must be a whole number, and no higher than "seq"');
+    invalid('"pending_from" must be an integer from 0 to "seq"');
   }
   return { session: id, sequence: seq, pendingFrom };
 }
 
 function clientSequenceOf({ client, seq, session }: Body): ClientSequence {
-  if (session !== undefined) invalid('a write takes either "session" or "client", not both');
+  if (session !== undefined) invalid('specify only one of "session" and "client"');
   if (!isUuid(client)) invalid('"client" must be a UUID');
   if (typeof seq !== 'number' || !Number.isSafeInteger(seq) || seq < 0) {
-    invalid('"client" needs a "seq", a whole number from 0 to 2^53 - 1');
+    invalid('"client" requires a "seq", an integer from 0 to 2^53 - 1');
   }
   return { client: clientIdOf(client), sequence: seq };
 }
@@ -109,7 +110,7 @@ function rangeOf(body: Body, limits: JsonLimits): KeyRange {
       : boundedKey(stringBytes(body[name], body.key_encoding, name), limits);
   const limit = body.limit ?? Math.min(SCAN_ITEMS_DEFAULT, limits.scanItemsMax);
   if (typeof limit !== 'number' || !Number.isSafeInteger(limit) || limit < 1) {
-    invalid('"limit" must be a whole number from 1 up');
+    invalid('"limit" must be a positive integer');
   }
   if (limit > limits.scanItemsMax) {
     tooLarge('a scan', `${limit} items`, limits.scanItemsMax, 'scanItemsMax');
@@ -118,7 +119,8 @@ function rangeOf(body: Body, limits: JsonLimits): KeyRange {
   let after: ByteString | null = null;
   if (cursor !== null) {
     if (typeof cursor !== 'string') invalid('"cursor" must be a string');
-    after = decodeCursor(cursor) ?? invalid('"cursor" is not one that a scan returned');
+    after =
+      decodeCursor(cursor) ?? invalid('"cursor" is invalid; use the cursor from the previous scan reply');
   }
   return { prefix: bound('prefix') ?? '', start: bound('start') ?? '', end: bound('end'), after, limit };
 }
@@ -133,16 +135,14 @@ function watchIdOf(body: Body): string | number | null {
   if (watch === undefined) return null;
   if (typeof watch === 'string' && watch.length <= WATCH_ID_CHARACTERS_MAX) return watch;
   if (typeof watch === 'number' && Number.isSafeInteger(watch)) return watch;
-  return invalid(
-    `"watch" must be a whole number, or a string of at most ${WATCH_ID_CHARACTERS_MAX} characters`,
-  );
+  return invalid(`"watch" must be an integer or a string of at most ${WATCH_ID_CHARACTERS_MAX} characters`);
 }
 
 function watchOf(id: RequestId, body: Body, { limits }: ParseContext): WatchRequest {
   const { prefix = '', key, from_revision: from = null } = body;
-  if (key !== undefined && body.prefix !== undefined) invalid('of "key" and "prefix" only one makes sense');
+  if (key !== undefined && body.prefix !== undefined) invalid('specify only one of "key" and "prefix"');
   if (from !== null && (typeof from !== 'number' || !Number.isSafeInteger(from) || from < 0)) {
-    invalid('"from_revision" must be a whole number');
+    invalid('"from_revision" must be a non-negative integer');
   }
   const name = key === undefined ? 'prefix' : 'key';
   const bytes = boundedKey(stringBytes(key ?? prefix, body.key_encoding, name), limits);
@@ -232,18 +232,18 @@ export function parseRequest(line: string, limits: JsonLimits = DEFAULT_JSON_LIM
     return refused(
       null,
       'INVALID_JSON',
-      error instanceof SyntaxError ? error.message.slice(0, 200) : 'not JSON',
+      error instanceof SyntaxError ? error.message.slice(0, 200) : 'the line is not valid JSON',
     );
   }
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
-    return refused(null, 'INVALID_JSON', 'a request is one JSON object a line');
+    return refused(null, 'INVALID_JSON', 'a request must be a JSON object on a single line');
   }
   const id = body.id ?? null;
   if (typeof id === 'number' ? !isExact(id) : typeof id !== 'string' && id !== null) {
     return refused(
       null,
       'INVALID_ARGUMENT',
-      '"id" must be a string, or a number that a double holds exactly',
+      '"id" must be a string or a number; send an integer beyond 2^53 as a string',
     );
   }
   try {

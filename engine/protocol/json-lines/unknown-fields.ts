@@ -1,7 +1,7 @@
 // Rejects near misses of real fields in requests, items and conditions. Other unknown fields are ignored.
 import { argumentsOf, isKeyOperation } from '../operations/command.ts';
 import { type Body, invalid } from './body.ts';
-import { type FieldOwner, findNearMiss } from './near-miss.ts';
+import { type FieldOwner, findNearMiss, intendedField } from './near-miss.ts';
 
 /** The fields that any request may have. */
 const ENVELOPE = [
@@ -65,16 +65,18 @@ function knownFieldsOf(name: string): readonly string[] {
 /** Throws a Refusal if `body` has a near miss of a real field. */
 export function refuseStrayMembers(name: string, body: Body): void {
   if (name === 'item' && (body.command ?? 'set') !== 'set')
-    invalid('an item is always set: use a txn for other commands');
+    invalid('the "command" of a bulk_set item must be "set"; use a txn for other commands');
   const owner = OWNERS.find((each) => each === name) ?? 'write';
   const field = findNearMiss(body, knownFieldsOf(name), owner, ENVELOPE);
   if (field !== undefined)
-    invalid(`${name} takes no ${JSON.stringify(field)}: ${wayOut(field, membersOf(name))}`);
+    invalid(`unknown field ${JSON.stringify(field)} in ${name}; ${adviceFor(field, name)}`);
 }
 
-function wayOut(member: string, own: readonly string[]): string {
-  if (member === 'if') return 'conditions are the "compare" of a txn';
-  const isOption = SET_OPTIONS.includes(member);
-  if (isOption || member === 'expected') return `${isOption ? 'set' : 'cas'} does`;
-  return `it has ${own.join(', ')}`;
+function adviceFor(field: string, name: string): string {
+  const intended = intendedField(field, knownFieldsOf(name));
+  if (intended !== undefined) return `did you mean "${intended}"?`;
+  if (field === 'if') return 'put conditions in the "compare" field of a txn';
+  const isOption = SET_OPTIONS.includes(field);
+  if (isOption || field === 'expected') return `it is a field of ${isOption ? 'set' : 'cas'}`;
+  return `the valid fields are ${membersOf(name).join(', ')}`;
 }

@@ -34,7 +34,7 @@ export function unwatchReply(id: RequestId, existed: boolean): string {
 
 /** For a watch that asks for changes that the node has forgotten. */
 export function compactedReply(id: RequestId, lowestRevision: number): string {
-  const message = `the changes before revision ${lowestRevision} are forgotten here (setting watchHistoryBytesMax; a node that starts remembers those since its last snapshot)`;
+  const message = `the history before revision ${lowestRevision} has been compacted on this node, by its size limit (setting watchHistoryBytesMax) or a restart; read the keys again and start a new watch`;
   return `${opening(id)}"status":"error","code":"COMPACTED","message":${JSON.stringify(message)},"lowest_revision":${lowestRevision}}\n`;
 }
 
@@ -66,6 +66,6 @@ export function watchTooLargeLine(watch: WatchId, message: string): string {
 
 /** The last line of a watch that could not keep up. */
 export function watchEndLine(watch: WatchId, lowestRevision: number): string {
-  const message = `this watch fell too far behind: changes before revision ${lowestRevision} are forgotten (setting watchHistoryBytesMax)`;
+  const message = `the watch fell too far behind: the history before revision ${lowestRevision} has been compacted (setting watchHistoryBytesMax); read the keys again and start a new watch`;
   return `{"watch":${JSON.stringify(watch)},"event":"end","code":"COMPACTED","message":${JSON.stringify(message)},"lowest_revision":${lowestRevision}}\n`;
 }

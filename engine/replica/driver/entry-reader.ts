@@ -26,9 +26,10 @@ export function readEntries(
   times: EntryTimes,
   { from, count }: { from: number; count: number },
 ): EntriesRead {
-  if (!Number.isSafeInteger(from) || from < 1) throw new ActionRefused('entries are counted from 1');
+  if (!Number.isSafeInteger(from) || from < 1)
+    throw new ActionRefused('the log index must be a positive integer');
   if (!Number.isSafeInteger(count) || count < 1 || count > ENTRIES_READ_MAX) {
-    throw new ActionRefused(`at most ${ENTRIES_READ_MAX} entries can be read at a time, and at least 1`);
+    throw new ActionRefused(`the number of entries must be from 1 to ${ENTRIES_READ_MAX}`);
   }
   const { firstIndex, lastIndex } = raft.log;
   const entries: EntryView[] = [];
@@ -41,7 +42,7 @@ export function readEntries(
     const described = sizeBytes <= bytesLeft ? describeEntry(entry) : tooLong(sizeBytes);
     if (sizeBytes <= bytesLeft) bytesLeft -= sizeBytes;
     const first = repeats.get(index);
-    const again = first === undefined ? '' : `entry ${first} sent again, applied once: `;
+    const again = first === undefined ? '' : `retry of entry ${first}, not applied again: `;
     const words = `${again}${described.words}`;
     entries.push({ index, term: entry.term, sizeBytes, ...described, words, life: times.lifeOf(index) });
   }
@@ -65,16 +66,17 @@ function repeatsIn({ log }: Raft, from: number, to: number): ReadonlyMap<number,
 }
 
 function tooLong(sizeBytes: number): Described {
-  return { kind: 'command', words: `a command of ${sizeBytes} bytes, too long to be shown here`, fields: {} };
+  return { kind: 'command', words: `command of ${sizeBytes} bytes (too large to display)`, fields: {} };
 }
 
 function describeEntry({ kind, data }: Entry): Described {
   if (kind === EntryKind.noop) {
-    return { kind: 'noop', words: 'an empty entry, with which a leader begins its term', fields: {} };
+    return { kind: 'noop', words: 'no-op entry', fields: {} };
   }
   if (kind === EntryKind.configuration) {
     const configuration = configurationCodec.decode(data);
-    if (configuration === null) return { kind: 'configuration', words: 'unreadable members', fields: {} };
+    if (configuration === null)
+      return { kind: 'configuration', words: 'unreadable configuration', fields: {} };
     return { kind: 'configuration', words: describeMembers(configuration), fields: { ...configuration } };
   }
   try {
@@ -83,15 +85,15 @@ function describeEntry({ kind, data }: Entry): Described {
     return { kind: 'command', words, fields: shown(command) as Record<string, unknown> };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    return { kind: 'command', words: `a command that cannot be read: ${error.message}`, fields: {} };
+    return { kind: 'command', words: `unreadable command: ${error.message}`, fields: {} };
   }
 }
 
 function describeMembers({ voters, votersOutgoing, learners }: Configuration): string {
   const named = (ids: readonly NodeId[]): string => ids.map((id) => `n${id}`).join(', ');
-  const parts = [`members: ${named(voters)}`];
-  if (votersOutgoing.length > 0) parts.push(`until the change is done also ${named(votersOutgoing)}`);
-  if (learners.length > 0) parts.push(`without a vote ${named(learners)}`);
+  const parts = [`voters: ${named(voters)}`];
+  if (votersOutgoing.length > 0) parts.push(`outgoing voters: ${named(votersOutgoing)}`);
+  if (learners.length > 0) parts.push(`learners: ${named(learners)}`);
   return parts.join('; ');
 }
 
@@ -99,7 +101,7 @@ function describeMembers({ voters, votersOutgoing, learners }: Configuration): s
 function shown(value: unknown): unknown {
   if (typeof value === 'string') {
     const text = textFromByteString(start(value));
-    if (text === null) return `${value.length} bytes that are not text`;
+    if (text === null) return `${value.length} bytes of binary data`;
     return value.length > SHOWN_BYTES_MAX ? `${text}… (${value.length} bytes)` : text;
   }
   if (Array.isArray(value)) {

@@ -4,7 +4,7 @@ import type { Raft } from '../../raft/raft.ts';
 import type { NodeId } from '../../raft/types.ts';
 
 const MAY_NOT_CAMPAIGN =
-  'may not ask for votes now. No node does while it has no vote, lacks entries that it had, its disk hangs or is full, or a lease that it gave is running';
+  'cannot start an election now. A node does not campaign while it is not a voter, is recovering lost entries, has a hung or full disk, or has granted a lease that has not expired';
 
 export class ActionRefused extends Error {
   override readonly name = 'ActionRefused';
@@ -25,14 +25,15 @@ export async function carryOutAction(action: NodeAction, parts: NodeActionParts)
   switch (action.kind) {
     case 'stepDown': {
       const refusal = raft.transferLeadership(action.target ?? 0);
-      if (refusal === 'notLeader') throw new ActionRefused(`n${nodeId} does not lead`);
-      if (refusal === 'alreadyLeader') throw new ActionRefused(`n${nodeId} leads already`);
-      if (refusal !== null) throw new ActionRefused(`n${action.target} cannot take over: it has no vote`);
+      if (refusal === 'notLeader') throw new ActionRefused(`n${nodeId} is not the leader`);
+      if (refusal === 'alreadyLeader') throw new ActionRefused(`n${nodeId} is already the leader`);
+      if (refusal !== null)
+        throw new ActionRefused(`n${action.target} cannot become leader because it is not a voter`);
       wake();
       return;
     }
     case 'campaign':
-      if (raft.role === 'leader') throw new ActionRefused(`n${nodeId} leads already`);
+      if (raft.role === 'leader') throw new ActionRefused(`n${nodeId} is already the leader`);
       raft.campaign();
       if (raft.role === 'follower') throw new ActionRefused(`n${nodeId} ${MAY_NOT_CAMPAIGN}`);
       wake();
@@ -43,7 +44,7 @@ export async function carryOutAction(action: NodeAction, parts: NodeActionParts)
     case 'snapshot': {
       const error = await parts.takeSnapshot();
       if (error === null) return;
-      throw new ActionRefused(`no snapshot was taken: ${error instanceof Error ? error.message : error}`);
+      throw new ActionRefused(`could not take a snapshot: ${error instanceof Error ? error.message : error}`);
     }
   }
 }

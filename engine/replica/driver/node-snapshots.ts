@@ -66,7 +66,7 @@ export class NodeSnapshots {
       trailingBytes: config.snapshotTrailingBytes,
       stateBlockBytes: options.sizes?.stateBlockBytes,
       onTaken: (taken) => record({ type: 'snapshotTaken', ...taken, rule: 'S1' }),
-      onFailed: failed('no snapshot was taken'),
+      onFailed: failed('could not take a snapshot'),
     });
     this.#sender = new SnapshotSender({
       clock,
@@ -76,11 +76,11 @@ export class NodeSnapshots {
       send,
       chunkBytes: options.sizes?.chunkBytes ?? CHUNK_BYTES,
       answerMs: ANSWER_MS,
-      onFailed: (follower, error) => failed(`the snapshot for n${follower} was given up`)(error),
+      onFailed: (follower, error) => failed(`could not send the snapshot to n${follower}`)(error),
       onUnusable: (error) =>
         record({
           type: 'snapshotFailed',
-          message: `a snapshot cannot be sent: ${error.message}`,
+          message: `could not send a snapshot: ${error.message}`,
           rule: 'S3',
         }),
       takeNew: () => this.#taker.take({ isAnew: true }),
@@ -96,7 +96,7 @@ export class NodeSnapshots {
         record({ type: 'snapshotInstalled', ...installed, rule: 'S8' });
         wake();
       },
-      onFailed: failed('the snapshot from the leader was not taken in'),
+      onFailed: failed('could not install the snapshot from the leader'),
     });
   }
 

@@ -147,7 +147,8 @@ export class SnapshotSender {
         this.#end(follower);
       } else if (!transfer.reading && now - transfer.sentAt > answerMs) {
         transfer.questions++;
-        if (transfer.questions > QUESTIONS_MAX) this.#giveUp(follower, new Error('no answer to its chunks'));
+        if (transfer.questions > QUESTIONS_MAX)
+          this.#giveUp(follower, new Error('the follower did not acknowledge its chunks'));
         else this.#sendData(follower, transfer, NOTHING);
       }
     }

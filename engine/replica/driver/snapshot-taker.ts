@@ -123,7 +123,7 @@ export class SnapshotTaker {
     const logBytesBefore = raft.logBytes;
     let sliceStartedAt = clock.now();
     for (const block of dumpKeyspace(view, stateBlockBytes)) {
-      if (this.#closed) throw new Error('the node stops');
+      if (this.#closed) throw new Error('the node is stopping');
       this.#writtenBytes += block.length;
       const isOutrun = raft.logBytes - logBytesBefore >= OUTRUN_BYTES;
       if (isOutrun) writer.hurry();

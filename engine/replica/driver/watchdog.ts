@@ -30,7 +30,7 @@ const SLOW_MEMORY_MS = 10_000;
 const FULL_MEMORY_MS = 1000;
 
 const DIVERGED =
-  'its history is not that of the node that leads: files were lost, or put back from another time or cluster. It serves nothing. If the others go on without it, keep a copy of its folder, then empty it';
+  'the data of this node has diverged from that of the leader: files were lost, or restored from an older copy or another cluster. The node has stopped serving requests. If the other nodes have a quorum without it, back up its data directory, then empty the directory';
 
 export class Watchdog {
   readonly #options: WatchdogOptions;
@@ -66,7 +66,7 @@ export class Watchdog {
     alarms.set(
       'noQuorum',
       isLong,
-      () => 'no leader for a while: no majority is in reach, or it refuses its votes',
+      () => 'no leader has been elected: a majority is unreachable or is rejecting vote requests',
     );
   }
 
@@ -76,7 +76,7 @@ export class Watchdog {
     const changes = alarms.set('refetching', raft.isRefetching, () =>
       onMemoryRestored !== null
         ? memoryLostWords(members(raft.configuration).length === 1)
-        : 'entries are lost to corruption; no vote until a leader has sent them again',
+        : 'log entries were lost to corruption; this node does not vote until it has received them again from a leader',
     );
     if (!changes || raft.isRefetching) return;
     store.markRefetched();
@@ -97,7 +97,7 @@ export class Watchdog {
     const stillMsMax = config.electionTimeoutMs[1] + config.leaderPatienceMs * DISK_PATIENCE;
     const isHung = !noSpace && hungMs > stillMsMax;
     const full = 'this node cannot append entries until its disk has free space';
-    const silent = () => `the disk has given no sign of life for ${Math.round(hungMs)} ms`;
+    const silent = () => `the disk has not responded for ${Math.round(hungMs)} ms`;
     const hasChanged = alarms.set('diskHung', isHung, silent);
     if (hasChanged && !isHung) this.#slow = { tookMs: stillBeforeMs, agoMs: 0 };
     else if (!isHung) this.#slow.agoMs += passedMs;
@@ -117,6 +117,6 @@ export class Watchdog {
 
 function memoryLostWords(isAlone: boolean): string {
   if (!isAlone)
-    return 'its folder lost its memory: no vote before it has heard every other node and caught up';
-  return 'its folder lost its memory, and it knows of no other node that could tell: if there never was one, stop it, remove the file memory-lost from its folder, and start it with what is left';
+    return 'this node lost its data; it does not vote until it has heard from every other node and caught up';
+  return 'this node lost its data and knows no other member to recover from. If the cluster never had another member, stop the node, delete the file memory-lost from its data directory, and restart it with the remaining data';
 }

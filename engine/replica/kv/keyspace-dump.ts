@@ -178,11 +178,12 @@ export class KeyspaceRestorer {
   push(chunk: Uint8Array): void {
     let at = 0;
     while (at < chunk.length) {
-      if (this.#ended) throw new DecodeError('bytes behind the end of a keyspace', this.#offset);
+      if (this.#ended) throw new DecodeError('unexpected data after the end of the keyspace', this.#offset);
       at = this.#fill(chunk, at, PREFIX_BYTES);
       if (this.#filled < PREFIX_BYTES) return;
       const length = readU32(this.#pending, 0);
-      if (length > BLOCK_BYTES_MAX) throw new DecodeError(`a block of ${length} bytes`, this.#offset);
+      if (length > BLOCK_BYTES_MAX)
+        throw new DecodeError(`block of ${length} bytes is too large`, this.#offset);
       at = this.#fill(chunk, at, PREFIX_BYTES + length);
       if (this.#filled < PREFIX_BYTES + length) return;
       this.#read(this.#pending[4] as number, new ByteReader(this.#pending, PREFIX_BYTES, this.#filled));
@@ -194,7 +195,7 @@ export class KeyspaceRestorer {
   /** The state. Throws DecodeError when the stream is incomplete or its counts are wrong. */
   finish(): KeyspaceState {
     const header = this.#header;
-    if (header === null || !this.#ended) throw new DecodeError('a keyspace that is cut short', this.#offset);
+    if (header === null || !this.#ended) throw new DecodeError('truncated keyspace', this.#offset);
     const [records, sessions, clients] = [this.#records, this.#sessions, this.#clients];
     if (
       header.keys !== records.size ||
@@ -203,7 +204,7 @@ export class KeyspaceRestorer {
       header.sessions !== sessions.length ||
       header.clients !== clients.length
     ) {
-      throw new DecodeError('the counts of the keyspace do not add up', this.#offset);
+      throw new DecodeError('keyspace counts do not match its contents', this.#offset);
     }
     const { lastApplied, revision, time, checksum, origin } = header;
     return { records, revision, lastApplied, checksum, origin, time, sessions, clients };
@@ -225,14 +226,13 @@ export class KeyspaceRestorer {
   }
 
   #read(type: number, reader: ByteReader): void {
-    if ((type === Block.header) !== (this.#header === null))
-      reader.fail('a header that is missing or comes twice');
+    if ((type === Block.header) !== (this.#header === null)) reader.fail('missing or duplicate header');
     switch (type) {
       case Block.header:
         this.#readHeader(reader);
         return;
       case Block.keys:
-        if (this.#sessions.length > 0) reader.fail('keys behind sessions');
+        if (this.#sessions.length > 0) reader.fail('key block after a session block');
         while (reader.left > 0) this.#readKey(reader);
         return;
       case Block.sessions:
@@ -251,10 +251,10 @@ export class KeyspaceRestorer {
   }
 
   #readHeader(reader: ByteReader): void {
-    if (reader.byteString(MAGIC.length) !== MAGIC) reader.fail('no keyspace');
+    if (reader.byteString(MAGIC.length) !== MAGIC) reader.fail('invalid keyspace magic number');
     const version = reader.u8();
     if (version < VERSION_WITHOUT_TIME || version > VERSION) {
-      reader.fail(`unknown version ${version} of a keyspace`);
+      reader.fail(`unknown keyspace version ${version}`);
     }
     const hasTime = version > VERSION_WITHOUT_TIME;
     const header: DumpHeader = {
@@ -287,16 +287,17 @@ export class KeyspaceRestorer {
     const first = reader.u8();
     const hasEnd = first >= END_FLAG;
     const kind = first & ~END_FLAG;
-    if (kind !== ValueKind.bytes && kind !== ValueKind.json) reader.fail(`unknown kind of value ${kind}`);
+    if (kind !== ValueKind.bytes && kind !== ValueKind.json) reader.fail(`unknown value kind ${kind}`);
     if (hasEnd && this.#header?.version === VERSION_WITHOUT_TIME)
-      reader.fail('an end in a keyspace without time');
+      reader.fail('expiry time in a keyspace without a cluster time');
     const fields = this.#fields;
     fields.bytes = reader.bytes;
     fields.kind = kind;
     fields.revision = reader.u48();
-    if (fields.revision > (this.#header?.lastApplied ?? 0)) reader.fail('a record from after its keyspace');
+    if (fields.revision > (this.#header?.lastApplied ?? 0))
+      reader.fail('record revision exceeds the last applied index');
     fields.expiresAt = hasEnd ? reader.u48() : 0;
-    if (hasEnd && fields.expiresAt === 0) reader.fail('an end at 0');
+    if (hasEnd && fields.expiresAt === 0) reader.fail('expiry time is 0');
     fields.lengthsStart = reader.offset;
     const keyLength = reader.varint();
     fields.keyStart = reader.skip(keyLength);
@@ -304,7 +305,7 @@ export class KeyspaceRestorer {
     const valueLength = reader.varint();
     fields.valueStart = reader.skip(valueLength);
     fields.valueEnd = fields.valueStart + valueLength;
-    if (!this.#records.append(start, fields)) reader.fail('keys that do not rise');
+    if (!this.#records.append(start, fields)) reader.fail('keys are out of order');
   }
 
   #readClient(reader: ByteReader): void {
@@ -323,7 +324,7 @@ export class KeyspaceRestorer {
     const part = reader.u8();
     if (part === SessionPart.session) {
       const id = { index: reader.u48(), openedAt: reader.u48() };
-      if (id.index > lastApplied) reader.fail('a session from after its keyspace');
+      if (id.index > lastApplied) reader.fail('session index exceeds the last applied index');
       this.#sessions.push({ id, pendingFrom: reader.u48(), replies: [] });
       return;
     }
@@ -331,7 +332,7 @@ export class KeyspaceRestorer {
     if (part !== SessionPart.reply || session === undefined) reader.fail('a reply without a session');
     const sequence = reader.u48();
     const before = session.replies.at(-1)?.sequence ?? session.pendingFrom - 1;
-    if (sequence <= before) reader.fail('replies that do not rise');
+    if (sequence <= before) reader.fail('replies are out of order');
     session.replies.push({ sequence, result: readResult(reader) });
   }
 }

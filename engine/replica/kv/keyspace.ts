@@ -156,7 +156,7 @@ export class Keyspace {
       proposal = decodeProposal(data.subarray(start, end));
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      return failed({ index, term }, `the entry holds no command: ${error.message}`);
+      return failed({ index, term }, `the entry is not a valid command: ${error.message}`);
     }
     return this.#applyProposal({ index, term }, proposal);
   }

@@ -20,13 +20,13 @@ import type { KeyStore } from './records/key-store.ts';
 type Of<Type extends Operation['type']> = Extract<Operation, { type: Type }>;
 
 const MESSAGES: Record<Exclude<FailureReason, 'tooLong'>, string> = {
-  notInteger: 'the value is not a whole number of 64 bits',
-  incrementNotInteger: 'the increment is not a whole number of 64 bits',
-  overflow: 'the sum does not fit 64 bits',
+  notInteger: 'the value is not a 64-bit integer',
+  incrementNotInteger: 'the increment is not a 64-bit integer',
+  overflow: 'the result would overflow a 64-bit integer',
   notFloat: 'the value is not a decimal number',
   incrementNotFloat: 'the increment is not a decimal number',
-  notFinite: 'the sum is beyond what a double can hold',
-  noSuchKey: 'there is no such key',
+  notFinite: 'the result is outside the range of a double',
+  noSuchKey: 'the key does not exist',
 };
 
 function failed(reason: keyof typeof MESSAGES): FailedResult {

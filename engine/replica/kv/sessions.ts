@@ -223,18 +223,18 @@ function replyBytes(result: CommandResult): number {
 }
 
 function unknownSession({ index, term }: EntryPosition, id: SessionId): FailedResult & EntryPosition {
-  const message = `nothing was applied: there is no session ${sessionName(id)}, or no more. If this was a repetition, an earlier attempt may have been applied: read the key to find out, and go on in a new session (open_session)`;
+  const message = `session ${sessionName(id)} does not exist or was evicted, so this attempt was not applied. If it was a retry, an earlier attempt may have been applied: read the key to check, and continue in a new session (open_session)`;
   return { type: 'failed', index, term, code: 'SESSION_UNKNOWN', message, outcome: 'unknown' };
 }
 
 function answeredBefore({ index, term }: EntryPosition, sequence: number): FailedResult & EntryPosition {
-  const message = `nothing was applied now: seq ${sequence} is below what this session still waits for, and its reply is forgotten. Read the key to find out what became of it`;
+  const message = `seq ${sequence} is no longer pending in this session and its reply was discarded, so this attempt was not applied. Read the key to find out whether an earlier attempt was`;
   return { type: 'failed', index, term, code: 'INVALID_ARGUMENT', message, outcome: 'unknown' };
 }
 
 /** Keeps index and term of the write, and that it was applied. */
 function forgottenReply({ index, term }: EntryPosition): CommandResult {
-  const message = `this write was applied before, as entry ${index}, and nothing was done now; its reply was too large to be kept for long. Read the keys`;
+  const message = `this write was already applied as entry ${index} and was not applied again; its reply was too large to retain. Read the keys for their current values`;
   const reason = 'replyForgotten';
   return { type: 'failed', index, term, code: 'TOO_LARGE', message, outcome: 'applied', reason };
 }

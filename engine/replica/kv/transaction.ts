@@ -49,12 +49,12 @@ class Results {
     const { replyBytesMax, workBytesMax } = this.#store.limits;
     if (this.#bytesLeft < 0) {
       return tooLarge(
-        `the reply is over the limit of ${replyBytesMax} bytes (keys and values), and nothing was done: read less at a time`,
+        `the reply is over the limit of ${replyBytesMax} bytes (keys and values), so nothing was applied; read fewer keys per request`,
       );
     }
     if (this.#store.workBytes <= this.workBytesMax) return null;
     return tooLarge(
-      `all that the transaction reads and writes is over the limit of ${workBytesMax} bytes, and nothing was done: do it in several`,
+      `the data that the transaction reads and writes is over the limit of ${workBytesMax} bytes, so nothing was applied; split the transaction`,
     );
   }
 
@@ -115,7 +115,7 @@ export function executeTransaction(
         return false;
       }
       if (result.type !== 'failed' || onFailure === 'continue') continue;
-      const message = `operation ${at} (${operation.type}): ${result.message}; nothing of the transaction was done`;
+      const message = `operation ${at} (${operation.type}): ${result.message}; the transaction was not applied`;
       failed = { ...result, message, operation: at };
       return false;
     }

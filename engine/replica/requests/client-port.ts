@@ -153,7 +153,7 @@ export class ClientPort implements ConnectionHost {
     if (reason === 'memory') this.#memoryCutTotal++;
     this.#options.log.warn(
       { connection: id, remoteAddress, heldBytes, reason },
-      `client connection cut off: ${reason}`,
+      `closed client connection: ${reason}`,
     );
     connection.destroy();
   }

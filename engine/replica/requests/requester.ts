@@ -43,4 +43,4 @@ export type AnyReply = (result: CommandResult, client: Requester, context: unkno
 
 /** For `keyspaceFull`, in every protocol. */
 export const KEYSPACE_FULL =
-  'the keys and values fill the memory that this node gives them (setting keyspaceBytesMax, by default a sixteenth of all); delete some, or raise it';
+  'the keyspace has reached its memory limit (setting keyspaceBytesMax, by default 1/16 of system memory); delete keys or raise the limit';

@@ -393,7 +393,7 @@ describe('refusals', () => {
     const { cluster } = four();
     cluster.addLearner(4);
     const result = cluster.change({ type: 'addLearner', member: { ...member(5), peer: member(4).client } });
-    expect(result).toMatchObject({ why: 'addressTaken', reason: expect.stringContaining('belongs to n4') });
+    expect(result).toMatchObject({ why: 'addressTaken', reason: expect.stringContaining('used by n4') });
   });
 
   test('[M9] an id that left, learner or voter, never comes back: not under another leader, not after restarts', () => {

@@ -43,7 +43,7 @@ export class ClientAuth {
     if (this.#password === null) return authReply(id);
     if (!samePassword(given, this.#password)) {
       this.#authenticated.delete(connection);
-      return errorReply(id, 'UNAUTHENTICATED', 'this is not the password');
+      return errorReply(id, 'UNAUTHENTICATED', 'incorrect password');
     }
     this.#authenticated.add(connection);
     return authReply(id);

@@ -37,7 +37,7 @@ const IDLE_MS_MAX = 30_000;
 const IDLE_MS_WHEN_FULL = 3000;
 const PAGE_BYTES = 256 * 1024;
 const NOT_UNDER_WAY =
-  'this backup is not under way at this node: it took too long to ask for a page, or the node has restarted. Begin anew';
+  'the backup cursor is not valid on this node: it has expired or was already used, or the node has restarted; start a new backup';
 
 export class Backups {
   readonly #keyspace: Keyspace;
@@ -63,7 +63,7 @@ export class Backups {
       return errorReply(
         id,
         'UNAVAILABLE',
-        `this node is giving ${BACKUPS_MAX} backups already: try again later`,
+        `this node is already serving ${BACKUPS_MAX} backups; try again later`,
       );
     }
     const { records, revision, time } = this.#keyspace.view();

@@ -71,7 +71,7 @@ export class MemberRequests {
       return;
     }
     this.#moved = change.type === 'relocate' ? change.member.id : null;
-    this.#replyUnknown('another change has begun since');
+    this.#replyUnknown('a later membership change has started');
     this.#underWay = { to, index: result.index, term: result.term, arrivedAt };
     wake();
   }
@@ -81,7 +81,7 @@ export class MemberRequests {
     const { raft, isConnected } = this.#options;
     const moved = raft.status().progress.find(({ id }) => id === this.#moved);
     if (moved?.recentActive !== true || isConnected(moved.id)) return null;
-    const reason = `n${moved.id} has not been reached at its new address yet`;
+    const reason = `n${moved.id} has not been reached at its new address yet; try again`;
     return { accepted: false, why: 'notReady', reason, rule: 'M8' };
   }
 
@@ -97,7 +97,7 @@ export class MemberRequests {
       return {
         accepted: false,
         why: 'addressTaken',
-        reason: `n${id} needs two ports of its own`,
+        reason: `n${id} needs separate client and peer addresses that no other member uses`,
         rule: 'M8',
       };
     }
@@ -106,7 +106,7 @@ export class MemberRequests {
     if (peer === inUse || voters.length === 1 || !voters.includes(id)) return null;
     const refusal = raft.refusalWithout(id);
     if (refusal?.accepted !== false || refusal.why === 'notReady') return refusal;
-    const reason = `no majority is up without n${id}, which is at ${inUse}: start the nodes with ${peer} for it in --peers, then ask again`;
+    const reason = `the cluster has no quorum without n${id}, whose current address is ${inUse}; restart the nodes with ${peer} as its address in --peers, then try again`;
     return { accepted: false, why: 'wouldLoseMajority', reason, rule: 'M8' };
   }
 
@@ -171,7 +171,7 @@ export class MemberRequests {
     const underWay = this.#underWay;
     this.#underWay = null;
     if (underWay === null) return;
-    const message = `${reason}; it may have happened, or may happen yet: look at the members`;
+    const message = `${reason}; the outcome is unknown, so check the member list`;
     sendReply(underWay.to, errorReply(underWay.to.id, 'TIMEOUT', message));
   }
 }

@@ -73,7 +73,7 @@ type DataRequest = WriteRequest | JsonRead;
 type Place = ReplyTo & { connection: JsonConnection };
 
 const WATCHES_PER_CONNECTION_MAX = 256;
-const PATTERN_TOO_SLOW = 'the pattern takes too long for keys as long as these: use a shorter one';
+const PATTERN_TOO_SLOW = 'matching the pattern against long keys takes too long; use a shorter pattern';
 const NO_ID: Identified = { id: null };
 
 export class JsonRequests {

@@ -109,26 +109,26 @@ export function refusalsOf(requestTimeoutMs: number): Refusals {
   const after = `in time (setting requestTimeoutMs: ${requestTimeoutMs} ms)`;
   const definite = (message: string) => ({ code: 'UNAVAILABLE', message }) as const;
   const unknown = (message: string) =>
-    ({ code: 'TIMEOUT', message: `${message}; it may have happened` }) as const;
+    ({ code: 'TIMEOUT', message: `${message}; the write may have been applied` }) as const;
   return {
     notLeader: null,
     noSpace: {
       code: 'NO_SPACE',
-      message: 'the disk of this node is full; free space, or ask another node',
+      message: 'the disk of this node is full; free disk space or use another node',
     },
     keyspaceFull: {
       code: 'NO_SPACE',
       message: KEYSPACE_FULL,
     },
-    queueFull: definite('too many writes wait for the disks already; nothing was done'),
-    notBegun: definite(`the write could not begin ${after}; nothing was done`),
-    writeLost: unknown('leadership was lost, or a snapshot hid the outcome'),
+    queueFull: definite('the write queue is full; the write was not applied'),
+    notBegun: definite(`the write could not be proposed ${after}; it was not applied`),
+    writeLost: unknown('the leader changed or this node installed a snapshot while the write was pending'),
     writeLate: unknown(
-      `this node could not confirm the write ${after}: no majority has it on disk, or this node is held up`,
+      `this node could not confirm the write ${after}: a majority has not stored it, or this node is stalled`,
     ),
     readLost: null,
     readLate: definite(
-      `this node could not confirm the read ${after}: no majority answers, or this node is held up`,
+      `this node could not confirm the read ${after}: a majority is not responding, or this node is stalled`,
     ),
   };
 }

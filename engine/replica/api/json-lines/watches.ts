@@ -129,7 +129,12 @@ export class Watches {
     const { keyspace, watchesPerConnectionMax } = this.#options;
     const { history, revision } = keyspace;
     const { id, fromRevision } = request;
-    if (history === null) return errorReply(id, 'UNAVAILABLE', 'this node keeps no history of changes');
+    if (history === null)
+      return errorReply(
+        id,
+        'UNAVAILABLE',
+        'this node does not keep a change history, so it cannot serve watches',
+      );
     const connected = this.#connected.get(connection) ?? {
       connection,
       watchers: new Map(),
@@ -144,7 +149,7 @@ export class Watches {
     const watch = request.watch ?? unusedName(connected);
     if (connected.watchers.has(watch)) {
       const name = JSON.stringify(watch);
-      return errorReply(id, 'INVALID_ARGUMENT', `this connection has a watch ${name} already`);
+      return errorReply(id, 'INVALID_ARGUMENT', `watch ${name} already exists on this connection`);
     }
     // After a start the history may begin behind the last change: see beginHistory.
     const from = fromRevision ?? Math.max(revision + 1, history.lowestRevision);

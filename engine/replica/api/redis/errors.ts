@@ -5,7 +5,7 @@ import { KEYSPACE_FULL, type RequestFailure } from '../../requests/requester.ts'
 import { error } from './reply.ts';
 
 export const DISK_FULL =
-  '-MISCONF the disk of this node is full; nothing was done: free space, or ask another node\r\n';
+  '-MISCONF the disk of this node is full, so the write was not applied; free disk space or use another node\r\n';
 export const SYNTAX_ERROR = error('ERR syntax error');
 export const NOT_INTEGER = error('ERR value is not an integer or out of range');
 export const NOT_FLOAT = error('ERR value is not a valid float');
@@ -34,14 +34,15 @@ export type RespFailures = Readonly<Record<RequestFailure, ByteString>>;
 export function failureReplies(requestTimeoutMs: number): RespFailures {
   const after = `in time (setting requestTimeoutMs: ${requestTimeoutMs} ms)`;
   return {
-    notLeader: '-CLUSTERDOWN no leader is known; nothing was done\r\n',
+    notLeader: '-CLUSTERDOWN no leader is known; the command was not executed\r\n',
     noSpace: DISK_FULL,
     keyspaceFull: `-OOM ${KEYSPACE_FULL}\r\n`,
-    queueFull: '-TRYAGAIN too many writes wait for the disks already; nothing was done\r\n',
-    notBegun: `-TRYAGAIN the write could not begin ${after}; nothing was done\r\n`,
-    writeLost: '-TIMEOUT leadership was lost, or a snapshot hid the outcome; it may have happened\r\n',
-    writeLate: `-TIMEOUT this node could not confirm the write ${after}: no majority has it on disk, or this node is held up; it may have happened\r\n`,
+    queueFull: '-TRYAGAIN the write queue is full; the write was not applied\r\n',
+    notBegun: `-TRYAGAIN the write could not be proposed ${after}; it was not applied\r\n`,
+    writeLost:
+      '-TIMEOUT the leader changed or this node installed a snapshot while the write was pending; the write may have been applied\r\n',
+    writeLate: `-TIMEOUT this node could not confirm the write ${after}: a majority has not stored it, or this node is stalled; the write may have been applied\r\n`,
     readLost: '-TRYAGAIN leadership was lost before the read was confirmed\r\n',
-    readLate: `-TRYAGAIN this node could not confirm the read ${after}: no majority answers, or this node is held up\r\n`,
+    readLate: `-TRYAGAIN this node could not confirm the read ${after}: a majority is not responding, or this node is stalled\r\n`,
   };
 }

@@ -197,7 +197,7 @@ export class RespParser implements RespArgs {
       newline > this.#at && this.#buffer[newline - 1] === CARRIAGE_RETURN ? newline - 1 : newline;
     const line = splitInline(this.#buffer, this.#at, lineEnd);
     if (line === null) return this.#fail('unbalanced quotes in request');
-    if (looksLikeHttp(line)) return this.#fail('this looks like HTTP, and nothing of it is run');
+    if (looksLikeHttp(line)) return this.#fail('expected a command, got an HTTP request');
     this.#at = newline + 1;
     if (line.ends.length === 0) {
       this.#commandStart = this.#at;
@@ -284,7 +284,7 @@ export class RespParser implements RespArgs {
 
   #failSize(what: string): false {
     return this.#fail(
-      `${what} (a request may have ${this.#limits.requestBytesMax} bytes, setting lineBytesMax)`,
+      `${what} (the request size limit is ${this.#limits.requestBytesMax} bytes, setting lineBytesMax)`,
     );
   }
 

@@ -45,7 +45,7 @@ export class RespWaits {
   /** An error unless this node leads: only the leader knows what its followers have. */
   #notLeaderError(): ByteString | null {
     if (this.#raft.role === 'leader') return null;
-    return error('ERR WAIT cannot be used with replica instances: ask the node that leads');
+    return error('ERR WAIT cannot be used with replica instances; send it to the leader');
   }
 
   /** Returns the reply, or null when it comes later. */

@@ -207,7 +207,7 @@ export class ByteArena {
     const number = this.#freeNumbers.pop() ?? this.#pages.length;
     if (number >= PAGES_MAX) {
       throw new RangeError(
-        `the keyspace needs more than ${PAGES_MAX - 1} pages of memory, the most there are`,
+        `the keyspace needs more than ${PAGES_MAX - 1} memory pages, which is the maximum`,
       );
     }
     this.#bytes[number] = bytes;

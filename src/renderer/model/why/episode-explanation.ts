@@ -297,7 +297,10 @@ function stepsOf(episode: Episode, context: Context): readonly Step[] {
   }));
   const steps = [...ownSteps(episode), ...effects].sort((left, right) => left.at - right.at);
   // A slow disk raises its alarm with every sync, each time after a few milliseconds more or less.
-  return firstOfEach(steps, ({ nodeId, text }) => `${nodeId} ${text.replace(/of life for .*/, '')}`);
+  return firstOfEach(
+    steps,
+    ({ nodeId, text }) => `${nodeId} ${text.replace(/(of life|not responded) for .*/, '')}`,
+  );
 }
 
 function ownSteps({ kind, items }: Episode): readonly Step[] {

@@ -14,6 +14,6 @@ test('names are short enough to be hashed, and equal for equal keys only', () =>
 });
 
 test('many long names of members are refused, many long strings are not', () => {
-  expect(refusalToParse(`{${`"${LONG}" :0,`.repeat(101)}}`)).toContain('100 names');
+  expect(refusalToParse(`{${`"${LONG}" :0,`.repeat(101)}}`)).toContain('100 field names');
   expect(refusalToParse(`[${`"${LONG}",`.repeat(101)}]`)).toBeNull();
 });

@@ -88,7 +88,7 @@ describe('reply lines', () => {
     [pingReply('x'), '{"id":"x","status":"ok","value":"PONG"}\n'],
     [
       lineFaultReply(LINE_NOT_UTF8, 10),
-      '{"status":"error","code":"INVALID_JSON","message":"the line is not UTF-8"}\n',
+      '{"status":"error","code":"INVALID_JSON","message":"the line is not valid UTF-8"}\n',
     ],
   ])('%s', (line, expected) => {
     expect(line).toBe(expected);

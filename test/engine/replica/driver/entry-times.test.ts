@@ -223,7 +223,7 @@ describe('reading entries', () => {
     expect(long?.fields.value).toBe(`x${'ä'.repeat(99)}… (1001 bytes)`);
     expect(long?.words).toBe(`set "colour" = "x${'ä'.repeat(39)}…" (1001 bytes)`);
     const listed = bulk?.fields.items as unknown[];
-    expect(listed[0]).toEqual({ key: 'k0', value: '2 bytes that are not text' });
+    expect(listed[0]).toEqual({ key: 'k0', value: '2 bytes of binary data' });
     expect(listed.slice(20)).toEqual(['… 10 more']);
   });
 
@@ -244,15 +244,15 @@ describe('reading entries', () => {
     const plain = 'set "colour" = "black"';
     expect(entries.map(({ words }) => words)).toEqual([
       ...[plain, plain, plain, plain],
-      `entry 2 sent again, applied once: ${plain}`,
+      `retry of entry 2, not applied again: ${plain}`,
     ]);
   });
 
   test('a range that makes no sense is refused in words', () => {
     const { raft } = new SingleNode();
     const times = new EntryTimes(new FakeClock(), raft);
-    expect(() => readEntries(raft, times, { from: 1, count: 201 })).toThrow('at most 200 entries');
-    expect(() => readEntries(raft, times, { from: 0, count: 1 })).toThrow('counted from 1');
+    expect(() => readEntries(raft, times, { from: 1, count: 201 })).toThrow('from 1 to 200');
+    expect(() => readEntries(raft, times, { from: 0, count: 1 })).toThrow('positive integer');
     expect(readEntries(raft, times, { from: 5, count: 1 }).entries).toEqual([]);
   });
 });

@@ -107,7 +107,7 @@ describe('JSON lines', () => {
     await waitUntil('the end', () => one.ended);
     expect(one.replies).toMatchObject([{ id: 1 }, { status: 'error', code: 'TOO_LARGE' }]);
     expect(one.lines[1]).toContain('over the limit of 1000 bytes');
-    expect(one.lines[1]).toContain('the connection closes');
+    expect(one.lines[1]).toContain('closing the connection');
     expect(one.lines[1]).toContain('lineBytesMax');
     expect(server.waiting).toEqual([]);
     one.socket.end();

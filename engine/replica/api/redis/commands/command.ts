@@ -9,7 +9,7 @@ import { type Subcommand, withSubcommands } from './subcommands.ts';
 
 /** Thousands of times the same name would make a string longer than JavaScript allows. */
 const NAMES_MAX = 1000;
-const TOO_MANY_NAMES = resp.error(`ERR at most ${NAMES_MAX} commands at a time`);
+const TOO_MANY_NAMES = resp.error(`ERR too many command names; the limit is ${NAMES_MAX}`);
 
 const GROUP_CATEGORIES: Readonly<Record<string, string>> = {
   string: '@string',

@@ -79,7 +79,8 @@ function hello(argv: Argv, session: RespSession): ByteString {
 
 /** Null for a name that CLIENT LIST can show. */
 function nameRefusal(what: string, name: ByteString): ByteString | null {
-  if (name.length > NAME_BYTES_MAX) return resp.error(`ERR ${what} cannot be over ${NAME_BYTES_MAX} bytes.`);
+  if (name.length > NAME_BYTES_MAX)
+    return resp.error(`ERR ${what} cannot be longer than ${NAME_BYTES_MAX} bytes.`);
   if (PRINTABLE.test(name)) return null;
   return resp.error(`ERR ${what} cannot contain spaces, newlines or special characters.`);
 }

@@ -14,7 +14,7 @@ import { PATTERN_TOO_SLOW, scanCommand } from './scan.ts';
 
 type Argv = readonly ByteString[];
 
-const TOO_MANY_KEYS = resp.error('ERR too many keys for one reply: use SCAN, which gives them page by page');
+const TOO_MANY_KEYS = resp.error('ERR too many keys for one reply; use SCAN instead');
 /** A reply needs at most so many bytes around a key. */
 const BULK_BYTES = 16;
 /** So many keys never fit a reply, so this is no limit. */
@@ -22,9 +22,7 @@ const NO_LIMIT = 0xffff_ffff;
 /** Between two pages, KEYS looks at the clock: a leader that is silent for longer may lose its term. */
 const PAGE_KEYS = 10_000;
 const KEYS_MS_MAX = 300;
-const KEYS_TOO_SLOW = resp.error(
-  `ERR there are more keys than can be looked through in ${KEYS_MS_MAX} ms: use SCAN, which goes step by step`,
-);
+const KEYS_TOO_SLOW = resp.error(`ERR KEYS exceeded its time limit of ${KEYS_MS_MAX} ms; use SCAN instead`);
 
 function countReply(result: OperationResult): ByteString {
   if (result.type === 'count') return resp.integer(result.count);

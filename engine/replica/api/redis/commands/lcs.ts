@@ -109,7 +109,9 @@ export const lcsCommand: ReadCommand = {
     const left = result.values[0]?.value ?? '';
     const right = result.values[1]?.value ?? '';
     if ((left.length + 1) * (right.length + 1) > CELLS_MAX) {
-      return resp.error(`ERR the values are too long for LCS: their lengths' product is over ${CELLS_MAX}`);
+      return resp.error(
+        `ERR the values are too long for LCS: the product of their lengths exceeds ${CELLS_MAX}`,
+      );
     }
     const lengths = lengthsOf(left, right);
     const length = lengths[lengths.length - 1] as number;

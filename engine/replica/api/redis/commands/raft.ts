@@ -70,7 +70,7 @@ function act(
 
 const transfer: Subcommand = (argv, session) => {
   const target = argv[2] === undefined ? 0 : parseWhole(argv[2]);
-  if (target === null || argv.length > 3) return resp.error('ERR the id of a node is a whole number');
+  if (target === null || argv.length > 3) return resp.error('ERR the node ID must be an integer');
   const action = target === 0 ? ({ kind: 'stepDown' } as const) : ({ kind: 'stepDown', target } as const);
   return act(session, action, () => transferEnded(session.node));
 };
@@ -83,9 +83,10 @@ async function transferEnded({ raft, clock }: RespSession['node']): Promise<Byte
   const until = clock.now() + ELECTION_MS_MAX;
   while (raft.isTransferring || (raft.leaderId === 0 && clock.now() < until))
     await new Promise<void>((done) => void clock.after(POLL_MS, done));
-  if (raft.role === 'leader') return resp.error('ERR nobody took over in time, and this node leads');
+  if (raft.role === 'leader')
+    return resp.error('ERR leadership transfer timed out; this node is still the leader');
   return raft.leaderId === 0
-    ? resp.error('ERR this node has stepped down, and knows no leader yet')
+    ? resp.error('ERR this node stepped down, but no new leader is known yet')
     : resp.OK;
 }
 

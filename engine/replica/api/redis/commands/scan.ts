@@ -12,7 +12,7 @@ import * as resp from '../reply.ts';
 import type { ReadCommand, Refusal } from '../session.ts';
 
 export const PATTERN_TOO_SLOW = resp.error(
-  'ERR the pattern takes too long for keys as long as these: use a shorter one',
+  'ERR matching the pattern against long keys takes too long; use a shorter pattern',
 );
 const PLACES = 2 ** 32;
 const COUNT_DEFAULT = 10;

@@ -76,7 +76,7 @@ function time({ node }: RespSession): ByteString {
 function debug(argv: readonly ByteString[], session: RespSession): ByteString | null {
   if (!session.node.process.allowsDebug) {
     return resp.error(
-      'ERR DEBUG command not allowed. It is for tests, which start a node with QUORUMLAB_DEBUG=1',
+      'ERR DEBUG command not allowed. To enable it for testing, start the node with QUORUMLAB_DEBUG=1',
     );
   }
   if (session.isExecuting) return NOT_IN_MULTI;

@@ -27,7 +27,7 @@ import {
 const NOTHING: readonly ByteString[] = [];
 /** When the replies of one EXEC have taken so long, its further LCS, SCAN and KEYS are refused. */
 const REPLIES_MS_MAX = 500;
-const TAKES_TOO_LONG = error('ERR the transaction takes too long: do this in one of its own');
+const TAKES_TOO_LONG = error('ERR the transaction exceeded its time limit; run this command separately');
 const EXEC_ABORT = error('EXECABORT Transaction discarded because of previous errors.');
 
 /**

@@ -212,7 +212,7 @@ test('[R3] an entry of another leader where an own one was awaited answers nothi
   });
   expect(raft.role).toBe('follower');
   expect(replies[0]).toMatch(/^-TRYAGAIN /);
-  expect(replies[1]).toMatch(/^-TIMEOUT .*may have happened/);
+  expect(replies[1]).toMatch(/^-TIMEOUT .*may have been applied/);
 });
 
 test('a read behind the write of another client is not overtaken by the next one of its connection', () => {
@@ -242,7 +242,7 @@ test('[R7] a read whose round is over, behind a write that is lost with its lead
   expect(replies).toEqual([]);
   // The log of the new leader ends before the write, and may never be as long.
   hear({ type: 'Heartbeat', from: 3, term: 2, leaderCommit: 1, readRound: 0 });
-  expect(replies[0]).toMatch(/^-TIMEOUT .*may have happened/);
+  expect(replies[0]).toMatch(/^-TIMEOUT .*may have been applied/);
   expect(replies[1]).toMatch(/^-TRYAGAIN /);
 });
 

@@ -319,10 +319,10 @@ describe('three nodes', () => {
     expect(executed).toBe('*-1\r\n');
     // What would make strings longer than there can be, or take hours.
     expect(await follower.ask('COMMAND', 'INFO', ...Array(1001).fill('client'))).toMatch(
-      /^-ERR at most 1000/,
+      /^-ERR too many command names; the limit is 1000/,
     );
     expect(await follower.ask('COMMAND', 'DOCS', ...Array(1001).fill('client'))).toMatch(
-      /^-ERR at most 1000/,
+      /^-ERR too many command names; the limit is 1000/,
     );
     expect(await follower.ask('CLIENT', 'SETNAME', 'n'.repeat(1025))).toMatch(/^-ERR Client names cannot be/);
     expect(await follower.ask('HELLO', '2', 'SETNAME', 'n'.repeat(1025))).toMatch(/^-ERR Client names/);
@@ -339,7 +339,7 @@ describe('three nodes', () => {
     expect(scanned.length).toBeLessThan(40_000_000);
     // Which limit is met first depends on the machine.
     expect(scanned.slice(-100)).toMatch(
-      /-ERR the (reply is over the limit|transaction takes too long).*\r\n\$3\r\nyes/,
+      /-ERR the (reply is over the limit|transaction exceeded its time limit).*\r\n\$3\r\nyes/,
     );
     const closed = connectTo(cluster.leader());
     closed.sendBytes('*2\r\n$3\r\nGET\r\n$99999999\r\n');
@@ -445,7 +445,9 @@ describe('bounds', () => {
     await client.ask('SET', 'a', '1');
     const dead = followerOf(cluster);
     await dead.node.stop('the test needs a dead one');
-    expect(await client.ask('RAFT', 'TRANSFER', String(dead.id))).toMatch(/^-ERR nobody took over/);
+    expect(await client.ask('RAFT', 'TRANSFER', String(dead.id))).toMatch(
+      /^-ERR leadership transfer timed out/,
+    );
     old.node.setFaults({
       disk: [
         {
@@ -457,7 +459,7 @@ describe('bounds', () => {
       ],
       links: [],
     });
-    expect(await client.ask('RAFT', 'SNAPSHOT')).toMatch(/^-ERR no snapshot was taken/);
+    expect(await client.ask('RAFT', 'SNAPSHOT')).toMatch(/^-ERR could not take a snapshot/);
     expect(await client.ask('RAFT', 'TRANSFER')).toBe('+OK\r\n');
     expect(cluster.leader()).not.toBe(old);
     client.close();
@@ -471,7 +473,7 @@ describe('bounds', () => {
     expect(await client.ask('SET', 'a', '1')).toBe('+OK\r\n');
     const pending = client.ask('SET', 'a', '2');
     for (const one of cluster.nodes) if (one !== old) await one.node.stop('the test wants no majority');
-    expect(await pending).toMatch(/^(\+OK|-TIMEOUT .*may have happened)/);
+    expect(await pending).toMatch(/^(\+OK|-TIMEOUT .*may have been applied)/);
     await untilReply(client, ['GET', 'a'], /^-CLUSTERDOWN no leader is known/);
     expect(await client.ask('PING')).toBe('+PONG\r\n');
     client.close();
