@@ -606,8 +606,8 @@ describe('bounds', () => {
 
   test('options that make no sense throw', () => {
     expect(() => createClient({ addresses: [] })).toThrow('at least one node');
-    expect(() => createClient({ addresses: ['localhost'] })).toThrow('write host:port');
-    expect(() => createClient({ addresses: ['localhost:70000'] })).toThrow('write host:port');
+    expect(() => createClient({ addresses: ['localhost'] })).toThrow('use host:port');
+    expect(() => createClient({ addresses: ['localhost:70000'] })).toThrow('use host:port');
   });
 
   test('status of one address fails at once when that node is down', async () => {
