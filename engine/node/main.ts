@@ -48,7 +48,7 @@ async function main(): Promise<void> {
 }
 
 process.on('uncaughtException', (error) => {
-  say('warn', { stack: error.stack }, `stopped by a programmer's error: ${error.message}`);
+  say('warn', { stack: error.stack }, `internal error: ${error.message}`);
   process.exit(ExitCode.programmerError);
 });
 

@@ -6,7 +6,7 @@ import { lookup } from '../client/dns-lookup.ts';
 import type { NodeAction } from '../protocol/control/control.ts';
 import { ExitCode } from '../protocol/control/control.ts';
 import type { EntriesRead } from '../protocol/control/entry-view.ts';
-import type { NodeFaults } from '../protocol/control/faults.ts';
+import { diskOperationName, type NodeFaults } from '../protocol/control/faults.ts';
 import { addressParts, type NodeConfig, obsoleteSettingWarnings } from '../protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus } from '../protocol/control/node-status.ts';
 import type { Raft } from '../raft/raft.ts';
@@ -148,10 +148,10 @@ export class RunningNode {
       if (this.#isStopping || voters === null) return;
       void this.#closePorts();
       const names = voters.map((id) => `n${id}`).join(', ');
-      const way = 'empty its folder again, and name just these in --peers';
+      const way = 'Empty its data directory, and list exactly those members in --peers';
       this.#host.fatal(
         ExitCode.badConfiguration,
-        `the members are ${names}, not those that this node was started with: ${way}`,
+        `the cluster's members are ${names}, but this node was started with a different list. ${way}`,
       );
     });
   }
@@ -239,7 +239,10 @@ export class RunningNode {
     if (this.#isStopping) return;
     this.#replica.record({ type: 'diskFailed', operation, code, message, rule: 'W10' });
     this.#fail();
-    this.#host.fatal(ExitCode.diskFailed, `disk failed: ${code} on ${operation}: ${message}`);
+    this.#host.fatal(
+      ExitCode.diskFailed,
+      `disk failed: ${code} on ${diskOperationName(operation)}: ${message}`,
+    );
   }
 
   /** Its last words date its death, so they come before any peer notices. */

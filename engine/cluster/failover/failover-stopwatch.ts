@@ -223,7 +223,12 @@ export class FailoverStopwatch {
     if (from !== null && this.#isUnderNextLeader(ack, from)) {
       // The next leader answers before its election and the end of the old one are known.
       const nodeId = ack.nodeId ?? from.nodeId;
-      const how = { cause: `n${nodeId} took over`, isExplained: false, certain: true, pause: 'no' } as const;
+      const how = {
+        cause: `n${nodeId} took over`,
+        isExplained: false,
+        certain: true,
+        pause: 'no',
+      } as const;
       // It is not known when the outage began, but this write has been waiting since it was sent.
       const outage = this.#newOutage(from, how, ack.startedAt);
       this.#leader = { nodeId, term: ack.term ?? from.term, isGuessed: true };
@@ -419,7 +424,8 @@ export class FailoverStopwatch {
 
 /** Why a node does not lead any more, from its own event. Null for other events. */
 function endIn(nodeId: NodeId, event: NodeEvent['event']): string | null {
-  if (event.type === 'transferEnded' && event.completed) return `n${nodeId} handed over to n${event.target}`;
+  if (event.type === 'transferEnded' && event.completed)
+    return `n${nodeId} transferred leadership to n${event.target}`;
   if (event.type !== 'roleChanged' || event.from !== 'leader') return null;
   return `n${nodeId} stepped down: ${event.reason}`;
 }

@@ -42,7 +42,7 @@ export async function measureWriteGap(
     const { written } = await client.set(key, 'written by Quorumlab to measure a gap', {
       ...{ onlyIf: 'absent', ttlMs: KEY_MS },
     });
-    if (!written) throw new Error(`There is a key "${key}" already. Name one that nobody uses`);
+    if (!written) throw new Error(`The key "${key}" already exists. Specify an unused key`);
     const beganAt = Date.now();
     const firstMs = beganAt - askedAt;
     const writes = writeOn(connect, key, firstMs);
@@ -54,12 +54,15 @@ export async function measureWriteGap(
     };
     try {
       await pause(BEFORE_MS);
-      await answerAfter(beganAt, 'No write is answered, so leadership stays where it is');
+      await answerAfter(beganAt, 'No write was acknowledged, so leadership was not transferred');
       const movedAt = Date.now();
       await move();
       // Answers from before the move are still on their way.
       await pause(AFTER_MS + firstMs);
-      await answerAfter(Date.now(), 'Leadership was asked to move, and no write is answered');
+      await answerAfter(
+        Date.now(),
+        'A leadership transfer was requested, and no write has been acknowledged since',
+      );
       return longestGap(writes.answered, movedAt);
     } finally {
       await writes.stop();

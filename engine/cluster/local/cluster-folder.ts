@@ -168,7 +168,7 @@ export async function openClusterFolder({
     const found = readClusterFile(root);
     const engine = found === null ? (wanted ?? 'quorumlab') : (found.engine ?? 'quorumlab');
     if (wanted !== undefined && wanted !== engine) {
-      throw new Error(`${root} belongs to a cluster of ${engine}, not of ${wanted}: ${wayOut}.`);
+      throw new Error(`${root} contains ${engine} data, not ${wanted} data. Use ${wayOut}.`);
     }
     let facts: ClusterFacts;
     if (found === null) facts = rebuiltCluster(root, engine, count);
@@ -181,7 +181,7 @@ export async function openClusterFolder({
       const told = new Set(nodes.flatMap(({ nodeId }) => readNodeOwner(nodeDir(nodeId))?.clusterId ?? []));
       if (told.size === 1 && !told.has(found.clusterId))
         throw new Error(
-          `${join(root, CLUSTER_FILE)} names another cluster than the nodes' folders do. ${WITHOUT_CLUSTER_FILE}`,
+          `${join(root, CLUSTER_FILE)} and the nodes' data directories belong to different clusters. ${WITHOUT_CLUSTER_FILE}`,
         );
     }
     // All folders are empty, so no node could tell the others anything: they begin as a new cluster.
@@ -269,14 +269,14 @@ function isEmptyFolder(path: string): boolean {
 
 async function takeFolder(root: string, wayOut: string): Promise<FolderLock> {
   await makeFolder(root).catch((error: Error) => {
-    throw new Error(`The folder ${root} cannot be made (${error.message}). Choose another: ${wayOut}.`);
+    throw new Error(`Cannot create the directory ${root} (${error.message}). Choose another: ${wayOut}.`);
   });
   return lockFolder(root).catch((error: unknown) => {
     if (!(error instanceof FileSystemError)) throw error;
     if (error.code === 'ELOCKED') throw new FolderInUse(`${root} is ${error.detail}: ${wayOut}.`);
     if (error.code === 'ENOSPC')
-      throw new Error(`The disk of ${root} is full: make room there, and start again.`);
-    throw new Error(`The folder ${root} cannot be used (${error.code}). Choose another: ${wayOut}.`);
+      throw new Error(`The disk that holds ${root} is full. Free some space and try again.`);
+    throw new Error(`Cannot use the directory ${root} (${error.code}). Choose another: ${wayOut}.`);
   });
 }
 
@@ -308,7 +308,7 @@ function setAside(root: string, folder: string): string | null {
 }
 
 const WITHOUT_CLUSTER_FILE =
-  'Put back a copy of it. Or move it away and start again: the folders of the nodes have the data.';
+  "Restore the file from a backup, or move it aside and start again. The data is in the nodes' directories.";
 
 type ClusterFile = z.infer<typeof clusterFile>;
 
@@ -324,7 +324,7 @@ function readClusterFile(root: string): ClusterFile | null {
   )
     return copy;
   if (file === null) return null;
-  throw new Error(`${join(root, CLUSTER_FILE)} cannot be read or understood. ${WITHOUT_CLUSTER_FILE}`);
+  throw new Error(`${join(root, CLUSTER_FILE)} is unreadable or corrupt. ${WITHOUT_CLUSTER_FILE}`);
 }
 
 function readOne(path: string): ClusterFile | 'damaged' | null {
@@ -353,7 +353,7 @@ function rebuiltCluster(root: string, engine: ClusterEngine, count: number): Clu
   const nodes = founders(owners.find((owner) => owner.founders.length > 0)?.founders.length ?? count);
   if (owners.some(({ nodeId }) => nodeId > nodes.length)) {
     throw new Error(
-      `${join(root, CLUSTER_FILE)} is gone, and nodes were added to this cluster: put back a copy of it, or start each of its nodes with quorumlab serve --data-dir.`,
+      `${join(root, CLUSTER_FILE)} is missing and cannot be rebuilt, because nodes were added to this cluster. Restore it from a backup, or start each node with quorumlab serve --data-dir.`,
     );
   }
   // If one has run, so may have all: an empty folder has lost its votes, and is not that of a new node.

@@ -6,24 +6,24 @@ type KnownCode = (typeof ExitCode)[keyof typeof ExitCode];
 
 const CODE_WORDS: Record<KnownCode, string> = {
   0: 'stopped',
-  2: 'its configuration, port or folder is unusable',
-  70: 'an assertion did not hold (a bug: please report it)',
-  74: 'its disk failed: a write or sync returned an error, and nothing after it was acknowledged',
-  75: 'power cut: what was not synced is lost',
+  2: 'its configuration, port or data directory is unusable',
+  70: 'an assertion failed (please report this bug)',
+  74: 'its disk failed: a write or fsync returned an error, and no later write was acknowledged',
+  75: 'power cut: data that was not fsynced is lost',
 };
 
 const SIGNAL_WORDS: Record<string, string> = {
   SIGKILL: 'killed by SIGKILL',
-  SIGTERM: 'ended by SIGTERM',
+  SIGTERM: 'terminated by SIGTERM',
   SIGSEGV: 'crashed (SIGSEGV)',
-  SIGABRT: 'aborted (SIGABRT), often for lack of memory',
+  SIGABRT: 'aborted (SIGABRT), possibly out of memory',
 };
 
 /** One line, without a full stop. */
 export function exitReason({ code, signal, errorTail }: ProcessEnd): string {
-  if (signal !== null) return SIGNAL_WORDS[signal] ?? `ended by ${signal}`;
+  if (signal !== null) return SIGNAL_WORDS[signal] ?? `terminated by ${signal}`;
   const lastLine = lastErrorLine(errorTail);
-  if (code === null) return `could not be started: ${lastLine || 'no reason given'}`;
+  if (code === null) return `failed to start: ${lastLine || 'unknown error'}`;
   const words = isKnownCode(code) ? CODE_WORDS[code] : `exited with code ${code}`;
   return code === 0 || code === 75 || lastLine === '' ? words : `${words}: ${lastLine}`;
 }

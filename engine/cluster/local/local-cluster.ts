@@ -173,7 +173,7 @@ export class LocalCluster {
     await sleep(Math.random() * RETRY_MS_MAX);
     const ports = await this.#options.choosePorts();
     if (this.#isStopping || this.#nodes.some(({ alive }) => alive))
-      throw new Error('stopped while it started');
+      throw new Error('the cluster was stopped during startup');
     this.#nodes = [];
     for (const each of ports) this.add(each);
   }
@@ -186,8 +186,8 @@ export class LocalCluster {
     const end = performance.now() + deadlineMs;
     while (!holds()) {
       const leftMs = end - performance.now();
-      if (this.#isStopping) throw new Error(`stopped while it waited for ${what}`);
-      if (leftMs <= 0) throw new Error(`not within ${deadlineMs} ms: ${what}`);
+      if (this.#isStopping) throw new Error(`the cluster was stopped while waiting for ${what}`);
+      if (leftMs <= 0) throw new Error(`timed out after ${deadlineMs} ms waiting for ${what}`);
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, leftMs);
         this.#waiting.push(() => {
@@ -210,7 +210,7 @@ export class LocalCluster {
    */
   async untilWhole(deadlineMs: number, alsoHolds = () => true): Promise<void> {
     const isWhole = () => whatIsMissing(this) === null && alsoHolds();
-    await this.until('a whole cluster', isWhole, deadlineMs).catch((error: Error) => {
+    await this.until('a healthy cluster', isWhole, deadlineMs).catch((error: Error) => {
       throw new Error([error.message, whatIsMissing(this)].filter(Boolean).join(': '));
     });
   }
@@ -252,25 +252,25 @@ export class LocalCluster {
       this.#unwritten = '';
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
-      if (message !== this.#unwritten)
-        this.#listener.onRemark(`cluster.json cannot be written: ${message}`, null);
+      if (message !== this.#unwritten) this.#listener.onRemark(`Cannot write cluster.json: ${message}`, null);
       this.#unwritten = message;
     }
   }
 }
 
 function whatIsMissing({ leader, nodes }: LocalCluster): string | null {
-  if (leader === null) return 'nobody leads';
+  if (leader === null) return 'there is no leader';
   const { commitIndex, currentTerm } = leader.raft;
   for (const { name, view, status } of nodes) {
-    if (view.state !== 'running' || status === null) return `${name} is not up`;
+    if (view.state !== 'running' || status === null) return `${name} is not running`;
     const { raft, faults, alarms } = status;
-    if (faults.disk.length + faults.links.length > 0) return `${name} has faults in force`;
-    if (alarms.length > 0) return `${name} raises ${alarms.join(', ')}`;
-    if (raft.refetching !== null) return `${name} misses entries`;
+    if (faults.disk.length + faults.links.length > 0) return `${name} has active faults`;
+    if (alarms.length > 0) return `${name} has active alarms: ${alarms.join(', ')}`;
+    if (raft.refetching !== null) return `${name} is missing log entries`;
     if (raft.leaderId !== leader.nodeId || raft.currentTerm !== currentTerm)
-      return `${name} does not follow n${leader.nodeId}`;
-    if (raft.lastApplied < commitIndex) return `${name} has applied ${raft.lastApplied} of ${commitIndex}`;
+      return `${name} is not following n${leader.nodeId}`;
+    if (raft.lastApplied < commitIndex)
+      return `${name} has applied ${raft.lastApplied} of ${commitIndex} entries`;
   }
   return null;
 }

@@ -130,7 +130,7 @@ export class ManagedNode {
 
   /** Starts the process. Resolves when it accepts requests. Rejects with the reason when it ends before. */
   async start(settings: NodeSettings): Promise<void> {
-    if (this.alive) throw new Error(`${this.name} is ${this.#view.state} already.`);
+    if (this.alive) throw new Error(`${this.name} is already ${this.#view.state}.`);
     const { launcher, logPath, engine } = this.#options;
     const restarts = this.#starts++;
     this.#stopping = false;
@@ -155,8 +155,8 @@ export class ManagedNode {
     current = process;
     this.#process = process;
     this.#change('starting', { restarts, pid: 0 });
-    await this.#until((view) => view.state !== 'starting', READY_MS_MAX, 'did not say that it serves');
-    if (!this.alive) throw new Error(`${this.name} ended at once: ${this.#view.exit?.reason}.`);
+    await this.#until((view) => view.state !== 'starting', READY_MS_MAX, 'did not become ready');
+    if (!this.alive) throw new Error(`${this.name} exited during startup: ${this.#view.exit?.reason}.`);
   }
 
   /** Sends SIGKILL. `purpose`: where that is no fault, such as `to change the pace`; it is told in place of the signal. */
@@ -170,13 +170,13 @@ export class ManagedNode {
   /** Sends SIGSTOP. Throws on Windows, which does not have it. */
   pause(): void {
     this.#mustBeAlive();
-    if (this.#view.state === 'paused') throw new Error(`${this.name} is paused already.`);
+    if (this.#view.state === 'paused') throw new Error(`${this.name} is already paused.`);
     if (this.#view.state === 'starting') throw new Error(`${this.name} is still starting.`);
     // Frozen while it exits, it may be taken for gone and never be woken.
-    if (this.#struckAt !== null) throw new Error(`${this.name} is ending.`);
+    if (this.#struckAt !== null) throw new Error(`${this.name} is exiting.`);
     if (process.platform === 'win32') {
       throw new Error(
-        'Windows cannot freeze a process. Cut its links instead: they have the same effect on others.',
+        "Pausing a process is not supported on Windows. Cut the node's links instead, which has the same effect on its peers.",
       );
     }
     this.#pauseGuard = guardProcess(this.#view.pid, 'CONT');
@@ -201,7 +201,7 @@ export class ManagedNode {
     this.#request({ type: 'stop' }).catch(() => undefined);
     await this.gone(STOP_MS_MAX).catch(() => {
       this.#options.listener.onRemark(
-        `${this.name} did not stop within ${STOP_MS_MAX / 1000} s: SIGKILL`,
+        `${this.name} did not stop within ${STOP_MS_MAX / 1000} s; sending SIGKILL`,
         this.nodeId,
       );
       if (this.alive) this.kill();
@@ -211,7 +211,7 @@ export class ManagedNode {
 
   /** Resolves when the process has ended. Rejects after `timeoutMs`. */
   gone(timeoutMs = GONE_MS_MAX): Promise<void> {
-    return this.#until(() => !this.alive, timeoutMs, 'did not end');
+    return this.#until(() => !this.alive, timeoutMs, 'did not exit');
   }
 
   async act(action: NodeAction): Promise<void> {
@@ -249,7 +249,8 @@ export class ManagedNode {
   async readEntries(from: number, count: number): Promise<EntriesRead> {
     this.#mustAnswer();
     const answer = await this.#request({ type: 'readEntries', from, count });
-    if (answer.type !== 'entries') throw new Error(`${this.name} answered with ${answer.type}.`);
+    if (answer.type !== 'entries')
+      throw new Error(`${this.name} sent an unexpected reply of type ${answer.type}.`);
     const { entries, firstIndex, lastIndex } = answer;
     return { entries, firstIndex, lastIndex };
   }
@@ -277,12 +278,13 @@ export class ManagedNode {
   }
 
   #mustBeAlive(): void {
-    if (!this.alive) throw new Error(`${this.name} is not running: restart ${this.name} starts it.`);
+    if (!this.alive) throw new Error(`${this.name} is not running. Start it with "restart ${this.name}".`);
   }
 
   #mustAnswer(): void {
     this.#mustBeAlive();
-    if (this.#view.state === 'paused') throw new Error(`${this.name} is paused: resume ${this.name} first.`);
+    if (this.#view.state === 'paused')
+      throw new Error(`${this.name} is paused. Run "resume ${this.name}" first.`);
     if (this.#view.state === 'starting') throw new Error(`${this.name} is still starting.`);
   }
 
@@ -349,11 +351,14 @@ export class ManagedNode {
     const exit = { code: end.code, signal, reason, at };
     this.#change(asked ? 'stopped' : 'crashed', { pid: 0, exit, at });
     for (const request of [...this.#requests.values()]) {
-      request.reject(new Error(`${this.name} ended before it answered: ${reason}.`));
+      request.reject(new Error(`${this.name} exited before it replied: ${reason}.`));
     }
     // With a purpose all nodes end, and perhaps their cluster.
     if (hadFaults && purpose === undefined)
-      this.#options.listener.onRemark(`The faults of ${this.name} ended with its process`, this.nodeId);
+      this.#options.listener.onRemark(
+        `The faults on ${this.name} were cleared when its process exited`,
+        this.nodeId,
+      );
   }
 
   /** As by `fg`, which sends SIGCONT to a whole process group. What it said just before its pause may still be on its way. */
@@ -375,7 +380,7 @@ export class ManagedNode {
     const what = request.type === 'act' ? request.action.kind : request.type;
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
-        reject(new Error(`${this.name} did not answer to ${what} within ${timeoutMs / 1000} s.`));
+        reject(new Error(`${this.name} did not reply to ${what} within ${timeoutMs / 1000} s.`));
       }, timeoutMs);
       const settle = () => {
         clearTimeout(timer);

@@ -12,5 +12,5 @@ export function findNodeEntry(): string {
     const entry = join(place, 'engine-node.js');
     if (existsSync(entry)) return entry;
   }
-  throw new Error('the node program engine-node.js is not built: run `npm run build` first');
+  throw new Error('the node executable engine-node.js was not found. Run `npm run build` first');
 }

@@ -61,7 +61,7 @@ export async function chooseNodePorts(
     taken.push(port);
     if (wanted !== null && port !== wanted) {
       replaced.push(wanted);
-      notes.push(`Port ${wanted} is taken: ${purpose} on ${port}`);
+      notes.push(`Port ${wanted} is in use, so ${purpose} on ${port}`);
     }
     return port;
   };
@@ -69,7 +69,7 @@ export async function chooseNodePorts(
     const had = remembered.find((node) => node.nodeId === nodeId);
     const usual = firstPort + nodeId - 1;
     const client = await choose(had?.client, usual, `n${nodeId} serves clients`);
-    const peer = await choose(had?.peer, usual + PEER_OFFSET, `n${nodeId} talks to its peers`);
+    const peer = await choose(had?.peer, usual + PEER_OFFSET, `n${nodeId} listens for peers`);
     ports.push({ nodeId, client, peer });
   }
   return { ports, notes, taken: replaced };
@@ -92,7 +92,9 @@ async function apartFromOthers(
   return {
     ports,
     taken,
-    notes: [`Port ${theirs} is taken, as if by another cluster: the nodes serve clients on ${clients}`],
+    notes: [
+      `Port ${theirs} is in use, possibly by another cluster, so the nodes serve clients on ${clients}`,
+    ],
   };
 }
 

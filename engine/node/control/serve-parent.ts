@@ -40,7 +40,7 @@ export function readConfig(): unknown {
   const flag = process.argv.indexOf('--config');
   const text = flag === -1 ? process.env.QUORUMLAB_NODE_CONFIG : process.argv[flag + 1];
   if (text === undefined)
-    throw new Error('no configuration: pass --config JSON or set QUORUMLAB_NODE_CONFIG');
+    throw new Error('the configuration is missing. Pass --config JSON or set QUORUMLAB_NODE_CONFIG');
   return JSON.parse(text);
 }
 
@@ -84,7 +84,7 @@ function serveParent(node: ServedNode, channel: ControlChannel, end: () => void)
     if (message.type === 'setFaults') node.setFaults(message.faults);
     else if (message.type === 'act') await node.act(message.action);
     else if (message.type === 'setStatusInterval') statusTimer.set(message.intervalMs);
-    else await node.stop('asked by its parent');
+    else await node.stop('requested by the parent process');
     return { type: 'done', requestId };
   };
   channel.onMessage((message) => {

@@ -9,7 +9,7 @@ export function checkedText(content: object, indent = 0): string {
 /** Throws when the text is damaged. Older files have no checksum, and are believed. */
 export function parseChecked(text: string): Record<string, unknown> {
   const { checksum, ...content } = JSON.parse(text);
-  if (checksum !== undefined && checksum !== checksumOf(content)) throw new Error('its checksum is wrong');
+  if (checksum !== undefined && checksum !== checksumOf(content)) throw new Error('checksum mismatch');
   return content;
 }
 

@@ -23,7 +23,7 @@ export function refuseForeignSnapshot(folder: string, name: string, origin = ORI
   const own = readNodeOwner(folder)?.origin;
   if (origin === ORIGIN_UNKNOWN || own === undefined || own === origin) return;
   throw new Error(
-    `${join(folder, name)} is a snapshot of another cluster: take it out of this folder. A copy of a folder takes the place of that folder, and keys go from one cluster to another by quorumlab backup and restore`,
+    `${join(folder, name)} is a snapshot of another cluster. Remove it from this data directory. To restore a copy, replace the entire directory. To move keys between clusters, use quorumlab backup and quorumlab restore`,
   );
 }
 
@@ -64,9 +64,9 @@ export class ClusterOrigin implements Origin {
   objection(peer: NodeId, theirs: number): string | null {
     const { nodeId } = this.#options;
     if (theirs === ORIGIN_TO_COME && this.#met.has(peer))
-      return `node ${peer} begins a new cluster, and node ${nodeId} knows it as a member of its own. If node ${peer} has lost its files, empty its folder again and start it with --was-member. Only if all the former data is to go, start node ${nodeId} anew too`;
+      return `node ${peer} is bootstrapping a new cluster, but it is already a member of the cluster of node ${nodeId}. If node ${peer} lost its data, empty its data directory and restart it with --was-member. Reset node ${nodeId} as well only if you want to discard all existing data`;
     if (theirs <= ORIGIN_TO_COME || this.value === ORIGIN_UNKNOWN || theirs === this.value) return null;
-    return `the folders of node ${peer} and node ${nodeId} are of two clusters with the same name: start the one that is left from an earlier cluster with its right folder, or with an empty one`;
+    return `the data directories of node ${peer} and node ${nodeId} belong to different clusters with the same name. Restart the node that has the earlier cluster's data with the correct directory or an empty one`;
   }
 
   heard(peer: NodeId, theirs: number): void {
@@ -88,7 +88,7 @@ export class ClusterOrigin implements Origin {
       const owner = readNodeOwner(dataDir);
       if (owner !== null) writeNodeOwner(dataDir, { ...owner, origin, met: [...this.#met] });
     } catch (error) {
-      log.warn({ error: String(error) }, 'the origin of the cluster is not noted beside the log');
+      log.warn({ error: String(error) }, 'failed to save the cluster UID in the data directory');
     }
   }
 }

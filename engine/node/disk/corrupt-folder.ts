@@ -17,7 +17,7 @@ const requestSchema = z.strictObject({
 /** `json` has `folder`, `seed`, and perhaps the `index` of an entry; otherwise any is taken. Rejects when there is none. */
 export async function corruptFolder(json: string): Promise<CorruptedRecord> {
   const { folder, seed, index } = requestSchema.parse(JSON.parse(json));
-  if (!existsSync(folder)) throw new Error('it has no log until it is started again');
+  if (!existsSync(folder)) throw new Error('the node has no log until it is restarted');
   const fs = createNodeFileSystem();
   const random = seededRandom(seed);
   const chosen = index ?? (await chooseEntry(fs, folder, random));
@@ -39,7 +39,7 @@ async function rangeOf(fs: FileSystem, folder: string): Promise<string> {
     first ||= record.index;
     last = record.index;
   }
-  return last === 0 ? 'it is empty' : `it has ${first} to ${last}`;
+  return last === 0 ? 'it is empty' : `it contains entries ${first} to ${last}`;
 }
 
 /**

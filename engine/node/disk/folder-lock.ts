@@ -57,7 +57,7 @@ export async function lockFolder(folder: string): Promise<FolderLock> {
   const returnName = await takeNameOf(realFolder);
   if (returnName === null) {
     await giveUp();
-    throw locked(folder, 'in use by a running process whose lock file was deleted; stop it first');
+    throw locked(folder, 'in use by a running process whose lock file was deleted; stop that process first');
   }
   heldHere.add(realFolder);
   return {
@@ -77,7 +77,10 @@ async function take(folder: string, realFolder: string, self: Holder): Promise<v
     const holder = holderIn(text);
     if (holder !== null && (await isAlive(realFolder, holder))) throw inUse(folder, holder);
     if (!mayBeLock(text ?? '')) {
-      throw locked(folder, `${path} is a file of another program; choose another folder, or move it away`);
+      throw locked(
+        folder,
+        `${path} belongs to another application; move that file, or choose another directory`,
+      );
     }
     // The lock belongs to a dead process, or is gone by now. Only the process that creates the claim file may remove it.
     const claim = joinPath(realFolder, CLAIM_NAME);
@@ -93,7 +96,7 @@ async function take(folder: string, realFolder: string, self: Holder): Promise<v
   }
   throw locked(
     folder,
-    `several processes are trying to take this folder; try again, or remove ${path} if none runs`,
+    `several processes are trying to lock this directory; try again, or remove ${path} if none is running`,
   );
 }
 
@@ -113,14 +116,15 @@ function inUse(folder: string, holder: Holder): FileSystemError {
   if (!isRunning(holder)) {
     return locked(
       folder,
-      'in use by a process of another container; stop it first, or choose another folder',
+      'in use by a process in another container; stop it first, or choose another directory',
     );
   }
   // Without its start time the process may be another program, which was given the pid of a dead holder.
-  const doubt = startedAt === '' ? `; if it is another program, remove ${joinPath(folder, LOCK_NAME)}` : '';
+  const doubt =
+    startedAt === '' ? `; if that process is not Quorumlab, remove ${joinPath(folder, LOCK_NAME)}` : '';
   return locked(
     folder,
-    `in use by the running process ${pid}; stop it first, or choose another folder${doubt}`,
+    `in use by the running process ${pid}; stop it first, or choose another directory${doubt}`,
   );
 }
 

@@ -26,14 +26,14 @@ export function firstVoters(
   if (grownTo !== undefined) {
     if (grownTo.every((id) => peers.some((peer) => peer.id === id))) return grownTo;
     throw new Error(
-      `The log in ${dataDir} has lost the entries that say who the members are: name ${names(grownTo)} in --peers`,
+      `The log in ${dataDir} has lost its membership entries. List ${names(grownTo)} in --peers`,
     );
   }
   if (founders.length > 0) return config.join ? founders : null;
   if (config.join) return null;
   if (!hasEntries) return [];
   throw new Error(
-    `${dataDir} began with --join, and has not been taken in yet: add --join again. If this node was a member before its files were lost, empty the folder and use --was-member instead`,
+    `${dataDir} was created with --join, and the node has not been added to the cluster yet. Start it with --join again. If this node is a member that lost its data, empty the directory and use --was-member instead`,
   );
 }
 
@@ -44,7 +44,7 @@ export function noteGrowth({ dataDir }: NodeConfig, voters: readonly NodeId[], l
     if (owner?.founders.length !== 1 || String(owner.grownTo ?? owner.founders) === String(voters)) return;
     writeNodeOwner(dataDir, { ...owner, grownTo: voters });
   } catch (error) {
-    log.warn({ error: String(error) }, 'the new members are not noted beside the log');
+    log.warn({ error: String(error) }, 'failed to save the new membership in the data directory');
   }
 }
 
@@ -67,7 +67,7 @@ export function claimFolder(config: NodeConfig, configuration: Configuration | n
   }
   if (owner.clusterId !== clusterId || owner.nodeId !== nodeId) {
     throw new Error(
-      `${dataDir} holds n${owner.nodeId} of the cluster ${owner.clusterId}, not n${nodeId} of ${clusterId}: choose another folder`,
+      `${dataDir} belongs to n${owner.nodeId} of cluster ${owner.clusterId}, not to n${nodeId} of cluster ${clusterId}. Choose another data directory`,
     );
   }
   const { founders } = owner;
@@ -84,7 +84,7 @@ export function claimFolder(config: NodeConfig, configuration: Configuration | n
     configuration === null ? founders.filter((id) => !peers.some((peer) => peer.id === id)) : [];
   if (strangers.length === 0 && missing.length === 0) return;
   throw new Error(
-    `${dataDir} belongs to a cluster that began with ${names(founders)}: name these in --peers, and let others in by \`quorumlab member add\`. If the members have changed while this node was down, name the present ones and add --join. For a new cluster, choose another folder`,
+    `${dataDir} belongs to a cluster whose initial members are ${names(founders)}. List those in --peers, and add other nodes with "quorumlab member add". If the membership changed while this node was down, list the current members and add --join. For a new cluster, choose another data directory`,
   );
 }
 
@@ -104,7 +104,7 @@ export async function outlastPromises(
   if (owner.promiseMs > promiseMs) {
     log.warn(
       { waitMs: owner.promiseMs },
-      'lease reads went by a longer election timeout: waiting for its end',
+      'waiting for leases granted under the previous, longer election timeout to expire',
     );
     await wait(owner.promiseMs);
   }
@@ -127,7 +127,7 @@ export function clockNoteOf({ dataDir }: NodeConfig, log: Logger): ClockNote {
     } catch (error) {
       log.warn(
         { error: String(error) },
-        'a jump of the clock is not noted: after a start of all nodes, keys may end early',
+        'failed to save a clock jump; keys may expire early if all nodes restart',
       );
     }
   };

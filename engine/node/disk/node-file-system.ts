@@ -174,7 +174,7 @@ function writeAll(fd: number, buffers: readonly Uint8Array[], position: number, 
     if (error) return done(error);
     if (written === total) return done(null);
     if (written === 0) {
-      return done(Object.assign(new Error('the write took no bytes'), { code: 'EIO' }));
+      return done(Object.assign(new Error('the write call wrote 0 bytes'), { code: 'EIO' }));
     }
     writeAll(fd, dropBytes(buffers, written), position + written, done);
   };

@@ -49,7 +49,10 @@ export class IncomingConnection {
     this.#socket = socket;
     this.#gate = gate;
     this.remoteAddress = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
-    this.#handshakeTimer = setTimeout(() => this.#fail('no handshake came', false), HANDSHAKE_MS_MAX).unref();
+    this.#handshakeTimer = setTimeout(
+      () => this.#fail('handshake timed out', false),
+      HANDSHAKE_MS_MAX,
+    ).unref();
     socket.on('data', (bytes) => this.#receive(bytes));
     socket.on('error', (error) => this.#fail(error.message, true));
     socket.on('end', () => this.#fail('closed by the peer', true));
@@ -145,11 +148,11 @@ export class IncomingConnection {
     if (secret === null) {
       return authentication.length === 0 ? null : `node ${nodeId} has no peer secret (setting peerSecret)`;
     }
-    if (this.#exchange === null) return `node ${nodeId} asks for the cluster's secret (setting peerSecret)`;
+    if (this.#exchange === null) return `node ${nodeId} requires the peer secret (setting peerSecret)`;
     const isSame = this.#exchange.dialer.id === from;
     return isSame && isProof(authentication, secret, 'dialer', this.#exchange)
       ? null
-      : `node ${from} did not prove that it knows the cluster's secret`;
+      : `node ${from} failed peer secret authentication`;
   }
 
   #refuse(to: NodeId, refusal: string): void {

@@ -68,7 +68,7 @@ export class OutgoingConnection {
       keepAlive: true,
       keepAliveInitialDelay: 1000,
     });
-    this.#openTimer = setTimeout(() => this.#fail('no answer to the handshake', false), OPEN_MS_MAX).unref();
+    this.#openTimer = setTimeout(() => this.#fail('handshake timed out', false), OPEN_MS_MAX).unref();
     this.#socket.on('connect', () => {
       const authentication = this.#nonce;
       this.#socket.write(handshakeTo(identity, address.id, { authentication }));
@@ -144,7 +144,7 @@ export class OutgoingConnection {
     this.#takenBytes = takenBytes;
     if (isMoving || !hadToWait) this.#movedMs = nowMs;
     else if (nowMs - this.#movedMs > STALL_MS_MAX) {
-      this.#fail(`took no byte for ${STALL_MS_MAX / 1000} s`, false);
+      this.#fail(`the peer accepted no data for ${STALL_MS_MAX / 1000} s`, false);
     }
     return isMoving && hadToWait;
   }
@@ -164,7 +164,7 @@ export class OutgoingConnection {
     try {
       const messages = this.#decoder.push(bytes);
       if (messages.length > 0 || this.#open) {
-        this.#fail('sent messages on the connection that is not for them', false);
+        this.#fail('the peer sent messages on a send-only connection', false);
         return;
       }
     } catch (error) {
@@ -178,7 +178,7 @@ export class OutgoingConnection {
       objection(this.#identity, handshake) ??
       (handshake.from === expected
         ? null
-        : `node ${handshake.from} answers where node ${expected} was expected`) ??
+        : `expected node ${expected} at this address, but found node ${handshake.from}`) ??
       (this.#isProven ? null : this.#prove(handshake));
     if (reason !== null) {
       this.#fail(reason, false);
@@ -207,7 +207,7 @@ export class OutgoingConnection {
       acceptor: { id: from, nonce: answer.nonce },
     };
     if (!isProof(answer.proof, secret, 'acceptor', exchange)) {
-      return `node ${from} has another secret (setting peerSecret)`;
+      return `node ${from} has a different peer secret (setting peerSecret)`;
     }
     const proof = proofOf(secret, 'dialer', exchange);
     this.#socket.write(handshakeTo(this.#identity, from, { authentication: proof }));

@@ -40,13 +40,14 @@ export function handshakeTo(
 /** Why this node closes the connection after such a handshake; null when it need not. */
 export function objection(identity: PeerIdentity, handshake: Handshake): string | null {
   const { nodeId, clusterId } = identity;
-  if (handshake.refusal !== null) return `it refused: ${handshake.refusal}`;
+  if (handshake.refusal !== null) return `rejected by the peer: ${handshake.refusal}`;
   if (handshake.clusterId !== clusterId) {
     // Quoted as JSON, so that no control characters from outside get into a log line.
     const theirs = JSON.stringify(handshake.clusterId);
-    return `node ${handshake.from} is of cluster ${theirs}, node ${nodeId} of ${JSON.stringify(clusterId)}`;
+    return `node ${handshake.from} belongs to cluster ${theirs}, but node ${nodeId} belongs to ${JSON.stringify(clusterId)}`;
   }
-  if (handshake.to !== nodeId) return `node ${handshake.to} was expected here, this is node ${nodeId}`;
-  if (handshake.from === nodeId) return `two nodes have the id ${nodeId}`;
+  if (handshake.to !== nodeId)
+    return `expected node ${handshake.to} at this address, but found node ${nodeId}`;
+  if (handshake.from === nodeId) return `two nodes have the ID ${nodeId}`;
   return identity.origin.objection(handshake.from, handshake.origin);
 }

@@ -95,7 +95,7 @@ export class PeerLink {
 
   incomingOpened(connection: IncomingConnection): void {
     // The peer has begun anew, and its other end of the outgoing connection is as dead as that of the incoming one.
-    if (this.#incoming !== null && this.#up) this.#takeDown('the peer has connected anew', true);
+    if (this.#incoming !== null && this.#up) this.#takeDown('the peer reconnected', true);
     this.#incoming?.destroy();
     this.#incoming = connection;
     // The peer is up, so connecting to it need not wait any longer.
@@ -267,7 +267,7 @@ export class PeerLink {
     if (reason !== this.#lastFailure) {
       this.#lastFailure = reason;
       const { id, host, port } = this.address;
-      this.#context.log.warn({ peer: id, host, port, reason }, `no connection to node ${id}: ${reason}`);
+      this.#context.log.warn({ peer: id, host, port, reason }, `cannot connect to node ${id}: ${reason}`);
     }
     this.#scheduleDial();
   }

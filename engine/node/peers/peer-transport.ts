@@ -86,12 +86,12 @@ class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
 
   async open(options: PeerTransportOptions): Promise<void> {
     this.#listening = await listen(this.#server, options);
-    this.#server.on('error', (error) => this.log.warn({ error: error.message }, 'peer port'));
+    this.#server.on('error', (error) => this.log.warn({ error: error.message }, 'error on the peer port'));
     if (this.#listening.portReplaced) {
       const { address } = this.#listening;
       this.log.warn(
         { wanted: options.port, address },
-        `peer port ${options.port} is taken; listening on ${address}`,
+        `peer port ${options.port} is in use; listening on ${address}`,
       );
     }
     for (const peer of options.peers) this.addPeer(peer);
@@ -169,7 +169,7 @@ class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
     const link = this.#links.get(handshake.from);
     const mismatch = proofWrong ?? objection(this.identity, handshake);
     if (mismatch === null && link === undefined) this.listener.onUnknownNode?.(handshake.from);
-    const stranger = `node ${handshake.from} is no peer of node ${this.identity.nodeId}`;
+    const stranger = `node ${handshake.from} is not a peer of node ${this.identity.nodeId}`;
     const refusal = mismatch ?? (link === undefined ? stranger : link.objectionToIncoming());
     if (link === undefined || refusal !== null) {
       this.onRefused(refusal ?? stranger, connection.remoteAddress);
@@ -183,7 +183,7 @@ class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
   onMalformed(connection: IncomingConnection, reason: string): void {
     this.#malformedTotal++;
     this.#logRefusal(
-      `malformed bytes from ${connection.peer === 0 ? 'an unknown sender' : `node ${connection.peer}`}: ${reason}`,
+      `malformed data from ${connection.peer === 0 ? 'an unknown sender' : `node ${connection.peer}`}: ${reason}`,
       connection.remoteAddress,
     );
   }
@@ -212,6 +212,6 @@ class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
     const nowMs = performance.now();
     if (nowMs - this.#refusalLoggedMs < REFUSAL_LOG_INTERVAL_MS) return;
     this.#refusalLoggedMs = nowMs;
-    this.log.warn({ reason, address }, `refused a peer connection: ${reason}`);
+    this.log.warn({ reason, address }, `rejected a peer connection: ${reason}`);
   }
 }

@@ -17,7 +17,7 @@ export function withinOpenFiles(
   if (limits.connectionsMax <= connectionsMax) return config;
   log.warn(
     { filesMax, connectionsMax },
-    `${connectionsMax} clients at most, and not ${limits.connectionsMax}: the system allows ${filesMax} open files (ulimit -n)`,
+    `client connections are limited to ${connectionsMax} instead of ${limits.connectionsMax}, because the open file limit is ${filesMax} (ulimit -n)`,
   );
   return { ...config, limits: { ...limits, connectionsMax } };
 }

@@ -25,10 +25,10 @@ export async function openClientServer(
   );
   const listening = await listen(server, where);
   // Without a listener, an error would end the process. It may only be one connection that could not be accepted.
-  server.on('error', (error) => log.warn({ error: error.message }, 'client port'));
+  server.on('error', (error) => log.warn({ error: error.message }, 'error on the client port'));
   if (listening.portReplaced) {
     const { address } = listening;
-    log.warn({ wanted: where.port, address }, `client port ${where.port} is taken; listening on ${address}`);
+    log.warn({ wanted: where.port, address }, `client port ${where.port} is in use; listening on ${address}`);
   }
   return {
     listening,

@@ -25,7 +25,7 @@ function healthChecks(status: NodeStatus, hasBacklog: boolean): Health {
   const disk: HealthCheck = {
     name: 'disk',
     passed: !alarms.includes('diskHung') && !alarms.includes('noSpace'),
-    message: alarms.includes('noSpace') ? 'the disk is full' : 'a sync hangs',
+    message: alarms.includes('noSpace') ? 'the disk is full' : 'an fsync is stalled',
   };
   const leader: HealthCheck = { name: 'leader', passed: raft.leaderId !== 0, message: 'no leader is known' };
   const applied: HealthCheck = {

@@ -94,7 +94,7 @@ async function findPage(pages: HttpPages, request: IncomingMessage): Promise<Pag
     return {
       statusCode: 405,
       contentType: TEXT,
-      body: 'only GET and HEAD\n',
+      body: 'method not allowed: use GET or HEAD\n',
       headers: { Allow: 'GET, HEAD' },
     };
   }
@@ -121,7 +121,7 @@ async function findPage(pages: HttpPages, request: IncomingMessage): Promise<Pag
       return {
         statusCode: 404,
         contentType: TEXT,
-        body: 'try /metrics, /livez, /readyz?verbose or /status\n',
+        body: 'not found: the endpoints are /metrics, /livez, /readyz?verbose and /status\n',
       };
   }
 }
@@ -141,13 +141,13 @@ function healthPage(health: { name: string; checks: readonly HealthCheck[]; verb
 function refusalOf({ isPassword }: HttpPages, { headers }: IncomingMessage): Page | null {
   if (isPassword === null) {
     if (isLocalhostOrAddress(headers.host)) return null;
-    const body = 'this node has no password, and answers only to localhost and to addresses in figures\n';
+    const body = 'this node has no password, so the Host header must be localhost or an IP address\n';
     return { statusCode: 421, contentType: TEXT, body };
   }
   const given = passwordIn(headers.authorization ?? '');
   if (given !== null && isPassword(given)) return null;
   const body =
-    'this page asks for the password of the client port: Authorization: Bearer PASSWORD, or Basic\n';
+    'this endpoint requires the client password: send "Authorization: Bearer PASSWORD" or use Basic authentication\n';
   return {
     statusCode: 401,
     contentType: TEXT,

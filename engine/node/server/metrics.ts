@@ -36,11 +36,11 @@ export function createMetrics(nodeId: NodeId, status: () => NodeStatus, counters
     });
   };
 
-  gauge('server_has_leader', '1 when a leader is known', (now) => (now.raft.leaderId === 0 ? 0 : 1));
-  gauge('server_is_leader', '1 when this node leads', (now) => (now.raft.role === 'leader' ? 1 : 0));
+  gauge('server_has_leader', '1 if a leader is known', (now) => (now.raft.leaderId === 0 ? 0 : 1));
+  gauge('server_is_leader', '1 on the leader, else 0', (now) => (now.raft.role === 'leader' ? 1 : 0));
   counter(
     'server_leader_changes_seen_total',
-    'Changes of the leader seen',
+    'Number of leader changes observed',
     () => counters.leaderChangesTotal,
   );
   counter(
@@ -48,40 +48,36 @@ export function createMetrics(nodeId: NodeId, status: () => NodeStatus, counters
     'Entries committed and applied',
     () => counters.entriesAppliedTotal,
   );
-  counter(
-    'server_proposals_failed_total',
-    'Proposals that came to nothing',
-    () => counters.proposalsFailedTotal,
-  );
-  gauge('raft_term', 'Latest term seen', (now) => now.raft.currentTerm);
-  gauge('raft_commit_index', 'Highest index known committed', (now) => now.raft.commitIndex);
-  gauge('raft_applied_index', 'Highest index applied', (now) => now.raft.lastApplied);
-  gauge('raft_last_index', 'Last index in the log', (now) => now.raft.lastIndex);
-  gauge('raft_log_memory_bytes', 'Bytes of entries kept in memory', (now) => now.raft.logBytes);
-  gauge('disk_wal_bytes', 'Bytes of log files', (now) => now.disk.bytes);
-  counter('disk_wal_fsyncs_total', 'Syncs of the log', () => status().disk.syncsTotal);
+  counter('server_proposals_failed_total', 'Number of failed proposals', () => counters.proposalsFailedTotal);
+  gauge('raft_term', 'Current Raft term', (now) => now.raft.currentTerm);
+  gauge('raft_commit_index', 'Highest committed log index', (now) => now.raft.commitIndex);
+  gauge('raft_applied_index', 'Highest applied log index', (now) => now.raft.lastApplied);
+  gauge('raft_last_index', 'Index of the last log entry', (now) => now.raft.lastIndex);
+  gauge('raft_log_memory_bytes', 'Size of log entries in memory', (now) => now.raft.logBytes);
+  gauge('disk_wal_bytes', 'Size of the write-ahead log files', (now) => now.disk.bytes);
+  counter('disk_wal_fsyncs_total', 'Number of log fsync calls', () => status().disk.syncsTotal);
   counter(
     'disk_wal_entries_synced_total',
-    'Entries made durable; over the syncs, what group commit gathers',
+    'Entries made durable; divide by the fsync count for the group commit size',
     () => status().disk.entriesSyncedTotal,
   );
-  gauge('disk_wal_fsync_duration_seconds_p50', 'Median of recent syncs', (now) => now.disk.syncP50Ms / 1000);
+  gauge('disk_wal_fsync_duration_seconds_p50', 'Recent median latency', (now) => now.disk.syncP50Ms / 1000);
   gauge(
     'disk_wal_fsync_duration_seconds_p99',
-    '99th percentile of recent syncs',
+    'p99 latency of recent fsync calls',
     (now) => now.disk.syncP99Ms / 1000,
   );
   gauge('client_connections', 'Open client connections', (now) => now.clients.connections);
   counter('client_reads_total', 'Reads served', () => counters.readsTotal);
   counter('client_writes_total', 'Writes acknowledged', () => counters.writesTotal);
-  counter('client_errors_total', 'Requests answered with an error', () => counters.errorsTotal);
+  counter('client_errors_total', 'Requests that returned an error', () => counters.errorsTotal);
   gauge(
     'client_write_duration_seconds_p99',
-    '99th percentile of recent writes',
+    'p99 latency of recent writes',
     (now) => now.clients.writeP99Ms / 1000,
   );
   gauge('keyspace_keys', 'Keys stored', (now) => now.keyspace.keys);
-  gauge('keyspace_bytes', 'Bytes of keys and values', (now) => now.keyspace.bytes);
+  gauge('keyspace_bytes', 'Total size of keys and values', (now) => now.keyspace.bytes);
   gauge('process_resident_memory_bytes', 'Resident memory', (now) => now.process.residentBytes);
   addMembers(registry, status);
   addRoundTrips(registry, status);
@@ -94,7 +90,7 @@ export function createMetrics(nodeId: NodeId, status: () => NodeStatus, counters
 function addMembers(registry: Registry, status: () => NodeStatus): void {
   new Gauge({
     name: 'quorumlab_cluster_member',
-    help: '1 for each member of the cluster, as this node knows them',
+    help: '1 for each cluster member known to this node',
     labelNames: ['member', 'role'],
     registers: [registry],
     collect() {
@@ -107,7 +103,7 @@ function addMembers(registry: Registry, status: () => NodeStatus): void {
 function addRoundTrips(registry: Registry, status: () => NodeStatus): void {
   new Gauge({
     name: 'quorumlab_network_peer_round_trip_time_seconds',
-    help: 'Smoothed round trip to a peer',
+    help: 'Smoothed round-trip time to a peer',
     labelNames: ['to'],
     registers: [registry],
     collect() {

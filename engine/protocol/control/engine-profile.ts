@@ -61,16 +61,16 @@ const QUORUMLAB_PROFILE: EngineProfile = {
 export const ETCD_PROFILE = {
   label: 'etcd',
   unsupported: {
-    elections: 'etcd starts no election when it is asked to: let the leader step down, or kill it',
-    disks:
-      'nothing stands between etcd and its disk that could fail or lose anything: kill or pause the node, or break its links',
-    snapshots: 'etcd takes its snapshots by itself, every 100,000 entries',
-    loss: 'members of etcd talk through TCP connections, which lose nothing: cut the link, or slow it',
-    entries: 'etcd does not show the entries of its log',
-    members: 'members of an etcd cluster are changed by its own tools: etcdctl member add, promote, remove',
-    timeouts: 'etcd draws its election timeouts at random, and they cannot be chosen for each node',
-    wipe: 'etcd takes no member back that has forgotten its votes: remove and add it with etcdctl, or reset the cluster',
-    sentinel: 'a Redis Sentinel cannot tell of etcd, which speaks no Redis: leave out --as',
+    elections: 'etcd cannot start an election on request. Make the leader step down, or kill it',
+    disks: 'etcd nodes do not support disk faults. Kill or pause the node, or cut its links',
+    snapshots: 'etcd cannot take a snapshot on request. It takes one automatically every 100,000 entries',
+    loss: 'etcd links do not support packet loss, because its peers use TCP. Cut or delay the link instead',
+    entries: 'etcd does not expose its log entries',
+    members: 'etcd membership cannot be changed from Quorumlab. Use etcdctl member add, promote or remove',
+    timeouts: 'etcd randomizes its election timeouts, so they cannot be set per node',
+    wipe: 'etcd does not let a wiped member rejoin. Remove and add the member with etcdctl, or reset the cluster',
+    sentinel:
+      'Redis Sentinel is not available with etcd, which does not support the Redis protocol. Omit --as',
   },
   reports: ['time', 'progress', 'disk', 'links', 'followerRoundTrips', 'alarms'],
   isPartial: false,

@@ -46,8 +46,8 @@ export type DiskFaultCost = 'time' | 'service' | 'process' | 'data';
 interface EffectFacts<Effect> {
   /** What the call does then, such as "fails with EIO". */
   words(effect: Effect): string;
-  /** In two words, for a chip. */
-  name(effect: Effect): string;
+  /** The short name of the fault. `call` is the affected call, such as "fsync", or "disk" if there are several. */
+  name(effect: Effect, call: string): string;
   costs(effect: Effect): DiskFaultCost;
   /** The calls that it can be applied to. */
   fits: readonly DiskOperation[];
@@ -62,14 +62,14 @@ export const DISK_EFFECTS: {
 } = {
   error: {
     words: ({ code }) => `fails with ${code}`,
-    name: ({ code }) => (code === 'ENOSPC' ? 'disk full' : 'disk error'),
+    name: ({ code }, call) => (code === 'ENOSPC' ? 'disk full' : `failing ${call}`),
     costs: ({ code }) => (code === 'ENOSPC' ? 'service' : 'process'),
     fits: DISK_OPERATIONS,
     of: () => ({ kind: 'error', code: 'EIO' }),
   },
   delay: {
     words: ({ delayMs }) => `takes ${delayMs < 1000 ? `${delayMs} ms` : `${delayMs / 1000} s`} longer`,
-    name: () => 'slow disk',
+    name: (_, call) => `slow ${call}`,
     costs: () => 'time',
     fits: DISK_OPERATIONS,
     figure: { label: 'Delay by', unit: 'ms', usual: 200, min: 1, max: 60_000 },
@@ -77,13 +77,13 @@ export const DISK_EFFECTS: {
   },
   hang: {
     words: () => 'never returns',
-    name: () => 'hung disk',
+    name: (_, call) => `hung ${call}`,
     costs: () => 'service',
     fits: DISK_OPERATIONS,
     of: () => ({ kind: 'hang' }),
   },
   shortWrite: {
-    words: () => 'fails after half of the bytes',
+    words: () => 'fails after writing half of the bytes',
     name: () => 'torn write',
     costs: () => 'process',
     fits: ['write'],
@@ -122,17 +122,24 @@ function factsOf({ kind }: DiskEffect): EffectFacts<DiskEffect> {
   return DISK_EFFECTS[kind] as EffectFacts<DiskEffect>;
 }
 
-/** Such as `sync fails with EIO, once`. */
+/** Returns the display name of a file-system call: `sync` is shown as "fsync". */
+export function diskOperationName(operation: string): string {
+  if (operation === 'syncFolder') return 'directory fsync';
+  return operation === 'sync' ? 'fsync' : operation;
+}
+
+/** Such as `fsync fails with EIO, once`. */
 export function diskFaultWords({ operations, effect, countMax, probability: odds = 1 }: DiskFault): string {
   const { words } = factsOf(effect);
   const often = countMax === undefined ? '' : countMax === 1 ? ', once' : `, ${countMax} times`;
   const share = odds < 1 ? `, ${Math.round(odds * 100)}% of calls` : '';
-  return `${operations.join(', ')} ${words(effect)}${often}${share}`;
+  return `${operations.map(diskOperationName).join(', ')} ${words(effect)}${often}${share}`;
 }
 
-/** Such as `slow disk`. */
-export function diskFaultName({ effect }: DiskFault): string {
-  return factsOf(effect).name(effect);
+/** Such as `slow fsync`. */
+export function diskFaultName({ effect, operations }: DiskFault): string {
+  const [only] = operations.length === 1 ? operations : [];
+  return factsOf(effect).name(effect, only === undefined ? 'disk' : diskOperationName(only));
 }
 
 export function diskFaultCost({ effect }: Pick<DiskFault, 'effect'>): DiskFaultCost {

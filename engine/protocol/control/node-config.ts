@@ -10,9 +10,12 @@ const address = z
   // What the log can hold: operations/configuration-codec.ts.
   .regex(
     /^[!-~]{0,300}$/,
-    'must be ASCII, 300 characters at most: a name with other letters has a form that begins with xn--',
+    'must be at most 300 ASCII characters (write an internationalized name in its xn-- form)',
   )
-  .refine((text) => Number(text.slice(text.lastIndexOf(':') + 1)) <= 65_535, 'has a port above 65535');
+  .refine(
+    (text) => Number(text.slice(text.lastIndexOf(':') + 1)) <= 65_535,
+    'must have a port of at most 65535',
+  );
 const count = (min: number, max: number) => z.number().int().min(min).max(max);
 const MIB = 1024 * 1024;
 
@@ -57,7 +60,7 @@ export const nodeConfigSchema = z
     clusterId: z
       .string()
       .min(1)
-      .refine((id) => new TextEncoder().encode(id).length <= 64, 'has at most 64 bytes'),
+      .refine((id) => new TextEncoder().encode(id).length <= 64, 'must be at most 64 bytes'),
     nodeId,
     /** Folder for this node's files and nothing else. Created when missing. */
     dataDir: z.string().min(1),
@@ -130,27 +133,29 @@ export const nodeConfigSchema = z
   })
   .refine((config) => config.peers.some((member) => member.id === config.nodeId), {
     path: ['peers'],
-    message: 'must name this node too',
+    message: 'must include this node',
   })
   .refine((config) => new Set(config.peers.map((member) => member.id)).size === config.peers.length, {
     path: ['peers'],
-    message: 'name a node twice',
+    message: 'must not contain duplicate node IDs',
   })
   .refine((config) => config.electionTimeoutMs[0] < config.electionTimeoutMs[1], {
     path: ['electionTimeoutMs'],
-    message: 'must be [min, max) with min below max',
+    message: 'must be [min, max) with min less than max',
   })
   .refine((config) => config.heartbeatIntervalMs * 2 <= config.electionTimeoutMs[0], {
     path: ['heartbeatIntervalMs'],
-    message: 'must be at most half of the smallest election timeout',
+    message: 'must be at most half of the minimum election timeout',
   })
   .refine((config) => isLoopback(config.client.host) || config.password !== undefined, {
     path: ['client', 'host'],
-    message: `reaches beyond this machine, where clients need a password: set "password" in the configuration or QUORUMLAB_PASSWORD in the environment, the same on every node; or listen on 127.0.0.1 and connect machines by tunnels (ssh -L)`,
+    message:
+      'a non-loopback address requires a client password. Set "password" in the configuration or QUORUMLAB_PASSWORD in the environment, with the same value on every node. Alternatively, listen on 127.0.0.1 and use tunnels (ssh -L)',
   })
   .refine((config) => isLoopback(config.peer.host) || config.peerSecret !== undefined, {
     path: ['peer', 'host'],
-    message: `reaches beyond this machine, where nodes need a secret that they share: set "peerSecret" in the configuration or QUORUMLAB_PEER_SECRET in the environment, at least 16 characters, the same on every node; or listen on 127.0.0.1 and connect machines by tunnels (ssh -L)`,
+    message:
+      'a non-loopback address requires a peer secret of at least 16 characters. Set "peerSecret" in the configuration or QUORUMLAB_PEER_SECRET in the environment, with the same value on every node. Alternatively, listen on 127.0.0.1 and use tunnels (ssh -L)',
   });
 
 export type NodeConfig = z.output<typeof nodeConfigSchema>;
@@ -166,7 +171,7 @@ export function parseNodeConfig(input: unknown): NodeConfig {
   const parsed = nodeConfigSchema.safeParse(input);
   if (parsed.success) return parsed.data;
   const faults = parsed.error.issues.map((issue) => `${issue.path.join('.') || 'config'}: ${issue.message}`);
-  throw new ConfigError(`unusable configuration: ${faults.join('; ')}`);
+  throw new ConfigError(`invalid configuration: ${faults.join('; ')}`);
 }
 
 /** Returns a warning for each setting that is accepted but has no effect. */

@@ -30,7 +30,7 @@ export interface ProcessView {
 }
 
 /** The reason of the end of a node whose folder was emptied: what its last process said is of no use for the next one. */
-export const WIPED = 'its folder was emptied: no memory left';
+export const WIPED = 'its data directory was wiped';
 
 /** What happens to the folder of a removed node. */
 export type FolderFate = 'setAside' | 'delete';

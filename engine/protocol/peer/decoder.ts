@@ -159,9 +159,13 @@ export class PeerDecoder {
 
   #lengthAt(bytes: Uint8Array, at: number): number {
     const length = readU32(bytes, at + 4);
-    if (length < PEER_PREFIX_BYTES) throw new PeerFrameError('corrupt', `a peer frame of ${length} bytes`);
+    if (length < PEER_PREFIX_BYTES)
+      throw new PeerFrameError('corrupt', `peer frame of ${length} bytes is too short`);
     if (length > this.#frameBytesMax) {
-      throw new PeerFrameError('tooLarge', `a peer frame of ${length} bytes; at most ${this.#frameBytesMax}`);
+      throw new PeerFrameError(
+        'tooLarge',
+        `peer frame of ${length} bytes exceeds the limit of ${this.#frameBytesMax}`,
+      );
     }
     return length;
   }
@@ -191,7 +195,7 @@ function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: bool
   // The entries at the end have CRCs of their own.
   const summed = Math.min(end, start + (HEAD_BYTES_BEFORE_ENTRIES.get(code) ?? end - start));
   if (crc32(bytes, start + 4, summed) !== readU32(bytes, start)) {
-    throw new PeerFrameError('corrupt', 'the CRC of a peer frame does not match');
+    throw new PeerFrameError('corrupt', 'CRC mismatch in a peer frame');
   }
   const condition =
     code === MessageCode.HeartbeatResponse ? (bytes[start + 9] as number) & (UNABLE_FLAG | BACKLOG_FLAG) : 0;
@@ -203,14 +207,15 @@ function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: bool
     to: readU32(bytes, start + 14),
     term: readU48(bytes, start + 18),
   };
-  if (prefix.from === 0 || prefix.to === 0) throw new DecodeError('a message from or to nobody', start + 10);
+  if (prefix.from === 0 || prefix.to === 0)
+    throw new DecodeError('message has no sender or recipient', start + 10);
   const reader = new ByteReader(bytes, start + PEER_PREFIX_BYTES, end);
   if (code === MessageCode.AppendEntries) {
-    if (flags !== 0) throw new DecodeError('AppendEntries with a flag', start + 9);
+    if (flags !== 0) throw new DecodeError('unexpected flag on AppendEntries', start + 9);
     return decodeAppendEntries(prefix, reader, shared);
   }
   if (code === MessageCode.Propose) {
-    if (flags !== 0) throw new DecodeError('Propose with a flag', start + 9);
+    if (flags !== 0) throw new DecodeError('unexpected flag on Propose', start + 9);
     return decodePropose(prefix, reader, shared);
   }
   if (code === MessageCode.InstallSnapshot) return decodeInstallSnapshot(prefix, flags === 1, reader, shared);
@@ -227,7 +232,7 @@ function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: bool
 
 /** For messages without a flag: refuses one that has it, so that each message has one encoding. */
 function unflagged(flag: boolean, reader: ByteReader): void {
-  if (flag) reader.fail('a flag that this message does not have');
+  if (flag) reader.fail('unexpected flag for this message type');
 }
 
 function decodePlain({ from, to, term }: Prefix, code: number, flag: boolean, reader: ByteReader): Message {
@@ -312,7 +317,9 @@ function decodeAppendEntries({ from, to, term }: Prefix, reader: ByteReader, sha
   for (const { index, term: termThere } of entries) {
     // Terms rise along every log, and no leader has an entry of a later term than its own (paper §5.3).
     if (termThere < lastTerm || termThere > term) {
-      reader.fail(`entry ${index} of term ${termThere} after ${lastTerm} from a leader of ${term}`);
+      reader.fail(
+        `entry ${index} has term ${termThere}, outside the range from the previous term ${lastTerm} to the leader's term ${term}`,
+      );
     }
     lastTerm = termThere;
   }
@@ -324,7 +331,8 @@ function decodeAppendEntries({ from, to, term }: Prefix, reader: ByteReader, sha
 function decodeEntries(reader: ByteReader, indexBefore: number, shared: boolean): FramedEntry[] {
   const count = reader.u32();
   // A faulty count must not make this loop for long.
-  if (count * FRAME_HEADER_BYTES > reader.left) reader.fail(`${count} entries in ${reader.left} bytes`);
+  if (count * FRAME_HEADER_BYTES > reader.left)
+    reader.fail(`${count} entries do not fit in ${reader.left} bytes`);
   const frames = readRest(reader);
   const bytes = shared ? copyFrames(frames) : frames;
   const entries: FramedEntry[] = [];
@@ -332,11 +340,11 @@ function decodeEntries(reader: ByteReader, indexBefore: number, shared: boolean)
   for (let index = indexBefore + 1; index <= indexBefore + count; index++) {
     const entry = readEntry(bytes, offset);
     if (typeof entry === 'string') throw new DecodeError(entry, offset);
-    if (entry.index !== index) throw new DecodeError(`entry ${entry.index} where ${index} belongs`, offset);
+    if (entry.index !== index) throw new DecodeError(`expected entry ${index}, found ${entry.index}`, offset);
     entries.push(entry);
     offset = entry.end;
   }
-  if (offset !== bytes.length) throw new DecodeError(`${bytes.length - offset} bytes too many`, offset);
+  if (offset !== bytes.length) throw new DecodeError(`${bytes.length - offset} trailing bytes`, offset);
   return entries;
 }
 
@@ -345,7 +353,7 @@ function decodePropose(prefix: Prefix, reader: ByteReader, shared: boolean): Pro
   const entries = decodeEntries(reader, 0, shared);
   for (const entry of entries) {
     if (entry.term !== 0 || entry.kind !== EntryKind.command)
-      reader.fail('a proposed entry with a term, or that is no command');
+      reader.fail('a proposed entry must be a command without a term');
     entry.index = 0;
   }
   return { type: 'Propose', ...prefix, requestId, entries };
@@ -355,7 +363,7 @@ function readIds(reader: ByteReader, count: number): number[] {
   const ids: number[] = [];
   for (let at = 0; at < count; at++) {
     const id = reader.u32();
-    if (id === 0) reader.fail('a member without an id');
+    if (id === 0) reader.fail('member has no ID');
     ids.push(id);
   }
   return ids;

@@ -110,37 +110,37 @@ export function readHandshake(bytes: Uint8Array): HandshakeReading {
       return {
         status: 'refused',
         code: 'magic',
-        message: 'not a Quorumlab peer: its first bytes are something else',
+        message: 'not a Quorumlab peer: unrecognized magic bytes',
       };
     }
   }
   if (bytes.length < 12) return { status: 'incomplete' };
   const version = readU16(bytes, 8);
   if (version !== PEER_VERSION) {
-    const message = `speaks version ${version} of the peer protocol, not ${PEER_VERSION}`;
+    const message = `unsupported peer protocol version ${version} (expected ${PEER_VERSION})`;
     return { status: 'refused', code: 'version', message };
   }
   const length = readU16(bytes, 10);
   if (length < HANDSHAKE_HEAD_BYTES || length > HANDSHAKE_BYTES_MAX) {
-    return corrupt(`a handshake of ${length} bytes`);
+    return corrupt(`invalid handshake length of ${length} bytes`);
   }
   if (bytes.length < length) return { status: 'incomplete' };
-  if (crc32(bytes, 16, length) !== readU32(bytes, 12))
-    return corrupt('the CRC of the handshake does not match');
+  if (crc32(bytes, 16, length) !== readU32(bytes, 12)) return corrupt('CRC mismatch in the handshake');
   return readFields(bytes, length);
 }
 
 function readFields(bytes: Uint8Array, length: number): HandshakeReading {
   const authenticationAt = HANDSHAKE_HEAD_BYTES + (bytes[24] as number);
   const refusalAt = authenticationAt + (bytes[25] as number);
-  if (refusalAt + readU16(bytes, 26) !== length) return corrupt('the fields of the handshake do not add up');
+  if (refusalAt + readU16(bytes, 26) !== length)
+    return corrupt('the handshake field lengths do not match its total length');
   let clusterId: string;
   let refusal: string;
   try {
     clusterId = decoder.decode(bytes.subarray(HANDSHAKE_HEAD_BYTES, authenticationAt));
     refusal = decoder.decode(bytes.subarray(refusalAt, length));
   } catch {
-    return corrupt('the handshake holds text that is not UTF-8');
+    return corrupt('the handshake contains invalid UTF-8');
   }
   const handshake: Handshake = {
     version: PEER_VERSION,
@@ -152,6 +152,6 @@ function readFields(bytes: Uint8Array, length: number): HandshakeReading {
     authentication: new Uint8Array(bytes.subarray(authenticationAt, refusalAt)),
     refusal: refusal === '' ? null : refusal,
   };
-  if (handshake.from === 0) return corrupt('the handshake names no sender');
+  if (handshake.from === 0) return corrupt('the handshake has no sender ID');
   return { status: 'whole', handshake, bytes: length };
 }

@@ -284,6 +284,6 @@ test('[E14] a member without memory that is told of only some members ends, and 
   await rm(join(folder, `n${wiped.id}`), { recursive: true });
   const node = await start(wiped, { wasMember: true, peers: [wiped, peers[nodeId - 1]] });
   await waitUntil('it ends', () => failures.length > 0);
-  expect(failures).toEqual([expect.stringContaining('the members are n1, n2, n3')]);
+  expect(failures).toEqual([expect.stringContaining('members are n1, n2, n3')]);
   expect(node.status().alarms).toContain('refetching');
 });

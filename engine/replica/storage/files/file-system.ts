@@ -1,6 +1,7 @@
 // The interface that all storage code uses for files. Implemented by the real file system (engine/node/disk), one in memory, and
 // a wrapper that injects faults. Paths are joined with `/`; offsets and sizes are in bytes.
-import type { DiskOperation } from '../../../protocol/control/faults.ts';
+
+import { type DiskOperation, diskOperationName } from '../../../protocol/control/faults.ts';
 
 /** The names of the calls in faults and errors. */
 export type FileSystemOperation = DiskOperation | 'mkdir' | 'stat' | 'close' | 'lock';
@@ -20,7 +21,7 @@ export class FileSystemError extends Error {
     options?: ErrorOptions,
   ) {
     super(
-      `${facts.operation} ${facts.path}: ${facts.code}${facts.detail === undefined ? '' : ` (${facts.detail})`}`,
+      `${diskOperationName(facts.operation)} ${facts.path}: ${facts.code}${facts.detail === undefined ? '' : ` (${facts.detail})`}`,
       options,
     );
     this.operation = facts.operation;
@@ -31,13 +32,13 @@ export class FileSystemError extends Error {
 }
 
 const ADVICE: Readonly<Record<string, string>> = {
-  ENOSPC: 'the disk is full: make room, then start again',
-  EIO: 'the disk is failing: remove no file; copy the whole folder to a sound disk, or replace this member',
-  EROFS: 'the file system is read-only: choose a folder that can be written',
-  EACCES: 'this user may not write there: change its owner, or choose another folder',
-  EPERM: 'this user may not write there: change its owner, or choose another folder',
-  ENOENT: 'it cannot be made there: choose another folder',
-  ENOTDIR: 'a file stands in the way: choose another folder',
+  ENOSPC: 'the disk is full. Free some space and restart the node',
+  EIO: 'the disk is failing. Do not delete any files: copy the entire data directory to a healthy disk, or replace this member',
+  EROFS: 'the file system is read-only. Choose a writable directory',
+  EACCES: 'permission denied. Change the owner of the directory, or choose another one',
+  EPERM: 'permission denied. Change the owner of the directory, or choose another one',
+  ENOENT: 'the path cannot be created. Choose another directory',
+  ENOTDIR: 'part of the path is a file. Choose another directory',
 };
 
 /** The error's message, with advice for the person who started the node where there is any. */

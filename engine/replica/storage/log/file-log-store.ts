@@ -151,7 +151,7 @@ function recoveredFrom(
   if (memoryLoss !== null) {
     verdicts.push(memoryLoss);
   } else if (found.logId === null && verdicts.length === 0 && snapshot === undefined) {
-    const message = 'the folder holds no log: this node has no memory of any vote or entry';
+    const message = 'the data directory contains no log, so this node starts with no votes or entries';
     verdicts.push({ kind: 'folderEmpty', file: '', offsetBytes: 0, lostBytes: 0, message });
   }
   return {

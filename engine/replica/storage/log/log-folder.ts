@@ -100,7 +100,7 @@ async function readOne(fs: FileSystem, folder: string, sequence: number): Promis
     const reading = readSegmentHeader(start);
     if (reading.status === 'unknownVersion') {
       throw new LogStoreError(
-        `${name} has log format ${reading.version}, which this version cannot read: use the newer version that wrote it`,
+        `${name} has log format ${reading.version}, which this version cannot read. Use the newer version that wrote it`,
         'open',
         'EVERSION',
       );

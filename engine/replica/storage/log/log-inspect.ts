@@ -139,13 +139,13 @@ function recordAt(bytes: Uint8Array, offset: number): FoundRecord | string {
   }
   if (offset + FRAME_HEADER_BYTES > bytes.length) return 'the file ends inside a record';
   const length = readU32(bytes, offset);
-  if (length < FRAME_HEADER_BYTES || length > FRAME_BYTES_MAX) return `impossible record length ${length}`;
-  if (offset + length > bytes.length) return `a record of ${length} bytes does not fit into the file`;
+  if (length < FRAME_HEADER_BYTES || length > FRAME_BYTES_MAX) return `invalid record length ${length}`;
+  if (offset + length > bytes.length) return `a record of ${length} bytes does not fit in the file`;
   const stored = readU32(bytes, offset + 4);
   const computed = crc32(bytes, offset + 8, offset + length);
-  if (stored !== computed) return `CRC is ${hex32(computed)}, but ${hex32(stored)} is written`;
+  if (stored !== computed) return `CRC mismatch: computed ${hex32(computed)}, stored ${hex32(stored)}`;
   const kind = bytes[offset + 20] as number;
-  if (!isEntryKind(kind)) return `a whole record of the unexpected kind ${kind}`;
+  if (!isEntryKind(kind)) return `unknown record kind ${kind}`;
   return {
     lengthBytes: length,
     kind: 'entry',
@@ -213,6 +213,6 @@ export function hexView(bytes: Uint8Array, offsetBytes: number, linesMax = 16): 
     lines.push(`${(offsetBytes + start).toString(16).padStart(8, '0')}  ${hex.padEnd(47)}  ${text}`);
   }
   const left = bytes.length - lines.length * 16;
-  if (left > 0) lines.push(`… ${left} bytes more`);
+  if (left > 0) lines.push(`… ${left} more bytes`);
   return lines;
 }

@@ -230,7 +230,7 @@ export class LogWriter implements LogStore {
     const message = error instanceof Error ? error.message : String(error);
     const operation = known ? error.operation : 'write';
     this.#options.onFatal(
-      new LogStoreError(`the log failed: ${message}`, operation, known ? error.code : 'UNKNOWN', {
+      new LogStoreError(`cannot write the log: ${message}`, operation, known ? error.code : 'UNKNOWN', {
         cause: error,
       }),
     );

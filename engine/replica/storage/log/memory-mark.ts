@@ -10,7 +10,7 @@ const MARK_NAME = 'memory-lost';
 export const FILES_OF_A_NODE =
   /^(segment-\d+\.log|snapshot-[\d-]+\.snap)(\.bad)?$|^node\.json$|^newest-segments$|^memory-lost$|^legacy-log-\d+-\d+$/;
 
-const MARKED = 'it has not caught up since then';
+const MARKED = 'it has not caught up since an earlier loss';
 
 /** Finds the loss, and marks it until `forgetLoss`. Rejects with a FileSystemError. */
 export async function markMemoryLoss(
@@ -35,7 +35,7 @@ export async function findMemoryLoss(fs: FileSystem, folder: string): Promise<Re
 }
 
 function verdictOf(how: string): RecoveryVerdict {
-  const message = `the folder has lost its memory of votes and entries (${how}): no vote until all is back`;
+  const message = `this node has lost its votes and log entries (${how}) and will not vote until it has caught up`;
   return { kind: 'memoryLost', file: '', offsetBytes: 0, lostBytes: 0, message };
 }
 
@@ -49,11 +49,12 @@ async function howItWasLost(
 ): Promise<string | null> {
   if ((await fs.stat(joinPath(folder, MARK_NAME))) !== null) return MARKED;
   const missing = await findMissingSegment(fs, folder);
-  if (missing !== null) return `${missing} is missing, overwritten or cut short`;
+  if (missing !== null) return `${missing} is missing, overwritten or truncated`;
   const names = await fs.readdir(folder);
   if (names.some((name) => sequenceOfSegmentName(name) !== null)) return null;
-  if (names.some((name) => FILES_OF_A_NODE.test(name))) return 'there is no log beside what else it holds';
-  return wasMember ? 'it was emptied' : null;
+  if (names.some((name) => FILES_OF_A_NODE.test(name)))
+    return 'the data directory contains node files but no log';
+  return wasMember ? 'the data directory was emptied' : null;
 }
 
 /** The node has caught up: removes the mark. If it crashes before that is durable, it only catches up once more. */

@@ -114,7 +114,7 @@ class Recovery {
     const { chain, complete } = this.#files;
     const [oldest] = chain;
     if (complete) for (const segment of this.#files.headless) this.#sayUnneeded(segment);
-    if (oldest !== undefined && !complete) this.#endBefore(oldest, 'the segments before it are missing');
+    if (oldest !== undefined && !complete) this.#endBefore(oldest, 'earlier segments are missing');
     let reading = oldest === undefined ? null : this.#read(oldest);
     for (const [at, segment] of chain.entries()) {
       const bytes = (await reading) ?? new Uint8Array(0);
@@ -146,7 +146,7 @@ class Recovery {
     const hole = end.hole ?? {
       offsetBytes: end.endBytes,
       batchSequence: end.lastBatch + 1,
-      reason: next.brokenBefore ? 'the segments behind it are missing' : 'records are missing here',
+      reason: next.brokenBefore ? 'later segments are missing' : 'records are missing',
     };
     if (header.baseIndex > this.#snapshot.index) {
       this.#endAt(segment, bytes, { ...end, hole });
@@ -166,7 +166,7 @@ class Recovery {
     const missing = {
       offsetBytes: endBytes,
       batchSequence: lastBatch + 1,
-      reason: 'records are missing here',
+      reason: 'records are missing',
     };
     const wasLonger = this.#restoreClosingMark(segment, bytes, end);
     const hole = end.hole ?? (wasLonger ? missing : null);
@@ -185,8 +185,8 @@ class Recovery {
     if (hole === null) return;
     const lostBytes = zeroToBytes - endBytes;
     this.#say('tornTail', segment.name, { offsetBytes: endBytes, lostBytes }, [
-      `cut a torn write of ${lostBytes} bytes at offset ${endBytes} of ${segment.name}`,
-      `(${hole.reason} at ${hole.offsetBytes}); no honest disk had called it synced`,
+      `truncated a torn write of ${lostBytes} bytes at offset ${endBytes} of ${segment.name}`,
+      `(${hole.reason} at ${hole.offsetBytes}); its fsync had not completed`,
     ]);
   }
 
@@ -307,7 +307,7 @@ class Recovery {
         this.#sayCorrupt(
           suspect,
           { offsetBytes: 0, lostBytes: lastNonZero(bytes) + 1 },
-          'its header is not whole',
+          'invalid segment header',
         );
       }
       this.#surveyAside(suspect, bytes);
@@ -319,13 +319,13 @@ class Recovery {
     const range = { offsetBytes: 0, lostBytes };
     if (name === (await findMissingSegment(this.#fs, this.#folder))) {
       this.#found.setAside.push(name);
-      this.#say('corruption', name, range, [`${name} was synced, and nothing of it can be read any more`]);
+      this.#say('corruption', name, range, [`${name} was fsynced but is now completely unreadable`]);
       return;
     }
     this.#found.discard.push(name);
     this.#say('tornTail', name, range, [
-      `cut a torn write of ${lostBytes} bytes at the beginning of ${name};`,
-      'no honest disk had called it synced',
+      `truncated a torn write of ${lostBytes} bytes at the start of ${name};`,
+      'its fsync had not completed',
     ]);
   }
 
@@ -360,7 +360,7 @@ class Recovery {
     if (replay.entries[lost.index - replay.entriesBase - 1]?.term === lost.term) return;
     const [oldest] = this.#files.chain;
     if (oldest !== undefined) {
-      const what = `the snapshot up to ${lost.index} is corrupt, and the log does not hold what it held`;
+      const what = `the snapshot up to ${lost.index} is corrupt, and the log no longer contains those entries`;
       this.#sayCorrupt(oldest, { offsetBytes: 0, lostBytes: 0 }, what);
     }
     this.#restartAtSnapshot(this.#found.setAside);
@@ -420,25 +420,26 @@ class Recovery {
 
   #sayCorrupt(segment: SegmentFile, range: { offsetBytes: number; lostBytes: number }, reason: string): void {
     this.#say('corruption', segment.name, range, [
-      `corrupt at offset ${range.offsetBytes} of ${segment.name} (${reason}), with later batches behind it;`,
-      'kept what is before it',
+      `corruption at offset ${range.offsetBytes} of ${segment.name} (${reason}), followed by later batches;`,
+      'kept the entries before it',
     ]);
   }
 
   #sayCovered(segment: SegmentFile, hole: Hole, endBytes: number): void {
     const range = { offsetBytes: hole.offsetBytes, lostBytes: endBytes - hole.offsetBytes };
-    const why = this.#snapshot.index === 0 ? 'no entry stood there' : 'the snapshot covers all of it';
+    const why =
+      this.#snapshot.index === 0 ? 'that range contained no entries' : 'the snapshot covers that range';
     this.#say('corruption', segment.name, range, [
-      `corrupt at offset ${hole.offsetBytes} of ${segment.name} (${hole.reason});`,
-      `${why}: nothing is lost`,
+      `corruption at offset ${hole.offsetBytes} of ${segment.name} (${hole.reason});`,
+      `${why}, so no data was lost`,
     ]);
   }
 
   /** A segment before the log's beginning: damaged, or never finished because of a crash. Nothing of it is needed. */
   #sayUnneeded({ name, sizeBytes }: SegmentFile): void {
     this.#say('leftover', name, { offsetBytes: 0, lostBytes: sizeBytes }, [
-      `${name} has no whole header and is put aside;`,
-      'the snapshot covers all of it: nothing is lost',
+      `${name} has an invalid header and was set aside;`,
+      'the snapshot covers its entries, so no data was lost',
     ]);
   }
 

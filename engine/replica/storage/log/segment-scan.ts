@@ -55,7 +55,7 @@ export function scanSegment(
     const reason = misplaced(head, { header: from.header, batch, lastIndex: replay.lastIndex });
     if (head === null || reason !== null) {
       if (isZero(bytes, offset, from.endBytes)) break;
-      const hole = { offsetBytes: offset, batchSequence: batch, reason: reason ?? 'no batch begins here' };
+      const hole = { offsetBytes: offset, batchSequence: batch, reason: reason ?? 'missing batch header' };
       return { endBytes: offset, lastBatch: batch - 1, maxIndex, hole };
     }
     // If this batch was torn and the log went on in the next segment, `endBytes` is within the batch.
@@ -86,10 +86,9 @@ function misplaced(
 ): string | null {
   if (head === null) return null;
   if (head.segmentSequence !== place.header.sequence || !sameBytes(head.logId, place.header.logId)) {
-    return 'a batch of another segment stands here';
+    return 'the batch belongs to another segment';
   }
-  if (head.batchSequence !== place.batch)
-    return `batch ${head.batchSequence} stands where ${place.batch} belongs`;
+  if (head.batchSequence !== place.batch) return `expected batch ${place.batch}, found ${head.batchSequence}`;
   if (head.lastIndexBefore !== place.lastIndex) {
     return `the batch follows index ${head.lastIndexBefore}, but the log is at ${place.lastIndex}`;
   }
@@ -109,11 +108,11 @@ function checkRecords(
     if (at + FRAME_HEADER_BYTES > limit) return { offsetBytes: at, reason: 'the file ends inside a record' };
     const length = readU32(bytes, at);
     if (length < FRAME_HEADER_BYTES || length > FRAME_BYTES_MAX) {
-      return { offsetBytes: at, reason: `impossible record length ${length}` };
+      return { offsetBytes: at, reason: `invalid record length ${length}` };
     }
     if (at + length > limit) return { offsetBytes: at, reason: `a record of ${length} bytes does not fit` };
     if (crc32(bytes, at + 8, at + length) !== readU32(bytes, at + 4)) {
-      return { offsetBytes: at, reason: 'CRC does not match' };
+      return { offsetBytes: at, reason: 'CRC mismatch' };
     }
     const index = readU48(bytes, at + 8);
     if (bytes[at + 21] !== FRAME_VERSION || !isEntryKind(bytes[at + 20] as number)) {

@@ -108,7 +108,7 @@ export class SnapshotIntake {
         throw new SnapshotCorruptError(
           this.#path,
           0,
-          'it is another snapshot than the one that was announced',
+          'the snapshot does not match the one that the leader announced',
         );
       }
     } catch (error) {

@@ -55,7 +55,7 @@ export class SnapshotReader {
     try {
       const block = await reader.#nextBlock();
       const identity = decodeHeaderBlock(block);
-      if (identity === null) throw reader.#corrupt('no header of a known version');
+      if (identity === null) throw reader.#corrupt('invalid header or unknown version');
       reader.#identity = identity;
       return reader;
     } catch (error) {
@@ -87,10 +87,10 @@ export class SnapshotReader {
     }
     const before = this.#chainBefore;
     const trailer = decodeTrailerBlock(block);
-    if (trailer === null) throw this.#corrupt('a block of an unexpected kind');
+    if (trailer === null) throw this.#corrupt('unexpected block kind');
     if (trailer.chain !== before || trailer.dataBytes !== this.#dataBytes)
       throw this.#corrupt('blocks are missing');
-    if (this.#position !== this.sizeBytes) throw this.#corrupt('something stands behind the trailer');
+    if (this.#position !== this.sizeBytes) throw this.#corrupt('unexpected data after the trailer');
     this.#ended = true;
     return null;
   }
@@ -111,9 +111,9 @@ export class SnapshotReader {
       await this.#fill();
       block = readBlock(this.#buffer, this.#at);
     }
-    if (block === null) throw this.#corrupt('no whole block stands here');
+    if (block === null) throw this.#corrupt('invalid or incomplete block');
     if (block.number !== this.#nextNumber)
-      throw this.#corrupt(`block ${block.number} instead of ${this.#nextNumber}`);
+      throw this.#corrupt(`expected block ${this.#nextNumber}, found ${block.number}`);
     this.#nextNumber++;
     this.#at += block.length;
     this.#chainBefore = this.#chain;

@@ -64,7 +64,7 @@ export class SnapshotStore {
     for (const name of await fs.readdir(folder)) {
       if (name.endsWith(TEMPORARY_SUFFIX) && isSnapshotName(name.slice(0, -TEMPORARY_SUFFIX.length))) {
         await fs.unlink(joinPath(folder, name));
-        store.#say('leftover', name, 'removed a snapshot that was never finished');
+        store.#say('leftover', name, 'removed an incomplete snapshot');
         changed = true;
       }
       if (name.endsWith(SET_ASIDE_SUFFIX)) store.#noteCorrupt(name.slice(0, -SET_ASIDE_SUFFIX.length));
@@ -74,7 +74,7 @@ export class SnapshotStore {
         const { identity, sizeBytes, dataBytes } = peeked;
         store.#snapshots.push({ ...identity, name, sizeBytes, dataBytes });
       } else {
-        await store.#setAside(name, 'its header or trailer is not whole');
+        await store.#setAside(name, 'invalid header or trailer');
         changed = true;
       }
     }
@@ -258,7 +258,7 @@ export class SnapshotStore {
   async #setAside(name: string, reason: string): Promise<void> {
     await this.#fs.rename(joinPath(this.#folder, name), joinPath(this.#folder, `${name}${SET_ASIDE_SUFFIX}`));
     this.#noteCorrupt(name);
-    this.#say('snapshotCorrupt', name, `${name} is corrupt (${reason}) and was put aside`);
+    this.#say('snapshotCorrupt', name, `${name} is corrupt (${reason}) and was set aside`);
   }
 
   #noteCorrupt(name: string): void {

@@ -74,7 +74,7 @@ test('leadership stays where it is when no write is answered', async () => {
   }, 10);
   const move = vi.fn(async () => {});
   const measuring = measureWriteGap(connect, 'probe', move);
-  const refused = expect(measuring).rejects.toThrow('No write is answered, so leadership stays where it is');
+  const refused = expect(measuring).rejects.toThrow('No write was acknowledged, so leadership was not');
   await vi.advanceTimersByTimeAsync(20_000);
   await refused;
   expect(move).not.toHaveBeenCalled();

@@ -38,7 +38,7 @@ test('a cluster.json that names another cluster than all nodes do is not believe
   await (await openClusterFolder({ path, wayOut: 'elsewhere' })).close();
   for (const id of [1, 2, 3]) note(id, 'ours', [1, 2, 3]);
   await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow(
-    /another cluster.*move it away/,
+    /different clusters.*move it aside/,
   );
 });
 
@@ -49,7 +49,7 @@ test('a flipped bit in cluster.json does not make other nodes the voters', async
   for (const damaged of [sound.replace('"nodeId": 3', '"nodeId": 7'), sound.replace('"nodes"', '"oodes"')]) {
     writeFileSync(file, damaged);
     await expect(openClusterFolder({ path, wayOut: 'elsewhere' })).rejects.toThrow(
-      'cannot be read or understood',
+      'is unreadable or corrupt',
     );
   }
 });

@@ -16,5 +16,5 @@ test('the ports of the dead node are left to its cluster', async () => {
   const nodes = [1, 2, 3].map((nodeId) => ({ nodeId, ...record }));
   const { ports, notes } = await choosePorts({ nodes, engine: 'quorumlab' }, { firstPort });
   expect(ports.filter(({ client }) => client === firstPort || client === firstPort + 2)).toEqual([]);
-  expect(notes).toEqual([expect.stringContaining('as if by another cluster')]);
+  expect(notes).toEqual([expect.stringContaining('possibly by another cluster')]);
 });

@@ -30,7 +30,7 @@ test('the folder of an earlier cluster is turned away, and an empty one is taken
   await rm(folderOf(last), { recursive: true });
   await cp(folderOf(earlier.last), folderOf(last), { recursive: true });
   const stray = await cluster.restart(3);
-  await waitUntil('it says why', () => stray.warnings.some((line) => line.includes('of two clusters')));
+  await waitUntil('it says why', () => stray.warnings.some((line) => line.includes('different clusters')));
   expect(stray.node.status().links.filter(({ connected }) => connected)).toEqual([]);
 
   await stray.node.stop('its folder is emptied');
@@ -50,7 +50,7 @@ test('a node that is left running does not become part of the next cluster', asy
     await rm(folderOf(each), { recursive: true });
   }
   const first = await cluster.restart(1, { wasMember: false });
-  await waitUntil('it says why', () => first.warnings.some((line) => line.includes('begins a new cluster')));
+  await waitUntil('it says why', () => first.warnings.some((line) => line.includes('is bootstrapping')));
   await cluster.restart(2, { wasMember: false });
   await waitUntil('the two have an origin', () => readNodeOwner(folderOf(first))?.origin !== undefined);
   expect(readNodeOwner(folderOf(first))?.origin).not.toBe(readNodeOwner(folderOf(left))?.origin);

@@ -51,7 +51,7 @@ it('names the living process that holds it, and the way out', async () => {
   await writeFile(join(folder, 'lock'), JSON.stringify({ pid, startedAt: '' }));
   await expect(lockFolder(folder)).rejects.toThrow(`in use by the running process ${pid}; stop it first`);
   await expect(lockFolder(folder)).rejects.toThrow(
-    `if it is another program, remove ${join(folder, 'lock')}`,
+    `if that process is not Quorumlab, remove ${join(folder, 'lock')}`,
   );
 });
 
@@ -93,7 +93,7 @@ it.runIf(process.platform === 'linux')(
     // From another container, its pid is that of nobody or of somebody else.
     const lock = JSON.parse(await readFile(join(folder, 'lock'), 'utf8')) as object;
     await writeFile(join(folder, 'lock'), JSON.stringify({ ...lock, pid: process.pid }));
-    await expect(lockFolder(folder)).rejects.toThrow('in use by a process of another container');
+    await expect(lockFolder(folder)).rejects.toThrow('in use by a process in another container');
     child.kill('SIGKILL');
     await once(child, 'exit');
     await (await lockFolder(folder)).release();
@@ -107,7 +107,7 @@ it.runIf(process.platform === 'linux')('is still held when somebody has deleted 
   });
   if (child.stdout !== null) await once(child.stdout, 'data');
   for (const name of await readdir(folder)) await rm(join(folder, name));
-  await expect(lockFolder(folder)).rejects.toThrow('whose lock file was deleted; stop it first');
+  await expect(lockFolder(folder)).rejects.toThrow('whose lock file was deleted; stop that process first');
   expect(await readdir(folder)).toEqual([]);
   child.kill('SIGKILL');
   await once(child, 'exit');
@@ -124,7 +124,7 @@ it.each(['', '{"p', '{"pid":12', 'z"pid":1,"startedAt":""}', '\0'.repeat(90)])(
 
 it('leaves a file of that name alone that is no lock', async () => {
   await writeFile(join(folder, 'lock'), 'the code is 4711');
-  await expect(lockFolder(folder)).rejects.toThrow('is a file of another program');
+  await expect(lockFolder(folder)).rejects.toThrow('belongs to another application');
   expect(await readFile(join(folder, 'lock'), 'utf8')).toBe('the code is 4711');
 });
 

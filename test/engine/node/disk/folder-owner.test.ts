@@ -36,14 +36,14 @@ test('another cluster and another node are refused', () => {
   claimFolder(config([1, 2, 3]), null);
   claimFolder(config([1, 2, 3]), null);
   const start = (more: Partial<NodeConfig>) => () => claimFolder(config([1, 2, 3], more), null);
-  expect(start({ clusterId: 'other' })).toThrow('holds n1 of the cluster one');
-  expect(start({ nodeId: 2 })).toThrow('not n2 of one: choose another folder');
+  expect(start({ clusterId: 'other' })).toThrow('belongs to n1 of cluster one');
+  expect(start({ nodeId: 2 })).toThrow('not to n2 of cluster one. Choose another');
 });
 
 test('who was alone does not become one of three by its options, nor one of three alone', () => {
   claimFolder(config([1]), null);
   for (const log of [null, members(1)]) {
-    expect(() => claimFolder(config([1, 2, 3]), log)).toThrow(/began with n1: .*member add/);
+    expect(() => claimFolder(config([1, 2, 3]), log)).toThrow(/initial members are n1\. .*member add/);
   }
   // Once they are members, they may be named.
   claimFolder(config([1, 2, 3]), members(1, 2, 3));
@@ -53,8 +53,8 @@ test('who was alone does not become one of three by its options, nor one of thre
 
 test('who has missed changes of the members comes back with --join, and never alone', () => {
   claimFolder(config([1, 2, 3]), null);
-  expect(() => claimFolder(config([1, 4, 5]), null)).toThrow('name the present ones and add --join');
-  expect(() => claimFolder(config([1]), null)).toThrow('name these in --peers');
+  expect(() => claimFolder(config([1, 4, 5]), null)).toThrow('list the current members and add --join');
+  expect(() => claimFolder(config([1]), null)).toThrow('List those in --peers');
   claimFolder(config([1, 4, 5], { join: true }), null);
   // The log knows them: the list only says where they are.
   claimFolder(config([1]), members(1, 4, 5));
@@ -74,7 +74,7 @@ test('[M9] a founder keeps its vote under --join, and who began by joining is as
 test('who began alone is not alone again when its log has lost the changes of members', () => {
   claimFolder(config([1]), null);
   noteGrowth(config([1]), [1, 2], new RecordingLog());
-  expect(() => firstVoters(config([1]), { hasEntries: true })).toThrow('name n1, n2 in --peers');
+  expect(() => firstVoters(config([1]), { hasEntries: true })).toThrow('List n1, n2 in --peers');
   expect(firstVoters(config([1, 2]), { hasEntries: true })).toEqual([1, 2]);
   claimFolder(config([1, 2]), null);
 });

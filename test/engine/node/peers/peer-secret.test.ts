@@ -73,7 +73,7 @@ describe('a peer secret', () => {
   });
 
   test.each([
-    ['another one', SECRET, 'a different secret', 'has another secret'],
+    ['another one', SECRET, 'a different secret', 'has a different peer secret'],
     ['none on the other side', SECRET, null, 'peerSecret'],
     ['none on this side', null, SECRET, 'peerSecret'],
   ])('%s: refused, counted, and said so', async (_what, mine, theirs, words) => {
@@ -87,7 +87,7 @@ describe('a peer secret', () => {
   test('does not make a peer of who knows it: a stranger is told so, and never counts as connected', async () => {
     const one = await openPeer(1, { secret: SECRET });
     const two = await openPeer(2, { secret: SECRET, peers: [one.address] });
-    await waitUntil('it is told', () => two.log.lines.join().includes('node 2 is no peer of node 1'));
+    await waitUntil('it is told', () => two.log.lines.join().includes('node 2 is not a peer of node 1'));
     expect(two.listener.connected).toEqual([]);
   });
 
@@ -100,7 +100,7 @@ describe('a peer secret', () => {
     stranger.forget();
     stranger.say(new Uint8Array(32).fill(7));
     const { refusal } = await stranger.heard();
-    expect(refusal).toContain('did not prove');
+    expect(refusal).toContain('failed peer secret authentication');
     await waitUntil('it is closed', () => stranger.closed);
     expect(one.listener.connected).toEqual([]);
   });
@@ -122,7 +122,7 @@ describe('a peer secret', () => {
     await second.heard();
     second.forget();
     second.say(proof);
-    expect((await second.heard()).refusal).toContain('did not prove');
+    expect((await second.heard()).refusal).toContain('failed peer secret authentication');
 
     first.forget();
     first.say(proof, 3);

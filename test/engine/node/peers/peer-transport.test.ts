@@ -244,7 +244,7 @@ describe('connections', () => {
     await expect(openPeer(2, { port })).rejects.toMatchObject({ code: 'EADDRINUSE' });
     const other = await openPeer(2, { port, replaceTakenPort: true });
     expect(other.address.port).not.toBe(port);
-    expect(other.log.lines.join()).toContain(`peer port ${port} is taken`);
+    expect(other.log.lines.join()).toContain(`peer port ${port} is in use`);
   });
 });
 
@@ -255,9 +255,13 @@ describe('strangers', () => {
     one.transport.addPeer(two.address);
     await waitUntil('refusals', () => one.transport.counters().handshakesRefusedTotal > 0);
     await waitUntilPasses(() =>
-      expect(two.log.lines.join()).toMatch(/node 2 is of cluster "other", node 1 of "test-cluster"/),
+      expect(two.log.lines.join()).toMatch(
+        /node 2 belongs to cluster "other", but node 1 belongs to "test-cluster"/,
+      ),
     );
-    expect(one.log.lines.join()).toMatch(/node 2 is of cluster "other", node 1 of "test-cluster"/);
+    expect(one.log.lines.join()).toMatch(
+      /node 2 belongs to cluster "other", but node 1 belongs to "test-cluster"/,
+    );
     expect(one.listener.connected).toEqual([]);
     expect(two.listener.connected).toEqual([]);
   });
@@ -267,7 +271,7 @@ describe('strangers', () => {
     const three = await openPeer(3, { peers: [{ ...two.address, id: 1 }] });
     await waitUntil('the refusal', () => two.transport.counters().handshakesRefusedTotal > 0);
     await waitUntilPasses(() =>
-      expect(three.log.lines.join()).toContain('node 1 was expected here, this is node 2'),
+      expect(three.log.lines.join()).toContain('expected node 1 at this address, but found node 2'),
     );
     expect(isConnected(three, 1)).toBe(false);
     await waitUntil('the others are connected', () => isConnected(one, 2) && isConnected(two, 1));
@@ -286,7 +290,7 @@ describe('strangers', () => {
     const { port } = liar.address() as { port: number };
     const one = await openPeer(1, { peers: [{ id: 2, host: '127.0.0.1', port }] });
     await waitUntil('a second attempt', () => dials === 2);
-    expect(one.log.lines.join()).toContain('node 3 answers where node 2 was expected');
+    expect(one.log.lines.join()).toContain('expected node 2 at this address, but found node 3');
     expect(one.listener.connected).toEqual([]);
     liar.close();
   });
@@ -302,8 +306,8 @@ describe('strangers', () => {
 
   test('a node with the id of this node, and one that is no peer, are told so', async () => {
     const [one] = await connectedPair();
-    expect(await answerTo(await dial(one), handshake(1, 1))).toContain('two nodes have the id 1');
-    expect(await answerTo(await dial(one), handshake(8, 1))).toContain('node 8 is no peer of node 1');
+    expect(await answerTo(await dial(one), handshake(1, 1))).toContain('two nodes have the ID 1');
+    expect(await answerTo(await dial(one), handshake(8, 1))).toContain('node 8 is not a peer of node 1');
   });
 
   const garbage: [string, Buffer][] = [

@@ -11,6 +11,6 @@ test('a link can be cut and slowed, and whatever else is thought of is refused',
     { kind: 'delay', delayMs: 1, jitterMs: 0 },
   ]);
   expect(linkRefusal(PROFILES.etcd, { kind: 'doubled' } as unknown as LinkEffect)).toContain(
-    'cut the link, or slow it',
+    'Cut or delay the link',
   );
 });

@@ -80,7 +80,7 @@ describe('dump', () => {
     const records = await dump(fs);
     const bad = records.filter((record) => record.kind === 'bad');
     expect(bad).toHaveLength(1);
-    expect(bad[0]?.reason).toMatch(/^CRC is [0-9a-f]{8}, but [0-9a-f]{8} is written$/);
+    expect(bad[0]?.reason).toMatch(/^CRC mismatch: computed [0-9a-f]{8}, stored [0-9a-f]{8}$/);
     expect(bad[0]?.lengthBytes).toBe(124);
     expect(records.filter((record) => record.kind === 'entry')).toHaveLength(19);
   });
@@ -90,7 +90,7 @@ describe('dump', () => {
     expect(lines).toEqual([
       '000001f0  51 75 6f 72 75 6d 6c 61 62 20 6b 65 65 70 73 20  Quorumlab keeps ',
       '00000200  77 68 61 74 20 69 74 20 70 72 6f 6d 69 73 65 64  what it promised',
-      '… 1 bytes more',
+      '… 1 more bytes',
     ]);
   });
 });
@@ -186,7 +186,7 @@ describe('verify and repair', () => {
     });
     expect(repair).toMatchObject({
       outcome: 'harmless',
-      verdicts: [{ message: expect.stringContaining('no entry stood there: nothing is lost') }],
+      verdicts: [{ message: expect.stringContaining('contained no entries, so no data was lost') }],
     });
     expect(await verifyLog(disk, FOLDER)).toMatchObject({
       sound: false,
@@ -259,7 +259,7 @@ describe('verify and repair', () => {
       term: 4,
     });
     expect(verdicts).toMatchObject([{ kind: 'leftover', file: segmentName(1), offsetBytes: 0 }]);
-    expect(verdicts[0]?.message).toContain('nothing is lost');
+    expect(verdicts[0]?.message).toContain('no data was lost');
     expect({ sound, lastIndex, lastDurableIndexKnown }).toEqual({
       sound: false,
       lastIndex: 20,
@@ -292,7 +292,7 @@ describe('snapshot inspect', () => {
     fs.plant(path, bytes);
     const { dataBlocks, problem } = await inspectSnapshot(fs, path);
     expect(dataBlocks).toBe(1);
-    expect(problem?.message).toContain('no whole block stands here');
+    expect(problem?.message).toContain('invalid or incomplete block');
     expect(problem?.offsetBytes).toBeGreaterThan(262_144);
   });
 });

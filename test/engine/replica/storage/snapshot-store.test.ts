@@ -222,7 +222,7 @@ describe('a damaged snapshot', () => {
     bytes.copyWithin(start, start + block, start + 2 * block);
     bytes.set(first, start + block);
     fs.plant(path, bytes);
-    await expect(readAll(store, newest(store))).rejects.toThrow('block 2 instead of 1');
+    await expect(readAll(store, newest(store))).rejects.toThrow('expected block 1, found 2');
   });
 
   it('[S4] the older one takes its place, and the log reaches back to it', async () => {
