@@ -55,32 +55,37 @@ export function addBench(program: Command): void {
   program
     .command('bench', { hidden: true })
     .addArgument(new Argument('[what]').choices(TOPICS).default('all'))
-    .description('measure a cluster of three nodes on this machine, beside etcd and Redis')
-    .option('--seconds <n>', 'how long each load runs', positiveInteger, 3)
-    .option('--rounds <n>', 'each figure is the median of so many, stores taking turns', positiveInteger, 3)
-    .option('--warm-up <n>', 'seconds that each store is driven before the first figure', wholeNumber, 16)
-    .option('--kills <n>', 'leaders to kill for the failover', positiveInteger, 100)
-    .option('--keys <n>', 'keys of 100 bytes for the recovery', positiveInteger, 1_000_000)
-    .option('--busy <n>', 'busy loops that compete for the processors, for volume', wholeNumber, 0)
-    .option('--values <kib>', 'sizes of the values in KiB, for volume', sizes, VALUES_KIB)
-    .option('--stores <names>', `which of ${STORE_NAMES.join(', ')}`, storeNames, [...STORE_NAMES])
-    .option('--before <folder>', 'a project folder with an older build, driven beside the others as `before`')
-    .option('--out <file>', 'write the figures as JSON into a file too')
-    .option('--json', 'print the figures as one line of JSON')
+    .description('benchmark a local three-node cluster against etcd and Redis')
+    .option('--seconds <n>', 'duration of each workload', positiveInteger, 3)
+    .option(
+      '--rounds <n>',
+      'rounds per measurement; the stores alternate, and the median is reported',
+      positiveInteger,
+      3,
+    )
+    .option('--warm-up <n>', 'warm-up time for each store, in seconds', wholeNumber, 16)
+    .option('--kills <n>', 'failover: number of times to kill the leader', positiveInteger, 100)
+    .option('--keys <n>', 'recovery: number of keys, with 100-byte values', positiveInteger, 1_000_000)
+    .option('--busy <n>', 'volume: number of busy loops that compete for the CPU', wholeNumber, 0)
+    .option('--values <kib>', 'volume: value sizes in KiB', sizes, VALUES_KIB)
+    .option('--stores <names>', `stores to measure: ${STORE_NAMES.join(', ')}`, storeNames, [...STORE_NAMES])
+    .option('--before <dir>', 'also measure the older build in this project directory, labeled "before"')
+    .option('--out <file>', 'also write the results to a JSON file')
+    .option('--json', 'print the results as one line of JSON')
     .addHelpText(
       'after',
       `
-Every store runs in a temporary folder and syncs every write before it acknowledges it: ours and etcd three
-processes with every write on a majority; Redis as one process with two replicas of which one must have a write (WAIT
-1), and as one process alone. One generator drives them all. A store that is not installed is left out by name. Each is
-warmed up before its first figure: half of the time with writes, half with reads, 64 clients.
+Each store runs in a temporary directory and fsyncs every write before acknowledging it. Quorumlab ("ours") and etcd
+run as three processes and commit on a majority. Redis runs both standalone and with two replicas (WAIT 1). All stores
+use the same load generator, and a store that is not installed is skipped. The warm-up uses 64 clients and is split
+equally between writes and reads.
 
-  writes, reads, mixed   operations a second and their latency, by number of clients
-  failover               the leader killed with SIGKILL: last acknowledgement before to first one after, ours and etcd's
-  recovery               a million keys: restart from log and from snapshot, longest wait during a snapshot, memory
-  watched                the cost of reporting to a panel
-  volume                 values of 4 KiB to 1 MiB, 16 and 200 clients: terms, refusals, bytes a second; not part of all
-  profile                where a node's time goes, per operation; not part of all
+  writes, reads, mixed   throughput and latency by number of clients
+  failover               gap between acknowledged writes when the leader is killed, for Quorumlab and etcd
+  recovery               restart time from the log and from a snapshot, write latency during a snapshot, memory use
+  watched                overhead of reporting to the panel
+  volume                 4 KiB to 1 MiB values, 16 and 200 clients: terms, rejections, throughput (not in "all")
+  profile                CPU time per operation, by stage (not in "all")
 
 Examples:
   quorumlab bench writes --seconds 5
@@ -114,7 +119,8 @@ function sizes(text: string): number[] {
 function storeNames(text: string): StoreName[] {
   return text.split(',').map((name) => {
     const known = STORE_NAMES.find((each) => each === name.trim());
-    if (known === undefined) throw new InvalidArgumentError(`no store ${name}: ${STORE_NAMES.join(', ')}`);
+    if (known === undefined)
+      throw new InvalidArgumentError(`Unknown store "${name}". Use one of: ${STORE_NAMES.join(', ')}.`);
     return known;
   });
 }
@@ -174,7 +180,7 @@ async function isEtcdInstalled(): Promise<boolean> {
   return findEtcd().then(
     () => true,
     (error: Error) => {
-      remark(`etcd is left out: ${error.message}`);
+      remark(`skipping etcd: ${error.message}`);
       return false;
     },
   );

@@ -26,10 +26,10 @@ function printProfile({ shape, perSecond, leader, follower }: ProfileRow): void 
   const row = (name: string, one: number, other: number): Cell[] => [name, one.toFixed(2), other.toFixed(2)];
   printLine(
     plainTable(
-      [`${shape}: ${perSecond.toFixed(0)}/s; µs each`, 'leader', 'follower'],
+      [`${shape}: ${perSecond.toFixed(0)}/s; µs/op`, 'leader', 'follower'],
       [
         ...STAGES.map((stage) => row(stage, leader[stage], follower[stage])),
-        row('in all', sum(leader), sum(follower)),
+        row('total', sum(leader), sum(follower)),
       ],
     ),
   );
@@ -41,7 +41,7 @@ function printComparison({ stores, skipped, warmUpMs, rows }: Comparison): void 
   const others = names.filter((name) => !name.startsWith('ours'));
   const ours = names.find((name) => name === 'ours') ?? names.find((name) => name === 'ours-json');
   const ratios = ours === undefined ? [] : others.map((other) => ({ ours, other }));
-  const head = ['per second', ...names, ...ratios.map(({ other }) => `÷ ${other}`)];
+  const head = ['ops/s', ...names, ...ratios.map(({ other }) => `÷ ${other}`)];
   printLine(
     plainTable(
       head,
@@ -65,15 +65,15 @@ function printComparison({ stores, skipped, warmUpMs, rows }: Comparison): void 
   );
   printLine('');
   for (const { name, description } of stores) remark(`${name}: ${description}`);
-  remark(`each was driven for ${warmUpMs / 1000} s before its first figure`);
-  for (const name of skipped) remark(`${name}: not installed, left out`);
+  remark(`warm-up: ${warmUpMs / 1000} s per store`);
+  for (const name of skipped) remark(`${name}: skipped, not installed`);
 }
 
 function printVolume({ stores, skipped, busyLoops, rows }: VolumeResult): void {
   const names = stores.map((store) => store.name);
   printLine(
     plainTable(
-      ['terms · refused · MB/s · p99 ms', ...names],
+      ['terms · rejected · MB/s · p99 ms', ...names],
       rows.map(({ valueBytes, clients, figures }): Cell[] => [
         `${valueBytes / 1024} KiB, ${clients} clients`,
         ...names.map((name): Cell => {
@@ -87,8 +87,8 @@ function printVolume({ stores, skipped, busyLoops, rows }: VolumeResult): void {
   );
   printLine('');
   for (const { name, description } of stores) remark(`${name}: ${description}`);
-  remark(`${busyLoops} busy loops beside them`);
-  for (const name of skipped) remark(`${name}: not installed, left out`);
+  remark(`competing busy loops: ${busyLoops}`);
+  for (const name of skipped) remark(`${name}: skipped, not installed`);
 }
 
 function ratioOf({ figures }: ComparisonRow, pair: { ours: StoreName; other: StoreName }): string {
@@ -97,7 +97,7 @@ function ratioOf({ figures }: ComparisonRow, pair: { ours: StoreName; other: Sto
 }
 
 function failoverFacts({ failover, failoverOfEtcd }: BenchFigures): Cell[][] {
-  const all = { failover, "etcd's failover": failoverOfEtcd };
+  const all = { failover, 'etcd failover': failoverOfEtcd };
   return Object.entries(all).flatMap(([name, figures]) => {
     if (figures === undefined) return [];
     const { kills, medianMs, p99Ms, worstMs } = figures;
@@ -112,22 +112,25 @@ function recoveryFacts({ recovery }: BenchFigures): Cell[][] {
   const rate = (bytes: number, milliseconds: number): string =>
     `${(bytes / MIB / (milliseconds / 1000)).toFixed(0)} MiB/s`;
   const { logBytes, snapshotBytes, replayMs, loadSnapshotMs, redisBytesPerKey } = recovery;
-  const perKey = `${recovery.bytesPerKey.toFixed(0)} bytes a key`;
+  const perKey = `${recovery.bytesPerKey.toFixed(0)} bytes per key`;
   const redis =
     redisBytesPerKey === null
       ? ''
       : `, ${(recovery.bytesPerKey / redisBytesPerKey).toFixed(2)} × Redis (${redisBytesPerKey.toFixed(0)})`;
   return [
     [
-      `restart of all, ${recovery.keys} keys, log`,
+      `cluster restart from the log, ${recovery.keys} keys`,
       `${seconds(recovery.servingFromLogMs)} to the first linearizable read`,
     ],
-    ['  log read', `${seconds(replayMs)}, ${rate(logBytes, replayMs)}`],
-    ['restart of all, snapshot', `${seconds(recovery.servingFromSnapshotMs)} to the first linearizable read`],
-    ['  snapshot loaded', `${seconds(loadSnapshotMs)}, ${rate(snapshotBytes, loadSnapshotMs)}`],
+    ['  log replay', `${seconds(replayMs)}, ${rate(logBytes, replayMs)}`],
     [
-      'longest wait of a write',
-      `${recovery.snapshotWorstMs.toFixed(1)} ms while all take a snapshot (${seconds(recovery.snapshotTakenMs)}), ${recovery.calmWorstMs.toFixed(1)} ms otherwise`,
+      'cluster restart from a snapshot',
+      `${seconds(recovery.servingFromSnapshotMs)} to the first linearizable read`,
+    ],
+    ['  snapshot load', `${seconds(loadSnapshotMs)}, ${rate(snapshotBytes, loadSnapshotMs)}`],
+    [
+      'maximum write latency',
+      `${recovery.snapshotWorstMs.toFixed(1)} ms while all nodes take a snapshot (${seconds(recovery.snapshotTakenMs)}), ${recovery.calmWorstMs.toFixed(1)} ms otherwise`,
     ],
     ['memory', `${perKey}${redis}`],
   ];
@@ -136,10 +139,10 @@ function recoveryFacts({ recovery }: BenchFigures): Cell[][] {
 function watchedFacts({ watched }: BenchFigures): Cell[][] {
   if (watched === undefined) return [];
   const words = ({ perSecond, microseconds }: WatchedResult['watched']) =>
-    `${perSecond.toFixed(0)} writes/s, ${microseconds.toFixed(0)} µs of processor each`;
+    `${perSecond.toFixed(0)} writes/s, ${microseconds.toFixed(0)} µs of CPU time per write`;
   return [
-    ['unwatched', words(watched.unwatched)],
-    ['watched by a panel', `${words(watched.watched)}: costs ${((watched.ratio - 1) * 100).toFixed(1)} %`],
+    ['without a panel', words(watched.unwatched)],
+    ['with a panel', `${words(watched.watched)}, overhead ${((watched.ratio - 1) * 100).toFixed(1)} %`],
   ];
 }
 

@@ -54,62 +54,69 @@ const STATUS_INTERVAL_MS = 200;
 export function addCluster(program: Command): void {
   program
     .command('cluster')
-    .description('run a whole cluster on this machine, each node a process of its own')
-    .option('-n, --nodes <count>', 'how many nodes (default: 3, or as the folder has)', integer(1, 9))
+    .description('run a local cluster with one process per node')
+    .option(
+      '-n, --nodes <count>',
+      'number of nodes (default: 3, or the size of the existing cluster)',
+      integer(1, 9),
+    )
     .addOption(
-      new Option('-p, --base-port <port>', 'client ports from here up, peer ports 100 higher').argParser(
+      new Option('-p, --base-port <port>', 'first client port; peer ports are 100 higher').argParser(
         integer(1, 65_000),
       ),
     )
-    .option('--data-dir <dir>', `where the data lives (default: ${ENGINES.quorumlab.cliDir})`)
+    .option('--data-dir <dir>', `data directory (default: ${ENGINES.quorumlab.cliDir})`)
     .addOption(engineOption())
-    .option('--ephemeral', 'keep the data in a temporary folder, removed at the end')
-    .option('--restart', 'start a node that dies again; without it, it stays dead')
-    .option('--tape <file>', 'record what the nodes say, for `quorumlab tape`; replaces the file')
+    .option('--ephemeral', 'use a temporary data directory that is deleted on exit')
+    .option('--restart', 'restart nodes that crash')
+    .option('--tape <file>', 'write a recording for `quorumlab recording`; overwrites the file')
     .addOption(
-      new Option('--as <what>', 'also answer as a Redis Sentinel, which tells clients who leads').choices([
+      new Option('--as <what>', 'also run a Redis Sentinel endpoint that reports the leader').choices([
         'sentinel',
       ]),
     )
     .addOption(
-      new Option('--sentinel-port <port>', `where the sentinel answers (default: ${SENTINEL_PORT})`)
+      new Option('--sentinel-port <port>', `Sentinel port (default: ${SENTINEL_PORT})`)
         .argParser(integer(0, 65_535))
         .implies({ as: 'sentinel' }),
     )
     .addOption(
-      new Option('--master-name <name>', 'what its clients call the cluster')
+      new Option('--master-name <name>', 'master name that Sentinel clients use')
         .default('mymaster')
         .implies({ as: 'sentinel' }),
     )
-    .option('--json', 'print one line of JSON once a leader is elected, and nothing else')
+    .option('--json', 'print only one line of JSON, when a leader is elected')
     .addHelpText(
       'after',
       `
-Runs until Ctrl-C or SIGTERM, which stop every node. However this process dies, its nodes end with it.
-Without --base-port the clients' ports are ${FIRST_PORT} and up, or free ones where those are taken.
-The panel opens the same folders: QUORUMLAB_DATA_DIR=./data npm start
+The cluster runs until Ctrl-C or SIGTERM. The nodes always exit with this process, even if it is killed.
+Without --base-port, client ports start at ${FIRST_PORT}, and any port that is in use is replaced by a free one.
+To open the same data directory in the panel, run: QUORUMLAB_DATA_DIR=./data npm start
 
 Examples:
   quorumlab cluster --ephemeral
   quorumlab cluster --data-dir ./data --restart
   quorumlab cluster --ephemeral --tape monday.tape.jsonl
-  quorumlab cluster --ephemeral --engine etcd          etcdctl and quorumlab reach it on the same ports
+  quorumlab cluster --ephemeral --engine etcd          etcdctl and quorumlab use the same ports
   quorumlab cluster --ephemeral --base-port 9001 --json
       {"nodes":[{"id":1,"pid":4711,"client":"127.0.0.1:9001","peer":"127.0.0.1:9101"},…],"leader":1}
 
 Then, in another terminal:
   quorumlab status
   quorumlab set greeting hello
-  kill -9 <pid of the leader>          and watch another one take over
+  kill -9 <pid of the leader>          another node is elected
 
-Exit codes: 0 stopped by you, 2 a port or folder is unusable, 3 it did not start or every node died.`,
+Exit codes:
+  0  stopped on request
+  2  a port or the data directory is unusable
+  3  the cluster failed to start, or every node crashed`,
     )
     .action((flags: ClusterFlags) => runCluster(flags));
 }
 
 async function runCluster(flags: ClusterFlags): Promise<void> {
   if (flags.ephemeral && flags.dataDir !== undefined) {
-    throw new UsageError('--ephemeral and --data-dir contradict each other: choose one');
+    throw new UsageError('--ephemeral and --data-dir cannot be used together');
   }
   goOnWithoutOutput();
   // First of all, so that Ctrl-C during the start stops the nodes that are running already.
@@ -156,19 +163,21 @@ async function openFolder({
   if (nodes === undefined || nodes === present) return folder;
   await folder.close();
   throw new UsageError(
-    `${folder.path} belongs to a cluster of ${present} nodes: leave out --nodes, or choose another --data-dir`,
+    `${folder.path} contains a cluster of ${present} nodes. Omit --nodes, or choose another --data-dir`,
   );
 }
 
 async function portsFor(folder: ClusterFolder, { basePort }: ClusterFlags): Promise<readonly NodePorts[]> {
   const { ports, notes, taken, moved } = await choosePorts(folder, { firstPort: basePort });
-  const which = taken.length === 1 ? `port ${taken[0]} is taken` : `ports ${taken.join(', ')} are taken`;
+  const which = taken.length === 1 ? `port ${taken[0]} is in use` : `ports ${taken.join(', ')} are in use`;
   if (basePort !== undefined && taken.length > 0) {
-    throw new UsageError(`${which}: choose another --base-port, or leave it out to get free ones`);
+    throw new UsageError(`${which}. Choose another --base-port, or omit it to use free ports`);
   }
   if (moved.length > 0) {
     const names = moved.map(({ nodeId }) => `n${nodeId}`).join(', ');
-    throw new UsageError(`${which}, where the others look for ${names}: end what uses it`);
+    throw new UsageError(
+      `${which}, but the other members expect ${names} there. Stop the process that is listening there`,
+    );
   }
   for (const note of notes) remark(note);
   return ports;
@@ -215,7 +224,7 @@ async function superviseUntilStopped(
     output.death(view, restartsAgain);
     if (restartsAgain) restarts.schedule(cluster.node(view.nodeId));
     else if (cluster.nodes.every(({ alive }) => !alive)) {
-      remark('no node is left');
+      remark('all nodes are down');
       stop.request(CliExitCode.unavailable);
     }
   };
@@ -224,7 +233,7 @@ async function superviseUntilStopped(
     await Promise.race([startUp(cluster), stop.wanted]);
     output.isUp = true;
     if (process.env.QUORUMLAB_PASSWORD)
-      remark('these nodes ask for no password: QUORUMLAB_PASSWORD is for quorumlab serve');
+      remark('QUORUMLAB_PASSWORD is ignored: these nodes require no password. It applies to quorumlab serve');
     for (const { alive, view } of cluster.nodes) if (!alive && !stop.isWanted()) ended(view);
     if (!stop.isWanted() && flags.as === 'sentinel') sentinel = await startSentinel(cluster, flags);
     if (!stop.isWanted()) {
@@ -238,15 +247,16 @@ async function superviseUntilStopped(
   } finally {
     restarts.end();
     sentinel?.close();
-    if (!flags.json) remark('stopping …');
+    if (!flags.json) remark('stopping…');
     await cluster.stopAll();
-    await tape?.close().catch((error: Error) => remark(`not all of it is on the tape: ${error.message}`));
+    await tape?.close().catch((error: Error) => remark(`the recording is incomplete: ${error.message}`));
   }
 }
 
 async function createTape(path: string, ports: readonly NodePorts[]): Promise<TapeFile> {
   const nodeIds = ports.map(({ nodeId }) => nodeId);
-  const onFailure = ({ message }: Error) => remark(`the tape ends here, the cluster goes on: ${message}`);
+  const onFailure = ({ message }: Error) =>
+    remark(`recording stopped, but the cluster is still running: ${message}`);
   return TapeFile.create({
     ...{ path, title: 'quorumlab cluster', nodeIds, onFailure },
     ...{ startedAt: wallClockMs(), now: wallClockMs },
@@ -288,8 +298,8 @@ function memoryLoss({ nodes }: LocalCluster): string | null {
   const lost = nodes.filter(({ status }) => status?.alarms.includes('refetching'));
   if (lost.length === 0 || (nodes.length - lost.length) * 2 > nodes.length) return null;
   return (
-    `${lost.map(({ nodeId }) => `n${nodeId}`).join(', ')} lost entries and cannot vote: no majority has its memory. ` +
-    `Where a log is only damaged, quorumlab wal repair lets its node vote: repair one at a time, no more than it takes. Else ${LAST_RESORT}.`
+    `${lost.map(({ nodeId }) => `n${nodeId}`).join(', ')} lost log entries and cannot vote, so no leader can be elected. ` +
+    `If a log is damaged, "quorumlab wal repair" lets its node vote again. Repair one node at a time, and only as many as a majority needs. Otherwise, ${LAST_RESORT}.`
   );
 }
 
@@ -330,7 +340,7 @@ class ClusterOutput {
   }
 
   process({ nodeId, state, pid, clientAddress }: ProcessView): void {
-    if (state === 'running') this.#say(nodeId, `up, process ${pid}, clients ${clientAddress}`);
+    if (state === 'running') this.#say(nodeId, `started, pid ${pid}, clients ${clientAddress}`);
   }
 
   events(events: readonly NodeEvent[]): void {
@@ -342,9 +352,9 @@ class ClusterOutput {
   }
 
   death({ nodeId, exit }: ProcessView, restarts: boolean): void {
-    const how = exit?.signal == null ? `ended: ${exit?.reason}` : `was ${exit.reason}`;
+    const how = exit?.signal == null ? `exited: ${exit?.reason}` : `was ${exit.reason}`;
     if (this.#isQuiet) process.stderr.write(`n${nodeId} ${how}${restarts ? ', restarting' : ''}\n`);
-    else this.#say(nodeId, pc.red(`${how}${restarts ? '; restarting' : '; it stays dead'}`));
+    else this.#say(nodeId, pc.red(`${how}${restarts ? '; restarting' : '; not restarting (see --restart)'}`));
   }
 
   #say(nodeId: NodeId, text: string, at = Date.now()): void {
@@ -372,9 +382,9 @@ function introduce(
   printLine(`\n${plainTable(['node', 'pid', 'clients', 'peers', 'role'], rows)}\n`);
   const endpoints = nodes.map((node) => node.client).join(',');
   printLine(
-    `Up in ${Math.round(elapsedMs)} ms. Data: ${folder.path}${folder.ephemeral ? ' (removed at the end)' : ''}`,
+    `Started in ${Math.round(elapsedMs)} ms. Data: ${folder.path}${folder.ephemeral ? ' (deleted on exit)' : ''}`,
   );
   printLine(`Try: ${pc.bold(`quorumlab set greeting hello -e ${endpoints}`)}   Stop: Ctrl-C`);
   if (ENGINES[folder.engine].profile.tool === 'etcdctl')
-    printLine(`And: ${pc.bold(`etcdctl --endpoints ${endpoints} get greeting`)}`);
+    printLine(`Or:  ${pc.bold(`etcdctl --endpoints ${endpoints} get greeting`)}`);
 }

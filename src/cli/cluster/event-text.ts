@@ -1,5 +1,6 @@
 // Describes a node's events in one line each. Null for events that are not worth a line in a terminal.
 
+import { diskOperationName } from '../../../engine/protocol/control/faults.ts';
 import type { NodeEvent } from '../../../engine/protocol/control/node-status.ts';
 import { pc } from '../common/colours.ts';
 
@@ -8,27 +9,27 @@ export function describeEvent(event: NodeEvent['event']): string | null {
     case 'roleChanged':
       if (event.to === 'leader') return null; // leaderElected says more.
       return event.to === 'follower'
-        ? `${pc.cyan('follower')} in term ${event.term}${event.leaderId === 0 ? '' : ` of n${event.leaderId}`}: ${event.reason}`
-        : `${pc.yellow(event.to === 'candidate' ? 'candidate' : 'asks for pre-votes')} in term ${event.term}: ${event.reason}`;
+        ? `${pc.cyan('follower')} in term ${event.term}${event.leaderId === 0 ? '' : `, leader n${event.leaderId}`}: ${event.reason}`
+        : `${pc.yellow(event.to === 'candidate' ? 'candidate' : 'pre-candidate')} in term ${event.term}: ${event.reason}`;
     case 'leaderElected':
-      return `${pc.green(`leader of term ${event.term}`)}, votes of ${event.votes.map((id) => `n${id}`).join(', ')}`;
+      return `${pc.green(`leader of term ${event.term}`)}, elected by ${event.votes.map((id) => `n${id}`).join(', ')}`;
     case 'leaderChanged':
       return event.leaderId === 0 ? `no leader in term ${event.term}` : null;
     case 'logTruncated':
-      return `dropped uncommitted entries ${event.fromIndex} to ${event.toIndex}: the leader of term ${event.term} has others`;
+      return `truncated uncommitted entries ${event.fromIndex} to ${event.toIndex}, which conflict with the leader of term ${event.term}`;
     case 'configurationChanged':
-      return `${event.committed ? pc.green('members committed') : 'members now'}: ${event.reason}`;
+      return `${event.committed ? pc.green('membership committed') : 'membership changed'}: ${event.reason}`;
     case 'quorumLost':
-      return pc.yellow(`lost its quorum in term ${event.term} and steps down`);
+      return pc.yellow(`lost contact with the majority in term ${event.term}; stepping down`);
     case 'recovery':
     case 'snapshotFailed':
       return pc.yellow(event.message);
     case 'diskFailed':
-      return pc.red(`disk failed: ${event.operation} ${event.code}: ${event.message}`);
+      return pc.red(`disk failed: ${diskOperationName(event.operation)} ${event.code}: ${event.message}`);
     case 'alarmRaised':
       return pc.red(`alarm ${event.alarm}: ${event.message}`);
     case 'alarmCleared':
-      return `alarm ${event.alarm} is over`;
+      return `alarm ${event.alarm} cleared`;
     default:
       return null;
   }

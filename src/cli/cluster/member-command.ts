@@ -21,24 +21,25 @@ const nodeId = (text: string) => integer(1, 65_535)(text.replace(/^n(?=\d)/, '')
 /** How often the leader is asked whether a learner has caught up. */
 const LOOK_INTERVAL_MS = 50;
 
-const OWN_PEERS = 'Nodes whose own --peers name the member believe those: restart them with the new ones.';
+const OWN_PEERS =
+  "A node's --peers overrides the address in the log. Restart each node that lists the old address with updated --peers.";
 
 export function addMember(program: Command): void {
   const member = program
     .command('member')
-    .description('show who is in the cluster; add, promote, replace and remove nodes while it runs')
+    .description('list, add, promote, replace and remove the members of a running cluster')
     .addHelpText(
       'after',
       `
-How to add a node: start it with --join, add it, wait until it has everything, give it a vote.
+To add a node, start it with --join, add it as a learner, wait for it to catch up, and promote it:
   quorumlab serve --join --id 4 --peers 1=127.0.0.1:7101/127.0.0.1:7001,…,4=127.0.0.1:7104/127.0.0.1:7004
   quorumlab member add 4 --client 127.0.0.1:7004 --peer 127.0.0.1:7104 --wait
   quorumlab member promote 4
-Beside the nodes of quorumlab cluster it also needs --cluster-id, with the clusterId of their cluster.json.
+To join a cluster started by "quorumlab cluster", also pass --cluster-id with the clusterId from its cluster.json.
 
-A new member is a learner first: it is sent everything and counts for nothing. Votes change through joint
-consensus, so there is no moment at which two majorities could disagree. An even number of voters survives no
-more failures than one less.`,
+A learner receives the log but does not vote or count toward a quorum. Changes to the set of voters use joint
+consensus. Prefer an odd number of voters: four tolerate no more failures than three.
+See docs/operations/membership.md.`,
     );
   addList(member);
   addAdd(member);
@@ -49,7 +50,7 @@ more failures than one less.`,
 }
 
 function addList(member: Command): void {
-  withClientOptions(member.command('list').description('show the members as the leader knows them'))
+  withClientOptions(member.command('list').description('list the members, as reported by the leader'))
     .addHelpText(
       'after',
       `\nExample:\n  quorumlab member list --json | jq '.members[].id'\n${EXIT_CODES_HELP}`,
@@ -66,24 +67,25 @@ function addAdd(member: Command): void {
     withClientOptions(
       member
         .command('add')
-        .argument('<id>', 'its number', nodeId)
-        .description('add a node, without a vote yet'),
+        .argument('<id>', 'node ID', nodeId)
+        .description('add a node as a learner (a non-voting member)'),
     ),
   )
-    .option('--wait', 'end only when it has everything that was there; --deadline says how long at most')
+    .option('--wait', 'wait until the learner has caught up, for at most --deadline')
     .addHelpText(
       'after',
       `
-The node itself is started with: quorumlab serve --join. It does not matter which comes first.
+Start the node with "quorumlab serve --join", before or after this command.
 
 Example:
   quorumlab member add 4 --client 127.0.0.1:7004 --peer 127.0.0.1:7104 --wait --deadline 60000
 
-Exit code 1: it is added, and had not caught up within the deadline.
+With --wait, exit code 1 means that the node was added but did not catch up before the deadline.
 ${EXIT_CODES_HELP}`,
     )
     .action(async (id: number, flags: AddressFlags & { wait?: true }) => {
-      if (flags.client === flags.peer) throw new UsageError('--client and --peer need a port each');
+      if (flags.client === flags.peer)
+        throw new UsageError('--client and --peer must be different addresses');
       const deadlineAt = performance.now() + flags.deadline;
       await withClient(flags, async (client) => {
         const { receipt } = await client.members
@@ -96,8 +98,8 @@ ${EXIT_CODES_HELP}`,
           });
         const level = flags.wait ? await untilCaughtUp(client, id, deadlineAt) : null;
         if (flags.json) printJson({ id, added: true, level, index: receipt.index });
-        else if (level === false) remark(`n${id} is added, and has not caught up within the deadline`);
-        else printLine(`n${id} is added as a learner${level ? ' and has everything' : ''}`);
+        else if (level === false) remark(`n${id} was added but did not catch up before the deadline`);
+        else printLine(`n${id} was added as a learner${level ? ' and has caught up' : ''}`);
         if (!flags.json) remark(describeReceipt(receipt));
         if (level === false) process.exitCode = CliExitCode.negative;
       });
@@ -129,15 +131,15 @@ function addPromote(member: Command): void {
   withClientOptions(
     member
       .command('promote')
-      .argument('<id>', 'its number', nodeId)
-      .description('give a learner that has everything a vote'),
+      .argument('<id>', 'node ID', nodeId)
+      .description('promote a learner that has caught up to a voter'),
   )
     .addHelpText(
       'after',
-      `\nExit code 1: it is behind, or not to be heard; nothing was done.\n${EXIT_CODES_HELP}`,
+      `\nExit code 1 means that the learner is behind or unreachable and was not promoted.\n${EXIT_CODES_HELP}`,
     )
     .action((id: number, flags: CommonFlags) => {
-      return change(flags, { id, done: `n${id} is a voter` }, (client) => client.members.promote(id));
+      return change(flags, { id, done: `n${id} is now a voter` }, (client) => client.members.promote(id));
     });
 }
 
@@ -145,20 +147,18 @@ function addRemove(member: Command): void {
   withClientOptions(
     member
       .command('remove')
-      .argument('<id>', 'its number', nodeId)
-      .description('take a node out; the leader hands over first'),
+      .argument('<id>', 'node ID', nodeId)
+      .description('remove a member; a leader transfers leadership first'),
   )
     .addHelpText(
       'after',
       `
-The process goes on, idle: stop it. Its id is never used again: the next node gets a new one.
-Exit code 1: what would be left has no majority that is up; nothing was done.
+The removed node keeps running idle until you stop it. Its ID cannot be reused.
+Exit code 1 means that the node was not removed, because the remaining voters would have no quorum.
 ${EXIT_CODES_HELP}`,
     )
     .action((id: number, flags: CommonFlags) => {
-      return change(flags, { id, done: `n${id} is no member any more` }, (client) =>
-        client.members.remove(id),
-      );
+      return change(flags, { id, done: `n${id} was removed` }, (client) => client.members.remove(id));
     });
 }
 
@@ -166,13 +166,13 @@ function addReplace(member: Command): void {
   withClientOptions(
     member
       .command('replace')
-      .argument('<id>', 'its number', nodeId)
-      .description('let a learner take the place of a voter, in one step')
-      .requiredOption('--by <id>', 'the learner', nodeId),
+      .argument('<id>', 'ID of the voter to replace', nodeId)
+      .description('replace a voter with a learner in one membership change')
+      .requiredOption('--by <id>', 'ID of the learner', nodeId),
   )
     .addHelpText('after', EXIT_CODES_HELP)
     .action((id: number, flags: CommonFlags & { by: number }) => {
-      return change(flags, { id, done: `n${flags.by} has taken the place of n${id}` }, (client) =>
+      return change(flags, { id, done: `n${flags.by} replaced n${id}` }, (client) =>
         client.members.replace(id, flags.by),
       );
     });
@@ -181,30 +181,31 @@ function addReplace(member: Command): void {
 function addUpdate(member: Command): void {
   withAddresses(
     withClientOptions(
-      member
-        .command('update')
-        .argument('<id>', 'its number', nodeId)
-        .description('say that a member has moved to other ports'),
+      member.command('update').argument('<id>', 'node ID', nodeId).description("change a member's addresses"),
     ),
   )
     .addHelpText('after', `\n${OWN_PEERS}\n${EXIT_CODES_HELP}`)
     .action((id: number, flags: AddressFlags) => {
       const address = { id, client: flags.client, peer: flags.peer };
-      return change(flags, { id, done: `The log says that n${id} is at ${flags.peer}` }, async (client) => {
-        const updated = await client.members.update(address);
-        const listed = await client.members.list().catch(() => null);
-        const { client: served, peer } = listed?.members.find((member) => member.id === id) ?? address;
-        if (served !== address.client || peer !== address.peer)
-          remark(`the leader still looks for n${id} at ${served} and ${peer}. ${OWN_PEERS}`);
-        return updated;
-      });
+      return change(
+        flags,
+        { id, done: `The peer address of n${id} in the log is now ${flags.peer}` },
+        async (client) => {
+          const updated = await client.members.update(address);
+          const listed = await client.members.list().catch(() => null);
+          const { client: served, peer } = listed?.members.find((member) => member.id === id) ?? address;
+          if (served !== address.client || peer !== address.peer)
+            remark(`the leader still uses ${served} and ${peer} for n${id}. ${OWN_PEERS}`);
+          return updated;
+        },
+      );
     });
 }
 
 function withAddresses(command: Command): Command {
   return command
-    .requiredOption('--client <address>', 'where it listens for clients: host:port', address)
-    .requiredOption('--peer <address>', 'where it listens for peers: host:port', address);
+    .requiredOption('--client <address>', "the node's client address, as host:port", address)
+    .requiredOption('--peer <address>', "the node's peer address, as host:port", address);
 }
 
 function address(text: string): string {
@@ -232,7 +233,7 @@ async function change(
   } catch (error) {
     if (!(error instanceof ClientError) || error.code !== 'REFUSED') throw error;
     if (flags.json) printJson({ id, done: false, message: error.message });
-    else printLine(pc.yellow(`not done: ${error.message}`));
+    else printLine(pc.yellow(`rejected: ${error.message}`));
     process.exitCode = CliExitCode.negative;
   }
 }
@@ -244,13 +245,14 @@ function asJson({ members, leaderId, joint, committed }: MemberList): object {
 function asTable({ members, leaderId, joint, committed }: MemberList): string {
   const cells = members.map(({ id, role, client, peer, behind, active }): Cell[] => [
     `n${id}`,
-    id === leaderId ? pc.green(`${role}, leads`) : role === 'voter' ? role : pc.yellow(role),
+    id === leaderId ? pc.green(`${role}, leader`) : role === 'voter' ? role : pc.yellow(role),
     client === '' ? '–' : client,
     peer === '' ? '–' : peer,
     behind === null ? '–' : String(behind),
     active === null ? '–' : active ? 'yes' : pc.red('no'),
   ]);
-  const table = plainTable(['node', 'role', 'clients', 'peers', 'behind', 'heard'], cells);
-  if (joint) return `${table}\n\n${pc.yellow('A change of voters is under way: both sets must agree')}`;
-  return committed ? table : `${table}\n\n${pc.yellow('A change is under way')}`;
+  const table = plainTable(['node', 'role', 'clients', 'peers', 'behind', 'active'], cells);
+  if (joint)
+    return `${table}\n\n${pc.yellow('Joint consensus is in effect: decisions need a majority of both the old and the new voters')}`;
+  return committed ? table : `${table}\n\n${pc.yellow('A membership change is in progress')}`;
 }

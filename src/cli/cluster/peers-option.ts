@@ -20,7 +20,7 @@ function parsePeer(part: string): PeerFlag {
   const match = /^\s*(\d+)=([^/]+)\/(.+?)\s*$/.exec(part);
   const [id, peer, client] = [Number(match?.[1]), match?.[2], match?.[3]];
   if (peer === undefined || client === undefined || id < 1) {
-    throw new InvalidArgumentError(`"${part}" must be id=host:peerPort/host:clientPort`);
+    throw new InvalidArgumentError(`"${part}" must have the form id=host:peerPort/host:clientPort`);
   }
   for (const address of [peer, client]) {
     try {

@@ -50,7 +50,7 @@ export async function awaitNewCluster(
       const missing = round
         .filter(({ id }) => (unreported.length > 0 ? unreported.includes(id) : !ready.has(id)))
         .map(({ id, client, history }) => `n${id} at ${client} (${reasonOf(history)})`);
-      const message = `${config.dataDir} is empty. Waiting for every peer to report that it has no history either. Missing: ${missing.join(', ')}`;
+      const message = `${config.dataDir} is empty. A new cluster forms when every peer reports that it is also empty. Waiting for: ${missing.join(', ')}`;
       if (message !== lastMessage) onWaiting(message);
       lastMessage = message;
       await sleep(POLL_INTERVAL_MS);
@@ -71,6 +71,6 @@ function reasonOf(history: PeerHistory): string {
 
 function existingClusterError({ dataDir }: NodeConfig, peer: NodeId): UsageError {
   return new UsageError(
-    `${dataDir} is empty, but n${peer} belongs to an existing cluster. If this node is a member and its files were lost, add --was-member, with all members in --peers: it catches up before it votes. If this node is new to the cluster, add --join`,
+    `${dataDir} is empty, but n${peer} belongs to an existing cluster. If this node is a member that lost its data, add --was-member and list all members in --peers, so that it catches up before it votes. If this node is new to the cluster, add --join`,
   );
 }

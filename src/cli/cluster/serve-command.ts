@@ -32,47 +32,43 @@ export function addServe(program: Command): void {
   program
     .command('serve')
     .description('run one node of a cluster')
-    .option('-c, --config <file>', 'JSON file with the settings below and more; flags win over it')
-    .option('--id <n>', 'this node', integer(1, 65_535))
-    .option('--data-dir <dir>', "this node's log, and nothing else (default: quorumlab-n<id>)")
-    .option('--cluster-id <name>', 'nodes of another cluster are turned away (default: quorumlab)')
-    .option('--peers <list>', 'all nodes, this one too: id=host:peerPort/host:clientPort,…', parsePeers)
+    .option('-c, --config <file>', 'JSON configuration file; flags override its settings')
+    .option('--id <n>', 'node ID', integer(1, 65_535))
+    .option('--data-dir <dir>', 'data directory, used only by this node (default: quorumlab-n<id>)')
+    .option(
+      '--cluster-id <name>',
+      'cluster name; peers with a different name are rejected (default: quorumlab)',
+    )
+    .option(
+      '--peers <list>',
+      'all members, including this node: id=host:peerPort/host:clientPort,…',
+      parsePeers,
+    )
     .option(
       '--host <host>',
       `address to listen on (default: this node's loopback address in --peers, else ${HOST_DEFAULT})`,
     )
-    .option('--client-port <port>', "default: this node's in --peers, else 7000 + id", integer(0, 65_535))
-    .option('--peer-port <port>', "default: this node's in --peers, else 7100 + id", integer(0, 65_535))
+    .option('--client-port <port>', 'client port (default: from --peers, else 7000 + id)', integer(0, 65_535))
+    .option('--peer-port <port>', 'peer port (default: from --peers, else 7100 + id)', integer(0, 65_535))
     .option('--new-cluster', 'first start only: form a new cluster as soon as a majority is up')
+    .option('--was-member', 'rejoin after losing the data directory; the node catches up before it votes')
+    .option('--join', 'first start only: join an existing cluster and wait for `member add`')
     .option(
-      '--was-member',
-      "a member's files were lost: with an empty folder it has no vote before it has caught up",
+      '--lease-reads',
+      'serve reads under a leader lease, without a quorum round trip; set it on all nodes',
     )
-    .option('--join', 'a node that is added to a cluster: it waits for `member add`, with an empty folder')
-    .option('--lease-reads', 'serve reads under a lease, without asking a majority; the same on all nodes')
-    .option('--json', 'print one line of JSON when it is up, and nothing else')
+    .option('--json', 'print only one line of JSON, when the node has started')
     .addHelpText(
       'after',
       `
-Every node gets the same --peers. Without --peers it is a cluster of one, to which others can be added.
-One that joins names itself and the members that it can find now; see: quorumlab member --help.
+Give every node the same --peers. Without --peers, the node forms a single-node cluster. Nodes with empty data
+directories form a new cluster when all of them are up.
 
-A node with an empty data directory does not vote until every node in --peers reports that it has no history either.
-Then the nodes form a new cluster. If a peer has history, the node exits with 2. --new-cluster skips this check, so a
-majority is enough. Leave --new-cluster and --join out of later starts.
+Restart a member that lost its data with --was-member and all members in --peers. With --new-cluster, or without
+--peers, it would vote immediately, and acknowledged writes could be lost.
 
-If a member's files were lost, start it with --was-member and all members in --peers: it contacts every member and
-catches up before it votes. The flag may stay. With --new-cluster, or without --peers, that node would vote
-immediately, and acknowledged writes could be lost.
-
-A folder that is left from an earlier cluster of the same --cluster-id is turned away too, and its node says so.
-
-A node that was down while all members that it knows were replaced needs somebody to ask: name client ports of present
-members in --config, as "seeds": ["127.0.0.1:7004"].
-
-Listening beyond this machine needs a password for clients (QUORUMLAB_PASSWORD, or "password" in --config) and a
-secret between nodes (QUORUMLAB_PEER_SECRET, or "peerSecret"), the same on every node. They prove who is there;
-what is sent is neither hidden nor signed, so across networks you do not own, connect loopback ports by tunnels.
+Listening on a non-loopback address requires QUORUMLAB_PASSWORD and QUORUMLAB_PEER_SECRET. Traffic is not encrypted.
+See docs/operations/deploying.md for bootstrap, --was-member and secrets.
 
 Examples:
   quorumlab serve --id 1
@@ -81,7 +77,11 @@ Examples:
       {"nodeId":1,"clusterId":"demo","dataDir":"n1","peers":[{"id":1,"peer":"127.0.0.1:7101","client":"127.0.0.1:7001"}],
        "electionTimeoutMs":[150,300],"heartbeatIntervalMs":50,"limits":{"valueBytesMax":1048576}}
 
-Exit codes: 0 stopped by you, 2 a setting, port or folder is unusable, 70 a bug, 74 the disk failed.`,
+Exit codes:
+  0   stopped on request
+  2   a setting, a port or the data directory is unusable
+  70  internal error
+  74  the disk failed`,
     )
     .action(async (flags: ServeFlags) => {
       const config = await configOf(flags);
@@ -95,7 +95,8 @@ Exit codes: 0 stopped by you, 2 a setting, port or folder is unusable, 70 a bug,
 async function configOf(flags: ServeFlags): Promise<NodeConfigInput> {
   const file = flags.config === undefined ? {} : await readConfigFile(flags.config);
   const nodeId = flags.id ?? file.nodeId;
-  if (nodeId === undefined) throw new UsageError('which node is this? Give --id, or nodeId in --config');
+  if (nodeId === undefined)
+    throw new UsageError('the node ID is missing. Pass --id, or set nodeId in the --config file');
   // The file may hold anything here. parseNodeConfig will say what is wrong with it.
   const members = flags.peers ?? (Array.isArray(file.peers) ? file.peers : []);
   const named = members.find((member) => member?.id === nodeId);
@@ -136,7 +137,8 @@ function secretsOf(env: NodeJS.ProcessEnv): Pick<NodeConfigInput, 'password' | '
 async function readConfigFile(path: string): Promise<Partial<NodeConfigInput>> {
   try {
     const parsed: unknown = JSON.parse(await readFile(path, 'utf8'));
-    if (typeof parsed !== 'object' || parsed === null) throw new TypeError('it is no JSON object');
+    if (typeof parsed !== 'object' || parsed === null)
+      throw new TypeError('the file must contain a JSON object');
     return parsed as Partial<NodeConfigInput>;
   } catch (error) {
     throw new UsageError(`--config ${path}: ${(error as Error).message}`);

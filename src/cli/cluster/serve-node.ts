@@ -35,7 +35,7 @@ export async function serveNode(
   installHostCodecs(config);
   goOnWithoutOutput();
   process.on('uncaughtException', (error) => {
-    remark(`stopped by a programmer's error: ${error.stack}`);
+    remark(`internal error: ${error.stack}`);
     process.exit(CliExitCode.internal);
   });
   const say = (text: string, at = Date.now()): void => {
@@ -69,7 +69,10 @@ export async function serveNode(
           !flags.isNewCluster &&
           (config.join || !isFirstStart)
         )
-          say('if it was a member: stop it, empty its folder again, and start it with --was-member', at);
+          say(
+            'if this node was a member before, stop it, empty its data directory, and restart it with --was-member',
+            at,
+          );
       }
     },
     fatal: (code, message) => {
@@ -111,18 +114,18 @@ function hasLostFiles({ dataDir, wasMember, peers }: NodeConfig, isNewCluster: b
     const isLone = isNewCluster || files.length === 1;
     if (!isOwned && isLone && files.includes('node.json')) {
       throw new UsageError(
-        `${dataDir} has a node.json that is damaged or another program's: give an empty folder`,
+        `${dataDir} contains a node.json that is corrupt or belongs to another application. Use an empty data directory`,
       );
     }
     if (!isNewCluster || !isOwned) return false;
     // Beside new nodes, its entries would pass for theirs.
     throw new UsageError(
-      `${dataDir} has been used: leave --new-cluster out to go on with it. For a new cluster, every node needs an empty folder`,
+      `${dataDir} already contains data. Omit --new-cluster to restart this node. To form a new cluster, give every node an empty data directory`,
     );
   }
   if (wasMember && peers.length < 2) {
     throw new UsageError(
-      '--was-member fetches the log from the others: name all present members in --peers. If there are none, the data is lost: begin anew with --new-cluster',
+      '--was-member fetches the log from the other members, so --peers must list all current members. If there are no others, the data is lost: create a new cluster with --new-cluster',
     );
   }
   return wasMember;
@@ -142,7 +145,7 @@ async function refuseVoter({ nodeId, peers, password, dataDir }: NodeConfig): Pr
   };
   if (!(await Promise.all(others.map(saysVoter))).includes(true)) return;
   throw new UsageError(
-    `n${nodeId} is a voter of this cluster already, and ${dataDir} is empty. If its files were lost, use --was-member in place of --join, with all members in --peers. A new node needs an --id that was never used`,
+    `n${nodeId} is already a voter in this cluster, but ${dataDir} is empty. If the node lost its data, use --was-member instead of --join, and list all members in --peers. A new node needs an --id that has never been used`,
   );
 }
 

@@ -34,9 +34,9 @@ export async function askPeerHistory(peer: MemberAddress, config: NodeConfig): P
   if (received === null) return unknown('no reply');
   const reply = replySchema.safeParse(received).data;
   if (reply?.status !== 'ok')
-    return unknown(reply?.code === 'UNAUTHENTICATED' ? 'it requires another password' : 'invalid reply');
-  if (reply.cluster_id !== config.clusterId) return unknown('it has another --cluster-id');
-  if (reply.node_id !== peer.id) return unknown(`n${reply.node_id} listens there`);
+    return unknown(reply?.code === 'UNAUTHENTICATED' ? 'it requires a different password' : 'invalid reply');
+  if (reply.cluster_id !== config.clusterId) return unknown('it has a different --cluster-id');
+  if (reply.node_id !== peer.id) return unknown(`that address belongs to n${reply.node_id}`);
   // A node that was started with --join or --was-member is not `founding`, even while its log is empty.
   if (!reply.founding || reply.currentTerm !== 0 || reply.lastIndex !== 0) return { type: 'some' };
   return { type: 'none', isReady: (reply.waiting_for ?? []).length === 0 };

@@ -20,13 +20,13 @@ interface NodeRow {
 
 export function addStatus(program: Command): void {
   withClientOptions(
-    program.command('status').description('show who leads, in which term, and how far each node is'),
+    program.command('status').description("show the leader, the term and each node's replication progress"),
   )
     .addHelpText(
       'after',
       `
-Every endpoint is asked for its own view, and whom they follow; a node that is down shows why. Exit code 0: there is one leader;
-1: nobody leads; 3: no node answers.
+Queries every endpoint, and the leader that they report. An unreachable node is listed with its error.
+The exit code is 0 if there is a leader, 1 if there is none, and 3 if no node responds.
 
 Examples:
   quorumlab status
@@ -36,7 +36,9 @@ ${EXIT_CODES_HELP}`,
     )
     .action(async (flags: CommonFlags) => {
       if (flags.endpoints.some(isUrl)) {
-        throw new UsageError(`of etcd, this tells: quorumlab attach ${flags.endpoints.join(',')} --print`);
+        throw new UsageError(
+          `status does not support etcd URLs. Use: quorumlab attach ${flags.endpoints.join(',')} --print`,
+        );
       }
       const rows = await withClient(flags, (client) => askAll(client, flags.endpoints));
       const leader = leaderOf(rows);
@@ -117,7 +119,7 @@ function asTable(rows: readonly NodeRow[], leader: StatusFields | null): string 
   const members = memberIds(leader);
   const cells = rows.map(({ endpoint, status, error }): Cell[] => {
     if (status === null) {
-      return [pc.red('–'), endpoint, { content: pc.red(error ?? 'no answer'), colSpan: head.length - 2 }];
+      return [pc.red('–'), endpoint, { content: pc.red(error ?? 'no response'), colSpan: head.length - 2 }];
     }
     const behind = leader === null ? '–' : String(Math.max(0, committed - count(status, 'lastApplied')));
     const alarms =
@@ -128,7 +130,7 @@ function asTable(rows: readonly NodeRow[], leader: StatusFields | null): string 
       colouredRole(
         members.includes(count(status, 'node_id')) || members.length === 0
           ? text(status, 'role')
-          : 'no member',
+          : 'not a member',
       ),
       text(status, 'currentTerm'),
       text(status, 'commitIndex'),
@@ -145,20 +147,21 @@ function asTable(rows: readonly NodeRow[], leader: StatusFields | null): string 
 function divergence(rows: readonly NodeRow[]): string {
   if (!rows.some((row) => hasAlarm(row, 'diverged'))) return '';
   return pc.red(`
-A node that has diverged has another history than the one that leads, and serves nothing.
-Once the others go on without it: stop it, move its folder away, and start it again (serve: with --was-member).`);
+A diverged node has committed entries that differ from the leader's, and does not serve clients. When the other nodes
+are working without it, stop it, move its data directory aside, and restart it (with --was-member if you use serve).`);
 }
 
 function hasAlarm({ status }: NodeRow, alarm: string): boolean {
   return Array.isArray(status?.alarms) && status.alarms.includes(alarm);
 }
 
-const NO_MEMORY = `Nodes that are refetching have no vote, and the others are no majority.
-Stop one and ask: quorumlab wal repair FOLDER
-Else ${LAST_RESORT}.
-Before that, copy the folder of a node that is whole, and save its keys: quorumlab scan --stale --all --lines -e ADDRESS
-If that node crashed or was cut off amid writes, that lacks the last ones, also acknowledged ones: it cannot tell that they are committed.
-They are in its folder: quorumlab wal dump FOLDER. bulk-set takes the saved lines back, 10,000 at a time.`;
+const NO_MEMORY = `Nodes with the refetching alarm cannot vote, and the remaining nodes are not a majority.
+Stop one of those nodes and run: quorumlab wal repair DIR
+Otherwise, ${LAST_RESORT}.
+First copy the data directory of an intact node and export its keys: quorumlab scan --stale --all --lines -e ADDRESS
+If that node crashed or was partitioned during writes, the export can lack the latest acknowledged writes, because the
+node does not know that they are committed. To list them, run: quorumlab wal dump DIR
+Import the exported lines with bulk-set, 10,000 at a time.`;
 
 function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {
   const members = leader === null ? [] : memberIds(leader);
@@ -170,29 +173,29 @@ function summary(asked: readonly NodeRow[], leader: StatusFields | null): string
   const rows = members.length === 0 ? asked : [...heard, ...silent];
   const up = rows.filter((row) => row.status !== null).length;
   if (up === 0 && rows.some(({ error }) => error?.includes('password')))
-    return pc.red('The nodes want their password, which is missing or wrong: give it in QUORUMLAB_PASSWORD');
+    return pc.red('Authentication failed: the password is missing or wrong. Set QUORUMLAB_PASSWORD');
   if (up === 0)
-    return pc.red('No node answers. If none runs, start some with: quorumlab cluster --ephemeral');
+    return pc.red('No node responded. To start a local cluster, run: quorumlab cluster --ephemeral');
   const share =
-    rows.length < members.length ? `${up} of ${members.length} answered` : `${up} of ${rows.length} up`;
+    rows.length < members.length ? `${up} of ${members.length} responded` : `${up} of ${rows.length} up`;
   const forgetful = rows.filter((row) => hasAlarm(row, 'refetching'));
   if (leader === null && forgetful.length * 2 >= rows.length)
-    return pc.red(`Nobody leads (${share}). ${NO_MEMORY}`);
+    return pc.red(`No leader (${share}). ${NO_MEMORY}`);
   const able = rows.filter(
     (row) => row.status !== null && !hasAlarm(row, 'noSpace') && !hasAlarm(row, 'diskHung'),
   );
   if (leader === null && up * 2 > rows.length && able.length * 2 <= rows.length)
     return pc.red(
-      `Nobody leads (${share}): disks are full or hang, and a vote must be written. Make room, or mend them`,
+      `No leader (${share}): too many disks are full or stalled, so nodes cannot persist their votes. Free disk space or fix the disks`,
     );
   if (leader === null && up * 2 > rows.length)
     return pc.yellow(
-      `None that answers leads (${share}): an election is under way, or the leader is out of reach`,
+      `No leader among the responding nodes (${share}): an election is in progress, or the leader is unreachable`,
     );
   if (leader === null)
-    return pc.yellow(`Nobody leads (${share}): no reads but --stale, and no writes, until a majority is up`);
+    return pc.yellow(`No leader (${share}): only --stale reads are available until a majority is up`);
   const unasked = members.filter((id) => !rows.some(({ status }) => status?.node_id === id));
   // An endpoint that does not answer may be any of them.
-  const more = unasked.length > rows.length - up ? `; not heard from here: n${unasked.join(', n')}` : '';
-  return `${pc.green(`n${text(leader, 'node_id')} leads`)} in term ${text(leader, 'currentTerm')}, ${share}${more}`;
+  const more = unasked.length > rows.length - up ? `; no status from: n${unasked.join(', n')}` : '';
+  return `${pc.green(`n${text(leader, 'node_id')} is the leader`)} in term ${text(leader, 'currentTerm')}, ${share}${more}`;
 }

@@ -9,21 +9,21 @@ import { printJson, remark } from '../common/terminal.ts';
 export function addTestbed(program: Command): void {
   program
     .command('testbed')
-    .description('give tests in any language real clusters to break, over HTTP')
-    .option('-p, --port <port>', 'where it listens, on this machine alone', integer(0, 65_535), 0)
+    .description('serve an HTTP API that creates test clusters and injects faults')
+    .option('-p, --port <port>', 'port to listen on (loopback only)', integer(0, 65_535), 0)
     .addHelpText(
       'after',
       `
-Prints one line of JSON, {"url":"http://127.0.0.1:…"}, and runs until it is stopped, or until a pipe that is its standard
-input is closed, as when your tests die. Its clusters end with it.
+Prints one line of JSON, {"url":"http://127.0.0.1:…"}, and runs until it is stopped. If standard input is a pipe, the
+testbed also exits when the pipe closes, for example when the test process dies. Its clusters stop when it exits.
 
   POST /clusters                {"nodes":3}        {"id":"1","addresses":[…],"leader":2,"leader_address":"…"}
   POST /clusters/1/kill         {"node":"leader"}  also pause, cut-off, cut-power, fill-disk,
                                                    slow-disk and slow-links with {"delay_ms":200}
-  POST /clusters/1/heal         {}                 ends every fault, starts what is dead
+  POST /clusters/1/heal         {}                 removes all faults and restarts nodes that are down
   GET /clusters/1, DELETE /clusters/1
 
-Send content-type: application/json.`,
+Requests must have the header content-type: application/json. See docs/guides/testing.md.`,
     )
     .action(async ({ port }: { port: number }) => {
       let stop = (): void => {};
@@ -33,7 +33,7 @@ Send content-type: application/json.`,
       for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, stop);
       whenNpmEnds(stop);
       const testbed = await TestbedServer.listen(port).catch((error: Error) => {
-        throw new UsageError(`port ${port}: ${error.message}`);
+        throw new UsageError(`cannot listen on port ${port}: ${error.message}`);
       });
       printJson({ url: testbed.url });
       // When tests are killed, standard input ends, because it is a pipe from them. It may also be empty from the start: then it

@@ -47,8 +47,9 @@ export async function withNodeFolder<Result>(
     (stats) => stats.isDirectory(),
     () => null,
   );
-  if (isFolder === null) throw new UsageError(`${shown} does not exist: give the folder of a stopped node`);
-  if (!isFolder) throw new UsageError(`${shown} is a file: give the folder of a stopped node`);
+  if (isFolder === null)
+    throw new UsageError(`${shown} does not exist. Specify the data directory of a stopped node`);
+  if (!isFolder) throw new UsageError(`${shown} is a file. Specify the data directory of a stopped node`);
   const fs = createNodeFileSystem();
   try {
     const lock = await takeLock(fs, { path, shown });
@@ -77,7 +78,7 @@ async function takeLock(
     if (error.code === 'EROFS') return { release: () => Promise.resolve() };
     if (error.code === 'ENOSPC') {
       throw new UnavailableError(
-        `the disk of ${shown} is too full for a lock: free some bytes, or give a copy`,
+        `cannot lock ${shown}: the disk is full. Free some space, or use a copy of the directory`,
       );
     }
     if (error.code !== 'ELOCKED') throw error;
@@ -89,15 +90,15 @@ async function takeLock(
 
 function inUse(shown: string, message: string): string {
   const [holder] = /running process \d+/.exec(message) ?? [message];
-  return `${shown} is in use by the ${holder}: stop that node first, only a stopped node's folder is opened`;
+  return `${shown} is in use by the ${holder}. Stop that node first`;
 }
 
 /** Throws a UsageError when the folder has no log. If it is a cluster's folder, the error names those of its nodes. */
 export function requireLog({ names, shown }: Pick<NodeFolder, 'names' | 'shown'>): void {
   if (names.some((name) => sequenceOfSegmentName(name) !== null)) return;
   const nodes = names.filter((name) => /^n\d+$/.test(name)).sort();
-  const hint = nodes.length > 0 ? `; its nodes' folders are ${nodes.join(', ')}: give one of them` : '';
-  throw new UsageError(`${shown} holds no log (segment-….log)${hint}`);
+  const hint = nodes.length > 0 ? `. Specify one of the node directories in it: ${nodes.join(', ')}` : '';
+  throw new UsageError(`${shown} contains no log (segment-….log)${hint}`);
 }
 
 export interface InspectedSnapshot extends SnapshotInspection {
@@ -118,7 +119,7 @@ export async function inspectOneSnapshot({ fs, path }: NodeFolder, name: string)
   const { identity } = inspection;
   const isNamed = isSnapshotName(name);
   if (isNamed && inspection.problem === null && identity !== null && snapshotName(identity) !== name) {
-    const message = `${name} is another snapshot than its name says: ${snapshotName(identity)}`;
+    const message = `the name ${name} does not match the contents, which are those of ${snapshotName(identity)}`;
     inspection.problem = { offsetBytes: 0, message };
   }
   return { name, ...inspection };
@@ -150,6 +151,8 @@ export async function fileOf(shown: string): Promise<{ folder: string; name: str
   const path = resolve(shown);
   const stats = await stat(path).catch(() => null);
   if (stats === null)
-    throw new UsageError(`${shown} does not exist: give a snapshot, or a stopped node's folder`);
+    throw new UsageError(
+      `${shown} does not exist. Specify a snapshot file or the data directory of a stopped node`,
+    );
   return stats.isDirectory() ? null : { folder: dirname(path), name: basename(path) };
 }

@@ -14,7 +14,7 @@ type RecordOf<K extends Kind> = Extract<InspectedRecord, { kind: K }>;
 /** A line of JSON shows at most so many bytes of a damaged region, which may be a whole segment. */
 const HEX_BYTES_MAX = 4096;
 const OFFSET_WIDTH = 10;
-const GIVEN_UP = ' [given up by a recovery]';
+const GIVEN_UP = ' [discarded by recovery]';
 
 /** One line with the record's offset in the file and its content. A damaged record has further lines with its bytes. */
 export function recordLines(record: InspectedRecord): string[] {
@@ -34,7 +34,7 @@ function describeRecord(record: InspectedRecord): string {
       const { sequence, previousSequence, previousEndBytes, baseIndex } = record;
       const from =
         previousSequence === 0
-          ? 'begins the log'
+          ? 'start of the log'
           : `continues segment ${previousSequence} at ${previousEndBytes}`;
       return `segment ${sequence}: ${from}, after entry ${baseIndex}`;
     }
@@ -63,7 +63,7 @@ function identityOf({ session, client }: Proposal): Record<string, string | numb
 }
 
 function describeEntry({ entryKind, data }: RecordOf<'entry'>): string {
-  if (entryKind === 'noop') return 'no-op of a new leader';
+  if (entryKind === 'noop') return 'no-op entry';
   if (entryKind === 'configuration') return `configuration, ${data.length} bytes`;
   try {
     const proposal = decodeProposal(data);
@@ -71,7 +71,7 @@ function describeEntry({ entryKind, data }: RecordOf<'entry'>): string {
     return `${describeCommand(proposal.command)}${by === '' ? '' : ` · ${by}`}`;
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    return `a command of ${data.length} bytes that this version cannot read (${error.message})`;
+    return `${data.length}-byte command that this version cannot decode (${error.message})`;
   }
 }
 

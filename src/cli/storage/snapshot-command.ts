@@ -25,18 +25,18 @@ const BAD_BYTES_SHOWN = 128;
 export function addSnapshot(program: Command): void {
   const snapshot = program
     .command('snapshot')
-    .description("look into a stopped node's snapshots: inspect")
+    .description("inspect a stopped node's snapshots")
     .addHelpText('after', '\nExample:\n  quorumlab snapshot inspect data/n1');
   snapshot
     .command('inspect')
-    .argument('<path>', "a stopped node's folder, or one snapshot file in it")
-    .description('check snapshots block by block, and tell what they stand for')
-    .option('--json', 'one line of JSON a snapshot')
+    .argument('<path>', "a stopped node's data directory, or one snapshot file in it")
+    .description('verify each block of a snapshot and print its metadata')
+    .option('--json', 'print one line of JSON per snapshot')
     .addHelpText(
       'after',
       `
-Of a folder, all its snapshots are shown, newest first. A node that finds its newest one damaged starts from
-the one before, and otherwise gets a fresh one from the leader.
+For a directory, all snapshots are listed, newest first. If the newest snapshot is damaged, a node starts from the
+previous one or receives a new one from the leader.
 
 Examples:
   quorumlab snapshot inspect data/n1
@@ -44,10 +44,10 @@ Examples:
   quorumlab snapshot inspect data/n1 --json | jq .lastIncludedIndex
 
 Exit codes:
-  0  every one is sound
-  1  one is damaged; where, is shown
-  2  nothing is there, or a process has the folder; nothing was done
-  3  the disk does not let itself be read`,
+  0  all snapshots are intact
+  1  a snapshot is damaged; the output shows where
+  2  no snapshot was found, or the directory is in use
+  3  a disk read failed`,
     )
     .action(async (path: string, flags: { json?: true }) => {
       const file = await fileOf(path);
@@ -62,7 +62,7 @@ Exit codes:
 
 async function inspect(folder: NodeFolder, name: string | null): Promise<ShownSnapshot[]> {
   const found = name === null ? await inspectSnapshots(folder) : [await inspectOneSnapshot(folder, name)];
-  if (found.length === 0) throw new UsageError(`${folder.shown} holds no snapshot (snapshot-….snap)`);
+  if (found.length === 0) throw new UsageError(`${folder.shown} contains no snapshot (snapshot-….snap)`);
   const shown: ShownSnapshot[] = [];
   for (const each of found) {
     const badBytes =
@@ -115,11 +115,11 @@ function asLines({
   problem,
   badBytes,
 }: ShownSnapshot): string[] {
-  const lines = [`${name}: ${problem === null ? pc.green('sound') : pc.red('damaged')}`];
+  const lines = [`${name}: ${problem === null ? pc.green('intact') : pc.red('damaged')}`];
   if (identity !== null) {
     const { voters, votersOutgoing, learners } = identity.configuration;
     lines.push(
-      `  stands for  entries up to ${identity.lastIncludedIndex}, term ${identity.lastIncludedTerm}`,
+      `  covers      entries up to ${identity.lastIncludedIndex}, term ${identity.lastIncludedTerm}`,
     );
     lines.push(
       `  members     ${[membersOf('voters', voters), membersOf('outgoing', votersOutgoing), membersOf('learners', learners)].filter((text) => text !== '').join('; ')}`,
@@ -127,7 +127,7 @@ function asLines({
   }
   const before = problem === null ? '' : ' before the damage';
   lines.push(
-    `  data        ${dataBytes} bytes in ${dataBlocks} blocks${before}; the file has ${sizeBytes} bytes`,
+    `  data        ${dataBytes} bytes in ${dataBlocks} blocks${before}; file size ${sizeBytes} bytes`,
   );
   if (problem !== null) {
     lines.push(`  ${pc.red(problem.message)}`);

@@ -19,12 +19,12 @@ interface DumpFlags {
 export function addWal(program: Command): void {
   const wal = program
     .command('wal')
-    .description("look into a stopped node's write-ahead log: dump, verify, repair")
+    .description("dump, verify or repair a stopped node's write-ahead log")
     .addHelpText(
       'after',
       `
-They work on the folder of a node that is not running (with \`cluster --data-dir data\`: data/n1, data/n2, …),
-and hold its lock while they do. docs/internals/storage-format.md has the format byte by byte.
+These commands lock the data directory of a stopped node while they run. With "cluster --data-dir data", the
+directories are data/n1, data/n2 and so on. See docs/internals/storage-format.md for the file format.
 
 Examples:
   quorumlab wal verify data/n1
@@ -39,18 +39,18 @@ Examples:
 function addDump(wal: Command): void {
   wal
     .command('dump')
-    .argument('<folder>', 'of a stopped node')
+    .argument('<dir>', 'data directory of a stopped node')
     .description('print every record of the log with its byte offset, oldest segment first')
-    .option('--from <index>', 'only entries from this index on', integer(1))
-    .option('--to <index>', 'only entries up to this index, itself included', integer(1))
-    .option('--limit <records>', 'stop after so many records', integer(1))
-    .option('--json', 'one line of JSON a record')
+    .option('--from <index>', 'first entry index to print', integer(1))
+    .option('--to <index>', 'last entry index to print (inclusive)', integer(1))
+    .option('--limit <records>', 'maximum number of records to print', integer(1))
+    .option('--json', 'print one line of JSON per record')
     .addHelpText(
       'after',
       `
-Offsets count bytes from the beginning of the segment file named above them. With --from or --to only entries
-are printed. A bad record is always printed, with its bytes. An entry that comes again at an index the log
-already had replaces that one and all behind it: what stands last, counts.
+Offsets are in bytes from the start of the segment file named above them. With --from or --to, only entries are
+printed. Invalid records are always printed, with a hex dump. If an index appears again later in the log, the later
+entry replaces the earlier one and all entries after it.
 
 Examples:
   quorumlab wal dump data/n1
@@ -59,10 +59,10 @@ Examples:
   quorumlab wal dump data/n1 --json | jq 'select(.command.key == "colour")'
 
 Exit codes:
-  0  every record that was read is whole
-  1  a bad one was among them (a torn tail too: \`quorumlab wal verify\` tells which)
-  2  no such folder, no log in it, or a process has it; nothing was done
-  3  the disk does not let itself be read`,
+  0  all records read are intact
+  1  a record is invalid; "quorumlab wal verify" distinguishes a torn tail from corruption
+  2  the directory does not exist, contains no log, or is in use
+  3  a disk read failed`,
     )
     .action(async (folder: string, flags: DumpFlags) => {
       const hadBad = await withNodeFolder(folder, (held) => dump(held, flags));
@@ -83,7 +83,7 @@ async function dump(folder: NodeFolder, flags: DumpFlags): Promise<boolean> {
     if (record.kind === 'bad' && !record.givenUp) hadBad = true;
     if (!isWanted(record, flags)) continue;
     if (printed === limit) {
-      remark(`stopped after ${limit} records; there are more`);
+      remark(`output limited to ${limit} records; the log contains more`);
       break;
     }
     printed++;

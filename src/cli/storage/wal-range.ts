@@ -15,7 +15,7 @@ export function indexRange({ from, to }: HalfOpenRange): string {
 export function parseIndexRange(text: string): HalfOpenRange {
   const [, first, last] = /^(\d{1,15})\.\.(\d{1,15})$/.exec(text) ?? [];
   if (first === undefined || last === undefined || Number(first) < 1 || Number(first) > Number(last))
-    throw new InvalidArgumentError('write first..last, as in 41..97');
+    throw new InvalidArgumentError('Expected first..last, such as 41..97.');
   return { from: Number(first), to: Number(last) + 1 };
 }
 

@@ -27,31 +27,30 @@ interface RepairFlags {
 export function addWalRepair(wal: Command): void {
   wal
     .command('repair')
-    .argument('<folder>', 'of a stopped node')
-    .description('cut a torn tail; give up lost entries when nobody has them any more')
+    .argument('<dir>', 'data directory of a stopped node')
+    .description('truncate a torn tail, or accept the loss of entries that no node has')
     .option(
       '--accept-loss-of <first..last>',
-      'give up exactly these acknowledged entries, and let the node vote without them',
+      'accept the loss of exactly these acknowledged entries, so that the node can vote',
       parseIndexRange,
     )
-    .option('--json', 'print what was done as one line of JSON')
+    .option('--json', 'print the result as one line of JSON')
     .addHelpText(
       'after',
       `
-Most damage needs no repair: a damaged node that is started as it is refetches what it lost from the others, and
-votes again once it has it. Only when no other node has those entries is giving them up the way on. Then this
-refuses first, names the entries, and wants to hear them back. What it takes out of the log stays beside it as
-….bad.
+Most damage needs no repair: when you start a damaged node, it fetches the lost entries from the leader and then votes
+again. Accept a loss only if no other node has the entries. Without --accept-loss-of, this command prints the range
+that would be lost and changes nothing. Data removed from the log is kept in *.bad files in the same directory.
 
 Examples:
   quorumlab wal repair data/n1
   quorumlab wal repair data/n1 --accept-loss-of 41..97
 
 Exit codes:
-  0  repaired, or there was nothing to repair
-  1  refused, and nothing was touched: it would lose acknowledged entries, or the node's votes are lost
-  2  no such folder, no log in it, or a process has it; nothing was done
-  3  the disk does not let itself be read or written`,
+  0  the log was repaired or needed no repair
+  1  nothing was changed, because acknowledged entries would be lost or the node's vote history is lost
+  2  the directory does not exist, contains no log, or is in use
+  3  a disk read or write failed`,
     )
     .action(async (folder: string, flags: RepairFlags) => {
       const repair = await withNodeFolder(folder, (held) => carryOut(held, flags.acceptLossOf));
@@ -72,7 +71,7 @@ async function carryOut(folder: NodeFolder, accepted: HalfOpenRange | undefined)
   const careful = await repairLog({ ...of, loseAcknowledged: false });
   const damaged = snapshots.flatMap(({ name, problem }): RecoveryVerdict[] => {
     if (problem === null) return [];
-    const message = `${name}: ${problem.message}. The next start goes by another one and the log`;
+    const message = `${name}: ${problem.message}. The node will start from another snapshot and the log`;
     return [{ kind: 'snapshotCorrupt', file: name, offsetBytes: problem.offsetBytes, lostBytes: 0, message }];
   });
   if (careful.outcome === 'sound' && damaged.length > 0) return { outcome: 'harmless', verdicts: damaged };
@@ -105,40 +104,42 @@ function asJson(folder: string, repair: Repair): object {
   };
 }
 
-const NO_MORE_THAN_NEEDED = `Repair one node, start all, and repair another only if nobody is elected: repaired nodes that are a
-majority can outvote the one that still has those entries, and then they are lost.`;
+const NO_MORE_THAN_NEEDED = `Repair one node, then start all nodes. Repair another only if no leader is elected. A majority of repaired
+nodes can outvote a node that still has the entries, which loses them permanently.`;
 
 function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undefined): string[] {
-  if (repair.outcome === 'sound') return [`${folder}: ${pc.green('sound')}, nothing to repair`];
+  if (repair.outcome === 'sound') return [`${folder}: ${pc.green('intact')}, nothing to repair`];
   const said = repair.verdicts.map(({ message }) => `  ${message}`);
   if (repair.outcome === 'harmless') {
     return [
-      `${folder}: ${pc.green('nothing to repair')}, though it is damaged`,
+      `${folder}: ${pc.green('nothing to repair')}, the damage is harmless`,
       ...said,
-      'The node starts and votes as ever. The damaged part stays until the log is cut behind a later snapshot.',
+      'The node can start and vote normally. The damaged part remains until the log is compacted after a later snapshot.',
     ];
   }
   if (repair.outcome === 'memoryLost') {
     return [
-      `${folder}: ${pc.red('refused')}, nothing was touched`,
+      `${folder}: ${pc.red('not repaired')}, nothing was changed`,
       ...said,
-      'Start the node as it is: it votes again when it has heard every other node and caught up.',
-      `That takes a majority that has its memory: without one, ${LAST_RESORT}.`,
-      'If it is the only one, it says at its start how to go on with what is left.',
+      'Start the node without a repair. It votes again after it has contacted every other node and caught up.',
+      `This requires a majority with intact data. If there is none, ${LAST_RESORT}.`,
+      'In a single-node cluster, the node prints recovery instructions when it starts.',
     ];
   }
   const { lost } = repair;
   if (repair.outcome === 'refused') {
     const range = indexRange(lost);
     const differs =
-      accepted === undefined ? [] : [`You accepted ${indexRange(accepted)}; what is missing is ${range}.`];
+      accepted === undefined
+        ? []
+        : [`You accepted the loss of ${indexRange(accepted)}, but the missing entries are ${range}.`];
     return [
-      `${folder}: ${pc.red('refused')}, nothing was touched`,
+      `${folder}: ${pc.red('not repaired')}, nothing was changed`,
       ...said,
       `Entries ${range} may have been acknowledged by this node and are missing.`,
       ...differs,
-      'Start the node as it is: it does not vote before it has refetched them from the others. Only if no other',
-      'node has them any more, or none can be elected without this one, give them up by name:',
+      'Start the node without a repair: it fetches these entries from the leader before it votes. Accept the loss only if',
+      'no other node has them, or if no leader can be elected without this node:',
       `  ${repairCommand(folder, lost)}`,
       pc.yellow(NO_MORE_THAN_NEEDED),
     ];
@@ -147,7 +148,7 @@ function asLines(folder: string, repair: Repair, accepted: HalfOpenRange | undef
   if (lost.to > lost.from) {
     lines.push(
       pc.yellow(
-        `Entries ${indexRange(lost)} are given up: the log ends at ${lost.from - 1}, and this node votes without them.`,
+        `Entries ${indexRange(lost)} were discarded. The log ends at ${lost.from - 1}, and this node will vote without them.`,
       ),
       pc.yellow(NO_MORE_THAN_NEEDED),
     );

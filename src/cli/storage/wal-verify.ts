@@ -44,25 +44,25 @@ interface Verification {
 export function addWalVerify(wal: Command): void {
   wal
     .command('verify')
-    .argument('<folder>', 'of a stopped node')
-    .description('check every record and snapshot of a folder, without touching anything')
+    .argument('<dir>', 'data directory of a stopped node')
+    .description('verify every log record and snapshot without changing them')
     .option('--json', 'print the verdict as one line of JSON')
     .addHelpText(
       'after',
       `
-It decides as the node itself would when it starts. A torn tail is the trace of a crash: its write was never
-acknowledged, and the next start cuts it. Anything else that is not whole is damage: the node keeps what is
-before it and does not vote until it has refetched the rest from the others.
+This command runs the checks that a node runs at startup. A torn tail is an unacknowledged write that a crash
+interrupted; the node truncates it at its next start. Any other invalid record is damage: the node keeps the entries
+before it, and does not vote until it has fetched the rest from the leader.
 
 Examples:
   quorumlab wal verify data/n1
   quorumlab wal verify data/n1 --json | jq .verdict
 
 Exit codes:
-  0  sound, or sound but for a torn tail, which is said
-  1  damaged, or entries that were acknowledged are missing
-  2  no such folder, no log in it, or a process has it; nothing was done
-  3  the disk does not let itself be read`,
+  0  the data is intact, except possibly for a torn tail
+  1  the data is damaged, or acknowledged entries are missing
+  2  the directory does not exist, contains no log, or is in use
+  3  a disk read failed`,
     )
     .action(async (folder: string, flags: { json?: true }) => {
       const verification = await withNodeFolder(folder, verify);
@@ -141,21 +141,25 @@ function asLines(folder: string, verification: Verification): string[] {
   const lines = [
     `${folder}: ${headline(verdict)}`,
     `  log       ${entries} in ${log.segments} ${log.segments === 1 ? 'segment' : 'segments'}`,
-    `  state     term ${currentTerm}, ${votedFor === 0 ? 'no vote' : `voted for n${votedFor}`}, committed at least to ${commitIndex}`,
+    `  state     term ${currentTerm}, ${votedFor === 0 ? 'no vote' : `voted for n${votedFor}`}, commit index at least ${commitIndex}`,
     ...snapshots.map(
       ({ name, problem }) => `  snapshot  ${name}${problem === null ? '' : pc.red(`: ${problem.message}`)}`,
     ),
   ];
   for (const finding of findings) {
-    lines.push('', `A start would say: ${finding.verdict.message}`);
+    lines.push('', `At startup, the node would report: ${finding.verdict.message}`);
     if (finding.bad !== null) lines.push(...recordLines(finding.bad));
   }
-  if (verdict === 'tornTail') lines.push('', `The next start cuts it; so does: ${repairCommand(folder)}`);
+  if (verdict === 'tornTail')
+    lines.push(
+      '',
+      `The node truncates the torn tail at its next start. To truncate it now, run: ${repairCommand(folder)}`,
+    );
   if (missing !== null) {
     lines.push(
       '',
-      `Entries ${indexRange(missing)} may have been acknowledged by this node and are missing. Start it as it is: it`,
-      'does not vote before it has refetched them from the others.',
+      `Entries ${indexRange(missing)} may have been acknowledged by this node and are missing. Start the node without`,
+      'a repair: it fetches them from the leader before it votes.',
     );
   }
   return lines;
@@ -163,5 +167,5 @@ function asLines(folder: string, verification: Verification): string[] {
 
 function headline(verdict: Verification['verdict']): string {
   if (verdict === 'damaged') return pc.red('damaged');
-  return verdict === 'sound' ? pc.green('sound') : `${pc.green('sound')}, with a torn tail`;
+  return verdict === 'sound' ? pc.green('intact') : `${pc.green('intact')}, with a torn tail`;
 }
