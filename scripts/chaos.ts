@@ -17,14 +17,24 @@ import { inProject } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { bold, dim, green, PlainError, red, runMain, say, yellow } from './lib/terminal.mjs';
 
-const USAGE = `npm run chaos -- [--minutes M] [--seed N]     M 1, and a seed drawn anew, when absent
-  --faults KIND,KIND | none     only these kinds; --faults help lists them
-  --nodes N   --clients N       3 and 8 when absent
-  --out DIR                     keeps the report, the tape (\`quorumlab tape\`), the schedule and the nodes' logs
-  --json                        the report as one line of JSON instead of a table
-  --verbose                     tells every fault as it begins
+const USAGE = `Usage: npm run chaos -- [options]
 
-Exit codes: 0 every promise was kept, 1 one was broken, 2 it could not be decided or not be run.`;
+Run a real cluster under load, inject faults from a seeded schedule, and check the results.
+
+Options:
+  --minutes M                 duration of the faults (default: 1)
+  --seed N                    seed of the schedule (default: random)
+  --faults KIND,KIND | none   inject only these kinds; "--faults help" lists them
+  --nodes N                   number of nodes (default: 3)
+  --clients N                 number of clients (default: 8)
+  --out DIR                   keep the report, recording, schedule and node logs in DIR
+  --json                      print the report as one line of JSON
+  --verbose                   print each fault when it starts
+
+Exit codes:
+  0  all checks passed
+  1  a check failed
+  2  the result is undecided, or the test could not run`;
 
 function readArguments(argv: string[]) {
   try {
@@ -64,7 +74,9 @@ function numberOf(
   if (value === undefined) return otherwise;
   const number = Number(value);
   if (!(number >= least && number <= most) || (whole && !Number.isInteger(number))) {
-    throw new PlainError(`--${name} ${value}: expected a number from ${least} to ${most}`);
+    throw new PlainError(
+      `--${name}: "${value}" is not ${whole ? 'an integer' : 'a number'} from ${least} to ${most}.`,
+    );
   }
   return number;
 }
@@ -74,7 +86,7 @@ function faultsOf(text: string | undefined): ChaosFault[] | undefined {
   const names = text.split(',').filter((name) => name !== 'none' && name !== '');
   const unknown = names.find((name) => !isChaosFault(name));
   if (unknown !== undefined)
-    throw new PlainError(`--faults: there is no ${unknown}; --faults help lists all`);
+    throw new PlainError(`--faults: unknown fault "${unknown}". Use "--faults help" to list the kinds.`);
   return names.filter(isChaosFault);
 }
 
@@ -83,7 +95,7 @@ function stopSignal(): AbortSignal {
   const stop = new AbortController();
   process.on('SIGINT', () => {
     if (stop.signal.aborted) process.exit(130);
-    say(yellow('\nhealing and checking; once more to give up'));
+    say(yellow('\nHealing the cluster and running the checks. Press Ctrl-C again to abort.'));
     stop.abort();
   });
   process.once('SIGTERM', () => stop.abort());
@@ -162,8 +174,12 @@ async function main(): Promise<number> {
       () => null,
       (error: Error & { stderr: string }) => error.stderr.trim() || error.message,
     );
-    say(trouble === null ? '\nreport.html plays it' : yellow(`\nthere is no report.html: ${trouble}`));
-    say(`tape, schedule and logs: ${folder}`);
+    say(
+      trouble === null
+        ? '\nOpen report.html to replay the run.'
+        : yellow(`\nCould not create report.html: ${trouble}`),
+    );
+    say(`Recording, schedule and logs: ${folder}`);
   }
   return { ok: 0, violation: 1, undecided: 2 }[report.verdict];
 }

@@ -52,14 +52,14 @@ function lessons(seed, ...more) {
 }
 
 const documentedLessons = tests('lessons', {
-  what: 'every lesson that comes along or is documented, on a real cluster of its own',
+  what: 'every built-in and documented lesson, each on its own cluster',
   files: ['test/integration/cluster/rehearse.test.ts'],
   only: 'of the documentation is as expected',
   volume: 2,
 });
 
 const etcdTests = tests('etcd', {
-  what: 'members of etcd, ours and others with certificates, and the lessons that fit',
+  what: 'managed and external etcd clusters, with certificates, and the lessons that support etcd',
   files: ['test/integration/etcd/'],
   volume: 1,
 });
@@ -85,7 +85,7 @@ const WITH_PROCESSES = [
 const PARTS = [
   {
     name: 'simulator',
-    what: 'whole clusters on simulated disks, links and clocks, under every fault',
+    what: 'clusters with simulated disks, links and clocks, under all fault kinds',
     commands: (seed) => [
       {
         args: ['--import', 'tsx', inProject('scripts', 'sim.ts'), '--seeds', '1500', '--from', String(seed)],
@@ -94,23 +94,23 @@ const PARTS = [
     replay: (seed) => `npm run sim -- --seed ${seed}`,
   },
   tests('raft', {
-    what: 'the consensus core alone, with lossy links and disks',
+    what: 'the Raft core in isolation, with lossy links and disks',
     files: ['test/engine/raft/planted-bugs.test.ts'],
     only: 'the core as it is',
     volume: 50,
   }),
   tests('planted-bugs', {
-    what: 'how many seeds of the simulator find each of the known mistakes, as a table',
+    what: 'mutation tests: the number of simulator seeds that detect each injected bug',
     files: ['test/engine/harness/simulator/planted-bugs.test.ts'],
     volume: 100,
   }),
   tests('why', {
-    what: 'what the cards of Why? claim about simulated runs, against their events',
+    what: 'the explanations of the Why? panel, checked against the events of simulated runs',
     files: ['test/src/renderer/model/why/why-claims.test.ts'],
     volume: 150,
   }),
   tests('crash-points', {
-    what: 'log and snapshots, crashed after every call and recovered',
+    what: 'recovery of the log and snapshots from a crash after every file operation',
     files: [
       'test/engine/replica/storage/crash-points.test.ts',
       'test/engine/replica/storage/snapshot-crash-points.test.ts',
@@ -118,7 +118,7 @@ const PARTS = [
     volume: 12,
   }),
   tests('properties', {
-    what: 'codecs, parsers, keyspace and client with values of every kind',
+    what: 'property tests of the codecs, parsers, keyspace and client',
     files: [
       'test/engine/protocol/',
       'test/engine/replica/api/',
@@ -137,7 +137,7 @@ const PARTS = [
     volume: 20,
   }),
   tests('checker', {
-    what: 'the linearizability checker against brute force',
+    what: 'the linearizability checker, compared with a brute-force search',
     files: [
       'test/engine/analysis/checks/linearizability/brute-force-comparison.test.ts',
       'test/engine/analysis/checks/linearizability/minimize.test.ts',
@@ -155,7 +155,7 @@ const PARTS = [
     volume: 21,
   }),
   tests('broken-build', {
-    what: 'a build that acknowledges what is not synced, which a chaos run must find',
+    what: 'a chaos run that must detect a build that acknowledges writes before the fsync',
     files: ['test/integration/cluster/chaos.test.ts'],
     only: 'is found',
     volume: 2,
@@ -166,7 +166,7 @@ const PARTS = [
     volume: 13,
   }),
   tests('redis', {
-    what: 'the same commands to redis-server, and histories of Redis clients',
+    what: 'differential tests against redis-server, and linearizability of Redis clients',
     files: [
       'test/integration/redis-clients/differential.test.ts',
       'test/integration/redis-clients/linearizability.test.ts',
@@ -184,13 +184,13 @@ const PARTS = [
   },
   {
     name: 'install',
-    what: 'the committed HEAD, installed from a tarball and a git URL, each followed by a panel and a failover',
+    what: 'the committed HEAD, installed from a tarball and a git URL, then tested with a panel and a failover',
     commands: () => [{ args: [inProject('scripts', 'try-install.mjs')] }],
     replay: () => 'npm run explore -- install',
   },
   {
     name: 'busy',
-    what: 'every file with real processes, as `npm test` runs it, beside two busy loops',
+    what: 'every test that starts processes, while two busy loops compete for the CPUs',
     commands: () => [
       { args: [VITEST, 'run', ...WITH_PROCESSES] },
       { args: [inProject('scripts', 'test.mjs'), 'cluster', 'e2e', '--strict'] },
@@ -200,7 +200,7 @@ const PARTS = [
   },
   {
     name: 'chaos',
-    what: 'a real cluster under load and every fault, three minutes',
+    what: 'a three-minute chaos test of a real cluster',
     commands: (seed) => [
       {
         args: ['--import', 'tsx', inProject('scripts', 'chaos.ts'), '--minutes', '3', '--seed', String(seed)],
@@ -210,21 +210,28 @@ const PARTS = [
   },
 ];
 
-const USAGE = `npm run explore [-- PART ...]     all parts once, each on a new seed; or only these
-  --rounds N     so many times
-  --minutes M    again and again, until so much time has passed
-  --seed N       once, on this seed
+const USAGE = `Usage: npm run explore -- [PART ...] [options]
 
+Run the randomized tests at full volume with new seeds. By default, every part runs once.
+
+Options:
+  --rounds N     run each part N times
+  --minutes M    repeat the parts for M minutes
+  --seed N       run each part once with this seed
+
+Parts:
 ${PARTS.map(({ name, what }) => `  ${name.padEnd(14)} ${what}`).join('\n')}
 
-Exit codes: 0 nothing was found, 1 something was.`;
+Exit codes:
+  0  all parts passed
+  1  a part failed`;
 
 /** @param {string | undefined} text @param {string} name */
 function numberOf(text, name) {
   if (text === undefined) return undefined;
   const number = Number(text);
   if (!Number.isSafeInteger(number) || number < 1)
-    throw new PlainError(`--${name} ${text}: expected a whole number from 1 up`);
+    throw new PlainError(`--${name}: "${text}" is not a positive integer.`);
   return number;
 }
 
@@ -239,7 +246,7 @@ function readArguments() {
     };
     const { values, positionals } = parseArgs({ options, allowPositionals: true });
     const unknown = positionals.find((name) => !PARTS.some((part) => part.name === name));
-    if (unknown !== undefined) throw new Error(`There is no part ${unknown}.`);
+    if (unknown !== undefined) throw new Error(`Unknown part "${unknown}".`);
     return {
       help: values.help ?? false,
       parts: PARTS.filter(({ name }) => positionals.length === 0 || positionals.includes(name)),
@@ -328,7 +335,7 @@ runMain(async () => {
       process.stdout.write(`${part.name.padEnd(14)}SKIPPED: ${missing} is not installed\n`);
       continue;
     }
-    const verdict = finds.length === 0 ? 'nothing found' : `${finds.length} FOUND`;
+    const verdict = finds.length === 0 ? 'passed' : `${finds.length} FAILED`;
     const line = `${part.name.padEnd(14)}${done} rounds, ${Math.round(ms / 1000)} s: ${verdict}`;
     process.stdout.write([line, ...finds.map((find) => `  ${find}`), ''].join('\n'));
   }

@@ -17,15 +17,23 @@ import { replayCommand, shrinkRun } from '../engine/harness/simulator/shrink.ts'
 import { type SimulationResult, simulate } from '../engine/harness/simulator/simulation.ts';
 import { bold, dim, green, PlainError, red, runMain, say } from './lib/terminal.mjs';
 
-const USAGE = `npm run sim -- --seed N [--trace messages]      one run, as a trace
-npm run sim -- --seeds COUNT [--from N]         a campaign
-  --nodes N   --steps N   --clients N           instead of what the seed draws
-  --faults KIND,KIND | none                     of the kinds that the seed draws, only these
-  --theme mixed | churn | stale | rot | lag | members     what the draw leans to
-  --jobs N                                      threads of a campaign; all processors by default
-  --quiet                                       of one seed only the verdict
-  --tape FILE                                   of one seed everything that happened, for \`quorumlab tape\`
-  --full                                        of a failing seed the run as it was found, not made small`;
+const USAGE = `Usage: npm run sim -- --seed N [options]        run one simulation and print its trace
+       npm run sim -- --seeds COUNT [options]   run many simulations and print a summary
+
+Options:
+  --nodes N, --steps N, --clients N   override the values that the seed generates
+  --faults KIND,KIND | none           restrict the seed's faults to these kinds
+  --theme NAME                        bias the runs: ${THEMES.join(', ')}
+
+With --seed:
+  --trace messages                    include every message in the trace
+  --quiet                             omit the trace
+  --tape FILE                         write a recording for \`quorumlab recording\`
+
+With --seeds:
+  --from N                            first seed (default: 1)
+  --jobs N                            number of threads (default: one per CPU)
+  --full                              do not shrink failing runs`;
 
 /** Seeds handed to a thread at a time. */
 const CHUNK_SEEDS = 20;
@@ -75,7 +83,7 @@ function wholeNumber(value: string | undefined, name: string, least: number): nu
   if (value === undefined) return undefined;
   const number = Number(value);
   if (!Number.isSafeInteger(number) || number < least) {
-    throw new PlainError(`--${name} ${value}: expected a whole number from ${least} up`);
+    throw new PlainError(`--${name}: "${value}" is not an integer of at least ${least}.`);
   }
   return number;
 }
@@ -86,9 +94,13 @@ function readOverrides(given: Arguments): PlanOverrides {
   const clients = wholeNumber(given.clients, 'clients', 0);
   const faults = given.faults?.split(',').filter((kind) => kind !== 'none' && kind !== '');
   const unknown = faults?.find((kind) => !isFaultKind(kind));
-  if (unknown !== undefined) throw new PlainError(`--faults: there is no fault ${unknown}`);
+  if (unknown !== undefined)
+    throw new PlainError(
+      `--faults: unknown fault "${unknown}". Use one of: ${Object.keys(FAULT_KINDS).join(', ')}.`,
+    );
   const theme = THEMES.find((name) => name === given.theme);
-  if (theme !== given.theme) throw new PlainError(`--theme: there is no ${given.theme}`);
+  if (theme !== given.theme)
+    throw new PlainError(`--theme: unknown theme "${given.theme}". Use one of: ${THEMES.join(', ')}.`);
   return {
     ...(theme !== undefined && { theme }),
     ...(nodes !== undefined && { nodes }),
@@ -118,7 +130,7 @@ async function showOne(seed: number, overrides: PlanOverrides, given: Arguments)
     );
     return 1;
   }
-  const healed = `one cluster again ${result.healingTicks} ticks after the last fault`;
+  const healed = `converged ${result.healingTicks} ticks after the last fault`;
   say(
     green(
       `no violation: ${result.steps} events, ${result.elections} elections, ${result.committed} entries; ${healed}`,
@@ -129,12 +141,12 @@ async function showOne(seed: number, overrides: PlanOverrides, given: Arguments)
 
 async function explain(seed: number, overrides: PlanOverrides, full: boolean): Promise<void> {
   say(red(bold(`\nseed ${seed}`)));
-  say(`replay as found   ${replayCommand(seed, overrides)}`);
+  say(`replay:           ${replayCommand(seed, overrides)}`);
   const found = { seed, overrides, result: await simulate(drawPlan(seed, overrides), settle) };
   const small = full ? found : await shrinkRun(found, settle);
-  if (!full) say(`replay made small ${replayCommand(seed, small.overrides)}`);
+  if (!full) say(`replay, shrunk:   ${replayCommand(seed, small.overrides)}`);
   say(
-    `look at it        ${replayCommand(seed, small.overrides)} --tape seed-${seed}.tape.jsonl, then quorumlab tape open`,
+    `view:             ${replayCommand(seed, small.overrides)} --tape seed-${seed}.tape.jsonl && quorumlab recording open seed-${seed}.tape.jsonl`,
   );
   const lines: string[] = [];
   await simulate(drawPlan(seed, small.overrides), settle, {
@@ -161,7 +173,7 @@ async function runCampaign(count: number, overrides: PlanOverrides, given: Argum
     shownAt = now;
     const rate = Math.round((totals.steps / (now - startedAt)) * 1000);
     const failing = totals.failures.map(({ seed }) => seed).join(', ');
-    const line = `${totals.seeds} of ${count} seeds, ${rate} events a second${failing && red(`, FAILING: ${failing}`)}`;
+    const line = `${totals.seeds} of ${count} seeds, ${rate} events/s${failing && red(`, FAILING: ${failing}`)}`;
     process.stderr.write(isTTY ? `\r${line}   ` : `${line}\n`);
   };
   const runThread = (): Promise<void> =>

@@ -101,7 +101,7 @@ function call(session: ClientHttp2Session, path: string, body: Buffer): Promise<
     stream.on('error', reject);
     stream.on('end', () => {
       if (status === '0') resolve();
-      else reject(new Error(`etcd answered ${path} with gRPC status ${status}`));
+      else reject(new Error(`the etcd request ${path} failed with gRPC status ${status}`));
     });
     stream.resume();
     stream.end(body);

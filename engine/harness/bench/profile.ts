@@ -57,7 +57,8 @@ export async function measureProfile(options: {
     const files = (await readdir(folder)).filter((name) => name.endsWith('.cpuprofile'));
     const ofLeader = files.find((name) => name.split('.').includes(String(leaderPid)));
     const ofFollower = files.find((name) => name !== ofLeader);
-    if (ofLeader === undefined || ofFollower === undefined) throw new Error('a node has left no profile');
+    if (ofLeader === undefined || ofFollower === undefined)
+      throw new Error('a node did not write its CPU profile');
     const rows: ProfileRow[] = [];
     for (const window of windows) {
       const operations = (window.perSecond * (window.to - window.from)) / 1e6;

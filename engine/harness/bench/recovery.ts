@@ -74,17 +74,17 @@ export async function measureRecovery(options: RecoveryOptions): Promise<Recover
   };
   try {
     const emptyBytes = cluster.leader?.process.residentBytes ?? 0;
-    onStep(`${keys} keys of ${valueBytes} bytes …`);
+    onStep(`writing ${keys} keys of ${valueBytes} bytes …`);
     await load(cluster, keys, valueBytes);
     await cluster.untilWhole(READY_MS);
 
-    onStep('all killed, started again from their logs …');
+    onStep('killing all nodes and restarting them from their logs …');
     const servingFromLogMs = await restart();
     const replayMs = recoveryMs(events);
     await cluster.untilWhole(READY_MS);
     const logBytes = cluster.leader?.disk.bytes ?? 0;
 
-    onStep('writes, without a snapshot and with one on every node …');
+    onStep('measuring write latency with and without a snapshot in progress …');
     const { calmWorstMs, snapshotWorstMs, snapshotTakenMs } = await measureStall(cluster, keys, calmMs);
     await cluster.untilWhole(READY_MS);
     const snapshotBytes = Math.max(
@@ -92,7 +92,7 @@ export async function measureRecovery(options: RecoveryOptions): Promise<Recover
       ...events.map((event) => (event.type === 'snapshotTaken' ? event.sizeBytes : 0)),
     );
 
-    onStep('all killed, started again from their snapshots …');
+    onStep('killing all nodes and restarting them from their snapshots …');
     const servingFromSnapshotMs = await restart();
     await pause(SETTLED_MS);
     const residentBytes = cluster.leader?.process.residentBytes ?? 0;

@@ -26,7 +26,7 @@ const NEWLINE = 0x0a;
 const [STATUS, ERROR, INTEGER, BULK_STRING] = [0x2b, 0x2d, 0x3a, 0x24];
 
 function endLoad(reason: string): never {
-  throw new Error(`a request was refused: ${reason.slice(0, 200)}`);
+  throw new Error(`the store rejected a request: ${reason.slice(0, 200)}`);
 }
 
 export const JSON_LINES: LoadCodec = {
@@ -183,7 +183,7 @@ function drive(
     });
     socket.on('error', reject);
     socket.on('close', () => {
-      if (sentAt.length > oldest) reject(new Error('a connection ended before its replies came'));
+      if (sentAt.length > oldest) reject(new Error('a connection closed with replies pending'));
       else resolve(acknowledged);
     });
   });

@@ -98,7 +98,7 @@ async function startOurs(name: 'ours' | 'ours-json', entry: string): Promise<Sto
   const byJson = name === 'ours-json';
   return {
     name,
-    description: `Quorumlab, 3 nodes, ${byJson ? 'JSON lines' : 'RESP'}`,
+    description: `Quorumlab, 3 nodes, ${byJson ? 'JSON Lines' : 'RESP'}`,
     drive: socketDriver(address, byJson ? JSON_LINES : RESP),
     term: async () => (await cluster.untilLeader()).raft.currentTerm,
     stop: () => cluster.close(),
@@ -117,7 +117,7 @@ async function startByCommand(name: StoreName, folder: string): Promise<Store> {
   const [line] = (await Promise.race([
     once(createInterface(cluster.stdout), 'line'),
     once(cluster, 'exit').then(() => {
-      throw new Error(`no cluster of the build in ${folder}`);
+      throw new Error(`could not start a cluster from the build in ${folder}`);
     }),
   ])) as [string];
   const { leader, nodes } = JSON.parse(line) as { leader: number; nodes: { id: number; client: string }[] };

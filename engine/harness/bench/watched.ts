@@ -47,7 +47,7 @@ export async function measureWatched(options: {
     await measure(STATUS_INTERVAL_MS);
     const pairs: { unwatched: Figures; watched: Figures }[] = [];
     for (let round = 1; round <= rounds; round++) {
-      onStep(`writes, 64 clients, watched and not, round ${round} of ${rounds} …`);
+      onStep(`writes, 64 clients, with and without monitoring, round ${round} of ${rounds} …`);
       pairs.push(
         round % 2 === 0
           ? { unwatched: await measure(0), watched: await measure(STATUS_INTERVAL_MS) }

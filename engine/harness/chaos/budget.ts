@@ -38,7 +38,7 @@ export class FaultBudget {
     const others = [...this.#damaged].filter((id) => !nodes.includes(id));
     if (others.length + nodes.length <= this.minority && !nodes.some((id) => this.#damaged.has(id)))
       return null;
-    return `n${[...this.#damaged].join(', n')} has not everything back`;
+    return `n${[...this.#damaged].join(', n')} has not caught up`;
   }
 
   begin(key: number, fault: BudgetedFault): void {

@@ -164,7 +164,7 @@ export class ChaosCluster {
     // A failed assertion or disk is never expected, even while the node is ending anyway.
     const isItsOwn = exit.code === ExitCode.programmerError || exit.code === ExitCode.diskFailed;
     if (!isExpected && (!node.isEnding || isItsOwn)) {
-      this.#onUnexpectedEnd(`n${nodeId} ended by itself: ${exit.reason}`);
+      this.#onUnexpectedEnd(`n${nodeId} exited unexpectedly: ${exit.reason}`);
     }
   }
 }

@@ -28,59 +28,69 @@ interface FaultDescription {
 }
 
 const CLUSTER_FAULTS = {
-  kill: { cost: 'node', weight: 5, durationMs: [100, 2500], what: 'SIGKILL, and a start later' },
-  stop: { cost: 'node', weight: 1, durationMs: [100, 1500], what: 'a graceful stop, and a start later' },
-  pause: { cost: 'node', weight: 4, durationMs: [200, 3000], what: 'SIGSTOP, later SIGCONT' },
+  kill: { cost: 'node', weight: 5, durationMs: [100, 2500], what: 'send SIGKILL to a node, then restart it' },
+  stop: { cost: 'node', weight: 1, durationMs: [100, 1500], what: 'stop a node gracefully, then restart it' },
+  pause: {
+    cost: 'node',
+    weight: 4,
+    durationMs: [200, 3000],
+    what: 'pause a node with SIGSTOP, then resume it',
+  },
   powerCut: {
     cost: 'node',
     weight: 5,
     durationMs: [100, 2500],
-    what: 'what was not synced is dropped and torn, and the process dies',
+    what: 'kill a node, and drop or tear the writes that it has not fsynced',
   },
-  killAll: { cost: 'cluster', weight: 1, durationMs: [50, 800], what: 'SIGKILL of all nodes at once' },
-  powerCutAll: { cost: 'cluster', weight: 2, durationMs: [50, 800], what: 'a power cut of all at once' },
-  isolate: { cost: 'node', weight: 3, durationMs: [300, 4000], what: 'one node alone' },
+  killAll: { cost: 'cluster', weight: 1, durationMs: [50, 800], what: 'send SIGKILL to all nodes' },
+  powerCutAll: { cost: 'cluster', weight: 2, durationMs: [50, 800], what: 'cut the power of all nodes' },
+  isolate: { cost: 'node', weight: 3, durationMs: [300, 4000], what: 'isolate one node' },
   oneWay: {
     cost: 'node',
     weight: 3,
     durationMs: [300, 4000],
-    what: 'one node hears nothing, or is not heard',
+    what: "drop a node's incoming or outgoing messages",
   },
   bridge: {
     cost: 'node',
     weight: 2,
     durationMs: [300, 4000],
-    what: 'two nodes see each other only over a third',
+    what: 'cut the link between two nodes that both reach a third',
   },
   flap: {
     cost: 'node',
     weight: 2,
     durationMs: [500, 4000],
-    what: 'one node is cut off and joined again and again',
+    what: 'isolate and reconnect one node repeatedly',
   },
-  shatter: { cost: 'cluster', weight: 1, durationMs: [300, 1500], what: 'every node alone' },
-  slowLinks: { cost: 'nuisance', weight: 2, durationMs: [500, 5000], what: 'messages of one node take long' },
-  lossyLinks: { cost: 'nuisance', weight: 2, durationMs: [500, 5000], what: 'messages of one node get lost' },
+  shatter: { cost: 'cluster', weight: 1, durationMs: [300, 1500], what: 'isolate every node' },
+  slowLinks: { cost: 'nuisance', weight: 2, durationMs: [500, 5000], what: 'delay the messages of one node' },
+  lossyLinks: {
+    cost: 'nuisance',
+    weight: 2,
+    durationMs: [500, 5000],
+    what: 'drop some messages of one node',
+  },
   corrupt: {
     cost: 'memory',
     weight: 2,
     durationMs: [100, 1000],
-    what: 'a bit flips in the log of a stopped node',
+    what: 'flip a bit in the log of a stopped node',
   },
   wipe: {
     cost: 'memory',
     weight: 1,
     durationMs: [100, 1000],
-    what: 'a follower is stopped and its folder emptied',
+    what: 'stop a follower and empty its data directory',
   },
-  snapshot: { cost: 'nuisance', weight: 2, durationMs: [0, 1], what: 'a snapshot is asked for' },
+  snapshot: { cost: 'nuisance', weight: 2, durationMs: [0, 1], what: 'request a snapshot' },
   member: {
     cost: 'nuisance',
     weight: 2,
     durationMs: [500, 5000],
-    what: 'a node joins, gets a vote, and is removed again',
+    what: 'add a node, promote it, then remove it',
   },
-  transfer: { cost: 'nuisance', weight: 2, durationMs: [0, 1], what: 'the leader is asked to hand over' },
+  transfer: { cost: 'nuisance', weight: 2, durationMs: [0, 1], what: 'transfer leadership' },
 } as const satisfies Record<string, FaultDescription>;
 
 export type ChaosFault = keyof typeof CLUSTER_FAULTS | NamedDiskFault;
@@ -100,5 +110,10 @@ export function describeFault(kind: ChaosFault): FaultDescription {
   const cost = ({ time: 'nuisance', service: 'node', process: 'node', data: 'memory' } as const)[
     diskFaultCost(fault)
   ];
-  return { cost, weight: 1, durationMs: [200, 3000], what: `one node's disk: ${diskFaultWords(fault)}` };
+  return {
+    cost,
+    weight: 1,
+    durationMs: [200, 3000],
+    what: `disk fault on one node: ${diskFaultWords(fault)}`,
+  };
 }

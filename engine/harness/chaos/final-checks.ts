@@ -115,9 +115,11 @@ export function verifyLog(
           if (!isSound) resolve(`${found.verdict}: ${stdout.slice(0, 500)}`);
           // It may be longer: when the leader stops, the next one appends an entry for its term.
           else if (Number(found.lastIndex) >= lastIndex) resolve(null);
-          else resolve(`it ends at ${found.lastIndex}, and the cluster at ${lastIndex}`);
+          else resolve(`the log ends at index ${found.lastIndex}, but the cluster reached ${lastIndex}`);
         } catch {
-          resolve(`it cannot be read: ${stderr.slice(0, 500) || (error?.message ?? stdout.slice(0, 200))}`);
+          resolve(
+            `the log cannot be read: ${stderr.slice(0, 500) || (error?.message ?? stdout.slice(0, 200))}`,
+          );
         }
       },
     );

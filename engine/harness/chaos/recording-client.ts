@@ -201,7 +201,7 @@ export class RecordingClient {
       const [first] = records;
       if (records.some(({ value }) => value !== first?.value)) {
         const seen = records.map(({ key, value }) => `${key} ${value}`).join(', ');
-        onViolation(`keys that are only written together differ: ${seen}`);
+        onViolation(`keys of an atomic bulk write differ: ${seen}`);
       }
       return null;
     };

@@ -63,7 +63,7 @@ export function faultCounts(report: ChaosReport): { kind: FaultMark['kind']; cou
 export function headlineOf(report: ChaosReport): string {
   const { verdict, reasons, lost } = report;
   if (verdict === 'ok') {
-    return 'every history is linearizable, every acknowledged write is in the final state, all states and logs agree';
+    return 'every history is linearizable, every acknowledged write is in the final state, and all states and logs agree';
   }
   const more = reasons.length > 1 ? ` (and ${reasons.length - 1} more)` : '';
   return `${lost > 0 ? `${lost} acknowledged writes lost; ` : ''}${reasons[0] ?? ''}${more}`;
@@ -79,21 +79,21 @@ export function figuresOf(report: ChaosReport): [name: string, value: string][] 
   const away = report.marks.filter(({ kind }) => describeFault(kind).cost !== 'nuisance').length;
   return [
     ['operations', grouped(ok + failed + unknown)],
-    ['acknowledged', `${grouped(ok)}, of them ${grouped(report.acknowledgedWrites)} writes`],
+    ['acknowledged', `${grouped(ok)}, including ${grouped(report.acknowledgedWrites)} writes`],
     ['lost', grouped(report.lost)],
-    ['unknown', `${grouped(unknown)} (${grouped(report.repeats)} writes sent again under their session)`],
-    ['failed for certain', grouped(failed)],
-    ['faults', `${grouped(report.marks.length)}, ${grouped(away)} of them took something away`],
-    ['leaders', grouped(report.reigns.length)],
+    ['unknown', `${grouped(unknown)} (${grouped(report.repeats)} writes retried in their session)`],
+    ['failed', grouped(failed)],
+    ['faults', `${grouped(report.marks.length)}, of which ${grouped(away)} disabled a node or link`],
+    ['leaders elected', grouped(report.reigns.length)],
     [
       'longest gap',
-      `${seconds(longestMs)} without an acknowledged write; ${seconds(report.longestWellMs)} with a majority well`,
+      `${seconds(longestMs)} without an acknowledged write; ${seconds(report.longestWellMs)} with a healthy majority`,
     ],
     [
       'converged',
       convergedMs === null
         ? 'no'
-        : `${seconds(convergedMs)} after the faults${report.isQuietHealing ? ', nothing being written' : ''}`,
+        : `${seconds(convergedMs)} after the faults${report.isQuietHealing ? ', without new writes' : ''}`,
     ],
     [
       'keys',
@@ -101,7 +101,7 @@ export function figuresOf(report: ChaosReport): [name: string, value: string][] 
     ],
     [
       'time',
-      `${seconds(faultsMs)} of faults, ${seconds(totalMs)} in all; reads by ${report.hasLeaseReads ? 'lease' : 'quorum rounds'}`,
+      `${seconds(faultsMs)} of faults, ${seconds(totalMs)} in total; reads confirmed by ${report.hasLeaseReads ? 'lease' : 'quorum rounds'}`,
     ],
   ];
 }
@@ -122,9 +122,9 @@ export function reportLines(report: ChaosReport): string[] {
   const faults = faultCounts(report).map(({ kind, count }) => `${kind} ${count}`);
   lines.push('', `  faults    ${wrapped(faults)}`);
   const events = report.events.map(({ type, count }) => `${type} ${grouped(count)}`);
-  lines.push(`  nodes     ${wrapped(events)}`);
+  lines.push(`  events    ${wrapped(events)}`);
   const withheld = report.withheld.map(({ kind, count }) => `${kind} ${count}`);
-  if (withheld.length > 0) lines.push(`  withheld  ${wrapped(withheld)}`);
+  if (withheld.length > 0) lines.push(`  skipped   ${wrapped(withheld)}`);
   if (report.reasons.length > 0) lines.push('', ...report.reasons.map((reason) => `  ! ${reason}`));
   return lines;
 }

@@ -64,7 +64,7 @@ export const TAPE_NAME = 'run.tape.jsonl';
 export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   await mkdir(options.folder, { recursive: true });
   const found = await readdir(options.folder);
-  if (found.length > 0) throw new Error(`${options.folder} is not empty: choose another folder`);
+  if (found.length > 0) throw new Error(`${options.folder} is not empty. Choose an empty or new directory.`);
   const run = new ChaosRun(options);
   return await run.run();
 }
@@ -209,7 +209,7 @@ class ChaosRun {
       lastMs = nowMs;
       this.#longestWellMs = Math.max(this.#longestWellMs, this.#tally.missingMs);
       if (this.#tally.missingMs > MISSING_MS_MAX) {
-        this.#violated(`no write was acknowledged for ${MISSING_MS_MAX} ms although a majority was well`);
+        this.#violated(`no write was acknowledged for ${MISSING_MS_MAX} ms although a majority was healthy`);
       }
       if (nowMs - toldMs < 1000) continue;
       toldMs = nowMs;
@@ -247,8 +247,9 @@ class ChaosRun {
       const found = await findLostWrites(history, { state, atMs });
       this.#keys = found.keys;
       this.#lost = found.lost;
-      for (const example of found.examples) this.#violated(`acknowledged and not there: ${example}`);
-      if (found.undecided > 0) this.#undecided.push(`${found.undecided} generations were too hard to judge`);
+      for (const example of found.examples) this.#violated(`an acknowledged write is missing: ${example}`);
+      if (found.undecided > 0)
+        this.#undecided.push(`${found.undecided} generations were too complex to check`);
       const counters = checkCounters(this.#counters, state);
       if (counters !== null) {
         this.#lost += 1;
@@ -266,7 +267,7 @@ class ChaosRun {
       );
       const about = { wasDamaged, lastIndex: this.#finalIndex };
       const problem = await verifyLog(join(programs, 'cli.js'), node.folder, about);
-      if (problem !== null) this.#violated(`the log of n${node.id} is not sound: ${problem}`);
+      if (problem !== null) this.#violated(`the log of n${node.id} failed verification: ${problem}`);
     }
   }
 

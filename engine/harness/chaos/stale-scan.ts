@@ -38,12 +38,12 @@ export async function staleScan(address: string): Promise<Map<string, string>> {
         cursor?: string | null;
       };
       if (reply.status !== 'ok')
-        throw new Error(`${address} refuses a scan: ${reply.message ?? reply.status}`);
+        throw new Error(`${address} rejected a scan: ${reply.message ?? reply.status}`);
       for (const { key, value } of reply.items ?? []) found.set(key, String(value));
       if (reply.cursor === null || reply.cursor === undefined) return found;
       ask(reply.cursor);
     }
-    throw failure ?? new Error(`${address} hung up`);
+    throw failure ?? new Error(`${address} closed the connection`);
   } finally {
     clearTimeout(timer);
     socket.destroy();

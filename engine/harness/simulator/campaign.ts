@@ -54,12 +54,12 @@ export function summarize(totals: CampaignTotals, elapsedMs: number): string[] {
   const seconds = Math.max(0.001, elapsedMs / 1000);
   const rate = Math.round(totals.steps / seconds);
   return [
-    `${grouped(totals.seeds)} seeds, ${grouped(totals.steps)} events in ${seconds.toFixed(1)} s: ${grouped(rate)} events a second`,
-    `${grouped(totals.ticks)} ticks, ${grouped(totals.elections)} elections won, ${grouped(totals.committed)} entries committed, ${grouped(totals.operations)} operations of clients`,
-    `slowest healing: ${totals.healingTimeoutsMax.toFixed(1)} election timeouts; histories given up as too hard: ${totals.undecided}`,
+    `${grouped(totals.seeds)} seeds, ${grouped(totals.steps)} events in ${seconds.toFixed(1)} s: ${grouped(rate)} events/s`,
+    `${grouped(totals.ticks)} ticks, ${grouped(totals.elections)} elections won, ${grouped(totals.committed)} entries committed, ${grouped(totals.operations)} client operations`,
+    `slowest convergence: ${totals.healingTimeoutsMax.toFixed(1)} election timeouts; histories too complex to check: ${totals.undecided}`,
     '',
     `faults       ${listed(totals.faults)}`,
-    `SPEC rules   ${listed(totals.rules)}`,
+    `rules        ${listed(totals.rules)}`,
     `other        ${listed(totals.counts)}`,
     '',
     totals.failures.length === 0 ? 'no violation' : `VIOLATIONS in ${totals.failures.length} seeds`,

@@ -18,34 +18,34 @@ export const CLOCK_SPREAD = 200;
 
 /** Every fault, with what it does. The names stand in replay commands, and their order decides what a seed draws. */
 const DRAWN_FAULTS = {
-  crash: 'power cut: what was not synced is lost or torn',
-  kill: 'process killed: what was written stays',
-  pause: 'process stopped for a while, and goes on as if nothing had been',
-  partition: 'the cluster falls into parts',
+  crash: 'power cut: writes that were not fsynced are lost or torn',
+  kill: 'process killed: completed writes survive',
+  pause: 'process paused, then resumed',
+  partition: 'the network is partitioned',
   oneWay: 'messages pass in one direction only',
-  disconnect: 'a connection breaks and stands again',
-  loss: 'messages get lost',
-  delay: 'messages take long',
-  reorder: 'messages overtake each other',
+  disconnect: 'a connection breaks and reconnects',
+  loss: 'messages are dropped',
+  delay: 'messages are delayed',
+  reorder: 'messages are reordered',
   duplicate: 'messages arrive more than once',
   stale: 'messages from before a restart arrive after it',
   clockRate: 'clocks run at different rates',
   slowSync: 'the disk is slow',
-  hungSync: 'a sync does not return for a while',
-  ioError: 'a write or sync fails: the process exits',
-  noSpace: 'the disk is full for a while',
-  bitFlip: 'a bit of the log has flipped when the node starts',
-  wipe: 'the folder is empty when the node starts, or has snapshots alone',
-  assassin: 'new leaders die, stop or are cut off soon after they have won',
-  transfer: 'leadership is handed over on request',
+  hungSync: 'an fsync hangs temporarily',
+  ioError: 'a write or fsync fails, and the process exits',
+  noSpace: 'the disk is temporarily full',
+  bitFlip: 'a node restarts with a flipped bit in its log',
+  wipe: 'a node restarts with an empty data directory, or with only its snapshots',
+  assassin: 'new leaders are killed, paused or partitioned soon after their election',
+  transfer: 'leadership is transferred on request',
   campaign: 'a node is asked to campaign',
   members: 'members are added, promoted, removed and replaced',
-  clockJump: 'the clock of one node is wrong, for a moment or for good',
+  clockJump: 'the clock of one node is temporarily or permanently wrong',
 } as const;
 export const FAULT_KINDS = {
   ...DRAWN_FAULTS,
   /** Those of protocol/control/faults.ts. */
-  injected: 'disk faults as people inject them, by what injects them in a real node',
+  injected: 'disk faults from the fault injector of a real node',
 } as const;
 export type FaultKind = keyof typeof FAULT_KINDS;
 

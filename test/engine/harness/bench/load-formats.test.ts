@@ -38,7 +38,7 @@ describe('replies are counted', () => {
     expect(() => RESP.replies()(Buffer.from('+OK\r\n-CLUSTERDOWN no leader\r\n'))).toThrow('CLUSTERDOWN');
     const refusal = '{"status":"error","code":"NO_SPACE","message":"the disk is full"}\n';
     for (let piece = 1; piece <= refusal.length; piece++)
-      expect(() => countInPieces(JSON_LINES, refusal, piece)).toThrow('refused');
+      expect(() => countInPieces(JSON_LINES, refusal, piece)).toThrow('rejected');
   });
 });
 

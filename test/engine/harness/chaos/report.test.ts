@@ -45,9 +45,9 @@ describe('the report of a chaos run', () => {
     expect(lines[0]).toMatch(/^ok: every history is linearizable/);
     const text = lines.join('\n');
     expect(text).toContain('operations          8,088');
-    expect(text).toContain('acknowledged        8,000, of them 5,000 writes');
-    expect(text).toContain('0.80 s without an acknowledged write; 0.70 s with a majority well');
-    expect(text).toContain('faults              3, 2 of them took something away');
+    expect(text).toContain('acknowledged        8,000, including 5,000 writes');
+    expect(text).toContain('0.80 s without an acknowledged write; 0.70 s with a healthy majority');
+    expect(text).toContain('faults              3, of which 2 disabled a node or link');
     expect(text).toContain('wipe 2');
   });
 
