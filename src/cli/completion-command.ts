@@ -21,13 +21,13 @@ interface Described {
 export function addCompletion(program: Command): void {
   program
     .command('completion')
-    .description('print a script that completes commands and options in your shell')
-    .addArgument(new Argument('<shell>').choices(SHELLS))
+    .description('print a shell completion script')
+    .addArgument(new Argument('<shell>', 'the shell to generate the script for').choices(SHELLS))
     .addHelpText(
       'after',
       `
 Examples:
-  source <(quorumlab completion bash)                                 in ~/.bashrc
+  source <(quorumlab completion bash)    # add this line to ~/.bashrc
   quorumlab completion zsh > "\${fpath[1]}/_quorumlab"
   quorumlab completion fish > ~/.config/fish/completions/quorumlab.fish
 ${EXIT_CODES_HELP}`,

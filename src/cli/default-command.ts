@@ -24,7 +24,7 @@ export function withCommand(args: readonly string[]): string[] {
   if (first === undefined || (first.startsWith('-') && !OF_THE_PROGRAM.includes(first)))
     return ['panel', ...args];
   if (!isOpenable(first) || !existsSync(first)) return [...args];
-  return [...(isLesson(first) ? ['rehearse'] : ['tape', 'open']), ...args];
+  return [...(isLesson(first) ? ['lesson'] : ['recording', 'open']), ...args];
 }
 
 function behindClientOptions(args: readonly string[], at = 0): number {

@@ -2,12 +2,9 @@
 
 import { tolerateClosedPipes } from './common/terminal.ts';
 import { withCommand } from './default-command.ts';
-import { addAttach } from './panel/attach-command.ts';
-import { addPanel } from './panel/panel-command.ts';
-import { addRehearse } from './panel/rehearse-command.ts';
+import { PANEL_COMMANDS } from './panel-commands.ts';
 import { createProgram, run } from './program.ts';
-import { addTapePages } from './recordings/tape-page-command.ts';
 
 tolerateClosedPipes();
-const program = createProgram([addPanel, addAttach, addRehearse, addTapePages]);
+const program = createProgram(PANEL_COMMANDS);
 await run(program, withCommand(process.argv.slice(2)));

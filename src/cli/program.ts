@@ -8,6 +8,7 @@ import { addMember } from './cluster/member-command.ts';
 import { addServe } from './cluster/serve-command.ts';
 import { addStatus } from './cluster/status-command.ts';
 import { addTestbed } from './cluster/testbed-command.ts';
+import { groupCommands } from './command-groups.ts';
 import { CliExitCode, EXIT_CODES_HELP, reportError } from './common/exit-code.ts';
 import { printError } from './common/terminal.ts';
 import { addCompletion } from './completion-command.ts';
@@ -25,27 +26,29 @@ import { addWal } from './storage/wal-command.ts';
 /** `more` adds commands that are not in src/cli. */
 export function createProgram(more: readonly ((program: Command) => void)[] = []): Command {
   const program = new Command('quorumlab')
-    .description(
-      'A replicated key-value store over Raft: durable, linearizable, and made to be watched and broken.',
-    )
-    .version(VERSION, '-V, --version')
+    .description('Run a Raft key-value store, watch it work, and inject faults.')
+    .version(VERSION, '-V, --version', 'print the version')
+    .helpOption('-h, --help', 'show help')
     // Or a value that begins with -V would print the version, and end well without being written.
     .enablePositionalOptions()
-    .showHelpAfterError('(quorumlab <command> --help shows how)')
+    .showHelpAfterError('Run "quorumlab <command> --help" for usage.')
     .showSuggestionAfterError()
     .exitOverride()
     .addHelpText(
       'after',
       `
-Start here:
-  quorumlab                            the panel, with a cluster of its own
-  quorumlab cluster --ephemeral        three nodes on this machine
-  quorumlab set greeting hello         in another terminal
+Getting started:
+  quorumlab                        # start a cluster and open the panel in a browser
+  quorumlab cluster --ephemeral    # or start three nodes without the panel
+  quorumlab set greeting hello     # then, in another terminal
   quorumlab get greeting
   quorumlab status
 
-Every command explains itself with --help, and prints one line of JSON with --json.
-QUORUMLAB_ENDPOINTS says where the nodes are, if not on ports 7001 to 7003 of this machine.
+Run "quorumlab <command> --help" for the options and examples of a command.
+
+Environment:
+  QUORUMLAB_ENDPOINTS  node addresses (default: ports 7001 to 7003 on 127.0.0.1)
+  QUORUMLAB_PASSWORD   the client password, if the nodes require one
 ${EXIT_CODES_HELP}`,
     );
   addCluster(program);
@@ -67,6 +70,7 @@ ${EXIT_CODES_HELP}`,
   addSnapshot(program);
   for (const add of more) add(program);
   addCompletion(program);
+  groupCommands(program);
   return program;
 }
 
@@ -105,7 +109,7 @@ export async function run(program: Command, argv: readonly string[]): Promise<vo
 function requireText(argv: readonly string[]): void {
   if (!argv.some((argument) => argument.includes('\ufffd'))) return;
   throw new UsageError(
-    'an argument holds bytes that are no UTF-8 text. Give such a value on standard input, and such a key in base64, ' +
-      'as in: quorumlab txn \'{"then":[{"command":"get","key":"/w==","key_encoding":"base64"}]}\'',
+    'an argument is not valid UTF-8. Pass a binary value on standard input, and a binary key in base64, ' +
+      'for example: quorumlab txn \'{"then":[{"command":"get","key":"/w==","key_encoding":"base64"}]}\'',
   );
 }

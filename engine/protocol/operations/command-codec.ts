@@ -128,7 +128,8 @@ function readSession(bytes: Uint8Array, at: number): SessionWrite {
 }
 
 function writeClient(bytes: Uint8Array, offset: number, { client, sequence }: ClientSequence): number {
-  if (client.length !== CLIENT_ID_BYTES) throw new RangeError(`a client ID of ${client.length} bytes`);
+  if (client.length !== CLIENT_ID_BYTES)
+    throw new RangeError(`invalid client ID length of ${client.length} bytes`);
   writeU53(bytes, writeByteString(bytes, offset, client), sequence);
   return offset + SESSION_BYTES;
 }
@@ -257,14 +258,14 @@ function readStored(reader: ByteReader): StoredValue {
 
 function readExpected(reader: ByteReader): StoredValue | null {
   const present = reader.u8();
-  if (present > 1) reader.fail(`a presence of ${present}`);
+  if (present > 1) reader.fail(`invalid presence flag ${present}`);
   return present === 0 ? null : readStored(reader);
 }
 
 function readBulkSet(reader: ByteReader): Command {
   const count = reader.varint();
   // Before allocating for `count`: so many items cannot be in what is left.
-  if (count * ITEM_BYTES_MIN > reader.left) reader.fail(`${count} items in ${reader.left} bytes`);
+  if (count * ITEM_BYTES_MIN > reader.left) reader.fail(`${count} items do not fit in ${reader.left} bytes`);
   const items: KeyValue[] = [];
   for (let at = 0; at < count; at++) items.push(readItem(reader));
   return { type: 'bulkSet', items };
@@ -284,7 +285,7 @@ function readCommand(reader: ByteReader, code: number): Command {
     case Code.incr: {
       const key = reader.lengthAndByteString();
       const digits = reader.varint();
-      if (digits > INCREMENT_BYTES_MAX) reader.fail(`an increment of ${digits} digits`);
+      if (digits > INCREMENT_BYTES_MAX) reader.fail(`an increment of ${digits} digits is too long`);
       return { type: 'incr', key, by: reader.byteString(digits) };
     }
     case Code.cas: {
@@ -311,7 +312,7 @@ export function decodeProposal(data: Uint8Array, start = 0, end = data.length): 
   const code = reader.u8();
   const hasTime = hasTimeIn(version);
   const time = hasTime ? reader.u48() : 0;
-  if (hasTime && time === 0) reader.fail('a time of 0');
+  if (hasTime && time === 0) reader.fail('invalid timestamp 0');
   const base = hasTime ? version - 1 : version;
   const isFlagged = code >= SESSION_FLAG;
   if (!isFlagged && (base === Version.session || base === Version.client))

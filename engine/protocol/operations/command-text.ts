@@ -55,7 +55,7 @@ export function describeCommand(command: Command): string {
     case 'openSession':
       return 'open a session';
     case 'advanceTime':
-      return 'tell the time: keys whose end has come are removed';
+      return 'advance the clock and remove expired keys';
     default: {
       const { type, ...rest } = plainMembers(command);
       return cut(`${type} ${JSON.stringify(rest)}`);
@@ -64,9 +64,9 @@ export function describeCommand(command: Command): string {
 }
 
 function describeExpiry(expiry: Expiry): string {
-  if (expiry.type === 'after') return `, ending after ${expiry.ms} ms`;
-  if (expiry.type === 'at') return `, ending at ${expiry.ms} ms since 1970`;
-  return expiry.type === 'keep' ? ', ending as before' : '';
+  if (expiry.type === 'after') return `, expires in ${expiry.ms} ms`;
+  if (expiry.type === 'at') return `, expires at Unix time ${expiry.ms} ms`;
+  return expiry.type === 'keep' ? ', keeps its TTL' : '';
 }
 
 function describeGuard(guard: Guard): string {

@@ -133,7 +133,7 @@ interface KeyOperationEntry extends OperationEntry {
 /** What a single command does to the keys; a transaction is made of these. */
 export const OPERATIONS = {
   set: { code: 1, layout: item },
-  delete: { code: 2, layout: key, summary: 'Deletes a key.', example: 'delete greeting' },
+  delete: { code: 2, layout: key, summary: 'Delete one or more keys.', example: 'delete greeting' },
   /** All or nothing. A later item with the same key wins. */
   bulkSet: { code: 3, layout: { items: list(fields<KeyValue>(item), 3) } },
   /** A missing key counts as 0. Values are signed 64-bit integers in decimal; `by` is a decimal string. */
@@ -161,7 +161,7 @@ export const OPERATIONS = {
   append: {
     code: 10,
     layout: { ...key, value: byteString },
-    summary: 'Adds to the end of a value, and tells how many bytes it has then.',
+    summary: 'Append to a value. Returns the new length in bytes.',
     example: "append greeting ', world'",
   },
   /** Overwrites from `offset` on, after zero bytes where there was nothing. An empty value creates no key. */
@@ -186,7 +186,7 @@ export const OPERATIONS = {
   persist: {
     code: 15,
     layout: key,
-    summary: 'Takes the end of a key away: it stays.',
+    summary: "Remove a key's TTL so that it does not expire.",
     example: 'persist session:7',
   },
   /** The key's end goes with it; what was at `to` is gone. */
@@ -197,7 +197,8 @@ export const OPERATIONS = {
     code: 19,
     layout: key,
     reads: true,
-    summary: 'Reads a value; linearizable: never older than any write acknowledged before.',
+    summary:
+      'Read the value of a key. The read is linearizable: it reflects every write acknowledged before it.',
     example: 'get greeting',
   },
   getMany: { code: 20, layout: keys, reads: true },
@@ -206,14 +207,14 @@ export const OPERATIONS = {
     code: 21,
     layout: { ...key, start: signed, end: signed },
     reads: true,
-    summary: 'Reads some bytes of a value, from the first to the last of these places; -1 is the end.',
+    summary: 'Read a byte range of a value. Both offsets are inclusive, and -1 is the last byte.',
     example: 'getrange greeting 0 4',
   },
   strlen: {
     code: 22,
     layout: key,
     reads: true,
-    summary: 'Tells how many bytes a value has; 0 for a missing key.',
+    summary: 'Show the length of a value in bytes. A missing key has length 0.',
     example: 'strlen greeting',
   },
   /** How many of these exist; a key named twice counts twice. */
@@ -222,7 +223,7 @@ export const OPERATIONS = {
     code: 24,
     layout: key,
     reads: true,
-    summary: 'Tells how long a key has left.',
+    summary: 'Show the remaining TTL of a key.',
     example: 'ttl session:7',
   },
   count: { code: 25, layout: {}, reads: true },

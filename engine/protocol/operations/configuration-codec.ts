@@ -46,7 +46,7 @@ function rising(ids: readonly NodeId[]): NodeId[] {
 
 function writeAddress(writer: ByteWriter, address: string): void {
   if (address.length > ADDRESS_BYTES_MAX || !PRINTABLE.test(address)) {
-    throw new RangeError(`an address that has no encoding: ${JSON.stringify(address.slice(0, 80))}`);
+    throw new RangeError(`cannot encode the address ${JSON.stringify(address.slice(0, 80))}`);
   }
   writer.lengthAndByteString(address);
 }
@@ -56,7 +56,8 @@ export function decodeConfiguration(data: Uint8Array): Configuration {
   const reader = new ByteReader(data);
   const version = reader.u8();
   const hasFormer = version === VERSION_WITH_FORMER;
-  if (version !== VERSION && !hasFormer) reader.fail(`version ${version} of the configuration format`);
+  if (version !== VERSION && !hasFormer)
+    reader.fail(`unsupported version ${version} of the configuration format`);
   const voters = readIds(reader);
   const votersOutgoing = readIds(reader);
   const learners = readIds(reader);
@@ -66,7 +67,7 @@ export function decodeConfiguration(data: Uint8Array): Configuration {
     addresses.push({ id, client: readAddress(reader), peer: readAddress(reader) });
   }
   const former = hasFormer ? readIds(reader) : [];
-  if (hasFormer && former.length === 0) reader.fail('a list of former members that is empty');
+  if (hasFormer && former.length === 0) reader.fail('the list of former members is empty');
   reader.finish();
   return {
     voters,
@@ -85,14 +86,14 @@ function readIds(reader: ByteReader): NodeId[] {
 
 function readId(reader: ByteReader, before: NodeId): NodeId {
   const id = reader.u32();
-  return id > before ? id : reader.fail('ids that do not rise');
+  return id > before ? id : reader.fail('member IDs are not in ascending order');
 }
 
 function readAddress(reader: ByteReader): string {
   const length = reader.varint();
-  if (length > ADDRESS_BYTES_MAX) reader.fail(`an address of ${length} bytes`);
+  if (length > ADDRESS_BYTES_MAX) reader.fail(`an address of ${length} bytes is too long`);
   const address = reader.byteString(length);
-  return PRINTABLE.test(address) ? address : reader.fail('an address that is not printable');
+  return PRINTABLE.test(address) ? address : reader.fail('an address contains unprintable characters');
 }
 
 /** What the core is given. */

@@ -144,7 +144,7 @@ function framed(entry: Entry): Entry {
   if (frame === undefined) {
     if (entry.data.length > FRAME_BYTES_MAX - FRAME_HEADER_BYTES) {
       throw new RangeError(
-        `entry ${entry.index} of ${entry.data.length} bytes is larger than any frame may be`,
+        `entry ${entry.index} of ${entry.data.length} bytes exceeds the maximum frame size`,
       );
     }
     frame = new Uint8Array(FRAME_HEADER_BYTES + entry.data.length);
@@ -209,14 +209,14 @@ export function readEntry(bytes: Uint8Array, offset: number): FramedEntry | stri
   const left = bytes.length - offset;
   const length = left < FRAME_HEADER_BYTES ? 0 : readU32(bytes, offset);
   if (length < FRAME_HEADER_BYTES || length > left) {
-    return `an entry of ${length} bytes where ${left} are left`;
+    return `invalid entry length of ${length} bytes with ${left} bytes remaining`;
   }
   const end = offset + length;
   if (crc32(bytes, offset + 8, end) !== readU32(bytes, offset + 4)) return 'CRC does not match';
   const version = bytes[offset + 21] as number;
   if (version !== FRAME_VERSION) return `unknown version ${version}`;
   const kind = bytes[offset + 20] as number;
-  if (!isEntryKind(kind)) return `an entry of kind ${kind}`;
+  if (!isEntryKind(kind)) return `unknown entry kind ${kind}`;
   const entry = new FramedEntry(kind, bytes, offset, end);
   entry.index = readU48(bytes, offset + 8);
   entry.term = readU48(bytes, offset + 14);

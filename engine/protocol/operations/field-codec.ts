@@ -24,7 +24,7 @@ export const flag: FieldCodec<boolean> = {
   },
   read(reader) {
     const byte = reader.u8();
-    return byte > 1 ? reader.fail(`a flag of ${byte}`) : byte === 1;
+    return byte > 1 ? reader.fail(`invalid flag ${byte}`) : byte === 1;
   },
 };
 
@@ -38,7 +38,7 @@ export function choice<Word extends string>(words: readonly Word[]): FieldCodec<
     },
     read(reader) {
       const byte = reader.u8();
-      return words[byte] ?? reader.fail(`${byte} is none of ${words.length} choices`);
+      return words[byte] ?? reader.fail(`invalid value ${byte} for a field with ${words.length} choices`);
     },
   };
 }
@@ -70,7 +70,7 @@ export const signed: FieldCodec<number> = {
   read(reader) {
     const negative = flag.read(reader);
     const size = readU53(reader.bytes, reader.skip(8));
-    if (!Number.isSafeInteger(size) || (negative && size === 0)) reader.fail('no safe integer');
+    if (!Number.isSafeInteger(size) || (negative && size === 0)) reader.fail('invalid integer');
     return negative ? -size : size;
   },
 };
@@ -107,7 +107,7 @@ export function list<Value>(codec: FieldCodec<Value>, bytesMin: number): FieldCo
     },
     read(reader) {
       const count = reader.varint();
-      if (count * bytesMin > reader.left) reader.fail(`${count} items in ${reader.left} bytes`);
+      if (count * bytesMin > reader.left) reader.fail(`${count} items do not fit in ${reader.left} bytes`);
       const values: Value[] = [];
       for (let at = 0; at < count; at++) values.push(codec.read(reader));
       return values;

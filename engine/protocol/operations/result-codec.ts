@@ -20,7 +20,8 @@ import {
 const text: FieldCodec<string> = {
   bytes: (value) => byteString.bytes(byteStringFromText(value)),
   write: (bytes, offset, value) => byteString.write(bytes, offset, byteStringFromText(value)),
-  read: (reader) => textFromByteString(byteString.read(reader)) ?? reader.fail('a message that is not UTF-8'),
+  read: (reader) =>
+    textFromByteString(byteString.read(reader)) ?? reader.fail('an error message is not valid UTF-8'),
 };
 
 /** Without a reason: the entry as such made no sense. */

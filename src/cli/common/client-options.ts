@@ -30,7 +30,8 @@ export interface ReadFlags extends CommonFlags {
 export function parseEndpoints(text: string): string[] {
   const endpoints = listedAddresses(text);
   if (endpoints.some(isUrl)) return endpoints;
-  if (endpoints.length === 0) throw new InvalidArgumentError('write host:port,host:port,…');
+  if (endpoints.length === 0)
+    throw new InvalidArgumentError('Expected a comma-separated list of host:port addresses.');
   for (const endpoint of endpoints) {
     try {
       splitAddress(endpoint);
@@ -52,7 +53,7 @@ export function integer(min: number, max = Number.MAX_SAFE_INTEGER): (text: stri
     const value = Number(text);
     if (text.trim() === '' || !Number.isSafeInteger(value) || value < min || value > max) {
       const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
-      throw new InvalidArgumentError(`it must be an integer ${range}`);
+      throw new InvalidArgumentError(`Expected an integer ${range}.`);
     }
     return value;
   };
@@ -63,20 +64,25 @@ export function withClientOptions(command: Command): Command {
     .addOption(
       new Option(
         '-e, --endpoints <addresses>',
-        'client ports of the nodes: host:port, or a port on this machine; etcd: https://host:port',
+        'comma-separated client addresses: host:port, a local port, or an http(s) URL for etcd',
       )
         .env('QUORUMLAB_ENDPOINTS')
         .default(parseEndpoints(ENDPOINTS_DEFAULT), ENDPOINTS_DEFAULT)
         .argParser(parseEndpoints),
     )
-    .option('-d, --deadline <ms>', 'how long it may take, retries included', integer(1, 3_600_000), 5_000)
-    .option('--json', 'print exactly one line of JSON');
+    .option(
+      '-d, --deadline <ms>',
+      'time limit for a request, including retries',
+      integer(1, 3_600_000),
+      5_000,
+    )
+    .option('--json', 'print the result as one line of JSON');
 }
 
 export function withReadOptions(command: Command): Command {
   return withClientOptions(command).option(
     '--stale',
-    'let any node answer from what it has: fast, works without a leader, may be old',
+    'read from any node, even without a leader; the result may be out of date',
   );
 }
 
@@ -84,12 +90,9 @@ export function withWriteOptions(command: Command): Command {
   return withClientOptions(command)
     .option(
       '--session <id>',
-      'of an open session (quorumlab session): repeated with the same --session and --seq, the write applies once',
+      'session ID from "quorumlab session"; a write repeated with the same --session and --seq is applied once',
     )
-    .option(
-      '--client <uuid>',
-      'a client ID to use in place of --session; --seq must increase with each write',
-    )
+    .option('--client <uuid>', 'client ID to use instead of --session; --seq must increase with each write')
     .option('--seq <n>', 'sequence number of the write within its --session or --client', integer(0));
 }
 
@@ -152,16 +155,17 @@ export function etcdAccess(as = process.env.ETCDCTL_USER ?? '') {
 export function writeOptions(flags: WriteFlags): WriteOptions {
   const { session: id, client, seq } = flags;
   if (client !== undefined) {
-    if (id !== undefined) throw new UsageError('give either --session or --client, not both');
-    if (seq === undefined) throw new UsageError('--client needs --seq');
+    if (id !== undefined) throw new UsageError('--session and --client cannot be used together');
+    if (seq === undefined) throw new UsageError('--client requires --seq');
     if (!isUuid(client))
       throw new UsageError(`--client: "${client}" is not a UUID. Create one with uuidgen.`);
     return { session: { client, seq } };
   }
   if (id === undefined && seq === undefined) return {};
-  if (id === undefined || seq === undefined) throw new UsageError('--session and --seq belong together');
+  if (id === undefined || seq === undefined)
+    throw new UsageError('--session and --seq must be used together');
   if (parseSessionName(id) === null) {
-    throw new UsageError(`--session: "${id}" is none that \`quorumlab session\` printed`);
+    throw new UsageError(`--session: invalid session ID "${id}". Create one with "quorumlab session".`);
   }
   return { session: { id, seq } };
 }

@@ -6,6 +6,6 @@ import { CLUSTER_ENGINES } from '../../../engine/cluster/engines.ts';
 export function engineOption(): Option {
   return new Option(
     '--engine <name>',
-    'quorumlab, or etcd as it is installed here (default: quorumlab, or as the folder has)',
+    'the store that the nodes run; etcd must be installed (default: the engine that created the data directory, or quorumlab)',
   ).choices(CLUSTER_ENGINES);
 }

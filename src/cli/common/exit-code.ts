@@ -21,11 +21,12 @@ export const CliExitCode = {
 
 export const EXIT_CODES_HELP = `
 Exit codes:
-  0  done, and the answer is yes
-  1  the answer is no: no such key, another value, nobody leads
-  2  the command makes no sense, or a node refused it as wrong; nothing was done
-  3  no node could serve it in time; nothing was done
-  4  the reply was lost, or could not be printed: the write may have happened`;
+  0  success
+  1  negative result, such as a missing key, a failed comparison or no leader
+  2  invalid command or request; nothing was changed
+  3  the cluster was unavailable until the deadline; nothing was changed
+  4  outcome unknown: the write may have been applied, but its reply was lost
+     or could not be printed`;
 
 /** The command was right but could not be carried out. Nothing was done. */
 export class UnavailableError extends Error {
@@ -73,5 +74,5 @@ export function reportError(error: unknown): ErrorReport {
 
 function passwordAdvice(): string {
   const isSet = Boolean(process.env.QUORUMLAB_PASSWORD);
-  return `the nodes ask for a password: ${isSet ? 'the one in QUORUMLAB_PASSWORD is wrong' : 'set QUORUMLAB_PASSWORD'}`;
+  return `the nodes require a password: ${isSet ? 'the password in QUORUMLAB_PASSWORD is incorrect' : 'set QUORUMLAB_PASSWORD'}`;
 }

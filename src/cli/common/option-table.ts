@@ -15,7 +15,7 @@ export function withOptions(
     else if (takes !== undefined) {
       option.argParser((text) => {
         const value = read(text);
-        if (value === null) throw new InvalidArgumentError(`it takes ${expects}`);
+        if (value === null) throw new InvalidArgumentError(`Expected ${expects}.`);
         return value;
       });
     }

@@ -18,7 +18,7 @@ export function tolerateClosedPipes(): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     // EIO: the terminal is gone.
     if (mustPrint && error.code !== 'EPIPE' && error.code !== 'EIO') {
-      process.stderr.write(`The output cannot be written, and is not whole: ${error.message}\n`);
+      process.stderr.write(`The output is incomplete because writing it failed: ${error.message}\n`);
       process.exit(exitCodeWithoutOutput);
     }
     output.abort();

@@ -15,7 +15,7 @@ export interface ValueFlags {
 }
 
 export function withValueOption(command: Command): Command {
-  return command.option('--parse', 'values are JSON: numbers, lists and objects keep their kind');
+  return command.option('--parse', 'parse values as JSON instead of storing them as text');
 }
 
 export function parseValue(text: string, flags: ValueFlags): ClientValue {
@@ -23,7 +23,7 @@ export function parseValue(text: string, flags: ValueFlags): ClientValue {
   try {
     JSON.parse(text);
   } catch (error) {
-    throw new UsageError(`--parse: ${JSON.stringify(text)} is no JSON: ${(error as Error).message}`);
+    throw new UsageError(`--parse: ${JSON.stringify(text)} is not valid JSON: ${(error as Error).message}`);
   }
   return new JsonText(text);
 }
@@ -59,14 +59,14 @@ export function itemMembers({ key, value, revision, expiresAt }: ReplyItem): Rec
 
 /** Decodes UTF-8, without a byte order mark. Throws a UsageError for other bytes, instead of replacing them. */
 export function textOf(bytes: Uint8Array, what: string): string {
-  if (!isUtf8(bytes)) throw new UsageError(`${what} holds bytes that are no UTF-8 text`);
+  if (!isUtf8(bytes)) throw new UsageError(`${what} is not valid UTF-8`);
   return new TextDecoder().decode(bytes);
 }
 
 /** Reads all of standard input. Throws a UsageError when that is a terminal. */
 export async function readStandardInput(what: string): Promise<Buffer> {
   if (process.stdin.isTTY)
-    throw new UsageError(`${what} is missing: give it as an argument or on standard input`);
+    throw new UsageError(`${what} is missing: pass it as an argument or on standard input`);
   return readWhole(process.stdin, what);
 }
 
@@ -78,7 +78,7 @@ export async function readWhole(input: AsyncIterable<Uint8Array>, what: string):
   let bytes = 0;
   for await (const chunk of input) {
     bytes += chunk.length;
-    if (bytes > INPUT_BYTES_MAX) throw new UsageError(`${what} is over 256 MiB, more than any node takes`);
+    if (bytes > INPUT_BYTES_MAX) throw new UsageError(`${what} exceeds the input limit of 256 MiB`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

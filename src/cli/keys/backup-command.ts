@@ -31,20 +31,21 @@ export function addBackup(program: Command): void {
   withClientOptions(
     program
       .command('backup')
-      .description('write every key into a file, as of one moment, while the cluster goes on')
-      .argument('[file]', 'standard output when it is left out'),
+      .description('write a consistent backup of all keys while the cluster runs')
+      .argument('[file]', 'the backup file to write (default: standard output)'),
   )
     .addHelpText(
       'after',
       `
-All keys are those of one revision, which the first line names, whatever is written meanwhile. The file is JSON
-Lines, one key each with value, kind and end. It appears when it is whole; one that is there is replaced then.
-When the node that gives it is lost, a file is begun anew; standard output cannot be, and ends with exit code 3.
+The backup contains all keys at one revision, which its first line records. The
+format is JSON Lines: one key per line, with its value, type and expiry time. The
+file is created or replaced only when the backup is complete. If the node fails,
+a backup to a file restarts, and a backup to standard output exits with code 3.
 
 Examples:
   quorumlab backup monday.jsonl
   quorumlab backup | gzip > monday.jsonl.gz
-  quorumlab backup | quorumlab restore -e 127.0.0.1:8001      copy to another cluster
+  quorumlab backup | quorumlab restore -e 127.0.0.1:8001    # copy to another cluster
 ${EXIT_CODES_HELP}`,
     )
     .action(backUp);
@@ -53,7 +54,9 @@ ${EXIT_CODES_HELP}`,
 async function backUp(name: string | undefined, flags: CommonFlags): Promise<void> {
   const file = name === '-' ? undefined : name;
   if (flags.json && file === undefined) {
-    throw new UsageError('--json says how it went, and the backup itself is on standard output: name a file');
+    throw new UsageError(
+      '--json requires a file name, because the result and the backup cannot share standard output',
+    );
   }
   const done = await withClient(flags, async (client) => {
     const progress = showProgress();
@@ -69,7 +72,7 @@ async function backUp(name: string | undefined, flags: CommonFlags): Promise<voi
   if (done === null) return;
   const { keys, revision } = done;
   if (flags.json) printJson({ file, keys, revision });
-  else remark(`${counted(keys, 'key')} as of revision ${revision}`);
+  else remark(`backed up ${counted(keys, 'key')} at revision ${revision}`);
 }
 
 type Backup = ReturnType<typeof takeBackup>;
@@ -111,17 +114,23 @@ export function addRestore(program: Command): void {
   withClientOptions(
     program
       .command('restore')
-      .description('put the keys of a backup back')
-      .argument('[file]', 'standard input when it is left out'),
+      .description('restore keys from a backup')
+      .argument('[file]', 'the backup file to read (default: standard input)'),
   )
-    .option('--from <place>', 'go on with the same file and cluster where a restore ended early', placeOf)
+    .option(
+      '--from <position>',
+      'resume an interrupted restore of the same file to the same cluster',
+      placeOf,
+    )
     .addHelpText(
       'after',
       `
-The whole file is checked before anything is written. Keys that are there already are replaced, and counted; keys
-that the backup does not name stay. Values, kinds and ends come back as they were: a key whose end has passed is
-gone. It goes in steps of 1,000 keys; when it ends half-way, by an error or Ctrl-C, it says what it has replaced and
-how to go on.
+The file is validated before anything is written. Keys in the backup overwrite
+existing keys, and other keys are not changed. Values, types and expiry times are
+preserved, so a key whose expiry time has passed stays expired.
+
+Keys are written in batches of 1,000, so a restore is not atomic. After an error
+or Ctrl-C, the command prints its progress and the --from position to resume at.
 
 Examples:
   quorumlab restore monday.jsonl
@@ -131,7 +140,7 @@ ${EXIT_CODES_HELP}`,
     .action(async (name: string | undefined, flags: RestoreFlags) => {
       const file = name === '-' ? undefined : name;
       if (file === undefined && process.stdin.isTTY)
-        throw new UsageError('name a file, or give the backup on standard input');
+        throw new UsageError('no backup to restore: pass a file name, or pipe the backup to standard input');
       const there = file === undefined ? null : await stat(file).catch(() => null);
       if (file !== undefined && !there?.isFIFO()) return restore(file, flags);
       // The backup is read twice, to check it and to restore it, so a pipe is copied into a file first.
@@ -144,7 +153,7 @@ ${EXIT_CODES_HELP}`,
         await pipeline(source, createWriteStream(copy, { mode: 0o600 }));
       } catch (error) {
         throw new UsageError(
-          `the backup cannot be copied (${(error as Error).message}): name a file, or a folder with room in TMPDIR. Nothing was restored`,
+          `cannot copy the backup to a temporary file (${(error as Error).message}). Pass a file name, or set TMPDIR to a directory with free space. Nothing was restored`,
         );
       }
       await restore(copy, flags);
@@ -158,7 +167,8 @@ interface RestoreFlags extends CommonFlags {
 /** `12000@8123@412`: keys that are written, the revision before them, and that of the backup. */
 function placeOf(text: string): RestorePoint & { backup: number | null } {
   const [, keys, began, backup] = /^(\d{1,15})@(\d{1,16})(?:@(\d{1,16}))?$/.exec(text) ?? [];
-  if (keys === undefined) throw new InvalidArgumentError('it is what the restore that ended said');
+  if (keys === undefined)
+    throw new InvalidArgumentError('Expected the position that the interrupted restore printed.');
   return { done: Number(keys), began: Number(began), backup: backup === undefined ? null : Number(backup) };
 }
 
@@ -173,7 +183,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   });
   const { backup = null, done: before = 0 } = flags.from ?? {};
   if ((backup !== null && backup !== revision) || before > keysTotal) {
-    throw new UsageError('--from belongs to another file. Nothing was restored');
+    throw new UsageError('the --from position belongs to a different backup file. Nothing was restored');
   }
   const progress = showProgress();
   const stop = new AbortController();
@@ -192,11 +202,11 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
       if (!(error instanceof ClientError) || (reached === null && error.outcome !== 'unknown')) throw error;
       const why = withoutWayOut(error);
       if (reached === null)
-        throw new ClientError(`${why}. Some keys may be restored: give the same command again`, error);
-      const condition = WRONG_REQUESTS.has(error.code) ? 'Once the nodes take that, go' : 'Go';
+        throw new ClientError(`${why}. Some keys may have been restored. Run the same command again`, error);
+      const condition = WRONG_REQUESTS.has(error.code) ? 'Fix the cause, then resume' : 'Resume';
       const { leftOut } = reached;
       const without = leftOut === undefined ? '' : `. ${leftOutWords(leftOut)}`;
-      const message = `${partWords(reached, keysTotal)}, then: ${why}. ${condition} on ${wayOn(reached, revision)}${without}`;
+      const message = `${partWords(reached, keysTotal)}. The restore then failed: ${why}. ${condition} ${wayOn(reached, revision)}${without}`;
       throw new ClientError(message, { ...error, outcome: 'unknown' });
     })
     .finally(() => progress.end());
@@ -211,10 +221,10 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   if (isWhole) printLine(`OK ${keys}`);
   if (done.leftOut !== undefined) remark(leftOutWords(done.leftOut));
   if (!isWhole) {
-    remark(`${partWords(done, keysTotal)}. Go on ${wayOn(done, revision)}`);
+    remark(`${partWords(done, keysTotal)}. Resume ${wayOn(done, revision)}`);
     return;
   }
-  remark(`as of revision ${revision}, taken ${takenAt}`);
+  remark(`restored the backup of revision ${revision}, taken at ${takenAt}`);
   remark(replacedWords(done));
 }
 
@@ -228,15 +238,15 @@ function wayOn({ reached }: RestoreProgress, backup: number): string {
 
 function partWords(progress: RestoreProgress, keysTotal: number): string {
   const of = `${counted(progress.reached.done, 'key')} of ${keysTotal.toLocaleString('en-US')}`;
-  return `${of} are restored, ${replacedWords(progress)}`;
+  return `restored ${of}; ${replacedWords(progress)}`;
 }
 
 function leftOutWords({ keys, first, why }: NonNullable<RestoreProgress['leftOut']>): string {
-  return `${counted(keys, 'key')} stayed out, the first of them ${shownInline(first) || '""'}: ${why}`;
+  return `${counted(keys, 'key')} skipped, starting with ${shownInline(first) || '""'}: ${why}`;
 }
 
 function replacedWords({ replaced, replacedFirst }: RestoreProgress): string {
-  if (replaced === 0) return 'no key was there before';
+  if (replaced === 0) return 'no existing keys replaced';
   const names = replacedFirst.map(shownInline).join(', ');
   return `${counted(replaced, 'key')} replaced: ${names}${replaced > replacedFirst.length ? ', …' : ''}`;
 }

@@ -25,22 +25,26 @@ export function addBulkSet(program: Command): void {
     withWriteOptions(
       program
         .command('bulk-set')
-        .description('set many keys at once: all of them or none, whatever fails')
-        .argument('[items...]', 'key=value'),
+        .description('set several keys atomically')
+        .argument('[items...]', 'key=value pairs'),
     ),
   )
-    .option('-f, --file <file>', 'JSON Lines: {"key":k,"value":v} or [k,v] on each; - is standard input')
+    .option(
+      '-f, --file <file>',
+      'read items from a file with {"key":k,"value":v} or [k,v] on each line; - for standard input',
+    )
     .addHelpText(
       'after',
       `
-Items come from the arguments, from --file, or from standard input when neither is given. They travel as one
-log entry: no reader sees some of them, and two bulk writes of the same keys never mix. A later item with
-the same key wins. A node takes 10,000 items unless told otherwise.
+Without arguments or --file, items are read from standard input. All items are
+written in one log entry, so readers see all of them or none. If a key appears
+twice, the last value is stored. By default, a node accepts up to 10,000 items
+(setting bulkItemsMax).
 
 Examples:
   quorumlab bulk-set a=1 b=2 c=3
   quorumlab bulk-set --file users.jsonl
-  quorumlab scan user: --all --lines | quorumlab bulk-set -e 127.0.0.1:8001      copy to another cluster
+  quorumlab scan user: --all --lines | quorumlab bulk-set -e 127.0.0.1:8001    # copy keys to another cluster
 ${EXIT_CODES_HELP}`,
     )
     .action(async (args: string[], flags: BulkFlags) => {
@@ -48,7 +52,10 @@ ${EXIT_CODES_HELP}`,
       const file = flags.file ?? (args.length === 0 ? '-' : null);
       // There may be more than a call takes arguments.
       if (file !== null) for (const item of parseJsonLines(await readItems(file))) items.push(item);
-      if (items.length === 0) throw new UsageError('there are no items: nothing to set');
+      if (items.length === 0)
+        throw new UsageError(
+          'no items to set: pass key=value arguments, --file, or JSON lines on standard input',
+        );
       const { count, receipt } = await withClient(flags, (client) =>
         client.bulkSet(items, writeOptions(flags)),
       );
@@ -71,7 +78,7 @@ async function readItems(file: string): Promise<string> {
 
 function itemFromArgument(argument: string, flags: ValueFlags): BulkItem {
   const equals = argument.indexOf('=');
-  if (equals < 1) throw new UsageError(`"${argument}" is no item: write key=value`);
+  if (equals < 1) throw new UsageError(`invalid item "${argument}": expected key=value`);
   return [argument.slice(0, equals), parseValue(argument.slice(equals + 1), flags)];
 }
 
@@ -81,7 +88,7 @@ function parseJsonLines(text: string): BulkItem[] {
   for (const [index, line] of text.split('\n').entries()) {
     if (line.trim() === '') continue;
     const item = readItem(line);
-    if (typeof item === 'string') throw new UsageError(`line ${index + 1} is no item: ${item}`);
+    if (typeof item === 'string') throw new UsageError(`invalid item on line ${index + 1}: ${item}`);
     items.push(item);
   }
   return items;

@@ -45,7 +45,11 @@ export function addKeyCommands(program: Command): void {
 }
 
 function addOperation(program: Command, help: CommandHelp): void {
-  const command = program.command(help.name).aliases(help.aliases).description(help.summary);
+  const command = program
+    .command(help.name)
+    .aliases(help.aliases)
+    .description(help.summary)
+    .summary(summaryOf(help));
   for (const { name, optional, repeated } of help.arguments) {
     const words = repeated ? `${name}...` : name;
     command.argument(optional ? `[${words}]` : `<${words}>`);
@@ -60,6 +64,12 @@ function addOperation(program: Command, help: CommandHelp): void {
       if (only !== undefined && others.length === 0) await runOperation(only, flags);
       else await runTogether(operations, flags, isRead(help.name));
     });
+}
+
+/** Returns the first sentence of the console's description, in the style of the command list. */
+function summaryOf({ summary }: CommandHelp): string {
+  const [first = ''] = summary.split(/\.(?: |$)/);
+  return first.charAt(0).toLowerCase() + first.slice(1);
 }
 
 function examplesOf({ examples }: CommandHelp, more = ''): string {
@@ -151,16 +161,17 @@ function addSet(program: Command, help: CommandHelp): void {
   const command = program
     .command('set')
     .description(help.summary)
+    .summary(summaryOf(help))
     .argument('<key>')
-    .argument('[value]', 'text; standard input when it is left out');
+    .argument('[value]', 'the value to store (default: standard input)');
   withOptions(withValueOption(withWriteOptions(command)), SET_OPTIONS)
     .addHelpText(
       'after',
       examplesOf(
         help,
-        `  quorumlab set config '{"retries":3}' --parse      store JSON, not text
+        `  quorumlab set config '{"retries":3}' --parse    # store JSON instead of text
   quorumlab set page < index.html
-  quorumlab set n 1 --session $id --seq 1           safe to repeat: see quorumlab session --help
+  quorumlab set n 1 --session $id --seq 1    # safe to retry
 `,
       ),
     )
@@ -178,12 +189,13 @@ function addCas(program: Command, help: CommandHelp): void {
   const command = program
     .command('cas')
     .description(help.summary)
+    .summary(summaryOf(help))
     .argument('<key>')
-    .argument('<values...>', '<expected> <value>; with --absent just <value>');
+    .argument('<values...>', 'the expected value and the new value; with --absent, only the new value');
   withOptions(withValueOption(withWriteOptions(command)), CAS_OPTIONS)
     .addHelpText(
       'after',
-      examplesOf(help, '  quorumlab cas counter 4 5 --parse    compare numbers, not text\n'),
+      examplesOf(help, '  quorumlab cas counter 4 5 --parse    # compare JSON instead of text\n'),
     )
     .action(async (key: string, values: string[], flags: CasFlags) => {
       const parsed = values.map((value) => parseValue(value, flags));
@@ -199,7 +211,7 @@ async function valueFromInput(flags: ValueFlags): Promise<ClientValue> {
   // In a script: a variable that is not set, or a value that was taken for an option.
   if (bytes.length === 0)
     throw new UsageError(
-      "the value is missing, and standard input is empty: an empty value is written as ''",
+      "the value is missing and standard input is empty. To store an empty value, pass ''",
     );
   if (flags.parse) return parseValue(textOf(bytes, 'the value'), flags);
   return isUtf8(bytes) ? bytes.toString('utf8') : bytes;

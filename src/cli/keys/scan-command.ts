@@ -21,24 +21,25 @@ export function addScan(program: Command): void {
   const command = program
     .command('scan')
     .description('list keys and values in key order')
-    .argument('[prefix]', 'only keys that begin with it');
+    .argument('[prefix]', 'list only keys with this prefix');
   withOptions(withReadOptions(command), SCAN_OPTIONS, { limit: 'n' })
-    .option('--all', 'as many as there are')
-    .option('--cursor <cursor>', 'go on where a scan stopped')
+    .option('--all', 'list all matching keys, ignoring --limit')
+    .option('--cursor <cursor>', 'resume from the cursor that an earlier scan printed')
     .option('--keys', 'print keys only')
-    .option('--lines', 'print one line of JSON for each item, which bulk-set reads')
+    .option('--lines', 'print each item as a line of JSON, in the input format of bulk-set')
     .addHelpText(
       'after',
       `
-Pages of ${PAGE_ITEMS} items are each read at one moment; keys written between two pages may or may not appear.
+Keys are read in pages of up to ${PAGE_ITEMS}. Each page is consistent, but keys written
+between two pages may or may not appear. For a consistent copy of all keys, use
+"quorumlab backup".
 
 Examples:
-  quorumlab scan                       the first 100 keys
+  quorumlab scan    # the first 100 keys
   quorumlab scan user: --keys
   quorumlab scan --match 'user:*:name'
   quorumlab scan --start a --end b --all
   quorumlab scan user: --all --lines | quorumlab bulk-set -e 127.0.0.1:8001
-                                       copy some keys; for all of them: quorumlab backup
 ${EXIT_CODES_HELP}`,
     )
     .action(async (prefix: string | undefined, flags: ScanFlags) => {
@@ -54,7 +55,8 @@ ${EXIT_CODES_HELP}`,
           else if (!(await writeOut(page.items.map((item) => `${showItem(item, flags)}\n`).join('')))) return;
         } while (cursor !== undefined && left > 0);
         if (flags.json) await printItems(items, cursor ?? null);
-        else if (cursor !== undefined) remark(`there are more: --all, or go on with --cursor ${cursor}`);
+        else if (cursor !== undefined)
+          remark(`more keys remain: use --all, or continue with --cursor ${cursor}`);
       });
     });
 }

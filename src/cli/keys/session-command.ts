@@ -5,17 +5,20 @@ import { EXIT_CODES_HELP } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';
 
 export function addSession(program: Command): void {
-  withClientOptions(program.command('session').description('open a session, for writes that may be repeated'))
+  withClientOptions(
+    program.command('session').description('open a session that makes retried writes idempotent'),
+  )
     .addHelpText(
       'after',
       `
-A write with --session and --seq applies once, however often it is repeated. The cluster remembers a session until
-10,000 others were used since; then it refuses the write and says so.
+A write with the same --session and --seq is applied once, however often it is
+sent. The cluster keeps the 10,000 most recently used sessions, and rejects a
+write whose session has been evicted.
 
 Examples:
   id=$(quorumlab session)
   quorumlab incr visits --session $id --seq 1
-  quorumlab incr visits --session $id --seq 1     the same answer, and nothing is added
+  quorumlab incr visits --session $id --seq 1    # same result, no second increment
 ${EXIT_CODES_HELP}`,
     )
     .action(async (flags: CommonFlags) => {

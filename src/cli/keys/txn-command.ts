@@ -17,19 +17,27 @@ export function addTxn(program: Command): void {
   withWriteOptions(
     program
       .command('txn')
-      .description('compare keys, then do one list of operations or another, all in one step')
+      .description('run a conditional transaction atomically')
       .argument(
         '[transaction]',
-        'if … then … else …, in quotes, or {"compare":[…],"then":[…],"else":[…]}; standard input when it is left out',
+        '"if … then … else …" as one argument, or a JSON object (default: standard input)',
       ),
   )
     .addHelpText(
       'after',
       `
-In words it is as in the console; a line end counts as a semicolon, and a line that begins with # is left out.
-As JSON, a condition is {"key":k} with "value":v, "revision":n (0: no such key) or "exists":true, and for the first two
-"op":"=", "!=", "<" or ">". An operation is {"command":c,…}, as on a line of the protocol. One that fails undoes
-all, unless "on_failure" is "continue".
+The text form is "if CONDITIONS then OPERATIONS else OPERATIONS". Join conditions
+with "and": k = v, k != v, k < v, k > v, k exists, k missing, k revision = 12.
+Separate operations with semicolons or newlines. Lines that start with # are
+comments.
+
+The JSON form is {"compare":[…],"then":[…],"else":[…]}. A condition has "key" and
+one of "value", "revision" (0 for a missing key) or "exists". With "value" or
+"revision", "op" can be "=", "!=", "<" or ">". An operation is a request of the
+JSON protocol. If one fails, the transaction is rolled back, unless "on_failure"
+is "continue".
+
+The exit code is 1 if a condition is false.
 
 Examples:
   quorumlab txn 'if lock missing then set lock me --ttl 30s; incr holders else get lock'
@@ -59,16 +67,18 @@ function parseTransaction(text: string): JsonText | TransactionRequest {
   if (!text.trimStart().startsWith('{')) {
     const line = parseConsoleLine(`txn\n${text}`);
     if (line.ok && line.command?.type === 'txn') return line.command.request;
-    throw new UsageError(line.ok ? 'this is no transaction' : line.message);
+    throw new UsageError(
+      line.ok ? 'invalid transaction: expected "if … then … else …" or a JSON object' : line.message,
+    );
   }
   let members: object;
   try {
     members = JSON.parse(text) as object;
   } catch (error) {
-    throw new UsageError(`the transaction is no JSON: ${(error as Error).message}`);
+    throw new UsageError(`the transaction is not valid JSON: ${(error as Error).message}`);
   }
   if (namesSession(members))
-    throw new UsageError('a session is given as --session and --seq, not in the JSON');
+    throw new UsageError('the JSON must not contain a session: use --session and --seq');
   return new JsonText(text);
 }
 

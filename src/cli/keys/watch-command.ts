@@ -15,16 +15,17 @@ type WatchFlags = CommonFlags & ValuesOf<typeof WATCH_OPTIONS> & { count?: numbe
 export function addWatch(program: Command): void {
   const command = program
     .command('watch')
-    .description('print every change of some keys as it happens')
-    .argument('[prefix]', 'of the keys; all of them when it is left out', '');
+    .description('print changes to keys as they are committed')
+    .argument('[prefix]', 'watch only keys with this prefix; an empty prefix matches all keys', '');
   withOptions(withClientOptions(command), WATCH_OPTIONS)
-    .option('--count <n>', 'end after so many changes', integer(1))
+    .option('--count <n>', 'exit after this number of changes', integer(1))
     .addHelpText(
       'after',
       `
-It goes on at another node when its own is lost, without loss or repetition. It ends with Ctrl-C, or with
-COMPACTED when what it needs is forgotten (setting watchHistoryBytesMax of the nodes). --deadline is for finding a
-node at the beginning.
+If its node fails, the watch resumes on another node without missing or repeating
+a change. It runs until Ctrl-C, or fails with COMPACTED if the revision it needs
+has left the watch history (node setting watchHistoryBytesMax). --deadline
+applies only to the initial connection.
 
 Examples:
   quorumlab watch user:
@@ -46,7 +47,7 @@ async function watchKeys(name: string, flags: WatchFlags): Promise<void> {
     const which = flags.key ? { key: name } : { prefix: name };
     const watch = client.watch({ ...which, fromRevision: flags.from, signal: abort.signal });
     watch.started.then(
-      (revision) => flags.json || remark(`from revision ${revision} on; Ctrl-C ends it`),
+      (revision) => flags.json || remark(`watching from revision ${revision}; press Ctrl-C to stop`),
       () => {}, // the iteration below throws the same error
     );
     const stopTelling = tellOfSilence(watch);
@@ -71,13 +72,13 @@ function tellOfSilence(watch: Watch): () => void {
   let isTold = false;
   const timer = setInterval(() => {
     if (watch.isConnected) {
-      if (isTold) remark('a node answers again: nothing was missed');
+      if (isTold) remark('reconnected; no changes were missed');
       [lostAt, isTold] = [null, false];
       return;
     }
     lostAt ??= Date.now();
     if (isTold || Date.now() - lostAt < SILENCE_MS) return;
-    remark('no node answers, or none that follows a leader; it goes on as soon as one does');
+    remark('disconnected: no reachable node has a leader; retrying');
     isTold = true;
   }, 250);
   return () => clearInterval(timer);
@@ -93,9 +94,9 @@ function members(event: WatchEvent): Record<string, unknown> {
 
 function describe({ type, key, value, revision, expiresAt, expired }: WatchEvent): string {
   const at = pc.dim(String(revision).padStart(8));
-  if (type === 'flush') return `${at}  every key is gone`;
+  if (type === 'flush') return `${at}  all keys deleted`;
   const name = shownInline(key);
-  if (type === 'delete') return `${at}  ${name} ${expired ? 'ended' : 'deleted'}`;
-  const end = expiresAt === null ? '' : pc.dim(`  until ${new Date(expiresAt).toISOString()}`);
+  if (type === 'delete') return `${at}  ${name} ${expired ? 'expired' : 'deleted'}`;
+  const end = expiresAt === null ? '' : pc.dim(`  expires ${new Date(expiresAt).toISOString()}`);
   return `${at}  ${name} = ${shownInline(value)}${end}`;
 }

@@ -34,7 +34,7 @@ export function splitOptions<Table extends OptionTable>(
     const written = word.equals < 0 ? word.text : word.text.slice(0, word.equals);
     const [name, option] =
       Object.entries(table).find(([each]) => flagOf(each) === written.toLowerCase()) ??
-      wrongArguments(help, `There is no option ${written}.`);
+      wrongArguments(help, `Unknown option ${written}.`);
     let given = word.equals < 0 ? '' : word.text.slice(word.equals + 1);
     if (word.equals < 0 && option.takes !== undefined) {
       position += 1;
@@ -43,7 +43,7 @@ export function splitOptions<Table extends OptionTable>(
     options[name] =
       option.read(given) ??
       option.read(given.replace(/^(["'])(.*)\1$/, '$2')) ??
-      wrongArguments(help, `${written} takes ${option.expects}.`);
+      wrongArguments(help, `${written} expects ${option.expects}.`);
   }
   return { plain, options: options as ValuesOf<Table> };
 }
@@ -60,7 +60,7 @@ export function checkCount(
     const extra = words[countMax]?.text ?? '';
     wrongArguments(
       help,
-      countMax === 0 ? `${help.name} takes nothing.` : `"${extra}" is more than ${help.name} takes.`,
+      countMax === 0 ? `${help.name} takes no arguments.` : `Unexpected argument "${extra}".`,
     );
   }
 }
@@ -72,7 +72,7 @@ export function textOf(help: CommandHelp, word: Word | undefined): string {
 /** `given`: the number of arguments that are there. */
 function needsMore(help: CommandHelp, given?: number): never {
   const missing = given === undefined ? undefined : help.arguments[given];
-  return wrongArguments(help, `${help.name} needs ${missing ? argumentText(missing) : 'more'}.`);
+  return wrongArguments(help, `${help.name} requires ${missing ? argumentText(missing) : 'more arguments'}.`);
 }
 
 export function numberOf(help: CommandHelp, word: Word | undefined, max: number): number {
@@ -84,7 +84,7 @@ export function numberOf(help: CommandHelp, word: Word | undefined, max: number)
 
 export function wholeOf(help: CommandHelp, word: Word, max: number): number {
   const number = numberOf(help, word, max);
-  if (!Number.isInteger(number)) wrongArguments(help, `"${word.text}" is not a whole number.`);
+  if (!Number.isInteger(number)) wrongArguments(help, `"${word.text}" is not an integer.`);
   return number;
 }
 
@@ -96,6 +96,6 @@ export function targetOf(help: CommandHelp, text = ''): NodeTarget {
 
 export function nodeOf(help: CommandHelp, text: string, known = 'n1, n2, n3 …'): NodeId {
   const match = /^n?([1-9]\d{0,5})$/i.exec(text);
-  if (match === null) wrongArguments(help, `"${text}" is not a node: write ${known}`);
+  if (match === null) wrongArguments(help, `Invalid node "${text}": expected ${known}`);
   return Number(match?.[1]);
 }

@@ -39,15 +39,15 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: ['nodes'],
     group: 'cluster',
     arguments: [],
-    summary: 'Shows role, term and indexes of every node.',
+    summary: 'Show the role, term and log indexes of every node.',
     examples: ['status'],
   },
   {
     name: 'at',
     aliases: [],
     group: 'cluster',
-    arguments: [target, { name: 'command about keys', kind: 'text', repeated: true }],
-    summary: 'Asks one node alone, as a client does that reaches no other: what a cut-off node answers.',
+    arguments: [target, { name: 'key command', kind: 'text', repeated: true }],
+    summary: 'Send a key command to one node only, for example to see how a partitioned node replies.',
     examples: ['at n3 get greeting', 'at follower set greeting hello'],
   },
   {
@@ -58,7 +58,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
       { name: 'rate|stop', kind: 'choice', choices: ['stop', 'max', '100', '500', '2000'] },
       ...optionArguments(LOAD_OPTIONS),
     ],
-    summary: 'Makes so many operations a second (max: as many as the clients manage), or stops.',
+    summary: 'Generate load at a rate in operations per second, or stop it. The rate max is unthrottled.',
     examples: ['load 500', 'load max --clients 64 --bytes 256 --writes 50', 'load stop'],
   },
   {
@@ -71,7 +71,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
       { name: '--delete', kind: 'choice', choices: ['--delete'], optional: true },
     ],
     summary:
-      'Shows the members, takes in one more (a learner first, then a voter), or lets one go; --delete: with its folder.',
+      'List, add, promote or remove members. A new member joins as a learner and then becomes a voter. With --delete, remove also deletes the data directory.',
     examples: ['member list', 'member add', 'member add n5', 'member promote n4', 'member remove n2'],
   },
   {
@@ -79,8 +79,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'cluster',
     arguments: [{ name: 'factor', kind: 'choice', choices: ['1', '5', '20', '50'] }],
-    summary:
-      'Makes everything between the nodes so many times slower, so that it can be watched; 1: as it was. All nodes start anew.',
+    summary: 'Slow down timers and messages between nodes by a factor; 1 is normal speed. All nodes restart.',
     examples: ['pace 20', 'pace 1'],
   },
   {
@@ -89,7 +88,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     group: 'cluster',
     arguments: [],
     summary:
-      'Kills all nodes, empties their folders and starts a new cluster. All keys are gone, and so is the timeline. The window asks first.',
+      'Delete all keys, data directories and the timeline, and start a new cluster. The window asks for confirmation.',
     examples: ['reset'],
   },
   {
@@ -97,7 +96,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: ['?'],
     group: 'cluster',
     arguments: [{ name: 'command', kind: 'choice', optional: true }],
-    summary: 'Explains one command, or lists all.',
+    summary: 'List all commands, or describe one.',
     examples: ['help', 'help cas'],
   },
   {
@@ -105,7 +104,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'nodes',
     arguments: [target],
-    summary: 'Sends SIGKILL: the process is gone at once, without a goodbye.',
+    summary: 'Kill the process of a node (SIGKILL).',
     examples: ['kill leader', 'kill n1'],
   },
   {
@@ -113,7 +112,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'nodes',
     arguments: [target],
-    summary: 'Freezes the process (SIGSTOP): it keeps its connections and says nothing.',
+    summary: 'Pause the process of a node (SIGSTOP). Its connections stay open, but it does not respond.',
     examples: ['pause leader'],
   },
   {
@@ -121,7 +120,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'nodes',
     arguments: [target],
-    summary: 'Lets a paused process go on (SIGCONT).',
+    summary: 'Resume a paused node (SIGCONT).',
     examples: ['resume n1'],
   },
   {
@@ -129,7 +128,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: ['start'],
     group: 'nodes',
     arguments: [target],
-    summary: 'Starts a dead node on the same folder; a running one is stopped gracefully first.',
+    summary: 'Start a node from its data directory. A running node is first stopped gracefully.',
     examples: ['restart n2'],
   },
   {
@@ -137,7 +136,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'nodes',
     arguments: [target],
-    summary: 'Stops a node gracefully: a leader hands its leadership away first.',
+    summary: 'Stop a node gracefully. A leader first transfers its leadership.',
     examples: ['stop n3'],
   },
   {
@@ -145,7 +144,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'nodes',
     arguments: [target],
-    summary: 'Takes a snapshot of the keys now; the log before it can then go.',
+    summary: 'Take a snapshot now, so that the log can be compacted.',
     examples: ['snapshot n1', 'snapshot leader'],
   },
   {
@@ -156,7 +155,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
       { ...target, optional: true },
       { ...node('successor'), optional: true },
     ],
-    summary: 'Asks the leader to hand leadership to the most up-to-date follower, or to a named one.',
+    summary: 'Transfer leadership to the given node, or to the most up-to-date follower.',
     examples: ['step-down', 'step-down leader n3'],
   },
   {
@@ -164,7 +163,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: ['lead'],
     group: 'nodes',
     arguments: [node('node')],
-    summary: 'Lets a node start an election now, with its pre-vote.',
+    summary: 'Start an election on a node, beginning with a pre-vote.',
     examples: ['campaign n2'],
   },
   {
@@ -172,7 +171,8 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'faults',
     arguments: [{ name: 'nodes | nodes', kind: 'target', repeated: true }],
-    summary: 'Cuts all links between the groups; one group alone is cut off from the rest.',
+    summary:
+      'Partition the network between groups of nodes. A single group is isolated from all other nodes.',
     examples: ['partition leader', 'partition n1 | n2 n3'],
   },
   ...LINK_COMMANDS,
@@ -185,7 +185,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
       { name: 'fault', kind: 'choice', choices: FAULT_CHOICES },
       { name: 'ms', kind: 'number', optional: true },
     ],
-    summary: 'Makes the disk of a node misbehave, or clears all faults of the node.',
+    summary: 'Inject a disk fault into a node, or clear all of its faults.',
     examples: ['fault n2 sync-fails', 'fault leader sync-delay 200', 'fault n2 clear'],
   },
   {
@@ -193,7 +193,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'faults',
     arguments: [target],
-    summary: "Fills a node's disk: every write fails with ENOSPC until it is healed.",
+    summary: 'Simulate a full disk: every write fails with ENOSPC until the fault is cleared.',
     examples: ['fill n1', 'fill leader'],
   },
   {
@@ -204,7 +204,8 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
       { name: 'node|all', kind: 'targetOrAll' },
       { name: 'seed', kind: 'number', optional: true },
     ],
-    summary: 'Drops and tears what a node has not synced, and ends it at once; all: every node together.',
+    summary:
+      'Simulate a power failure on one node or all nodes. Writes that were not fsynced are lost or torn.',
     examples: ['power-cut n2', 'power-cut leader 8842', 'power-cut all'],
   },
   {
@@ -212,7 +213,8 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'faults',
     arguments: [target, { name: 'index', kind: 'number', optional: true }],
-    summary: "Turns one bit of a record in a node's log on disk; it shows when the node starts again.",
+    summary:
+      "Flip one bit of a log record on a node's disk. The node detects the corruption at its next start.",
     examples: ['corrupt n2', 'corrupt n2 41'],
   },
   {
@@ -220,8 +222,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'faults',
     arguments: [target],
-    summary:
-      'Kills a node and empties its folder. It forgets its votes, and has none until it has caught up.',
+    summary: 'Kill a node and erase its data directory. The node cannot vote until it has caught up.',
     examples: ['wipe n3'],
   },
   {
@@ -229,7 +230,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'faults',
     arguments: [],
-    summary: 'Removes every fault, resumes paused nodes and starts dead ones.',
+    summary: 'Clear all faults, resume paused nodes, and start nodes that are down.',
     examples: ['heal'],
   },
 ];

@@ -44,13 +44,13 @@ export function parseConsoleLine(line: string): ParsedLine {
   if (first === undefined || first.text.startsWith('#')) return { ok: true, command: null };
   try {
     if (words.length > WORDS_MAX)
-      refuse(`A line has at most ${WORDS_MAX} words: type less at a time, or put a long value in quotes.`);
-    if (words.some((word) => word.open)) refuse('A quote is still open: close it, or escape it as \\".');
+      refuse(`The line exceeds the limit of ${WORDS_MAX} words. Split it, or put long values in quotes.`);
+    if (words.some((word) => word.open)) refuse('Unterminated quote. Close it, or escape it as \\".');
     const glued = words.find(
       (word, position) =>
         position > 0 && word.start === words[position - 1]?.end && !/^;/.test(word.quoted ? '' : word.text),
     );
-    if (glued) refuse(`Put a space after the closing quote, before "${glued.text}".`);
+    if (glued) refuse(`Expected a space between the closing quote and "${glued.text}".`);
     const help = findCommand(first.text);
     if (help === null) return { ok: false, message: unknownCommand(first.text) };
     return { ok: true, command: parseCommand(help, rest) };
@@ -64,7 +64,7 @@ function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand
   if (OPERATION_COMMANDS.includes(help)) {
     const operations = parseOperations(help, words);
     if (operations.length > OPERATIONS_MAX)
-      refuse(`${help.name} takes at most ${OPERATIONS_MAX} keys in a line.`);
+      refuse(`${help.name} accepts at most ${OPERATIONS_MAX} keys per line.`);
     return { type: 'operations', operations };
   }
   const linkEffect = Object.values(LINK_EFFECTS).find(({ command }) => command === help.name);
@@ -121,7 +121,7 @@ function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand
       checkCount(help, words, 1, 1);
       const factor = Number(words[0]?.text);
       if (!Number.isInteger(factor) || factor < 1 || factor > PACE_MAX) {
-        wrongArguments(help, `The pace is a whole number from 1 to ${PACE_MAX}.`);
+        wrongArguments(help, `The slowdown factor must be an integer from 1 to ${PACE_MAX}.`);
       }
       return { type: 'pace', factor };
     }
@@ -135,14 +135,14 @@ function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand
       checkCount(help, words, 0, 0);
       return { type: help.name };
     default:
-      return refuse(`${help.name} is listed but cannot be parsed.`);
+      return refuse(`${help.name} is not implemented in the console.`);
   }
 }
 
 function parseAt(help: CommandHelp, [node, name, ...words]: readonly Word[]): ConsoleCommand {
   const inner = findCommand(name?.text ?? '');
   if (inner === null || inner.group !== 'keys' || inner.name.endsWith('watch')) {
-    return wrongArguments(help, 'After the node comes a command about keys.');
+    return wrongArguments(help, 'Expected a key command after the node, other than watch or unwatch.');
   }
   return { type: 'at', target: targetOf(help, node?.text), command: parseCommand(inner, words) };
 }
@@ -151,7 +151,7 @@ function parseCorrupt(help: CommandHelp, words: readonly Word[]): ConsoleCommand
   checkCount(help, words, 1, 2);
   const index = words[1] ? Number(words[1].text) : null;
   if (index !== null && !(Number.isSafeInteger(index) && index >= 1)) {
-    wrongArguments(help, `"${words[1]?.text}" is no entry: name it by its index, a whole number from 1.`);
+    wrongArguments(help, `Invalid log index "${words[1]?.text}": expected a positive integer.`);
   }
   return { type: 'corrupt', target: targetOf(help, words[0]?.text), index };
 }
@@ -167,7 +167,7 @@ function parseLinkEffect(
   checkCount(help, plain, 2 + needed, 2 + figures.length);
   const [first, second, ...rest] = plain;
   const [from, to] = [targetOf(help, first?.text), targetOf(help, second?.text)];
-  if (nameOf(from) === nameOf(to)) wrongArguments(help, 'A link joins two different nodes.');
+  if (nameOf(from) === nameOf(to)) wrongArguments(help, 'A link requires two different nodes.');
   const given = rest.map((word, at) => numberOf(help, word, figures[at]?.max ?? 0));
   return { type: 'link', from, to, direction: oneWay ? 'outbound' : 'both', effect: of(...given) };
 }
@@ -178,10 +178,11 @@ function parseFault(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   const name = words[1]?.text.toLowerCase() ?? '';
   const isClear = name === 'clear';
   if (!isClear && !isNamedDiskFault(name)) {
-    return refuse(`No fault is called "${name}". There are: ${FAULT_CHOICES.join(', ')}.`);
+    return refuse(`Unknown fault "${name}". Available faults: ${FAULT_CHOICES.join(', ')}.`);
   }
   const range = isClear ? undefined : figureOfFault(name);
-  if (words[2] !== undefined && range === undefined) wrongArguments(help, `${name} takes no number.`);
+  if (words[2] !== undefined && range === undefined)
+    wrongArguments(help, `${name} does not accept a number.`);
   if (isClear) return { type: 'faultClear', target };
   const figure = words[2] && range && numberOf(help, words[2], range.max);
   return { type: 'fault', target, fault: namedDiskFault(name, figure) };
@@ -191,24 +192,28 @@ function parseMember(help: CommandHelp, words: readonly Word[]): ConsoleCommand 
   const isDelete = (word: Word) => word.text.toLowerCase() === '--delete';
   const [verb, node, ...rest] = words.filter((word) => !isDelete(word));
   const name = verb?.text.toLowerCase() ?? 'list';
-  if (rest.length > 0) wrongArguments(help, 'One node at a time.');
-  if (words.some(isDelete) && name !== 'remove') wrongArguments(help, '--delete goes with remove.');
+  if (rest.length > 0) wrongArguments(help, 'Specify only one node.');
+  if (words.some(isDelete) && name !== 'remove')
+    wrongArguments(help, '--delete is valid only with member remove.');
   switch (name) {
     case 'list':
-      if (node !== undefined) wrongArguments(help, 'member list takes nothing.');
+      if (node !== undefined) wrongArguments(help, 'member list takes no arguments.');
       return { type: 'memberList' };
     case 'add':
       return { type: 'memberAdd', nodeId: node === undefined ? null : nodeOf(help, node.text) };
     case 'promote':
-      if (node === undefined) wrongArguments(help, 'Name the learner that shall vote.');
+      if (node === undefined) wrongArguments(help, 'Specify the learner to promote.');
       return { type: 'memberPromote', nodeId: nodeOf(help, node?.text ?? '') };
     case 'remove': {
-      if (node === undefined) wrongArguments(help, 'Name the node that shall go.');
+      if (node === undefined) wrongArguments(help, 'Specify the node to remove.');
       const folder = words.some(isDelete) ? 'delete' : 'setAside';
       return { type: 'memberRemove', target: targetOf(help, node?.text), folder };
     }
     default:
-      return wrongArguments(help, `"${verb?.text}" is not list, add, promote or remove.`);
+      return wrongArguments(
+        help,
+        `Unknown subcommand "${verb?.text}": expected list, add, promote or remove.`,
+      );
   }
 }
 
@@ -230,9 +235,10 @@ function groupsOf(help: CommandHelp, words: readonly Word[]): NodeTarget[][] {
     .split('|')
     .map((group) => group.split(/[\s,]+/).filter((text) => text !== ''))
     .map((group) => group.map((text) => targetOf(help, text)));
-  if (groups.some((group) => group.length === 0)) wrongArguments(help, 'Each side of | needs a node.');
+  if (groups.some((group) => group.length === 0))
+    wrongArguments(help, 'Each group must contain at least one node.');
   const all = groups.flat().map(nameOf);
-  if (new Set(all).size < all.length) wrongArguments(help, 'A node can be on one side only.');
+  if (new Set(all).size < all.length) wrongArguments(help, 'A node can appear in only one group.');
   return groups;
 }
 
@@ -249,5 +255,5 @@ function unknownCommand(name: string): string {
   const isNear = near !== undefined && near.distance <= Math.min(2, name.length / 2);
   const suggestion = isNear ? ` Did you mean "${near.known}"?` : '';
   const shown = name.length > SHOWN_CHARS_MAX ? `${name.slice(0, SHOWN_CHARS_MAX)}…` : name;
-  return `There is no command "${shown}".${suggestion} Type help for all of them.`;
+  return `Unknown command "${shown}".${suggestion} Type help to list the commands.`;
 }

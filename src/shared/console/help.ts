@@ -18,7 +18,8 @@ const SIGNATURE_CHARS_MAX = 32;
 export function helpLines(topic: string | null): ConsoleLine[] {
   if (topic !== null) {
     const help = findCommand(topic);
-    if (help === null) return [{ tone: 'error', text: `There is no command "${topic}". help lists all.` }];
+    if (help === null)
+      return [{ tone: 'error', text: `Unknown command "${topic}". Type help to list the commands.` }];
     return [
       { tone: 'table', text: signatureOf(help) },
       { tone: 'note', text: help.summary },

@@ -31,8 +31,7 @@ export const OPERATION_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'keys',
     arguments: [key, value, ...optionArguments(SET_OPTIONS)],
-    summary:
-      'Writes a value; answers once a majority has it on disk. --ttl: the key ends then; --only-if: when there is no such key, or one.',
+    summary: 'Set the value of a key. The write is acknowledged once a majority has it on disk.',
     examples: [
       "set greeting 'hello world'",
       'set session:7 ada --ttl 30m',
@@ -45,7 +44,7 @@ export const OPERATION_COMMANDS: readonly CommandHelp[] = [
     aliases: ['bulk_set', 'mset'],
     group: 'keys',
     arguments: [{ name: 'key=value', kind: 'text', repeated: true }],
-    summary: 'Writes several keys as one log entry: all or nothing.',
+    summary: 'Set several keys atomically, in one log entry.',
     examples: ['bulk-set a=1 b=2 c="three words here"'],
   },
   {
@@ -53,7 +52,7 @@ export const OPERATION_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'keys',
     arguments: [key, { name: 'by', kind: 'number', optional: true }],
-    summary: 'Adds to a whole number; a missing key counts as 0.',
+    summary: 'Increment an integer value. The default increment is 1, and a missing key counts as 0.',
     examples: ['incr visits', 'incr visits 10', 'incr stock -1'],
   },
   {
@@ -67,7 +66,7 @@ export const OPERATION_COMMANDS: readonly CommandHelp[] = [
       ...optionArguments(CAS_OPTIONS),
     ],
     summary:
-      'Writes only if the value is the expected one; --absent: only if there is none. As set does, it takes an end away.',
+      'Set a key if it has the expected value (compare-and-swap). With --absent, set it only if it does not exist. Like set, cas removes the TTL.',
     examples: ['cas lock me --absent', 'cas lock me you'],
   },
   {
@@ -75,7 +74,7 @@ export const OPERATION_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'keys',
     arguments: [key, { name: 'duration', kind: 'text' }],
-    summary: 'Lets a key end after a while: 500ms, 30s, 5m, 2h, 7d.',
+    summary: 'Set the TTL of a key. The duration requires a unit, as in 500ms, 30s, 5m, 2h or 7d.',
     examples: ['expire session:7 30s'],
   },
 ];
@@ -87,7 +86,7 @@ export const KEY_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'keys',
     arguments: [{ name: 'prefix', kind: 'text', optional: true }, ...optionArguments(SCAN_OPTIONS)],
-    summary: `Lists keys and values in byte order, ${SCAN_LIMIT_DEFAULT} unless told.`,
+    summary: `List keys and values in byte order. The default limit is ${SCAN_LIMIT_DEFAULT}.`,
     examples: ['scan', 'scan user: --limit 10', 'scan --match user:*:name'],
   },
   {
@@ -95,7 +94,7 @@ export const KEY_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'keys',
     arguments: [],
-    summary: 'Asks whether the cluster answers its clients.',
+    summary: 'Check that the cluster responds to clients.',
     examples: ['ping'],
   },
   {
@@ -104,7 +103,7 @@ export const KEY_COMMANDS: readonly CommandHelp[] = [
     group: 'keys',
     arguments: [{ name: 'if conditions then operations else operations', kind: 'text', repeated: true }],
     summary:
-      'Does one list of operations or the other, all in one log entry. Conditions are joined by and: k = v, k != v, k < v, k > v, k exists, k missing, k revision = 12; operations by a semicolon. Numbers compare as numbers, unless they are in quotes. In a paste, indent its further lines.',
+      'Run a conditional transaction atomically. Join conditions with "and": k = v, k != v, k < v, k > v, k exists, k missing, k revision = 12. Separate operations with semicolons. Unquoted numbers are compared numerically. When pasting several lines, indent the continuation lines.',
     examples: [
       'txn if lock missing then set lock me --ttl 30s; incr holders else get lock',
       'txn if a = 1 and b exists then set a 2; delete b',
@@ -116,7 +115,7 @@ export const KEY_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'keys',
     arguments: [{ name: 'prefix', kind: 'text', optional: true }, ...optionArguments(WATCH_OPTIONS)],
-    summary: 'Shows every change of keys as it is committed, in order, until unwatch.',
+    summary: 'Print changes to keys in commit order, until unwatch.',
     examples: ['watch', 'watch user:', 'watch greeting --key', 'watch user: --from 120'],
   },
   {
@@ -124,7 +123,7 @@ export const KEY_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'keys',
     arguments: [{ name: 'number', kind: 'number', optional: true }],
-    summary: 'Ends a watch, or all of them.',
+    summary: 'Cancel one watch, or all watches.',
     examples: ['unwatch', 'unwatch 2'],
   },
 ];

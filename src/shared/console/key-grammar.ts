@@ -44,13 +44,13 @@ export function parseOperations(help: CommandHelp, words: readonly Word[]): Tran
     case 'bulk-set':
       checkCount(help, words, 1, Infinity);
       if (words.slice(0, -1).some(({ text, quoted }) => !quoted && text.endsWith(';')))
-        wrongArguments(help, 'Pairs stand apart by spaces: a value that ends with ; needs quotes.');
+        wrongArguments(help, 'Separate pairs with spaces. Quote a value that ends with a semicolon.');
       return [{ command: 'bulk_set', items: words.map((word) => pairOf(help, word)) }];
     case 'incr': {
       checkCount(help, words, 1, 2);
       const by = words[1]?.text ?? '1';
-      if (by.length > INT64_CHARS_MAX) wrongArguments(help, 'A step is a whole number of at most 64 bits.');
-      if (!/^[+-]?\d+$/.test(by)) wrongArguments(help, `"${by}" is not a whole number.`);
+      if (by.length > INT64_CHARS_MAX) wrongArguments(help, 'The increment must be a 64-bit integer.');
+      if (!/^[+-]?\d+$/.test(by)) wrongArguments(help, `"${by}" is not an integer.`);
       return [{ command: 'incr', key: textOf(help, words[0]), by: BigInt(by) }];
     }
     case 'cas': {
@@ -66,7 +66,7 @@ export function parseOperations(help: CommandHelp, words: readonly Word[]): Tran
         { command: 'expire', key: textOf(help, words[0]), ttlMs: durationOf(help, textOf(help, words[1])) },
       ];
     default:
-      return wrongArguments(help, `${name} is nothing that is done to a key.`);
+      return wrongArguments(help, `${name} is not a key operation.`);
   }
 }
 
@@ -85,7 +85,7 @@ function parseKeyOperation(
     const number = /^-?\d+$/.test(text) ? Number(text) : Number.NaN;
     const [min, max] = argument.range;
     if (!(number >= min && number <= max)) {
-      wrongArguments(help, `"${text}" is not a whole number from ${min} to ${max}.`);
+      wrongArguments(help, `"${text}" is not an integer from ${min} to ${max}.`);
     }
     return [argument.name, number];
   });
@@ -102,7 +102,7 @@ function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
     const goesOn = at < words.length - 1 && /[;,]$/.test(text);
     const beginsOther = at > 0 && (NO_FURTHER_KEY.test(text) || CONDITION.test(text) || isOperation(text));
     if (!quoted && (goesOn || beginsOther))
-      wrongArguments(help, `${help.name} takes only keys: if "${text}" is one, put it in quotes.`);
+      wrongArguments(help, `${help.name} accepts only keys. If "${text}" is a key, put it in quotes.`);
   }
 }
 
@@ -113,7 +113,7 @@ export function parseArguments(help: CommandHelp, words: readonly string[]): Tra
   const condition =
     !isRead(help.name) && help.arguments[0]?.repeated && words.slice(1).find((word) => CONDITION.test(word));
   if (condition)
-    return `${help.name} takes only keys: a condition needs txn, and a key "${condition}" a command of its own.`;
+    return `${help.name} accepts only keys. Use txn for a condition. If "${condition}" is a key, pass it in a separate command.`;
   try {
     return parseOperations(
       help,
@@ -131,8 +131,8 @@ function parseSet(help: CommandHelp, words: readonly Word[]): TransactionOperati
   // The key and the value come first: either may look like an option.
   const { plain, options } = splitOptions(help, words.slice(2), SET_OPTIONS);
   if (OPTION_OF_REDIS.test(plain[0]?.text ?? ''))
-    wrongArguments(help, 'Options begin with --, and a value with spaces needs quotes.');
-  if (plain.length > 0) wrongArguments(help, 'A value with spaces needs quotes.');
+    wrongArguments(help, 'Options start with --, as in --ttl 30s. Quote a value that contains spaces.');
+  if (plain.length > 0) wrongArguments(help, 'Quote a value that contains spaces.');
   checkCount(help, words, 2, Infinity);
   return accepted(help, setOperation(textOf(help, words[0]), textOf(help, words[1]), options));
 }
@@ -147,7 +147,7 @@ export function setOperation(
   value: ClientValue,
   { ttl: ttlMs, ...others }: ValuesOf<typeof SET_OPTIONS>,
 ): SetCommand | string {
-  if (ttlMs !== undefined && others.keepTtl) return 'A key keeps its end or gets another one, not both.';
+  if (ttlMs !== undefined && others.keepTtl) return '--ttl and --keep-ttl cannot be used together.';
   return { command: 'set', key, value, ttlMs, ...others };
 }
 
@@ -159,8 +159,8 @@ export function casOperation(
 ): CasCommand | string {
   if (values.length !== (absent ? 1 : 2)) {
     return absent
-      ? 'With --absent there is one value, the new one.'
-      : 'It takes the expected value and the new one.';
+      ? 'With --absent, specify only the new value.'
+      : 'Specify the expected value and the new value.';
   }
   const [expected = null] = absent ? [] : values;
   return { command: 'cas', key, expected, value: values.at(-1) ?? null };
@@ -171,9 +171,9 @@ function durationOf(help: CommandHelp, given: string): number {
 }
 
 function pairOf(help: CommandHelp, word: Word): { key: string; value: string } {
-  if (word.equals < 1) wrongArguments(help, `"${word.text}" is not key=value.`);
+  if (word.equals < 1) wrongArguments(help, `Invalid pair "${word.text}": expected key=value.`);
   if (!word.quoted && word.text.startsWith('--'))
-    wrongArguments(help, `${help.name} has no options: a key that begins with -- needs quotes.`);
+    wrongArguments(help, `${help.name} has no options. Quote a key that starts with --.`);
   return { key: word.text.slice(0, word.equals), value: word.text.slice(word.equals + 1) };
 }
 
@@ -197,7 +197,8 @@ export function parseTransaction(help: CommandHelp, words: readonly Word[]): Con
     (sum, { text, quoted }) => sum + (quoted ? 0 : text.split(';', PARTS_MAX).length - 1),
     1,
   );
-  if (parts >= PARTS_MAX) wrongArguments(help, `A transaction has fewer than ${PARTS_MAX} parts here.`);
+  if (parts >= PARTS_MAX)
+    wrongArguments(help, `The transaction is too long: it must have fewer than ${PARTS_MAX} operations.`);
   const tokens = words.flatMap(splitSemicolons);
   const clauses = new Map<string, Word[]>();
   let clause: Word[] | null = null;
@@ -206,21 +207,23 @@ export function parseTransaction(help: CommandHelp, words: readonly Word[]): Con
     if (beginsClause(name, clauses)) {
       clause = [];
       clauses.set(name, clause);
-    } else if (clause === null) wrongArguments(help, 'A transaction begins with if or then.');
+    } else if (clause === null) wrongArguments(help, 'A transaction must start with "if" or "then".');
     else clause.push(word);
   }
-  if (!clauses.has('then')) wrongArguments(help, 'then is missing, and what is to be done.');
+  if (!clauses.has('then'))
+    wrongArguments(help, 'A transaction requires "then", followed by its operations.');
   const isAnd = (word: Word) => !word.quoted && word.text.toLowerCase() === 'and';
   const conditions = clauses.get('if') ?? [];
   const isDangling = (word: Word, at: number) =>
     isAnd(word) && (at === 0 || isAnd(conditions[at + 1] ?? word));
-  if (conditions.some(isDangling)) wrongArguments(help, 'A condition is missing beside and.');
+  if (conditions.some(isDangling)) wrongArguments(help, 'Expected a condition on each side of "and".');
   const compare = splitAt(conditions, isAnd).map((condition) => conditionOf(help, condition));
   const success = operationsOf(help, clauses.get('then'));
   const failure = operationsOf(help, clauses.get('else'));
-  if (success.length + failure.length === 0) wrongArguments(help, 'There is nothing to do.');
-  if (clauses.has('if') && compare.length === 0) wrongArguments(help, 'There is no condition behind if.');
-  if (clauses.has('else') && compare.length === 0) wrongArguments(help, 'Without if, else is never done.');
+  if (success.length + failure.length === 0)
+    wrongArguments(help, 'A transaction requires at least one operation.');
+  if (clauses.has('if') && compare.length === 0) wrongArguments(help, 'Expected a condition after "if".');
+  if (clauses.has('else') && compare.length === 0) wrongArguments(help, '"else" requires an "if" clause.');
   return { type: 'txn', request: { compare, success, failure } };
 }
 
@@ -258,7 +261,10 @@ function operationsOf(help: CommandHelp, words: readonly Word[] = []): Transacti
     const operation = findCommand(name?.text ?? '');
     if (operation !== null && OPERATION_COMMANDS.includes(operation)) return parseOperations(operation, rest);
     const known = OPERATION_COMMANDS.map((each) => each.name).join(', ');
-    return wrongArguments(help, `"${name?.text}" cannot stand in a transaction: ${known} can.`);
+    return wrongArguments(
+      help,
+      `"${name?.text}" is not allowed in a transaction. Allowed operations: ${known}.`,
+    );
   });
 }
 
@@ -286,7 +292,7 @@ function conditionOf(help: CommandHelp, words: readonly Word[]): TransactionCond
   const written = words.map((part) => part.text).join(' ');
   return wrongArguments(
     help,
-    `"${written}" is not a condition: write k = v, k exists, k missing or k revision = 12.`,
+    `Invalid condition "${written}": expected k = v, k exists, k missing or k revision = 12.`,
   );
 }
 

@@ -37,8 +37,8 @@ function whole(
     const value = /^\d+$/.test(given) ? Number(given) : Number.NaN;
     return value >= min && value <= max ? value : null;
   };
-  const range = max === Number.MAX_SAFE_INTEGER ? `from ${min} up` : `from ${min} to ${max}`;
-  return { takes, expects: `a whole number ${range}`, about, read };
+  const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
+  return { takes, expects: `an integer ${range}`, about, read };
 }
 
 function oneOf<Word extends string>(choices: readonly Word[], about: string): OptionHelp<Word> {
@@ -46,37 +46,42 @@ function oneOf<Word extends string>(choices: readonly Word[], about: string): Op
   return { takes: choices.join('|'), expects: choices.join(' or '), choices, about, read };
 }
 
-export const DURATION = 'a duration: 500ms, 30s, 5m, 2h or 7d';
+export const DURATION = 'a duration such as 500ms, 30s, 5m, 2h or 7d';
 
 export const SET_OPTIONS = {
-  ttl: { takes: 'duration', expects: DURATION, about: `the key ends after ${DURATION}`, read: parseDuration },
-  keepTtl: flag('the key keeps the end that it has'),
-  onlyIf: oneOf(['absent', 'present'], 'whether the key must be there'),
-  returnPrevious: flag('tells the value that the key had before'),
+  ttl: {
+    takes: 'duration',
+    expects: DURATION,
+    about: `expire the key after ${DURATION}`,
+    read: parseDuration,
+  },
+  keepTtl: flag('keep the current TTL of the key'),
+  onlyIf: oneOf(['absent', 'present'], 'write only if the key is absent, or only if it is present'),
+  returnPrevious: flag('return the previous value'),
 };
 
-export const CAS_OPTIONS = { absent: flag('the key must not exist') };
+export const CAS_OPTIONS = { absent: flag('write only if the key does not exist') };
 
 export const SCAN_OPTIONS = {
-  match: text('pattern', 'only keys that fit, with * ? [a-z], as for SCAN in Redis'),
-  start: text('key', 'first key, itself included'),
-  end: text('key', 'where to stop, itself not included'),
-  limit: whole('n', 'how many keys, 100 unless told', { min: 1 }),
+  match: text('pattern', 'list only keys that match a glob pattern (*, ?, [a-z]), as in Redis SCAN'),
+  start: text('key', 'start of the key range (inclusive)'),
+  end: text('key', 'end of the key range (exclusive)'),
+  limit: whole('n', 'maximum number of keys (default: 100)', { min: 1 }),
 };
 export const SCAN_LIMIT_DEFAULT = 100;
 
 export const WATCH_OPTIONS = {
-  key: flag('the argument is one key, not a prefix'),
-  from: whole('revision', 'begin with this revision instead of now', { min: 0 }),
+  key: flag('treat the argument as an exact key instead of a prefix'),
+  from: whole('revision', 'start at this revision instead of the current one', { min: 0 }),
 };
 
 export const LOAD_OPTIONS = {
-  clients: whole('n', 'how many clients', { min: 1, max: 1000 }),
-  bytes: whole('n', 'size of a value', { min: 0, max: 1_048_576 }),
+  clients: whole('n', 'number of concurrent clients', { min: 1, max: 1000 }),
+  bytes: whole('n', 'value size in bytes', { min: 0, max: 1_048_576 }),
   writes: {
     takes: 'percent',
     expects: 'a percentage from 0 to 100',
-    about: 'share of writes',
+    about: 'percentage of operations that are writes',
     read(given: string) {
       const percent = /^\d+(\.\d+)?%?$/.test(given) ? Number.parseFloat(given) : Number.NaN;
       return percent <= 100 ? percent : null;

@@ -20,19 +20,19 @@ export function resultLine(
   if (success === true) return { tone: 'ok', text: count === null ? 'OK' : `OK, ${count} keys` };
   if (success === false) {
     const isThere = revision !== null || count !== null;
-    const why = isThere ? 'what is there stays as it was' : 'there is no such key';
-    const instead = value === null ? why : `the value is ${shown(value)}`;
+    const why = isThere ? 'the existing data is unchanged' : 'the key does not exist';
+    const instead = value === null ? why : `the current value is ${shown(value)}`;
     // As after an incr: the number 1 is not the text "1".
     const isAlike = operation?.command === 'cas' && value !== null && operation.expected === shown(value);
     if (isAlike && typeof value !== 'string')
       return {
         tone: 'note',
-        text: `Not done: ${instead} as JSON, not as text. A txn compares numbers as numbers`,
+        text: `Not applied: ${instead}, stored as JSON rather than text. Use txn to compare numbers`,
       };
-    return { tone: 'note', text: `Not done: ${instead}` };
+    return { tone: 'note', text: `Not applied: ${instead}` };
   }
   if (length !== null) return { tone: 'value', text: String(length) };
-  if (exists === true) return { tone: 'value', text: ttlMs === null ? 'no end' : describeDuration(ttlMs) };
+  if (exists === true) return { tone: 'value', text: ttlMs === null ? 'no TTL' : describeDuration(ttlMs) };
   if (revision === null) return { tone: 'note', text: '(nil)' };
   return { tone: 'value', text: shown(value) };
 }

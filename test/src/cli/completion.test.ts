@@ -4,10 +4,11 @@ import { promisify } from 'node:util';
 import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { completionScript } from '../../../src/cli/completion-command.ts';
+import { PANEL_COMMANDS } from '../../../src/cli/panel-commands.ts';
 import { createProgram } from '../../../src/cli/program.ts';
 
 const run = promisify(execFile);
-const program = createProgram();
+const program = createProgram(PANEL_COMMANDS);
 
 async function bash(...words: string[]): Promise<string[]> {
   const script = `${completionScript(program, 'bash')}
@@ -30,6 +31,16 @@ describe('in bash', () => {
     expect(await bash('set', 'k', 'v', '--only-if', '')).toEqual(['absent', 'present']);
     expect(await bash('completion', 'f')).toEqual(['fish']);
     expect(await bash('member', 'a')).toEqual(['add']);
+  });
+
+  test.each([
+    ['recording', 'check', 'lesson'],
+    ['tape', 'judge', 'rehearse'],
+  ])('%s, %s and %s are completed', async (recording, check, lesson) => {
+    expect(await bash('')).toEqual(expect.arrayContaining([recording, lesson]));
+    expect(await bash(recording, '')).toContain(check);
+    expect(await bash(recording, check, '--j')).toEqual(['--json']);
+    expect(await bash(lesson, '--rep')).toContain('--repeat');
   });
 
   test('every option of every command is', async () => {

@@ -1,15 +1,10 @@
 // Every command that a document or a help text shows is one that the program takes.
 import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { expect, test } from 'vitest';
-import { addAttach } from '../../../src/cli/panel/attach-command.ts';
-import { addPanel } from '../../../src/cli/panel/panel-command.ts';
-import { addRehearse } from '../../../src/cli/panel/rehearse-command.ts';
+import { PANEL_COMMANDS } from '../../../src/cli/panel-commands.ts';
 import { createProgram } from '../../../src/cli/program.ts';
-import { addTapePages } from '../../../src/cli/recordings/tape-page-command.ts';
-
-/** In src/cli/main.ts too. */
-const MORE = [addPanel, addAttach, addRehearse, addTapePages];
 
 function everyCommand(command: Command): Command[] {
   return [command, ...command.commands.flatMap(everyCommand)];
@@ -21,12 +16,14 @@ function helpOf(command: Command): string {
   return text;
 }
 
-const documents = ['README.md', 'CHANGELOG.md', ...readdirSync('docs').map((name) => `docs/${name}`)].filter(
-  (name) => name.endsWith('.md'),
+const pages = readdirSync('docs', { recursive: true, encoding: 'utf8' }).map((name) => join('docs', name));
+// The CLI reference repeats the help texts, which are read below.
+const documents = ['README.md', 'CHANGELOG.md', ...pages].filter(
+  (name) => name.endsWith('.md') && !name.endsWith('cli.md'),
 );
 const texts = [
   ...documents.map((name) => readFileSync(name, 'utf8')),
-  ...everyCommand(createProgram(MORE)).map(helpOf),
+  ...everyCommand(createProgram(PANEL_COMMANDS)).map(helpOf),
 ];
 
 /** What a shell would hand over: `quorumlab` at the beginning of a line or behind a pipe, up to a remark or a pipe. */
@@ -41,7 +38,7 @@ function words(command: string): string[] {
 }
 
 test.each([...new Set(texts.flatMap(commandsIn))])('quorumlab %s', async (command) => {
-  const program = createProgram(MORE);
+  const program = createProgram(PANEL_COMMANDS);
   for (const each of everyCommand(program)) {
     each.exitOverride().configureOutput({ writeOut: () => {}, writeErr: () => {} });
     if (each.commands.length === 0) each.action(() => {});

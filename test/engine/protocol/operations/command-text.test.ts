@@ -24,11 +24,11 @@ test('a key with an end, and the entry that brings it about, are told in words',
   const item = { key: 'b', value: '2', kind: ValueKind.json, returnsPrevious: false };
   const expiry = { type: 'after', ms: 3000 } as const;
   expect(describeCommand({ type: 'setWith', ...item, when: 'absent', expiry })).toBe(
-    'set "b" = 2 if absent, ending after 3000 ms',
+    'set "b" = 2 if absent, expires in 3000 ms',
   );
   expect(describeCommand({ type: 'expire', key: 'b', expiry, when: 'always' })).toBe(
-    'expire "b", ending after 3000 ms',
+    'expire "b", expires in 3000 ms',
   );
   expect(describeCommand({ type: 'append', key: 'b', value: 'x' })).toBe('append "x" to "b"');
-  expect(describeCommand({ type: 'advanceTime' })).toContain('keys whose end has come');
+  expect(describeCommand({ type: 'advanceTime' })).toContain('remove expired keys');
 });

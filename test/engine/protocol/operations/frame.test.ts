@@ -135,11 +135,13 @@ describe('frames', () => {
     const frame = frameOf(entry(7, 3, new Uint8Array([10, 20, 30])));
     for (let length = 1; length < frame.length; length++) {
       const told = length < FRAME_HEADER_BYTES ? 0 : frame.length;
-      const refusal = `an entry of ${told} bytes where ${length} are left`;
+      const refusal = `invalid entry length of ${told} bytes with ${length} bytes remaining`;
       expect(readEntry(frame.subarray(0, length), 0)).toBe(refusal);
     }
     for (const zeros of [0, 3, FRAME_HEADER_BYTES, 100]) {
-      expect(readEntry(new Uint8Array(zeros), 0)).toBe(`an entry of 0 bytes where ${zeros} are left`);
+      expect(readEntry(new Uint8Array(zeros), 0)).toBe(
+        `invalid entry length of 0 bytes with ${zeros} bytes remaining`,
+      );
     }
   });
 

@@ -9,7 +9,7 @@ afterEach(() => {
 
 test.each([
   ['', 'set QUORUMLAB_PASSWORD'],
-  ['guess', 'the one in QUORUMLAB_PASSWORD is wrong'],
+  ['guess', 'the password in QUORUMLAB_PASSWORD is incorrect'],
 ])('a password that is missing or wrong is asked for by its variable: "%s"', (password, words) => {
   vi.stubEnv('QUORUMLAB_PASSWORD', password);
   const nothing = { attempts: 0, elapsedMs: 0, node: null, session: null };

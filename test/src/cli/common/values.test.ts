@@ -7,5 +7,7 @@ test('an input without an end is given up before memory is full', async () => {
   async function* endless() {
     for (;;) yield chunk;
   }
-  await expect(readWhole(endless(), 'the value')).rejects.toThrow('the value is over 256 MiB');
+  await expect(readWhole(endless(), 'the value')).rejects.toThrow(
+    'the value exceeds the input limit of 256 MiB',
+  );
 });

@@ -22,7 +22,7 @@ test('a cas that fails on a value which looks like the expected one says how the
       ...{ command: 'cas', key: 'count', expected, value: 2 },
     }).text;
   expect(failed('1', 1)).toBe(
-    'Not done: the value is 1 as JSON, not as text. A txn compares numbers as numbers',
+    'Not applied: the current value is 1, stored as JSON rather than text. Use txn to compare numbers',
   );
-  expect(failed('3', 1)).toBe('Not done: the value is 1');
+  expect(failed('3', 1)).toBe('Not applied: the current value is 1');
 });
