@@ -1,4 +1,4 @@
-// Does docs/reference/recording-format.md tell the truth? Its examples are judged, each against the verdict written beside it, and played.
+// Plays and checks each example recording of the manual, and compares the verdict with the label of its code block.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { judgeTape } from '../../../../engine/analysis/checks/recording/check-recording.ts';
@@ -7,11 +7,10 @@ import { Playback } from '../../../../engine/analysis/playback/playback.ts';
 import { TapeError } from '../../../../engine/analysis/recording/parse-line.ts';
 import { readTape } from '../../../../engine/analysis/recording/reader.ts';
 
-const document = readFileSync(
-  new URL('../../../../docs/reference/recording-format.md', import.meta.url),
-  'utf8',
-);
-const examples = Array.from(document.matchAll(/```json (\w+)\n(.*?)```/gs), ([, verdict, text = '']) => {
+const read = (name: string) => readFileSync(new URL(`../../../../docs/${name}`, import.meta.url), 'utf8');
+const document = read('reference/recording-format.md');
+const pages = document + read('guides/recordings.md');
+const examples = Array.from(pages.matchAll(/```json (\w+)\n(.*?)```/gs), ([, verdict, text = '']) => {
   return { verdict, text };
 });
 
