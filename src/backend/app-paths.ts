@@ -52,7 +52,7 @@ export function dataDirFlag(args: readonly string[]): string | null {
   const inside = args[position]?.split('=').slice(1).join('=');
   const dataDir = inside || args[position + 1];
   if (dataDir === undefined || dataDir.startsWith('--'))
-    throw new Error('--data-dir needs the name of a folder');
+    throw new Error('--data-dir requires a directory path');
   return resolve(dataDir);
 }
 
@@ -68,11 +68,13 @@ export function wantedPorts(wanted = process.env.QUORUMLAB_PORTS): number | 'any
   if (wanted === 'any') return wanted;
   const port = Number(wanted);
   if (Number.isInteger(port) && port >= 1024 && port <= LAST_FIRST_PORT) return port;
-  throw new Error(`QUORUMLAB_PORTS is the port of n1, from 1024 to ${LAST_FIRST_PORT}, or the word any`);
+  throw new Error(
+    `Invalid QUORUMLAB_PORTS "${wanted}". Use the port of n1, from 1024 to ${LAST_FIRST_PORT}, or "any".`,
+  );
 }
 
 /** Tells users how to choose another folder, for errors. */
-export const ANOTHER_FOLDER = 'QUORUMLAB_DATA_DIR=DIR, or --ephemeral for a temporary one';
+export const ANOTHER_FOLDER = 'QUORUMLAB_DATA_DIR=DIR, or --ephemeral for a temporary directory';
 
 /**
  * The cluster's folder in `dataDir`: the one that exists, perhaps made by `quorumlab cluster`, or else the panel's own. In a

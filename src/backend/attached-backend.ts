@@ -21,8 +21,8 @@ import { ConsoleWatches } from './console/console-watches.ts';
 import { Recorder } from './recorder/recorder.ts';
 import { TapeRing } from './recorder/recording-ring.ts';
 
-const NOT_OURS = 'Quorumlab did not start this cluster, and breaks nothing in it.';
-const NOT_PERMITTED = 'This changes a cluster that somebody else has started, and nobody has permitted it.';
+const NOT_OURS = 'This action is not available on an attached cluster.';
+const NOT_PERMITTED = 'This action changes an attached cluster and requires confirmation.';
 
 export interface AttachedHostOptions {
   request: AttachRequest;
@@ -43,7 +43,7 @@ export async function createAttachedHost({
   const tape = new TapeRing({
     ...{ folder, view: () => recorder.view(), now: wallClockMs },
     onTrouble: (message) => {
-      const text = `The disk takes no more of the tape, which goes on in memory, a few minutes long: ${message}`;
+      const text = `Could not write the recording to disk, so only the last few minutes are kept in memory: ${message}`;
       recorder.add({ type: 'userAction', at: wallClockMs(), text, nodeId: null });
     },
   });
@@ -158,7 +158,7 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
     ...transfers,
     'restore:write': (asked) => transfers['restore:write'](mustBePermitted(asked)),
     'node:entries': () => {
-      throw new Error('Members show their entries only to the program that has started them.');
+      throw new Error('Log entries are not available on an attached cluster.');
     },
     'node:lead': async (asked) => {
       await lead(parts, mustBePermitted(asked));
@@ -182,7 +182,7 @@ async function lead(
   const { leader } = cluster;
   const term = cluster.members.find(({ process }) => process.nodeId === leader?.nodeId)?.status?.raft
     .currentTerm;
-  recorder.add({ type: 'userAction', at: wallClockMs(), text: 'Asked to lead', nodeId });
+  recorder.add({ type: 'userAction', at: wallClockMs(), text: 'Leadership transfer requested', nodeId });
   const move = () => cluster.moveLeadership(nodeId);
   if (probeKey === null) return move();
   const gap = await measureWriteGap(() => attached.connect(), probeKey, move);
@@ -191,7 +191,7 @@ async function lead(
     type: 'failover',
     failover: {
       ...{ id: ++gaps, ...gap, gapMs: gap.firstAcknowledgedAt - gap.lastAcknowledgedAt },
-      ...{ measuredFrom: 'acknowledgement', cause: 'leadership was moved' },
+      ...{ measuredFrom: 'acknowledgement', cause: 'leadership was transferred' },
       ...{ fromLeader: leader?.nodeId ?? 0, fromTerm: term ?? 0 },
       ...{ toLeader: now?.nodeId ?? null, toTerm: now?.raft.currentTerm ?? null },
     },

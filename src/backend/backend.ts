@@ -4,7 +4,8 @@ import type { AppInfo, CallArgument, CallChannel, CallResult } from '../shared/c
 import { parseCallArgument } from '../shared/contract-schemas.ts';
 
 /** The window may still be at work on the cluster that it showed before. */
-export const MEANT_FOR_ANOTHER = 'This was meant for the cluster that was left. Nothing was changed.';
+export const MEANT_FOR_ANOTHER =
+  'The action was canceled because the window switched clusters. Nothing was changed.';
 
 export interface WindowHost {
   readonly info: AppInfo;
@@ -34,7 +35,7 @@ export async function answerCall<C extends CallChannel>(
   handlers: Partial<CallHandlers<CallChannel>>,
   channel: C,
   argument: unknown,
-  refusal = 'The panel has started this cluster itself.',
+  refusal = 'This action is available only on an attached cluster.',
 ): Promise<CallResult<C>> {
   const handler = handlers[channel];
   if (handler === undefined) throw new Error(refusal);

@@ -20,7 +20,7 @@ export async function* readLines(chunks: AsyncIterable<Uint8Array>): AsyncGenera
     try {
       return decoder.decode(chunk, { stream: true });
     } catch {
-      throw new UsageError(`there are bytes that are no UTF-8 text behind line ${count}`);
+      throw new UsageError(`invalid UTF-8 after line ${count}`);
     }
   };
   for await (const chunk of unpacked(chunks)) {

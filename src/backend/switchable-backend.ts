@@ -36,7 +36,7 @@ export function createSwitchableHost({ own, attach }: SwitchableHostOptions): Wi
     const next = await attach(request);
     if (mine === attempt) return show(next);
     await next.close();
-    throw new Error('This was given up.');
+    throw new Error('The attempt to attach was canceled.');
   };
   const lessons = new LessonRouter({ own, current: () => current, show });
   const call = async (channel: CallChannel, argument: unknown): Promise<unknown> => {

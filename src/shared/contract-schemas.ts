@@ -128,5 +128,5 @@ export function parseCallArgument<C extends CallChannel>(channel: C, argument: u
     const path = issue.path.join('.');
     return path === '' ? issue.message : `${path}: ${issue.message}`;
   });
-  throw new Error(`${channel} was refused: ${problems.join('; ')}`);
+  throw new Error(`Invalid argument for ${channel}: ${problems.join('; ')}`);
 }

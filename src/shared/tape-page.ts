@@ -24,7 +24,8 @@ export async function tapePage(
   ];
   for (const { tag, inline } of tags) {
     const found = tag.exec(page);
-    if (found?.[1] === undefined) throw new Error(`the built window has no ${tag}`);
+    if (found?.[1] === undefined)
+      throw new Error(`the page template has no ${tag}; rebuild or reinstall Quorumlab`);
     const text = inline(await read(found[1]));
     page = page.replace(tag, () => text);
   }

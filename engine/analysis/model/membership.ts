@@ -158,7 +158,7 @@ function isIdle({ process, status }: NodeView, leader: NodeView | null): boolean
 export function majorityWords(sides: readonly VotingSide[]): string {
   const parts = sides.map(({ voters, needed }) => `${needed} of ${voters.length}`);
   const votes = sides.at(-1)?.voters.length === 1 ? 'vote' : 'votes';
-  return parts.length === 0 ? 'nobody votes' : `${parts.join(' and ')} ${votes}`;
+  return parts.length === 0 ? 'no voters' : `${parts.join(' and ')} ${votes}`;
 }
 
 export interface RemovalForecast {
@@ -179,23 +179,20 @@ export function forecastRemoval(view: Pick<ClusterView, 'nodes'>, nodeId: NodeId
   const forecast = (refusal: string | null) => ({ refusal, isVoter, before, after });
   const own = view.nodes.filter(({ process }) => process.isElsewhere === undefined);
   if (own.length === 1 && own[0]?.process.nodeId === nodeId && view.nodes.length > 1) {
-    return forecast(
-      `n${nodeId} is the last node of this panel, which would lose its cluster. Add another one first.`,
-    );
+    return forecast(`n${nodeId} is the last node that this app manages. Add another node first.`);
   }
   if (!isVoter) return forecast(null);
-  if (left.length === 0)
-    return forecast(`n${nodeId} is the only node that votes: without it there is no cluster.`);
+  if (left.length === 0) return forecast(`n${nodeId} is the only voter. Add another voter first.`);
   if (members.votersOutgoing.length > 0) {
-    return forecast('Another change of the members is under way. Wait until it is done.');
+    return forecast('Another membership change is in progress. Wait until it completes.');
   }
   const up = left.filter((voter) => isVoterUp(view, voter));
   if (up.length >= after.needed) return forecast(null);
   const names = up.map((voter) => `n${voter}`).join(' and ');
   const named = up.length === 0 ? 'none is' : `only ${names} ${up.length === 1 ? 'is' : 'are'}`;
   return forecast(
-    `Of the ${left.length} that would vote then, ${named} up, and a majority is ${after.needed}: ` +
-      'nothing could be written any more, and the removal itself not be finished. Start the others first.',
+    `The remaining voters need ${after.needed} of ${left.length} for a quorum, but ${named} up. ` +
+      'The cluster could not commit writes or the removal itself. Start the other voters first.',
   );
 }
 

@@ -177,10 +177,10 @@ function isAhead(voter: Raft | undefined, { logEnd }: Round): boolean {
 /** The rule by which the voter had to refuse, as far as the tape shows one. */
 function whyRefused(round: Round, { candidate, voterTerm }: Vote, voter: Raft | undefined) {
   const { term } = round;
-  if (voterTerm > term) return { reason: `term ${voterTerm} had begun there already`, rule: 'E1' };
+  if (voterTerm > term) return { reason: `the voter had already reached term ${voterTerm}`, rule: 'E1' };
   if (voter?.currentTerm === term && voter.votedFor !== 0 && voter.votedFor !== candidate)
-    return { reason: 'it had given its vote of this term to another', rule: 'E3' };
+    return { reason: 'it had already voted for another candidate in this term', rule: 'E3' };
   return isAhead(voter, round)
     ? { reason: 'its own log is more up to date', rule: 'E5' }
-    : { reason: 'the recording does not tell why', rule: '' };
+    : { reason: 'the recording does not contain the reason', rule: '' };
 }

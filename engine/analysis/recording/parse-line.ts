@@ -37,13 +37,13 @@ function isTime(value: unknown): value is number {
   return typeof value === 'number' && Math.abs(value) <= TIME_MS_MAX;
 }
 
-const HEADER_WANTED = `a tape begins with a header such as {"tape":${TAPE_VERSION},"nodes":["1","2","3"]}`;
+const HEADER_WANTED = `a recording must start with a header such as {"tape":${TAPE_VERSION},"nodes":["1","2","3"]}`;
 
 /** `number`: of its line; tapes may be put together. */
 export function parseHeader(text: string, number = 1): TapeHeader {
-  if (text.trim() === '') throw new TapeError(number, `it is empty, and ${HEADER_WANTED}`);
+  if (text.trim() === '') throw new TapeError(number, `the file is empty; ${HEADER_WANTED}`);
   if (/^<!doctype html/i.test(text)) {
-    throw new TapeError(number, 'this is a web page: open it in a browser, or drop it on the panel');
+    throw new TapeError(number, 'the file is an HTML page; open it in a browser or drop it on the panel');
   }
   const header = parseObject(text.replace(/^\uFEFF/, ''), number);
   if (header.tape === undefined) {
@@ -52,15 +52,15 @@ export function parseHeader(text: string, number = 1): TapeHeader {
   if (header.tape !== TAPE_VERSION) {
     throw new TapeError(
       number,
-      `this is a tape of version ${JSON.stringify(header.tape)}; version ${TAPE_VERSION} can be read here`,
+      `unsupported recording version ${JSON.stringify(header.tape)}; this release reads version ${TAPE_VERSION}`,
     );
   }
   const { nodes = [], startedAt = 0, title, source } = header;
   if (!Array.isArray(nodes) || nodes.some((name) => typeof name !== 'string')) {
-    throw new TapeError(number, '"nodes" must list the names of the nodes as strings');
+    throw new TapeError(number, '"nodes" must be a list of node names as strings');
   }
   if (!isTime(startedAt)) {
-    throw new TapeError(number, '"startedAt" must be milliseconds since 1970');
+    throw new TapeError(number, '"startedAt" must be a Unix time in milliseconds');
   }
   return {
     ...{ tape: TAPE_VERSION, nodes, startedAt },
@@ -119,7 +119,7 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
   if (line.tape !== undefined) return null;
   const { t = lastTime } = line;
   if (!isTime(t)) {
-    throw new TapeError(number, '"t" must be milliseconds since the start of the tape');
+    throw new TapeError(number, '"t" must be a number of milliseconds since the start of the recording');
   }
   for (const field in line) {
     const type = Object.hasOwn(TYPES, field) ? TYPES[field] : undefined;
@@ -133,13 +133,14 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
   const borrowed =
     event && sequence === undefined ? 'event' : frame && !Array.isArray(frame.nodes) && 'frame';
   if (borrowed) {
-    throw new TapeError(number, `"${borrowed}" is a field of Quorumlab’s own nodes: give yours another name`);
+    throw new TapeError(number, `"${borrowed}" is reserved for Quorumlab nodes; rename the field`);
   }
   // A writer may say in every line how many it has dropped.
   if (line.dropped === 0) delete line.dropped;
   // Go's `Leader`.
   if (typeof line.role === 'string') line.role = line.role.charAt(0).toLowerCase() + line.role.slice(1);
-  if (vote === '' || vote === '-1') throw new TapeError(number, 'a "vote" for nobody is null');
+  if (vote === '' || vote === '-1')
+    throw new TapeError(number, `invalid "vote" "${vote}"; use null if the node has not voted`);
   if (life !== undefined && !(LIVES as readonly unknown[]).includes(life)) {
     throw new TapeError(number, `"life" must be one of ${LIVES.join(', ')}`);
   }
@@ -147,13 +148,16 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
     throw new TapeError(number, '"vote" must be the name of a node, or null');
   }
   if (voters !== undefined && !isNames(voters)) {
-    throw new TapeError(number, '"voters" must be a list of the names of nodes, and not empty');
+    throw new TapeError(number, '"voters" must be a non-empty list of node names');
   }
   if (process !== undefined && typeof process !== 'string' && typeof process !== 'number') {
-    throw new TapeError(number, '"process" must be the name or the number of a client');
+    throw new TapeError(number, '"process" must be a string or a number that identifies the client');
   }
   if (log !== undefined && !isLog(log)) {
-    throw new TapeError(number, '"log" must be a list of [index, term] or [index, term, hash], by index');
+    throw new TapeError(
+      number,
+      '"log" must be a list of [index, term] or [index, term, hash] in ascending order of index',
+    );
   }
   return { ...line, t, ...(frame !== undefined && { frame: completed(frame) }) };
 }
@@ -191,10 +195,14 @@ function parseObject(text: string, number: number): Record<string, unknown> {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new TapeError(number, `no JSON: ${error instanceof Error ? error.message : String(error)}`, true);
+    throw new TapeError(
+      number,
+      `invalid JSON: ${error instanceof Error ? error.message : String(error)}`,
+      true,
+    );
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new TapeError(number, 'each line of a tape is a JSON object');
+    throw new TapeError(number, 'each line of a recording must be a JSON object');
   }
   return value as Record<string, unknown>;
 }

@@ -196,7 +196,7 @@ export class TapeReader {
   begin(): ClusterView {
     const at = this.#header.startedAt;
     const processes = this.#header.nodes.map((name) => this.#process(this.nodeId(name), at));
-    return initialView({ clusterId: this.#header.title ?? 'a tape', at, processes });
+    return initialView({ clusterId: this.#header.title ?? 'recording', at, processes });
   }
 
   /** Milliseconds since 1970. */
@@ -433,7 +433,7 @@ function causeIn(
   return {
     ...told,
     isFault: true,
-    ...(over === true ? { text: `${fault} is over`, ends: fault } : { text: fault }),
+    ...(over === true ? { text: `${fault} ended`, ends: fault } : { text: fault }),
   };
 }
 
@@ -444,7 +444,7 @@ function missing(lines: number, nodeId: NodeId | null, at: number): ClusterItem 
 }
 
 function unlisted(name: string): Error {
-  return new Error(`"${name}" is not among the "nodes" of the header: list it there`);
+  return new Error(`unknown node "${name}"; add it to "nodes" in the header`);
 }
 
 const STATES: Record<Life, ProcessState> = {

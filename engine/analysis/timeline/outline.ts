@@ -126,7 +126,7 @@ export class OutlineBuilder {
       return failover === undefined ? { ...gap, to: endedAt } : gapOf(failover);
     });
     if (at - endedAt < UNRECORDED_MS_MIN) return;
-    this.add({ type: 'userAction', at, nodeId: null, text: 'The time before is not recorded' }, at);
+    this.add({ type: 'userAction', at, nodeId: null, text: 'Earlier events were not recorded' }, at);
   }
 
   /** A copy of everything so far. */

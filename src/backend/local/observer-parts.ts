@@ -95,7 +95,7 @@ function createTape(
     limits,
     onTrouble: (message) =>
       recorder.notice(
-        `The disk takes no more of the tape, which goes on in memory, a few minutes long: ${message}`,
+        `Could not write the recording to disk, so only the last few minutes are kept in memory: ${message}`,
         null,
       ),
     onLine: (line, at) => judge.check(line, at),

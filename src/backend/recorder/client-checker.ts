@@ -54,7 +54,7 @@ export class ClientJudge {
       return brokenOrder(
         before,
         operation,
-        `stands at entry ${operation.index}, behind entry ${before.index}`,
+        `took effect at index ${operation.index}, but must follow index ${before.index}`,
       );
     }
     return this.#judgeKey(operation);
@@ -72,9 +72,7 @@ export class ClientJudge {
     const written = this.#writes.get(key.name);
     if (!isWrite) {
       const isMissed = written !== undefined && written.index <= index && written.index > key.revision;
-      return isMissed
-        ? brokenOrder(written, operation, `does not see entry ${written.index}, which wrote it`)
-        : null;
+      return isMissed ? brokenOrder(written, operation, `missed the write at index ${written.index}`) : null;
     }
     if (written === undefined || written.index < index) {
       // The newest last, so that the oldest goes first.
@@ -117,6 +115,6 @@ export class ClientJudge {
 function brokenOrder(earlier: AnsweredOperation, later: AnsweredOperation, what: string): BrokenOrder {
   const name = later.key === null ? '' : ` ${later.key.name}`;
   const ms = (later.startedAt - earlier.at).toFixed(1);
-  const message = `${later.what}${name} ${what}: ${earlier.what} was answered ${ms} ms before it began`;
+  const message = `${later.what}${name} ${what}: ${earlier.what} completed ${ms} ms before this operation started`;
   return { message, from: earlier.startedAt, to: later.at };
 }

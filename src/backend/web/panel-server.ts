@@ -66,8 +66,12 @@ function listen(server: Server, port: number | null): Promise<number> {
       if (error.code !== 'EADDRINUSE' && error.code !== 'EACCES') reject(error);
       else if (port === null) listen(server, 0).then(resolve, reject);
       else {
-        const why = error.code === 'EACCES' ? 'may not be used' : 'is taken';
-        reject(new Error(`Port ${port} ${why}: choose another with --port, or 0 for any.`));
+        const why = error.code === 'EACCES' ? 'requires more privileges' : 'is in use';
+        reject(
+          new Error(
+            `Port ${port} ${why}. Choose another port with --port, or use --port 0 for any free port.`,
+          ),
+        );
       }
     });
     server.listen(port ?? PORT_DEFAULT, LOOPBACK, () => resolve((server.address() as AddressInfo).port));
@@ -80,10 +84,10 @@ async function answer(
   { rendererDir, port }: { rendererDir: string; port: number },
 ): Promise<void> {
   if (!isOwnHost(request.headers.host, port)) {
-    return refuse(response, 421, 'This panel answers only to its address on this machine.');
+    return refuse(response, 421, 'Invalid Host header. Open the URL that Quorumlab printed.');
   }
   if (request.method !== 'GET' && request.method !== 'HEAD')
-    return refuse(response, 405, 'GET and HEAD only.');
+    return refuse(response, 405, 'Only GET and HEAD are allowed.');
   // Not `new URL`, which throws for some paths, and resolves `..` before staticFile can refuse it.
   const path = (request.url ?? '/').split(/[?#]/, 1)[0] ?? '/';
   const { status, headers, body } = await staticFile(rendererDir, path);

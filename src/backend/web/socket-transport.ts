@@ -32,11 +32,11 @@ export function serveOverSocket(socket: WebSocket, host: WindowHost): void {
   socket.on('message', async (data) => {
     const call = parseCall(data);
     if (call === null) {
-      socket.close(1008, 'This is not a call.');
+      socket.close(1008, 'Malformed request.');
       return;
     }
     if (pendingCount >= CALLS_PENDING_MAX) {
-      send({ id: call.id, ok: false, message: 'Too many calls are waiting already.' });
+      send({ id: call.id, ok: false, message: 'Too many requests are pending. Try again later.' });
       return;
     }
     pendingCount += 1;
@@ -45,7 +45,7 @@ export function serveOverSocket(socket: WebSocket, host: WindowHost): void {
     try {
       send(reply);
     } catch (error) {
-      send({ id: call.id, ok: false, message: `The answer cannot be sent: ${(error as Error).message}.` });
+      send({ id: call.id, ok: false, message: `Could not send the response: ${(error as Error).message}.` });
     }
   });
   socket.on('close', () => {
@@ -68,7 +68,7 @@ function parseCall(data: RawData): z.infer<typeof callMessage> | null {
 async function answer(host: WindowHost, call: z.infer<typeof callMessage>): Promise<AnswerMessage> {
   const { id, channel, argument } = call;
   try {
-    if (!isCallChannel(channel)) throw new Error(`There is no call "${channel}".`);
+    if (!isCallChannel(channel)) throw new Error(`Unknown request "${channel}".`);
     return { id, ok: true, result: await host.call(channel, argument) };
   } catch (error) {
     return { id, ok: false, message: error instanceof Error ? error.message : String(error) };

@@ -45,18 +45,18 @@ export async function staticFile(rootDir: string, urlPath: string): Promise<Stat
   } catch {
     return refusal(400, 'This path is not properly encoded.');
   }
-  if (path.includes('\0') || path.includes('\\')) return refusal(400, 'This path cannot be.');
-  if (path.split('/').some((part) => part === '..' || part === '.'))
-    return refusal(404, 'There is no such file.');
+  if (path.includes('\0') || path.includes('\\'))
+    return refusal(400, 'The path contains an invalid character.');
+  if (path.split('/').some((part) => part === '..' || part === '.')) return refusal(404, 'File not found.');
   try {
     const root = await realpath(rootDir);
     // `realpath` follows links, so that a link cannot lead out of the folder.
     const file = await realpath(join(root, path.endsWith('/') ? `${path}index.html` : path));
-    if (!file.startsWith(root + sep)) return refusal(404, 'There is no such file.');
+    if (!file.startsWith(root + sep)) return refusal(404, 'File not found.');
     const body = await readFile(file);
     return { status: 200, headers: headersFor(file), body: new Uint8Array(body) };
   } catch {
-    return refusal(404, 'There is no such file.');
+    return refusal(404, 'File not found.');
   }
 }
 

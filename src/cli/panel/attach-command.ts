@@ -26,31 +26,38 @@ interface AttachFlags extends PageFlags {
 export function addAttach(program: Command): void {
   program
     .command('attach')
-    .description(
-      'look at a cluster that runs elsewhere, as each of its members sees it: our own nodes, or etcd',
+    .description('inspect a running Quorumlab or etcd cluster')
+    .argument(
+      '<addresses>',
+      'host:port of a Quorumlab node, or the URL of an etcd member; the other members are discovered',
     )
-    .argument('<addresses>', 'host:port of our nodes, or https://host:port of etcd; one finds all others')
-    .option('--ca <file>', 'etcd: the authority that signed its certificates')
-    .option('--cert <file>', 'etcd: your certificate')
-    .option('--key <file>', 'etcd: its key')
-    .option('--user <name>', 'etcd: your user there')
-    .option('--print', 'print what each member says, and end')
-    .option('--port <port>', 'where the panel is; 0: anywhere (default: 7080, or free)', integer(0, 65_535))
-    .option('--no-open', 'print the address, and open no browser')
-    .option('--json', 'print one line of JSON')
+    .option('--ca <file>', 'CA certificate that verifies the servers (etcd only)')
+    .option('--cert <file>', 'client certificate (etcd only)')
+    .option('--key <file>', 'private key of the client certificate (etcd only)')
+    .option('--user <name>', 'user name (etcd only)')
+    .option('--print', 'print the status of each member and exit')
+    .option(
+      '--port <port>',
+      'HTTP port of the panel; 0 selects a free port (default: 7080 if it is free)',
+      integer(0, 65_535),
+    )
+    .option('--no-open', 'print the URL without opening a browser')
+    .option('--json', 'print the result as one line of JSON')
     .addHelpText(
       'after',
       `
-The window opens in the browser and only reads. Whatever changes something there shows its command and asks; what
-breaks nodes does not exist. QUORUMLAB_PASSWORD holds the password, if there is one. It is kept nowhere. What
-etcdctl reads from ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and ETCDCTL_USER counts here, too.
+The panel opens in a browser and is read-only by default. Before an action changes the cluster, the panel shows the
+equivalent command and asks for confirmation. Fault injection is not available.
+
+Set QUORUMLAB_PASSWORD if the cluster requires a password. The password is not saved. For etcd, the command also reads
+ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and ETCDCTL_USER.
 
 Examples:
   quorumlab attach 10.0.0.5:7001
   quorumlab attach https://10.0.0.5:2379 --ca ca.pem --cert me.pem --key me-key.pem
   quorumlab attach 10.0.0.5:7001 --print
 
-With --print, exit code 1: nobody leads.
+With --print, the exit code is 1 if the cluster has no leader.
 ${EXIT_CODES_HELP}`,
     )
     .action(async (target: string, flags: AttachFlags) => {

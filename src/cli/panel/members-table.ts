@@ -11,13 +11,13 @@ import { type Cell, plainTable } from '../common/plain-table.ts';
 
 type View = Pick<ClusterView, 'nodes'>;
 
-const HEAD = ['member', 'address', 'follows', 'term', 'committed', 'applied', 'store', 'alarms'];
+const HEAD = ['member', 'address', 'leader', 'term', 'committed', 'applied', 'store', 'alarms'];
 const MIB = 1024 * 1024;
 
 export function membersTable(view: View): string {
   const nameOf = (nodeId: NodeId) => {
     const name = view.nodes.find(({ process }) => process.nodeId === nodeId)?.process.name;
-    return name ?? (nodeId === 0 ? 'nobody' : `n${nodeId}`);
+    return name ?? (nodeId === 0 ? 'none' : `n${nodeId}`);
   };
   const rows = view.nodes.map((node) => rowOf(view, node, nameOf));
   return `${plainTable(HEAD, rows)}\n\n${summary(view, nameOf)}`;
@@ -47,11 +47,11 @@ function rowOf(view: View, node: NodeView, nameOf: (nodeId: NodeId) => string): 
   const { process, status } = node;
   const name = nameOf(process.nodeId);
   if (status === null) {
-    const why = process.exit?.reason ?? 'no answer';
+    const why = process.exit?.reason ?? 'no response';
     return [name, process.clientAddress, { content: pc.red(why), colSpan: HEAD.length - 2 }];
   }
   const { role, currentTerm, leaderId, commitIndex, lastApplied } = status.raft;
-  const follows = role === 'leader' ? 'leads' : nameOf(leaderId);
+  const follows = role === 'leader' ? 'self' : nameOf(leaderId);
   const isOther = otherLeaderOf(view, node) !== null;
   const troubles = status.etcd?.errors.length ? status.etcd.errors : status.alarms;
   return [
@@ -78,9 +78,11 @@ function summary(view: View, nameOf: (nodeId: NodeId) => string): string {
   const sides = votingSides(view);
   const spare = spareVoters(view, sides);
   const leader = leaderOf(view) ?? followedLeader(view);
-  if (spare !== null && spare < 0) return pc.red('No majority is up: nothing can be written');
+  if (spare !== null && spare < 0) return pc.red('No quorum: the cluster cannot accept writes');
   const leads =
-    leader === null ? pc.yellow('Nobody leads') : pc.green(`${nameOf(leader.process.nodeId)} leads`);
-  if (spare === null) return `${leads}. Some members cannot be reached from here`;
-  return `${leads}. You can lose ${spare === 0 ? 'no more' : `${spare} more`} of ${sides[0]?.voters.length ?? 0}`;
+    leader === null
+      ? pc.yellow('The cluster has no leader')
+      : pc.green(`${nameOf(leader.process.nodeId)} is the leader`);
+  if (spare === null) return `${leads}. Some members are unreachable from this machine`;
+  return `${leads}. Fault tolerance: ${spare} of ${sides[0]?.voters.length ?? 0} voters`;
 }

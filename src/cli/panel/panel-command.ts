@@ -12,29 +12,33 @@ const files = programFiles(import.meta.dirname);
 export function addPanel(program: Command): void {
   program
     .command('panel')
-    .description('open the panel with a cluster of its own; so does quorumlab alone')
-    .option('--port <port>', 'where the panel is; 0: anywhere (default: 7080, or free)', integer(0, 65_535))
-    .option('--data-dir <dir>', "where the data lives (default: QUORUMLAB_DATA_DIR, or the user's own)")
-    .option('--ephemeral', 'keep the data in a temporary folder, removed at the end')
+    .description('start a local cluster and open the panel in a browser (default command)')
+    .option(
+      '--port <port>',
+      'HTTP port of the panel; 0 selects a free port (default: 7080 if it is free)',
+      integer(0, 65_535),
+    )
+    .option('--data-dir <dir>', 'data directory (default: QUORUMLAB_DATA_DIR, or a per-user directory)')
+    .option('--ephemeral', 'use a temporary data directory and delete it on exit')
     .addOption(engineOption())
-    .option('--history <minutes>', 'how far the timeline reaches back', integer(1), 120)
-    .option('--history-mib <n>', 'what that takes of the disk at most', integer(16), 256)
-    .option('--no-open', 'print the address, and open no browser')
+    .option('--history <minutes>', 'retention period of the timeline', integer(1), 120)
+    .option('--history-mib <n>', 'maximum disk space for the timeline, in MiB', integer(16), 256)
+    .option('--no-open', 'print the URL without opening a browser')
     .option('--json', 'print one line of JSON: {"url", "pid", "dataDir"}')
     .addHelpText(
       'after',
       `
-Three nodes start on this machine, and the panel in the browser. It answers to this machine only, and only to the
-address that it prints. Ctrl-C stops the nodes; a second Ctrl-C kills them.
+A new cluster has three nodes. The panel accepts connections only from this machine, at the URL that the command
+prints. Press Ctrl-C to stop the nodes gracefully, and press it again to kill them.
 
 Examples:
   quorumlab panel --ephemeral
-  quorumlab panel --engine etcd                    three members of etcd, in a folder of their own
-  quorumlab panel --data-dir ./quorumlab-data      a cluster of \`quorumlab cluster\`, once that has ended`,
+  quorumlab panel --engine etcd                    run three etcd members in a separate data directory
+  quorumlab panel --data-dir ./quorumlab-data      open the data of a stopped "quorumlab cluster"`,
     )
     .action(async (flags: PanelFlags) => {
       if (flags.ephemeral && flags.dataDir !== undefined) {
-        throw new UsageError('--ephemeral and --data-dir exclude each other');
+        throw new UsageError('--ephemeral and --data-dir cannot be used together. Remove one of them.');
       }
       const { servePanel } = await import('./serve.ts');
       await servePanel(flags, files);

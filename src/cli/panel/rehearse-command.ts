@@ -15,37 +15,38 @@ export function addRehearse(program: Command): void {
   program
     .command('lesson')
     .alias('rehearse')
-    .description('take a lesson on a cluster of its own, and say whether all was as expected')
-    .argument('[lesson]', 'a file, or the name of one that comes along; without it they are listed')
-    .option('--all', 'all that come along, one after the other')
-    .option('--repeat <n>', 'take it so many times, and show how the times spread', integer(1, 1000), 1)
-    .option('--pace <n>', 'make everything between the nodes so many times slower', integer(1, PACE_MAX))
-    .option('--seed <n>', 'choose what faults hit and which keys a load uses', integer(0, 2 ** 31))
+    .description('run a lesson on a temporary cluster and check its expectations')
+    .argument('[lesson]', 'lesson file or name of a built-in lesson; omit it to list the built-in lessons')
+    .option('--all', 'run all built-in lessons in sequence')
+    .option('--repeat <n>', 'run the lesson n times and print timing statistics', integer(1, 1000), 1)
+    .option('--pace <n>', 'slowdown factor for timeouts and messages between nodes', integer(1, PACE_MAX))
+    .option('--seed <n>', 'random seed for faults and for the keys of a load', integer(0, 2 ** 31))
     .addOption(engineOption())
     .option(
       '--recording <file>',
       'save a recording of the last failed run, or of the last run if none failed',
     )
     .addOption(new Option('--tape <file>', 'alias of --recording').hideHelp())
-    .option(
-      '--report <page>',
-      'write the same run as an HTML page, with its steps and everything that happened',
-    )
-    .option('--json', 'print one line of JSON for each thing that happens')
+    .option('--report <page>', 'save the same run as an HTML report with its steps and recording')
+    .option('--json', 'print one line of JSON per event')
     .addHelpText(
       'after',
       `
-A lesson is a YAML file: what is said, what is typed into the console, and what is expected of the cluster then.
-docs/reference/lesson-format.md describes it. It runs on a temporary cluster of three nodes, or as many as its "nodes" key sets.
+A lesson is a YAML file with explanations, console commands and expectations about the cluster. Each run starts a
+temporary cluster of three nodes, unless the lesson sets "nodes". See docs/reference/lesson-format.md for the syntax.
 
 Examples:
-  quorumlab rehearse
-  quorumlab rehearse leader-dies
-  quorumlab rehearse ./slow-disks.yaml --repeat 10
-  quorumlab rehearse two-slow-disks --report monday.html
-  quorumlab rehearse leader-dies --engine etcd
+  quorumlab lesson
+  quorumlab lesson leader-dies
+  quorumlab lesson ./slow-disks.yaml --repeat 10
+  quorumlab lesson two-slow-disks --report report.html
+  quorumlab lesson leader-dies --engine etcd
 
-Exit codes: 0 all was as expected, 1 something was not (which, when and what was seen instead), 2 the file makes no sense, or the recording could not be written, 3 the cluster could not be started, or took no writes before the first step.`,
+Exit codes:
+  0  all checks passed
+  1  a command or an expectation failed; the output shows what was observed
+  2  the lesson or an option is invalid, or the recording could not be written
+  3  the cluster did not start, or accepted no writes before the first step`,
     )
     .action(async (name: string | undefined, { recording, ...flags }: LessonFlags) => {
       const { rehearse } = await import('./rehearse.ts');

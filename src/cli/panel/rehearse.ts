@@ -11,6 +11,7 @@ import { VERSION } from '../../../engine/protocol/control/version.ts';
 import { lessonRefusal } from '../../backend/cluster/unsupported.ts';
 import { lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
 import { createPanelHost } from '../../backend/local-backend.ts';
+import { counted } from '../../shared/console/counted.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';
 import { repliedLines } from '../../shared/lessons/replied-lines.ts';
@@ -44,7 +45,7 @@ export interface RehearseFlags {
 
 export async function rehearse(name: string | undefined, flags: RehearseFlags): Promise<void> {
   if (flags.all && name !== undefined) {
-    throw new UsageError(`--all takes those that come along, and not ${name}: name it alone.`);
+    throw new UsageError(`--all cannot be combined with a lesson name (${name}). Remove one of them.`);
   }
   const names = flags.all ? await lessonNames(flags.lessonsDir) : name === undefined ? [] : [name];
   if (names.length === 0) return list(flags);
@@ -54,14 +55,14 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
   for (const file of [flags.tape, flags.report]) {
     if (file === undefined) continue;
     if (await isSameFile(name ?? '', file))
-      throw new UsageError(`${file} is the lesson, and would be overwritten: choose another name`);
+      throw new UsageError(`cannot write ${file}: it is the lesson file. Choose another output file.`);
     // Tried before anything runs, because a wrong path would cost the verdict. Nothing is overwritten yet.
     await writeFile(file, '', { flag: 'a' }).catch((error: Error) => {
-      throw new UsageError(`${file} cannot be written: ${error.message}`);
+      throw new UsageError(`cannot write ${file}: ${error.message}`);
     });
   }
   if (await isSameFile(flags.tape ?? '', flags.report ?? ''))
-    throw new UsageError('--tape and --report name the same file: choose another name for one');
+    throw new UsageError('--recording and --report name the same file. Use a different file for each.');
   const firstSeed = flags.seed ?? randomInt(1_000_000);
   const files = new RehearsalFiles(flags);
   whenNpmEnds(() => process.kill(process.pid, 'SIGTERM'));
@@ -75,12 +76,12 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
           seed: firstSeed + round - 1,
           isQuiet: round > 1,
         }).catch((error: Error) => {
-          throw new UnavailableError(`${each} could not be taken: ${error.message}`);
+          throw new UnavailableError(`could not run ${each}: ${error.message}`);
         });
         if (!held) failures += 1;
         if (flags.repeat > 1 && !flags.json)
           remark(
-            `${each}, ${round} of ${flags.repeat}: ${held ? 'as expected' : `not as expected (--seed ${firstSeed + round - 1})`}`,
+            `${each}, run ${round} of ${flags.repeat}: ${held ? 'passed' : `failed (--seed ${firstSeed + round - 1})`}`,
           );
       }
     } finally {
@@ -91,7 +92,9 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
   if (flags.json) printJson({ event: 'verdict', runs, failures });
   else
     printLine(
-      failures === 0 ? pc.green('All was as expected.') : pc.red(`${failures} of ${runs} not as expected.`),
+      failures === 0
+        ? pc.green('All checks passed.')
+        : pc.red(`${failures} of ${counted(runs, 'run')} failed.`),
     );
   if (failures > 0) process.exitCode = CliExitCode.negative;
 }
@@ -100,8 +103,8 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
 function canBeTaken(name: string, lesson: Lesson, { all, engine = 'quorumlab' }: RehearseFlags): boolean {
   const refusal = lessonRefusal(engine, lesson);
   if (refusal === null) return true;
-  if (!all) throw new UsageError(`${name} cannot be taken on ${engine}: ${refusal}`);
-  remark(`${name} is left out: ${refusal}`);
+  if (!all) throw new UsageError(`${name} cannot run on ${engine}: ${refusal}`);
+  remark(`Skipping ${name}: ${refusal}`);
   return false;
 }
 
@@ -118,7 +121,9 @@ async function load(name: string, flags: RehearseFlags): Promise<Lesson> {
   const reading = isFile ? readFile(name, 'utf8') : readLesson(flags.lessonsDir, name);
   const text = await reading.catch((error: Error) => {
     throw new UsageError(
-      isFile ? `${name} cannot be read: ${error.message}` : `${error.message}, or name a file`,
+      isFile
+        ? `cannot read ${name}: ${error.message}`
+        : `${error.message}. To run a lesson file, specify its path.`,
     );
   });
   try {
@@ -230,7 +235,7 @@ function eventText(event: LessonEvent): string {
       const { text, held, afterMs, instead } = event.outcome;
       const when = `after ${Math.round(afterMs)} ms`;
       if (held) return `  ${pc.green('✓')} ${text}  ${pc.dim(when)}`;
-      return `  ${pc.red('✗')} ${text}: ${when} ${instead}`;
+      return `  ${pc.red('✗')} ${text}: ${when}, ${instead}`;
     }
   }
 }
@@ -244,7 +249,7 @@ function printSpread(name: string, times: Times, { json }: RehearseFlags): void 
     if (json) printJson({ lesson: name, event: 'times', step, text, ...spread });
     else
       printLine(
-        `  step ${step}: ${text.padEnd(28)} ${spread.min} · ${spread.median} · ${spread.max} ms ${pc.dim(`(least, median, most of ${spread.count})`)}`,
+        `  step ${step}: ${text.padEnd(28)} ${spread.min} · ${spread.median} · ${spread.max} ms ${pc.dim(`(min, median, max of ${counted(spread.count, 'run')})`)}`,
       );
   }
 }

@@ -123,8 +123,8 @@ async function serveHost(first: Promise<WindowHost>, flags: PageFlags, files: Pr
     printLine(`Quorumlab panel: ${server.url}`);
     const what =
       attached === null
-        ? `Data: ${dataDir}${ephemeral ? ' (removed at the end)' : ''} · Ctrl-C stops`
-        : `Attached to ${attached.target}, reading only · Ctrl-C ends`;
+        ? `Data: ${dataDir}${ephemeral ? ' (deleted on exit)' : ''} · Press Ctrl-C to stop`
+        : `Attached to ${attached.target} (read-only) · Press Ctrl-C to exit`;
     printLine(what);
     if (flags.open) openBrowser(server.url);
   } catch (error) {

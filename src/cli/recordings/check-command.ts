@@ -23,31 +23,35 @@ export type WritePage = (rows: Iterable<string>, options: { file: string; output
 export function addCheck(program: Command, writePage: WritePage): void {
   program
     .command('check')
-    .argument('<file>', 'the history or a tape, JSON Lines; - for standard input')
+    .argument('<file>', 'history or recording in JSON Lines format; - reads standard input')
     .description('check a recorded history for linearizability')
-    .option('--budget <steps>', 'give up as undecided after so many search steps', integer(1))
-    .option('--html <file>', 'make one HTML file that shows the operations')
+    .option(
+      '--budget <steps>',
+      'maximum number of search steps before the verdict is "undecided"',
+      integer(1),
+    )
+    .option('--html <file>', 'write a standalone HTML page that shows the operations')
     .option('--json', 'print the verdict as one line of JSON')
     .addHelpText(
       'after',
       `
-One JSON object a line, an invocation and later its completion:
+A history has one JSON object per line. Each operation consists of an invocation and a completion:
   {"process":0,"type":"invoke","f":"write","key":"x","value":1,"time":10}
   {"process":0,"type":"ok","f":"write","key":"x","value":1,"time":14}
-f is read, write, cas (value [expected, new]) or append; type is invoke, ok, fail (it did not happen) or
-info (nobody knows). docs/reference/history-format.md has the whole format.
+"f" is read, write, cas (with the value [expected, new]) or append. "type" is invoke, ok, fail (the operation had no
+effect) or info (the outcome is unknown). See docs/reference/history-format.md for the full format.
 
-The page of --html is the panel's own window. It opens at the operations that no order explains, with the nodes above
-them if the file is a tape that tells of nodes. It needs no server and no network.
+The --html page opens at the operations that violate linearizability. If the file is a recording, the page also shows
+the nodes. The page works offline.
 
 Examples:
   quorumlab check history.jsonl
   quorumlab check history.jsonl --html history.html
 
 Exit codes:
-  0  ok: some order explains every reply
-  1  violation: none does; the smallest failing part is shown
-  2  undecided within the budget, or no history; the reason is shown`,
+  0  ok: the history is linearizable
+  1  violation: the history is not linearizable; a minimized counterexample is printed
+  2  the search exceeded its budget, or the file is invalid; the reason is printed`,
     )
     .action(async (file: string, flags: CheckFlags) => {
       const rows: string[] | null = flags.html === undefined ? null : [];
@@ -64,7 +68,7 @@ Exit codes:
         if (tape !== null) await writePage(tape, { file, output: flags.html });
       } catch (error) {
         // Only a remark, because the exit code is for the verdict.
-        remark(`not drawn: ${(error as Error).message}`);
+        remark(`could not write the HTML page: ${(error as Error).message}`);
       }
     });
 }

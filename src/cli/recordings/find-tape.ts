@@ -30,7 +30,9 @@ export function pathOfTape({ file, rendererDir }: TapeName): string {
 export async function findTape(name: TapeName): Promise<string> {
   const found = await stat(pathOfTape(name)).catch(() => null);
   if (found !== null && !found.isFile() && !found.isDirectory()) {
-    throw new UsageError(`cannot play ${name.file}: a pipe can be read only once. Write it to a file first`);
+    throw new UsageError(
+      `cannot play ${name.file}: a pipe can be read only once. Save the recording to a file first.`,
+    );
   }
   const { path } = await readTapeFile(name, () => new TapeIndex());
   return path;
@@ -45,7 +47,7 @@ export async function readTapeFile<Reader extends RowReader>(
   try {
     if (!existsSync(path)) {
       const names = (await readdir(join(rendererDir, 'recordings'))).map((name) => basename(name, SUFFIX));
-      throw new Error(`there is no such file; ${names.join(', ')} come along`);
+      throw new Error(`no such file. The built-in recordings are ${names.join(', ')}.`);
     }
     const reader = await feed(newReader(), readLines(createReadStream(path)));
     return { path, reader: reader.isOrdered ? reader : await feed(newReader(), sortedRows(path)) };

@@ -22,32 +22,32 @@ export function addTape(program: Command): void {
   const tape = program
     .command('recording')
     .alias('tape')
-    .description('judge and play what was recorded of a cluster, of ours or any other');
+    .description('check, play and export recordings of a Raft cluster');
   const rules = Object.entries(RULES).map(([rule, what]) => `  ${rule.padEnd(20)}${what}`);
   tape
     .command('check')
     .alias('judge')
-    .argument('<file>', 'the tape, or the name of one that comes along; - for standard input')
-    .description('say which of the promises of Raft was broken first, and where')
+    .argument('<file>', 'recording file or name of a built-in recording; - reads standard input')
+    .description('check a recording for violations of the safety properties of Raft')
     .option('--json', 'print the verdict as one line of JSON')
     .addHelpText(
       'after',
       `
-A tape is one JSON object a line; term and role are enough to begin with:
+A recording has one JSON object per line. A minimal recording contains only terms and roles:
   {"tape":1,"nodes":["1","2","3"]}
   {"t":0.5,"n":"1","term":3,"role":"leader"}
-docs/reference/recording-format.md has the whole format.
+See docs/reference/recording-format.md for the full format.
 
 Rules:
 ${rules.join('\n')}
 
 Examples:
-  quorumlab tape judge cluster.tape.jsonl
+  quorumlab recording check cluster.tape.jsonl
 
 Exit codes:
-  0  ok: nothing on the tape breaks a rule; rules that it says too little about are named
-  1  violation: the rule and the lines that show it
-  2  undecided, or no tape; the reason is shown`,
+  0  ok: no rule is violated; rules that lack the data for a check are listed
+  1  violation: the rule and the lines that violate it are printed
+  2  the check is undecided, or the file is invalid; the reason is printed`,
     )
     .action(async (file: string, { json }: { json?: boolean }) => {
       try {
@@ -61,7 +61,7 @@ Exit codes:
         if (!(error instanceof TapeError)) throw error;
         process.exitCode = 2;
         if (json) printJson({ verdict: 'invalid', reason: error.message, exitCode: 2 });
-        else printLine(`no tape: ${error.message}`);
+        else printLine(`invalid recording: ${error.message}`);
       }
     });
 }
@@ -80,7 +80,7 @@ async function readParts(file: string): Promise<Tape> {
     throw new UsageError(`cannot read ${file}: ${error instanceof Error ? error.message : error}`);
   }
   if (parser.cutOff !== null)
-    remark(`the last line is left out, as one that was cut off: ${parser.cutOff.message}`);
+    remark(`ignoring the last line, which appears to be truncated: ${parser.cutOff.message}`);
   return parser.tapeOf(lines);
 }
 
@@ -96,12 +96,14 @@ function describe(verdict: TapeVerdict, tape: Tape): string[] {
   for (const finding of findings) lines.push('', ...describeFinding(finding, texts));
   if (findings.length > 0) lines.push('');
   const clients = tape.lines.some(({ line }) => line.process !== undefined)
-    ? `${counted(operations, 'operation')} of clients judged`
-    : 'none with what clients wrote and read';
+    ? `${counted(operations, 'client operation')} checked`
+    : 'no client history';
   lines.push(`${counted(tape.lines.length, 'line')}, ${clients}`);
-  if (notSeen.length > 0) lines.push(`not seen: ${notSeen.join(', ')}`);
+  if (notSeen.length > 0) lines.push(`not checked (insufficient data): ${notSeen.join(', ')}`);
   if (dropped > 0)
-    lines.push(`${dropped} lines are missing, and what they may have said is held against nobody`);
+    lines.push(
+      `${counted(dropped, 'line')} dropped during recording; state that may have changed in a gap was not checked`,
+    );
   return lines;
 }
 

@@ -23,18 +23,23 @@ export function addTapePages(program: Command): void {
     });
   tape
     ?.command('html')
-    .description('make one HTML file that plays a tape anywhere')
-    .argument('<file>', 'the tape, or the name of one that comes along')
-    .option('-o, --output <page>', 'the page (default: the name of the tape, with .html)')
+    .description('export a recording as a standalone HTML page')
+    .argument('<file>', 'recording file or name of a built-in recording')
+    .option(
+      '-o, --output <page>',
+      'output file (default: the name of the recording with the extension .html)',
+    )
     .addHelpText(
       'after',
       `
-The page is the panel's own window with the tape in it: it needs no server and no network.
+The page contains the recording and the player. It works offline.
 
 Examples:
-  quorumlab tape html cluster.tape.jsonl -o monday.html
+  quorumlab recording html cluster.tape.jsonl -o cluster.html
 
-Exit codes: 0 written, 2 the file is no tape, or the page cannot be written.`,
+Exit codes:
+  0  the page was written
+  2  the recording is invalid, or the page could not be written`,
     )
     .action(async (file: string, { output }: { output?: string }) => {
       const { writePage } = await import('./tape-page.ts');
@@ -46,21 +51,28 @@ Exit codes: 0 written, 2 the file is no tape, or the page cannot be written.`,
     });
   tape
     ?.command('svg')
-    .description('draw the messages between the nodes')
-    .argument('<file>', 'the tape, or the name of one that comes along')
-    .option('--from <ms>', 'from here on, in milliseconds since its start', milliseconds, 0)
-    .option('--to <ms>', 'up to here (default: the end)', milliseconds)
-    .option('-o, --output <file>', 'write it there instead of standard output')
+    .description('export the messages between nodes as an SVG space-time diagram')
+    .argument('<file>', 'recording file or name of a built-in recording')
+    .option(
+      '--from <ms>',
+      'start of the range, in milliseconds since the start of the recording',
+      milliseconds,
+      0,
+    )
+    .option('--to <ms>', 'end of the range (default: the end of the recording)', milliseconds)
+    .option('-o, --output <file>', 'output file (default: standard output)')
     .addHelpText(
       'after',
       `
-Time goes to the right, each node has a line, and each message is an arrow. What clients asked for is below them. Our own
-nodes tell their messages around elections and faults.
+Time runs from left to right. Each node is a horizontal line, each message is an arrow, and client operations appear
+below the nodes. Quorumlab nodes record their messages only around elections and faults.
 
 Examples:
-  quorumlab tape svg cluster.tape.jsonl --from 11500 --to 11700 -o election.svg
+  quorumlab recording svg cluster.tape.jsonl --from 11500 --to 11700 -o election.svg
 
-Exit codes: 0 drawn, 2 the file is no tape, or there is nothing in between.`,
+Exit codes:
+  0  the diagram was written
+  2  the recording is invalid, or the range is empty or has too many messages`,
     )
     .action(async (file: string, flags: { from: number; to?: number; output?: string }) => {
       const { writeSvg } = await import('./tape-svg.ts');
@@ -68,20 +80,22 @@ Exit codes: 0 drawn, 2 the file is no tape, or there is nothing in between.`,
     });
   tape
     ?.command('open')
-    .description('play a tape in a browser on this machine')
-    .argument('<file>', 'the tape, or the name of one that comes along')
-    .option('--port <port>', 'serve it there (default: any free port)', integer(0, 65_535), 0)
+    .description('play a recording in a browser on this machine')
+    .argument('<file>', 'recording file or name of a built-in recording')
+    .option('--port <port>', 'HTTP port (default: any free port)', integer(0, 65_535), 0)
     .addHelpText(
       'after',
       `
-Prints the address, and serves it until Ctrl-C. No cluster is started. The file's name alone behind quorumlab does
-the same, and takes a lesson when it ends in .yaml.
+The command prints a URL and serves the recording until you press Ctrl-C. It does not start a cluster.
+"quorumlab FILE" is a shortcut for this command if FILE ends in .jsonl or .jsonl.gz.
 
 Examples:
-  quorumlab tape open cluster.tape.jsonl
-  quorumlab tape open failover
+  quorumlab recording open cluster.tape.jsonl
+  quorumlab recording open failover
 
-Exit codes: 0 stopped by you, 2 the file is no tape, or the port is taken.`,
+Exit codes:
+  0  the server was stopped
+  2  the recording is invalid, or the port is unavailable`,
     )
     .action(async (file: string, { port }: { port: number }) => {
       const { servePage } = await import('./tape-page.ts');
@@ -90,6 +104,7 @@ Exit codes: 0 stopped by you, 2 the file is no tape, or the port is taken.`,
 }
 
 function milliseconds(text: string): number {
-  if (!/^\d+(\.\d+)?$/.test(text)) throw new InvalidArgumentError('it must be milliseconds, such as 11500.5');
+  if (!/^\d+(\.\d+)?$/.test(text))
+    throw new InvalidArgumentError('Expected a number of milliseconds, such as 11500.5.');
   return Number(text);
 }

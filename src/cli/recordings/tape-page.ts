@@ -42,7 +42,7 @@ async function writePacked(
   const packed = await buffer(tape);
   if (packed.length > PAGE_TAPE_BYTES_MAX) {
     throw new UsageError(
-      `${options.file} is too long for one page: play it with quorumlab tape open, or save a part of it there`,
+      `${options.file} is too large for an HTML page. Play it with "quorumlab recording open" instead.`,
     );
   }
   const page = await makePage(options, `data:application/gzip;base64,${packed.toString('base64')}`);
@@ -65,11 +65,13 @@ export async function servePage({ port, ...options }: TapeName & { port: number 
   };
   const server = createServer(answer);
   await new Promise<void>((resolve, reject) => {
-    server.once('error', () => reject(new UsageError(`port ${port} is taken: choose another --port`)));
+    server.once('error', () =>
+      reject(new UsageError(`port ${port} is unavailable. Choose another port with --port.`)),
+    );
     server.listen(port, LOOPBACK, resolve);
   });
   printLine(`http://${LOOPBACK}:${(server.address() as AddressInfo).port}${place}`);
-  remark('Ctrl-C stops');
+  remark('Press Ctrl-C to stop');
   await new Promise<void>((resolve) => {
     for (const signal of stopSignals()) process.once(signal, () => resolve());
     whenNpmEnds(resolve);

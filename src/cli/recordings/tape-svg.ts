@@ -39,13 +39,13 @@ export async function writeSvg({ from, to, output, ...name }: TapeSvgOptions): P
   const edges = { from: begin + from, to: to === undefined ? outline.to : begin + to };
   if (edges.from >= Math.min(edges.to, outline.to)) {
     const before = Math.round(begin - reader.header().startedAt);
-    const origin = before > 0 ? `, counted from its line with "t": ${before}` : '';
+    const origin = before > 0 ? `, starting at the line with "t": ${before}` : '';
     throw new UsageError(
-      `there is nothing between ${from} ms and ${to ?? 'the end'}: the tape lasts ${Math.round(outline.to - begin)} ms${origin}`,
+      `the range from ${from} ms to ${to === undefined ? 'the end' : `${to} ms`} is empty: the recording lasts ${Math.round(outline.to - begin)} ms${origin}`,
     );
   }
   if (reader.isTooMuch)
-    throw new UsageError('there are too many messages for one drawing: choose a part with --from and --to');
+    throw new UsageError('the range has too many messages for one diagram. Narrow it with --from and --to.');
   const names = ownNames(reader.header());
   const { shapes } = drawSpaceTime({
     ...{ ...FILE_SIZE, ...edges, origin: edges.from, outline, end: outline.to },

@@ -5,7 +5,7 @@ import { UsageError } from '../../shared/usage-error.ts';
 /** Throws a UsageError when the file cannot be written, or is the tape itself. */
 export async function writeOutput(tape: string, output: string, text: string): Promise<void> {
   if (await isSameFile(tape, output)) {
-    throw new UsageError(`${output} is the file that is read: write to another one`);
+    throw new UsageError(`cannot write ${output}: it is the input file. Choose another output file.`);
   }
   await writeFile(output, text).catch((error: Error) => {
     throw new UsageError(`cannot write ${output}: ${error.message}`);

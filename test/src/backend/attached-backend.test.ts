@@ -63,24 +63,28 @@ test('it reads, and changes only what a person has permitted', async () => {
   const { nodes, leader } = await cluster();
   const { host, run } = await attach(nodes[0]?.node.clientAddress ?? '');
   expect(await run('get colour')).toBe('(nil)');
-  await expect(run('set colour blue')).rejects.toThrow('nobody has permitted it');
-  await expect(run('at n1 set colour blue')).rejects.toThrow('nobody has permitted it');
-  await expect(run('txn if colour missing then set colour blue')).rejects.toThrow('nobody has permitted it');
+  await expect(run('set colour blue')).rejects.toThrow('requires confirmation');
+  await expect(run('at n1 set colour blue')).rejects.toThrow('requires confirmation');
+  await expect(run('txn if colour missing then set colour blue')).rejects.toThrow('requires confirmation');
   const write = { key: 'colour', value: { bytes: 'red', isJson: false }, revision: 0 };
-  await expect(host.call('keys:write', write)).rejects.toThrow('nobody has permitted it');
+  await expect(host.call('keys:write', write)).rejects.toThrow('requires confirmation');
   await expect(host.call('keys:delete', { filter: '', after: null, revision: 99 })).rejects.toThrow(
-    'permitted',
+    'requires confirmation',
   );
-  await expect(host.call('node:lead', { nodeId: 1, probeKey: null })).rejects.toThrow('permitted');
+  await expect(host.call('node:lead', { nodeId: 1, probeKey: null })).rejects.toThrow(
+    'requires confirmation',
+  );
   expect(await run('get colour')).toBe('(nil)');
   expect(await run('set colour blue', true)).toBe('OK');
   expect(await run('get colour')).toBe('"blue"');
   const other = { ...write, revision: 1, permitted: 'of the cluster before' };
-  await expect(host.call('keys:write', other)).rejects.toThrow('meant for the cluster that was left');
+  await expect(host.call('keys:write', other)).rejects.toThrow('the window switched clusters');
   expect(await run('get colour')).toBe('"blue"');
   // With or without permission, there is nothing that breaks a node.
-  await expect(host.call('node:kill', { nodeId: leader().id })).rejects.toThrow('breaks nothing in it');
-  expect(await run('kill leader', true)).toContain('breaks nothing in it');
+  await expect(host.call('node:kill', { nodeId: leader().id })).rejects.toThrow(
+    'not available on an attached cluster',
+  );
+  expect(await run('kill leader', true)).toContain('not available on an attached cluster');
   expect(leader().node.status().raft.role).toBe('leader');
 });
 
@@ -135,7 +139,7 @@ test('a member that is down is told in a sentence, and the rest goes on', async 
   expect(table()).toMatch(new RegExp(`n${follower.id} +127.0.0.1:\\d+ +connection`));
   // The leader misses it a little later.
   await waitUntil('nobody can be spared', () =>
-    table().includes(`n${leader().id} leads. You can lose no more of 3`),
+    table().includes(`n${leader().id} is the leader. Fault tolerance: 0 of 3 voters`),
   );
   await restart(follower.id);
   await waitUntil('it is back', () => seen()?.process.state === 'running');

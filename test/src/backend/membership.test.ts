@@ -169,7 +169,7 @@ it('what would lose the majority is refused in words, and nothing has changed', 
   const isDead = () => view.nodes.some(({ process }) => process.nodeId === doomed && process.pid === 0);
   await waitUntil('it is dead', isDead, DEADLINE_MS);
   await expect(run(`member remove n${other}`)).rejects.toThrow(
-    /cannot be removed now.*only n\d is up, and a majority is 2/,
+    /cannot be removed now.*need 2 of \d for a quorum, but only n\d is up/,
   );
   expect(await run(`member remove n${doomed} --delete`)).toContain(`n${doomed} has left`);
   expect(await run('member list')).toContain('2 of 2 votes, 2 up');

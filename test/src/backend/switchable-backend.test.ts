@@ -19,7 +19,7 @@ test('what was permitted for another cluster is not done to the own one', async 
   await erase();
   expect(other.call).toHaveBeenCalledTimes(1);
   await host.call('cluster:detach', undefined);
-  await expect(erase()).rejects.toThrow('meant for the cluster that was left');
+  await expect(erase()).rejects.toThrow('the window switched clusters');
   expect(own.call).not.toHaveBeenCalled();
 });
 
@@ -43,6 +43,6 @@ test('a cluster that answers after somebody gave it up is left at once', async (
   const attaching = host.call('cluster:attach', { target: '127.0.0.1:7001' });
   await host.call('cluster:attach', undefined);
   answer(slow.host);
-  await expect(attaching).rejects.toThrow('given up');
+  await expect(attaching).rejects.toThrow('was canceled');
   expect([onSwitched.mock.calls.length, slow.close.mock.calls.length]).toEqual([0, 1]);
 });

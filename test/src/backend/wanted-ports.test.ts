@@ -6,5 +6,5 @@ it('QUORUMLAB_PORTS is a first port, or any', () => {
 });
 
 it.each(['all', '80', '65535', '8001.5'])('QUORUMLAB_PORTS=%s is refused with what it may be', (wanted) => {
-  expect(() => wantedPorts(wanted)).toThrow('from 1024 to 65000, or the word any');
+  expect(() => wantedPorts(wanted)).toThrow('from 1024 to 65000, or "any"');
 });

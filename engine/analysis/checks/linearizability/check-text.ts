@@ -47,22 +47,22 @@ export function describeCheck(checked: CheckedText): string {
 function describeVerdict({ counts, violation }: Verdict): string[] {
   const lines = [
     `${count(counts.operations, 'operation', 'operations')} (${counts.ok} ok, ${counts.failed} failed, ${counts.unknown} unknown) by ` +
-      `${count(counts.processes, 'process', 'processes')} on ${count(counts.keys, 'key', 'keys')}; ${count(counts.steps, 'step', 'steps')} of search`,
+      `${count(counts.processes, 'process', 'processes')} on ${count(counts.keys, 'key', 'keys')}; ${count(counts.steps, 'search step', 'search steps')}`,
   ];
   if (violation === null) return lines;
   const { operations, operationCountBefore, partialOrder, failing, struckElementCount } = violation;
   const places = new Map(partialOrder.map((operation, index) => [operation, index + 1]));
   lines.push(
     '',
-    `${describeKey(violation.key)}: ${operations.length} of its ${operationCountBefore} operations show it`,
+    `${describeKey(violation.key)}: the counterexample has ${operations.length} of the ${operationCountBefore} operations`,
   );
-  if (struckElementCount > 0) lines.push(`(${struckElementCount} other elements are left out of the lists)`);
+  if (struckElementCount > 0) lines.push(`(${struckElementCount} unrelated list elements are omitted)`);
   lines.push('', '  order  lines        process     operation');
   for (const operation of operations) {
     const place = places.get(operation) ?? '-';
     const note =
       operation === failing
-        ? '   <- no place for this'
+        ? '   <- cannot be linearized'
         : operation.outcome === 'unknown'
           ? '   (unknown)'
           : '';
@@ -70,9 +70,9 @@ function describeVerdict({ counts, violation }: Verdict): string[] {
       `  ${String(place).padStart(5)}  ${lineRange(operation).padEnd(11)}  ${operation.process.padEnd(10)}  ${describeCall(operation)}${note}`,
     );
   }
-  lines.push('', `value after the order: ${JSON.stringify(violation.partialState)}`);
+  lines.push('', `value after the ordered operations: ${JSON.stringify(violation.partialState)}`);
   if (violation.otherKeys.length > 0) {
-    lines.push(`also in violation: ${violation.otherKeys.slice(0, 10).map(describeKey).join(', ')}`);
+    lines.push(`other keys with violations: ${violation.otherKeys.slice(0, 10).map(describeKey).join(', ')}`);
   }
   return lines;
 }

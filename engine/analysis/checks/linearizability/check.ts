@@ -97,13 +97,13 @@ export function checkHistory(history: History, options: CheckOptions = {}): Verd
     return { result: 'violation', reason: describe(violation, operations), counts, keys, violation };
   }
   if (open.length > 0) {
-    const reason = `the budget of ${budget} steps was used up before ${listKeys(open)} could be judged`;
+    const reason = `the search exceeded its budget of ${budget} steps for ${listKeys(open)}`;
     return { result: 'undecided', reason, counts, keys, violation: null };
   }
   const reason =
     counts.operations === 0
-      ? 'there are no operations: nothing contradicts linearizability'
-      : `all ${counts.operations} operations on ${counts.keys} ${counts.keys === 1 ? 'key' : 'keys'} fit into one order`;
+      ? 'the history has no operations, so it is trivially linearizable'
+      : `the history of ${counts.operations} ${counts.operations === 1 ? 'operation' : 'operations'} on ${counts.keys} ${counts.keys === 1 ? 'key' : 'keys'} is linearizable`;
   return { result: 'ok', reason, counts, keys, violation: null };
 }
 
@@ -167,7 +167,7 @@ function explain(
   const placed = new Set(order);
   const known = minimized.operations.filter((operation) => operation.outcome === 'ok');
   const failing = known.toSorted((a, b) => b.returnPosition - a.returnPosition)[0];
-  if (failing === undefined) throw new Error('a violation without an operation that happened');
+  if (failing === undefined) throw new Error('the counterexample contains no completed operation');
   return {
     key,
     model,
@@ -188,14 +188,14 @@ const EXPLANATION_STEPS_MAX = 200_000;
 function describe(violation: Violation, all: readonly Operation[]): string {
   const { failing, partialOrder, partialState, unplaced, key } = violation;
   const origin = describeOrigin(failing, violation.operations, all);
-  if (origin !== null) return `${describeKey(key)}: ${describeOperation(failing)} saw ${origin}`;
+  if (origin !== null) return `${describeKey(key)}: ${describeOperation(failing)} observed ${origin}`;
   const total = partialOrder.length + unplaced.length;
   const value = JSON.stringify(partialState);
   const next = unplaced.map(describeCall).slice(0, 3).join(', ');
   const more = unplaced.length > 3 ? ` and ${unplaced.length - 3} more` : '';
   return (
-    `${describeKey(key)}: no order explains ${describeOperation(failing)}; ` +
-    `the longest one places ${partialOrder.length} of ${total} operations that matter, leaves the value ${value}, and has no place for ${next}${more}`
+    `${describeKey(key)}: ${describeOperation(failing)} cannot be linearized; ` +
+    `the longest valid order contains ${partialOrder.length} of ${total} relevant operations, ends with the value ${value}, and cannot include ${next}${more}`
   );
 }
 
@@ -220,7 +220,7 @@ function describeOrigin(
   if (later !== undefined) return `${value} before it was written: ${describeOperation(later)}`;
   const failed = all.find((operation) => makes(operation) && operation.outcome === 'fail');
   if (failed !== undefined) return `${value}, whose only write failed: ${describeOperation(failed)}`;
-  return `${value}, which nobody wrote`;
+  return `${value}, which was never written`;
 }
 
 function listKeys(verdicts: readonly KeyVerdict[]): string {

@@ -119,10 +119,10 @@ function readOperation(fields: Readonly<Record<string, unknown>>, line: number):
   if (typeof time === 'string') return time;
   for (const name of ['key', 'value']) {
     const problem = fields[name] === undefined ? null : findUnsafePart(fields[name]);
-    if (problem !== null) return `"${name}" holds what cannot be compared: expected ${problem}`;
+    if (problem !== null) return `"${name}" contains an unsupported value: expected ${problem}`;
   }
   if (type === 'invoke' && (f === 'write' || f === 'append') && value === undefined) {
-    return `"value" is missing: expected what to ${f}`;
+    return `"value" is missing: expected the value to ${f}`;
   }
   if (type === 'invoke' && f === 'cas' && !(Array.isArray(value) && value.length === 2)) {
     return `"value" is ${show(value)}: expected [expected, new] for a cas`;
@@ -178,7 +178,7 @@ function joinLines(lines: readonly (OperationLine | FaultLine)[], fail: Fail): H
     const call = open.get(line.processId);
     if (line.type === 'invoke') {
       if (call !== undefined) {
-        const message = `process ${line.process} calls again: expected a reply to its call of line ${call.line.line} first`;
+        const message = `process ${line.process} already has a pending operation: expected a completion of the invocation on line ${call.line.line} first`;
         fail(line.line, message);
       }
       open.set(line.processId, { line, position });
@@ -201,18 +201,18 @@ function joinLines(lines: readonly (OperationLine | FaultLine)[], fail: Fail): H
 
 function withoutCall(line: OperationLine, isTimed: boolean): string {
   const when = isTimed ? ' at or before its time' : ' before it';
-  return `"${line.type}" of process ${line.process} answers nothing: expected an "invoke" of that process${when}`;
+  return `"${line.type}" of process ${line.process} has no invocation: expected an "invoke" of that process${when}`;
 }
 
 function findDisagreement(call: OperationLine, reply: OperationLine): string | null {
   if (reply.f !== null && reply.f !== call.f) {
-    return `"f" is "${reply.f}": expected "${call.f}" as in the call of line ${call.line}`;
+    return `"f" is "${reply.f}": expected "${call.f}" as in the invocation on line ${call.line}`;
   }
   if (reply.key !== 'null' && reply.key !== call.key) {
-    return `"key" is ${reply.key}: expected ${call.key} as in the call of line ${call.line}`;
+    return `"key" is ${reply.key}: expected ${call.key} as in the invocation on line ${call.line}`;
   }
   if (reply.type === 'ok' && call.f === 'read' && reply.value === undefined) {
-    return `"value" is missing: expected what the read returned, null for a missing key`;
+    return `"value" is missing: expected the result of the read, or null for a missing key`;
   }
   return null;
 }

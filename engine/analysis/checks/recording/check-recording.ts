@@ -148,7 +148,12 @@ function verdictOf(
     notSeen,
     operations: clients.operations,
     dropped: lines.reduce((sum, { line }) => sum + (line.dropped ?? 0), 0),
-    reason: findings.length > 0 || !isOpen ? null : isSilent ? 'nothing on it can be judged' : clients.reason,
+    reason:
+      findings.length > 0 || !isOpen
+        ? null
+        : isSilent
+          ? 'the recording has too little data to check any rule'
+          : clients.reason,
   };
 }
 
@@ -158,7 +163,7 @@ function foundByPanel(lines: readonly NumberedLine[]): Finding[] {
     const item = plainItemOf(line);
     const broken = (item?.type === 'judgement' ? item.judgement : line.frame?.judgement)?.broken;
     if (broken == null) continue;
-    const message = `the panel that recorded it found ${broken.rule} broken: ${broken.message}`;
+    const message = `the panel detected a violation of ${broken.rule} while recording: ${broken.message}`;
     return [{ rule: 'violationTold', witnesses: [number], message }];
   }
   return [];

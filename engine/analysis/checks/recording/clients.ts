@@ -24,7 +24,7 @@ export interface ClientHistory {
   hasGaps: boolean;
 }
 
-export const HAS_GAPS = 'lines of clients are missing';
+export const HAS_GAPS = 'some client operations were dropped from the recording';
 
 export function clientHistory({ header, lines }: Tape): ClientHistory {
   const own = lines.filter(({ line }) => line.process !== undefined);
@@ -44,7 +44,7 @@ export function judgeClients(tape: Tape, options: CheckOptions): ClientsJudgemen
     const [error] = parsed.errors;
     throw new TapeError(error?.line ?? 0, error?.message ?? '');
   }
-  if (parsed.history.operations.length === 0) return notSeen('no client says what it did');
+  if (parsed.history.operations.length === 0) return notSeen('the recording has no client operations');
   const { result, reason, violation } = checkHistory(parsed.history, options);
   if (result === 'violation' && hasGaps) return notSeen(HAS_GAPS);
   const finding = violation === null ? null : { witnesses: witnessesOf(violation), message: reason };

@@ -22,7 +22,7 @@ export class OneLeaderATerm implements Judge {
     const known = this.#leaders.get(term);
     if (known === undefined) this.#leaders.set(term, { node, line: number });
     if (known === undefined || known.node === node) return null;
-    const message = `${nameOf(known.node)} and ${nameOf(node)} both lead in term ${term}`;
+    const message = `${nameOf(known.node)} and ${nameOf(node)} are both leaders in term ${term}`;
     return { witnesses: [known.line, number], message };
   }
 }
@@ -56,7 +56,7 @@ export class OneVoteATerm implements Judge {
     // The node says that it has not voted in this term. If it had, it could vote again.
     const forgotten = this.#votes.get(this.#keyOf(node, term));
     if (forgotten === undefined) return null;
-    const message = `${nameOf(node)} voted for ${nameOf(forgotten.candidate)} in term ${term}, and has forgotten it`;
+    const message = `${nameOf(node)} voted for ${nameOf(forgotten.candidate)} in term ${term} and later lost that vote`;
     return { witnesses: [forgotten.line, number], message };
   }
 
@@ -137,7 +137,7 @@ export class TermGoesBack implements Judge {
     if (stated.term === undefined || earlier === undefined) return null;
     this.hasSeen = true;
     if (stated.term >= earlier) return null;
-    const message = `${nameOf(node)} was in term ${earlier} and is in term ${stated.term}`;
+    const message = `the term of ${nameOf(node)} decreased from ${earlier} to ${stated.term}`;
     return { witnesses: [before.lines.term ?? number, number], message };
   }
 }

@@ -20,7 +20,7 @@ export class CommitGoesBack implements Judge {
     this.hasSeen = true;
     // On a tape that does not tell when nodes start, a commit index of 0 means a restart.
     if (stated.commit >= earlier || (stated.commit === 0 && life === undefined)) return null;
-    const message = `${nameOf(node)} knew entry ${earlier} to be committed, and now only ${stated.commit}`;
+    const message = `the commit index of ${nameOf(node)} decreased from ${earlier} to ${stated.commit}`;
     return { witnesses: [before.lines.commit ?? number, number], message };
   }
 }
@@ -58,7 +58,7 @@ export class LogsMatch implements Judge {
       const [own, theirs] = [termBefore(stretch, common), termBefore(other, common)];
       if (own === null || theirs === null || own === theirs) continue;
       const names = `${nameOf(other.node)} and ${nameOf(node)}`;
-      const message = `${names} share entry ${common} of term ${term}, and before it stands one of term ${theirs} and one of term ${own}`;
+      const message = `${names} share entry ${common} of term ${term}, but their preceding entries have terms ${theirs} and ${own}`;
       return { witnesses: [other.line, line], message };
     }
     return null;
@@ -71,7 +71,7 @@ export class LogsMatch implements Judge {
       const other = this.#hashes.get(key);
       if (other === undefined) this.#hashes.set(key, { hash, node, line });
       else if (JSON.stringify(other.hash) !== JSON.stringify(hash)) {
-        const message = `entry ${index} of term ${term} is one on ${nameOf(other.node)} and another on ${nameOf(node)}`;
+        const message = `entry ${index} of term ${term} differs between ${nameOf(other.node)} and ${nameOf(node)}`;
         return { witnesses: [other.line, line], message };
       }
     }
@@ -115,7 +115,7 @@ export class CommittedEntryLost implements Judge {
     const { state, lines } = isKnown ? before : now;
     if (state.commit === undefined || last >= state.commit) return null;
     const witnesses = new Set([lines.commit ?? number, now.lines.last ?? number]);
-    const message = `${nameOf(node)} had committed entry ${state.commit}, and its log ends at ${last}`;
+    const message = `${nameOf(node)} had committed entry ${state.commit}, but its log ends at ${last}`;
     return { witnesses: [...witnesses].sort((a, b) => a - b), message };
   }
 
@@ -128,7 +128,7 @@ export class CommittedEntryLost implements Judge {
     if (!isTold && (isAhead || stated.role === undefined)) return null;
     const missed = this.#commits[firstWhere(this.#commits, ({ index }) => index > last)];
     if (missed === undefined || missed.term >= term) return this.#leadsWithOthers(report, term);
-    const message = `${nameOf(missed.node)} knew entry ${missed.index} to be committed in term ${missed.term}, and ${nameOf(node)} leads term ${term} with a log that ends at ${last}`;
+    const message = `${nameOf(missed.node)} reported entry ${missed.index} as committed in term ${missed.term}, but ${nameOf(node)} is the leader of term ${term} with a log that ends at ${last}`;
     return { witnesses: [missed.line, number], message };
   }
 
@@ -142,7 +142,7 @@ export class CommittedEntryLost implements Judge {
       if (own.from > upTo) break;
       const other = this.#otherThan({ ...own, end: Math.min(own.end, upTo) });
       if (other === undefined) continue;
-      const message = `${nameOf(other.node)} had committed entry ${Math.max(own.from, other.from)} of term ${other.term}, and ${nameOf(node)} leads term ${term} with one of term ${own.term} in its place`;
+      const message = `${nameOf(other.node)} had committed entry ${Math.max(own.from, other.from)} of term ${other.term}, but ${nameOf(node)} is the leader of term ${term} with an entry of term ${own.term} at that index`;
       return { witnesses: [other.line, number], message };
     }
     return null;
@@ -188,10 +188,10 @@ export class CommittedEntryLost implements Judge {
   #compare(own: Omit<Stretch, 'before'> & Source): Omit<Finding, 'rule'> | null {
     const other = this.#otherThan(own);
     if (other !== undefined) {
-      const [theirs, mine] = [other, own].map(({ node, term }) => `${nameOf(node)} had it from term ${term}`);
+      const [theirs, mine] = [other, own].map(({ node, term }) => `term ${term} on ${nameOf(node)}`);
       return {
         witnesses: [other.line, own.line],
-        message: `entry ${Math.max(own.from, other.from)} was committed twice: ${theirs}, ${mine}`,
+        message: `two different entries were committed at index ${Math.max(own.from, other.from)}: ${theirs} and ${mine}`,
       };
     }
     const all = this.#committed;
@@ -224,8 +224,8 @@ export class StatesDiffer implements Judge {
     if (other.state === state) return null;
     const message =
       other.node === node
-        ? `after entry ${applied} ${nameOf(node)} holds one thing, and later another`
-        : `after entry ${applied} ${nameOf(other.node)} and ${nameOf(node)} hold different things`;
+        ? `${nameOf(node)} reported two different states at applied index ${applied}`
+        : `${nameOf(other.node)} and ${nameOf(node)} have different states at applied index ${applied}`;
     return { witnesses: [other.line, line], message };
   }
 }

@@ -27,7 +27,8 @@ export class RecordedClients {
   }
 
   verdict(header: TapeHeader): ClientsVerdict {
-    if (this.#count > LINES_MAX) return undecided('they are too many for the window');
+    if (this.#count > LINES_MAX)
+      return undecided(`it has more than ${LINES_MAX.toLocaleString('en-US')} lines`);
     const lines = this.#lines.toSorted((left, right) => left.line.t - right.line.t);
     try {
       const { finding, ...judgement } = judgeClients({ header, lines }, { budget: BUDGET });

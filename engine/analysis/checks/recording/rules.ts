@@ -2,14 +2,14 @@
 import type { StateReport } from './node-states.ts';
 
 export const RULES = {
-  oneLeaderATerm: 'a term has one leader at most',
-  oneVoteATerm: 'a node votes for one candidate a term',
-  termGoesBack: 'the term of a node never falls',
-  commitGoesBack: 'what a node knows to be committed never shrinks while it lives',
-  logsMatch: 'logs that have one entry in common have everything before it in common',
-  committedEntryLost: 'what was committed stays, whoever leads',
-  statesDiffer: 'after the same entries all nodes hold the same',
-  linearizable: 'clients see one store that does one thing after another',
+  oneLeaderATerm: 'at most one leader is elected per term (Election Safety)',
+  oneVoteATerm: 'a node votes for at most one candidate per term',
+  termGoesBack: 'the term of a node never decreases',
+  commitGoesBack: 'the commit index of a node never decreases between restarts',
+  logsMatch: 'logs that share an entry are identical up to that entry (Log Matching)',
+  committedEntryLost: 'a committed entry is never lost or replaced (Leader Completeness)',
+  statesDiffer: 'nodes at the same applied index have the same state (State Machine Safety)',
+  linearizable: 'the client history is linearizable',
 } as const;
 /** `violationTold`: not by our judges, but by whoever wrote the tape. */
 export type Rule = keyof typeof RULES | 'violationTold';

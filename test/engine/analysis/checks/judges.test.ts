@@ -444,7 +444,7 @@ describe('what only looks like it is not', () => {
 it('a tape on which nothing can be judged is undecided', () => {
   expect(judge([{ n: '1', life: 'up' }])).toMatchObject({
     verdict: 'undecided',
-    reason: 'nothing on it can be judged',
+    reason: 'the recording has too little data to check any rule',
   });
 });
 

@@ -93,7 +93,7 @@ test('what clients did may be told late: the tape is in order nevertheless', () 
 });
 
 test('a file that is no tape is refused with its line', () => {
-  expect(() => new TapeIndex().add('hello')).toThrow('line 1: no JSON');
+  expect(() => new TapeIndex().add('hello')).toThrow('line 1: invalid JSON');
   expect(() => new TapeIndex().header()).toThrow('line 1');
 });
 
@@ -104,7 +104,7 @@ test('a node that the header does not name is refused, instead of being drawn as
   expect(index.outline().spans.at(-1)).toMatchObject({ nodeId: 2, role: 'leader' });
   const bob = '{"t":1,"n":"bob","role":"follower","term":1}';
   index.add(bob);
-  expect(() => index.header()).toThrow('line 3: "bob" is not among the "nodes" of the header');
+  expect(() => index.header()).toThrow('line 3: unknown node "bob"');
   const late = new TapeIndex();
   for (const row of ['{"tape":1,"nodes":["1"]}', '{"t":0,"n":"1","term":1}']) late.add(row);
   late.add('{"t":5,"n":"4","role":"follower","term":1}');
@@ -112,7 +112,7 @@ test('a node that the header does not name is refused, instead of being drawn as
   const bare = new TapeIndex();
   bare.add('{"tape":1}');
   bare.add('{"t":1,"n":"1","role":"leader","term":1}');
-  expect(() => bare.header()).toThrow('line 2: "1" is not among');
+  expect(() => bare.header()).toThrow('line 2: unknown node "1"');
 });
 
 test('who leads is a mark, also where nobody tells who voted', () => {

@@ -43,5 +43,5 @@ test('a reader that goes on from a whole picture knows who votes', () => {
 });
 
 test.each([[[]], [[1]], ['1']])('`voters` of %j are refused', (voters) => {
-  expect(() => tapeOf([...GROWN, { voters }])).toThrow('"voters" must be a list');
+  expect(() => tapeOf([...GROWN, { voters }])).toThrow('"voters" must be a non-empty list');
 });

@@ -222,34 +222,34 @@ it('the last line may be cut off, where the writer was killed, and no other', ()
     { t: 5, n: '1', term: 2 },
   ].map((row) => JSON.stringify(row));
   expect(readTape([...rows, '{"t":6,"n":"1","te'].join('\n')).lines).toHaveLength(1);
-  expect(() => readTape([...rows, '{"t":6,"n', rows[1]].join('\n'))).toThrow('line 3: no JSON');
+  expect(() => readTape([...rows, '{"t":6,"n', rows[1]].join('\n'))).toThrow('line 3: invalid JSON');
 });
 
 describe('what is no tape is refused with its line and the way out', () => {
   const header = JSON.stringify({ tape: 1, nodes: ['1'] });
   it.each([
-    ['', 'line 1: it is empty'],
-    ['<!doctype html>', 'line 1: this is a web page'],
-    ['tape', 'line 1: no JSON'],
-    ['{"process":0,"type":"invoke"}', 'line 1: a tape begins with a header such as {"tape":1'],
-    ['{"tape":2}', 'line 1: this is a tape of version 2; version 1 can be read here'],
-    ['{"tape":1,"startedAt":1e20}', 'line 1: "startedAt" must be milliseconds since 1970'],
-    [`${header}\n{"t":1e17}`, 'line 2: "t" must be milliseconds'],
-    [`${header}\n\n{"t":"soon"}`, 'line 3: "t" must be milliseconds'],
+    ['', 'line 1: the file is empty'],
+    ['<!doctype html>', 'line 1: the file is an HTML page'],
+    ['tape', 'line 1: invalid JSON'],
+    ['{"process":0,"type":"invoke"}', 'line 1: a recording must start with a header such as {"tape":1'],
+    ['{"tape":2}', 'line 1: unsupported recording version 2; this release reads version 1'],
+    ['{"tape":1,"startedAt":1e20}', 'line 1: "startedAt" must be a Unix time in milliseconds'],
+    [`${header}\n{"t":1e17}`, 'line 2: "t" must be a number of milliseconds'],
+    [`${header}\n\n{"t":"soon"}`, 'line 3: "t" must be a number of milliseconds'],
     [`${header}\n{"n":1}`, 'line 2: "n" must be a string'],
     [`${header}\n{"n":"1","status":null}`, 'line 2: "status" must be an object'],
     [`${header}\n{"n":"1","life":"gone"}`, 'line 2: "life" must be one of starting, up, paused, dead'],
-    [`${header}\n[1]`, 'line 2: each line of a tape is a JSON object'],
+    [`${header}\n[1]`, 'line 2: each line of a recording must be a JSON object'],
   ])('%s', (text, message) => {
     expect(() => readTape(text)).toThrow(message);
   });
 });
 
 it.each([
-  [{ event: { type: 'messages' } }, 'line 2: "event" is a field of Quorumlab’s own nodes'],
-  [{ frame: { a: 1 } }, 'line 2: "frame" is a field of Quorumlab’s own nodes'],
-  [{ vote: '-1' }, 'line 2: a "vote" for nobody is null'],
-  [{ vote: '' }, 'line 2: a "vote" for nobody is null'],
+  [{ event: { type: 'messages' } }, 'line 2: "event" is reserved for Quorumlab nodes'],
+  [{ frame: { a: 1 } }, 'line 2: "frame" is reserved for Quorumlab nodes'],
+  [{ vote: '-1' }, 'line 2: invalid "vote" "-1"; use null'],
+  [{ vote: '' }, 'line 2: invalid "vote" ""; use null'],
 ])('%j is refused with the way out', (fields, words) => {
   expect(() => readTape(lines({ tape: 1, nodes: ['1'] }, { n: '1', ...fields }))).toThrow(words);
 });

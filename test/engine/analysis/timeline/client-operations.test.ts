@@ -96,7 +96,7 @@ test('a history that was checked is a tape in the order of its times, with the v
   expect(first?.to).toBeLessThan(other?.from ?? 0);
   expect(other?.to).toBeLessThan(last?.from ?? 0);
   expect(verdict?.shows).toEqual({ from: first?.from, to: last?.to });
-  expect(marks).toMatchObject([{ text: 'kill n1' }, { text: 'kill n1 is over' }]);
+  expect(marks).toMatchObject([{ text: 'kill n1' }, { text: 'kill n1 ended' }]);
 });
 
 test('a tape that was checked keeps its lines and times', () => {

@@ -33,18 +33,18 @@ describe('an order that is not', () => {
     [
       'a read that is served from before a write that had ended',
       [write(0, 1, 5), read(3, 4, 4, 2)],
-      'get x stands at entry 4, behind entry 5: set was answered 2.0 ms before it began',
+      'get x took effect at index 4, but must follow index 5: set completed 2.0 ms before this operation started',
     ],
     [
       'a write in front of one that had ended',
       [write(0, 1, 5, 'y'), write(2, 3, 4)],
-      'set x stands at entry 4',
+      'set x took effect at index 4',
     ],
-    ['two writes in one place', [write(0, 1, 5), write(2, 3, 5)], 'set x stands at entry 5'],
+    ['two writes in one place', [write(0, 1, 5), write(2, 3, 5)], 'set x took effect at index 5'],
     [
       'a read that misses the last write before its place',
       [write(0, 1, 5), read(2, 3, 7, 4)],
-      'does not see entry 5',
+      'missed the write at index 5',
     ],
   ])('%s', (_, operations, message) => {
     expect(judge(operations).at(-1)).toContain(message);

@@ -22,7 +22,7 @@ async function violationWhen(engine: ClusterEngine, nextTermAt: number): Promise
 
 test('an acknowledged write is missed although no node lived to report it', async () => {
   expect(await violationWhen('quorumlab', 4)).toBe(
-    'entry 4 was committed twice: n1 had it from term 1, n2 had it from term 2',
+    'two different entries were committed at index 4: term 1 on n1 and term 2 on n2',
   );
   expect(await violationWhen('quorumlab', 5)).toBeNull();
 });

@@ -195,11 +195,11 @@ describe('the socket', () => {
   it('parses what it is given, and refuses in words', async () => {
     const socket = await mustOpen();
     expect((await ask(socket, 1, 'node:kill', { nodeId: '1' })).message).toMatch(
-      /node:kill was refused: nodeId/,
+      /Invalid argument for node:kill: nodeId/,
     );
-    expect((await ask(socket, 2, 'node:kill', { nodeId: 1, more: 1 })).message).toMatch(/refused/);
+    expect((await ask(socket, 2, 'node:kill', { nodeId: 1, more: 1 })).message).toMatch(/Invalid argument/);
     expect((await ask(socket, 3, 'node:kill')).ok).toBe(false);
-    expect((await ask(socket, 4, 'constructor')).message).toBe('There is no call "constructor".');
+    expect((await ask(socket, 4, 'constructor')).message).toBe('Unknown request "constructor".');
     expect((await ask(socket, 5, 'node:pause', { nodeId: 9 })).message).toMatch(/There is no n9/);
     const closed = new Promise<number>((done) => socket.once('close', done));
     socket.send('{"id":1');
@@ -209,5 +209,5 @@ describe('the socket', () => {
 
 it('a taken port is said so when it was asked for', async () => {
   const another = startPanelServer({ host, rendererDir: join(root, 'renderer'), port: server.port });
-  await expect(another).rejects.toThrow(`Port ${server.port} is taken`);
+  await expect(another).rejects.toThrow(`Port ${server.port} is in use`);
 });

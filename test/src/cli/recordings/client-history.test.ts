@@ -41,7 +41,7 @@ test('what is not on the tape is held against nobody', async () => {
   expect(await check([{ tape: 1 }, { t: 0, dropped: 3 }, ...read])).toMatchObject({
     result: 'undecided',
     exitCode: 2,
-    reason: 'lines of clients are missing',
+    reason: 'some client operations were dropped from the recording',
   });
 });
 
@@ -50,5 +50,5 @@ test('the last line may be cut off, and no other', async () => {
   expect(await check(Buffer.from([...rows, '{"t":6,"n'].join('\n')))).toMatchObject({ result: 'ok' });
   const torn = await check(Buffer.from([rows[0], '{"t":6,"n', ...rows.slice(1)].join('\n')));
   expect(torn).toMatchObject({ result: 'invalid', exitCode: 2, errors: [{ line: 2 }] });
-  expect(torn.reason).toMatch(/^line 2: no JSON/);
+  expect(torn.reason).toMatch(/^line 2: invalid JSON/);
 });

@@ -33,7 +33,7 @@ test('a page is never written over its tape, by whatever name', async () => {
   const link = join(rendererDir, 'link.html');
   await symlink(file, link);
   for (const output of [file, link]) {
-    await expect(writePage({ file, rendererDir, output })).rejects.toThrow('is the file that is read');
+    await expect(writePage({ file, rendererDir, output })).rejects.toThrow('it is the input file');
   }
   expect(await readFile(file, 'utf8')).toBe(TAPE);
 });
@@ -44,7 +44,7 @@ test.each([
 ])('no page is made of what the window cannot play: %s', async (_, text) => {
   await writeFile(file, text);
   const output = join(rendererDir, 'page.html');
-  await expect(writePage({ file, rendererDir, output })).rejects.toThrow('is not among the "nodes"');
+  await expect(writePage({ file, rendererDir, output })).rejects.toThrow('unknown node');
   expect(existsSync(output)).toBe(false);
 });
 
@@ -67,7 +67,9 @@ test('and so it is under any name', async () => {
 
 test('no page is made of what can be read only once', async () => {
   const output = join(rendererDir, 'page.html');
-  await expect(writePage({ file: '/dev/null', rendererDir, output })).rejects.toThrow('Write it to a file');
+  await expect(writePage({ file: '/dev/null', rendererDir, output })).rejects.toThrow(
+    'Save the recording to a file',
+  );
 });
 
 test('a tape that was deleted while it is served ends one answer, and not the server', async () => {

@@ -54,6 +54,6 @@ test('a member that leaves in the part is drawn, one that has left before is not
 test('moments outside a saved part are refused with its length and its beginning', async () => {
   const saved = trimTape(TAPE, { from: 7_201_000, to: 7_201_100 });
   await expect(drawn(saved, { from: 7_200_000, to: 7_200_050 })).rejects.toThrow(
-    'the tape lasts 30 ms, counted from its line with "t": 7200000',
+    'the recording lasts 30 ms, starting at the line with "t": 7200000',
   );
 });

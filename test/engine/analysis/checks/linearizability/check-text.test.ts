@@ -22,15 +22,15 @@ const text = STALE.map((entry) => JSON.stringify(entry)).join('\n');
 
 test('begins with the verdict and its reason', () => {
   expect(describeCheck(checkText(text)).split('\n').slice(0, 9)).toEqual([
-    'violation: key "x": no order explains process b read → 1 (line 7); the longest one places 2 of 3 operations that matter, leaves the value 2, and has no place for read → 1',
-    '4 operations (3 ok, 0 failed, 1 unknown) by 3 processes on 2 keys; 2 steps of search',
+    'violation: key "x": process b read → 1 (line 7) cannot be linearized; the longest valid order contains 2 of 3 relevant operations, ends with the value 2, and cannot include read → 1',
+    '4 operations (3 ok, 0 failed, 1 unknown) by 3 processes on 2 keys; 2 search steps',
     '',
-    'key "x": 3 of its 3 operations show it',
+    'key "x": the counterexample has 3 of the 3 operations',
     '',
     '  order  lines        process     operation',
     '      1  1-2          a           write 1',
     '      2  4-5          a           write 2',
-    '      -  6-7          b           read → 1   <- no place for this',
+    '      -  6-7          b           read → 1   <- cannot be linearized',
   ]);
 });
 

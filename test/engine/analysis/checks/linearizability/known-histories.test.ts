@@ -85,26 +85,26 @@ describe('registers', () => {
       ['read', 'old'],
     ]);
     expect(verdict.violation).toMatchObject({ operationCountBefore: 65, partialState: 'new' });
-    expect(verdict.reason).toContain('no order explains process b read → "old" (line 128)');
+    expect(verdict.reason).toContain('process b read → "old" (line 128) cannot be linearized');
   });
 
   test('a read from the future', () => {
     const verdict = judge(read('a', 7), wrote('b', 7));
     expect(verdict.result).toBe('violation');
     expect(verdict.reason).toContain(
-      'process a read → 7 (line 2) saw 7 before it was written: process b write 7 (line 4)',
+      'process a read → 7 (line 2) observed 7 before it was written: process b write 7 (line 4)',
     );
   });
 
   test('a value that nobody wrote', () => {
-    expect(judge(wrote('a', 1), read('b', 2)).reason).toContain('saw 2, which nobody wrote');
+    expect(judge(wrote('a', 1), read('b', 2)).reason).toContain('observed 2, which was never written');
   });
 
   test('what failed did not happen', () => {
     expect(judge(wrote('a', 1), call('b', 'write', 2), fail('b'), read('a', 1)).result).toBe('ok');
     const verdict = judge(call('b', 'write', 2), fail('b'), read('a', 2));
     expect(verdict.result).toBe('violation');
-    expect(verdict.reason).toContain('saw 2, whose only write failed');
+    expect(verdict.reason).toContain('observed 2, whose only write failed');
   });
 
   test('values are equal by content', () => {

@@ -106,7 +106,7 @@ describe('the budget', () => {
     const history = historyOf(puzzle(60));
     const verdict = checkHistory(history, { budget: 5_000 });
     expect(verdict).toMatchObject({ result: 'undecided', violation: null });
-    expect(verdict.reason).toBe('the budget of 5000 steps was used up before key "hard" could be judged');
+    expect(verdict.reason).toBe('the search exceeded its budget of 5000 steps for key "hard"');
     expect(verdict.counts.steps).toBeLessThanOrEqual(5_000);
   });
 

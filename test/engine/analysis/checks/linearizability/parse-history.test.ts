@@ -141,7 +141,7 @@ describe('the order of lines', () => {
 
   test('a reply timed before its call is an error', () => {
     expect(errorsOf({ ...call, time: 9 }, { ...reply, time: 5 })).toEqual([
-      '2: "ok" of process 0 answers nothing: expected an "invoke" of that process at or before its time',
+      '2: "ok" of process 0 has no invocation: expected an "invoke" of that process at or before its time',
     ]);
   });
 });
@@ -178,7 +178,11 @@ describe('what is refused', () => {
     ],
     ['no f', [{ ...call, f: undefined }], '1: "f" is missing: expected "read", "write", "cas" or "append"'],
     ['a time that is text', [{ ...call, time: '5' }], '1: "time" is "5": expected a number'],
-    ['a write of nothing', [{ ...call, value: undefined }], '1: "value" is missing: expected what to write'],
+    [
+      'a write of nothing',
+      [{ ...call, value: undefined }],
+      '1: "value" is missing: expected the value to write',
+    ],
     ['a cas of one value', [{ ...call, f: 'cas' }], '1: "value" is 1: expected [expected, new] for a cas'],
     [
       'a cas of three',
@@ -188,22 +192,22 @@ describe('what is refused', () => {
     [
       'a reply to nothing',
       [call, reply, reply],
-      '3: "ok" of process 0 answers nothing: expected an "invoke" of that process before it',
+      '3: "ok" of process 0 has no invocation: expected an "invoke" of that process before it',
     ],
     [
       'two calls at once',
       [call, call],
-      '2: process 0 calls again: expected a reply to its call of line 1 first',
+      '2: process 0 already has a pending operation: expected a completion of the invocation on line 1 first',
     ],
     [
       'a reply to another f',
       [call, { ...reply, f: 'read' }],
-      '2: "f" is "read": expected "write" as in the call of line 1',
+      '2: "f" is "read": expected "write" as in the invocation on line 1',
     ],
     [
       'a reply to another key',
       [call, { ...reply, key: 'y' }],
-      '2: "key" is "y": expected "x" as in the call of line 1',
+      '2: "key" is "y": expected "x" as in the invocation on line 1',
     ],
     [
       'a read that returned nothing',
@@ -211,12 +215,12 @@ describe('what is refused', () => {
         { ...call, f: 'read' },
         { process: 0, type: 'ok' },
       ],
-      '2: "value" is missing: expected what the read returned, null for a missing key',
+      '2: "value" is missing: expected the result of the read, or null for a missing key',
     ],
     [
       'an integer that JSON.parse rounds',
       ['{"process":0,"type":"invoke","f":"write","key":"x","value":9007199254740993}'],
-      '1: "value" holds what cannot be compared: expected an integer within ±2^53 (write 9007199254740992 as a string)',
+      '1: "value" contains an unsupported value: expected an integer within ±2^53 (write 9007199254740992 as a string)',
     ],
     [
       'a fault without a name',
@@ -231,7 +235,7 @@ describe('what is refused', () => {
     const deep = `${'['.repeat(5000)}${']'.repeat(5000)}`;
     const line = `{"process":0,"type":"invoke","f":"write","key":"x","value":${deep}}`;
     expect(errorsOf(line)).toEqual([
-      '1: "value" holds what cannot be compared: expected a value nested at most 100 deep',
+      '1: "value" contains an unsupported value: expected a value nested at most 100 deep',
     ]);
     expect(errorsOf(deep)).toEqual(['1: expected a JSON object, got a list of 1']);
   });
