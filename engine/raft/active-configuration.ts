@@ -6,7 +6,7 @@ import { members } from './quorum.ts';
 import { askNewMembers } from './rejoin.ts';
 import { type Configuration, type Entry, EntryKind, type NodeId } from './types.ts';
 
-/** An entry was appended: if it holds a configuration, that one is in force from now on. [M1] */
+/** Activates the configuration in a newly appended entry, if it has one. [M1] */
 export function entryAppended(core: Core, entry: Entry): void {
   if (entry.kind !== EntryKind.configuration) return;
   const configuration = core.options.configurationCodec.decode(entry.data);
@@ -18,13 +18,13 @@ export function entryAppended(core: Core, entry: Entry): void {
   configurationChanged(core, describe(configuration), rule);
 }
 
-/** Entries from `fromIndex` on are gone: the configuration before them is in force again. [M1] */
+/** Restores the previous configuration after the entries from `fromIndex` were truncated. [M1] */
 export function entriesTruncated(core: Core, fromIndex: number): void {
   if (core.configurations.truncate(fromIndex))
     configurationChanged(core, 'the one after it was replaced', 'M1');
 }
 
-/** A snapshot took the place of the log, and brought the configuration of its last entry along. [M1] */
+/** Activates the configuration of a snapshot that replaced the log. [M1] */
 export function configurationRestored(core: Core, index: number, configuration: Configuration): void {
   const isFirst = core.configuration.voters.length === 0;
   core.configurations.restore(index, configuration);
@@ -80,7 +80,7 @@ function emitChange(core: Core, what: { committed: boolean; reason: string; rule
   core.emit({ type: 'configurationChanged', term: core.currentTerm, index, configuration, ...what });
 }
 
-/** Once a turn, on every node: emits an event when the newest configuration has become committed. */
+/** Emits an event when the latest configuration becomes committed. Called once per event-loop iteration. */
 export function reportCommittedConfiguration(core: Core): void {
   const { latestIndex } = core.configurations;
   if (latestIndex <= core.configurationToldIndex || latestIndex > core.log.commitIndex) return;

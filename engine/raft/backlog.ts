@@ -9,7 +9,7 @@ export class Backlog {
   #index: number;
   #ticks: number;
 
-  /** `ticksMax`: committed entries that wait so long are a backlog. Those that a node starts with are one at once. */
+  /** Committed entries that wait `ticksMax` ticks to be applied count as a backlog, as do those present at startup. */
   constructor(log: RaftLog, ticksMax: number) {
     this.#log = log;
     this.#ticksMax = ticksMax;

@@ -30,12 +30,12 @@ export class Configurations {
     return this.#newest.index;
   }
 
-  /** Index of the first configuration with this node as a member; null when none has it. */
+  /** Returns the index of the first configuration that includes the node, or null. */
   firstNaming(id: NodeId): number | null {
     return this.#history.find(({ configuration }) => members(configuration).includes(id))?.index ?? null;
   }
 
-  /** The configuration as of `index`: the one that a snapshot up to there must carry. */
+  /** Returns the configuration as of `index`, which a snapshot at that index must include. */
   at(index: number): Configuration {
     const found = this.#history.findLast((each) => each.index <= index) ?? this.#history[0];
     return (found as Indexed).configuration;
@@ -46,20 +46,20 @@ export class Configurations {
     this.#history.push({ index, configuration });
   }
 
-  /** The entries from `fromIndex` on are gone. True when a configuration was among them. */
+  /** Removes the configurations from `fromIndex` on. Returns whether there were any. */
   truncate(fromIndex: number): boolean {
     const before = this.#history.length;
     while (this.#history.length > 1 && this.latestIndex >= fromIndex) this.#history.pop();
     return this.#history.length < before;
   }
 
-  /** Forgets configurations that were no longer in force at `index`. */
+  /** Discards the configurations that were superseded at `index`. */
   compact(index: number): void {
     const keep = this.#history.findLastIndex((each) => each.index <= index);
     if (keep > 0) this.#history.splice(0, keep);
   }
 
-  /** A snapshot takes the place of the log. */
+  /** Resets to the configuration of a snapshot that replaced the log. */
   restore(index: number, configuration: Configuration): void {
     this.#history = [{ index, configuration }];
   }

@@ -31,7 +31,7 @@ export type Outgoing = DistributiveOmit<Message, 'from' | 'term'> & { term?: num
 /** Request ids in messages have 48 bits; this leaves room to count on. */
 const FIRST_REQUEST_ID_MAX = 2 ** 46;
 
-/** Who asked for a read: this node's host (`token`), or a follower. */
+/** The origin of a read: the local driver (`token`) or a follower. */
 export type ReadOrigin = { token: number } | { from: NodeId; requestId: number };
 
 export interface ReadRound {
@@ -41,7 +41,7 @@ export interface ReadRound {
   origins: readonly ReadOrigin[];
 }
 
-/** What a node's disk held when it started. */
+/** The state that a node recovered from disk at startup. */
 export interface RaftStart {
   hardState: HardState;
   lastIncludedIndex: number;
@@ -51,7 +51,7 @@ export interface RaftStart {
   configuration?: Configuration | null;
   /** See Core.refetchIndex. */
   refetchIndex?: number;
-  /** This node was a member before and lost its folder. See Core.rejoin. */
+  /** Whether this node was a member and lost its data directory. See Core.rejoin. */
   hasLostMemory?: boolean;
 }
 
@@ -61,7 +61,7 @@ export class Core {
   readonly log: RaftLog;
   readonly backlog: Backlog;
   readonly configurations: Configurations;
-  /** The configuration in force has changed since the last Ready. */
+  /** Whether the active configuration has changed since the last Ready. */
   configurationIsNew = false;
   /** Index of the newest configuration that was reported as committed. */
   configurationToldIndex = 0;
@@ -76,71 +76,71 @@ export class Core {
   stableTerm: number;
   /** The vote that is durable on this node. */
   stableVotedFor: NodeId;
-  /** Commit index that is durable on this node: a restart would still know it. 0 while it cannot be trusted. [C7] */
+  /** The commit index that is durable on this node, or 0 while it cannot be trusted. [C7] */
   stableCommitIndex: number;
-  /** The durable commit index before entries were lost to corruption: valid again once all of them are back. [C7] */
+  /** The durable commit index before entries were lost to corruption. It is valid again once they are recovered. [C7] */
   commitIndexBeforeLoss: number;
 
-  /**
-   * Entries were lost to corruption: up to here this node may have acknowledged some that it lacks now. 0 once all are
-   * back. [E11]
-   */
+  /** The highest index that this node may have acknowledged and then lost to corruption; 0 once recovered. [E11] */
   refetchIndex: number;
   /** Nothing that was lost is of a later term. */
   readonly #termAtStart: number;
-  /** Set while this member, whose folder was lost, is still catching up. [E14] */
+  /** Set while this member is catching up after losing its data directory. [E14] */
   rejoin: Rejoin | null;
   /** Follower: up to here this log is known to match that of the leader of `comparedTerm`. [C5] */
   comparedIndex = 0;
   comparedTerm = 0;
-  /** False while the host's disk takes nothing: this node then votes, but campaigns only if nobody else could. [E13] */
+  /** False while the disk accepts no writes. The node then votes, but campaigns only if no other node can. [E13] */
   isEligible = true;
 
   role: Role = 'follower';
   /** Leader of `currentTerm` as far as known, 0 for none. */
   leaderId: NodeId = 0;
-  /** Answers to the (pre-)votes asked for, by voter. Empty unless campaigning. */
+  /** The vote or pre-vote responses, by voter. Empty unless campaigning. */
   votes = new Map<NodeId, boolean>();
-  /** The campaign was asked for by the leader itself. [E10] */
+  /** Whether the campaign results from a leadership transfer. [E10] */
   campaignIsTransfer = false;
-  /** The leader whose history is not the one that is committed here; 0 for none. See divergence.ts. [L12] */
+  /** The leader whose history differs from the one committed here, or 0. See divergence.ts. [L12] */
   divergedFrom: NodeId = 0;
-  /** What the leader knows about each other member. Empty unless leading. */
+  /** The replication progress of each other member. Empty except on the leader. */
   progress = new Map<NodeId, Progress>();
 
-  /** Ticks since this core was made. */
+  /** Ticks since this core was created. */
   tickCount = 0;
   electionElapsedTicks = 0;
-  /** Drawn anew on every reset of the election timer. [E2] */
+  /** The election timeout, randomized on every reset of the timer. [E2] */
   electionTimeoutTicks = 0;
-  /** The election timer was cut short because the connection to this leader broke; 0 otherwise. [E9] */
+  /** The leader whose closed connection shortened the election timer, or 0. [E9] */
   lostLeaderId: NodeId = 0;
   /** Terms in which this node has voted since it last knew a leader. [E2] */
   votesWithoutLeader = 0;
   heartbeatElapsedTicks = 0;
 
-  /** Successor while leadership is handed over, else 0. [E10] */
+  /** The target of the leadership transfer in progress, or 0. [E10] */
   leadTransferee: NodeId = 0;
   transferElapsedTicks = 0;
 
-  /** Leader: a learner that has everything up to here may get a vote: what was committed an election timeout ago. [M5] */
+  /**
+   * Leader: the index that a learner must reach to be promoted, which is the commit index of one election timeout ago.
+   * [M5]
+   */
   catchUpIndex = 0;
   /** Becomes `catchUpIndex` at the next check, an election timeout after it was noted. */
   catchUpIndexNext = 0;
-  /** Leader: removed members are sent the entry that removes them until this tick; 0 when nobody is leaving. [M7] */
+  /** Leader: the tick until which removed members are sent the entry that removes them, or 0. [M7] */
   dismissAtTick = 0;
 
   /** Bytes proposed by this leader and not yet committed. [L7] */
   uncommittedBytes = 0;
-  /** Of entries that the host has been handed and has not made durable yet. [L7] */
+  /** Bytes of entries passed to the driver that are not durable yet. [L7] */
   unsyncedBytes = 0;
 
-  /** Reads of this turn that wait for a round to begin. */
+  /** Reads that are waiting for a round to start. */
   readsWaiting: ReadOrigin[] = [];
-  /** Rounds under way, oldest first. Leader only. */
+  /** Leader: the read rounds in flight, oldest first. */
   readRounds: ReadRound[] = [];
   readRound = 0;
-  /** Follower: reads that the leader was asked about, by request id. */
+  /** Follower: the reads forwarded to the leader, by request ID. */
   readsForwarded = new Map<number, { tokens: readonly number[]; sentAtTick: number }>();
   readRequestId = 0;
 
@@ -149,9 +149,9 @@ export class Core {
   /** Follower: the `Propose` that the leader of this term has not answered yet. */
   passedOn: { requestId: number; askedAtTick: number } | null = null;
 
-  /** Leader: how long it may serve reads without asking. [R5] */
+  /** Leader: the lease during which reads need no quorum round. [R5] */
   readonly lease = new Lease();
-  /** Follower: votes only for this node until `promisedUntilTick`; 0 after a restart, which forgets who it was. [R6] */
+  /** Follower: the only node that it may vote for until `promisedUntilTick`; 0 after a restart. [R6] */
   promisedTo: NodeId = 0;
   promisedUntilTick = 0;
 
@@ -195,7 +195,7 @@ export class Core {
     this.resetElectionTimer();
   }
 
-  /** The one in force: the newest in the log, committed or not. [M1] */
+  /** The active configuration: the latest in the log, committed or not. [M1] */
   get configuration(): Configuration {
     return this.configurations.latest;
   }
@@ -217,14 +217,17 @@ export class Core {
     );
   }
 
-  /** Entries that this node may have acknowledged are not back yet: a vote of it could lose them for good. [E11] [E14] */
+  /**
+   * Whether entries that this node may have acknowledged are still missing. Voting could then lose them permanently.
+   * [E11] [E14]
+   */
   get isRefetching(): boolean {
     return this.refetchIndex !== 0 || this.rejoin !== null;
   }
 
   /**
-   * Ends refetching when all entries are back, or an entry of a later term is here: whatever can be committed of the terms
-   * before stands in front of it. What a leader replaces later was never committed. [E11]
+   * Ends log repair when all entries are recovered or an entry of a later term is present, because that entry follows
+   * everything committable from earlier terms. Entries that a leader replaces later were never committed. [E11]
    */
   checkRefetched(): void {
     if (this.refetchIndex === 0) return;
@@ -236,7 +239,7 @@ export class Core {
     this.commitIndexBeforeLoss = 0;
   }
 
-  /** This log matches that of this term's leader up to `index`. */
+  /** Records that this log matches the current leader's up to `index`. */
   noteMatchWithLeader(index: number): void {
     const known = this.comparedTerm === this.currentTerm ? this.comparedIndex : 0;
     this.comparedIndex = Math.max(known, index);
@@ -244,16 +247,16 @@ export class Core {
   }
 
   /**
-   * Highest index that a heartbeat may commit here. Usually the whole log, because the leader names no more than what
-   * this node has acknowledged. But it may not know yet that this node lost entries since; what stands in their place
-   * may be outdated, so then only what was compared with the leader's log counts. [C5]
+   * The highest index that a heartbeat may commit. It is normally the whole log, because the leader commits no more
+   * than this node has acknowledged. After a loss of entries, which the leader may not know of yet, it is only the part
+   * that was compared with the leader's log. [C5]
    */
   get heartbeatCommitMax(): number {
     if (!this.isRefetching) return this.log.lastIndex;
     return this.comparedTerm === this.currentTerm ? this.comparedIndex : 0;
   }
 
-  /** A node that joins has not heard yet who the members are. [M9] */
+  /** Whether this node is joining and has not received a configuration yet. [M9] */
   get hasNoConfiguration(): boolean {
     return this.configuration.voters.length === 0;
   }
@@ -267,24 +270,27 @@ export class Core {
     return this.configuration.votersOutgoing.length > 0;
   }
 
-  /** Every other member, learners included. */
+  /** Returns all other members, including learners. */
   peers(): NodeId[] {
     return members(this.configuration).filter((id) => id !== this.id);
   }
 
-  /** Every other node whose vote counts. */
+  /** Returns all other voters. */
   voterPeers(): NodeId[] {
     return this.peers().filter((id) => isVoter(this.configuration, id));
   }
 
-  /** Counts as heard from just now, so that a new leader does not step down before the first answers. */
+  /**
+   * Creates a follower's progress. It starts as active, so that a new leader does not step down before the first
+   * responses.
+   */
   newProgress(id: NodeId): Progress {
     const { inflightMessagesMax: messagesMax, inflightBytesMax: bytesMax } = this.options;
     const start = { id, nextIndex: this.log.lastIndex + 1, heardAtTick: this.tickCount };
     return new Progress(start, { messagesMax, bytesMax });
   }
 
-  /** Who was silent for so many ticks counts as gone, though its connection stands. [E7] [E8] */
+  /** The ticks of silence after which a connected peer counts as down. [E7] [E8] */
   get silenceTicksMax(): number {
     return this.options.electionTimeoutTicks[0] + this.options.leaderPatienceTicks;
   }
@@ -298,7 +304,7 @@ export class Core {
     return this.electionTimeoutTicks + (isPatient ? leaderPatienceTicks : 0) + backlogTicks;
   }
 
-  /** Leader: heard from the member lately. True for itself. [E8] */
+  /** Leader: returns whether it has heard from the member recently. True for the leader itself. [E8] */
   isActive(id: NodeId): boolean {
     const heardAtTick = id === this.id ? this.tickCount : this.progress.get(id)?.heardAtTick;
     return heardAtTick !== undefined && this.tickCount - heardAtTick < this.silenceTicksMax;
@@ -311,31 +317,34 @@ export class Core {
     this.electionTimeoutTicks = min + Math.floor(this.options.random() * (max - min));
   }
 
-  /** Request ids begin anywhere after a restart, so that a late answer to one from before it matches none. [R4] */
+  /**
+   * Returns a request ID. IDs start at a random value, so that a late response from before a restart matches no
+   * request. [R4]
+   */
   drawRequestId(): number {
     return 1 + Math.floor(this.options.random() * FIRST_REQUEST_ID_MAX);
   }
 
-  /** A leader is known, and this node will hear from it what is committed: it is not removed. */
+  /** Whether a leader is known and this node, as a member, will receive its commits. */
   get hasLeader(): boolean {
     return this.leaderId !== 0 && !hasLeft(this.committedConfiguration, this.id);
   }
 
-  /** Follower: the leader tells where it has put the entries of this node's last `Propose`. [L11] */
+  /** Follower: records the log position that the leader assigned to its last `Propose`. [L11] */
   noteProposalPlace({ requestId, firstIndex }: ProposalPlace): void {
     if (this.passedOn?.requestId !== requestId) return;
     this.passedOn = null;
     this.proposed = { firstIndex, term: this.currentTerm };
   }
 
-  /** The message leaves at once if `currentTerm` is durable on this node, otherwise as soon as it is. [E1] */
+  /** Sends the message as soon as `currentTerm` is durable on this node. [E1] */
   send(outgoing: Outgoing): void {
     const message = this.#address(outgoing);
     if (this.stableTerm === this.currentTerm) this.messages.push(message);
     else this.messagesAfterSync.push(message);
   }
 
-  /** For votes and acknowledgements: the message leaves when all that was handed to the disk so far is durable. [E3] [L8] */
+  /** Sends a vote or acknowledgement once all pending disk writes are durable. [E3] [L8] */
   sendAfterSync(outgoing: Outgoing): void {
     this.messagesAfterSync.push(this.#address(outgoing));
   }

@@ -6,14 +6,14 @@ import type { Core } from './core.ts';
 import { becomeFollower } from './roles.ts';
 import type { Message, NodeId } from './types.ts';
 
-/** Without a leader the node serves no linearizable read and takes no write. It ends with the next other leader. */
+/** Fences this node: it serves no writes or linearizable reads until a different leader is elected. */
 export function divergeFrom(core: Core, leader: NodeId): void {
   if (core.role !== 'follower' || core.leaderId !== leader) return;
   core.divergedFrom = leader;
   followNobody(core, core.currentTerm);
 }
 
-/** True when the message needs nothing more, because it asks for what is withheld. */
+/** Handles a message on a fenced node. Returns true if the message needs no further processing. */
 export function stepDiverged(core: Core, { type, from, term }: Message): boolean {
   if (from !== core.divergedFrom) return false;
   if (type === 'PreVote' || type === 'RequestVote') return true;

@@ -30,7 +30,7 @@ const WHY_AGAIN: Partial<Record<Role, string>> = {
 /** An election gets at most so many times the patience on top of its timeout. */
 const BACK_OFF_MAX = 16;
 
-/** One tick of a node that does not lead. [E2] */
+/** Advances the election timer of a non-leader by one tick. [E2] */
 export function tickElection(core: Core): void {
   core.electionElapsedTicks += 1;
   if (core.electionElapsedTicks < core.campaignAfterTicks || !core.mayCampaign) return;
@@ -54,7 +54,7 @@ export function startPreVote(core: Core, why: TransitionReason): void {
   requestVotes(core);
 }
 
-/** The real election: raises the term and votes for itself. [E1] [E3] */
+/** Starts an election: increments the term and votes for this node. [E1] [E3] */
 export function startElection(core: Core, isTransfer: boolean, why: TransitionReason): void {
   if (!core.mayCampaign) return;
   becomeCandidate(core, isTransfer, why);
@@ -79,7 +79,7 @@ function requestVotes(core: Core): void {
   if (core.role === 'preCandidate') recordVote(core, core.id, true);
 }
 
-/** A candidate's vote for itself counts once it is durable, like any other. A sole voter has won by it. [E3] */
+/** Counts the candidate's own vote once it is durable. A sole voter wins with it. [E3] */
 export function countOwnVote(core: Core): void {
   if (core.role !== 'candidate' || core.stableTerm !== core.currentTerm || core.votes.has(core.id)) return;
   // The others are asked only now, and their disks may be as slow as this one was.
@@ -98,19 +98,19 @@ function requestVote(core: Core, to: NodeId): void {
   core.sendAfterSync({ type: 'RequestVote', to, lastLogIndex, lastLogTerm, leadershipTransfer });
 }
 
-/** A voter that was not reachable when the campaign began is asked as soon as it connects. [E9] */
+/** Requests the vote of a peer that connected after the campaign started. [E9] */
 export function askWhenConnected(core: Core, peer: NodeId): void {
   if (core.role !== 'preCandidate' && core.role !== 'candidate') return;
   if (isVoter(core.configuration, peer) && !core.votes.has(peer)) requestVote(core, peer);
 }
 
-/** A leader was heard from lately, or this node leads: elections are ignored then. [E7] */
+/** Returns whether this node is the leader or has heard from one recently, in which case it ignores elections. [E7] */
 export function hasLiveLeader(core: Core): boolean {
   if (core.leaderId === 0) return false;
   return core.role === 'leader' || core.electionElapsedTicks < core.silenceTicksMax;
 }
 
-/** Answers without changing `currentTerm` or `votedFor`. [E6] */
+/** Responds to a pre-vote without changing `currentTerm` or `votedFor`. [E6] */
 export function handlePreVote(core: Core, message: PreVote): void {
   const refusal = refusalOf(core, message);
   const voteGranted = refusal === null;
@@ -141,7 +141,10 @@ function yieldTo(core: Core, message: PreVote): void {
   becomeFollower(core, core.currentTerm, 0, { reason, rule: 'E12' });
 }
 
-/** A vote in `currentTerm`, which is that of the message by now. One a term, first come, first served. [E3] [E5] */
+/**
+ * Responds to a vote request in `currentTerm`. At most one vote is granted per term, to the first eligible candidate.
+ * [E3] [E5]
+ */
 export function handleRequestVote(core: Core, message: RequestVote): void {
   const refusal = refusalOf(core, message);
   if (refusal === null) {
@@ -216,7 +219,7 @@ function refetching(core: Core): TransitionReason {
   return { reason: `entries ${missing} were lost here and are not back yet`, rule: 'E11' };
 }
 
-/** A refusal from a later term has already made this node a follower of that term: see step.ts. */
+/** Counts a pre-vote response. A rejection from a later term has already made this node a follower; see step.ts. */
 export function handlePreVoteResponse(core: Core, message: PreVoteResponse): void {
   if (core.role !== 'preCandidate') return;
   if (message.voteGranted && message.term !== core.currentTerm + 1) return;
@@ -250,8 +253,8 @@ function countVotes(core: Core): void {
 }
 
 /**
- * The connection to this follower's leader broke, most likely because that process died. So it need not wait out its
- * timeout: the surviving voters campaign one after the other, by id, and the first has won before the next starts. [E9]
+ * Shortens the election timer when the connection to the leader closes, which usually means that its process exited.
+ * Voters campaign in ID order, spaced so that the first wins before the next starts. [E9]
  */
 export function leaderConnectionLost(core: Core): void {
   const voters = members(core.configuration).filter((id) => isVoter(core.configuration, id));

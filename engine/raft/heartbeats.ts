@@ -4,7 +4,7 @@ import type { Core } from './core.ts';
 import { noteHeartbeatRound } from './lease.ts';
 import type { Progress } from './progress.ts';
 
-/** To every other member, those that are being removed included. */
+/** Sends a heartbeat to every other member, including those being removed. */
 export function sendHeartbeats(core: Core): void {
   core.heartbeatElapsedTicks = 0;
   noteHeartbeatRound(core);
@@ -18,7 +18,7 @@ export function sendHeartbeat(core: Core, progress: Progress): void {
   core.send({ type: 'Heartbeat', to: progress.id, leaderCommit, readRound: core.readRound });
 }
 
-/** Leader: a follower whose own clients wait for a commit hears of it at once, not with the next regular message. */
+/** Leader: immediately sends the commit index to a follower whose clients are waiting for it. */
 export function tellProposer(core: Core, progress: Progress): void {
   const known = Math.min(progress.matchIndex, core.log.commitIndex);
   if (progress.toldCommitIndex < Math.min(known, progress.proposedIndex)) sendHeartbeat(core, progress);

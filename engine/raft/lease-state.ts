@@ -1,4 +1,4 @@
-/** How long a leader can be sure that it still leads, by the promises of its followers. Times are in ticks. */
+/** The period for which the followers' promises guarantee leadership. Times are in ticks. */
 export class Lease {
   /** Rounds of heartbeats that no majority has answered yet, oldest first, and when they left. */
   #sent: { round: number; at: number }[] = [];
@@ -7,13 +7,13 @@ export class Lease {
   /** Leadership is being handed over, which overrides all promises: no lease for the rest of the term. [R6] */
   #isForfeited = false;
 
-  /** Of a new leader: no promises yet. */
+  /** Resets the lease for a new leader. */
   begin(): void {
     this.end();
     this.#isForfeited = false;
   }
 
-  /** The promises so far no longer count: the members have changed, or this node does not lead any more. */
+  /** Invalidates the promises after a membership change or loss of leadership. */
   end(): void {
     this.#sent = [];
     this.#from = null;
@@ -30,7 +30,7 @@ export class Lease {
     this.#sent.push({ round, at });
   }
 
-  /** A majority has answered `round` or a later one, with a promise. */
+  /** Records that a majority has responded to `round` or a later one with a promise. */
   promised(round: number): void {
     while (this.#sent.length > 0 && (this.#sent[0]?.round ?? 0) <= round) {
       this.#from = this.#sent.shift()?.at ?? null;

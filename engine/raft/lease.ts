@@ -23,13 +23,13 @@ function leaseTicks(core: Core): number {
   return (promiseMs(core) / core.options.tickIntervalMs) * (1 - DRIFT_SHARE_MAX);
 }
 
-/** Leader: heartbeats are about to leave. The lease counts from now, which is before any follower promises. [R5] */
+/** Leader: records the start of a heartbeat round. The lease counts from now, before any follower promises. [R5] */
 export function noteHeartbeatRound(core: Core): void {
   const { leaseClock } = core.options;
   if (leaseClock !== null) core.lease.sent(core.readRound, leaseClock(), leaseTicks(core));
 }
 
-/** Leader: a follower answered a heartbeat with a promise. While joint, both majorities must promise. [R5] [M2] */
+/** Leader: records a follower's promise. In joint consensus, both majorities must promise. [R5] [M2] */
 export function takePromise(core: Core, message: HeartbeatResponse): void {
   const progress = core.progress.get(message.from);
   if (core.options.leaseClock === null || progress === undefined) return;
@@ -44,15 +44,15 @@ export function takePromise(core: Core, message: HeartbeatResponse): void {
   core.lease.promised(round);
 }
 
-/** Leader: nobody else can have been elected yet. False when leases are off. [R5] */
+/** Leader: returns whether the lease rules out another leader. False if leases are off. [R5] */
 export function leaseHolds(core: Core): boolean {
   const { leaseClock } = core.options;
   return leaseClock !== null && core.lease.holds(leaseClock(), leaseTicks(core));
 }
 
 /**
- * Follower: promises the sender to elect nobody else for the smallest election timeout, even if the connection breaks.
- * Returns how long that is; undefined when leases are off: no promise. [R6]
+ * Follower: promises not to elect another node for the minimum election timeout, even if the connection closes. Returns
+ * the duration, or undefined if leases are off. [R6]
  */
 export function promise(core: Core, heartbeat: Heartbeat): number | undefined {
   if (core.options.leaseClock === null) return undefined;
@@ -61,7 +61,7 @@ export function promise(core: Core, heartbeat: Heartbeat): number | undefined {
   return promiseMs(core);
 }
 
-/** A promise to another node forbids helping `candidate` (perhaps this node itself) to become leader. [R6] */
+/** Returns whether a promise to another node forbids supporting `candidate`, which may be this node. [R6] */
 export function isPromised(core: Core, candidate: NodeId): boolean {
   return core.tickCount < core.promisedUntilTick && candidate !== core.promisedTo;
 }

@@ -26,7 +26,7 @@ export interface LogStart {
   commitIndex: number;
 }
 
-/** What a host may read of it. */
+/** The read-only view of the log. */
 export type LogView = Readonly<
   Pick<
     RaftLog,
@@ -38,11 +38,11 @@ export class RaftLog {
   /** Index of the last entry that was compacted into a snapshot; 0 for none. */
   lastIncludedIndex: number;
   lastIncludedTerm: number;
-  /** Highest index known committed. Never goes back. [C1] */
+  /** The highest index known to be committed. It never decreases. [C1] */
   commitIndex: number;
-  /** Highest index handed to the state machine. */
+  /** The highest index passed to the state machine. */
   lastApplied: number;
-  /** Highest index handed to the host for persisting. */
+  /** The highest index passed to the driver for persisting. */
   handedIndex: number;
   /** Highest index known durable on this node. */
   stableIndex: number;
@@ -80,7 +80,7 @@ export class RaftLog {
     return last === undefined ? this.lastIncludedTerm : last.term;
   }
 
-  /** Of all entries in memory. */
+  /** The size of all entries in memory. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -99,15 +99,15 @@ export class RaftLog {
     return this.#entries[index - this.firstIndex];
   }
 
-  /** The term at `index`, or null when it is compacted away or not there yet. Index 0 has term 0. */
+  /** Returns the term at `index`, or null if the entry is compacted or does not exist. Index 0 has term 0. */
   termAt(index: number): number | null {
     if (index === this.lastIncludedIndex) return this.lastIncludedTerm;
     return this.entryAt(index)?.term ?? null;
   }
 
   /**
-   * The newest runs of entries of one term, oldest first: `[firstIndex, term]`. Each is found by a search, for terms
-   * never fall along a log.
+   * Returns the newest runs of entries with the same term, oldest first, as `[firstIndex, term]`. Terms never decrease,
+   * so each run is found by a search.
    */
   termRuns(countMax: number): (readonly [firstIndex: number, term: number])[] {
     const runs: (readonly [number, number])[] = [];
@@ -125,14 +125,14 @@ export class RaftLog {
     return runs.reverse();
   }
 
-  /** Appends what follows `lastIndex`. */
+  /** Appends the entry after `lastIndex`. */
   append(entry: Entry): void {
     assert(entry.index === this.lastIndex + 1, `append of ${entry.index} after ${this.lastIndex}`);
     this.#entries.push(entry);
     this.#bytes += entryBytes(entry);
   }
 
-  /** Removes `fromIndex` and all behind it. Committed entries are never removed. [L4] [C1] */
+  /** Removes the entries from `fromIndex` on. Committed entries are never removed. [L4] [C1] */
   truncate(fromIndex: number): void {
     assert(
       fromIndex > this.commitIndex,
@@ -143,7 +143,7 @@ export class RaftLog {
     this.stableIndex = Math.min(this.stableIndex, fromIndex - 1);
   }
 
-  /** Entries from `fromIndex` on, at least one if there is one, stopping before `bytesMax` is passed. */
+  /** Returns entries from `fromIndex`, up to `bytesMax` but at least one if any exists. */
   slice(fromIndex: number, bytesMax: number, toIndex: number = this.lastIndex): Entry[] {
     assert(fromIndex >= this.firstIndex, `slice from ${fromIndex}, which is compacted`);
     const start = fromIndex - this.firstIndex;
@@ -158,7 +158,7 @@ export class RaftLog {
     return this.#entries.slice(start, end);
   }
 
-  /** Entries not yet handed out for persisting; marks them as handed. */
+  /** Returns the entries not yet passed on for persisting, and marks them as passed. */
   takeUnhanded(): readonly Entry[] {
     if (this.handedIndex === this.lastIndex) return [];
     const entries = this.#entries.slice(this.handedIndex + 1 - this.firstIndex);
@@ -166,7 +166,7 @@ export class RaftLog {
     return entries;
   }
 
-  /** Committed entries not yet handed to the state machine, within the bounds; marks them as applied. [C6] */
+  /** Returns committed entries that are not yet applied, within the limits, and marks them as applied. [C6] */
   takeCommitted({ bytesMax, countMax }: { bytesMax: number; countMax: number }): readonly Entry[] {
     if (this.lastApplied === this.commitIndex) return [];
     const last = Math.min(this.commitIndex, this.lastApplied + countMax);
@@ -175,7 +175,7 @@ export class RaftLog {
     return entries;
   }
 
-  /** Everything up to this entry is durable, unless the log was truncated while it was being written. */
+  /** Marks the log as durable up to this entry, unless it was truncated during the write. */
   markStable(index: number, term: number): void {
     if (this.termAt(index) === term && index > this.stableIndex) this.stableIndex = index;
   }
@@ -187,7 +187,7 @@ export class RaftLog {
     this.commitIndex = index;
   }
 
-  /** Is a log that ends like this at least as up-to-date as this one? Raft §5.4.1 [E5] */
+  /** Returns whether a log with this last entry is at least as up to date as this one (Raft §5.4.1). [E5] */
   isUpToDate(lastLogTerm: number, lastLogIndex: number): boolean {
     return lastLogTerm > this.lastTerm || (lastLogTerm === this.lastTerm && lastLogIndex >= this.lastIndex);
   }

@@ -10,25 +10,25 @@ import { bestSuccessor } from './transfer.ts';
 import { type Configuration, EntryKind, type MemberAddress, type NodeId } from './types.ts';
 
 export type ConfigurationChange =
-  /** A new member that is replicated to and has no vote yet. */
+  /** Adds a learner, which receives the log but does not vote. */
   | { type: 'addLearner'; member: MemberAddress }
-  /** A learner that has caught up becomes a voter. */
+  /** Promotes a learner that has caught up to a voter. */
   | { type: 'promote'; id: NodeId }
   | { type: 'remove'; id: NodeId }
-  /** One voter goes and a learner takes its place, in one step: the number of voters never changes. */
+  /** Replaces a voter with a learner in one step, keeping the number of voters constant. */
   | { type: 'replace'; id: NodeId; by: NodeId }
-  /** A member has moved to other ports. */
+  /** Changes a member's addresses. */
   | { type: 'relocate'; member: MemberAddress };
 
 export type ChangeRefusal =
   | 'notLeader'
   | 'transferring'
-  /** No entry of this leader's term is committed yet [M3], or it does not know yet who is up [M8]. */
+  /** The leader has not committed an entry in its term [M3], or does not know yet which members are up [M8]. */
   | 'notReady'
   | 'changeUnderWay'
   | 'unknownMember'
   | 'alreadyMember'
-  /** The id was removed once, and is never taken in again. [M9] */
+  /** The ID belonged to a removed member and cannot be reused. [M9] */
   | 'formerMember'
   | 'addressTaken'
   | 'notLearner'
@@ -37,9 +37,9 @@ export type ChangeRefusal =
   | 'wouldLoseMajority';
 
 export type ChangeResult =
-  /** Index of the first entry of the change. It is done when a configuration that is not joint is committed. */
+  /** `index` is the first entry of the change. The change is complete when a non-joint configuration is committed. */
   | { accepted: true; index: number; term: number }
-  /** `reason`: in words, with figures. */
+  /** `reason` is the error message. */
   | { accepted: false; why: ChangeRefusal; reason: string; rule: string };
 
 type Refusal = Exclude<ChangeResult, { accepted: true }>;
@@ -48,7 +48,7 @@ function refuse(why: ChangeRefusal, reason: string, rule: string): Refusal {
   return { accepted: false, why, reason, rule };
 }
 
-/** Leader: begins the change, or says why not, without having changed anything. */
+/** Leader: starts the change, or returns the reason for rejecting it without changing anything. */
 export function proposeConfiguration(core: Core, change: ConfigurationChange): ChangeResult {
   const refusal = refusalNow(core) ?? refusalOf(core, change);
   if (refusal !== null) return refusal;
@@ -142,7 +142,7 @@ function refusalOfVoters(core: Core, voters: readonly NodeId[]): Refusal | null 
   return refusalOfMajority(core, voters, voters);
 }
 
-/** Null when so many of `counted` answer, have their vote and can write that they are a majority of `voters`. [M8] */
+/** Returns null if the nodes in `counted` that are reachable and able to vote and write form a majority of `voters`. [M8] */
 export function refusalOfMajority(
   core: Core,
   voters: readonly NodeId[],
@@ -217,7 +217,7 @@ function appendConfiguration(core: Core, configuration: Configuration): void {
   appendAsLeader(core, [{ index: 0, term: 0, kind: EntryKind.configuration, data }]);
 }
 
-/** Leader: its commit index rose. Ends a joint configuration that is committed; after a final one, lets the removed go. */
+/** Leader: continues a change after a commit. Leaves a committed joint configuration, or releases the removed members. */
 export function continueChange(core: Core): void {
   const { configurations, log } = core;
   if (configurations.latestIndex > log.commitIndex) return;

@@ -4,37 +4,37 @@ import type { Configuration, ConfigurationCodec, NodeId } from './types.ts';
 
 export interface RaftOptions {
   nodeId: NodeId;
-  /** Used while neither log nor snapshot holds a configuration. A node that joins has no voters in it. [M1] [M9] */
+  /** The configuration to use while neither the log nor a snapshot has one. It has no voters on a joining node. [M1] [M9] */
   configuration: Configuration;
   configurationCodec: ConfigurationCodec;
-  /** Length of a tick. Only nodes that tell each other about times need it. [R6] */
+  /** The duration of a tick, used where nodes exchange durations. [R6] */
   tickIntervalMs: number;
   /** Election timeouts are drawn from [min, max). */
   electionTimeoutTicks: readonly [min: number, max: number];
   /**
-   * Added to the election timeout while the connection to the leader stands: that leader is probably only busy, because
-   * the connections of a dead process break at once. Leases do not count it. [E2] [E7] [E8]
+   * The grace period added to the election timeout while the connection to the leader is open. Such a leader is
+   * probably busy, because the connections of a dead process close immediately. Leases exclude it. [E2] [E7] [E8]
    */
   leaderPatienceTicks: number;
   heartbeatTicks: number;
   /**
-   * When the connection to the leader breaks, the other voters campaign one after the other, by id, this far apart, so
-   * that they do not split the vote. [E9]
+   * The interval at which voters campaign, in ID order, after the connection to the leader closes. It avoids split
+   * votes. [E9]
    */
   leaderLostStaggerTicks: number;
-  /** Entries of one AppendEntries, in bytes; a larger single entry still travels, alone. */
+  /** The maximum bytes of entries in one AppendEntries. A larger entry is sent alone. */
   messageBytesMax: number;
-  /** Unacknowledged AppendEntries of one follower. [L6] */
+  /** The maximum number of unacknowledged AppendEntries per follower. [L6] */
   inflightMessagesMax: number;
   inflightBytesMax: number;
-  /** Bytes of entries proposed here and not yet committed; more are refused. [L7] */
+  /** The maximum bytes of uncommitted entries proposed on this node. Further proposals are rejected. [L7] */
   uncommittedBytesMax: number;
-  /** Bytes of committed entries handed out by one Ready. */
+  /** The maximum bytes of committed entries in one Ready. */
   committedBytesMax: number;
   /**
-   * Turns lease reads on. Returns the time in ticks, with fractions, by a monotonic clock that also counts while the
-   * process is stopped and while the machine sleeps. Null: off. A lease needs the promises of a majority, and only nodes
-   * with this option give them. [R5]
+   * Enables lease reads, unless null. Returns fractional ticks from a monotonic clock that also runs while the process
+   * is paused or the machine sleeps. A lease needs promises from a majority, and only nodes with this option give them.
+   * [R5]
    */
   leaseClock: (() => number) | null;
   /** Like Math.random: in [0, 1). */

@@ -61,15 +61,18 @@ export class Progress {
   nextIndex: number;
   /** The core's tick at which the follower was last heard from. [E8] */
   heardAtTick: number;
-  /** It can vote and write, by its last answer to a heartbeat; null before the first. False when its connection broke. [M8] */
+  /**
+   * Whether the follower can vote and write, by its last heartbeat response. Null before the first; false if its
+   * connection closed. [M8]
+   */
   isAble: boolean | null = null;
-  /** As of its last answer to a heartbeat. [E15] */
+  /** Whether the follower reported an apply backlog in its last heartbeat response. [E15] */
   hasBacklog = false;
-  /** The core's tick at which it had last been asked to take over, and had not; 0 for never. [E10] */
+  /** The tick of the last failed leadership transfer to the follower, or 0. [E10] */
   refusedAtTick = 0;
-  /** The core's tick at which the last AppendEntries left for it. [L9] */
+  /** The tick at which the last AppendEntries was sent to the follower. [L9] */
   sentAtTick = 0;
-  /** In `probe`: the message is sent and not answered yet. */
+  /** Whether a probe is in flight. */
   probeSent = false;
   /** Index of the snapshot being installed; only in `snapshot`. */
   pendingSnapshotIndex = 0;
@@ -78,15 +81,15 @@ export class Progress {
   /** Newest round that the follower has answered with a promise. [R5] */
   promisedRound = 0;
   /**
-   * What became of the follower's last `Propose`. One for each of its lives (see proposals.ts): a message from before a
+   * The position of the follower's last `Propose`, per incarnation (see proposals.ts), because a message from before a
    * restart may arrive after newer ones. [L11]
    */
   readonly proposals = new Map<number, ProposalPlace>();
-  /** The last `Propose` that was taken. */
+  /** The last accepted `Propose`. */
   placed: ProposalPlace | null = null;
   /** Index of the last entry that the follower proposed. */
   proposedIndex = 0;
-  /** Highest commit index that the follower has been told. */
+  /** The highest commit index sent to the follower. */
   toldCommitIndex = 0;
   readonly inflights = new Inflights();
   readonly #limits: WindowLimits;
@@ -98,7 +101,7 @@ export class Progress {
     this.#limits = limits;
   }
 
-  /** No entries may be sent now. */
+  /** Whether sending entries is paused. */
   get isPaused(): boolean {
     if (this.state === 'probe') return this.probeSent;
     if (this.state === 'snapshot') return true;
@@ -107,7 +110,10 @@ export class Progress {
     );
   }
 
-  /** A probe that begins again asks where it asked before: `matchIndex` is 0 for one that has never answered this leader. */
+  /**
+   * Enters the `probe` state. A repeated probe keeps its position, because `matchIndex` is 0 until the follower has
+   * responded.
+   */
   becomeProbe(): void {
     const probed = this.state === 'probe' ? this.nextIndex : 0;
     const afterSnapshot = this.state === 'snapshot' ? this.pendingSnapshotIndex + 1 : 0;
@@ -132,7 +138,7 @@ export class Progress {
     this.inflights.clear();
   }
 
-  /** An AppendEntries left for the follower, with so many entries up to `lastIndex`. */
+  /** Records a sent AppendEntries that ends at `lastIndex`. */
   sent(lastIndex: number, entries: number, bytes: number): void {
     if (this.state === 'replicate') {
       if (entries > 0) {
@@ -144,7 +150,7 @@ export class Progress {
     }
   }
 
-  /** The follower has everything up to `index`. True when `matchIndex` rose. */
+  /** Records that the follower has all entries up to `index`. Returns whether `matchIndex` increased. */
   acknowledge(index: number): boolean {
     const hasRisen = index > this.matchIndex;
     if (hasRisen) {
@@ -155,7 +161,7 @@ export class Progress {
     return hasRisen;
   }
 
-  /** The follower's log differs at `prevLogIndex` and may agree at `hintIndex`. False for an outdated refusal. */
+  /** Records a log mismatch at `prevLogIndex` and a possible match at `hintIndex`. Returns false for a stale rejection. */
   refuse(prevLogIndex: number, hintIndex: number): boolean {
     if (this.state === 'replicate') {
       if (prevLogIndex <= this.matchIndex) return false;

@@ -7,19 +7,22 @@ export function isVoter(configuration: Configuration, id: NodeId): boolean {
   return configuration.voters.includes(id) || configuration.votersOutgoing.includes(id);
 }
 
-/** Nobody else could lead. */
+/** Returns whether the node is the only voter. */
 export function isOnlyVoter({ voters, votersOutgoing }: Configuration, id: NodeId): boolean {
   return voters.length === 1 && voters[0] === id && votersOutgoing.length === 0;
 }
 
-/** Voters (both sets while joint) and learners, each once, by rising id. */
+/** Returns the IDs of all voters (both sets in joint consensus) and learners, in ascending order. */
 export function members(configuration: Configuration): NodeId[] {
   return [
     ...new Set([...configuration.voters, ...configuration.votersOutgoing, ...configuration.learners]),
   ].sort((a, b) => a - b);
 }
 
-/** The node was removed. Final if the configuration is committed: ids are never taken in again. [M9] */
+/**
+ * Returns whether the node was removed. This is final once the configuration is committed, because IDs are not reused.
+ * [M9]
+ */
 export function hasLeft(configuration: Configuration, id: NodeId): boolean {
   return configuration.former?.includes(id) === true && !members(configuration).includes(id);
 }

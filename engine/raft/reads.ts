@@ -12,7 +12,7 @@ const READS_WAITING_MAX = 10_000;
 /** For one read of a follower. Its host has given it up long before, unless entries keep arriving. */
 const QUESTIONS_MAX = 60;
 
-/** A read of this node's host. It is answered in `Ready.reads`, with index 0 if it failed. */
+/** Requests a read index. The result appears in `Ready.reads`, with index 0 on failure. */
 export function readIndex(core: Core, token: number): void {
   take(core, { token });
 }
@@ -22,13 +22,13 @@ function take(core: Core, origin: ReadOrigin): void {
   else answer(core, origin, 0);
 }
 
-/** A new leader's reads wait for its first commit: only then does it know what is committed. [R1] [C4] */
+/** Returns whether a read round can start. A new leader knows the commit index only after its first commit. [R1] [C4] */
 export function canStartReadRound(core: Core): boolean {
   if (core.readsWaiting.length === 0) return false;
   return core.role !== 'leader' || core.log.termAt(core.log.commitIndex) === core.currentTerm;
 }
 
-/** Once a turn, before the Ready is made: one round of heartbeats for all reads of the turn. */
+/** Starts one heartbeat round for all waiting reads. Called once per event-loop iteration, before the Ready is built. */
 export function startReadRound(core: Core): void {
   if (!canStartReadRound(core)) return;
   if (core.role === 'leader') {
@@ -66,7 +66,7 @@ function forwardReads(core: Core): void {
   core.send({ type: 'ReadIndex', to: core.leaderId, requestId: core.readRequestId });
 }
 
-/** Leader: a follower answered a round, which proves that it still followed this node after the round began. [R2] */
+/** Leader: records a response, which proves that the follower accepted this leader after the round started. [R2] */
 export function confirmReadRound(core: Core, message: HeartbeatResponse): void {
   const progress = core.progress.get(message.from);
   if (progress === undefined || message.readRound <= progress.readRound) return;
@@ -88,7 +88,7 @@ function confirmRounds(core: Core): void {
   if (done > 0) core.readRounds.splice(0, done);
 }
 
-/** Leader: a follower asks on behalf of its own clients. [R4] */
+/** Leader: handles a follower's request for a read index. [R4] */
 export function handleReadIndex(core: Core, message: ReadIndex): void {
   if (core.role !== 'leader') {
     core.send({ type: 'ReadIndexResponse', to: message.from, requestId: message.requestId, readIndex: 0 });
@@ -106,8 +106,8 @@ export function handleReadIndexResponse(core: Core, message: ReadIndexResponse):
 }
 
 /**
- * Follower: asks again what the leader has not answered. A message may be lost, or only wait behind entries, so an answer to any
- * of the questions will do: all were sent after the reads had come. [R4]
+ * Follower: resends unanswered read index requests. A response to any attempt is valid, because all were sent after the
+ * reads arrived. [R4]
  */
 export function repeatForwardedReads(core: Core): void {
   for (const [requestId, { tokens, sentAtTick }] of core.readsForwarded) {
@@ -121,7 +121,7 @@ export function repeatForwardedReads(core: Core): void {
   }
 }
 
-/** Answers every read under way with index 0: its host must ask again. [R3] */
+/** Fails all pending reads with index 0, so that the driver retries them. [R3] */
 export function failReads(core: Core): void {
   const origins: ReadOrigin[] = core.readRounds.flatMap((round) => round.origins);
   core.readRounds = [];

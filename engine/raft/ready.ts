@@ -10,23 +10,23 @@ import type {
   Role,
 } from './types.ts';
 
-/** Who leads, as far as this node knows. Never written to disk. */
+/** The volatile role and leader, as known to this node. */
 export interface SoftState {
   role: Role;
-  /** 0 while nobody leads. */
+  /** The leader's ID, or 0 if none is known. */
   leaderId: NodeId;
 }
 
 /** The answer to `readIndex(token)`: serve that read once `lastApplied >= index`. */
 export interface ReadState {
   token: number;
-  /** 0: no leader confirmed the read, which may be tried again. */
+  /** The read index, or 0 if no leader confirmed the read and it may be retried. */
   index: number;
 }
 
 /**
- * Where the entries of the last `passOn` stand, in the log of the leader of `term`. `firstIndex` 0: the leader did not
- * take them, and they may be passed on again.
+ * The position of the last `passOn` in the log of the leader of `term`. If `firstIndex` is 0, the leader rejected the
+ * entries and they may be forwarded again.
  */
 export interface ProposedState {
   firstIndex: number;
@@ -34,13 +34,12 @@ export interface ProposedState {
 }
 
 /**
- * The order of the steps:
- * 1. send `messages` at once, in parallel with the disk (thesis §10.2.1);
- * 2. hand `hardState` and `entries` to the log, as one batch; an entry whose index the log already
- *    has replaces it and all behind it;
- * 3. note `proposed`, apply `committed`, in order, then serve `reads`;
- * 4. when that batch *and every earlier one* is durable, send `messagesAfterSync` and call
- *    `advance(ready)`. A Ready with nothing to persist still waits for the earlier ones.
+ * The work that the driver must do, in this order:
+ * 1. Send `messages` immediately, in parallel with the disk write (thesis §10.2.1).
+ * 2. Write `hardState` and `entries` as one batch. An entry at an existing index replaces the log from there.
+ * 3. Record `proposed`, apply `committed` in order, then serve `reads`.
+ * 4. When this batch and all earlier ones are durable, send `messagesAfterSync` and call `advance(ready)`.
+ * A Ready with nothing to persist still waits for the earlier ones.
  */
 export interface Ready {
   hardState: HardState | null;
@@ -56,7 +55,7 @@ export interface Ready {
   /** Write and answer these chunks; when the last one is durable, call `installSnapshot`. [S8] */
   snapshotChunks: readonly InstallSnapshot[];
   softState: SoftState | null;
-  /** In force from now on, committed or not: connect to its new members. Null when unchanged. [M1] */
+  /** The newly active configuration, committed or not, or null if unchanged. Connect to its new members. [M1] */
   configuration: Configuration | null;
   events: readonly RaftEvent[];
 }

@@ -1,19 +1,22 @@
 import type { CommittedMembers, NodeId } from './types.ts';
 
-/** How far a member that lost its folder has caught up: see rejoin.ts. [E14] */
+/** The recovery progress of a member that lost its data directory; see rejoin.ts. [E14] */
 export class Rejoin {
-  /** Highest term that each other member has told since this node started. */
+  /** The highest term that each other member has reported since this node started. */
   readonly termsHeard = new Map<NodeId, number>();
-  /** The committed members that each of them has on disk, as it told. */
+  /** The committed, durable membership that each other member has reported. */
   readonly membersTold = new Map<NodeId, CommittedMembers>();
-  /** It has everything back, and these vote, not those that it was started with. */
+  /** The voters that replace the startup configuration once recovery is complete. */
   votersInstead: readonly NodeId[] | null = null;
-  /** Every other member was heard, so `currentTerm` is at least as high as any in which this node may have voted. */
+  /**
+   * Whether all other members have responded, so that `currentTerm` is at least any term in which this node may have
+   * voted.
+   */
   isTermKnown = false;
   /** Term whose leader has noticed that this node lost its log, and no longer counts its old acknowledgements; 0: none. */
   awareTerm = 0;
-  /** Request id of the question for `goalIndex`; 0 before it is asked. */
+  /** The ID of the request for `goalIndex`; 0 before it is sent. */
   requestId = 0;
-  /** Everything committed that this node may have acknowledged before the loss lies at or below this; 0 while unknown. */
+  /** An upper bound on the committed entries that this node may have acknowledged before the loss; 0 while unknown. */
   goalIndex = 0;
 }

@@ -7,7 +7,10 @@ import { hasLeft, members } from './quorum.ts';
 import type { Rejoin } from './rejoin-state.ts';
 import type { CommittedMembers, Message, NodeId, PreVoteResponse } from './types.ts';
 
-/** True when the message needs nothing more: until the term is known, only answers to the question for it count. */
+/**
+ * Returns true if the message needs no further processing. Until the term is known, only responses to the term query
+ * count.
+ */
 export function stepRejoin(core: Core, message: Message): boolean {
   const { rejoin } = core;
   if (rejoin === null || rejoin.isTermKnown) return false;
@@ -78,8 +81,8 @@ function isKnownOut(core: Core, { index, configuration }: CommittedMembers, id: 
 }
 
 /**
- * The log has just told of members that were not asked yet. This node may have voted for one of them in a term that
- * nobody else has heard of, so it is silent again until they have told theirs.
+ * Queries members newly found in the log. This node may have voted for one in a term that no other node knows, so it
+ * stops participating until they report their terms.
  */
 export function askNewMembers(core: Core): void {
   const { rejoin } = core;
@@ -89,9 +92,8 @@ export function askNewMembers(core: Core): void {
 }
 
 /**
- * Answers a member that lost its folder: the term, and who is a member according to what is committed. Only what this node
- * has on disk is told, because the answer must still hold after a restart. What is newer is written first, and told when
- * the other asks again. [E14]
+ * Reports the term and committed membership to a member that lost its data. Only durable state is reported, because it
+ * must hold after a restart. Newer state is written first and reported on the next query. [E14]
  */
 export function tellMembers(core: Core, to: NodeId): void {
   const { log, configurations, stableCommitIndex: index } = core;
@@ -102,12 +104,12 @@ export function tellMembers(core: Core, to: NodeId): void {
   core.send({ type: 'PreVoteResponse', to, voteGranted: false, ...committed });
 }
 
-/** This node must not acknowledge anything yet: it does not know in which terms it has voted. [E14] */
+/** Returns whether this node must withhold acknowledgements because it does not know in which terms it voted. [E14] */
 export function isSilenced(core: Core): boolean {
   return core.rejoin !== null && !core.rejoin.isTermKnown;
 }
 
-/** One tick. Questions are repeated with each heartbeat interval, for they or their answers may be lost. */
+/** Advances recovery by one tick. Queries are resent every heartbeat interval, in case of message loss. */
 export function tickRejoin(core: Core): void {
   const { rejoin } = core;
   if (rejoin === null || core.tickCount % core.options.heartbeatTicks !== 0) return;
@@ -124,7 +126,7 @@ function askTerms(core: Core, rejoin: Rejoin): void {
   for (const id of othersNamed(core, rejoin)) askTerm(core, id);
 }
 
-/** A connection to the peer stands. It may not have been reachable when the others were asked. */
+/** Queries a peer that has just connected. */
 export function askWhenReachable(core: Core, peer: NodeId): void {
   const { rejoin } = core;
   if (rejoin !== null && !rejoin.isTermKnown && othersNamed(core, rejoin).includes(peer)) askTerm(core, peer);
@@ -144,7 +146,7 @@ function askGoal(core: Core, rejoin: Rejoin): void {
   core.send({ type: 'ReadIndex', to: core.leaderId, requestId: rejoin.requestId });
 }
 
-/** True when this answers `askGoal`, and not a client's read. */
+/** Returns true if the response belongs to `askGoal` and not to a client's read. */
 export function takeGoal(core: Core, answer: { requestId: number; readIndex: number }): boolean {
   const { rejoin } = core;
   if (rejoin === null || answer.requestId !== rejoin.requestId) return false;
@@ -154,8 +156,8 @@ export function takeGoal(core: Core, answer: { requestId: number; readIndex: num
 }
 
 /**
- * The leader's message fitted this log. So the leader has noticed the loss and lowered its `matchIndex` for this node:
- * whatever it commits from now on by counting this node, this node has. [L10]
+ * Records that a message from the leader matched this log. The leader has therefore detected the loss and lowered
+ * `matchIndex`, and counts this node only for entries that it has. [L10]
  */
 export function leaderIsAware(core: Core): void {
   if (core.rejoin !== null) core.rejoin.awareTerm = core.currentTerm;

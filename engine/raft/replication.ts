@@ -28,7 +28,7 @@ import { EntryKind } from './types.ts';
  */
 const UNSYNCED_BYTES_MAX = 2 * 1024 * 1024;
 
-/** Leader: gives the entries index and term, appends them and sends them, in parallel with its own disk. [L1] */
+/** Leader: assigns index and term to the entries, appends them, and sends them in parallel with its own disk write. [L1] */
 export function appendAsLeader(core: Core, entries: readonly Entry[]): void {
   assert(core.role === 'leader', 'only a leader appends');
   let index = core.log.lastIndex;
@@ -43,7 +43,7 @@ export function appendAsLeader(core: Core, entries: readonly Entry[]): void {
   broadcastAppend(core);
 }
 
-/** The entry that lets a new leader commit what earlier terms left behind. Raft §5.4.2, §8 [C4] */
+/** Appends the no-op entry that lets a new leader commit entries of earlier terms (Raft §5.4.2, §8). [C4] */
 export function appendNoop(core: Core): void {
   appendAsLeader(core, [{ index: 0, term: 0, kind: EntryKind.noop, data: new Uint8Array(0) }]);
 }
@@ -52,7 +52,7 @@ export function broadcastAppend(core: Core): void {
   for (const progress of core.progress.values()) sendEntries(core, progress);
 }
 
-/** Sends all that the follower lacks and its window allows. */
+/** Sends the entries that the follower is missing, as far as its window allows. */
 export function sendEntries(core: Core, progress: Progress): void {
   while (progress.nextIndex <= core.log.lastIndex) {
     if (!sendAppend(core, progress)) return;
@@ -201,7 +201,7 @@ function refuse(core: Core, message: AppendEntries): void {
   });
 }
 
-/** Leader: a follower answered. */
+/** Leader: handles a follower's response to AppendEntries. */
 export function handleAppendEntriesResponse(core: Core, message: AppendEntriesResponse): void {
   const progress = core.progress.get(message.from);
   if (progress === undefined) return;
@@ -234,8 +234,8 @@ export function handleAppendEntriesResponse(core: Core, message: AppendEntriesRe
 }
 
 /**
- * Leader: the hosts send chunks and count them. The core only looks for the last answer, so that entries are sent again
- * even if the AppendEntriesResponse that follows an installation was lost.
+ * Leader: handles the final snapshot response, so that replication resumes even if the following AppendEntriesResponse
+ * is lost. The drivers send and track the chunks.
  */
 export function handleInstallSnapshotResponse(core: Core, message: InstallSnapshotResponse): void {
   const progress = core.progress.get(message.from);
@@ -246,7 +246,7 @@ export function handleInstallSnapshotResponse(core: Core, message: InstallSnapsh
   sendAppend(core, progress);
 }
 
-/** Follower: answers at once, without waiting for the disk. */
+/** Follower: responds immediately, without waiting for the disk. */
 export function handleHeartbeat(core: Core, message: Heartbeat): void {
   core.log.commitTo(Math.min(message.leaderCommit, core.heartbeatCommitMax));
   const { from: to, readRound } = message;

@@ -10,7 +10,7 @@ export interface TransitionReason {
   rule: string;
 }
 
-/** `term` is the current or a later one; `leaderId` 0 when not known. A later term begins without a vote. [E1] [E3] */
+/** Becomes a follower in the current or a later term. `leaderId` is 0 if unknown. A later term clears the vote. [E1] [E3] */
 export function becomeFollower(core: Core, term: number, leaderId: NodeId, why: TransitionReason): void {
   assert(term >= core.currentTerm, `term would go back from ${core.currentTerm} to ${term}`);
   // If this leader was handing over, a later term means that the successor has campaigned.
@@ -29,7 +29,7 @@ export function becomeFollower(core: Core, term: number, leaderId: NodeId, why: 
   if (wasFollowing && leaderId !== 0) core.emit({ type: 'leaderChanged', term, leaderId, rule: 'E4' });
 }
 
-/** Term and vote stay as they are. [E6] */
+/** Becomes a pre-candidate without changing the term or vote. [E6] */
 export function becomePreCandidate(core: Core, why: TransitionReason): void {
   leaveRole(core);
   core.resetElectionTimer();
@@ -37,7 +37,7 @@ export function becomePreCandidate(core: Core, why: TransitionReason): void {
   changeRole(core, 'preCandidate', 0, why);
 }
 
-/** Raises the term and votes for itself. Both are durable before anybody hears of them. [E1] [E3] */
+/** Increments the term and votes for this node. Both are durable before any message reports them. [E1] [E3] */
 export function becomeCandidate(core: Core, isTransfer: boolean, why: TransitionReason): void {
   leaveRole(core);
   core.currentTerm += 1;
@@ -49,7 +49,7 @@ export function becomeCandidate(core: Core, isTransfer: boolean, why: Transition
   changeRole(core, 'candidate', 0, why);
 }
 
-/** Leader of `currentTerm`. [E4] */
+/** Becomes the leader of `currentTerm`. [E4] */
 export function becomeLeader(core: Core): void {
   assert(core.role === 'candidate', `a ${core.role} cannot become leader`);
   const votes = [...core.votes].filter(([, granted]) => granted).map(([id]) => id);
@@ -67,7 +67,7 @@ export function becomeLeader(core: Core): void {
   });
 }
 
-/** Leader: the transfer of leadership is over. `completed`: the successor has campaigned. */
+/** Leader: ends the leadership transfer. `completed` is true if the successor has campaigned. */
 export function endTransfer(core: Core, completed: boolean): void {
   if (core.leadTransferee === 0) return;
   const target = core.leadTransferee;

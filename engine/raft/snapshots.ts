@@ -7,7 +7,7 @@ import type { Progress } from './progress.ts';
 import { isSilenced, leaderIsAware } from './rejoin.ts';
 import type { Configuration, InstallSnapshot, NodeId } from './types.ts';
 
-/** Leader: the entries that a follower needs next are compacted away; the host is asked to send a snapshot. [S7] */
+/** Leader: asks the driver to send a snapshot, because the entries that a follower needs are compacted. [S7] */
 export function wantSnapshot(core: Core, progress: Progress): void {
   // For a follower that is down, the host would only keep an old snapshot open.
   if (!core.isActive(progress.id)) return;
@@ -15,13 +15,13 @@ export function wantSnapshot(core: Core, progress: Progress): void {
   core.snapshotsWanted.push(progress.id);
 }
 
-/** Leader: the host gave up sending. The next heartbeat's answer makes the leader try again. */
+/** Leader: records an aborted snapshot transfer. It is retried after the next heartbeat response. */
 export function snapshotFailed(core: Core, follower: NodeId): void {
   const progress = core.progress.get(follower);
   if (progress?.state === 'snapshot') progress.becomeProbe();
 }
 
-/** Follower: a chunk from the leader of this term. [S8] */
+/** Follower: handles a snapshot chunk from the current leader. [S8] */
 export function handleInstallSnapshot(core: Core, message: InstallSnapshot): void {
   const { log } = core;
   const { lastIncludedIndex, lastIncludedTerm } = message;
@@ -36,7 +36,7 @@ export function handleInstallSnapshot(core: Core, message: InstallSnapshot): voi
   core.snapshotChunks.push(message);
 }
 
-/** Follower: tells the leader that it has everything up to its commit index, in the log or in a snapshot. */
+/** Follower: acknowledges all entries up to its commit index, whether in the log or in a snapshot. */
 export function acknowledgeSnapshot(core: Core, leader: NodeId): void {
   if (isSilenced(core)) return;
   leaderIsAware(core);
@@ -58,7 +58,7 @@ export interface InstalledSnapshot {
   configuration: Configuration;
 }
 
-/** A durable snapshot replaces the whole log. False, without any change, when the log has meanwhile got further. [S8] */
+/** Replaces the log with a durable snapshot. Returns false and changes nothing if the log has advanced past it. [S8] */
 export function installSnapshot(core: Core, snapshot: InstalledSnapshot): boolean {
   const { log } = core;
   // A log with the snapshot's last entry has all before it too, and what follows must be kept. Figure 13, rule 6.

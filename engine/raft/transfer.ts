@@ -9,7 +9,10 @@ import type { NodeId } from './types.ts';
 
 export type TransferRefusal = 'notLeader' | 'notVoter' | 'alreadyLeader';
 
-/** Leader: hands over to `target`, or (0) to the active voter with the longest log. Proposals are refused meanwhile. [E10] */
+/**
+ * Leader: transfers leadership to `target` or, if 0, to the active voter with the longest log. Proposals are rejected
+ * meanwhile. [E10]
+ */
 export function transferLeadership(core: Core, target: NodeId): TransferRefusal | null {
   if (core.role !== 'leader') return 'notLeader';
   if (target === core.id) return 'alreadyLeader';
@@ -35,7 +38,7 @@ export function transferLeadership(core: Core, target: NodeId): TransferRefusal 
   return null;
 }
 
-/** The active voter with the longest log, and of those with the same one the likeliest to lead; 0 when there is none. */
+/** Returns the active voter with the longest log, preferring the most likely to win, or 0 if there is none. */
 export function bestSuccessor(core: Core): NodeId {
   let best: Progress | null = null;
   for (const progress of core.progress.values()) {
@@ -57,9 +60,9 @@ function isBetter(one: Progress, other: Progress): boolean {
 }
 
 /**
- * Leader: a majority has entries on disk that this node's own slow disk has not written yet. With fewer, a successor would need
- * this disk for its votes and for every write. One whose disk stands still too does not count: it is behind, and has written
- * nothing lately. `isOneEnough`: the best successor alone counts, since it may reach others that this node cannot. [W11]
+ * Leader: returns whether a majority has durable entries that this node's slow disk has not written. With fewer, a
+ * successor would still depend on this disk. Followers with stalled disks do not count. With `isOneEnough`, the best
+ * successor suffices, since it may reach nodes that this one cannot. [W11]
  */
 export function isOvertaken(core: Core, isOneEnough: boolean): boolean {
   const isAhead = (id: NodeId) => {
@@ -72,7 +75,7 @@ export function isOvertaken(core: Core, isOneEnough: boolean): boolean {
   return isOneEnough ? isAhead(bestSuccessor(core)) : voteResult(core.configuration, isAhead) === 'won';
 }
 
-/** Leader: a follower answered. If it is the successor, asks it to campaign once it has the whole log. */
+/** Leader: asks the successor to campaign once it has the whole log. */
 export function continueTransfer(core: Core, from: NodeId): void {
   if (core.role !== 'leader' || core.leadTransferee !== from) return;
   const progress = core.progress.get(from);
@@ -81,7 +84,7 @@ export function continueTransfer(core: Core, from: NodeId): void {
   else sendEntries(core, progress);
 }
 
-/** Leader: gives the transfer up when the successor has not taken over within an election timeout. [E10] */
+/** Leader: aborts the transfer if it has not completed within an election timeout. [E10] */
 export function tickTransfer(core: Core): void {
   if (core.leadTransferee === 0) return;
   core.transferElapsedTicks += 1;
@@ -89,7 +92,7 @@ export function tickTransfer(core: Core): void {
   endTransfer(core, false);
 }
 
-/** Follower: the leader itself asks for this election, so it needs no pre-vote. [E10] */
+/** Follower: starts an election without a pre-vote, at the leader's request. [E10] */
 export function handleTimeoutNow(core: Core): void {
   if (core.role !== 'follower') return;
   startElection(core, true, { reason: 'the leader handed leadership over', rule: 'E10' });

@@ -4,44 +4,41 @@
 /** A positive integer, unique in the cluster. */
 export type NodeId = number;
 
-/** `preCandidate` asks for votes without raising its term (Raft thesis §9.6). */
+/** A node's role. A `preCandidate` requests votes without incrementing its term (Raft thesis §9.6). */
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
 
-/** What an entry carries. The numbers stand on disk and on the wire. */
+/** The kind of a log entry. The numbers are part of the disk and wire formats. */
 export const EntryKind = { command: 1, noop: 2, configuration: 3 } as const;
 export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];
 
 /**
- * One entry of the replicated log. Immutable once it has an index, but for `frame`.
- * `data` is opaque to the core.
+ * An entry of the replicated log. Except for `frame`, it is immutable once it has an index. `data` is opaque to the
+ * core.
  */
 export interface Entry {
-  /** From 1, without gaps. 0 while it is only proposed. */
+  /** The log index, consecutive from 1; 0 for a proposal that is not in the log yet. */
   index: number;
-  /** The term of the leader that received it. 0 while it is only proposed. */
+  /** The term of the leader that appended the entry; 0 for a proposal that is not in the log yet. */
   term: number;
   kind: EntryKind;
   data: Uint8Array;
-  /**
-   * The entry as it stands in the log file and on the wire, header included: the host's cache, so
-   * that an entry is encoded once.
-   */
+  /** The driver's cache of the encoded entry, including its header, as stored on disk and sent to peers. */
   frame?: Uint8Array | undefined;
-  /** Length of `frame` in bytes, where the host knows it without creating `frame`. */
+  /** The length of `frame` in bytes, if it is known without creating `frame`. */
   frameBytes?: number;
 }
 
-/** What must be on disk before any message that depends on it leaves: Raft paper, figure 2. */
+/** The persistent state, which must be durable before any message that depends on it is sent (Raft paper, figure 2). */
 export interface HardState {
-  /** Latest term this node has seen. Never goes back. [E1] */
+  /** The latest term that this node has seen. It never decreases. [E1] */
   currentTerm: number;
   /** Candidate that received this node's vote in `currentTerm`; 0 for none. [E3] */
   votedFor: NodeId;
-  /** Highest index known committed when this was written: a hint that may lag. [C1] */
+  /** The highest index known to be committed when this state was written. It is a hint and may lag. [C1] */
   commitIndex: number;
 }
 
-/** Where a member is: its ports for clients and for peers, `host:port`. Opaque to the core. */
+/** A member's client and peer addresses, as `host:port`. Opaque to the core. */
 export interface MemberAddress {
   id: NodeId;
   client: string;
@@ -49,25 +46,25 @@ export interface MemberAddress {
 }
 
 /**
- * The members of the cluster. It is *joint* while the voters change: `votersOutgoing` is not empty (Raft paper §6).
- * A node that joins begins with one without voters. [M9]
+ * The members of the cluster. While the voters change, the configuration is joint and `votersOutgoing` is not empty
+ * (Raft paper §6). A joining node starts with no voters. [M9]
  */
 export interface Configuration {
   voters: readonly NodeId[];
   /** The outgoing voters during joint consensus; empty otherwise. */
   votersOutgoing: readonly NodeId[];
-  /** Replicated to, but neither voting nor counted (thesis §4.2.1). */
+  /** Members that receive the log but do not vote or count toward a quorum (thesis §4.2.1). */
   learners: readonly NodeId[];
-  /** Where the members are, as far as it was told to the cluster: some may be missing. [M10] */
+  /** The addresses recorded in the log. Some members may have none. [M10] */
   addresses?: readonly MemberAddress[];
-  /** Ids that were removed. They are never taken in again. [M9] */
+  /** The IDs of removed members, which cannot be reused. [M9] */
   former?: readonly NodeId[];
 }
 
-/** How a configuration is written into the data of its entry. The host decides on the format. */
+/** Encodes a configuration as entry data. The driver defines the format. */
 export interface ConfigurationCodec {
   encode(configuration: Configuration): Uint8Array;
-  /** Null for what cannot be read. */
+  /** Decodes a configuration. Returns null if the data is invalid. */
   decode(data: Uint8Array): Configuration | null;
 }
 
@@ -82,14 +79,14 @@ export interface PreVote extends Addressed {
   type: 'PreVote';
   lastLogIndex: number;
   lastLogTerm: number;
-  /** The sender lost its folder. It wants no vote, but to hear the receiver's term and members. [E14] */
+  /** Set if the sender lost its data directory. It requests the receiver's term and members instead of a vote. [E14] */
   hasLostMemory?: boolean;
 }
 
 export interface PreVoteResponse extends Addressed {
   type: 'PreVoteResponse';
   voteGranted: boolean;
-  /** Answers `hasLostMemory`. Absent while the disk here does not say which members are committed. [E14] */
+  /** The response to `hasLostMemory`. Absent until the committed membership is durable on the responder. [E14] */
   committed?: CommittedMembers;
 }
 
@@ -103,11 +100,11 @@ export interface RequestVote extends Addressed {
   type: 'RequestVote';
   lastLogIndex: number;
   lastLogTerm: number;
-  /** The leader asked for this election, so the receiver does not protect that leader (thesis §4.2.3). */
+  /** Set if the leader requested this election, so the receiver votes even though a leader is active (thesis §4.2.3). */
   leadershipTransfer: boolean;
 }
 
-/** What time it is for the sender's host, in milliseconds since 1970. The core passes it on without reading it. */
+/** The sender's clocks, as Unix times in milliseconds. The core forwards them without reading them. */
 export interface Clocks {
   /** The cluster's time; 0 when the sender does not know it. */
   time: number;
@@ -127,36 +124,39 @@ export interface AppendEntries extends Addressed {
   prevLogTerm: number;
   entries: readonly Entry[];
   leaderCommit: number;
-  /** Where the receiver's last `Propose` stands in the leader's log. Sent until the receiver has those entries. [L11] */
+  /** The position of the receiver's last `Propose` in the leader's log. Sent until the receiver has those entries. [L11] */
   placed?: ProposalPlace | null;
 }
 
 /**
- * `success`: the log matches the leader's up to `matchIndex`, synced.
- * Otherwise the follower's log differs at `prevLogIndex`, and the leader may continue at or before
- * `conflictIndex`, where the follower's entry has `conflictTerm` (paper §5.3, the last paragraphs).
+ * If `success` is true, the follower's log is durable and matches the leader's up to `matchIndex`. Otherwise it differs
+ * at `prevLogIndex`, and the leader may continue at or before `conflictIndex`, where the follower's entry has
+ * `conflictTerm` (paper §5.3).
  */
 export interface AppendEntriesResponse extends Addressed {
   type: 'AppendEntriesResponse';
   success: boolean;
   matchIndex: number;
-  /** Echo of the refused `prevLogIndex`; tells a stale refusal from a current one. */
+  /** The rejected `prevLogIndex`, which distinguishes a stale rejection from a current one. */
   prevLogIndex: number;
   conflictIndex: number;
   conflictTerm: number;
 }
 
-/** The last command that the sender's host has applied, and a checksum of all up to it. The core does not read it. [L12] */
+/** The last command that the sender applied, and a checksum of all commands up to it. The core does not read it. [L12] */
 export interface Applied {
   index: number;
   checksum: number;
 }
 
-/** Says who leads and how far to commit. Answered without waiting for the disk; confirms reads (thesis §6.4). */
+/**
+ * Asserts leadership, carries the commit index and confirms reads (thesis §6.4). The response does not wait for the
+ * disk.
+ */
 export interface Heartbeat extends Addressed {
   type: 'Heartbeat';
   leaderCommit: number;
-  /** The newest quorum round for reads; 0 for none. Rises within a term. */
+  /** The latest read round, or 0 for none. It increases within a term. */
   readRound: number;
   applied?: Applied;
   clocks?: Clocks;
@@ -165,9 +165,9 @@ export interface Heartbeat extends Addressed {
 export interface HeartbeatResponse extends Addressed {
   type: 'HeartbeatResponse';
   readRound: number;
-  /** The sender will elect nobody else for so long. Absent: no promise. [R6] */
+  /** The duration for which the sender promises not to elect another node. Absent if it makes no promise. [R6] */
   promiseMs?: number;
-  /** The sender has no vote, or its disk takes nothing: no majority can count on it. [M8] */
+  /** Set if the sender cannot vote or cannot write to disk, so that no quorum can rely on it. [M8] */
   isUnable?: true;
   /** The sender is still applying old entries, and would be slow to take over. [E15] */
   hasBacklog?: true;
@@ -183,20 +183,20 @@ export interface InstallSnapshot extends Addressed {
   offset: number;
   data: Uint8Array;
   done: boolean;
-  /** Size of the whole snapshot in bytes, for a progress figure. */
+  /** The total size of the snapshot in bytes, for progress reporting. */
   totalBytes: number;
 }
 
 export interface InstallSnapshotResponse extends Addressed {
   type: 'InstallSnapshotResponse';
   lastIncludedIndex: number;
-  /** Bytes received so far; the leader continues here. */
+  /** The number of bytes received so far, which is the offset at which the leader continues. */
   offset: number;
-  /** The snapshot is in force and synced. */
+  /** Whether the snapshot is installed and durable. */
   installed: boolean;
 }
 
-/** The leader asks its successor to campaign at once (thesis §3.10). */
+/** Asks the leader's successor to campaign immediately (thesis §3.10). */
 export interface TimeoutNow extends Addressed {
   type: 'TimeoutNow';
 }
@@ -211,31 +211,28 @@ export interface ReadIndex extends Addressed {
 export interface ReadIndexResponse extends Addressed {
   type: 'ReadIndexResponse';
   requestId: number;
-  /** State applied up to here may be served; 0 when the leader could not say. */
+  /** The index that must be applied before the read is served, or 0 if the leader could not confirm one. */
   readIndex: number;
 }
 
-/** A follower passes its clients' writes on to the leader. */
+/** Forwards the writes of a follower's clients to the leader. */
 export interface Propose extends Addressed {
   type: 'Propose';
-  /** Rises with each message of one life of the sender. */
+  /** Increases with each message within one incarnation of the sender. */
   requestId: number;
   /**
-   * Index and term are 0: the leader gives them. Empty: the sender repeats an unanswered `requestId` to ask what became
-   * of its entries.
+   * The entries, with index and term 0 until the leader assigns them. An empty list queries the outcome of an
+   * unanswered `requestId`.
    */
   entries: readonly Entry[];
 }
 
-/**
- * Answers a `Propose` that the leader did not take, or one that was repeated. One that was taken is answered by
- * `AppendEntries.placed`.
- */
+/** The response to a rejected or repeated `Propose`. An accepted one is acknowledged through `AppendEntries.placed`. */
 export interface ProposeResponse extends Addressed, ProposalPlace {
   type: 'ProposeResponse';
 }
 
-/** Where the first entry of a `Propose` stands in the log of the leader that took it; `firstIndex` 0: not taken. */
+/** The position of the first entry of a `Propose` in the leader's log. `firstIndex` is 0 if it was rejected. */
 export interface ProposalPlace {
   requestId: number;
   firstIndex: number;
@@ -267,15 +264,15 @@ export function carriesClocks(
   return type === 'Heartbeat' || type === 'HeartbeatResponse' || type === 'RequestVoteResponse';
 }
 
-/** The last entry of a log; both 0 for an empty one. */
+/** The index and term of a log's last entry; both are 0 for an empty log. */
 export interface LogEnd {
   index: number;
   term: number;
 }
 
 /**
- * What happened inside the core, for people. Carries the rule of docs/internals/rules.md that was at work and,
- * where there is one, the paper's section. Never read by the core itself.
+ * An event in the core, for display. It names the relevant rule of docs/internals/rules.md and, if any, the section of
+ * the paper. The core never reads events.
  */
 export type RaftEvent =
   | {
@@ -291,7 +288,7 @@ export type RaftEvent =
       type: 'electionStarted';
       term: number;
       preVote: boolean;
-      /** Not known of every other program's nodes. */
+      /** The end of the node's log. Third-party implementations may not report it. */
       logEnd: LogEnd | undefined;
       reason: string;
       rule: string;
@@ -302,7 +299,10 @@ export type RaftEvent =
       candidate: NodeId;
       preVote: boolean;
       granted: boolean;
-      /** Of the voter: what E5 compares. Neither is known of every other program's nodes. */
+      /**
+       * The end of the voter's log, which rule E5 compares with the candidate's. Third-party implementations may report
+       * neither.
+       */
       logEnd: LogEnd | undefined;
       candidateLogEnd: LogEnd | undefined;
       reason: string;
@@ -313,7 +313,7 @@ export type RaftEvent =
       term: number;
       leaderId: NodeId;
       votes: readonly NodeId[];
-      /** Of the entries of its term. Not known of etcd. */
+      /** The first index of the leader's term. etcd does not report it. */
       firstIndex?: number;
       rule: string;
     }
@@ -324,10 +324,10 @@ export type RaftEvent =
   | {
       type: 'configurationChanged';
       term: number;
-      /** Index of its entry; 0 for the configuration that the node was started with. */
+      /** The log index of the configuration, or 0 for the initial one. */
       index: number;
       configuration: Configuration;
-      /** False: in force on this node, but a new leader may still replace it. */
+      /** Whether the configuration is committed. If not, it is active on this node, but a new leader may replace it. */
       committed: boolean;
       reason: string;
       rule: string;

@@ -18,7 +18,7 @@ export class ByteReader {
     this.end = end;
   }
 
-  /** Moves past `count` bytes and returns where they begin. */
+  /** Advances by `count` bytes and returns their start offset. */
   skip(count: number): number {
     const start = this.offset;
     if (count > this.end - start) {
@@ -46,7 +46,7 @@ export class ByteReader {
     return value;
   }
 
-  /** LEB128 below 2^32. Longer forms than needed are refused, so that each value has one encoding. */
+  /** Reads a LEB128 integer below 2^32. Overlong encodings are rejected, so each value has one encoding. */
   varint(): number {
     const first = this.u8();
     if (first < 0x80) return first;
@@ -67,7 +67,7 @@ export class ByteReader {
     return readByteString(this.bytes, start, start + length);
   }
 
-  /** A varint length, then as many bytes. */
+  /** Reads a varint length followed by that many bytes. */
   lengthAndByteString(): ByteString {
     return this.byteString(this.varint());
   }
@@ -76,7 +76,7 @@ export class ByteReader {
     return this.end - this.offset;
   }
 
-  /** Throws when bytes are left. */
+  /** Throws if unread bytes remain. */
   finish(): void {
     if (this.offset !== this.end) this.fail(`${this.end - this.offset} unexpected trailing bytes`);
   }
@@ -86,7 +86,7 @@ export class ByteReader {
   }
 }
 
-/** Bytes that a varint takes: 1 to 5. */
+/** Returns the encoded size of a varint: 1 to 5 bytes. */
 export function varintBytes(value: number): number {
   if (value < 0x80) return 1;
   if (value < 0x4000) return 2;

@@ -4,17 +4,17 @@
 /** Each char code is one byte, from 0 to 255. */
 export type ByteString = string;
 
-/** What a host can install. test/engine/protocol/bytes/byte-string.test.ts runs on both implementations. */
+/** A platform-specific implementation of the byte string conversions. */
 export interface ByteStringCodec {
-  /** Every char code is below 0x80. */
+  /** Returns whether every char code is below 0x80. */
   isAscii(text: string): boolean;
-  /** The UTF-8 bytes of `text`; a lone surrogate becomes U+FFFD. */
+  /** Encodes `text` as UTF-8. A lone surrogate becomes U+FFFD. */
   fromText(text: string): ByteString;
-  /** The text whose UTF-8 bytes these are (a leading U+FEFF is kept); null when they are not valid UTF-8. */
+  /** Decodes UTF-8, keeping a leading U+FEFF. Returns null for invalid UTF-8. */
   toText(value: ByteString): string | null;
-  /** Writes one byte a character at `offset`. The caller has made sure that they fit. */
+  /** Writes one byte per character at `offset`. The caller must ensure that they fit. */
   write(target: Uint8Array, offset: number, value: ByteString): void;
-  /** The bytes `[start, end)` as a string of its own that keeps nothing else alive. */
+  /** Copies the bytes `[start, end)` into a string that retains no other memory. */
   read(source: Uint8Array, start: number, end: number): ByteString;
 }
 
@@ -91,7 +91,7 @@ export const PURE_BYTE_STRING_CODEC: ByteStringCodec = {
 
 let codec = PURE_BYTE_STRING_CODEC;
 
-/** Called once when a process starts. */
+/** Installs a faster codec. Call it once at process startup. */
 export function installByteStringCodec(faster: ByteStringCodec): void {
   codec = faster;
 }
@@ -100,15 +100,12 @@ function isAscii(text: string): boolean {
   return text.length <= SHORT_ASCII_CHECK ? isAsciiLoop(text) : codec.isAscii(text);
 }
 
-/**
- * The UTF-8 bytes of `text`; ASCII text is returned as it is. A lone surrogate has no UTF-8 form and
- * becomes U+FFFD: ask `text.isWellFormed()` where that must not happen.
- */
+/** Encodes `text` as UTF-8. A lone surrogate becomes U+FFFD; check `text.isWellFormed()` first to prevent that. */
 export function byteStringFromText(text: string): ByteString {
   return isAscii(text) ? text : codec.fromText(text);
 }
 
-/** The text whose UTF-8 bytes these are, or null when they are not valid UTF-8. */
+/** Decodes UTF-8. Returns null for invalid UTF-8. */
 export function textFromByteString(value: ByteString): string | null {
   return isAscii(value) ? value : codec.toText(value);
 }
@@ -122,7 +119,7 @@ export function writeByteString(target: Uint8Array, offset: number, value: ByteS
   return end;
 }
 
-/** The bytes `[start, end)` as a byte string. Throws RangeError outside of `source`. */
+/** Returns the bytes `[start, end)` as a byte string. Throws RangeError if the range is outside `source`. */
 export function readByteString(source: Uint8Array, start = 0, end = source.length): ByteString {
   if (start < 0 || start > end || end > source.length) {
     throw new RangeError(`[${start}, ${end}) of ${source.length} bytes`);
@@ -130,7 +127,7 @@ export function readByteString(source: Uint8Array, start = 0, end = source.lengt
   return end - start <= SHORT_READ ? readShort(source, start, end) : codec.read(source, start, end);
 }
 
-/** A fresh array of the bytes. */
+/** Copies the bytes into a new array. */
 export function bytesFromByteString(value: ByteString): Uint8Array {
   const bytes = new Uint8Array(value.length);
   writeByteString(bytes, 0, value);

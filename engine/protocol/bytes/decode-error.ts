@@ -1,10 +1,7 @@
-/**
- * What every binary decoder throws for bytes that are malformed, cut short or of an unknown version. The caller refuses
- * the bytes and goes on.
- */
+/** Thrown by binary decoders for input that is malformed, truncated or of an unknown version. The error is recoverable. */
 export class DecodeError extends Error {
   override readonly name = 'DecodeError';
-  /** Where in the decoded bytes the fault was found. */
+  /** The byte offset at which the error was found. */
   readonly offset: number;
 
   constructor(message: string, offset: number) {

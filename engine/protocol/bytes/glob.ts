@@ -8,7 +8,7 @@ const STEPS_MAX = 2 ** 22;
 /** A pattern that is parsed once and matched against many keys. */
 export class Glob {
   readonly #parts: readonly Part[];
-  /** Every key that matches begins with this. */
+  /** The literal prefix of every matching key. */
   readonly prefix: ByteString;
   #stepsLeft = STEPS_MAX;
 
@@ -23,12 +23,12 @@ export class Glob {
     this.prefix = prefix;
   }
 
-  /** The pattern is `*`. */
+  /** Whether the pattern is `*`. */
   get matchesAll(): boolean {
     return this.#parts.length === 1 && this.#parts[0] === ANY;
   }
 
-  /** A long pattern and long keys would have kept the node busy for too long. The results of `matches` are then wrong. */
+  /** Whether matching exceeded its work limit. If so, the results of `matches` are invalid. */
   get isTooSlow(): boolean {
     return this.#stepsLeft < 0;
   }

@@ -1,8 +1,8 @@
 // Splits the bytes of a connection into lines of text. Lines may span chunks, and are limited in length.
 
-/** A line is longer than the limit. No more lines follow: the caller answers TOO_LARGE and closes the connection. */
+/** Reports a line over the limit. No more lines follow; the caller replies TOO_LARGE and closes the connection. */
 export const LINE_TOO_LONG = { fault: 'tooLong' } as const;
-/** A line is not UTF-8: the caller answers INVALID_JSON and goes on. */
+/** Reports a line that is not valid UTF-8. The caller replies INVALID_JSON and continues. */
 export const LINE_NOT_UTF8 = { fault: 'notUtf8' } as const;
 
 export type LineFault = typeof LINE_TOO_LONG | typeof LINE_NOT_UTF8;
@@ -26,7 +26,7 @@ function decode(bytes: Uint8Array): string | null {
 }
 
 export class JsonLineSplitter {
-  /** Longest line, its ending not counted. */
+  /** The maximum line length, excluding the line ending. */
   lineBytesMax: number;
   /** The beginning of a line whose end has not come; `#filled` bytes of it are in use. */
   #pending = new Uint8Array(0);
@@ -37,14 +37,14 @@ export class JsonLineSplitter {
     this.lineBytesMax = lineBytesMax;
   }
 
-  /** Bytes of a line whose end has not arrived yet. */
+  /** The number of buffered bytes of an incomplete line. */
   get pendingBytes(): number {
     return this.#filled;
   }
 
   /**
-   * The lines that end in this chunk, without their endings (`\n` or `\r\n`) and without blank lines. Keeps no view
-   * of the chunk. After LINE_TOO_LONG everything is ignored.
+   * Returns the non-blank lines that this chunk completes, without `\n` or `\r\n`. Keeps no reference to the chunk. All
+   * input after LINE_TOO_LONG is ignored.
    */
   push(chunk: Uint8Array): SplitLine[] {
     const lines: SplitLine[] = [];

@@ -59,12 +59,12 @@ const VALUES_A_NAME = 4;
 /** Each is compared with all others of its length. */
 const LONG_NAMES_MAX = 100;
 
-/** Counts what JSON.parse would have to make of some texts. */
+/** Limits the total work that JSON.parse would do for several texts. */
 export class ParseBudget {
   #values = 0;
   #longNames = 0;
 
-  /** Why `json` must not be parsed after the texts before, in words; null when it may. It need not be valid JSON. */
+  /** Returns an error message if `json` exceeds the remaining budget, or null. `json` may be invalid JSON. */
   refusal(json: string): string | null {
     for (let at = 0; at < json.length; at++) {
       const unit = json.charCodeAt(at);
@@ -87,12 +87,12 @@ function over(limit: string): string {
   return `the request is over the limit of ${limit}; split the request, or send the value as a string`;
 }
 
-/** Why `json` must not be given to JSON.parse, in words; null when it may. */
+/** Returns an error message if `json` is too expensive to parse, or null. */
 export function refusalToParse(json: string): string | null {
   return json.length <= VALUES_MAX / VALUES_A_NAME ? null : new ParseBudget().refusal(json);
 }
 
-/** Of valid JSON: whether one of its numbers matches. Strings do not count. */
+/** Returns whether a number in the valid JSON text matches `pattern`. Strings are ignored. */
 export function hasNumberLike(json: string, pattern: RegExp): boolean {
   for (let at = 0; at < json.length; ) {
     const quote = json.indexOf('"', at);
@@ -102,7 +102,7 @@ export function hasNumberLike(json: string, pattern: RegExp): boolean {
   return false;
 }
 
-/** Valid JSON without the white space between its tokens. */
+/** Removes the white space between the tokens of valid JSON. */
 export function compact(json: string): string {
   if (!/[ \n\r\t]/.test(json)) return json;
   const pieces: string[] = [];
@@ -124,7 +124,7 @@ export function compact(json: string): string {
   return pieces.join('');
 }
 
-/** The source text of each element of the array that is the member `name` of `json`; of `json` itself without a name. */
+/** Returns the source text of each element of the array in field `name`, or of `json` itself if `name` is omitted. */
 export function elementSources(json: string, name?: string): string[] {
   const array = name === undefined ? json : (writtenMember(json, name) ?? '[]');
   return writtenElements(array);
@@ -143,8 +143,8 @@ function writtenElements(json: string): string[] {
 }
 
 /**
- * The source text of the member `name` of `json`, which is a valid object; null when there is none. Without white space
- * between tokens. If the name stands there twice, the last one counts, as for JSON.parse.
+ * Returns the compacted source text of field `name` of a valid JSON object, or null if it is absent. For a duplicate
+ * field, the last one is used, as in JSON.parse.
  */
 export function memberSource(json: string, name: string): string | null {
   const written = writtenMember(json, name);

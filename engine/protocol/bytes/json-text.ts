@@ -1,6 +1,6 @@
 /**
- * A JSON value as source text, for values that `JSON.parse` and `JSON.stringify` would change: all digits of a number
- * and the order of an object's members are kept. To be written as a value it must be valid JSON, or the node refuses it.
+ * A JSON value as source text. It preserves all digits of numbers and the order of fields, which `JSON.parse` and
+ * `JSON.stringify` may change. A node rejects a write whose text is not valid JSON.
  */
 export class JsonText {
   readonly text: string;
@@ -14,5 +14,5 @@ export class JsonText {
   }
 }
 
-/** A whole text that is a number of JSON. */
+/** Matches a string that is exactly one JSON number. */
 export const JSON_NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;

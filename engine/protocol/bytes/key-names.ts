@@ -2,13 +2,13 @@
 // keys of one length would all be compared with each other.
 import type { ByteString } from './byte-string.ts';
 
-/** Strings up to this length are hashed by what they say. */
+/** The maximum length of a string that V8 hashes by its content. */
 export const HASHED_CHARS_MAX = 16_000;
 
 export class KeyNames {
   #parts: Map<string, number> | null = null;
 
-  /** Equal for equal keys only, until `clear`. */
+  /** Returns a name that uniquely identifies `key` until `clear` is called. */
   of(key: ByteString): string {
     if (key.length <= HASHED_CHARS_MAX) return key;
     this.#parts ??= new Map();

@@ -31,7 +31,7 @@ export function readU32(bytes: Uint8Array, at: number): number {
   );
 }
 
-/** Throws RangeError for what 48 bits cannot hold: a wrong index on disk would be worse than an error. */
+/** Writes a 48-bit unsigned integer. Throws RangeError if the value does not fit. */
 export function writeU48(bytes: Uint8Array, at: number, value: number): void {
   if (!(value >= 0 && value <= U48_MAX && Number.isInteger(value))) {
     throw new RangeError(`${value} is no 48-bit number`);
@@ -44,7 +44,7 @@ export function readU48(bytes: Uint8Array, at: number): number {
   return readU32(bytes, at) + readU16(bytes, at + 4) * U32;
 }
 
-/** A safe integer from 0 up, in eight bytes. Throws RangeError for any other number. */
+/** Writes a non-negative safe integer in 8 bytes. Throws RangeError for any other number. */
 export function writeU53(bytes: Uint8Array, at: number, value: number): void {
   if (!(value >= 0 && Number.isSafeInteger(value)))
     throw new RangeError(`${value} is no safe integer from 0 up`);
@@ -52,7 +52,7 @@ export function writeU53(bytes: Uint8Array, at: number, value: number): void {
   writeU32(bytes, at + 4, Math.floor(value / U32));
 }
 
-/** Bytes that writeU53 did not write may give a number beyond the safe integers: the caller checks. */
+/** Reads an 8-byte integer. The caller must check that the result is a safe integer. */
 export function readU53(bytes: Uint8Array, at: number): number {
   return readU32(bytes, at) + readU32(bytes, at + 4) * U32;
 }

@@ -8,22 +8,22 @@ import type { NodeEvent, NodeStatus } from './node-status.ts';
 export const CONTROL_VERSION = 1;
 
 export type NodeAction =
-  /** Leader only: hand leadership to the most up-to-date follower, or to `target`. */
+  /** Transfers leadership to `target`, or to the most up-to-date follower. Leader only. */
   | { kind: 'stepDown'; target?: NodeId | undefined }
-  /** Start an election now (with its pre-vote). */
+  /** Starts an election immediately, beginning with the pre-vote. */
   | { kind: 'campaign' }
-  /** Lose and tear what was not synced, then end the process at once. `seed` decides what is torn. */
+  /** Discards or tears unsynced writes, then exits immediately. `seed` selects which writes are torn. */
   | { kind: 'powerCut'; seed: number }
   | { kind: 'snapshot' };
 
 export type ParentMessage =
   | { type: 'setFaults'; requestId: number; faults: NodeFaults }
   | { type: 'act'; requestId: number; action: NodeAction }
-  /** 0 stops the statuses; otherwise 20 or more. */
+  /** Sets the status interval: at least 20 ms, or 0 to stop status reports. */
   | { type: 'setStatusInterval'; requestId: number; intervalMs: number }
-  /** Answered by `entries`: up to ENTRIES_READ_MAX entries of the log, from index `from` on. */
+  /** Requests up to ENTRIES_READ_MAX log entries, starting at index `from`. The reply is an `entries` message. */
   | { type: 'readEntries'; requestId: number; from: number; count: number }
-  /** Graceful: leadership is handed away, files are closed. */
+  /** Stops the node gracefully: it transfers leadership and closes its files. */
   | { type: 'stop'; requestId: number };
 
 export type NodeMessage =
@@ -44,11 +44,11 @@ export type NodeMessage =
 /** Exit codes of a node's process. */
 export const ExitCode = {
   stopped: 0,
-  /** A flag, a port or a folder is unusable; the reason is on standard error. */
+  /** A flag, port or directory is invalid. The reason is written to standard error. */
   badConfiguration: 2,
-  /** A write or sync failed; nothing after it was acknowledged. */
+  /** A write or fsync failed. No later write was acknowledged. */
   diskFailed: 74,
-  /** An assertion did not hold. */
+  /** An assertion failed. */
   programmerError: 70,
   /** A power cut was injected. */
   powerCut: 75,

@@ -39,9 +39,9 @@ export interface EngineProfile {
   isPartial: boolean;
   /** An adapter polls the node and builds its status. The client counters in that status are up to two seconds old. */
   isPolled: boolean;
-  /** What the number in a reply to a client counts: log entries, or changes to the store. */
+  /** The meaning of the number in a client reply: a log index or a store revision. */
   replyIndex: 'index' | 'revision';
-  /** A read that reaches a new leader before its first commit delays other reads. */
+  /** Whether a read that reaches a new leader before its first commit delays other reads. */
   stallsEarlyReads: boolean;
   /** The command-line client that example commands use. */
   tool: 'quorumlab' | 'etcdctl';

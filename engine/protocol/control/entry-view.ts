@@ -4,45 +4,45 @@ import type { NodeId } from '../../raft/types.ts';
 export const ENTRIES_READ_MAX = 200;
 
 /**
- * Milliseconds since the epoch with a fraction, by the node's own clock, to the turn in which it happened. Null: it has
- * happened, but the time is no longer known, or never was. Absent: it has not happened yet.
+ * The Unix time in fractional milliseconds, by the node's clock, of the event-loop iteration in which a step happened.
+ * Null if the time is unknown. Absent if the step has not happened yet.
  */
 export type EntryMoment = number | null;
 
-/** Something about each step in the life of an entry, as one node knows it. */
+/** One value for each step of an entry's life cycle, as seen by one node. */
 export interface EntrySteps<T> {
-  /** In this node's log. */
+  /** The entry was appended to this node's log. */
   received?: T | undefined;
-  /** On this node's disk. */
+  /** The entry became durable on this node. */
   synced?: T | undefined;
   committed?: T | undefined;
   applied?: T | undefined;
-  /** Of a node that leads, or did last. `acknowledged`: the leader has heard that the entry is on the follower's disk. */
+  /** Replication steps, on the current or last leader. `acknowledged`: the follower reported the entry as durable. */
   followers: readonly { id: NodeId; sent?: T | undefined; acknowledged?: T | undefined }[];
 }
 
-/** How far an entry has come. */
+/** The time of each step of an entry's life cycle. */
 export type EntryLife = EntrySteps<EntryMoment>;
 
-/** Entries that came so far at once: from index `first` to `last`, at `at` in milliseconds since the epoch. */
+/** Entries `first` to `last`, which reached a step together at the Unix time `at` in milliseconds. */
 export type EntryBatch = readonly [first: number, last: number, at: number];
 
 export interface EntryView {
   index: number;
   term: number;
   kind: 'command' | 'noop' | 'configuration';
-  /** In the log file, header included. */
+  /** The size in the log file, including the header. */
   sizeBytes: number;
-  /** `set "colour" = "black"` */
+  /** A description of the entry, such as `set "colour" = "black"`. */
   words: string;
-  /** The command and its parts. Long texts and lists are cut; bytes that are not text are described. */
+  /** The fields of the command. Long strings and lists are truncated, and binary data is summarized. */
   fields: Readonly<Record<string, unknown>>;
   life: EntryLife;
 }
 
 export interface EntriesRead {
   entries: readonly EntryView[];
-  /** Of the log. Entries before it were replaced by a snapshot and cannot be read. */
+  /** The first index of the log. Earlier entries have been compacted and cannot be read. */
   firstIndex: number;
   lastIndex: number;
 }

@@ -23,37 +23,37 @@ export type DiskOperation = (typeof DISK_OPERATIONS)[number];
 
 export type DiskEffect =
   | { kind: 'error'; code: 'EIO' | 'ENOSPC' }
-  /** The call works, `delayMs` later. */
+  /** The call succeeds after `delayMs`. */
   | { kind: 'delay'; delayMs: number }
-  /** The call never returns while the fault is in force. */
+  /** The call blocks while the fault is active. */
   | { kind: 'hang' }
-  /** Half of the bytes are written, then EIO. */
+  /** The call writes half of the bytes, then fails with EIO. */
   | { kind: 'shortWrite' }
-  /** One bit of the written bytes is turned; the call reports success. */
+  /** The call flips one bit of the written bytes and reports success. */
   | { kind: 'bitFlip' }
-  /** The sync reports success without having synced. */
+  /** The fsync reports success without making the data durable. */
   | { kind: 'lyingSync' };
 
 /**
- * What a node loses by a fault on writes or syncs:
- * - `time`: everything goes on, but slower.
- * - `service`: it can write nothing until the fault is over.
- * - `process`: it must end at once, with exit code 74.
- * - `data`: something that it acknowledged. No cluster can bear that on a majority.
+ * The effect of a write or fsync fault on a node:
+ * - `time`: the node continues more slowly.
+ * - `service`: the node cannot write until the fault is removed.
+ * - `process`: the node exits immediately with code 74.
+ * - `data`: the node loses acknowledged data. A cluster cannot tolerate this on a majority.
  */
 export type DiskFaultCost = 'time' | 'service' | 'process' | 'data';
 
 interface EffectFacts<Effect> {
-  /** What the call does then, such as "fails with EIO". */
+  /** Describes the effect, such as "fails with EIO". */
   words(effect: Effect): string;
   /** The short name of the fault. `call` is the affected call, such as "fsync", or "disk" if there are several. */
   name(effect: Effect, call: string): string;
   costs(effect: Effect): DiskFaultCost;
-  /** The calls that it can be applied to. */
+  /** The calls to which the effect can apply. */
   fits: readonly DiskOperation[];
-  /** The figure that it takes, for those who are asked for it; absent when it takes none. */
+  /** The effect's numeric parameter, if it has one. */
   figure?: { label: string; unit: string; usual: number; min: number; max: number };
-  /** With that figure. */
+  /** Creates the effect with the given parameter. */
   of(figure: number): Effect;
 }
 
@@ -106,15 +106,15 @@ export const DISK_EFFECTS: {
 };
 
 export interface DiskFault {
-  /** Unique in the node; names the fault when it is removed. */
+  /** Identifies the fault within its node, for removal. */
   id: string;
   operations: readonly DiskOperation[];
   effect: DiskEffect;
-  /** Only for files whose path contains this. */
+  /** Restricts the fault to files whose path contains this string. */
   pathContains?: string | undefined;
-  /** Removes itself after so many hits. */
+  /** The number of affected calls after which the fault is removed. */
   countMax?: number | undefined;
-  /** Of each call to fail, from 0 to 1; 1 when absent. */
+  /** The probability that a call is affected, from 0 to 1. The default is 1. */
   probability?: number | undefined;
 }
 
@@ -128,7 +128,7 @@ export function diskOperationName(operation: string): string {
   return operation === 'sync' ? 'fsync' : operation;
 }
 
-/** Such as `fsync fails with EIO, once`. */
+/** Describes a fault, such as `fsync fails with EIO, once`. */
 export function diskFaultWords({ operations, effect, countMax, probability: odds = 1 }: DiskFault): string {
   const { words } = factsOf(effect);
   const often = countMax === undefined ? '' : countMax === 1 ? ', once' : `, ${countMax} times`;
@@ -136,7 +136,7 @@ export function diskFaultWords({ operations, effect, countMax, probability: odds
   return `${operations.map(diskOperationName).join(', ')} ${words(effect)}${often}${share}`;
 }
 
-/** Such as `slow fsync`. */
+/** Returns a short label for a fault, such as `slow fsync`. */
 export function diskFaultName({ effect, operations }: DiskFault): string {
   const [only] = operations.length === 1 ? operations : [];
   return factsOf(effect).name(effect, only === undefined ? 'disk' : diskOperationName(only));
@@ -146,7 +146,7 @@ export function diskFaultCost({ effect }: Pick<DiskFault, 'effect'>): DiskFaultC
   return factsOf(effect).costs(effect);
 }
 
-/** The disk faults that have a name: console and menus offer them, chaos runs and simulations draw them. */
+/** The predefined disk faults, used by the console, menus, chaos tests and the simulator. */
 export const NAMED_DISK_FAULTS = {
   'next-sync-fails': {
     ...{ label: 'Next fsync fails', hint: 'EIO, once' },
@@ -191,19 +191,19 @@ export function isNamedDiskFault(name: string): name is NamedDiskFault {
   return Object.hasOwn(NAMED_DISK_FAULTS, name);
 }
 
-/** The figure that a named fault takes, such as milliseconds; undefined when it takes none. */
+/** Returns the numeric parameter of a predefined fault, or undefined if it has none. */
 export function figureOfFault(name: NamedDiskFault): EffectFacts<DiskEffect>['figure'] {
   return factsOf(NAMED_DISK_FAULTS[name].fault.effect).figure;
 }
 
-/** With its name for an id. `figure`: instead of the usual one, where it takes any. */
+/** Creates a predefined fault with its name as its ID. `figure` overrides the default parameter. */
 export function namedDiskFault(name: NamedDiskFault, figure?: number): DiskFault {
   const { fault } = NAMED_DISK_FAULTS[name];
   const isOther = figure !== undefined && figureOfFault(name) !== undefined;
   return { id: name, ...fault, ...(isOther && { effect: factsOf(fault.effect).of(figure) }) };
 }
 
-/** Those that a cluster must bear on any node, for runs that draw their faults. */
+/** The faults that a cluster must tolerate on any node. Randomized tests choose from these. */
 export const BEARABLE_DISK_FAULTS = (Object.keys(NAMED_DISK_FAULTS) as NamedDiskFault[]).filter(
   (name) => diskFaultCost(NAMED_DISK_FAULTS[name].fault) !== 'data',
 );
@@ -215,26 +215,26 @@ export type LinkEffect =
   | { kind: 'loss'; probability: number };
 
 interface LinkEffectFacts<Effect> {
-  /** The console's command for it; one or two nodes and the figures follow. */
+  /** The console command, which is followed by one or two nodes and the parameters. */
   command: string;
-  /** What the command does. */
+  /** The help text of the command. */
   summary: string;
   examples: readonly string[];
-  /** In menus, before the figure. */
+  /** The menu label, shown before the parameter. */
   label: string;
-  /** What such a link is, for a chip. */
+  /** A short label for a link with this effect. */
   adjective: string;
-  /** What it takes. `usual`: what menus offer. */
+  /** The numeric parameters. `usual` is what menus offer. */
   figures: readonly { name: string; unit: string; max: number; usual: readonly number[]; optional?: true }[];
-  /** Such as "slowed by 20 ms". */
+  /** Describes the effect, such as "slowed by 20 ms". */
   words(effect: Effect): string;
-  /** With those figures. */
+  /** Creates the effect with the given parameters. */
   of(...figures: number[]): Effect;
-  /** What two such effects on one link come to. */
+  /** Combines two effects of this kind on one link. */
   sum(one: Effect, other: Effect): Effect;
 }
 
-/** What can become of the messages on a link: console, menus and chaos runs have it from here. */
+/** The effects that can be applied to a link, used by the console, menus and chaos tests. */
 export const LINK_EFFECTS: {
   readonly [Kind in LinkEffect['kind']]: LinkEffectFacts<Extract<LinkEffect, { kind: Kind }>>;
 } = {
@@ -279,7 +279,7 @@ export const LINK_EFFECTS: {
   },
 };
 
-/** `direction` is seen from the node that has the fault. To cut a link both ways, `both` on one of its nodes is enough. */
+/** A fault on a link. `direction` is relative to the node that has the fault; `both` on one node affects both directions. */
 export interface LinkFault {
   id: string;
   peer: NodeId;
@@ -291,12 +291,12 @@ function linkFactsOf({ kind }: LinkEffect): LinkEffectFacts<LinkEffect> {
   return LINK_EFFECTS[kind] as LinkEffectFacts<LinkEffect>;
 }
 
-/** What the fault does to the link, such as "slowed by 20 ms". */
+/** Describes a link effect, such as "slowed by 20 ms". */
 export function linkEffectWords(effect: LinkEffect): string {
   return linkFactsOf(effect).words(effect);
 }
 
-/** What these do together: one effect of each kind. */
+/** Combines effects into at most one of each kind. */
 export function sumOfLinkEffects(effects: readonly LinkEffect[]): LinkEffect[] {
   const sums = new Map<LinkEffect['kind'], LinkEffect>();
   for (const effect of effects) {

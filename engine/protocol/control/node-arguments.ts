@@ -3,7 +3,7 @@
 /** On machines with fewer cores, several threads for each short garbage collection cost more than they save. */
 const CORES_FOR_PARALLEL_SCAVENGES = 8;
 
-/** To be put before the node's program. `cores`: of this machine. */
+/** Returns the Node.js flags for a node process on a machine with `cores` cores. */
 export function nodeArguments(cores: number): string[] {
   // More room for short-lived objects: some 20 MB of memory for a fifth less work per write.
   // And no full collection before so many MB of older ones: Node.js otherwise does two a second under load, which take

@@ -7,7 +7,10 @@ import type { RecordedMessage } from './recorded-message.ts';
 
 export const NODE_STATUS_VERSION = 2;
 
-/** `noSpace` is about the disk, `storeFull` about a limit for the keys. Only of etcd: `dataDiffers`, when it has compared its members. */
+/**
+ * An alarm. `noSpace` means a full disk, and `storeFull` a keyspace at its limit. Only etcd raises `dataDiffers`, after
+ * comparing its members.
+ */
 export type Alarm =
   | 'noSpace'
   | 'storeFull'
@@ -20,25 +23,25 @@ export type Alarm =
 /** A leader's view of one follower: Raft paper figure 2, with etcd's flow states. */
 export interface FollowerProgress {
   id: NodeId;
-  /** `probe`: one message at a time. `replicate`: many. `snapshot`: none until a snapshot is installed. */
+  /** `probe`: one message in flight. `replicate`: pipelined. `snapshot`: paused until a snapshot is installed. */
   state: 'probe' | 'replicate' | 'snapshot';
   matchIndex: number;
   nextIndex: number;
   inflightMessages: number;
   inflightBytes: number;
-  /** Heard from within the last election timeout. */
+  /** Whether the leader has heard from the follower within the last election timeout. */
   recentActive: boolean;
-  /** Entries that the leader has and the follower has not acknowledged. */
+  /** The number of entries that the follower has not acknowledged. */
   lagEntries: number;
-  /** For how long the follower has lacked an entry of the leader's log; 0 when it lacks none. */
+  /** How long the follower has been missing an entry of the leader's log; 0 if it has caught up. */
   lagMs: number;
   learner: boolean;
-  /** Progress of the snapshot that is being sent to it; null when none is. */
+  /** The progress of the snapshot being sent to the follower, or null. */
   snapshot: { sentBytes: number; totalBytes: number } | null;
 }
 
 export interface DiskSnapshot {
-  /** The last entry in it. */
+  /** The index of the last entry in the snapshot. */
   index: number;
   term: number;
   sizeBytes: number;
@@ -47,34 +50,34 @@ export interface DiskSnapshot {
 /** Traffic on the link to one peer, counted since this process started. */
 export interface LinkStatus {
   peer: NodeId;
-  /** This node's outgoing connection to the peer stands. */
+  /** Whether this node's outgoing connection to the peer is open. */
   connected: boolean;
   queuedBytes: number;
   sent: Partial<Record<MessageType, number>>;
   received: Partial<Record<MessageType, number>>;
   entriesSent: number;
   bytesSent: number;
-  /** Messages thrown away: no connection, a full queue or an injected fault. */
+  /** The number of messages dropped because of a missing connection, a full queue or an injected fault. */
   dropped: number;
-  /** Smoothed round trip of heartbeats in milliseconds; null before the first. */
+  /** The smoothed heartbeat round-trip time in milliseconds; null before the first measurement. */
   roundTripMs: number | null;
 }
 
 export interface RaftStatus {
   role: Role;
   currentTerm: number;
-  /** 0: no vote in this term. */
+  /** The candidate that this node voted for in the current term, or 0. */
   votedFor: NodeId;
-  /** False: term and vote are not on disk yet, and bind nobody. Null: not known, in a picture in which events have changed them. */
+  /** Whether the term and vote are durable. Null if unknown, in a cluster view in which events have changed them. */
   hardStateSynced: boolean | null;
-  /** 0: nobody leads as far as this node knows. */
+  /** The leader's ID, or 0 if this node knows no leader. */
   leaderId: NodeId;
   firstIndex: number;
   lastIndex: number;
   lastLogTerm: number;
   /**
-   * The log as runs of entries of one term, oldest first: `[firstIndex, term]`, up to where the next run begins, the
-   * last one up to `lastIndex`. The newest 32; empty for an empty log.
+   * The newest 32 runs of entries with the same term, oldest first, as `[firstIndex, term]`. Each run ends where the
+   * next begins, and the last at `lastIndex`. Empty for an empty log.
    */
   logTerms: readonly (readonly [firstIndex: number, term: number])[];
   commitIndex: number;
@@ -82,24 +85,27 @@ export interface RaftStatus {
   lastIncludedIndex: number;
   /** Size of the entries in memory. */
   logBytes: number;
-  /** Milliseconds since the election timer was last reset, and the timeout drawn for it. */
+  /** Milliseconds since the election timer was reset. It fires at the randomized `electionTimeoutMs`. */
   electionElapsedMs: number;
   electionTimeoutMs: number;
-  /** While campaigning: who answered what. */
+  /** The vote responses received in the current campaign. */
   votes: readonly { id: NodeId; granted: boolean }[];
   configuration: Configuration;
-  /** Index of its entry. Above `commitIndex`, a new leader may still replace it. 0: the node was started with it. */
+  /**
+   * The log index of the configuration, or 0 for the initial one. A new leader may replace it if it is above
+   * `commitIndex`.
+   */
   configurationIndex: number;
-  /** The successor while leadership is being handed over, else 0. */
+  /** The target of the leadership transfer in progress, or 0. */
   leadTransferee: NodeId;
-  /** Entries still missing before this node has a vote again, both ends included; `to` 0 while unknown. */
+  /** The inclusive range of entries that this node must recover before it votes again. `to` is 0 while unknown. */
   refetching: { from: number; to: number } | null;
   progress: readonly FollowerProgress[];
 }
 
 export interface DiskStatus {
   segments: number;
-  /** Size of the segments. It grows in steps, because room is made ahead of what is written. */
+  /** The size of the log segments. It grows in steps, because space is preallocated. */
   bytes: number;
   syncedIndex: number;
   syncsTotal: number;
@@ -107,20 +113,20 @@ export interface DiskStatus {
   syncP50Ms: number;
   syncP99Ms: number;
   syncInFlightMs: number;
-  /** Newest first. */
+  /** The snapshots on disk, newest first. */
   snapshots: readonly DiskSnapshot[];
-  /** Bytes of the snapshot that is being written; null when none is. */
+  /** The bytes written so far of the snapshot in progress, or null. */
   snapshotWrittenBytes: number | null;
 }
 
-/** Counted since this process started. */
+/** Client statistics since this process started. */
 export interface ClientStatus {
   connections: number;
   readsTotal: number;
   writesTotal: number;
   errorsTotal: number;
   redirectsTotal: number;
-  /** Latencies of the requests of about the last second, from their arrival to the reply. */
+  /** Request latency from arrival to reply, over about the last second. */
   writeP50Ms: number;
   writeP99Ms: number;
   readP50Ms: number;
@@ -129,10 +135,10 @@ export interface ClientStatus {
 
 export interface ProcessStatus {
   pid: number;
-  /** Never goes back. To get a rate, divide the difference of a counter by that of `uptimeMs`. */
+  /** Monotonic uptime. To compute a rate, divide the change of a counter by the change of `uptimeMs`. */
   uptimeMs: number;
   residentBytes: number;
-  /** `host:port` */
+  /** The client address, as `host:port`. */
   clientAddress: string;
   peerAddress: string;
   dataDir: string;
@@ -140,33 +146,33 @@ export interface ProcessStatus {
 
 export interface KeyspaceStatus {
   keys: number;
-  /** Keys and values together. */
+  /** The total size of keys and values. */
   bytes: number;
   /** Index of the last entry that changed a key. */
   revision: number;
 }
 
-/** A member of the cluster, as this node knows it now. */
+/** A cluster member, as currently known to this node. */
 export interface MemberStatus {
   id: NodeId;
-  /** `outgoing`: being removed; its vote counts until the change is done. */
+  /** The member's role. An `outgoing` voter is being removed, and its vote counts until the change completes. */
   role: 'voter' | 'learner' | 'outgoing';
-  /** `host:port` for clients and for peers; empty while not known. */
+  /** The client and peer addresses, as `host:port`; empty if unknown. */
   client: string;
   peer: string;
 }
 
-/** Of a member of an etcd cluster. */
+/** Status fields specific to an etcd member. */
 export interface EtcdFigures {
   version: string;
-  /** As etcd's own tools and logs write it: in hexadecimal. */
+  /** The member ID in hexadecimal, as in etcd's tools and logs. */
   memberId: string;
-  /** The file with the keys, and how much of it is in use. */
+  /** The size of the database file, of which `storeBytesInUse` is in use. */
   storeBytes: number;
   storeBytesInUse: number;
-  /** Writes are refused when the file is as large. Null: not known. */
+  /** The database size at which etcd rejects writes, or null if unknown. */
   quotaBytes: number | null;
-  /** What etcd says is wrong, in its own words. */
+  /** The errors that etcd reports. */
   errors: readonly string[];
 }
 
@@ -179,10 +185,10 @@ export interface NodeStatus {
    * built before that event.
    */
   sequence: number;
-  /** Milliseconds since 1970 by this node's wall clock, which may jump: for people. */
+  /** The Unix time in milliseconds by this node's wall clock, which may jump. For display only. */
   at: number;
   raft: RaftStatus;
-  /** By rising id. This node is missing if it was removed or has not been taken in yet. */
+  /** The members in ascending ID order. This node is absent if it was removed or has not been added yet. */
   members: readonly MemberStatus[];
   disk: DiskStatus;
   links: readonly LinkStatus[];
@@ -195,7 +201,7 @@ export interface NodeStatus {
   etcd?: EtcdFigures;
 }
 
-/** What happens in a node outside of the Raft core. */
+/** An event that originates outside the Raft core. */
 export type HostEvent =
   | { type: 'started'; clientAddress: string; peerAddress: string; lastIndex: number; recoveryMs: number }
   | { type: 'recovery'; message: string; lostBytes: number; rule: string }
@@ -203,36 +209,36 @@ export type HostEvent =
   | { type: 'diskFailed'; operation: string; code: string; message: string; rule: string }
   | { type: 'snapshotTaken'; index: number; sizeBytes: number; elapsedMs: number; rule: string }
   | { type: 'snapshotInstalled'; index: number; sizeBytes: number; from: NodeId; rule: string }
-  /** The snapshot was given up; the state is as before. */
+  /** A snapshot was aborted. The state is unchanged. */
   | { type: 'snapshotFailed'; message: string; rule: string }
   | { type: 'alarmRaised'; alarm: Alarm; message: string }
   | { type: 'alarmCleared'; alarm: Alarm }
   | { type: 'faultsChanged'; faults: NodeFaults }
   | { type: 'peerConnected'; peer: NodeId }
   | { type: 'peerDisconnected'; peer: NodeId; reason: string }
-  /** Only messages about elections. All others are counted in LinkStatus. */
+  /** Reported only for election messages. Other messages are counted in LinkStatus. */
   | { type: 'messageSent'; message: MessageType; peer: NodeId; term: number }
   | { type: 'messageReceived'; message: MessageType; peer: NodeId; term: number; granted: boolean | null };
 
 /**
- * For the space-time diagram: every message from a quarter of a second before an election, a fault or the like until a
- * second after it. Not for the list of events.
+ * The messages from 250 ms before an election, fault or similar event until 1 s after it. Used by the space-time
+ * diagram and not shown in the event log.
  */
 export interface MessagesEvent {
   type: 'messages';
-  /** In the order in which this node sent and received them. */
+  /** The messages in the order in which this node sent and received them. */
   messages: readonly RecordedMessage[];
-  /** Messages left out because there were too many: heartbeats and replication first. */
+  /** The number of messages omitted to limit the volume. Heartbeats and replication are omitted first. */
   dropped: number;
-  /** How far entries came in this time. Absent with etcd, and on older tapes. */
+  /** The progress of entries during this period. Absent for etcd and in older recordings. */
   entries?: EntrySteps<readonly EntryBatch[]>;
 }
 
 export interface NodeEvent {
   nodeId: NodeId;
-  /** Rises by one with each event of this process. */
+  /** Increases by one with each event of this process. */
   sequence: number;
-  /** Milliseconds since 1970, with a fraction, by this node's wall clock. */
+  /** The Unix time in fractional milliseconds, by this node's wall clock. */
   at: number;
   event: RaftEvent | HostEvent | MessagesEvent;
 }

@@ -1,5 +1,5 @@
-/** So many times slower can a cluster be made to be watched: beyond it, a node's settings reach their limits. */
+/** The maximum slowdown factor. A larger one would exceed the limits of a node's settings. */
 export const PACE_MAX = 50;
 
-/** The ids of the delays that make the pace begin so. They are no faults for the user. */
+/** The ID prefix of the delays that implement the slowdown. They are not shown as faults. */
 export const PACE_FAULT = 'pace-';

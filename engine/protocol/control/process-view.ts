@@ -2,35 +2,35 @@
 import type { NodeId } from '../../raft/types.ts';
 
 /**
- * `crashed`: it ended without being asked to. `unreachable`: it does not answer, and was not started here, so nobody knows
- * whether it runs.
+ * The state of a node's process. `crashed`: it exited unexpectedly. `unreachable`: a remote node does not respond and
+ * may or may not be running.
  */
 export type ProcessState = 'starting' | 'running' | 'paused' | 'crashed' | 'stopped' | 'unreachable';
 
 export interface ProcessView {
   nodeId: NodeId;
-  /** What its own cluster calls it; absent: `n1`. */
+  /** The node's name in its own cluster. The default has the form `n1`. */
   name?: string;
   state: ProcessState;
-  /** 0 while there is no process. */
+  /** The process ID, or 0 if no process is running. */
   pid: number;
   clientAddress: string;
   peerAddress: string;
   dataDir: string;
-  /** Somebody else has started it: its links may be cut though it answers us. Absent: it runs here. */
+  /** Set for a remote node, whose peer links may be down even if it responds here. */
   isElsewhere?: true;
-  /** It was started so many times slower than it is, to be watched. Absent: 1. */
+  /** The slowdown factor with which the node was started. The default is 1. */
   pace?: number;
-  /** How often this node was started again in this session. */
+  /** The number of restarts in this session. */
   restarts: number;
-  /** Why the last process ended, in words ("killed by SIGKILL", "disk failed: EIO on sync"); null while none has. */
+  /** How the last process exited, such as "killed by SIGKILL"; null if none has exited. */
   exit: { code: number | null; signal: string | null; reason: string; at: number } | null;
-  /** Milliseconds since the epoch of the last change of `state`. */
+  /** The Unix time in milliseconds of the last change of `state`. */
   at: number;
 }
 
-/** The reason of the end of a node whose folder was emptied: what its last process said is of no use for the next one. */
+/** The exit reason of a node whose data directory was wiped. Its last reported status no longer applies. */
 export const WIPED = 'its data directory was wiped';
 
-/** What happens to the folder of a removed node. */
+/** What happens to the data directory of a removed node. */
 export type FolderFate = 'setAside' | 'delete';

@@ -2,8 +2,8 @@
 import type { MessageType, NodeId } from '../../raft/types.ts';
 
 /**
- * The recorded fields of each type, with the names of engine/raft/types.ts. `entries` is their number. `wall` is the
- * sender's clock in whole milliseconds: otherwise one heartbeat looks like the next.
+ * The recorded fields of each message type, named as in engine/raft/types.ts. `entries` is a count. `wall` is the
+ * sender's clock in integer milliseconds, which distinguishes consecutive heartbeats.
  */
 export const RECORDED_FIELDS = {
   PreVote: ['lastLogIndex', 'lastLogTerm'],
@@ -26,7 +26,7 @@ export const RECORDED_FIELDS = {
 export type RecordedField = (typeof RECORDED_FIELDS)[MessageType][number];
 
 export interface RecordedMessage {
-  /** Milliseconds since the epoch with a fraction, by the clock of the node that recorded it. */
+  /** The Unix time in fractional milliseconds, by the clock of the recording node. */
   at: number;
   direction: 'sent' | 'received';
   /** The node at the other end. */
@@ -34,15 +34,15 @@ export interface RecordedMessage {
   type: MessageType;
   term: number;
   body: Readonly<Partial<Record<RecordedField, number | boolean>>>;
-  /** This node dropped it: because of an injected fault, a full queue or a missing connection. */
+  /** Whether this node dropped the message because of an injected fault, a full queue or a missing connection. */
   lost: boolean;
-  /** Of one that was received, where an id tells which it was: the `at` of its sender's record. */
+  /** For a received message that has an ID, the `at` of the sender's record. */
   sentAt?: number | undefined;
 }
 
 /**
- * The same for the record of the sender and that of the receiver; `nodeId` is the one that recorded it. Messages of a
- * link that have the same key arrive in the order in which they were sent.
+ * Returns a key that is equal for the sender's and the receiver's record of a message. `nodeId` is the recording node.
+ * Messages with the same key on one link arrive in the order sent.
  */
 export function messageKey(nodeId: NodeId, message: RecordedMessage): string {
   const { direction, peer, type, term, body } = message;

@@ -17,7 +17,7 @@ import type { AmbiguousCas, ErrorCode, JsonLimits } from './line.ts';
 
 export type Body = Record<string, unknown>;
 
-/** Thrown for a request that cannot be carried out as it is. `message` is for the client. */
+/** Thrown for an invalid request. `message` is returned to the client. */
 export class Refusal extends Error {
   readonly code: ErrorCode;
 
@@ -36,8 +36,8 @@ export function tooLarge(what: string, size: string, limit: number, setting: key
 }
 
 /**
- * The limits, and the text that a parsed object came from: the line, or an object inside it. The text is needed for
- * numbers that JSON.parse would round. It is searched only when somebody asks, and only once for all items of an array.
+ * The limits and the source text of a parsed line or nested object. The text preserves numbers that JSON.parse would
+ * round. It is searched lazily, and once for all items of an array.
  */
 export class ParseContext {
   readonly limits: JsonLimits;
@@ -57,8 +57,8 @@ export class ParseContext {
   }
 
   /**
-   * The text of a value that must be stored as it is written, because JSON.parse may have rounded it; else null. Whatever else is in
-   * the line, equal values are stored alike.
+   * Returns the source text of a value that JSON.parse may have rounded, or null. Equal values are stored identically,
+   * regardless of the rest of the line.
    */
   exactText(source: () => string | null): string | null {
     if (this.#line !== null) return this.#line.exactText(source);
@@ -67,18 +67,18 @@ export class ParseContext {
     return text !== null && hasRiskyNumber(text) ? text : null;
   }
 
-  /** For the values of this line that come as JSON text in a string. */
+  /** The parse budget for this line's values that have the encoding "json". */
   get budget(): ParseBudget {
     this.#budget ??= this.#line?.budget ?? new ParseBudget();
     return this.#budget;
   }
 
-  /** The text of a member's value, or null when there is no such member. */
+  /** Returns the source text of a field's value, or null if the field is absent. */
   member(name: string): string | null {
     return memberSource(this.#text(), name);
   }
 
-  /** Element `at` of the array that is the member `name`. */
+  /** Returns the context of element `at` of the array in field `name`. */
   element(name: string, at: number): ParseContext {
     return new ParseContext(() => this.#elementText(name, at), this.limits, this.#line ?? this);
   }
@@ -92,14 +92,14 @@ export class ParseContext {
     return elements[at] ?? '';
   }
 
-  /** The text of the second element, when this is an array. */
+  /** Returns the source text of the second element, if this is an array. */
   second(): string | null {
     const second = elementSources(this.#text())[1];
     return second === undefined ? null : compact(second);
   }
 }
 
-/** `encoding` undefined: the text as UTF-8. `name` is the member's, for errors. */
+/** Decodes a string field to bytes, as UTF-8 if `encoding` is undefined. `name` is used in errors. */
 export function stringBytes(text: unknown, encoding: unknown, name: string): ByteString {
   if (typeof text !== 'string') invalid(`"${name}" must be a string`);
   if (encoding === undefined) {
@@ -128,7 +128,7 @@ interface ValueSource {
   name: string;
   encoding: unknown;
   context: ParseContext;
-  /** Where the value's text is; the member `name` when absent. */
+  /** Returns the value's source text. The default is the text of field `name`. */
   source?: () => string | null;
 }
 
@@ -173,7 +173,7 @@ function millisecondsOf(value: unknown, name: string, least: number): number {
   return value;
 }
 
-/** `ttl_ms`, `expires_at` or `keep_ttl`, at most one of them; null when there is none. */
+/** Parses `ttl_ms`, `expires_at` or `keep_ttl`, of which at most one is allowed. Returns null if none is present. */
 export function expiryOf(body: Body): Expiry | null {
   const { ttl_ms: ttlMs, expires_at: expiresAt, keep_ttl: keeps } = body;
   const given = [ttlMs ?? null, expiresAt ?? null, keeps === true ? keeps : null].filter(
@@ -193,7 +193,7 @@ export function flagOf(body: Body, name: string): boolean {
   return typeof value === 'boolean' ? value : invalid(`"${name}" must be true or false`);
 }
 
-/** One of a few words, or the first of them when the member is absent. */
+/** Parses a field that must be one of `words`. The default is the first. */
 export function wordOf<Word extends string>(
   body: Body,
   name: string,

@@ -5,20 +5,20 @@ import type { ClientKey, ClientValue } from './client-value.ts';
 import { keyFields, valueFields } from './client-value.ts';
 import { findNearMiss } from './near-miss.ts';
 
-/** When the key expires: at most one of these. A set without either removes an earlier expiry. */
+/** Sets the key's expiry. Specify at most one option. A set without any removes the existing TTL. */
 export interface ExpiryOptions {
-  /** Milliseconds from now on. Counted from the moment in which the write is applied. */
+  /** The TTL in milliseconds, counted from when the write is applied. */
   ttlMs?: number | undefined;
-  /** Milliseconds since 1970. */
+  /** The expiry as a Unix time in milliseconds. */
   expiresAt?: number | undefined;
 }
 
 export interface SetOptions extends ExpiryOptions {
-  /** The key keeps the expiry that it has. */
+  /** Keeps the key's current TTL. */
   keepTtl?: boolean | undefined;
-  /** Writes only if the key does not exist, or only if it does. */
+  /** Writes only if the key does not exist (`absent`) or exists (`present`). */
   onlyIf?: 'absent' | 'present' | undefined;
-  /** The reply holds the value that the key had before. */
+  /** Returns the key's previous value in the reply. */
   returnPrevious?: boolean | undefined;
 }
 
@@ -28,20 +28,20 @@ export type BulkSetCommand = {
   items: readonly ({ key: ClientKey; value: ClientValue } & ExpiryOptions)[];
   onlyIf?: 'absent' | undefined;
 };
-/** `expected` null: the key must not exist. */
+/** A compare-and-swap. If `expected` is null, the key must not exist. */
 export type CasCommand = { command: 'cas'; key: ClientKey; expected: ClientValue; value: ClientValue };
 export type IncrCommand = { command: 'incr'; key: ClientKey; by?: number | bigint | undefined };
 export type ExpireCommand = {
   command: 'expire';
   key: ClientKey;
   /**
-   * Changes the expiry only if the key has none, has one, or if the new one is later or earlier than the present one. A
-   * key without expiry counts as one that expires later than any other.
+   * Changes the expiry only if the key has no TTL (`none`), has one (`some`), or if the new expiry is `later` or
+   * `earlier` than the current one. A key without a TTL counts as expiring later than any time.
    */
   onlyIf?: 'none' | 'some' | 'later' | 'earlier' | undefined;
 } & ExpiryOptions;
 
-/** Those of the catalogue that take a key, and texts and whole numbers. */
+/** An operation that takes a key and only string or integer arguments. */
 export type KeyOperation = {
   [Name in KeyOperationName]: { command: Name; key: ClientKey } & {
     [Argument in keyof ArgumentsOf<Name>]: Argument extends 'value'
@@ -59,21 +59,21 @@ export type TransactionOperation =
   | IncrCommand
   | ExpireCommand;
 
-/** Compares a key's value or revision (0: no such key), or asks whether it exists. `op` is `=` unless given. */
+/** Compares a key's value or revision (0 for a missing key), or tests whether the key exists. `op` defaults to `=`. */
 export type TransactionCondition =
   | { key: ClientKey; value: ClientValue; op?: '=' | '!=' | '<' | '>' | undefined }
   | { key: ClientKey; revision: number; op?: '=' | '!=' | '<' | '>' | undefined }
   | { key: ClientKey; exists: boolean };
 
 export interface TransactionRequest {
-  /** `success` is done when all of these hold, and also when there are none. */
+  /** The conditions. `success` runs if all of them hold, or if there are none. */
   compare?: readonly TransactionCondition[] | undefined;
   success?: readonly TransactionOperation[] | undefined;
-  /** Done when a condition does not hold. */
+  /** The operations that run if a condition does not hold. */
   failure?: readonly TransactionOperation[] | undefined;
   /**
-   * What happens when an operation fails: `abort` (default) undoes the others and fails the transaction; `continue` does
-   * the others, as Redis does.
+   * How a failed operation is handled. `abort` (the default) rolls back and fails the transaction. `continue` applies
+   * the other operations, as Redis does.
    */
   onFailure?: 'abort' | 'continue' | undefined;
 }
@@ -89,7 +89,7 @@ const MEMBER_NAMES: Readonly<Record<string, string>> = {
   returnPrevious: 'return_previous',
 };
 
-/** A request, or a part of one, as the members of a line: keys and values say how they are encoded. */
+/** Converts a request, or part of one, to protocol fields, including the encodings of keys and values. */
 export function lineMembers(request: object): Fields {
   const members: Fields = {};
   for (const [name, value] of Object.entries(request)) {

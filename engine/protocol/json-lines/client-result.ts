@@ -4,22 +4,22 @@ import { elementSources, memberSource } from '../bytes/json-source.ts';
 import type { ReplyValue } from './client-value.ts';
 import { type JsonForm, replyValue } from './client-value.ts';
 
-/** What one operation gave, in a transaction or alone. Members that it has no use for are null. */
+/** The result of one operation, alone or in a transaction. Fields that do not apply are null. */
 export interface TransactionResult {
-  /** For set, delete, bulk_set, cas, expire and persist: whether it changed something. False also when it failed. */
+  /** Whether a set, delete, bulk_set, cas, expire or persist changed anything. False if the operation failed. */
   success: boolean | null;
-  /** For get, incr and cas, and for a set with `returnPrevious`. Null also when there is no such key. */
+  /** The value from get, incr, cas, or a set with `returnPrevious`. Null if the key does not exist. */
   value: ReplyValue;
   revision: number | null;
   count: number | null;
-  /** Of strlen and append: bytes. */
+  /** The length in bytes, from strlen and append. */
   length: number | null;
-  /** Of ttl: whether there is such a key. */
+  /** Whether the key exists, from ttl. */
   exists: boolean | null;
-  /** For ttl: milliseconds until the key expires; null when it does not. */
+  /** The milliseconds until the key expires, from ttl. Null if the key has no TTL. */
   ttlMs: number | null;
   expiresAt: number | null;
-  /** Why it failed. Only with `onFailure: 'continue'`. */
+  /** The error of a failed operation. Set only with `onFailure: 'continue'`. */
   error: { code: string; message: string } | null;
 }
 
@@ -33,7 +33,7 @@ function flagOf(value: unknown): boolean | null {
   return typeof value === 'boolean' ? value : null;
 }
 
-/** From the members of its reply, of which `value` is read already. */
+/** Builds a result from the fields of a reply and its decoded `value`. */
 export function operationResult(fields: Fields, value: ReplyValue): TransactionResult {
   const failed = typeof fields.code === 'string';
   return {
@@ -49,7 +49,7 @@ export function operationResult(fields: Fields, value: ReplyValue): TransactionR
   };
 }
 
-/** `line` is the whole reply: numbers that a double cannot hold are read from its text. */
+/** Parses the results of a transaction. Numbers that a double cannot hold are read from `line`, the full reply. */
 export function transactionResults(
   results: unknown,
   line: string,

@@ -60,7 +60,7 @@ function refuseHollow(member: string, value: unknown): unknown {
   );
 }
 
-/** The key of an item or an event. */
+/** Decodes the key of an item or an event. */
 export function replyKey(fields: Fields): string | Uint8Array | null {
   return fields.key_encoding === 'base64'
     ? bytesOf(fields.key)
@@ -74,10 +74,10 @@ function bytesOf(text: unknown): Uint8Array | null {
   return bytes === null ? null : bytesFromByteString(bytes);
 }
 
-/** How a client wants JSON values: parsed, with whole numbers past 2^53 as bigint, or as their text (JsonText). */
+/** How JSON values are returned: parsed, with integers beyond 2^53 as bigint, or as JsonText. */
 export type JsonForm = 'parsed' | 'text';
 
-/** `source` finds the text of the value in the line; it is called only when that is needed. */
+/** Decodes the value of a reply. `source` returns the value's source text and is called only if needed. */
 export function replyValue(fields: Fields, source: () => string | null, form: JsonForm): ReplyValue {
   if (fields.encoding === 'base64') return bytesOf(fields.value);
   const value = (fields.value ?? null) as JsonValue;
@@ -92,15 +92,14 @@ export function replyValue(fields: Fields, source: () => string | null, form: Js
   return text !== null && /^-?[0-9]+$/.test(text) ? BigInt(text) : value;
 }
 
-/** Text, or any bytes. */
+/** A key: a string or binary data. */
 export type ClientKey = string | Uint8Array;
 
 /**
- * A value that a client stores: bytes are kept as they are, strings as text, anything else as `JSON.stringify` writes
- * it. `object` is there because TypeScript does not accept an interface as a JsonValue. `then` keeps promises out, which
- * somebody forgot to await.
+ * A value to store. Binary data is stored unchanged, a string as text, and any other value as its `JSON.stringify`
+ * output. `object` admits interface types, and `then` excludes promises that were not awaited.
  */
 export type ClientValue = ReplyValue | (object & { then?: undefined });
 
-/** A value as a reply carries it: bytes that are no text as Uint8Array, whole numbers past 2^53 as bigint. */
+/** A value in a reply. Binary data is a Uint8Array, and an integer beyond 2^53 is a bigint. */
 export type ReplyValue = JsonValue | bigint | Uint8Array | JsonText;

@@ -17,7 +17,7 @@ import type { MemberCommand } from './members.ts';
 export type ClientCommand =
   | (TransactionOperation & { consistency?: Consistency | undefined })
   | ({ command: 'txn' } & TransactionRequest)
-  /** `json` is an object with the members of the request, as docs/reference/json-protocol.md has them. */
+  /** A transaction as a JSON object with the fields described in docs/reference/json-protocol.md. */
   | { command: 'txn'; json: JsonText }
   | {
       command: 'scan';
@@ -37,10 +37,10 @@ export type ClientCommand =
 
 export interface RequestOptions {
   id?: string | number | undefined;
-  /** With a session and a number that is new in it, a write that is sent again is applied only once. */
+  /** The session ID. Together with a unique sequence number, it makes retries of a write idempotent. */
   session?: string | undefined;
   seq?: number | undefined;
-  /** A node that does not lead passes the request on to the leader, instead of answering with a redirect. */
+  /** Makes a follower forward the request to the leader instead of returning a redirect. */
   forward?: boolean | undefined;
 }
 
@@ -49,7 +49,7 @@ function membersOf(request: ClientCommand): Record<string, unknown> {
   return 'json' in request ? { command: 'txn' } : transactionMembers(request);
 }
 
-/** The request as one line, `\n` included. Throws for what is no JSON, or cannot be written as JSON. */
+/** Encodes the request as one line, including `\n`. Throws if it cannot be represented as JSON. */
 export function encodeRequest(request: ClientCommand, options: RequestOptions = {}): string {
   // JSON.stringify leaves out what is undefined.
   const line = JSON.stringify({ ...options, ...membersOf(request) });
@@ -64,20 +64,20 @@ export function encodeRequest(request: ClientCommand, options: RequestOptions = 
 }
 
 export interface ReplyItem {
-  /** Bytes only when the key is not UTF-8. */
+  /** The key. It is a Uint8Array only if it is not valid UTF-8. */
   key: ClientKey;
   value: ReplyValue;
   revision: number;
-  /** Milliseconds since 1970; null for never. */
+  /** The expiry as a Unix time in milliseconds, or null if the key has no TTL. */
   expiresAt: number | null;
 }
 
-/** Members that the reply does not have are null. `fields` is the whole reply, as parsed. */
+/** A successful reply. Absent fields are null, and `fields` holds the full parsed reply. */
 export interface OkReply {
   status: 'ok';
   id: RequestId;
   success: boolean | null;
-  /** Null also for a key that does not exist; `revision` is null then. */
+  /** The value. If the key does not exist, both `value` and `revision` are null. */
   value: ReplyValue;
   count: number | null;
   index: number | null;
@@ -85,7 +85,7 @@ export interface OkReply {
   revision: number | null;
   items: readonly ReplyItem[] | null;
   cursor: string | null;
-  /** One for each operation of a transaction. */
+  /** The result of each operation of a transaction. */
   results: readonly TransactionResult[] | null;
   fields: Readonly<Record<string, unknown>>;
 }
@@ -94,7 +94,7 @@ export interface RedirectReply {
   status: 'redirect';
   id: RequestId;
   leaderId: number | null;
-  /** `host:port` of the leader's client port. */
+  /** The leader's client address, as `host:port`. */
   leader: string | null;
 }
 
@@ -107,8 +107,8 @@ export interface ErrorReply {
 }
 
 /**
- * What a failed write has done. `definite`: nothing. `unknown`: it may have been applied, or may be applied later.
- * `applied`: it was applied, but its reply is lost.
+ * The outcome of a failed write. `definite`: it was not applied. `unknown`: it may have been applied, or may be applied
+ * later. `applied`: it was applied, but its reply is unavailable.
  */
 export type Outcome = 'definite' | 'unknown' | 'applied';
 
@@ -177,7 +177,7 @@ function outcomeOf(outcome: unknown): Outcome {
   return outcome === 'unknown' || outcome === 'applied' ? outcome : 'definite';
 }
 
-/** Null when the line is not a reply of this protocol. */
+/** Parses a reply. Returns null if the line is not a valid reply. */
 export function parseReply(line: string, form: JsonForm = 'parsed'): Reply | null {
   let fields: Fields;
   try {

@@ -5,7 +5,10 @@ import type { ByteString } from '../bytes/byte-string.ts';
 import type { Glob } from '../bytes/glob.ts';
 import type { KeyRange, Operation, Proposal, ReadOperation } from '../operations/command.ts';
 
-/** After `TIMEOUT` the write may have been applied, or may be applied later. Every other code: this request did nothing. */
+/**
+ * An error code. After `TIMEOUT`, the write may have been applied or may be applied later. With any other code, only
+ * the reply's `outcome` can indicate that the write was applied.
+ */
 export type ErrorCode =
   | 'INVALID_JSON'
   | 'UNKNOWN_COMMAND'
@@ -13,28 +16,28 @@ export type ErrorCode =
   | 'TOO_LARGE'
   | 'NO_SPACE'
   | 'UNAVAILABLE'
-  /** The present members do not allow this change, or the backup is not under way. */
+  /** The membership change is not allowed, or the backup cursor is invalid. */
   | 'REFUSED'
   | 'TIMEOUT'
-  /** The node has forgotten the changes that a watch asks for. */
+  /** The changes that a watch requested have been compacted. */
   | 'COMPACTED'
   | 'UNAUTHENTICATED'
-  /** The cluster does not know the session. `outcome` says whether an earlier try of the write may have been applied. */
+  /** The session does not exist. `outcome` reports whether an earlier attempt may have been applied. */
   | 'SESSION_UNKNOWN';
 
 export type JsonValue = string | number | boolean | null | JsonValue[] | { [name: string]: JsonValue };
 
 export type Consistency = 'linearizable' | 'stale';
 
-/** Repeated in the reply. Null: the request has none. */
+/** A request ID, which the reply repeats. Null if the request has none. */
 export type RequestId = string | number | null;
 
-/** Each is a setting of the node by the same name; errors name it. */
+/** The limits of a request. Each is a node setting of the same name. */
 export interface JsonLimits {
   keyBytesMax: number;
   valueBytesMax: number;
   bulkItemsMax: number;
-  /** Without the line end. */
+  /** The maximum line length, excluding the line ending. */
   lineBytesMax: number;
   scanItemsMax: number;
 }
@@ -48,12 +51,12 @@ export const DEFAULT_JSON_LIMITS: JsonLimits = {
   scanItemsMax: 10_000,
 };
 
-/** Items of a page when the request names no limit. */
+/** The default number of items in a page of a scan. */
 export const SCAN_ITEMS_DEFAULT = 100;
 
 interface Routed {
   id: RequestId;
-  /** A node that does not lead passes the request on instead of answering with a redirect. */
+  /** Makes a follower forward the request instead of returning a redirect. */
   forward: boolean;
 }
 
@@ -73,7 +76,7 @@ export interface WriteRequest extends Routed {
   ambiguous?: readonly AmbiguousCas[];
 }
 
-/** Apart from ReadRequest because it is the most frequent read, and needs no operation object. */
+/** A `get`. It is separate from ReadRequest so that the most frequent read needs no operation object. */
 export interface GetRequest extends Routed {
   type: 'get';
   key: ByteString;
@@ -89,7 +92,7 @@ export interface ReadRequest extends Routed {
 export interface ScanRequest extends Routed {
   type: 'scan';
   range: KeyRange;
-  /** Only keys that match. Null: all of the range. */
+  /** The pattern that keys must match, or null for all keys in the range. */
   match: Glob | null;
   consistency: Consistency;
 }
@@ -97,7 +100,7 @@ export interface ScanRequest extends Routed {
 /** Reads all keys as of one revision, page by page, from one node. */
 export interface BackupRequest extends Routed {
   type: 'backup';
-  /** From the reply with the page before. Null begins a backup. */
+  /** The cursor from the previous page, or null to start a backup. */
   cursor: string | null;
   consistency: 'linearizable';
 }
@@ -112,16 +115,16 @@ export interface PingRequest {
   id: RequestId;
 }
 
-/** Asks for every change of some keys, from now on or from a revision on, each as a line. Any node can serve it. */
+/** Subscribes to the changes of a key or prefix, from now or from a revision. Any node can serve it. */
 export interface WatchRequest {
   type: 'watch';
   id: RequestId;
-  /** Names the watch in each of its events. Null: the node chooses a number. */
+  /** The name of the watch, repeated in each event. If null, the node assigns a number. */
   watch: string | number | null;
   /** The key, or the prefix of the keys. */
   bytes: ByteString;
   isPrefix: boolean;
-  /** The first revision whose changes are sent. Null: the next one. */
+  /** The first revision to report, or null for the next revision. */
   fromRevision: number | null;
 }
 

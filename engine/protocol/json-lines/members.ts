@@ -51,7 +51,10 @@ const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|[!-9;-Z^-~]+):(\d{1,5})$/;
 const PORT_MAX = 65_535;
 const ADDRESS_CHARS_MAX = 300;
 
-/** Null when `name` is none of these commands. Calls `invalid`, which throws, when a member of `body` is wrong. */
+/**
+ * Parses a membership request. Returns null if `name` is another command. Calls `invalid`, which throws, for an invalid
+ * field.
+ */
 export function memberRequestOf(
   id: RequestId,
   name: unknown,
@@ -107,23 +110,26 @@ function forwardLineOf(body: Readonly<Record<string, unknown>>): string {
 
 export interface MemberListReply {
   node_id: NodeId;
-  /** Null while nobody leads as far as this node knows. */
+  /** The leader's ID, or null if this node knows no leader. */
   leader_id: NodeId | null;
-  /** Log index of the configuration that the answering node uses. 0: the one that it was started with. */
+  /** The log index of the node's current configuration, or 0 for the initial one. */
   index: number;
-  /** False: the configuration's entry is not committed yet, and may still be replaced. */
+  /** Whether the configuration is committed. An uncommitted one may still be replaced. */
   committed: boolean;
-  /** A change of voters is under way: the old and the new voters must both agree (joint consensus). */
+  /** Whether the cluster is in joint consensus, which requires majorities of both the old and the new voters. */
   joint: boolean;
   members: readonly ListedMember[];
 }
 
-/** Only a leader knows `matchIndex`, `behind` and `active`, and only for the others. They are null otherwise, and `behind` until the member has answered. */
+/**
+ * A member and its replication progress. Only the leader reports `matchIndex`, `behind` and `active`, for the other
+ * members; otherwise they are null. `behind` is also null until the member has responded.
+ */
 export interface ListedMember extends MemberStatus {
   matchIndex: number | null;
-  /** Number of log entries that it does not have yet. */
+  /** The number of log entries that the member is missing. */
   behind: number | null;
-  /** The leader has heard from it within an election timeout. */
+  /** Whether the leader has heard from the member within an election timeout. */
   active: boolean | null;
 }
 

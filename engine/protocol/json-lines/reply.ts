@@ -11,15 +11,15 @@ import type { ErrorCode, RequestId } from './line.ts';
 import { isTooLong, resultMembers, revisionMember, transactionMembers } from './result.ts';
 import { encodeCursor } from './scan-cursor.ts';
 
-/** The beginning of every reply: the brace and, when the request had one, its id. */
+/** Returns the start of a reply: the opening brace and the request's ID, if any. */
 export function opening(id: RequestId): string {
   if (id === null) return '{';
   return typeof id === 'number' ? `{"id":${id},` : `{"id":${JSON.stringify(id)},`;
 }
 
 /**
- * `outcome` says what the write has done. `unknown`: it may have been applied; so it is after every TIMEOUT. `applied`: an
- * earlier try was. Null: nothing.
+ * Builds an error reply. `outcome` is `unknown` if the write may have been applied, as after every TIMEOUT, `applied`
+ * if it was applied, and otherwise null.
  */
 export function errorReply(
   id: RequestId,
@@ -34,8 +34,8 @@ export function errorReply(
 export const PASSWORD_MISSING = 'authentication required; send {"command":"auth","password":…} first';
 
 /**
- * The reply to a line that could not be read. After LINE_TOO_LONG the caller closes the connection. `lineBytesMax` null: the
- * client may send nothing long before the password.
+ * Builds the reply to an unreadable line. After LINE_TOO_LONG, the caller closes the connection. `lineBytesMax` is null
+ * before authentication, when only short lines are allowed.
  */
 export function lineFaultReply(fault: LineFault, lineBytesMax: number | null): string {
   if (fault !== LINE_TOO_LONG) return errorReply(null, 'INVALID_JSON', 'the line is not valid UTF-8');
@@ -44,7 +44,7 @@ export function lineFaultReply(fault: LineFault, lineBytesMax: number | null): s
   return errorReply(null, 'TOO_LARGE', message);
 }
 
-/** `leader` is null while this node knows of none. `address` is the leader's client port, `host:port`. */
+/** Builds a redirect. `leader` is null if this node knows none; its `address` is the client address, as `host:port`. */
 export function redirectReply(id: RequestId, leader: { id: NodeId; address: string | null } | null): string {
   const address = leader === null || leader.address === null ? 'null' : JSON.stringify(leader.address);
   return `${opening(id)}"status":"redirect","leader_id":${leader === null ? 'null' : leader.id},"leader":${address}}\n`;
@@ -52,7 +52,7 @@ export function redirectReply(id: RequestId, leader: { id: NodeId; address: stri
 
 const TOO_LONG = 'the reply is over the limit of 64 MiB of JSON; read the values individually';
 
-/** The reply to a write that was applied. It may have failed then, for example an `incr` of text. */
+/** Builds the reply to an applied entry. The command may have failed, as with `incr` on a non-numeric value. */
 export function writeReply(id: RequestId, result: CommandResult): string {
   if (result.type === 'set') {
     // The most frequent reply, so it comes first.
@@ -67,7 +67,7 @@ export function writeReply(id: RequestId, result: CommandResult): string {
   return `${opening(id)}"status":"ok",${members},"index":${result.index},"term":${result.term}${revision}}\n`;
 }
 
-/** `index`: the read shows the state after this entry. */
+/** Builds the reply to `get`. `index` is the last log entry that the read reflects. */
 export function getReply(
   id: RequestId,
   read: (StoredValue & { revision: number }) | null,
@@ -77,7 +77,7 @@ export function getReply(
   return `${opening(id)}"status":"ok",${valueMembers(read)},"revision":${read.revision},"index":${index}}\n`;
 }
 
-/** The reply to any other read. `index` as in getReply. */
+/** Builds the reply to any other read. `index` is as in getReply. */
 export function readReply(id: RequestId, result: OperationResult, index: number): string {
   if (result.type === 'failed') return errorReply(id, result.code, result.message, result.outcome);
   if (isTooLong([result])) return errorReply(id, 'TOO_LARGE', TOO_LONG);
@@ -101,7 +101,7 @@ function itemsMember(items: readonly ListedItem[], datesAhead: number): string {
   return `"items":[${listed.join(',')}]`;
 }
 
-/** `next`: the last key of this page, if another page follows. */
+/** Builds a page of a scan. `next` is the last key of the page if another page follows. */
 export function scanReply(
   id: RequestId,
   page: { items: readonly ListedItem[]; next: ByteString | null },
@@ -112,7 +112,10 @@ export function scanReply(
   return `${opening(id)}"status":"ok",${itemsMember(page.items, datesAhead)},"cursor":${cursor},"index":${index}}\n`;
 }
 
-/** `revision` and `count` (about how many keys) describe the whole backup. `cursor` is null on its last page. */
+/**
+ * Builds a page of a backup. `revision` and the approximate `count` describe the whole backup. `cursor` is null on the
+ * last page.
+ */
 export function backupReply(
   id: RequestId,
   page: {
@@ -135,27 +138,27 @@ export function pingReply(id: RequestId): string {
   return `${opening(id)}"status":"ok","value":"PONG"}\n`;
 }
 
-/** The reply to `status`. Every node answers it. */
+/** The reply to `status`, which any node serves. */
 export interface StatusReply {
   version: string;
   node_id: NodeId;
   cluster_id: string;
-  /** Tells clusters with the same id apart. Absent while the node knows none. */
+  /** The cluster UID, which distinguishes clusters with the same ID. Absent until the node knows it. */
   origin?: number;
-  /** It was started as a founder of a new cluster, and knows no origin yet. */
+  /** Set if the node started as an initial member of a new cluster and does not know the cluster UID yet. */
   founding?: true;
   role: Role;
   currentTerm: number;
-  /** Null while nobody leads. */
+  /** The leader's ID, or null if this node knows no leader. */
   leader_id: NodeId | null;
   leader: string | null;
   commitIndex: number;
   lastApplied: number;
-  /** Null, as `keys`, of a member of etcd, which does not tell it. */
+  /** The last log index. For an etcd member, this field and `keys` are null. */
   lastIndex: number | null;
   keys: number | null;
   alarms: readonly string[];
-  /** As far as this node knows. */
+  /** The members that this node knows. */
   members: readonly MemberStatus[];
   peers: readonly StatusPeer[];
 }
@@ -165,7 +168,7 @@ export interface StatusPeer {
   /** Peer address, `host:port`. */
   address: string;
   connected: boolean;
-  /** Null on a node that does not lead. */
+  /** The last index replicated to the peer. Null unless this node is the leader. */
   matchIndex: number | null;
 }
 

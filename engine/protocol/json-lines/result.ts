@@ -56,7 +56,7 @@ function timeLeft({ expiresAt, time }: { expiresAt: number | null; time: number 
   return expiresAt === null ? null : Math.max(0, expiresAt - time);
 }
 
-/** The revision of what was written or read, with a comma before it. Empty when there is none. */
+/** Returns the `revision` field with a leading comma, or an empty string if the result has no revision. */
 export function revisionMember(result: Succeeded | { type: 'txn'; revision: number }): string {
   switch (result.type) {
     case 'delete':
@@ -78,7 +78,7 @@ function resultObject(result: OperationResult): string {
 /** Bytes of one reply: a node does nothing else while it writes them. */
 const REPLY_TEXT_MAX = 64 * 1024 * 1024;
 
-/** Whether these would make too long a reply. A single value never does. */
+/** Returns whether the results exceed the reply size limit. A single value never does. */
 export function isTooLong(results: readonly OperationResult[]): boolean {
   const values = results.flatMap(valuesIn);
   const bytes = values.reduce((sum, value) => sum + value.length, 0);

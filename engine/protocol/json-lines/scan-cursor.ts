@@ -10,7 +10,7 @@ export function encodeCursor(lastKey: ByteString): string {
   return PREFIX + btoa(lastKey);
 }
 
-/** The last key of the page before; null when this is not a cursor. */
+/** Returns the last key of the previous page, or null if the cursor is invalid. */
 export function decodeCursor(cursor: string): ByteString | null {
   return cursor.startsWith(PREFIX) ? bytesOfBase64(cursor.slice(PREFIX.length)) : null;
 }

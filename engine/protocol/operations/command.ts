@@ -17,7 +17,7 @@ import {
   varint,
 } from './field-codec.ts';
 
-/** How the bytes of a value came in and go out again: text and bytes, or the text of a JSON value that is no string. */
+/** The encoding of a stored value: raw text or bytes, or the JSON text of a non-string value. */
 export const ValueKind = { bytes: 0, json: 1 } as const;
 export type ValueKind = (typeof ValueKind)[keyof typeof ValueKind];
 
@@ -31,34 +31,34 @@ export interface KeyValue extends StoredValue {
 }
 
 /**
- * A session is named by the entry that opened it: its index, and the replicated time then, so that one of another
- * cluster, or of this one's former life, is never taken for it.
+ * Identifies a session by the index and cluster time of the entry that opened it, so that it cannot match a session of
+ * another or a reset cluster.
  */
 export interface SessionId {
   index: number;
   openedAt: number;
 }
 
-/** A write's identity: applied once, however often it is proposed. */
+/** Identifies a write, which is applied at most once however often it is proposed. */
 export interface SessionWrite {
   session: SessionId;
-  /** Below 2^48; no two writes of a session have the same. */
+  /** A number below 2^48 that is unique within the session. */
   sequence: number;
-  /** The client asks for no reply to a lower sequence any more. 0: it does not say. */
+  /** The lowest sequence number whose reply the client still needs, or 0 if unspecified. */
   pendingFrom: number;
 }
 
 /** Identifies a write by an ID that the client chose. The client has one write in flight at a time. */
 export interface ClientSequence {
-  /** 16 bytes. */
+  /** The client ID, 16 bytes long. */
   client: ByteString;
   /** A safe integer that increases with each write of the client. */
   sequence: number;
 }
 
 /**
- * When a key ends. `after` counts milliseconds from the replicated time of the entry, `at` is in milliseconds
- * since 1970; an end that has passed removes the key at once. `keep`: as it was before.
+ * A key's expiry. `after` is in milliseconds from the entry's cluster time, and `at` is a Unix time in milliseconds. An
+ * expiry in the past deletes the key immediately. `keep` leaves the TTL unchanged.
  */
 export type Expiry = { type: 'none' | 'keep' } | { type: 'after' | 'at'; ms: number };
 
@@ -66,10 +66,10 @@ export interface ExpiringItem extends KeyValue {
   expiry: Expiry;
 }
 
-/** Whether the key must be there for a write to take place. */
+/** Whether a write requires the key to be absent or present. */
 export type Presence = 'always' | 'absent' | 'present';
 
-/** When `expire` changes anything. A key without an end counts as one that ends never: later than any other. */
+/** The condition of an `expire`. A key without a TTL counts as expiring later than any time. */
 export type ExpireCondition = 'always' | 'ifNone' | 'ifSome' | 'ifLater' | 'ifEarlier' | 'ifSomeAndEarlier';
 
 const kind: FieldCodec<ValueKind> = {
@@ -130,17 +130,17 @@ interface KeyOperationEntry extends OperationEntry {
   example: string;
 }
 
-/** What a single command does to the keys; a transaction is made of these. */
+/** The operations on keys, which are also the parts of a transaction. */
 export const OPERATIONS = {
   set: { code: 1, layout: item },
   delete: { code: 2, layout: key, summary: 'Delete one or more keys.', example: 'delete greeting' },
-  /** All or nothing. A later item with the same key wins. */
+  /** Sets several keys atomically. For a duplicate key, the last item wins. */
   bulkSet: { code: 3, layout: { items: list(fields<KeyValue>(item), 3) } },
   /** A missing key counts as 0. Values are signed 64-bit integers in decimal; `by` is a decimal string. */
   incr: { code: 4, layout: { key: byteString, by: byteString } },
-  /** `expected` null: the key must not exist. */
+  /** Compare-and-swap. If `expected` is null, the key must not exist. */
   cas: { code: 5, layout: { key: byteString, expected: optional(stored), kind, value: byteString } },
-  /** A set with an end, a condition, or the old value asked for. */
+  /** A set with a TTL, a condition, or a request for the previous value. */
   setWith: {
     code: 6,
     layout: {
@@ -150,13 +150,13 @@ export const OPERATIONS = {
       returnsPrevious: flag,
     },
   },
-  /** `ifAllAbsent`: nothing is set when one of the keys exists. */
+  /** With `ifAllAbsent`, no key is set if any of them exists. */
   bulkSetWith: {
     code: 7,
     layout: { ifAllAbsent: flag, items: list(fields<ExpiringItem>({ ...item, expiry }), 4) },
   },
   deleteMany: { code: 8, layout: keys },
-  /** `by`: a decimal number, with fraction and exponent if it likes. */
+  /** `by` is a decimal number with an optional fraction and exponent. */
   incrbyfloat: { code: 9, layout: { key: byteString, by: byteString } },
   append: {
     code: 10,
@@ -164,7 +164,7 @@ export const OPERATIONS = {
     summary: 'Append to a value. Returns the new length in bytes.',
     example: "append greeting ', world'",
   },
-  /** Overwrites from `offset` on, after zero bytes where there was nothing. An empty value creates no key. */
+  /** Overwrites the value from `offset`, padding with zero bytes if needed. An empty value does not create the key. */
   setrange: { code: 11, layout: { key: byteString, offset: varint, value: byteString } },
   getdel: { code: 12, layout: key },
   getex: { code: 13, layout: { key: byteString, expiry } },
@@ -189,7 +189,7 @@ export const OPERATIONS = {
     summary: "Remove a key's TTL so that it does not expire.",
     example: 'persist session:7',
   },
-  /** The key's end goes with it; what was at `to` is gone. */
+  /** Moves the value and its TTL, replacing any value at `to`. */
   rename: { code: 16, layout: { from: byteString, to: byteString, ifAbsent: flag } },
   copy: { code: 17, layout: { from: byteString, to: byteString, replace: flag } },
   flush: { code: 18, layout: {} },
@@ -202,7 +202,7 @@ export const OPERATIONS = {
     example: 'get greeting',
   },
   getMany: { code: 20, layout: keys, reads: true },
-  /** Offsets of bytes, both inclusive; negative ones count from the end, -1 is the last. */
+  /** Both byte offsets are inclusive. A negative offset counts from the end: -1 is the last byte. */
   getrange: {
     code: 21,
     layout: { ...key, start: signed, end: signed },
@@ -217,7 +217,7 @@ export const OPERATIONS = {
     summary: 'Show the length of a value in bytes. A missing key has length 0.',
     example: 'strlen greeting',
   },
-  /** How many of these exist; a key named twice counts twice. */
+  /** Counts the keys that exist. A key that is listed twice counts twice. */
   exists: { code: 23, layout: keys, reads: true },
   ttl: {
     code: 24,
@@ -228,7 +228,7 @@ export const OPERATIONS = {
   },
   count: { code: 25, layout: {}, reads: true },
   keys: { code: 26, layout: { range }, reads: true },
-  /** Of the first 4,096; which one follows from `seed`, 32 bits that the proposer drew. */
+  /** Returns one of the first 4,096 keys, selected by `seed`, a 32-bit random number from the proposer. */
   randomKey: { code: 27, layout: { seed: varint }, reads: true },
 } as const satisfies Record<string, OperationEntry | KeyOperationEntry>;
 
@@ -261,7 +261,7 @@ export function isKeyOperation(name: unknown): name is KeyOperationName {
 /** The fields of an operation on a key, without the key. */
 export type ArgumentsOf<Name extends KeyOperationName> = Omit<FieldsOf<Entries[Name]['layout']>, 'key'>;
 
-/** What an operation takes beside its key, in order. `range`: of a whole number; null for a text. */
+/** Returns an operation's arguments after the key, in order. `range` is the range of an integer, or null for a string. */
 export function argumentsOf(
   name: KeyOperationName,
 ): { name: string; range: readonly [number, number] | null }[] {
@@ -279,33 +279,39 @@ export type Relation = '=' | '!=' | '<' | '>';
 /** A condition of a transaction. */
 export type Guard =
   /**
-   * Equality compares bytes and kind, null is an absent key. Order compares JSON numbers as numbers and all else
-   * as bytes; an absent key is neither less nor greater.
+   * Compares a value. Equality compares bytes and kind, and null stands for a missing key. Ordering compares JSON
+   * numbers numerically and other values as bytes; a missing key is neither less nor greater.
    */
   | { type: 'value'; key: ByteString; relation: Relation; value: StoredValue | null }
-  /** Index of the entry that last changed the key, its end included; 0 when it does not exist. */
+  /** Compares the index of the entry that last changed the key or its TTL; 0 for a missing key. */
   | { type: 'revision'; key: ByteString; relation: Relation; revision: number }
   | { type: 'exists'; key: ByteString; exists: boolean };
 
 export interface Transaction {
   type: 'txn';
-  /** All must hold for `success` to be done; else `failure` is. (The protocol's `then` would make a promise of it.) */
+  /**
+   * The conditions. `success` runs if all hold, and otherwise `failure`. (A field named `then` would make this a
+   * thenable.)
+   */
   compare: readonly Guard[];
   success: readonly Operation[];
   failure: readonly Operation[];
-  /** An operation fails: `abort` undoes the whole transaction, `continue` puts the failure among the results. */
+  /**
+   * How a failed operation is handled. `abort` rolls back the transaction; `continue` includes the failure in the
+   * results.
+   */
   onFailure: 'abort' | 'continue';
 }
 
 export type Command =
   | Operation
   | Transaction
-  /** Nothing but its time: the leader's, when a key's end has come. Not for clients. */
+  /** Advances the cluster time. The leader proposes it when a key expires; clients cannot send it. */
   | { type: 'advanceTime' }
-  /** Under no session itself. */
+  /** Opens a session. This command does not belong to a session itself. */
   | { type: 'openSession' };
 
-/** Whether a transaction may hold it. */
+/** Returns whether the command can be part of a transaction. */
 export function isOperation(command: Command): command is Operation {
   return command.type !== 'txn' && command.type !== 'advanceTime' && command.type !== 'openSession';
 }
@@ -316,7 +322,7 @@ const STORING_NOTHING: ReadonlySet<Command['type']> = new Set([
   'openSession',
 ]);
 
-/** Whether it may store a key or a value. */
+/** Returns whether the command may store a key or a value. */
 export function needsRoom(command: Command): boolean {
   if (command.type === 'txn') return command.success.some(needsRoom) || command.failure.some(needsRoom);
   return !STORING_NOTHING.has(command.type) && !isRead(command.type);
@@ -324,51 +330,51 @@ export function needsRoom(command: Command): boolean {
 
 export interface Proposal {
   command: Command;
-  /** Null: applied as often as it is proposed. */
+  /** The write's session, or null if it has none. */
   session: SessionWrite | null;
   /** Deduplicates a write that has no `session`. */
   client?: ClientSequence;
   /** The entry was written by release d06619e and is applied by its rules: see replica/kv/legacy-rules.ts. */
   isLegacy?: true;
-  /** The leader's time when it proposed it, in milliseconds since 1970. Absent in logs from before there was time. */
+  /** The leader's cluster time at proposal, as a Unix time in milliseconds. Absent in logs that predate cluster time. */
   time?: number;
 }
 
-/** The entry that a result comes from: of a repeated write, the entry of its first application. */
+/** The entry that produced a result. For a retried write, this is the entry of the first application. */
 interface Applied {
   index: number;
   term: number;
 }
 
-/** What an operation gave. `revision` is the index of the entry that last changed the key; 0 when there is none. */
+/** The result of an operation. `revision` is the index of the entry that last changed the key, or 0 if there is none. */
 export type OperationResult =
   | { type: 'set'; revision: number }
   | { type: 'delete'; existed: boolean; revision: number }
-  /** Of bulkSet and bulkSetWith; 0: a key existed, and nothing was set. */
+  /** The result of bulkSet and bulkSetWith. `count` is 0 if an existing key prevented the write. */
   | { type: 'bulkSet'; count: number; revision: number }
   | { type: 'incr'; value: string; revision: number }
   | { type: 'cas'; swapped: boolean; current: StoredValue | null; revision: number }
-  /** `previous` null: there was no such key, or it was not asked for. */
+  /** `previous` is null if the key did not exist or its value was not requested. */
   | { type: 'setWith'; written: boolean; previous: StoredValue | null; revision: number }
   | { type: 'incrbyfloat'; value: string; revision: number }
-  /** Bytes of the value, after append and setrange the new ones. */
+  /** The length of the value in bytes; for append and setrange, the new length. */
   | { type: 'length'; length: number; revision: number }
-  /** Of get, getrange, getdel, getex. */
+  /** The result of get, getrange, getdel and getex. */
   | { type: 'value'; value: StoredValue | null; revision: number }
   | { type: 'values'; values: readonly (StoredValue | null)[]; revision: number }
-  /** Of expire, persist, rename, copy: false says that a condition did not hold or a key was missing. */
+  /** The result of expire, persist, rename and copy. `changed` is false if a condition failed or a key was missing. */
   | { type: 'changed'; changed: boolean; revision: number }
-  /** Of deleteMany, exists, count, flush, and of advanceTime the keys that ended. */
+  /** The result of deleteMany, exists, count and flush. For advanceTime, the number of expired keys. */
   | { type: 'count'; count: number; revision: number }
-  /** `expiresAt` null: no end, or no such key. `time`: the replicated time, with which to compare it. */
+  /** `expiresAt` is null if the key is missing or has no TTL. `time` is the current cluster time. */
   | { type: 'expiry'; exists: boolean; expiresAt: number | null; time: number; revision: number }
-  /** `next`: the key behind which a next page begins; null when nothing is left. */
+  /** `next` is the key after which the next page starts, or null on the last page. */
   | { type: 'keys'; keys: readonly ByteString[]; next: ByteString | null; revision: number }
-  /** `session`: its name, see session-name.ts. */
+  /** `session` is the session ID as a string; see session-name.ts. */
   | { type: 'sessionOpened'; session: string; revision: number }
   | FailedResult;
 
-/** What applying a command gave. */
+/** The result of applying a command. */
 export type CommandResult = Applied &
   (
     | OperationResult
@@ -385,31 +391,34 @@ export type FailureReason =
   | 'tooLong'
   | 'noSuchKey';
 
-/** The command made no sense against the state (`incr` of text, overflow), or asked for too much, or was answered before. */
+/**
+ * A command that was invalid for the current state (such as an `incr` that overflows), exceeded a limit, or is a retry
+ * whose reply was discarded.
+ */
 export interface FailedResult {
   type: 'failed';
   code: 'INVALID_ARGUMENT' | 'TOO_LARGE' | 'SESSION_UNKNOWN';
   message: string;
   /**
-   * Absent: nothing changed. `unknown`: nothing changed now, but an earlier attempt of the same write may have been
-   * applied. `applied`: one was, and its reply is forgotten.
+   * Absent if nothing changed. `unknown`: an earlier attempt of this write may have been applied. `applied`: an earlier
+   * attempt was applied, and its reply was discarded.
    */
   outcome?: 'unknown' | 'applied';
-  /** Absent when the entry as such made no sense. */
+  /** The cause of the failure. Absent if the entry itself was invalid. */
   reason?: FailureReason | 'transactionTooLarge' | 'replyForgotten';
-  /** In a transaction that was undone: the operation that failed, from 0. */
+  /** The zero-based position of the operation that aborted the transaction. */
   operation?: number;
 }
 
-/** Which keys: those with the prefix, from `start` on, before `end`, in byte order. */
+/** Selects the keys that have the prefix and are in `[start, end)`, in byte order. */
 export interface KeyRange {
-  /** Empty for all. */
+  /** The key prefix, or an empty string for all keys. */
   prefix: ByteString;
-  /** First key. Empty: from the beginning. */
+  /** The inclusive lower bound, or an empty string for none. */
   start: ByteString;
-  /** First key that is not in the range. Null: to the end. */
+  /** The exclusive upper bound, or null for none. */
   end: ByteString | null;
-  /** Only keys behind this one: where the last page ended. Null on the first page. */
+  /** The last key of the previous page, or null on the first page. */
   after: ByteString | null;
   limit: number;
 }

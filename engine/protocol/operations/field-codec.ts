@@ -5,15 +5,15 @@ import { type ByteReader, varintBytes, writeVarint } from '../bytes/byte-reader.
 import { type ByteString, writeByteString } from '../bytes/byte-string.ts';
 import { readU53, writeU48, writeU53 } from '../bytes/little-endian.ts';
 
-/** One value has one encoding; `read` throws DecodeError for anything else. */
+/** A codec in which each value has exactly one encoding. `read` throws DecodeError for any other input. */
 export interface FieldCodec<Value> {
   bytes(value: Value): number;
-  /** Returns the offset behind it. */
+  /** Writes the value and returns the offset after it. */
   write(bytes: Uint8Array, offset: number, value: Value): number;
   read(reader: ByteReader): Value;
 }
 
-/** A codec for each field, in the order in which they stand. */
+/** A codec for each field, in encoding order. */
 export type Layout<Shape> = { readonly [Name in keyof Shape]-?: FieldCodec<Shape[Name]> };
 
 export const flag: FieldCodec<boolean> = {
@@ -28,7 +28,7 @@ export const flag: FieldCodec<boolean> = {
   },
 };
 
-/** One of few words, as its place in the list. Lists only grow at their end. */
+/** Encodes one of `words` as its position in the list. New words must be added at the end. */
 export function choice<Word extends string>(words: readonly Word[]): FieldCodec<Word> {
   return {
     bytes: () => 1,
@@ -43,7 +43,7 @@ export function choice<Word extends string>(words: readonly Word[]): FieldCodec<
   };
 }
 
-/** Below 2^32. */
+/** Encodes an unsigned integer below 2^32. */
 export const varint: FieldCodec<number> = {
   bytes: varintBytes,
   write: writeVarint,
@@ -59,7 +59,7 @@ export const u48: FieldCodec<number> = {
   read: (reader) => reader.u48(),
 };
 
-/** A safe integer: its size, and whether it is below zero. */
+/** Encodes a safe integer as its magnitude and sign. */
 export const signed: FieldCodec<number> = {
   bytes: () => 9,
   write(bytes, offset, value) {
@@ -92,7 +92,7 @@ export function optional<Value>(codec: FieldCodec<Value>): FieldCodec<Value | nu
   };
 }
 
-/** `bytesMin`: the least that an item takes, so that no count makes a reader allocate more than there is. */
+/** Encodes a list. `bytesMin` is the minimum size of an item, which bounds the allocation for a corrupt count. */
 export function list<Value>(codec: FieldCodec<Value>, bytesMin: number): FieldCodec<readonly Value[]> {
   return {
     bytes(values) {
@@ -115,7 +115,7 @@ export function list<Value>(codec: FieldCodec<Value>, bytesMin: number): FieldCo
   };
 }
 
-/** The fields of an object, one behind the other. */
+/** Encodes the fields of an object in sequence. */
 export function fields<Shape extends object>(layout: Layout<Shape>): FieldCodec<Shape> {
   // Object.entries loses the type of each single field.
   const entries = Object.entries(layout) as [keyof Shape, FieldCodec<unknown>][];
@@ -144,12 +144,12 @@ type FieldsOf<Union extends Tagged, Type extends Union['type']> = Omit<
   'type'
 >;
 
-/** What a union's members are made of: a code that never changes, and the fields behind it. */
+/** The permanent code and the field layout of each variant of a union. */
 export type Alternatives<Union extends Tagged> = {
   readonly [Type in Union['type']]: { code: number; layout: Layout<FieldsOf<Union, Type>> };
 };
 
-/** Values told apart by `type`: a code of one byte, then the fields. */
+/** Encodes a union discriminated by `type`: a one-byte code, then the fields. */
 export function union<Union extends Tagged>(what: string, alternatives: Alternatives<Union>) {
   const byType = new Map<string, { code: number; codec: FieldCodec<object> }>();
   const byCode = new Map<number, { type: string; codec: FieldCodec<object> }>();

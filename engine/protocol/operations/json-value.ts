@@ -7,13 +7,13 @@ import { type StoredValue, ValueKind } from './command.ts';
 /** Numbers with so many digits, or with an exponent, may not survive JSON.parse and JSON.stringify. */
 const RISKY_NUMBER = /[0-9.]{16}|[0-9][eE]/;
 
-/** The UTF-8 bytes of a string from JSON, or null when a surrogate stands alone in it, which has no UTF-8 form. */
+/** Encodes a string as UTF-8. Returns null if it contains a lone surrogate. */
 export function bytesOfText(text: string): ByteString | null {
   const bytes = byteStringFromText(text);
   return bytes.length !== text.length && !text.isWellFormed() ? null : bytes;
 }
 
-/** Strict: canonical base64 with its padding, else null. */
+/** Decodes canonical, padded base64. Returns null for any other input. */
 export function bytesOfBase64(text: string): ByteString | null {
   if (text.length % 4 !== 0) return null;
   try {
@@ -24,19 +24,19 @@ export function bytesOfBase64(text: string): ByteString | null {
   }
 }
 
-/** Cheap and on the safe side: false means that every number in the text survives JSON.parse and JSON.stringify. */
+/** A fast, conservative check. False means that every number in the text survives JSON.parse and JSON.stringify. */
 export function mayHaveRiskyNumber(json: string): boolean {
   return RISKY_NUMBER.test(json);
 }
 
-/** Whether a number of this valid JSON may not survive JSON.parse and JSON.stringify. */
+/** Returns whether JSON.parse and JSON.stringify may change a number in the valid JSON text. */
 export function hasRiskyNumber(json: string): boolean {
   return hasNumberLike(json, RISKY_NUMBER);
 }
 
 /**
- * The stored form of a JSON value that is no string: its text without white space. `exact`: the text to keep, if any. `source`
- * finds the text that the value was parsed from, for when JSON.stringify cannot do it.
+ * Returns the stored form of a non-string JSON value: its text without white space. `exact` is the text to preserve, if
+ * any. `source` returns the original text, for values that JSON.stringify cannot serialize.
  */
 export function storedFromJson(
   value: unknown,
@@ -57,14 +57,14 @@ function stringify(value: unknown): string | null {
   }
 }
 
-/** The members of a reply that carry a value: `"value":…` and, for bytes that are no text, `,"encoding":"base64"`. */
+/** Returns the reply fields for a value: `"value":…` and, for binary data, `,"encoding":"base64"`. */
 export function valueMembers(stored: StoredValue): string {
   const text = textFromByteString(stored.value);
   if (text === null) return `"value":"${btoa(stored.value)}","encoding":"base64"`;
   return stored.kind === ValueKind.json ? `"value":${text}` : `"value":${JSON.stringify(text)}`;
 }
 
-/** As valueMembers, for a key. */
+/** Returns the reply fields for a key, like valueMembers. */
 export function keyMembers(key: ByteString): string {
   const text = textFromByteString(key);
   return text === null ? `"key":"${btoa(key)}","key_encoding":"base64"` : `"key":${JSON.stringify(text)}`;

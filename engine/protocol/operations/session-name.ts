@@ -4,8 +4,8 @@ import { U48_MAX } from '../bytes/little-endian.ts';
 import type { SessionId } from './command.ts';
 
 /**
- * Answers that a session keeps. Part of what the log means. A client has no write wait while this many later ones are
- * sent, or the answer to it may be gone.
+ * The number of replies that a session retains, which is part of the log format. A client must not send this many
+ * writes after a pending one, or the pending write's reply may be discarded.
  */
 export const SESSION_REPLIES_MAX = 1024;
 
@@ -15,7 +15,7 @@ export function sessionName({ index, openedAt }: SessionId): string {
   return `${index}-${openedAt}`;
 }
 
-/** Null for what is no such name. */
+/** Parses a session ID. Returns null if it is invalid. */
 export function parseSessionName(name: string): SessionId | null {
   const match = NAME.exec(name);
   if (match === null) return null;
