@@ -283,10 +283,10 @@ describe('a file that is not whole is refused by its line, before anything is wr
       'line 3: the backup declares 2 keys but contains 1',
     ],
     [[head, '{"key":"a","value":', '{"end":true,"keys":1}'], 'line 2: invalid JSON'],
-    [[head, '', '{"key":"a","value":"AB==","encoding":"base64"}'], 'line 3: "value" is not base64'],
-    [[head, '{"key":"?","key_encoding":"base64","value":1}'], 'line 2: "key" is not base64'],
+    [[head, '', '{"key":"a","value":"AB==","encoding":"base64"}'], 'line 3: "value" is not valid base64'],
+    [[head, '{"key":"?","key_encoding":"base64","value":1}'], 'line 2: "key" is not valid base64'],
     [[head, '{"key":"a","value":"x","encoding":"hex"}'], 'line 2: the encoding must be "base64"'],
-    [[head, '{"key":"a","value":1,"expires_at":"soon"}'], 'line 2: "expires_at" must be a whole number'],
+    [[head, '{"key":"a","value":1,"expires_at":"soon"}'], 'line 2: "expires_at" must be an integer'],
     [[head, '{"end":true,"keys":0}', head], 'line 3: unexpected data after the end'],
   ])('%j', async (lines, message) => {
     await expect(checkBackup(each(lines))).rejects.toThrow(message);

@@ -150,11 +150,13 @@ describe('transactions', () => {
   test('what JSON would turn into nothing is refused', async () => {
     const client = createClient({ addresses: ['127.0.0.1:1'] });
     open.push(() => client.close());
-    await expect(client.set('k', Promise.resolve(1) as never)).rejects.toThrow('a Promise is no value');
-    await expect(client.set('k', { tags: [1, { all: new Set([1]) }] } as never)).rejects.toThrow(
-      '"all" in this value is a Set',
+    await expect(client.set('k', Promise.resolve(1) as never)).rejects.toThrow(
+      'a Promise cannot be stored as JSON',
     );
-    await expect(client.set('k', { mean: Number.NaN })).rejects.toThrow('"mean" in this value is NaN');
+    await expect(client.set('k', { tags: [1, { all: new Set([1]) }] } as never)).rejects.toThrow(
+      '"all" of the value is a Set',
+    );
+    await expect(client.set('k', { mean: Number.NaN })).rejects.toThrow('"mean" of the value is NaN');
     await expect(client.set('k', 1, { expiresAt: new Date('x') as never })).rejects.toThrow('invalid Date');
   });
 
@@ -173,7 +175,7 @@ describe('transactions', () => {
       { deadlineMs: 5000, ttlMs: 50 },
       { deadlineMs: 5000, revision: 99 },
     ];
-    await expect(client.txn(guarded)).rejects.toThrow('but no if');
+    await expect(client.txn(guarded)).rejects.toThrow('unknown transaction field "if"');
     await expect(client.incr('k', 1, lease)).rejects.toThrow('incr has no option ttlMs');
     await expect(client.set('k', 2, expected)).rejects.toThrow('set has no option revision');
     await expect(client.set('k', 2, new Date() as never)).rejects.toThrow('options must be an object');

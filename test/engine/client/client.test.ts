@@ -591,8 +591,10 @@ describe('bounds', () => {
 
   test('a number is no key, and NaN no time', async () => {
     const client = clientOf([await node(leads(1, ok))]);
-    expect((await failure(client.set(1 as never, 'v'))).message).toContain('a key is a string or');
-    expect((await failure(client.set('k', 'v', { ttlMs: Number.NaN }))).message).toContain('ttlMs is NaN');
+    expect((await failure(client.set(1 as never, 'v'))).message).toContain('a key must be a string or');
+    expect((await failure(client.set('k', 'v', { ttlMs: Number.NaN }))).message).toContain(
+      'ttlMs must be a finite number',
+    );
     expect(() => client.watch({ fromRevision: Number.NaN })).toThrow(
       'fromRevision must be a number, not NaN',
     );
