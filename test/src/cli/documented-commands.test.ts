@@ -26,9 +26,12 @@ const texts = [
   ...everyCommand(createProgram(PANEL_COMMANDS)).map(helpOf),
 ];
 
+/** The value that the deployment page assigns to the shell variable PEERS. */
+const peers = /^\s*PEERS=(\S+)$/m.exec(texts.join('\n'))?.[1] ?? '';
+
 /** What a shell would hand over: `quorumlab` at the beginning of a line or behind a pipe, up to a remark or a pipe. */
 function commandsIn(text: string): string[] {
-  const plain = text.replaceAll(/\$\([^)]*\)/g, 'printed');
+  const plain = text.replaceAll(/\$\([^)]*\)/g, 'printed').replaceAll('$PEERS', peers);
   const lines = plain.matchAll(/(?:^\s*|\| )(?:npx )?quorumlab (?!<)([^\n`…]+)/gm);
   return Array.from(lines, ([, rest = '']) => rest.split(/ {3,}| +# | [|<>] /)[0]?.trim() ?? '');
 }
