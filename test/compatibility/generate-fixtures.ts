@@ -123,7 +123,7 @@ for (const name of Object.keys(SCENARIOS)) {
 delete process.env.NODE_OPTIONS;
 const help = await runCli(cli, '--help');
 if (/^ {2}backup /m.test(help)) await generate('backup', writeBackup);
-if (/^ {2}rehearse /m.test(help)) {
+if (/^ {2}(lesson, )?rehearse /m.test(help)) {
   await generate('lesson', writeLesson);
   await generate('recording', writeRecording);
 }

@@ -87,8 +87,8 @@ async function refusesNonsense({ window }: Desktop): Promise<void> {
       await messageOf(quorumlab.call('node:kill', { nodeId: 7 })),
     ];
   });
-  expect(refusals[0]).toContain('There is no call "process:exit".');
-  expect(refusals[1]).toContain('node:kill was refused: nodeId');
+  expect(refusals[0]).toContain('Unknown request "process:exit".');
+  expect(refusals[1]).toContain('Invalid argument for node:kill: nodeId');
   expect(refusals[2]).toContain('There is no n7');
 }
 

@@ -96,7 +96,7 @@ test('disks that are slow and full', async ({ window }) => {
     expect(await panel.barriers()).toEqual([]);
     await dialog.getByRole('button', { name: 'Apply fault' }).click();
     const remove = inspector.getByRole('button', {
-      name: 'Remove fault: sync takes 35 ms longer, 50% of calls',
+      name: 'Remove fault: fsync takes 35 ms longer, 50% of calls',
     });
     await remove.click();
     await expect(remove).toHaveCount(0);

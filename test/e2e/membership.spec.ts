@@ -26,7 +26,7 @@ test('members come and go', async ({ window }) => {
     await panel.button(`Kill n${dead}`).click();
     await expect(panel.node(dead)).toHaveAttribute('data-state', 'crashed');
     await panel.choose(needed, 'Remove from cluster…');
-    await expect(window.getByRole('alertdialog')).toContainText(/Not now\..*a majority is 2/);
+    await expect(window.getByRole('alertdialog')).toContainText(/Not now\..*need 2 of \d for a quorum/);
     await expect(panel.button(`Remove n${needed}`)).toBeDisabled();
     await panel.button('Cancel').click();
     expect(await panel.run('heal')).toMatch(/all nodes up/);

@@ -88,7 +88,7 @@ test('the page of a checked history opens at what no order explains', async ({ p
     const checked = promisify(execFile)(process.execPath, [CLI, 'check', history, '--html', output]);
     await expect(checked).rejects.toMatchObject({ code: 1 });
     await page.goto(pathToFileURL(output).href);
-    await expect(page.getByTestId('verdict')).toContainText('violation key "x": no order explains');
+    await expect(page.getByTestId('verdict')).toContainText(/violation key "x": .* cannot be linearized/);
     const drawing = page.getByTestId('messages');
     await expect(drawing).toHaveAttribute('data-count', '2');
     const { width = 0 } = (await drawing.boundingBox()) ?? {};

@@ -70,7 +70,7 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
 
   await page.getByRole('tab', { name: 'Log' }).click();
   await page.getByRole('slider', { name: 'Position in the log' }).press('Home');
-  await expect(page.getByRole('row', { name: /^1 .*an empty entry/ })).toBeVisible();
+  await expect(page.getByRole('row', { name: /^1 .*no-op entry/ })).toBeVisible();
 });
 
 test('what was saved is opened again, in place of the live cluster', async ({ page, panelUrl }, testInfo) => {

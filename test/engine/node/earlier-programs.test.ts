@@ -67,7 +67,7 @@ describe('writes with a client ID', () => {
     expect(await libraryClient().incr('lanes', 1, { session })).toMatchObject({ value: 2n });
     await Promise.all(Array.from({ length: 20 }, () => client.incr('lanes')));
     expect(await client.get('lanes')).toMatchObject({ value: 22 });
-    expect(() => libraryClient({ clientId: 'me' })).toThrow('is no UUID');
+    expect(() => libraryClient({ clientId: 'me' })).toThrow('is not a UUID');
   });
 });
 

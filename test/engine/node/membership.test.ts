@@ -238,7 +238,7 @@ describe('the member commands', () => {
       status: 'error',
       code: 'INVALID_ARGUMENT',
       refusal: 'unknownMember',
-      message: 'n9 is no member [M8]',
+      message: 'n9 is not a member [M8]',
     });
     expect(await ask({ command: 'member_add', node_id: 4 })).toMatchObject({ code: 'INVALID_ARGUMENT' });
     expect(await ask({ command: 'member_add', node_id: 0 })).toMatchObject({ code: 'INVALID_ARGUMENT' });

@@ -109,7 +109,7 @@ test(`bits flipped in a stopped follower's log, ${ROUNDS} times: never served, a
       expectOnlyTruth(await staleView(node), truth, where);
       const said = newReports(node, heard.get(node.id) ?? new Set(), lastIndex);
       // A segment that the snapshot covers is put aside when its header is gone.
-      expect(said, where).toMatch(/corrupt|torn|put aside/);
+      expect(said, where).toMatch(/corrupt|torn|set aside/);
       if (said.includes('corrupt')) told.corrupt++;
       else told.torn++;
       await cluster.converged();

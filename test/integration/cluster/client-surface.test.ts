@@ -188,7 +188,7 @@ describe('on the command line', () => {
     expect(await run('set', 'c-1', 'b', '--only-if', 'absent')).toMatchObject({ code: 1, out: '' });
     expect((await run('ttl', 'c-1')).out).toMatch(/^(2h|1h 59m)$/);
     expect(await run('persist', 'c-1')).toMatchObject({ code: 0, out: 'OK' });
-    expect(await run('ttl', 'c-1')).toMatchObject({ code: 0, out: 'no end' });
+    expect(await run('ttl', 'c-1')).toMatchObject({ code: 0, out: 'no TTL' });
     expect(await run('expire', 'c-none', '5s')).toMatchObject({ code: 1 });
     expect(await run('expire', 'c-1', '5')).toMatchObject({ code: 2 });
     const steps = {

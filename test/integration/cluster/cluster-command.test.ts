@@ -67,7 +67,7 @@ describe('cluster', () => {
     const { command, line } = await startCluster(['--data-dir', dataDir]);
     expect(line.nodes.map(({ pid }) => pid > 0)).toEqual([false, true, true]);
     await clientOf(line).set('k', 'v');
-    expect(command.stderr).toMatch(/n1 ended: .*segment-000000000001/);
+    expect(command.stderr).toMatch(/n1 exited: .*segment-000000000001/);
   });
 
   test('says so when no majority has its memory, and what the ways out are', async () => {
@@ -244,7 +244,7 @@ describe('cluster', () => {
     await eventually('the port is taken', () => blocker.listening);
     const refused = await cli(['cluster', '--ephemeral', '--base-port', String(base)]);
     expect(refused).toMatchObject({ code: 2, stdout: '' });
-    expect(refused.stderr).toContain(`port ${base + 1} is taken`);
+    expect(refused.stderr).toContain(`port ${base + 1} is in use`);
   });
 
   test('when every node is dead it ends and says so', async () => {
@@ -298,17 +298,17 @@ describe('serve', () => {
     for (const command of commands) expect(await command.exited()).toEqual({ code: 0, signal: null });
 
     const used = await runHere([...serve(1), '--new-cluster']);
-    expect(used).toMatchObject({ code: 2, stdout: expect.stringContaining('leave --new-cluster out') });
+    expect(used).toMatchObject({ code: 2, stdout: expect.stringContaining('Omit --new-cluster') });
     await writeFile(join(folder, 'n3', 'node.json'), '{"name":"mine"}');
     const foreign = await runHere([...serve(3), '--new-cluster']);
-    expect(foreign).toMatchObject({ code: 2, stdout: expect.stringContaining("another program's") });
+    expect(foreign).toMatchObject({ code: 2, stdout: expect.stringContaining('another application') });
 
     // An empty folder: nobody knows whether it is new or has lost its votes.
     const dataDir = join(folder, 'n3');
     const mark = join(dataDir, 'memory-lost');
     await rm(dataDir, { recursive: true });
     const alone = await runHere([...serve(3), '--was-member', '--peers', peers.split(',')[2] ?? '']);
-    expect(alone).toMatchObject({ code: 2, stdout: expect.stringContaining('name all present members') });
+    expect(alone).toMatchObject({ code: 2, stdout: expect.stringContaining('list all current members') });
     expect(existsSync(dataDir)).toBe(false);
     const emptied = await startCli([...serve(3), '--was-member']);
     commands.push(emptied);
@@ -321,7 +321,7 @@ describe('serve', () => {
 
     // Nor does it pass for a newcomer.
     const joined = await runHere([...serve(3).slice(0, -1), join(folder, 'empty'), '--join']);
-    expect(joined).toMatchObject({ code: 2, stdout: expect.stringContaining('n3 is a voter') });
+    expect(joined).toMatchObject({ code: 2, stdout: expect.stringContaining('n3 is already a voter') });
   });
 
   test('one alone from a configuration file', async () => {
@@ -356,10 +356,10 @@ describe('serve', () => {
   );
 
   test.each([
-    [['--id', '1', '--host', '0.0.0.0'], 'reaches beyond this machine'],
-    [['--id', '1', '--host', '192.168.1.5'], 'need a password'],
-    [[], 'which node is this'],
-    [['--id', '2', '--peers', '1=127.0.0.1:7101/127.0.0.1:7001'], 'must name this node too'],
+    [['--id', '1', '--host', '0.0.0.0'], 'a non-loopback address requires'],
+    [['--id', '1', '--host', '192.168.1.5'], 'requires a client password'],
+    [[], 'the node ID is missing'],
+    [['--id', '2', '--peers', '1=127.0.0.1:7101/127.0.0.1:7001'], 'must include this node'],
     [['--id', '1', '--peers', '1=nonsense'], 'id=host:peerPort/host:clientPort'],
     [['--config', '/nowhere.json'], 'no such file'],
   ])('serve %j is refused', async (args, words) => {

@@ -69,7 +69,7 @@ test('txn takes the words of the console', async () => {
   expect(await quorumlab(['txn'], `${text}\n`)).toMatchObject({ code: 1, stdout: 'else\n  held by me\n' });
   expect(await quorumlab(['txn', 'set door you'])).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('A transaction begins with if or then.'),
+    stderr: expect.stringContaining('A transaction must start with "if" or "then".'),
   });
 });
 
@@ -94,7 +94,7 @@ describe('keys', () => {
       expect(await json(once)).toMatchObject({ results: [{ success: true }, { success: true }] });
     expect(await quorumlab(['delete', ...all])).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining('several:a: Not done: there is no such key'),
+      stdout: expect.stringContaining('several:a: Not applied: the key does not exist'),
     });
   });
 
@@ -175,7 +175,7 @@ describe('keys', () => {
     expect(overflow).toMatchObject({ code: 2, stdout: '' });
     expect(await quorumlab(['incr', 'n', 'many'])).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('"many" is not a whole number'),
+      stderr: expect.stringContaining('"many" is not an integer'),
     });
   });
 
@@ -183,7 +183,7 @@ describe('keys', () => {
     expect(await quorumlab(['cas', 'lock', 'me', '--absent'])).toMatchObject({ code: 0, stdout: 'OK\n' });
     expect(await quorumlab(['cas', 'lock', 'you', '--absent'])).toMatchObject({
       code: 1,
-      stderr: 'Not done: the value is me\n',
+      stderr: 'Not applied: the current value is me\n',
     });
     expect(await json(['cas', 'lock', 'other', 'you'], 1)).toMatchObject({
       success: false,
@@ -252,7 +252,10 @@ describe('bulk-set and scan', () => {
     const rest = ['restore', file, '--from', `${Number(keys) - 1}@0`];
     expect(await json(rest)).toMatchObject({ keys: 1, replaced: 0 });
     const other = await quorumlab(['restore', file, '--from', '1@0@1']);
-    expect(other).toMatchObject({ code: 2, stderr: expect.stringContaining('belongs to another file') });
+    expect(other).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('belongs to a different backup file'),
+    });
     const { stdout } = await quorumlab(['backup']);
     expect(stdout.split('\n').slice(1)).toEqual((await readFile(file, 'utf8')).split('\n').slice(1));
     expect(await quorumlab(['restore'], stdout)).toMatchObject({ code: 0, stdout: `OK ${keys}\n` });
@@ -292,7 +295,7 @@ describe('bulk-set and scan', () => {
     await quorumlab(['set', 'to-restore', '1']);
     const { stdout } = await quorumlab(['backup']);
     const { stderr } = await quorumlab(['restore', '-e', silent.address, '--deadline', '1500'], stdout);
-    expect(stderr).toContain('Some keys may be restored: give the same command again');
+    expect(stderr).toContain('Some keys may have been restored. Run the same command again');
     expect(stderr).not.toContain('seq');
   });
 
@@ -308,7 +311,7 @@ describe('bulk-set and scan', () => {
     for (const args of [['bulk-set'], ['txn'], ['set', 'k', '--parse']]) {
       expect(await quorumlab(args, latin)).toMatchObject({
         code: 2,
-        stderr: expect.stringContaining('no UTF-8 text'),
+        stderr: expect.stringContaining('not valid UTF-8'),
       });
     }
     const mangled = await quorumlab(['get', 'caf\ufffd']);
@@ -316,7 +319,7 @@ describe('bulk-set and scan', () => {
   });
 
   test('what gzip has compressed is read like other files', async () => {
-    const refused = { code: 2, stderr: expect.stringContaining('line 1: this is no file of') };
+    const refused = { code: 2, stderr: expect.stringContaining('line 1: the file was not created by') };
     expect(await quorumlab(['restore'], gzipSync('{}'))).toMatchObject(refused);
   });
 
@@ -328,7 +331,7 @@ describe('bulk-set and scan', () => {
   test('a broken line is named, and nothing is set', async () => {
     const broken = await quorumlab(['bulk-set'], '["z:1","a"]\n{"key":1}\n');
     expect(broken).toMatchObject({ code: 2, stdout: '' });
-    expect(broken.stderr).toContain('line 2 is no item');
+    expect(broken.stderr).toContain('invalid item on line 2');
     expect((await quorumlab(['scan', 'z:'])).stdout).toBe('');
   });
 
@@ -346,7 +349,7 @@ describe('status and errors', () => {
     const { stdout, code } = await quorumlab(['status']);
     expect(code).toBe(0);
     for (const address of cluster.addresses) expect(stdout).toContain(address);
-    expect(stdout).toContain(`n${leader.id} leads in term`);
+    expect(stdout).toContain(`n${leader.id} is the leader in term`);
     const parsed = await json(['status']);
     expect(parsed.leader).toBe(leader.id);
     expect(parsed.nodes).toHaveLength(3);
@@ -358,7 +361,7 @@ describe('status and errors', () => {
     const withGone = await quorumlab(['status', '-e', [...cluster.addresses, '127.0.0.1:1'].join(',')]);
     expect(withGone.stdout).toContain('3 of 3 up');
     const one = await quorumlab(['status', '-e', cluster.addresses[0] ?? '']);
-    expect(one.stdout).toMatch(/[12] of 3 answered; not heard from here: n\d/);
+    expect(one.stdout).toMatch(/[12] of 3 responded; no status from: n\d/);
   });
 
   test('nothing is there: exit code 3, in words and in JSON', async () => {
@@ -379,7 +382,7 @@ describe('status and errors', () => {
   test.each([
     [['frobnicate'], 'unknown command'],
     [['get'], "missing required argument 'key'"],
-    [['get', 'k', '-e', 'nowhere'], 'write host:port'],
+    [['get', 'k', '-e', 'nowhere'], 'use host:port'],
     [['get', 'k', '--deadline', '0'], 'an integer from 1'],
     [['bulk-set', 'novalue'], 'write key=value'],
     [['member', 'promote', 'abc'], 'an integer from 1'],
@@ -419,10 +422,10 @@ describe('status and errors', () => {
   test('a member that does not catch up is added all the same, and the exit code says no', async () => {
     const nobody = `127.0.0.1:${await freeBlock([0])}`;
     const twice = await quorumlab(['member', 'add', '4', '--client', nobody, '--peer', nobody]);
-    expect(twice).toMatchObject({ code: 2, stderr: expect.stringContaining('need a port each') });
+    expect(twice).toMatchObject({ code: 2, stderr: expect.stringContaining('must be different') });
     const addresses = ['--client', '127.0.0.1:1', '--peer', nobody];
     const added = await quorumlab(['member', 'add', '4', ...addresses, '--wait', '--deadline', '4000']);
-    expect(added).toMatchObject({ code: 1, stderr: expect.stringContaining('n4 is added, and has not') });
+    expect(added).toMatchObject({ code: 1, stderr: expect.stringContaining('n4 was added but did not') });
     expect(await quorumlab(['member', 'remove', '4'])).toMatchObject({ code: 0 });
   });
 
@@ -433,8 +436,8 @@ describe('status and errors', () => {
     };
     const { id, client, peer } = members.find((member) => member.id !== leader) ?? expect.unreachable();
     const move = (to: string) => quorumlab(['member', 'update', `${id}`, '--client', to, '--peer', peer]);
-    expect((await move('127.0.0.1:2')).stderr).toContain(`the leader still looks for n${id} at ${client}`);
-    expect(await move(client)).toMatchObject({ code: 0, stderr: expect.not.stringContaining('still looks') });
+    expect((await move('127.0.0.1:2')).stderr).toContain(`the leader still uses ${client}`);
+    expect(await move(client)).toMatchObject({ code: 0, stderr: expect.not.stringContaining('still uses') });
   });
 
   test('check says its verdict, also when the picture cannot be written', async () => {
@@ -446,7 +449,10 @@ describe('status and errors', () => {
     ];
     await writeFile(history, lines.map((line) => JSON.stringify(line)).join('\n'));
     const checked = await cli(['check', history, '--html', join(folder, 'missing', 'x.html')]);
-    expect(checked).toMatchObject({ code: 1, stderr: expect.stringContaining('not drawn') });
+    expect(checked).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('could not write the HTML page'),
+    });
     expect(checked.stdout).not.toBe('');
   });
 

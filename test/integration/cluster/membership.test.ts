@@ -93,7 +93,7 @@ describe('a cluster under load', () => {
     );
     const { currentTerm } = (await leader()).status?.raft ?? { currentTerm: 0 };
     const events = removed.events.length;
-    await expect(removed.act({ kind: 'campaign' })).rejects.toThrow('may not ask for votes');
+    await expect(removed.act({ kind: 'campaign' })).rejects.toThrow('cannot start an election');
     await writesGoOn('while it is asked to campaign');
     expect((await leader()).status?.raft.currentTerm).toBe(currentTerm);
     expect(removed.events.slice(events).some(({ event }) => event.type === 'electionStarted')).toBe(false);
@@ -116,7 +116,7 @@ describe('a cluster under load', () => {
     if (third === undefined) throw new Error('too few voters');
     expect(await member('remove', String(third.id))).toMatchObject({
       code: 1,
-      said: { done: false, message: expect.stringMatching(/a majority is 2 \[M8\]$/) },
+      said: { done: false, message: expect.stringMatching(/would need 2 healthy voters.* \[M8\]$/) },
     });
     await first.start();
     await writesGoOn('with three');

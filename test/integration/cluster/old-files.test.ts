@@ -82,7 +82,9 @@ test.each([
     await third.start();
     await eventually('the alarm', () => third.status?.alarms.includes('diverged'));
     expect(await ask(third, GET)).toMatchObject({ status: 'redirect', leader: null });
-    expect((await cli(['status', '-e', cluster.addresses.join()])).stdout).toContain('move its folder away');
+    expect((await cli(['status', '-e', cluster.addresses.join()])).stdout).toContain(
+      'move its data directory aside',
+    );
     await client.set('c', 'the others go on');
 
     await third.stop();

@@ -28,11 +28,8 @@ test('the report lists every entry of the public surface', () => {
 
 test('the report is built from the same commands as the CLI', async () => {
   const { stdout } = await cli(['--help']);
-  const listed =
-    stdout
-      .split('Commands:')[1]
-      ?.split('\n\n')[0]
-      ?.match(/(?<=^ {2})[a-z-]+/gm) ?? [];
+  const groups = stdout.slice(0, stdout.indexOf('Getting started:'));
+  const listed = groups.match(/(?<=^ {2})[a-z][a-z-]*/gm) ?? [];
   const reported = [...current].flatMap((entry) => /^cli quorumlab ([a-z][a-z-]*)$/.exec(entry)?.[1] ?? []);
   expect(listed).toContain('serve');
   expect(listed.filter((name) => name !== 'help' && !reported.includes(name))).toEqual([]);

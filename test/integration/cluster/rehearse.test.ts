@@ -45,7 +45,7 @@ describe('quorumlab rehearse', () => {
     const file = join(folder, 'mine.lesson.yaml');
     await writeFile(file, text);
     const { code, stdout } = await cli(['rehearse', file]);
-    expect(stdout).toContain('All was as expected.');
+    expect(stdout).toContain('All checks passed.');
     expect(code).toBe(0);
   });
 
@@ -83,7 +83,7 @@ describe('quorumlab rehearse', () => {
     await writeFile(file, `title: x\nsteps:\n${step}${step}  - do: kill n9\n`);
     const { code, stdout } = await cli(['rehearse', file, '--repeat', '2']);
     expect(stdout.match(/> kill n9\n.*n9/g)).toHaveLength(2);
-    expect(stdout).toMatch(/step 1: \$leader leads .* of 2\)\n.*step 2: \$leader leads .* of 2\)/);
+    expect(stdout).toMatch(/step 1: \$leader leads .* of 2 runs\)\n.*step 2: \$leader leads .* of 2 runs\)/);
     expect(code).toBe(1);
   });
 
@@ -91,7 +91,7 @@ describe('quorumlab rehearse', () => {
     const tape = join(folder, 'missing', 'run.tape.jsonl');
     const { code, stdout, stderr } = await cli(['rehearse', 'leader-dies', '--tape', tape]);
     expect(stdout).toBe('');
-    expect(stderr).toContain(`${tape} cannot be written`);
+    expect(stderr).toContain(`cannot write ${tape}`);
     expect(code).toBe(2);
   });
 
@@ -99,13 +99,13 @@ describe('quorumlab rehearse', () => {
     const { code, stderr } = await cli(['rehearse', 'leader-dies'], {
       env: { TMPDIR: join(folder, 'missing') },
     });
-    expect(stderr).toMatch(/^error: leader-dies could not be taken: .*no such file.*\n$/);
+    expect(stderr).toMatch(/^error: could not run leader-dies: .*no such file.*\n$/);
     expect(code).toBe(3);
   });
 
   it('does nothing when a lesson is named beside --all', async () => {
     const { code, stdout, stderr } = await cli(['rehearse', './mine.yaml', '--all']);
-    expect(stderr).toContain('and not ./mine.yaml');
+    expect(stderr).toContain('cannot be combined with a lesson name (./mine.yaml)');
     expect([code, stdout]).toEqual([2, '']);
   });
 
@@ -113,7 +113,7 @@ describe('quorumlab rehearse', () => {
     const file = join(folder, 'wrong.yaml');
     await writeFile(file, 'title: x\nsteps:\n  - do: kil leader\n');
     const { code, stderr } = await cli(['rehearse', file]);
-    expect(stderr).toContain('line 3, column 9: There is no command "kil"');
+    expect(stderr).toContain('line 3, column 9: Unknown command "kil"');
     expect(code).toBe(2);
   });
 });

@@ -60,9 +60,9 @@ test('a majority waits for the last peer, and then all three nodes form the clus
   const { dataDir, port, serve, run } = await layout(3, { QUORUMLAB_PASSWORD: 'secret' });
   const first = await serve(1);
   expect(await first.firstJson()).toMatchObject({ id: 1, client: `127.0.0.1:${port(1)}` });
-  await reportsMissing(first, /Missing: n2 .*, n3 /);
+  await reportsMissing(first, /Waiting for: n2 .*, n3 /);
   const second = await serve(2);
-  for (const node of [first, second]) await reportsMissing(node, /Missing: n3 /);
+  for (const node of [first, second]) await reportsMissing(node, /Waiting for: n3 /);
   expect([1, 2].map(dataDir).filter(existsSync)).toEqual([]);
   const third = await serve(3);
   expect(await run('set', 'k', 'v')).toMatchObject({ code: 0 });
@@ -87,7 +87,7 @@ test('two emptied members do not form a second cluster, and exit when the third 
   await Promise.all(majority.map(stop));
   await rm(dataDir(2), { recursive: true });
   const emptied = await Promise.all([2, 3].map((id) => serve(id)));
-  for (const node of emptied) await reportsMissing(node, /Missing: n1 [^,]*\n/);
+  for (const node of emptied) await reportsMissing(node, /Waiting for: n1 [^,]*\n/);
   await serve(1);
   for (const node of emptied) {
     expect(await node.exited()).toMatchObject({ code: 2 });
@@ -105,8 +105,8 @@ test('a peer that runs with --new-cluster and has no history counts', async () =
 
 test.each([
   ['a reply to another request', { id: 'earlier' }, 'no reply'],
-  ['a node of another cluster', { cluster_id: 'other' }, 'another --cluster-id'],
-  ['another node', { node_id: 3 }, 'n3 listens there'],
+  ['a node of another cluster', { cluster_id: 'other' }, 'a different --cluster-id'],
+  ['another node', { node_id: 3 }, 'that address belongs to n3'],
 ])('%s does not count', async (_name, fields, reason) => {
   const { dataDir, port, serve } = await layout(2);
   const empty = { node_id: 2, cluster_id: 'quorumlab', founding: true, currentTerm: 0, lastIndex: 0 };
@@ -120,7 +120,7 @@ test.each([
   await once(peer.listen(port(2), '127.0.0.1'), 'listening');
   cleanups.push(() => peer.close());
   const node = await serve(1);
-  await reportsMissing(node, new RegExp(`Missing: n2 .*${reason}`));
+  await reportsMissing(node, new RegExp(`Waiting for: n2 .*${reason}`));
   expect(await stop(node)).toEqual({ code: 0, signal: null });
   expect(existsSync(dataDir(1))).toBe(false);
 });

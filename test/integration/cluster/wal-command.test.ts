@@ -118,7 +118,7 @@ describe('a sound folder', () => {
   test('dump shows every record at its offset, and commands in words', async () => {
     const { code, stdout } = await runHere(['wal', 'dump', folder]);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^segment-000000000001\.log\n {9}0 {2}segment 1: begins the log/);
+    expect(stdout).toMatch(/^segment-000000000001\.log\n {9}0 {2}segment 1: start of the log/);
     expect(stdout).toContain('set "colour" = "blue" · session ');
     expect(stdout).toContain('bulk-set of 2: "a" = "1", "b" = {"deep":true}');
     expect(stdout).toContain('set "bytes" = base64://4=');
@@ -143,7 +143,7 @@ describe('a sound folder', () => {
     expect(some.stdout.match(/entry \d+/g)).toEqual(['entry 5', 'entry 6', 'entry 7']);
     const few = await runHere(['wal', 'dump', folder, '--from', '5', '--limit', '2', '--json']);
     expect(few.stdout.trimEnd().split('\n')).toHaveLength(2);
-    expect(few.stderr).toContain('stopped after 2 records');
+    expect(few.stderr).toContain('limited to 2 records');
   });
 
   test('verify says sound; repair finds nothing to do; neither leaves a trace', async () => {
@@ -152,7 +152,7 @@ describe('a sound folder', () => {
     expect(verified).toMatchObject({ code: 0, stderr: '' });
     expect(dataOf(verified)).toMatchObject({ verdict: 'sound', firstIndex: 1, missing: null, findings: [] });
     const repaired = await runHere(['wal', 'repair', folder]);
-    expect(repaired).toMatchObject({ code: 0, stdout: `${folder}: sound, nothing to repair\n` });
+    expect(repaired).toMatchObject({ code: 0, stdout: `${folder}: intact, nothing to repair\n` });
     expect(await readdir(folder)).toEqual(before);
   });
 
@@ -178,7 +178,7 @@ describe('a sound folder', () => {
     expect((await runHere(['wal', 'dump', torn])).code).toBe(1);
     const repaired = await runHere(['wal', 'repair', torn]);
     expect(repaired.code).toBe(0);
-    expect(repaired.stdout).toContain('cut a torn write');
+    expect(repaired.stdout).toContain('truncated a torn write');
     expect(dataOf(await runHere(['wal', 'verify', torn, '--json']))).toMatchObject({ verdict: 'sound' });
   });
 });
@@ -190,7 +190,7 @@ describe('a damaged record', () => {
     const { file, offsetBytes, index } = await damage(node.dataDir, 'k7');
     const verified = await runHere(['wal', 'verify', node.dataDir]);
     expect(verified.code).toBe(1);
-    expect(verified.stdout).toContain(`corrupt at offset ${offsetBytes} of ${file}`);
+    expect(verified.stdout).toContain(`corruption at offset ${offsetBytes} of ${file}`);
     expect(verified.stdout).toContain(`\n${' '.repeat(12)}${offsetBytes.toString(16).padStart(8, '0')}  `);
     expect(verified.stdout).toMatch(/ {2}\S*\.k7/);
     expect(dataOf(await runHere(['wal', 'verify', node.dataDir, '--json']))).toMatchObject({
@@ -203,12 +203,13 @@ describe('a damaged record', () => {
     });
     const dumped = await runHere(['wal', 'dump', node.dataDir, '--from', String(index)]);
     expect(dumped.code).toBe(1);
-    expect(dumped.stdout).toMatch(/BAD, \d+ bytes from 0x[0-9a-f]+: CRC is/);
+    expect(dumped.stdout).toMatch(/BAD, \d+ bytes from 0x[0-9a-f]+: CRC mismatch/);
     await node.start();
     await eventually('it tells what it found', () =>
       node.events.some(
         ({ event }) =>
-          event.type === 'recovery' && event.message.includes(`corrupt at offset ${offsetBytes} of ${file}`),
+          event.type === 'recovery' &&
+          event.message.includes(`corruption at offset ${offsetBytes} of ${file}`),
       ),
     );
     await expectWhole(node);
@@ -229,7 +230,7 @@ describe('a damaged record', () => {
     expect(refused.stdout).toContain(
       `quorumlab wal repair ${node.dataDir} --accept-loss-of ${first}..${last}`,
     );
-    expect(refused.stdout).toContain('repair another only if nobody is elected');
+    expect(refused.stdout).toContain('Repair another only if no leader is elected');
     const wrong = ['wal', 'repair', node.dataDir, '--accept-loss-of', `${first}..${Number(last) - 1}`];
     expect(await runHere(wrong)).toMatchObject({ code: 1, stdout: expect.stringContaining('You accepted') });
     expect(await readdir(node.dataDir)).toEqual(before);
@@ -253,8 +254,8 @@ describe('a damaged record', () => {
 describe('wrong usage', () => {
   test.each([
     [['wal', 'verify', 'no-such-folder'], 'does not exist'],
-    [['wal', 'dump'], "missing required argument 'folder'"],
-    [['wal', 'repair', '.', '--accept-loss-of', '7-9'], 'write first..last'],
+    [['wal', 'dump'], "missing required argument 'dir'"],
+    [['wal', 'repair', '.', '--accept-loss-of', '7-9'], 'Expected first..last'],
     [['snapshot', 'inspect', 'no-such-file'], 'does not exist'],
   ])('quorumlab %j', async (args, words) => {
     expect(await runHere(args)).toMatchObject({
@@ -295,7 +296,7 @@ test('snapshot inspect tells what a snapshot stands for, and where it is damaged
   await file.close();
   const damaged = await runHere(['snapshot', 'inspect', path]);
   expect(damaged.code).toBe(1);
-  expect(damaged.stdout).toMatch(/corrupt at offset (\d+): no whole block/);
+  expect(damaged.stdout).toMatch(/corrupt at offset (\d+): invalid or incomplete block/);
   expect(damaged.stdout).toMatch(/\n {4}[0-9a-f]{8} {2}([0-9a-f]{2} ){15}/);
   const lines = (await runHere(['snapshot', 'inspect', folder, '--json'])).stdout.trimEnd().split('\n');
   expect(lines.map((line) => JSON.parse(line) as object)).toMatchObject([

@@ -52,13 +52,13 @@ describe('attached to etcd', () => {
     );
     const leader = leaderOf(view)?.process;
     const table = stripVTControlCharacters(membersTable(view));
-    expect(table).toContain(`${leader?.name} leads. You can lose 1 more of 3`);
+    expect(table).toContain(`${leader?.name} is the leader. Fault tolerance: 1 of 3 voters`);
   });
 
   test('keys are read and, once permitted, written as etcd has them', async () => {
     etcd.etcdctl('put', 'greeting', 'hello');
     expect(await run('get greeting')).toBe('"hello"');
-    await expect(run('set greeting bye')).rejects.toThrow('nobody has permitted it');
+    await expect(run('set greeting bye')).rejects.toThrow('requires confirmation');
     expect(await run('set greeting bye', true)).toBe('OK');
     expect(etcd.etcdctl('get', 'greeting', '--print-value-only')).toBe('bye\n');
     const page = await host.call('keys:list', { filter: 'greet', after: null, limit: 10 });
@@ -115,19 +115,19 @@ describe('attached to etcd', () => {
     const { ca, certificate, key, strangerCa } = etcd.files;
     const trusted = { target, certificate, key };
     await expect(openAttached({ ...trusted, ca: strangerCa })).rejects.toThrow(
-      'its certificate was signed by nobody that you trust',
+      'the server certificate is not trusted',
     );
-    await expect(openAttached({ target, ca })).rejects.toThrow('it asks for a certificate of yours');
+    await expect(openAttached({ target, ca })).rejects.toThrow('a client certificate is required');
     await expect(openAttached({ ...trusted, ca: 'nowhere.pem' })).rejects.toThrow(
-      'nowhere.pem cannot be read',
+      'nowhere.pem: no such file',
     );
     await expect(openAttached({ target, ca, certificate, key: certificate })).rejects.toThrow(
-      'cannot be used together',
+      'Cannot use the certificate with this key',
     );
     const named = target.replace('//', '//root:secret@');
-    await expect(openAttached({ target: named, ca })).rejects.toThrow('apart from the address');
+    await expect(openAttached({ target: named, ca })).rejects.toThrow('separately from the address');
     const plain = target.replace('https:', 'http:');
-    await expect(openAttached({ target: plain })).rejects.toThrow('If it speaks TLS, write https://');
+    await expect(openAttached({ target: plain })).rejects.toThrow('If it uses TLS, use https://');
   });
 
   test('where etcd has users, one is asked for', async () => {

@@ -144,7 +144,7 @@ describe('three members of etcd', () => {
     const isSilent = () => client.status({ address }).catch(({ message }: Error) => message);
     await eventually(
       'it is silent',
-      async () => String(await isSilent()).includes('does not answer') || null,
+      async () => String(await isSilent()).includes('is not responding') || null,
     );
     leader.resume();
     await eventually('it answers again', () => client.status({ address }).catch(() => null));
@@ -156,9 +156,9 @@ describe('three members of etcd', () => {
     const effect = { kind: 'error', code: 'EIO' } as const;
     const disk = [{ id: 'x', operations: ['sync'], effect } as const];
     await expect(node?.setFaults({ disk, links: [] })).rejects.toThrow(
-      'nothing stands between etcd and its disk',
+      'etcd nodes do not support disk faults',
     );
-    await expect(node?.act({ kind: 'campaign' })).rejects.toThrow('etcd starts no election');
+    await expect(node?.act({ kind: 'campaign' })).rejects.toThrow('etcd cannot start an election');
   });
 
   // The last one, for a member is dead after it.

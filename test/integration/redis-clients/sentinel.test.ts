@@ -123,7 +123,9 @@ test('what a client leaves unread, and what it subscribes to, is bounded', async
   const client = new RawRespClient(sentinel.port);
   const names = Array.from({ length: 60 }, (_, at) => `channel ${at}`);
   expect(await client.pipeline(names.map((name) => ['SUBSCRIBE', name]))).toHaveLength(60);
-  expect(await client.ask('PSUBSCRIBE', ...names)).toBe('-ERR a client may have 100 subscriptions\r\n');
+  expect(await client.ask('PSUBSCRIBE', ...names)).toBe(
+    '-ERR subscription limit of 100 per connection reached\r\n',
+  );
   client.close();
   const deaf = connect(sentinel.port, HOST).pause();
   const cutOff = new Promise((resolve) => deaf.once('error', resolve));

@@ -96,7 +96,7 @@ test('a member is let lead, and the gap in writes is on the tape', async () => {
   await run('set taken 1', true);
   await expect(
     host.call('node:lead', { nodeId: next, probeKey: 'taken', permitted: host.info.attached?.id }),
-  ).rejects.toThrow('a key "taken" already');
+  ).rejects.toThrow('key "taken" already exists');
   expect(leader().id).toBe(before);
   await host.call('node:lead', { nodeId: next, probeKey: 'probe', permitted: host.info.attached?.id });
   expect(leader().id).toBe(next);
@@ -151,9 +151,9 @@ test('an address that leads to another cluster is taken for no member', async ()
   const source = new NodeSource(null, []);
   cleanUp.push(() => source.close());
   await source.read(address(theirs, 0));
-  await expect(source.read(address(ours, 1))).rejects.toThrow('a member of another cluster answers there');
+  await expect(source.read(address(ours, 1))).rejects.toThrow('a member of a different cluster');
   const target = `${address(theirs, 0)},${address(ours, 1)}`;
-  await expect(openAttached({ target })).rejects.toThrow('name members of one cluster only');
+  await expect(openAttached({ target })).rejects.toThrow('must belong to the same cluster');
 });
 
 test('a cluster that is reset is followed', async () => {
@@ -214,14 +214,14 @@ test('behind a load balancer, each member is asked where it is itself', async ()
 test('what cannot be attached to is told in a sentence', async () => {
   const { nodes } = await cluster({ password: 'sécret ' });
   const address = nodes[0]?.node.clientAddress ?? '';
-  await expect(openAttached({ target: address })).rejects.toThrow(`${address}: it asks for a password.`);
+  await expect(openAttached({ target: address })).rejects.toThrow(`${address}: a password is required.`);
   await expect(openAttached({ target: address, password: 'guess' })).rejects.toThrow(
-    'the password is wrong.',
+    'the password is incorrect.',
   );
   const attached = await openAttached({ target: address, password: 'sécret ' });
   expect(attached.cluster.members).toHaveLength(3);
   attached.close();
-  await expect(openAttached({ target: 'nonsense' })).rejects.toThrow('write host:port');
+  await expect(openAttached({ target: 'nonsense' })).rejects.toThrow('use host:port');
   const nobody = `127.0.0.1:${await freePort()}`;
   await expect(openAttached({ target: nobody })).rejects.toThrow(`${nobody}: connection refused.`);
   const other = createServer((_request, response) => response.writeHead(502).end('Bad Gateway'));
@@ -229,6 +229,6 @@ test('what cannot be attached to is told in a sentence', async () => {
   cleanUp.push(() => void other.close());
   const { port } = other.address() as AddressInfo;
   await expect(openAttached({ target: `127.0.0.1:${port}` })).rejects.toThrow(
-    'no node of Quorumlab answers there, but 502 "Bad Gateway"',
+    'not a Quorumlab node: the server replied 502 "Bad Gateway"',
   );
 });

@@ -113,7 +113,7 @@ it('a corrupt record of a running follower shows at its next start, is fetched a
   expect(node(nodeId).recovery[0]).toMatchObject({ rule: 'W8' });
   await whole();
   expect(said(nodeId, /alarmRaised.*refetching/)).toBe(true);
-  expect(node(nodeId).recovery[0]?.message).toMatch(/corrupt at offset \d+/);
+  expect(node(nodeId).recovery[0]?.message).toMatch(/corruption at offset \d+/);
   await expect(run(`corrupt n${nodeId} 4000000000`)).rejects.toThrow(/the log has no entry 4000000000/);
 });
 
@@ -126,12 +126,12 @@ it('of two nodes that are wiped at once one keeps its data; the other has no vot
   const other = followers.find((id) => id !== nodeId) ?? 0;
   expect(more).toEqual([]);
   await waitUntil('it is stopped', () => node(nodeId).process.state === 'stopped');
-  expect(node(nodeId).process.exit?.reason).toMatch(/folder was emptied/);
+  expect(node(nodeId).process.exit?.reason).toMatch(/data directory was wiped/);
   await expect(run(`wipe n${other}`)).rejects.toThrow(/is recovering lost data/);
   expect(node(other).process.state).toBe('running');
-  await expect(run(`corrupt n${nodeId}`)).rejects.toThrow(/it has no log until it is started again/);
+  await expect(run(`corrupt n${nodeId}`)).rejects.toThrow(/has no log until it is restarted/);
   await run(`restart n${nodeId}`);
-  await waitUntil('it says that it has no vote', () => said(nodeId, /its folder was emptied/));
+  await waitUntil('it says that it has no vote', () => said(nodeId, /data directory was wiped/));
   await whole();
   // The mark is removed after the alarm has ended, and nothing waits for that.
   const hasMark = () => readdirSync(node(nodeId).process.dataDir).includes('memory-lost');

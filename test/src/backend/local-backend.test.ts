@@ -76,7 +76,7 @@ it('the console speaks every key command with the cluster', async () => {
   expect(await run('get nothing')).toBe('(nil)');
   expect(await run('strlen greeting')).toBe('11');
   expect(await run('cas lock me --absent')).toBe('OK');
-  await expect(run('cas lock you --absent')).rejects.toThrow('Not done: the value is "me"');
+  await expect(run('cas lock you --absent')).rejects.toThrow('Not applied: the current value is "me"');
   expect(await run('incr visits')).toBe('1');
   expect(await run('incr visits 41')).toBe('42');
   await expect(run('incr greeting')).rejects.toThrow(/INVALID_ARGUMENT/);
@@ -84,7 +84,7 @@ it('the console speaks every key command with the cluster', async () => {
   expect(await run('scan a:')).toBe('a:1  "x"\na:2  "y"\n2 keys');
   expect(await run('scan a: --limit 1')).toMatch(/1 key; more keys exist/);
   expect(await run('del a:1 a:2')).toBe('delete a:1: OK\ndelete a:2: OK');
-  await expect(run('del a:1')).rejects.toThrow('Not done: there is no such key');
+  await expect(run('del a:1')).rejects.toThrow('Not applied: the key does not exist');
   expect(await run('ping')).toBe('PONG');
   expect(await run('help cas')).toContain('cas <key> [expected] <new> [--absent]');
   expect(await run('help')).toContain('partition');
@@ -104,10 +104,10 @@ it('the console gives keys an end, does transactions, and watches what happens',
   expect(await run('set session ada --ttl 1h')).toBe('OK');
   expect(await run('ttl session')).toMatch(/^(1h|59m 5\ds)$/);
   expect(await run('persist session')).toBe('OK');
-  expect(await run('ttl session')).toBe('no end');
+  expect(await run('ttl session')).toBe('no TTL');
   expect(await run('expire session 2m')).toBe('OK');
-  await expect(run('expire nothing 2m')).rejects.toThrow('there is no such key');
-  await expect(run('set session bob --only-if absent')).rejects.toThrow('stays as it was');
+  await expect(run('expire nothing 2m')).rejects.toThrow('the key does not exist');
+  await expect(run('set session bob --only-if absent')).rejects.toThrow('the existing data is unchanged');
 
   const watch = await host.call('console:execute', { line: 'watch tx:' });
   expect(watch).toMatchObject({ ok: true, watchId: expect.any(Number) });
@@ -121,7 +121,7 @@ it('the console gives keys an end, does transactions, and watches what happens',
     'then: the conditions hold\nset tx:a: OK\nincr tx:n: 2',
   );
   expect(await run('txn if tx:a missing then set tx:a 1 else get tx:a; ttl tx:a')).toBe(
-    'else: a condition does not hold\nget tx:a: "1"\nttl tx:a: no end',
+    'else: a condition does not hold\nget tx:a: "1"\nttl tx:a: no TTL',
   );
   await run('del tx:a');
   await waitUntil('the watch has seen it', () => seen().length >= 3, DEADLINE_MS);

@@ -183,7 +183,7 @@ it('what would lose the majority is refused in words, and nothing has changed', 
 it('a node that cannot start is not added, and leaves nothing behind', async () => {
   // A file where the folder must be.
   writeFileSync(join(root, 'n4'), 'in the way');
-  await expect(host.call('member:add', {})).rejects.toThrow(/n4 ended at once/);
+  await expect(host.call('member:add', {})).rejects.toThrow(/n4 exited during startup/);
   await waitUntil('it is gone', () => nodeIds().length === 3, DEADLINE_MS);
   expect(membersOf(view).learners).toEqual([]);
 });

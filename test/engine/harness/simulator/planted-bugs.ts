@@ -491,7 +491,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: 'replica/storage/log/memory-mark.ts',
-        from: "return 'there is no log beside what else it holds';",
+        from: "return 'the data directory contains node files but no log';",
         to: 'return null;',
       },
     ],

@@ -551,7 +551,7 @@ describe('opening and closing', () => {
     const log = new RecordingLog();
     const other = await open({ port, replaceTakenPort: true, log });
     expect(other.server.listening.portReplaced).toBe(true);
-    expect(log.lines.join()).toContain(`client port ${port} is taken`);
+    expect(log.lines.join()).toContain(`client port ${port} is in use`);
   });
 
   test('closing sends the replies given so far and does not wait for readers that never read', async () => {

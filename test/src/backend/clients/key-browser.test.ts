@@ -148,7 +148,7 @@ test('a backup goes out in pieces and comes back in others, and says what it rep
   }
   expect(ends).toMatchObject([{ keys: total }, { keys: total }]);
   file = file.replace('"kept"', '"kept');
-  await expect(send(transfers['restore:check'], 'damaged')).rejects.toThrow(/^line \d+: it is no JSON/);
+  await expect(send(transfers['restore:check'], 'damaged')).rejects.toThrow(/^line \d+: invalid JSON/);
 });
 
 test('an unavailable cluster is reported without addresses or roles', async () => {

@@ -101,7 +101,7 @@ describe('a node', () => {
       pid: 0,
       exit: { code: null, signal: 'SIGKILL', reason: 'killed by SIGKILL' },
     });
-    expect(() => supervisor.kill(1)).toThrow(/n1 is not running: restart n1/);
+    expect(() => supervisor.kill(1)).toThrow(/n1 is not running\. Start it with "restart n1"/);
   });
 
   it('that has left the members is removed also while it is being started', async () => {
@@ -126,7 +126,7 @@ describe('a node', () => {
     await supervisor.startAll();
     process.kill(view(2).pid, 'SIGTERM');
     await waitUntil('n2 is crashed', () => view(2).state === 'crashed');
-    expect(view(2).exit?.reason).toBe('ended by SIGTERM');
+    expect(view(2).exit?.reason).toBe('terminated by SIGTERM');
     await supervisor.stop(3);
     expect(view(3)).toMatchObject({ state: 'stopped', exit: { code: 0, reason: 'stopped' } });
   });
@@ -155,9 +155,9 @@ describe('a node', () => {
     await supervisor.startAll();
     expect(view(2).state).toBe('crashed');
     expect(view(2).exit?.reason).toBe(
-      'its configuration, port or folder is unusable: port 7001 is taken by another program',
+      'its configuration, port or data directory is unusable: port 7001 is taken by another program',
     );
-    await expect(supervisor.restart(2)).rejects.toThrow(/n2 ended at once: .*7001 is taken/);
+    await expect(supervisor.restart(2)).rejects.toThrow(/n2 exited during startup: .*7001 is taken/);
     expect(view(1).state).toBe('running');
   });
 
@@ -176,7 +176,7 @@ describe('a node', () => {
     await supervisor.startAll();
     await expect(supervisor.act(1, { kind: 'campaign' })).rejects.toThrow('n1: it is the leader already');
     await expect(supervisor.act(2, { kind: 'powerCut', seed: 1 })).rejects.toThrow(
-      /n2 ended before it answered: power cut/,
+      /n2 exited before it replied: power cut/,
     );
     expect(view(2).exit?.reason).toContain('power cut');
     await expect(supervisor.act(9, { kind: 'campaign' })).rejects.toThrow(
@@ -191,8 +191,8 @@ describe.skipIf(process.platform === 'win32')('pausing', () => {
     supervisor.pause(1);
     expect(view(1).state).toBe('paused');
     await waitUntil('n1 is stopped', () => processState(view(1).pid) === 'T');
-    await expect(supervisor.act(1, { kind: 'snapshot' })).rejects.toThrow(/paused: resume n1 first/);
-    expect(() => supervisor.pause(1)).toThrow(/paused already/);
+    await expect(supervisor.act(1, { kind: 'snapshot' })).rejects.toThrow(/paused\. Run "resume n1" first/);
+    expect(() => supervisor.pause(1)).toThrow(/already paused/);
     supervisor.resume(1);
     expect(view(1).state).toBe('running');
     await waitUntil('n1 goes on', () => processState(view(1).pid) !== 'T');
@@ -269,7 +269,7 @@ describe('faults', () => {
     await supervisor.applyDisk(1, slow('b'));
     void supervisor.kill(1);
     await waitUntil('n1 is dead', () => view(1).state === 'crashed');
-    expect(remarks).toContain('The faults of n1 ended with its process');
+    expect(remarks).toContain('The faults on n1 were cleared when its process exited');
     await supervisor.restart(1);
     await expect(supervisor.removeFault(1, 'b')).rejects.toThrow(/no active fault "b"/);
   });
@@ -353,7 +353,7 @@ describe('the folder', () => {
     // Below /proc the system answers as if a parent were missing, for ever.
     const path = process.platform === 'linux' ? '/proc/quorumlab' : join(folder.path, 'cluster.json', 'x');
     await expect(openClusterFolder({ path, wayOut: ANOTHER_FOLDER })).rejects.toThrow(
-      /cannot be made.*QUORUMLAB_DATA_DIR=DIR, or --ephemeral/,
+      /Cannot create the directory.*QUORUMLAB_DATA_DIR=DIR, or --ephemeral/,
     );
   });
 
@@ -401,7 +401,7 @@ describe('the folder', () => {
     mkdirSync(join(folder.path, 'cluster.json.new'));
     await supervisor.startAll();
     expect(supervisor.processes().map(({ state }) => state)).toEqual(['running', 'running', 'running']);
-    expect(remarks.filter((text) => text.startsWith('cluster.json cannot be written'))).toHaveLength(1);
+    expect(remarks.filter((text) => text.startsWith('Cannot write cluster.json'))).toHaveLength(1);
     expect(folder.isMember(1)).toBe(false);
     rmdirSync(join(folder.path, 'cluster.json.new'));
     await supervisor.restart(1);
@@ -430,7 +430,7 @@ describe('the folder', () => {
     await folder.close();
     writeFileSync(join(folder.path, 'cluster.json'), '{"version":');
     await expect(openClusterFolder({ path: folder.path, wayOut: ANOTHER_FOLDER })).rejects.toThrow(
-      /cluster\.json cannot be read or understood.*away/,
+      /cluster\.json is unreadable or corrupt.*aside/,
     );
     rmSync(join(folder.path, 'cluster.json'));
     folder = await openClusterFolder({ path: folder.path, wayOut: ANOTHER_FOLDER });

@@ -70,6 +70,8 @@ test('a link that loses messages is told as faulty', async () => {
   const perform = (command: Parameters<ClusterCommands['perform']>[0]) => commands.perform(command);
   const options = { perform, view } as unknown as ConsoleOptions;
   const { lines } = await new PanelConsole(options).execute('lose n1 n3 50');
-  expect(lines.map(({ text }) => text)).toEqual(['Link n1 – n3 is faulty; heal brings it back']);
+  expect(lines.map(({ text }) => text)).toEqual([
+    'Applied a fault to the link n1 – n3. Run "heal" to remove it',
+  ]);
   expect(applied).toHaveLength(1);
 });

@@ -186,7 +186,7 @@ test('a tape that does not say when it began counts from midnight', async () => 
 });
 
 test('what is no recording is refused with its line and the reason', async () => {
-  await expect(openRecording(fileOf('GIF89a'), 'cat.gif')).rejects.toThrow('line 1: no JSON');
+  await expect(openRecording(fileOf('GIF89a'), 'cat.gif')).rejects.toThrow('line 1: invalid JSON');
   await expect(openRecording(fileOf(HEADER, ...ROWS, '{"t":"soon"}'), 'x')).rejects.toThrow(
     'line 6: "t" must',
   );
@@ -307,7 +307,7 @@ test('clients that cannot be judged here are said to be so, and the recording pl
   );
   expect(await clientsOf(many)).toMatchObject({
     result: 'undecided',
-    reason: expect.stringContaining('too many'),
+    reason: expect.stringContaining('more than 60,000 lines'),
   });
 });
 
@@ -320,7 +320,9 @@ test('joined tapes may each list their own node alone, end torn, and have their 
   ];
   const recording = await openRecording(fileOf(...joined), 'joined');
   expect([...(recording?.names.values() ?? [])]).toEqual(['alice', 'bob']);
-  await expect(openRecording(fileOf(...joined.slice(0, 2)), 'one')).rejects.toThrow('line 2: "bob"');
+  await expect(openRecording(fileOf(...joined.slice(0, 2)), 'one')).rejects.toThrow(
+    'line 2: unknown node "bob"',
+  );
 });
 
 test('a tape whose writer has found a violation opens there', async () => {

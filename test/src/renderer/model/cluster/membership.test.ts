@@ -125,7 +125,7 @@ test('a removal says what it does to the majority, and refuses what would lose i
     'n1 is the leader and transfers leadership first.',
   ]);
   const short = viewAfter({ type: 'process', process: killed(3) });
-  expect(removalWords(short, 2).refusal).toMatch(/only n1 is up, and a majority is 2/);
+  expect(removalWords(short, 2).refusal).toMatch(/need 2 of \d for a quorum, but only n1 is up/);
   expect(removalWords(short, 3).refusal).toBeNull();
 });
 
@@ -173,7 +173,7 @@ test('the last node of the panel stays, though one that was started by hand coul
   const outsiders = [2, 3].map(
     (id) => ({ type: 'process', process: processOf(id, { isElsewhere: true }) }) as const,
   );
-  expect(removalWords(viewAfter(...outsiders), 1).refusal).toContain('the last node of this panel');
+  expect(removalWords(viewAfter(...outsiders), 1).refusal).toContain('the last node that this app manages');
 });
 
 test('a member started by hand that is cut off is missed once, and the others go on', () => {

@@ -82,7 +82,7 @@ test('faults are told in words, and so is their end', () => {
     links: [{ id: 'b', peer: 3, direction: 'outbound', effect: { kind: 'delay', delayMs: 80, jitterMs: 0 } }],
   } as const;
   expect(sentenceOf(said({ type: 'faultsChanged', faults })).text).toBe(
-    'Active faults: sync fails with EIO, once; link to n3 slowed by 80 ms',
+    'Active faults: fsync fails with EIO, once; link to n3 slowed by 80 ms',
   );
   expect(sentenceOf(said({ type: 'faultsChanged', faults: { disk: [], links: [] } })).tone).toBe('good');
 });
