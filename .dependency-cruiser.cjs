@@ -111,7 +111,14 @@ const ORDERS = {
     ['local-backend.ts', 'attached-backend.ts'],
     ['switchable-backend.ts'],
   ],
-  'src/cli': [['common'], ['keys', 'cluster', 'storage', 'recordings'], ['panel', 'program.ts'], ['main.ts']],
+  'src/cli': [
+    ['common'],
+    ['keys', 'cluster', 'storage', 'recordings'],
+    ['panel', 'command-groups.ts'],
+    ['program.ts'],
+    ['panel-commands.ts'],
+    ['main.ts'],
+  ],
   'src/renderer': [
     ['model', 'transport'],
     ['store'],

@@ -240,7 +240,7 @@ export const LINK_EFFECTS: {
 } = {
   cut: {
     command: 'cut',
-    summary: 'Cuts one link, in both directions by default.',
+    summary: 'Cut one link, in both directions by default.',
     examples: ['cut n1 n2', 'cut n1 n2 --one-way'],
     label: 'Cut',
     adjective: 'cut',
@@ -251,7 +251,7 @@ export const LINK_EFFECTS: {
   },
   delay: {
     command: 'slow',
-    summary: 'Delays every message on a link, in both directions by default.',
+    summary: 'Delay every message on a link, in both directions by default.',
     examples: ['slow n1 n2 50', 'slow n1 n2 50 20'],
     label: 'Delay',
     adjective: 'slow',
@@ -265,7 +265,7 @@ export const LINK_EFFECTS: {
   },
   loss: {
     command: 'lose',
-    summary: 'Drops a percentage of the messages on a link, in both directions by default.',
+    summary: 'Drop a percentage of the messages on a link, in both directions by default.',
     examples: ['lose n1 n2 20'],
     label: 'Packet loss',
     adjective: 'lossy',

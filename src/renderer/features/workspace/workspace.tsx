@@ -37,7 +37,12 @@ export function Workspace() {
             </Drawer>
           </Panel>
           <Separator className="handle" aria-label="Width of the right column" />
-          <Panel id="inspector-panel" defaultSize={isPresenting ? '28%' : '26%'} minSize={isPresenting ? 260 : 320} maxSize={640}>
+          <Panel
+            id="inspector-panel"
+            defaultSize={isPresenting ? '28%' : '26%'}
+            minSize={isPresenting ? 260 : 320}
+            maxSize={640}
+          >
             <RightColumn />
           </Panel>
         </Group>

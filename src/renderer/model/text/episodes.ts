@@ -12,13 +12,13 @@ import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
 import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import { WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
+import { reasonText } from '../../../shared/reasons.ts';
 import { alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
 import { lostContactText, type Sentence, sentenceOf } from './events.ts';
 import { linkFaultWords } from './faults.ts';
 import { atPace, duration, listed, milliseconds } from './format.ts';
 import { sidesWords } from './partition.ts';
-import { reasonText } from './reasons.ts';
 
 export type Headline = Pick<Sentence, 'text' | 'tone'>;
 

@@ -5,11 +5,11 @@ import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { HostEvent } from '../../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import type { Configuration, NodeId, RaftEvent } from '../../../../engine/raft/types.ts';
+import { reasonText } from '../../../shared/reasons.ts';
 import { ALARMS_OVER, alarmWords } from './alarms.ts';
 import { nodeName } from './appearance.ts';
 import { linkFaultWords } from './faults.ts';
 import { bytes, count, listed, milliseconds } from './format.ts';
-import { reasonText } from './reasons.ts';
 import { recoveryWords } from './recovery.ts';
 
 /** The kinds that the feed can be filtered by. */

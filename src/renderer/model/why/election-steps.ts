@@ -9,11 +9,11 @@ import {
 } from '../../../../engine/analysis/timeline/election-facts.ts';
 import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
 import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
+import { reasonText } from '../../../shared/reasons.ts';
 import { nodeName } from '../text/appearance.ts';
 import { endWords, spanWords, troubleWords } from '../text/episodes.ts';
 import { sentenceOf } from '../text/events.ts';
 import { count, listed } from '../text/format.ts';
-import { reasonText } from '../text/reasons.ts';
 import type { Step } from './explanation.ts';
 
 const RULES_OF_ENDS: Partial<Record<LeaderEnd['how'], string>> = {
