@@ -21,7 +21,7 @@ export function JudgementBadge() {
   if (clients === null) return null;
   if (clients.result === 'ok')
     return <Linearizable operations={clients.operations} whom="the clients of this recording" />;
-  const way = clients.result === 'undecided' ? '. Run "quorumlab tape judge" for details' : '';
+  const way = clients.result === 'undecided' ? '. Run "quorumlab recording check" for details' : '';
   return (
     <Lamp
       label="Clients"
