@@ -13,7 +13,7 @@ export function registerCalls(window: BrowserWindow, host: Promise<WindowHost>):
     ipcMain.handle(channel, async (event, argument: unknown): Promise<Answer> => {
       try {
         if (!isFromPanel(event, window))
-          throw new Error(`${channel} was refused: it is not from the panel's page.`);
+          throw new Error(`${channel} was rejected because it did not come from the app's window.`);
         return { ok: true, result: await (await host).call(channel, argument) };
       } catch (error) {
         return { ok: false, message: error instanceof Error ? error.message : String(error) };

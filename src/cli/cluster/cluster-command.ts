@@ -40,6 +40,7 @@ interface ClusterFlags {
   ephemeral?: true;
   restart?: true;
   engine?: ClusterEngine;
+  recording?: string;
   tape?: string;
   json?: true;
   as?: 'sentinel';
@@ -69,9 +70,10 @@ export function addCluster(program: Command): void {
     .addOption(engineOption())
     .option('--ephemeral', 'use a temporary data directory that is deleted on exit')
     .option('--restart', 'restart nodes that crash')
-    .option('--tape <file>', 'write a recording for `quorumlab recording`; overwrites the file')
+    .option('--recording <file>', 'write a recording for `quorumlab recording`; overwrites the file')
+    .option('--tape <file>', 'alias of --recording')
     .addOption(
-      new Option('--as <what>', 'also run a Redis Sentinel endpoint that reports the leader').choices([
+      new Option('--as <service>', 'also run a Redis Sentinel endpoint that reports the leader').choices([
         'sentinel',
       ]),
     )
@@ -91,7 +93,7 @@ export function addCluster(program: Command): void {
       `
 The cluster runs until Ctrl-C or SIGTERM. The nodes always exit with this process, even if it is killed.
 Without --base-port, client ports start at ${FIRST_PORT}, and any port that is in use is replaced by a free one.
-To open the same data directory in the panel, run: QUORUMLAB_DATA_DIR=./data npm start
+To open the same data directory in the panel, run: quorumlab panel --data-dir ./data
 
 Examples:
   quorumlab cluster --ephemeral
@@ -196,7 +198,8 @@ async function superviseUntilStopped(
 ): Promise<void> {
   const started = performance.now();
   const output = new ClusterOutput(flags.json === true);
-  const tape = flags.tape === undefined ? null : await createTape(flags.tape, ports);
+  const recording = flags.recording ?? flags.tape;
+  const tape = recording === undefined ? null : await createTape(recording, ports);
   const restarts = new Restarts((node) => cluster.start(node));
   let sentinel: SentinelServer | null = null;
   const cluster: LocalCluster = new LocalCluster({

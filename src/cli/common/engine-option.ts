@@ -3,9 +3,9 @@
 import { Option } from 'commander';
 import { CLUSTER_ENGINES } from '../../../engine/cluster/engines.ts';
 
-export function engineOption(): Option {
+export function engineOption(usual = 'the engine that created the data directory, or quorumlab'): Option {
   return new Option(
     '--engine <name>',
-    'the store that the nodes run; etcd must be installed (default: the engine that created the data directory, or quorumlab)',
+    `the store that the nodes run; for etcd, it must be on the PATH (default: ${usual})`,
   ).choices(CLUSTER_ENGINES);
 }

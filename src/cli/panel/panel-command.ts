@@ -12,7 +12,7 @@ const files = programFiles(import.meta.dirname);
 export function addPanel(program: Command): void {
   program
     .command('panel')
-    .description('start a local cluster and open the panel in a browser (default command)')
+    .description('start a local cluster and open its UI, the panel, in a browser (default command)')
     .option(
       '--port <port>',
       'HTTP port of the panel; 0 selects a free port (default: 7080 if it is free)',

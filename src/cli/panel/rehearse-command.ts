@@ -19,9 +19,9 @@ export function addRehearse(program: Command): void {
     .argument('[lesson]', 'lesson file or name of a built-in lesson; omit it to list the built-in lessons')
     .option('--all', 'run all built-in lessons in sequence')
     .option('--repeat <n>', 'run the lesson n times and print timing statistics', integer(1, 1000), 1)
-    .option('--pace <n>', 'slowdown factor for timeouts and messages between nodes', integer(1, PACE_MAX))
+    .option('--pace <n>', 'multiply timeouts and message delays by n, for example 20', integer(1, PACE_MAX))
     .option('--seed <n>', 'random seed for faults and for the keys of a load', integer(0, 2 ** 31))
-    .addOption(engineOption())
+    .addOption(engineOption('quorumlab'))
     .option(
       '--recording <file>',
       'save a recording of the last failed run, or of the last run if none failed',

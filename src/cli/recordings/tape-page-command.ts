@@ -82,7 +82,7 @@ Exit codes:
     ?.command('open')
     .description('play a recording in a browser on this machine')
     .argument('<file>', 'recording file or name of a built-in recording')
-    .option('--port <port>', 'HTTP port (default: any free port)', integer(0, 65_535), 0)
+    .option('--port <port>', 'HTTP port; 0 selects a free port', integer(0, 65_535), 0)
     .addHelpText(
       'after',
       `
