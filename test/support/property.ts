@@ -9,3 +9,11 @@ export function property<Value>(
 ): void {
   fc.assert(fc.property(arbitrary, holds), { seed: SEED, numRuns: runs * VOLUME });
 }
+
+export function asyncProperty<Value>(
+  arbitrary: fc.Arbitrary<Value>,
+  holds: (value: Value) => Promise<void>,
+  { runs = 100 }: { runs?: number } = {},
+): Promise<void> {
+  return fc.assert(fc.asyncProperty(arbitrary, holds), { seed: SEED, numRuns: runs * VOLUME });
+}

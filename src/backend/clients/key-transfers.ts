@@ -90,7 +90,7 @@ class SentFile<T> {
   readonly #result: Promise<T>;
 
   constructor(work: (lines: AsyncIterable<string>, show: (progress: T) => void) => Promise<T>) {
-    this.#result = work(readLines(this.#pieces()), (progress) => {
+    this.#result = work(readLines(this.#pieces(), 'backup'), (progress) => {
       this.progress = progress;
     });
     // `send` reports the error.

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import type { Receipt } from '../../../engine/client/call.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { pc } from './colours.ts';
 import { CliExitCode, type ErrorReport } from './exit-code.ts';
 
@@ -94,7 +95,12 @@ export function printValue(value: string | Uint8Array): void {
 }
 
 export function remark(text: string): void {
-  process.stderr.write(`${pc.dim(text)}\n`);
+  process.stderr.write(`${pc.dim(printableLines(text))}\n`);
+}
+
+/** Messages may quote text from a file, which must not control the terminal. */
+function printableLines(text: string): string {
+  return text.split('\n').map(printable).join('\n');
 }
 
 export function printError(report: ErrorReport, { json }: { json: boolean }): void {
@@ -103,7 +109,9 @@ export function printError(report: ErrorReport, { json }: { json: boolean }): vo
     printJson({ error, exitCode });
     return;
   }
-  process.stderr.write(`${pc.red(report.outcome === 'unknown' ? 'unknown:' : 'error:')} ${report.message}\n`);
+  process.stderr.write(
+    `${pc.red(report.outcome === 'unknown' ? 'unknown:' : 'error:')} ${printableLines(report.message)}\n`,
+  );
 }
 
 /** `n2 127.0.0.1:7002 · index 41, term 3 · 1.8 ms`, with the number of attempts if it took more than one. */

@@ -173,7 +173,7 @@ function placeOf(text: string): RestorePoint & { backup: number | null } {
 }
 
 async function restore(file: string, flags: RestoreFlags): Promise<void> {
-  const lines = () => readLines(createReadStream(file));
+  const lines = () => readLines(createReadStream(file), 'backup');
   const {
     keys: keysTotal,
     revision,

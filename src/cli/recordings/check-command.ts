@@ -75,7 +75,7 @@ Exit codes:
 
 /** Puts every row into `kept`. */
 async function readFile(file: string, kept: string[] | null): Promise<ClientHistory> {
-  const rows = readLines(file === '-' ? process.stdin : createReadStream(file));
+  const rows = readLines(file === '-' ? process.stdin : createReadStream(file), 'history');
   try {
     return await readHistory(kept === null ? rows : keeping(rows, kept));
   } catch (error) {

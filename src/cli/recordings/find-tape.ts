@@ -49,7 +49,7 @@ export async function readTapeFile<Reader extends RowReader>(
       const names = (await readdir(join(rendererDir, 'recordings'))).map((name) => basename(name, SUFFIX));
       throw new Error(`no such file. The built-in recordings are ${names.join(', ')}.`);
     }
-    const reader = await feed(newReader(), readLines(createReadStream(path)));
+    const reader = await feed(newReader(), readLines(createReadStream(path), 'recording'));
     return { path, reader: reader.isOrdered ? reader : await feed(newReader(), sortedRows(path)) };
   } catch (error) {
     throw new UsageError(`cannot play ${file}: ${error instanceof Error ? error.message : error}`);
@@ -67,7 +67,7 @@ async function feed<Reader extends RowReader>(reader: Reader, rows: AsyncIterabl
 async function* sortedRows(path: string): AsyncIterable<string> {
   const parser = new TapeParser();
   const lines: NumberedLine[] = [];
-  for await (const row of readLines(createReadStream(path))) {
+  for await (const row of readLines(createReadStream(path), 'recording')) {
     const line = parser.parse(row);
     if (line !== null) lines.push(line);
   }

@@ -71,7 +71,7 @@ async function readParts(file: string): Promise<Tape> {
   const parser = new TapeParser();
   const lines: NumberedLine[] = [];
   try {
-    for await (const row of readLines(file === '-' ? process.stdin : createReadStream(file))) {
+    for await (const row of readLines(file === '-' ? process.stdin : createReadStream(file), 'recording')) {
       const parsed = parser.parse(row);
       if (parsed !== null) lines.push({ number: parsed.number, line: partForJudges(parsed.line) });
     }

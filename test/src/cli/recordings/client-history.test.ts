@@ -13,7 +13,7 @@ async function check(file: Uint8Array | readonly object[]) {
   const chunks = (async function* () {
     yield bytes;
   })();
-  return checkClients(await readHistory(readLines(chunks)));
+  return checkClients(await readHistory(readLines(chunks, 'history')));
 }
 
 const call = (t: number, process: string, f: string, value?: unknown) => {

@@ -1,0 +1,29 @@
+// The kinds of text that Quorumlab reads, with their limits. docs/reference/input-files.md documents them.
+import { asJsonLines } from './json-lines.ts';
+import { type Chunks, splitLines, type TextOptions } from './read-text.ts';
+
+const MIB = 1024 * 1024;
+
+export const TEXT_FORMATS = {
+  recording: { lineCharactersMax: 16 * MIB, bytesMax: 2048 * MIB, isJsonLines: true, mayBeCutOff: true },
+  history: { lineCharactersMax: 64 * MIB, bytesMax: 2048 * MIB, isJsonLines: true, mayBeCutOff: true },
+  // A backup is streamed and is as large as the data set. JSON needs up to six characters for each byte of a value.
+  backup: { lineCharactersMax: 256 * MIB, bytesMax: 1024 * 1024 * MIB, isJsonLines: true },
+  items: { lineCharactersMax: 256 * MIB, bytesMax: 256 * MIB, isJsonLines: true },
+  transaction: { lineCharactersMax: 256 * MIB, bytesMax: 256 * MIB, isJsonLines: false },
+  /** Lessons, configuration files and certificates. */
+  document: { lineCharactersMax: 4 * MIB, bytesMax: 4 * MIB, isJsonLines: false },
+} as const satisfies Record<string, Omit<TextOptions, 'gunzip'> & { isJsonLines: boolean }>;
+
+export type TextFormat = keyof typeof TEXT_FORMATS;
+
+/** Yields the lines of a file of this format: see `splitLines` and `asJsonLines`. */
+export function linesOf(
+  source: Chunks,
+  format: TextFormat,
+  gunzip: TextOptions['gunzip'],
+): AsyncGenerator<string, void, undefined> {
+  const { isJsonLines, ...options } = TEXT_FORMATS[format];
+  const lines = splitLines(source, { ...options, gunzip });
+  return isJsonLines ? asJsonLines(lines, options.lineCharactersMax) : lines;
+}

@@ -1,0 +1,100 @@
+// Lets every reader of JSON Lines also accept a file that is one JSON array.
+import { UsageError } from '../usage-error.ts';
+
+/** An array of objects or of arrays. `["key","value"]` is a line of JSON Lines, and `[{:a 1}]` is EDN. */
+const ARRAY_START = /^\[(\{["}]|\[|\])/;
+const ARRAY_START_CHARACTERS = 3;
+
+/**
+ * Yields the lines unchanged, unless they are one JSON array: then it yields the source text of each element as one line.
+ * An element that starts on a line of its own keeps that line's number.
+ */
+export async function* asJsonLines(
+  lines: AsyncIterable<string>,
+  elementCharactersMax: number,
+): AsyncGenerator<string, void, undefined> {
+  let held: string[] | null = [];
+  let start = '';
+  let array: ArraySplitter | null = null;
+  for await (const line of lines) {
+    if (held === null) {
+      if (array === null) yield line;
+      else yield* array.push(line);
+      continue;
+    }
+    held.push(line);
+    start += /^\s*(\S?)\s*(\S?)\s*(\S?)/.exec(line)?.slice(1).join('');
+    if (start.length < ARRAY_START_CHARACTERS && start !== '[]' && (start === '' || start.startsWith('[')))
+      continue;
+    if (ARRAY_START.test(start)) array = new ArraySplitter(elementCharactersMax);
+    for (const each of held) yield* array === null ? [each] : array.push(each);
+    held = null;
+  }
+  if (held !== null) yield* held;
+  if (array !== null) yield array.finish();
+}
+
+class ArraySplitter {
+  readonly #charactersMax: number;
+  #state: 'before' | 'inside' | 'after' = 'before';
+  /** Brackets that are open inside the current element. */
+  #depth = 0;
+  #element = '';
+  #elementLine = 0;
+  #linesRead = 0;
+  #linesYielded = 0;
+
+  constructor(charactersMax: number) {
+    this.#charactersMax = charactersMax;
+  }
+
+  *push(line: string): Generator<string, void, undefined> {
+    this.#linesRead++;
+    let from = 0;
+    for (let at = 0; at < line.length; at++) {
+      const character = line[at];
+      if (character === ' ' || character === '\t' || character === '\r') continue;
+      if (this.#state === 'after') this.#fail('text follows the end of the JSON array');
+      if (this.#state === 'before') [this.#state, from] = ['inside', at + 1];
+      else if (this.#depth === 0 && (character === ',' || character === ']')) {
+        yield* this.#endElement(line.slice(from, at));
+        from = at + 1;
+        if (character === ']') this.#state = 'after';
+      } else {
+        this.#elementLine ||= this.#linesRead;
+        if (character === '"') at = this.#endOfString(line, at);
+        else if (character === '{' || character === '[') this.#depth++;
+        else if (character === '}' || character === ']') this.#depth--;
+      }
+    }
+    if (this.#elementLine !== 0) this.#element += `${line.slice(from)} `;
+    if (this.#element.length > this.#charactersMax)
+      this.#fail(`an element is longer than the limit of ${this.#charactersMax} characters`);
+  }
+
+  /** Returns the empty last line that marks the text as complete. */
+  finish(): string {
+    if (this.#state !== 'after')
+      this.#fail('the JSON array has no closing bracket, so the file may be truncated');
+    return '';
+  }
+
+  *#endElement(tail: string): Generator<string, void, undefined> {
+    if (this.#elementLine === 0) return;
+    for (this.#linesYielded++; this.#linesYielded < this.#elementLine; this.#linesYielded++) yield '';
+    yield (this.#element + tail).trim();
+    [this.#element, this.#elementLine] = ['', 0];
+  }
+
+  #endOfString(line: string, start: number): number {
+    for (let at = start + 1; at < line.length; at++) {
+      if (line[at] === '\\') at++;
+      else if (line[at] === '"') return at;
+    }
+    return this.#fail('a string has no closing quote');
+  }
+
+  #fail(reason: string): never {
+    throw new UsageError(`line ${this.#linesRead}: ${reason}`);
+  }
+}

@@ -1,0 +1,123 @@
+// Reads the text files that users provide, for the CLI and the window alike. It accepts gzip, UTF-8, UTF-16, byte order
+// marks and any line ending, and it names the line of an invalid byte.
+import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
+import { UsageError } from '../usage-error.ts';
+import { type Decoder, decoderFor } from './decoders.ts';
+
+export type Chunks = AsyncIterable<Uint8Array>;
+
+export interface TextLimits {
+  lineCharactersMax: number;
+  /** The size after decompression. */
+  bytesMax: number;
+}
+
+export interface TextOptions extends TextLimits {
+  /** The platform's decompressor. */
+  gunzip: (chunks: Chunks) => Chunks;
+  /** Accepts a file that ends in the middle of a character, as a recording does whose writer was killed. */
+  mayBeCutOff?: boolean;
+}
+
+const BYTE_ORDER_MARK = 0xfe_ff;
+/** Enough bytes to recognize gzip and UTF-16. */
+const SIGNATURE_BYTES = 4;
+
+/**
+ * Yields every line without its ending, blank ones included, so that the caller can count them. As with `String.split`,
+ * the last line is empty if the file ends with a line ending. Throws a UsageError for invalid text and past a limit.
+ */
+export async function* splitLines(
+  source: Chunks,
+  options: TextOptions,
+): AsyncGenerator<string, void, undefined> {
+  const { lineCharactersMax, bytesMax } = options;
+  let decoder: Decoder | undefined;
+  let [number, bytes, rest] = [1, 0, ''];
+  const invalid = (): UsageError =>
+    new UsageError(`line ${number} is not valid ${decoder?.name} text. Save the file as UTF-8`);
+  const checkLength = (line: string): void => {
+    if (line.length <= lineCharactersMax) return;
+    throw new UsageError(
+      `line ${number} is longer than the limit of ${grouped(lineCharactersMax)} characters`,
+    );
+  };
+  for await (const chunk of withSignature(decompressed(source, options))) {
+    bytes += chunk.length;
+    if (bytes > bytesMax)
+      throw new UsageError(`the text is larger than the limit of ${grouped(bytesMax)} bytes`);
+    decoder ??= decoderFor(chunk);
+    const { text, isValid } = decoder.decode(chunk);
+    let start = 0;
+    for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
+      const line = rest + text.slice(start, end);
+      checkLength(line);
+      yield trimmed(line);
+      [number, start, rest] = [number + 1, end + 1, ''];
+    }
+    rest += text.slice(start);
+    checkLength(rest);
+    if (!isValid) throw invalid();
+  }
+  if (decoder?.isIncomplete() && options.mayBeCutOff !== true) throw invalid();
+  // A file without any LF may use CR alone, as some spreadsheets write it.
+  yield* (number === 1 ? rest.split('\r') : [rest]).map(trimmed);
+}
+
+/** Returns the whole text, with LF line endings. */
+export async function joinLines(lines: AsyncIterable<string>): Promise<string> {
+  const all: string[] = [];
+  for await (const line of lines) all.push(line);
+  return all.join('\n');
+}
+
+/** Removes a trailing CR, and a byte order mark, which concatenated files have on later lines too. */
+function trimmed(line: string): string {
+  return line.slice(line.charCodeAt(0) === BYTE_ORDER_MARK ? 1 : 0, line.endsWith('\r') ? -1 : undefined);
+}
+
+function grouped(count: number): string {
+  return count.toLocaleString('en-US');
+}
+
+async function* decompressed(source: Chunks, { gunzip }: TextOptions): Chunks {
+  const chunks = withSignature(source);
+  const { value: first, done } = await chunks.next();
+  if (done) return;
+  let readFailure: unknown;
+  async function* all(head: Uint8Array): Chunks {
+    try {
+      yield head;
+      yield* chunks;
+    } catch (error) {
+      readFailure = error;
+      throw error;
+    }
+  }
+  try {
+    yield* isGzip(first) ? gunzip(all(first)) : all(first);
+  } catch {
+    throw (
+      readFailure ?? new UsageError('the gzip data is corrupt or truncated. Check the file with "gzip -t"')
+    );
+  } finally {
+    await chunks.return();
+  }
+}
+
+/** Yields the same bytes, with at least SIGNATURE_BYTES in the first chunk unless there are fewer in all. */
+async function* withSignature(source: Chunks): AsyncGenerator<Uint8Array, void, undefined> {
+  let head: number[] | null = [];
+  for await (const chunk of source) {
+    if (head === null) yield chunk;
+    else if (head.length + chunk.length < SIGNATURE_BYTES) head.push(...chunk);
+    else {
+      const first = new Uint8Array(head.length + chunk.length);
+      first.set(head);
+      first.set(chunk, head.length);
+      head = null;
+      yield first;
+    }
+  }
+  if (head !== null && head.length > 0) yield Uint8Array.from(head);
+}
