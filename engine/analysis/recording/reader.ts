@@ -1,5 +1,6 @@
 // Translates the lines of a tape into items of the ClusterView. Quorumlab's own tapes have every detail; those of other
 // programs may tell no more than who leads.
+import { printable } from '../../protocol/bytes/printable.ts';
 import { profileOf } from '../../protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../protocol/control/process-view.ts';
@@ -58,6 +59,16 @@ function headerIn(row: string): number {
   return 0;
 }
 
+/** Whether the line holds the header of a recording of any version, also behind a prefix. */
+export function startsRecording(line: string): boolean {
+  if (!line.includes('"tape"')) return false;
+  try {
+    return JSON.parse(line.slice(line.indexOf('{'))).tape !== undefined;
+  } catch {
+    return false;
+  }
+}
+
 /** Takes a tape row by row, however long it is. */
 export class TapeParser {
   #header: TapeHeader | null = null;
@@ -79,6 +90,12 @@ export class TapeParser {
   /** What is wrong with the last row so far, if that was passed over. */
   get cutOff(): TapeError | null {
     return this.#cutOff;
+  }
+
+  /** What a command should tell the user after the last row. The sentences are safe to print in a terminal. */
+  notices(): readonly string[] {
+    if (this.#cutOff === null) return [];
+    return [printable(`ignoring the last line, which appears to be truncated: ${this.#cutOff.message}`)];
   }
 
   /** The next row of the file; null where it holds nothing new. Throws a TapeError. */
