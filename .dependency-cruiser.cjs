@@ -70,7 +70,7 @@ const AREAS = {
       'engine/harness/bench',
     ],
     types: ['engine/raft'],
-    packages: ['cli-table3', 'commander', 'picocolors', 'zod'],
+    packages: ['cli-table3', 'commander', 'csv-parse', 'edn-data', 'picocolors', 'zod'],
     node: true,
   },
   'src/main': {
