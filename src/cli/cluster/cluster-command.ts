@@ -98,7 +98,7 @@ To open the same data directory in the panel, run: quorumlab panel --data-dir ./
 Examples:
   quorumlab cluster --ephemeral
   quorumlab cluster --data-dir ./data --restart
-  quorumlab cluster --ephemeral --tape monday.tape.jsonl
+  quorumlab cluster --ephemeral --recording monday.tape.jsonl
   quorumlab cluster --ephemeral --engine etcd          etcdctl and quorumlab use the same ports
   quorumlab cluster --ephemeral --base-port 9001 --json
       {"nodes":[{"id":1,"pid":4711,"client":"127.0.0.1:9001","peer":"127.0.0.1:9101"},…],"leader":1}
@@ -264,7 +264,7 @@ async function createTape(path: string, ports: readonly NodePorts[]): Promise<Ta
     ...{ path, title: 'quorumlab cluster', nodeIds, onFailure },
     ...{ startedAt: wallClockMs(), now: wallClockMs },
   }).catch((error: Error) => {
-    throw new UsageError(`--tape: ${error.message}`);
+    throw new UsageError(`--recording: ${error.message}`);
   });
 }
 

@@ -147,7 +147,7 @@ describe('unknown fields', () => {
     expect(await client.get('option:a', options)).toMatchObject({ value: 2 });
     expect((await client.scanPage({ prefix: 'option:', ...options })).items).toHaveLength(2);
     await expect(client.set('k', 1, { tllMs: 5 } as object)).rejects.toThrow('no option tllMs');
-    expect(() => libraryClient({ pasword: 'x', password: undefined })).toThrow('no option pasword');
+    expect(() => libraryClient({ pasword: 'x', password: undefined })).toThrow('unknown option pasword');
   });
 });
 

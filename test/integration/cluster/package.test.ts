@@ -45,7 +45,11 @@ test('everything is bundled: it brings no other package, and runs', async () => 
 
 test('a recording that comes along is judged by its name', async () => {
   const bin = join(project, 'node_modules', '.bin', 'quorumlab');
-  expect((await run(bin, ['tape', 'judge', 'failover'], { cwd: project })).stdout).toMatch(/^ok\n/);
+  for (const command of [
+    ['recording', 'check'],
+    ['tape', 'judge'],
+  ])
+    expect((await run(bin, [...command, 'failover'], { cwd: project })).stdout).toMatch(/^ok\n/);
 });
 
 test('alone it opens the panel on a running cluster', async () => {

@@ -63,7 +63,7 @@ describe('quorumlab rehearse', () => {
       join(folder, name),
     ) as [string, string, string];
     await writeFile(file, 'title: Nobody dies\nsteps:\n  - expect: n1 is dead within 1s\n');
-    const { code, stdout } = await cli(['rehearse', file, '--json', '--tape', tape, '--report', page]);
+    const { code, stdout } = await cli(['lesson', file, '--json', '--recording', tape, '--report', page]);
     const { at = 0, outcome } = linesOf(stdout).find((line) => line.outcome) ?? {};
     expect(outcome?.instead).toMatch(/^n1 is running/);
     expect(code).toBe(1);

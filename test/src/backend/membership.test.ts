@@ -109,7 +109,7 @@ it('a fourth and a fifth node become voters, two of five may die, the leader can
   await allUp();
 
   const old = leaderId();
-  expect(await run('member remove leader')).toContain(`n${old} has left`);
+  expect(await run('member remove leader')).toContain(`n${old} was removed`);
   await waitUntil('it is gone', () => !nodeIds().includes(old), DEADLINE_MS);
   await waitUntil('another one leads', () => leaderOf(view) !== null, DEADLINE_MS);
   expect(stages).toContain(`${old} handingOver`);
@@ -171,7 +171,7 @@ it('what would lose the majority is refused in words, and nothing has changed', 
   await expect(run(`member remove n${other}`)).rejects.toThrow(
     /cannot be removed now.*need 2 of \d for a quorum, but only n\d is up/,
   );
-  expect(await run(`member remove n${doomed} --delete`)).toContain(`n${doomed} has left`);
+  expect(await run(`member remove n${doomed} --delete`)).toContain(`n${doomed} was removed`);
   expect(await run('member list')).toContain('2 of 2 votes, 2 up');
   await expect(run(`member add n${doomed}`)).rejects.toThrow(/ID cannot be reused.*Add n4 instead/);
   await expect(run(`wipe n${other}`)).rejects.toThrow(/would be permanently unavailable/);
