@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import { leaderOf } from '../../engine/analysis/model/leader.ts';
 import type { Client } from '../../engine/client/client.ts';
 import { changesBetween } from '../../engine/cluster/attach/changes-between.ts';
-import { type Attached, openAttached } from '../../engine/cluster/attach/open-attached.ts';
+import type { Attached } from '../../engine/cluster/attach/open-attached.ts';
 import { measureWriteGap } from '../../engine/cluster/failover/write-gap.ts';
 import { wallClockMs } from '../../engine/cluster/local/wall-clock.ts';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
@@ -16,6 +16,7 @@ import type { AppInfo, AttachRequest, CallArgument, CallChannel, Permitted } fro
 import { answerCall, type CallHandlers, MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
 import { KeyBrowser } from './clients/key-browser.ts';
 import { KeyTransfers } from './clients/key-transfers.ts';
+import { attachTo } from './cluster/attach-to.ts';
 import { PanelConsole } from './console/console.ts';
 import { ConsoleWatches } from './console/console-watches.ts';
 import { Recorder } from './recorder/recorder.ts';
@@ -37,7 +38,7 @@ export async function createAttachedHost({
   program,
   canDetach,
 }: AttachedHostOptions): Promise<WindowHost> {
-  const attached = await openAttached(request);
+  const attached = await attachTo(request);
   const folder = makeEphemeralFolder();
   const recorder = startRecorder(attached);
   const tape = new TapeRing({

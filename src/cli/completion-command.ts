@@ -77,7 +77,10 @@ function wordsOf({ commands, options }: Described): string {
   return [...commands.map(({ name }) => name), ...options.flatMap(({ flags }) => flags)].join(' ');
 }
 
-/** The script looks for the longest known command at the beginning of the line, and offers what may follow it. */
+/**
+ * The script looks for the longest known command at the beginning of the line, and offers what may follow it. Without a
+ * match, Readline completes file names (`-o default`), because it quotes them and `compgen -f` does not.
+ */
 function bashScript(name: string, described: readonly Described[]): string {
   const cases = described.map(
     (each) => `    ${JSON.stringify(each.path.join(' '))}) words="${wordsOf(each)}" ;;`,
@@ -95,7 +98,7 @@ function bashScript(name: string, described: readonly Described[]): string {
 _${name}() {
   local current="\${COMP_WORDS[COMP_CWORD]}" previous="\${COMP_WORDS[COMP_CWORD-1]}" path="" words="" at
   case "$previous" in
-${[...new Set(choosing)].join('')}    ${files}) COMPREPLY=( $(compgen -f -- "$current") ); return ;;
+${[...new Set(choosing)].join('')}    ${files}) COMPREPLY=(); return ;;
   esac
   for (( at = 1; at < COMP_CWORD; at++ )); do
     case "|${described.map(({ path }) => path.join(' ')).join('|')}|" in
@@ -106,9 +109,8 @@ ${[...new Set(choosing)].join('')}    ${files}) COMPREPLY=( $(compgen -f -- "$cu
 ${cases.join('\n')}
   esac
   COMPREPLY=( $(compgen -W "$words" -- "$current") )
-  if [ \${#COMPREPLY[@]} -eq 0 ]; then COMPREPLY=( $(compgen -f -- "$current") ); fi
 }
-complete -F _${name} ${name}
+complete -o default -F _${name} ${name}
 `;
 }
 

@@ -1,7 +1,6 @@
 // Attaches to a cluster that somebody else has started, from the addresses that a person writes.
 
 import { readFile } from 'node:fs/promises';
-import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { type Client, createClient } from '../../client/client.ts';
 import { listedAddresses, splitAddress } from '../../client/dial.ts';
 import type { Route } from '../../client/route.ts';
@@ -10,6 +9,7 @@ import { addressIn } from '../etcd/gateway.ts';
 import { AttachedCluster } from './attached-cluster.ts';
 import { EtcdSource } from './etcd-source.ts';
 import { NodeSource } from './node-source.ts';
+import { type ReadText, readTlsFiles } from './tls-files.ts';
 
 export interface AttachTarget {
   /** `host:port` of our own nodes, or their ports on this machine, or `https://host:port` of members of etcd; with commas between several. */
@@ -37,14 +37,17 @@ const ONE_MEMBER_DEADLINE_MS = 3_000;
 const URL_BEGIN = /^https?:\/\//;
 
 /** Rejects with a sentence when the target cannot be understood, or when none of its addresses answers. */
-export async function openAttached(asked: AttachTarget): Promise<Attached> {
+export async function openAttached(
+  asked: AttachTarget,
+  readText: ReadText = (path) => readFile(path, 'utf8'),
+): Promise<Attached> {
   const addresses = listedAddresses(asked.target);
   const urls = addresses.filter((address) => URL_BEGIN.test(address));
   if (addresses.length === 0) throw new Error('Enter an address: host:port, or https://host:port for etcd.');
   if (urls.length === 0) return openNodes(addresses, asked.password);
   if (urls.length < addresses.length)
     throw new Error('Every etcd address must start with https:// or http://.');
-  return openEtcd(urls, asked);
+  return openEtcd(urls, asked, readText);
 }
 
 async function openNodes(addresses: readonly string[], password: string | undefined): Promise<Attached> {
@@ -62,7 +65,7 @@ async function openNodes(addresses: readonly string[], password: string | undefi
   });
 }
 
-async function openEtcd(urls: readonly string[], asked: AttachTarget): Promise<Attached> {
+async function openEtcd(urls: readonly string[], asked: AttachTarget, readText: ReadText): Promise<Attached> {
   const [first = ''] = urls;
   const { protocol } = new URL(first);
   if (urls.some((url) => new URL(url).username !== '')) {
@@ -71,8 +74,7 @@ async function openEtcd(urls: readonly string[], asked: AttachTarget): Promise<A
     );
   }
   const { user, password } = asked;
-  const [ca, certificate, key] = await Promise.all([asked.ca, asked.certificate, asked.key].map(contentOf));
-  mustFit({ ca, cert: certificate, key });
+  const { ca, certificate, key } = await readTlsFiles(asked, readText);
   const source = new EtcdSource(protocol, { user, password, ca, certificate, key });
   const cluster = await AttachedCluster.open(source, urls.map(addressIn));
   return attached('etcd', cluster, {
@@ -115,24 +117,4 @@ function attached(
 
 function rankOf({ process }: AttachedCluster['members'][number]): number {
   return process.state === 'running' ? 0 : 1;
-}
-
-async function contentOf(path: string | undefined): Promise<string | undefined> {
-  if (path === undefined) return undefined;
-  const content = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
-    const why = error.code === 'ENOENT' ? 'no such file' : error.message;
-    throw new Error(`Cannot read ${path}: ${why}.`);
-  });
-  if (!content.includes('-----BEGIN ')) throw new Error(`${path} is not a PEM certificate or key.`);
-  return content;
-}
-
-/** Otherwise each connection would fail, with the words of OpenSSL. */
-function mustFit(files: SecureContextOptions): void {
-  try {
-    createSecureContext(files);
-  } catch (error) {
-    const why = (error as Error).message.split('::').at(-1);
-    throw new Error(`Cannot use the certificate with this key: ${why}.`);
-  }
 }

@@ -1,11 +1,12 @@
 // The configuration that a node is started with: its schema, defaults and errors.
 import { z } from 'zod';
+import { printable } from '../bytes/printable.ts';
 
 const port = z.number().int().min(0).max(65_535);
 const nodeId = z.number().int().min(1).max(65_535);
 /** `host:port`; an IPv6 host stands in brackets. */
 const address = z
-  .string()
+  .string('must be host:port')
   .regex(/^(\[[0-9a-fA-F:.]+\]|[^\s:[\]]+):\d{1,5}$/, 'must be host:port')
   // What the log can hold: operations/configuration-codec.ts.
   .regex(
@@ -19,6 +20,13 @@ const address = z
 const count = (min: number, max: number) => z.number().int().min(min).max(max);
 const MIB = 1024 * 1024;
 
+const listenerSchema = z.strictObject(
+  { host: z.string().default('127.0.0.1'), port },
+  {
+    error: ({ code }) =>
+      code === 'invalid_type' ? 'must be an object such as {"host":"127.0.0.1","port":7001}' : undefined,
+  },
+);
 const memberSchema = z.strictObject({ id: nodeId, peer: address, client: address });
 
 /** Every error about one of these limits names its setting. */
@@ -55,82 +63,89 @@ function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
 }
 
-export const nodeConfigSchema = z
-  .strictObject({
-    clusterId: z
-      .string()
-      .min(1)
-      .refine((id) => new TextEncoder().encode(id).length <= 64, 'must be at most 64 bytes'),
-    nodeId,
-    /** Folder for this node's files and nothing else. Created when missing. */
-    dataDir: z.string().min(1),
-    /**
-     * Whoever starts the node knows that it took part in the cluster before. If its folder is empty all the same, its
-     * files were lost, and it has no vote before it has caught up. [E14]
-     */
-    wasMember: z.boolean().default(false),
-    /** The voters with which the cluster's log begins, for whoever names further nodes in `peers`. */
-    founders: z.array(nodeId).min(1).optional(),
-    client: z.strictObject({ host: z.string().default('127.0.0.1'), port }),
-    peer: z.strictObject({ host: z.string().default('127.0.0.1'), port }),
-    /**
-     * The members and their addresses, this node included. In a new cluster, the same list on every node. For a node
-     * that joins: itself and one or more present members. Once the log says who the members are, only the addresses in
-     * this list count. [M1] [M10]
-     */
-    peers: z.array(memberSchema).min(1).max(15),
-    /**
-     * Client ports of further nodes, `host:port`, that are asked who the members are when an unknown node connects. For a
-     * node that was away while all whom it knows were replaced. [M10]
-     */
-    seeds: z.array(memberSchema.shape.client).max(15).default([]),
-    /**
-     * This node joins a running cluster: with an empty folder it has no vote, and waits until `member_add` on the leader
-     * takes it in. May stay set afterwards, because the log then says who the members are. [M9]
-     */
-    join: z.boolean().default(false),
-    /** Drawn from [min, max): Raft paper §9.3. */
-    electionTimeoutMs: z.tuple([count(20, 60_000), count(21, 120_000)]).default([150, 300]),
-    heartbeatIntervalMs: count(5, 10_000).default(50),
-    /**
-     * Added to the election timeout while the connection to a silent leader stands, and to the time that a sync may take:
-     * busy machines and disks are slow at times, while the connections of a dead process break at once. So after a
-     * paused leader or a hung disk, this and an election pass before writes go on. [E2] [W11]
-     */
-    leaderPatienceMs: count(0, 60_000).default(850),
-    /**
-     * While its lease holds, the leader serves linearizable reads without asking the others. Safe if the machines' clocks
-     * run equally fast to within a fifth. Works when a majority of the nodes have it. The price: when a leader dies, an
-     * election begins only after an election timeout. [R5] [R6]
-     */
-    leaseReads: z.boolean().default(false),
-    /**
-     * A request that takes longer is answered with TIMEOUT, but not while entries still reach the disks: then it only
-     * waits for its turn. [L7]
-     */
-    requestTimeoutMs: count(50, 600_000).default(5000),
-    /** How often a status goes to the parent process; 0 for never. Under heavy load at most every 250 ms. */
-    statusIntervalMs: count(0, 60_000).default(100),
-    /** Size of a segment file of the log. A larger batch gets a segment of its own size. */
-    logSegmentBytes: count(64 * 1024, 1024 * MIB).default(16 * MIB),
-    /**
-     * When the log has grown by so many bytes, a snapshot is taken and the entries that it covers leave memory. 0: only
-     * on demand.
-     */
-    snapshotLogBytes: count(0, 1024 * 1024 * MIB).default(64 * MIB),
-    /**
-     * So many bytes of the newest entries stay in memory after a snapshot, for followers that are a little behind, and up to
-     * eight times as many while a follower catches up.
-     */
-    snapshotTrailingBytes: count(0, 4096 * MIB).default(32 * MIB),
-    /** Accepted and ignored: `snapshotTrailingBytes` replaces it. */
-    snapshotTrailingEntries: count(0, 100_000_000).optional(),
-    /** Clients must give it before their first request. The same on every node. */
-    password: z.string().min(1).max(512).optional(),
-    /** Nodes prove to each other that they know it. The same on every node. */
-    peerSecret: z.string().min(16).max(512).optional(),
-    limits: limitsSchema.prefault({}),
-  })
+const settingsSchema = z.strictObject({
+  clusterId: z
+    .string()
+    .min(1)
+    .refine((id) => new TextEncoder().encode(id).length <= 64, 'must be at most 64 bytes'),
+  nodeId,
+  /** Folder for this node's files and nothing else. Created when missing. */
+  dataDir: z.string().min(1),
+  /**
+   * Whoever starts the node knows that it took part in the cluster before. If its folder is empty all the same, its
+   * files were lost, and it has no vote before it has caught up. [E14]
+   */
+  wasMember: z.boolean().default(false),
+  /** The voters with which the cluster's log begins, for whoever names further nodes in `peers`. */
+  founders: z.array(nodeId).min(1).optional(),
+  client: listenerSchema,
+  peer: listenerSchema,
+  /**
+   * The members and their addresses, this node included. In a new cluster, the same list on every node. For a node
+   * that joins: itself and one or more present members. Once the log says who the members are, only the addresses in
+   * this list count. [M1] [M10]
+   */
+  peers: z.array(memberSchema).min(1).max(15),
+  /**
+   * Client ports of further nodes, `host:port`, that are asked who the members are when an unknown node connects. For a
+   * node that was away while all whom it knows were replaced. [M10]
+   */
+  seeds: z.array(memberSchema.shape.client).max(15).default([]),
+  /**
+   * This node joins a running cluster: with an empty folder it has no vote, and waits until `member_add` on the leader
+   * takes it in. May stay set afterwards, because the log then says who the members are. [M9]
+   */
+  join: z.boolean().default(false),
+  /** Drawn from [min, max): Raft paper §9.3. */
+  electionTimeoutMs: z.tuple([count(20, 60_000), count(21, 120_000)]).default([150, 300]),
+  heartbeatIntervalMs: count(5, 10_000).default(50),
+  /**
+   * Added to the election timeout while the connection to a silent leader stands, and to the time that a sync may take:
+   * busy machines and disks are slow at times, while the connections of a dead process break at once. So after a
+   * paused leader or a hung disk, this and an election pass before writes go on. [E2] [W11]
+   */
+  leaderPatienceMs: count(0, 60_000).default(850),
+  /**
+   * While its lease holds, the leader serves linearizable reads without asking the others. Safe if the machines' clocks
+   * run equally fast to within a fifth. Works when a majority of the nodes have it. The price: when a leader dies, an
+   * election begins only after an election timeout. [R5] [R6]
+   */
+  leaseReads: z.boolean().default(false),
+  /**
+   * A request that takes longer is answered with TIMEOUT, but not while entries still reach the disks: then it only
+   * waits for its turn. [L7]
+   */
+  requestTimeoutMs: count(50, 600_000).default(5000),
+  /** How often a status goes to the parent process; 0 for never. Under heavy load at most every 250 ms. */
+  statusIntervalMs: count(0, 60_000).default(100),
+  /** Size of a segment file of the log. A larger batch gets a segment of its own size. */
+  logSegmentBytes: count(64 * 1024, 1024 * MIB).default(16 * MIB),
+  /**
+   * When the log has grown by so many bytes, a snapshot is taken and the entries that it covers leave memory. 0: only
+   * on demand.
+   */
+  snapshotLogBytes: count(0, 1024 * 1024 * MIB).default(64 * MIB),
+  /**
+   * So many bytes of the newest entries stay in memory after a snapshot, for followers that are a little behind, and up to
+   * eight times as many while a follower catches up.
+   */
+  snapshotTrailingBytes: count(0, 4096 * MIB).default(32 * MIB),
+  /** Accepted and ignored: `snapshotTrailingBytes` replaces it. */
+  snapshotTrailingEntries: count(0, 100_000_000).optional(),
+  /** Clients must give it before their first request. The same on every node. */
+  password: z.string().min(1).max(512).optional(),
+  /** Nodes prove to each other that they know it. The same on every node. */
+  peerSecret: z.string().min(16).max(512).optional(),
+  limits: limitsSchema.prefault({}),
+});
+
+const partialSettingsSchema = settingsSchema
+  .extend({ client: listenerSchema.partial(), peer: listenerSchema.partial() })
+  .partial();
+
+export type PartialSettings = z.input<typeof partialSettingsSchema>;
+
+export const nodeConfigSchema = settingsSchema
   .refine((config) => config.peers.some((member) => member.id === config.nodeId), {
     path: ['peers'],
     message: 'must include this node',
@@ -166,12 +181,27 @@ export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 }
 
-/** Throws a ConfigError that names every wrong field. */
+/** Throws a ConfigError that names the wrong fields. */
 export function parseNodeConfig(input: unknown): NodeConfig {
   const parsed = nodeConfigSchema.safeParse(input);
   if (parsed.success) return parsed.data;
-  const faults = parsed.error.issues.map((issue) => `${issue.path.join('.') || 'config'}: ${issue.message}`);
-  throw new ConfigError(`invalid configuration: ${faults.join('; ')}`);
+  throw configError(parsed.error);
+}
+
+/** Checks each setting that is present, but not how settings depend on each other. Throws a ConfigError. */
+export function checkSettings(input: unknown): asserts input is PartialSettings {
+  const { error } = partialSettingsSchema.safeParse(input);
+  if (error !== undefined) throw configError(error);
+}
+
+const FAULTS_SHOWN_MAX = 50;
+
+function configError({ issues }: z.ZodError): ConfigError {
+  const faults = issues
+    .slice(0, FAULTS_SHOWN_MAX)
+    .map((issue) => `${issue.path.join('.') || 'config'}: ${issue.message}`);
+  if (issues.length > faults.length) faults.push(`and ${issues.length - faults.length} more`);
+  return new ConfigError(`invalid configuration: ${printable(faults.join('; '))}`);
 }
 
 /** Returns a warning for each setting that is accepted but has no effect. */

@@ -1,11 +1,11 @@
 // serve: runs one node in this process. Several of them, also on different machines, make a cluster.
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import type { Command } from 'commander';
-import type { NodeConfigInput } from '../../../engine/protocol/control/node-config.ts';
+import type { NodeConfigInput, PartialSettings } from '../../../engine/protocol/control/node-config.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
+import { remark } from '../common/terminal.ts';
 import { parsePeers } from './peers-option.ts';
 
 interface ServeFlags {
@@ -85,6 +85,12 @@ Exit codes:
     )
     .action(async (flags: ServeFlags) => {
       const config = await configOf(flags);
+      for (const secret of ['password', 'peerSecret'] as const) {
+        if (/[\r\n]$/.test(config[secret] ?? ''))
+          remark(
+            `warning: ${secret} ends with a newline, which is part of the secret. Remove the newline unless clients and peers use it too`,
+          );
+      }
       // Imported only here, because most of this program's code is the node, and other commands start faster without it.
       const { serveNode } = await import('./serve-node.ts');
       await serveNode(config, { json: flags.json === true, isNewCluster: flags.newCluster === true });
@@ -93,13 +99,26 @@ Exit codes:
 
 /** Options come before the file, and the file before defaults. parseNodeConfig checks the result. */
 async function configOf(flags: ServeFlags): Promise<NodeConfigInput> {
-  const file = flags.config === undefined ? {} : await readConfigFile(flags.config);
-  const nodeId = flags.id ?? file.nodeId;
+  const { id, clusterId, dataDir, peers, wasMember, join, leaseReads } = flags;
+  // Secrets are not options, because everybody on this machine can see the arguments of a process.
+  const overrides = {
+    nodeId: id,
+    clusterId,
+    dataDir,
+    peers,
+    wasMember,
+    join,
+    leaseReads,
+    ...secretsOf(process.env),
+  };
+  // Imported only here, because the schema is slow to load.
+  const { readConfigFile } = await import('./config-file.ts');
+  const file: PartialSettings =
+    flags.config === undefined ? overrides : await readConfigFile(flags.config, overrides);
+  const { nodeId } = file;
   if (nodeId === undefined)
     throw new UsageError('the node ID is missing. Pass --id, or set nodeId in the --config file');
-  // The file may hold anything here. parseNodeConfig will say what is wrong with it.
-  const members = flags.peers ?? (Array.isArray(file.peers) ? file.peers : []);
-  const named = members.find((member) => member?.id === nodeId);
+  const named = file.peers?.find((member) => member.id === nodeId);
   const host = flags.host ?? file.client?.host ?? loopbackOf(named?.peer) ?? HOST_DEFAULT;
   const clientPort =
     flags.clientPort ?? file.client?.port ?? portOf(named?.client) ?? CLIENT_PORT_BASE + nodeId;
@@ -109,18 +128,21 @@ async function configOf(flags: ServeFlags): Promise<NodeConfigInput> {
   ];
   return {
     ...file,
-    // Not as options, because everybody on this machine can see the arguments of a process.
-    ...secretsOf(process.env),
     nodeId,
-    clusterId: flags.clusterId ?? file.clusterId ?? 'quorumlab',
-    dataDir: flags.dataDir ?? file.dataDir ?? defaultFolder(nodeId),
-    wasMember: flags.wasMember ?? file.wasMember ?? false,
+    clusterId: file.clusterId ?? 'quorumlab',
+    dataDir: withoutTilde(file.dataDir ?? defaultFolder(nodeId)),
     client: { host, port: clientPort },
     peer: { host: flags.host ?? file.peer?.host ?? host, port: peerPort },
-    peers: flags.peers ?? file.peers ?? alone,
-    join: flags.join ?? file.join ?? false,
-    leaseReads: flags.leaseReads ?? file.leaseReads ?? false,
+    peers: file.peers ?? alone,
   };
+}
+
+/** A directory that is literally named `~` may already hold a node's data, so the tilde is never expanded. */
+function withoutTilde(dataDir: string): string {
+  if (!/^~([\\/]|$)/.test(dataDir) || existsSync(dataDir)) return dataDir;
+  throw new UsageError(
+    `the data directory ${JSON.stringify(dataDir)} starts with ~, which only a shell expands. Write the full path`,
+  );
 }
 
 /** Its own, beside `quorumlab-data` of the command `cluster`; there, earlier versions had begun it. */
@@ -132,17 +154,6 @@ function defaultFolder(nodeId: number): string {
 function secretsOf(env: NodeJS.ProcessEnv): Pick<NodeConfigInput, 'password' | 'peerSecret'> {
   const { QUORUMLAB_PASSWORD: password, QUORUMLAB_PEER_SECRET: peerSecret } = env;
   return { ...(password ? { password } : {}), ...(peerSecret ? { peerSecret } : {}) };
-}
-
-async function readConfigFile(path: string): Promise<Partial<NodeConfigInput>> {
-  try {
-    const parsed: unknown = JSON.parse(await readFile(path, 'utf8'));
-    if (typeof parsed !== 'object' || parsed === null)
-      throw new TypeError('the file must contain a JSON object');
-    return parsed as Partial<NodeConfigInput>;
-  } catch (error) {
-    throw new UsageError(`--config ${path}: ${(error as Error).message}`);
-  }
 }
 
 /** Others look for the node there. An address beyond this machine is listened on only when that is asked for. */

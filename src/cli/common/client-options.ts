@@ -118,12 +118,11 @@ async function withEtcd<T>(
   { endpoints, deadline: deadlineMs }: CommonFlags,
   use: (client: Client) => Promise<T>,
 ): Promise<T> {
-  const { openAttached } = await import('../../../engine/cluster/attach/open-attached.ts');
-  const attached = await openAttached({ target: endpoints.join(','), ...etcdAccess() }).catch(
-    (error: Error) => {
-      throw new UnavailableError(error.message.replace(/\.$/, ''));
-    },
-  );
+  const { attachTo } = await import('../../backend/cluster/attach-to.ts');
+  const attached = await attachTo({ target: endpoints.join(','), ...etcdAccess() }).catch((error: Error) => {
+    if (error instanceof UsageError) throw error;
+    throw new UnavailableError(error.message.replace(/\.$/, ''));
+  });
   // Its members are asked on, so that requests find the next leader.
   const ignore = () => {};
   attached.cluster.follow({ onProcess: ignore, onStatus: ignore, onEvents: ignore, onGone: ignore });

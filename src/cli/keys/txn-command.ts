@@ -3,15 +3,18 @@
 import type { Command } from 'commander';
 import { namesSession } from '../../../engine/client/options.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
+import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import type { TransactionRequest } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
+import { readLines } from '../../backend/read-lines.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { resultLine } from '../../shared/console/result-line.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { type WriteFlags, withClient, withWriteOptions, writeOptions } from '../common/client-options.ts';
 import { CliExitCode, EXIT_CODES_HELP } from '../common/exit-code.ts';
+import { parseJsonDocument } from '../common/json-document.ts';
 import { describeReceipt, printJson, printLine, remark } from '../common/terminal.ts';
-import { readStandardInput, shownInline, textOf, valueMembers } from '../common/values.ts';
+import { shownInline, valueMembers } from '../common/values.ts';
 
 export function addTxn(program: Command): void {
   withWriteOptions(
@@ -29,7 +32,8 @@ export function addTxn(program: Command): void {
 The text form is "if CONDITIONS then OPERATIONS else OPERATIONS". Join conditions
 with "and": k = v, k != v, k < v, k > v, k exists, k missing, k revision = 12.
 Separate operations with semicolons or newlines. Lines that start with # are
-comments.
+comments. Use straight quotes, not curly ones. Standard input can have up to
+1,000,000 lines, 48 Mi characters and 5,000,000 JSON values.
 
 The JSON form is {"compare":[…],"then":[…],"else":[…]}. A condition has "key" and
 one of "value", "revision" (0 for a missing key) or "exists". With "value" or
@@ -46,8 +50,7 @@ Examples:
 ${EXIT_CODES_HELP}`,
     )
     .action(async (text: string | undefined, flags: WriteFlags) => {
-      const what = 'the transaction';
-      const request = parseTransaction(text ?? textOf(await readStandardInput(what), what));
+      const request = parseTransaction(text ?? (await readTransaction()));
       const done = await withClient(flags, (client) => client.txn(request, writeOptions(flags)));
       if (flags.json) printJson({ ...done, results: done.results.map(resultMembers) });
       else {
@@ -62,21 +65,42 @@ ${EXIT_CODES_HELP}`,
     });
 }
 
+/** No node accepts a longer request. */
+const CHARACTERS_MAX = 48 * 1024 * 1024;
+const LINES_MAX = 1_000_000;
+
+async function readTransaction(): Promise<string> {
+  if (process.stdin.isTTY)
+    throw new UsageError('the transaction is missing: pass it as an argument or on standard input');
+  const lines: string[] = [];
+  let characters = 0;
+  for await (const line of readLines(process.stdin, 'transaction')) {
+    characters += line.length;
+    if (lines.push(line) > LINES_MAX || characters > CHARACTERS_MAX) {
+      const [maxLines, maxCharacters] = [LINES_MAX, CHARACTERS_MAX].map((max) => max.toLocaleString('en-US'));
+      throw new UsageError(
+        `the transaction exceeds the limit of ${maxLines} lines or ${maxCharacters} characters`,
+      );
+    }
+  }
+  return lines.join('\n');
+}
+
+/** The start of the first line that is not a comment, with the console's command name if it is there. */
+const LEADING_TXN = /^[ \t]*(?=[^#\s])(txn(?!\S))?/im;
+
 /** JSON is only checked for being that: the node checks the rest, and says what is wrong. */
 function parseTransaction(text: string): JsonText | TransactionRequest {
   if (!text.trimStart().startsWith('{')) {
-    const line = parseConsoleLine(`txn\n${text}`);
+    const line = parseConsoleLine(`txn\n${text.replace(LEADING_TXN, '')}`);
     if (line.ok && line.command?.type === 'txn') return line.command.request;
     throw new UsageError(
-      line.ok ? 'invalid transaction: expected "if … then … else …" or a JSON object' : line.message,
+      line.ok
+        ? 'invalid transaction: expected "if … then … else …" or a JSON object'
+        : printable(line.message),
     );
   }
-  let members: object;
-  try {
-    members = JSON.parse(text) as object;
-  } catch (error) {
-    throw new UsageError(`the transaction is not valid JSON: ${(error as Error).message}`);
-  }
+  const members = parseJsonDocument(text, 'the transaction') as object;
   if (namesSession(members))
     throw new UsageError('the JSON must not contain a session: use --session and --seq');
   return new JsonText(text);

@@ -3,9 +3,10 @@ import type { Command } from 'commander';
 import type { NodeView } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { followedLeader } from '../../../engine/analysis/model/membership.ts';
-import { openAttached } from '../../../engine/cluster/attach/open-attached.ts';
 import { programFiles } from '../../backend/app-paths.ts';
+import { attachTo } from '../../backend/cluster/attach-to.ts';
 import type { AttachRequest } from '../../shared/contract.ts';
+import { UsageError } from '../../shared/usage-error.ts';
 import { etcdAccess, integer, isUrl } from '../common/client-options.ts';
 import { CliExitCode, EXIT_CODES_HELP, UnavailableError } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';
@@ -79,8 +80,8 @@ ${EXIT_CODES_HELP}`,
 }
 
 async function print(request: AttachRequest, { json }: AttachFlags): Promise<void> {
-  const attached = await openAttached(request).catch((error: Error) => {
-    throw new UnavailableError(error.message);
+  const attached = await attachTo(request).catch((error: Error) => {
+    throw error instanceof UsageError ? error : new UnavailableError(error.message);
   });
   const nodes = attached.cluster.members.map(({ process, status }): NodeView => {
     const said = process.state === 'running' ? status : null;

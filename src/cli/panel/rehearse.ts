@@ -1,7 +1,8 @@
 // Runs lessons, each on a new cluster, and prints whether everything was as expected.
 
 import { randomInt } from 'node:crypto';
-import { readFile, writeFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { tallyWords } from '../../../engine/analysis/model/lesson-text.ts';
 import { excerptOf } from '../../../engine/analysis/playback/trim-recording.ts';
 import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
@@ -11,6 +12,7 @@ import { VERSION } from '../../../engine/protocol/control/version.ts';
 import { lessonRefusal } from '../../backend/cluster/unsupported.ts';
 import { lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
 import { createPanelHost } from '../../backend/local-backend.ts';
+import { readText } from '../../backend/read-lines.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';
@@ -118,7 +120,7 @@ async function list(flags: RehearseFlags): Promise<void> {
 
 async function load(name: string, flags: RehearseFlags): Promise<Lesson> {
   const isFile = /[\\/]|\.ya?ml$/.test(name);
-  const reading = isFile ? readFile(name, 'utf8') : readLesson(flags.lessonsDir, name);
+  const reading = isFile ? readText(createReadStream(name), 'document') : readLesson(flags.lessonsDir, name);
   const text = await reading.catch((error: Error) => {
     throw new UsageError(
       isFile
@@ -127,7 +129,7 @@ async function load(name: string, flags: RehearseFlags): Promise<Lesson> {
     );
   });
   try {
-    return parseLesson(text);
+    return parseLesson(text, (warning) => remark(`warning: ${name}, ${warning}`));
   } catch (error) {
     if (error instanceof LessonError) throw new UsageError(`${name}, ${error.message}`);
     throw error;

@@ -17,6 +17,7 @@ import { createPanelHost } from '../../backend/local-backend.ts';
 import { createSwitchableHost } from '../../backend/switchable-backend.ts';
 import { type PanelServer, startPanelServer } from '../../backend/web/panel-server.ts';
 import type { AppInfo, AttachRequest } from '../../shared/contract.ts';
+import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';
 import { openBrowser } from '../common/open-browser.ts';
 import { whenAskedToStop, whenNpmEnds } from '../common/stop-signals.ts';
@@ -134,5 +135,6 @@ async function serveHost(first: Promise<WindowHost>, flags: PageFlags, files: Pr
 }
 
 function cannotServe(error: unknown): never {
+  if (error instanceof UsageError) throw error;
   throw new UnavailableError(error instanceof Error ? error.message : String(error));
 }

@@ -27,6 +27,7 @@ import { nodeName } from '../model/text/appearance.ts';
 import { saveFile } from './files.ts';
 import { CONSOLE_ENTRIES_MAX, lookForKeysAgain, openTab } from './interface-store.ts';
 import { keyActions } from './key-actions.ts';
+import { readLessonFile } from './lesson-file.ts';
 import { LineQueue } from './line-queue.ts';
 import { createPermit, type Permit } from './permission.ts';
 import { type RecordingActionsOptions, recordingActions } from './recording-actions.ts';
@@ -70,8 +71,10 @@ export function createActions(options: RecordingActionsOptions) {
     /** Plays a recording, or begins a lesson. */
     openFile: async (file: File): Promise<void> => {
       if (!isLesson(file.name)) return await recordings.openRecording(file);
+      const text = await lessons.readLessonFile(file);
+      if (text === null) return;
       tape.live();
-      await lessons.startLesson({ text: await file.text() });
+      await lessons.startLesson({ text });
     },
     /** Also while the past is shown: it may still be there. Rejects when the node does not run, and in a recording. */
     readEntries: async (nodeId: NodeId, range: { from: number; count: number }) => {
@@ -110,6 +113,7 @@ export function createActions(options: RecordingActionsOptions) {
 function lessonActions(ask: Ask, bridge: Bridge, notify: RecordingActionsOptions['notify']) {
   return {
     lessons: () => bridge.call('lesson:list', undefined),
+    readLessonFile: (file: File) => readLessonFile(file, notify),
     startLesson: (which: CallArgument<'lesson:start'>) => ask('start the lesson', 'lesson:start', which),
     /** Goes on; `choice` answers a question, counted from 1. */
     nextInLesson: (choice?: number) => ask('continue', 'lesson:next', { choice }),

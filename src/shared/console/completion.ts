@@ -1,7 +1,9 @@
 // Helps while a line is being typed: completes the word at the cursor, and tells which argument comes next.
+
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ArgumentHelp, CommandHelp } from './command.ts';
 import { argumentText, COMMAND_HELP, findCommand } from './commands.ts';
+import { curlyQuoteIn } from './curly-quotes.ts';
 import { splitWords, type Word } from './line.ts';
 
 export interface CompletionContext {
@@ -106,6 +108,6 @@ function flagOf(argument: ArgumentHelp): string[] {
 
 /** A key as it must be typed, in quotes if it needs them. */
 function quoted(key: string): string {
-  if (key !== '' && !/[\s"'\\]/.test(key)) return key;
+  if (key !== '' && !/[\s"'\\]/.test(key) && curlyQuoteIn(key) === null) return key;
   return `"${key.replace(/["\\]/g, (character) => `\\${character}`)}"`;
 }

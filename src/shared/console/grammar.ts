@@ -1,5 +1,6 @@
 // Parses a console line into a ConsoleCommand, or into an error message that shows how to write it. Whether a node exists is
 // checked later, when the command is carried out.
+
 import { editDistance } from '../../../engine/protocol/bytes/edit-distance.ts';
 import {
   figureOfFault,
@@ -22,6 +23,7 @@ import {
 } from './arguments.ts';
 import type { CommandHelp, ConsoleCommand, NodeTarget } from './command.ts';
 import { COMMAND_HELP, FAULT_CHOICES, findCommand, LOAD_DEFAULTS } from './commands.ts';
+import { curlyQuoteIn } from './curly-quotes.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
 import { parseOperations, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
 import { splitWords, type Word } from './line.ts';
@@ -39,12 +41,19 @@ const OPERATIONS_MAX = 1000;
 export type ParsedLine = { ok: true; command: ConsoleCommand | null } | { ok: false; message: string };
 
 export function parseConsoleLine(line: string): ParsedLine {
-  const words = splitWords(line);
+  const words = splitWords(line, WORDS_MAX + 1);
   const [first, ...rest] = words;
   if (first === undefined || first.text.startsWith('#')) return { ok: true, command: null };
   try {
     if (words.length > WORDS_MAX)
       refuse(`The line exceeds the limit of ${WORDS_MAX} words. Split it, or put long values in quotes.`);
+    for (const { start, end } of words) {
+      const curly = curlyQuoteIn(line.slice(start, end));
+      if (curly !== null)
+        refuse(
+          `The command contains a curly quote (${curly}). Replace it with a straight quote ("), or put straight quotes around text that contains it.`,
+        );
+    }
     if (words.some((word) => word.open)) refuse('Unterminated quote. Close it, or escape it as \\".');
     const glued = words.find(
       (word, position) =>

@@ -286,6 +286,11 @@ function conditionOf(help: CommandHelp, words: readonly Word[]): TransactionCond
   if (op !== null && last !== undefined && rest.length === 0) {
     if (!last.quoted && last.text === 'nil' && (op === '=' || op === '!='))
       return { key, exists: op === '!=' };
+    if (!last.quoted && /^(nil|null)$/i.test(last.text) && (op === '=' || op === '!='))
+      wrongArguments(
+        help,
+        `${last.text} is ambiguous. Write nil for a missing key, or "${last.text}" in quotes for the text.`,
+      );
     const isNumber = !last.quoted && JSON_NUMBER.test(last.text);
     return { key, op, value: isNumber ? new JsonText(last.text) : last.text };
   }

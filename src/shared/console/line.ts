@@ -33,12 +33,12 @@ function runAt(line: string, position: number, run: RegExp): string {
 const ESCAPES: Record<string, string> = { n: '\n', r: '\r', t: '\t' };
 
 /** Never throws. When a quote is not closed, the last word is `open`. Text right after a closing quote is another word. */
-export function splitWords(line: string): Word[] {
+export function splitWords(line: string, wordsMax = Infinity): Word[] {
   const words: Word[] = [];
   let position = runAt(line, 0, SPACE).length;
   let place: Place = { command: null, isTransaction: false };
   let beginsLine = false;
-  while (position < line.length) {
+  while (position < line.length && words.length < wordsMax) {
     if (beginsLine && place.isTransaction && line[position] === '#') {
       position += runAt(line, position, COMMENT).length;
       continue;

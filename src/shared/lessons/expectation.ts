@@ -5,6 +5,7 @@ import type { ClusterView, NodeView } from '../../../engine/analysis/model/clust
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
+import { unitMs } from '../console/durations.ts';
 
 export interface Expectation {
   /** As it was written. */
@@ -71,7 +72,6 @@ const WITHIN_MS = 10_000;
 const LEVEL_MS = 250;
 /** Writes have stopped when none is acknowledged for so long. Shorter gaps are normal on a busy machine. */
 export const STOP_MS = 250;
-const UNIT_MS = { ms: 1, s: 1000, min: 60_000 } as const;
 
 /** A reply does not change any more. */
 const AT_ONCE: Expectation['time'] = { kind: 'for', ms: 0 };
@@ -98,6 +98,8 @@ const STATES: Readonly<Record<string, readonly string[]>> = {
   dead: ['crashed', 'stopped'],
   paused: ['paused'],
 };
+
+const ALARMS: readonly Alarm[] = ['noSpace', 'diskHung', 'refetching', 'noQuorum'];
 
 const NO_PROBLEM = {
   holds: ({ problem }: Observation) => problem === null,
@@ -207,7 +209,7 @@ export const EXPECTATIONS: readonly Kind[] = [
   },
   {
     example: 'alarm diskHung on n2 within 2s',
-    pattern: /^alarm (noSpace|diskHung|refetching|noQuorum)(?: on n(\d+))?$/,
+    pattern: new RegExp(`^alarm (${ALARMS.join('|')})(?: on n(\\d+))?$`),
     label: ([, alarm, id]) => `${id === undefined ? 'A node' : `n${id}`} raises the ${alarm} alarm`,
     holds: ({ view }, [, alarm, id]) => alarmed(view, alarm as Alarm, id).length > 0,
     instead: ({ view }) => {
@@ -276,16 +278,20 @@ export const EXPECTATIONS: readonly Kind[] = [
 
 /** Returns an error that lists all expectations when the text is not one of them. */
 export function parseExpectation(text: string): Expectation | { error: string } {
-  const [, words = '', kind, amount, unit] =
-    /^(.*?)(?:\s+(within|for)\s+(\d+(?:\.\d+)?)\s*(ms|s|min))?$/.exec(text.trim().replace(/\s+/g, ' ')) ?? [];
+  const { words, kind, amount, unit } = partsOf(text.trim().replace(/\s+/g, ' '));
+  if (!words.startsWith('answer ') && /\bn0+\b/.test(words))
+    return { error: `invalid node in "${text}": nodes are numbered from n1.` };
   for (const known of EXPECTATIONS) {
     const match = known.pattern.exec(words);
     if (match === null) continue;
+    const ms = unitMs(unit);
+    if (kind !== undefined && ms === null)
+      return { error: `the time in "${text}" needs one of the units ms, s, m, h and d, as in "${kind} 2s".` };
     const said =
-      kind === undefined
+      ms === null
         ? null
         : // Whether nothing happens within two seconds is known after them.
-          { kind: known.time?.kind ?? (kind as 'within' | 'for'), ms: Number(amount) * UNIT_MS[unit as 's'] };
+          { kind: known.time?.kind ?? (kind as 'within' | 'for'), ms: amount * ms };
     const usual = known.time ?? { kind: 'within', ms: WITHIN_MS };
     const time = said === null || known.time === AT_ONCE ? usual : said;
     return {
@@ -300,6 +306,24 @@ export function parseExpectation(text: string): Expectation | { error: string } 
   }
   const examples = EXPECTATIONS.map(({ example }) => example).join('; ');
   return { error: `unknown expectation "${text}". Valid forms: ${examples}.` };
+}
+
+/** Separates the time from the condition, and normalizes the case of everything but an expected answer. */
+function partsOf(text: string): { words: string; kind: string | undefined; amount: number; unit: string } {
+  const time = / (within|for) (\d+(?:\.\d+)?) ?([a-z]*)$/i.exec(text);
+  const [kind, unit = ''] = [time?.[1]?.toLowerCase(), time?.[3]?.toLowerCase()];
+  const condition = text.slice(0, time?.index);
+  if (/^answer /i.test(text)) {
+    // A value may end like a time, as in "valid for 2 days".
+    const isTime = time?.[1] === 'within' ? unitMs(unit) !== null : / for [\d.]+ ?(ms|s|min)$/.test(text);
+    const value = (isTime ? condition : text).slice('answer'.length);
+    return { words: `answer${value}`, kind: undefined, amount: 0, unit: '' };
+  }
+  const words = ALARMS.reduce(
+    (all, alarm) => all.replace(alarm.toLowerCase(), alarm),
+    condition.toLowerCase(),
+  );
+  return { words, kind, amount: Number(time?.[2]), unit };
 }
 
 export function lossWords({ lost, acknowledged }: Pick<WriteReport, 'lost' | 'acknowledged'>): string {

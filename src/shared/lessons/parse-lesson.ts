@@ -1,11 +1,20 @@
 // Parses the file of a lesson. An error names the line, the column and what would be valid. A file with an error anywhere does
 // not run at all.
-import { isMap, isScalar, isSeq, LineCounter, parseDocument, type YAMLMap } from 'yaml';
+import { isMap, isScalar, isSeq, LineCounter, parseDocument, type Scalar, visit, type YAMLMap } from 'yaml';
+import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { parseExpectation } from './expectation.ts';
 import { type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
 import { NAMES, sampleText, unknownName } from './texts.ts';
+import {
+  commentAfter,
+  DEPTH_MAX,
+  hasOpenCurlyQuote,
+  isFolded,
+  lostFirstWord,
+  tooDeepAt,
+} from './yaml-pitfalls.ts';
 
 export class LessonError extends Error {
   override readonly name = 'LessonError';
@@ -14,7 +23,7 @@ export class LessonError extends Error {
   readonly column: number;
 
   constructor(line: number, column: number, message: string) {
-    super(`line ${line}, column ${column}: ${message}`);
+    super(`line ${line}, column ${column}: ${printable(message)}`);
     this.line = line;
     this.column = column;
   }
@@ -22,8 +31,6 @@ export class LessonError extends Error {
 
 /** A file of this size is read in half a second. */
 const CHARACTERS_MAX = 100_000;
-/** Errors of YAML that quotes around a text do not mend. */
-const NO_QUOTES_MISSING = ['TAB_AS_INDENT', 'MULTIPLE_DOCS'];
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
 const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/;
 const NODES_MAX = 7;
@@ -31,13 +38,25 @@ export const TIMEOUT_MS: readonly [min: number, max: number] = [100, 1000];
 export const LESSON_FIELDS = ['title', 'about', 'nodes', 'pace', 'timeouts', 'loses', 'steps'];
 export const STEP_FIELDS = ['show', 'say', 'ask', 'options', 'answer', 'because', 'do', 'expect'];
 
+/** Receives a message about text that is valid but probably not what the author meant. It starts with the line. */
+type Warn = (message: string) => void;
+
 /** Throws a LessonError. */
-export function parseLesson(text: string): Lesson {
+export function parseLesson(text: string, warn: Warn = () => {}): Lesson {
   if (text.length > CHARACTERS_MAX) {
     throw new LessonError(
       1,
       1,
       `a lesson can have at most ${CHARACTERS_MAX.toLocaleString('en-US')} characters`,
+    );
+  }
+  const tooDeep = tooDeepAt(text);
+  if (tooDeep !== null) {
+    const before = text.slice(0, tooDeep).split('\n');
+    throw new LessonError(
+      before.length,
+      before.at(-1)?.length || 1,
+      `the nesting exceeds the limit of ${DEPTH_MAX} levels`,
     );
   }
   const lines = new LineCounter();
@@ -46,12 +65,29 @@ export function parseLesson(text: string): Lesson {
   const problem = document.errors[0];
   if (problem !== undefined) {
     const { line, col } = lines.linePos(problem.pos[0]);
-    const advice = NO_QUOTES_MISSING.includes(problem.code)
-      ? ''
-      : '. Put quotes around text that contains a colon, a # or a quote';
+    if (problem.code === 'MULTIPLE_DOCS')
+      throw new LessonError(
+        line,
+        col,
+        'a lesson is one YAML document; remove the "---" or "..." that starts another',
+      );
+    const advice =
+      problem.code === 'TAB_AS_INDENT'
+        ? ''
+        : '. Put quotes around text that contains a colon, a # or a quote';
     throw new LessonError(line, col, `${problem.message}${advice}`);
   }
-  return new Reader(lines).lesson(document.contents);
+  visit(document, {
+    Alias(_key, { range, source }) {
+      const { line, col } = lines.linePos(range?.[0] ?? 0);
+      throw new LessonError(
+        line,
+        col,
+        `YAML aliases such as *${source} are not supported. Repeat the value, or put quotes around text that starts with *`,
+      );
+    },
+  });
+  return new Reader(lines, text, warn).lesson(document.contents);
 }
 
 /** Where something stands in the file. */
@@ -61,8 +97,12 @@ interface Place {
 
 class Reader {
   readonly #lineCounter: LineCounter;
+  readonly #source: string;
+  readonly #warn: Warn;
 
-  constructor(lines: LineCounter) {
+  constructor(lines: LineCounter, source: string, warn: Warn) {
+    this.#source = source;
+    this.#warn = warn;
     this.#lineCounter = lines;
   }
 
@@ -123,6 +163,13 @@ class Reader {
         this.#refuse(map.get(stray, true), `"${stray}" is part of a question, but "ask" is missing`);
       return null;
     }
+    const list: unknown = map.get('options', true);
+    const split = isSeq(list) && list.flow ? list.items.filter(isScalar).find(hasOpenCurlyQuote) : undefined;
+    if (split !== undefined)
+      this.#refuse(
+        split,
+        'this option opens a curly quote and does not close it, because a comma ends the option. Use straight quotes (")',
+      );
     const options = this.#texts(map, 'options').map(({ text }) => text);
     if (options.length < 2)
       this.#refuse(map.get('options', true) ?? map, 'a question needs at least two "options"');
@@ -216,13 +263,36 @@ class Reader {
 
   #scalar(node: unknown, field: string): string {
     if (!isScalar(node) || node.value === null || node.value === undefined) {
-      return this.#refuse(node as Place, `"${field}" must be text`);
+      const isComment = isScalar(node) && commentAfter(node, this.#source) !== null;
+      const advice = isComment ? '. Put quotes around text that starts with #' : '';
+      return this.#refuse(node as Place, `"${field}" must be text${advice}`);
     }
+    this.#checkLostText(node, field);
     // As it is written: 1.50 stays 1.50.
     const text = String(node.source ?? node.value).trim();
     if (CONTROLS.test(text)) this.#refuse(node, `"${field}" contains a control character; remove it`);
     if (field !== 'do') this.#mustKnowNames(text, node);
     return text;
+  }
+
+  #checkLostText(node: Scalar, field: string): void {
+    const isProse = !['do', 'expect', 'show'].includes(field);
+    const warn = (message: string): void => this.#warn(`line ${this.#at(node).line}: ${printable(message)}`);
+    const lost = isProse ? lostFirstWord(node) : null;
+    if (lost !== null)
+      this.#refuse(
+        node,
+        `YAML drops "${lost}" from "${field}". Put quotes around text that starts with ! or &`,
+      );
+    const comment = commentAfter(node, this.#source);
+    if (comment !== null && (isProse || /^#\S/.test(comment)))
+      warn(
+        `"${comment}" is a YAML comment and not part of "${field}". Put quotes around the text to keep it`,
+      );
+    if (!isProse && isFolded(node, this.#source))
+      warn(
+        `YAML joins the lines of "${field}" into one. Write "${field}: |" or a list to keep them separate`,
+      );
   }
 
   #mustKnowNames(text: string, place: Place): void {

@@ -43,6 +43,13 @@ describe('in bash', () => {
     expect(await bash(lesson, '--rep')).toContain('--repeat');
   });
 
+  test('file names are left to Readline, which quotes them', async () => {
+    expect(await bash('recording', 'check', 'package')).toEqual([]);
+    expect(await bash('serve', '--config', 'package')).toEqual([]);
+    const script = `${completionScript(program, 'bash')}complete -p quorumlab`;
+    expect((await run('bash', ['--norc', '-c', script])).stdout).toContain('-o default');
+  });
+
   test('every option of every command is', async () => {
     for (const command of everyCommand(program)) {
       const path: string[] = [];

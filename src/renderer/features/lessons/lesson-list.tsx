@@ -47,6 +47,10 @@ function Lessons({ close }: { close: () => void }) {
     if (await actions.startLesson({ ...which, ...slower })) close();
     setStarting(false);
   };
+  const startFile = async (file: File) => {
+    const text = await actions.readLessonFile(file);
+    if (text !== null) await start({ text });
+  };
   return (
     <>
       {failure === null ? null : <p className="mt-3 text-bad">{failure}</p>}
@@ -87,9 +91,7 @@ function Lessons({ close }: { close: () => void }) {
         ))}
       </ul>
       <div className="flex items-center gap-2">
-        <Button
-          onClick={() => pickFile((file) => void file.text().then((text) => start({ text })), '.yaml,.yml')}
-        >
+        <Button onClick={() => pickFile((file) => void startFile(file), '.yaml,.yml')}>
           <FolderOpen size={13} /> Open a file…
         </Button>
         <Button onClick={() => void actions.saveLesson()}>

@@ -26,7 +26,7 @@ describe('what comes along', () => {
 
 describe('the documentation', () => {
   it('has examples that make sense', () => {
-    expect(documentedLessons.map(parseLesson).length).toBeGreaterThan(0);
+    expect(documentedLessons.map((text) => parseLesson(text)).length).toBeGreaterThan(0);
   });
 
   it('lists every expectation, each with an example that is one', () => {

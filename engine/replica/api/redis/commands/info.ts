@@ -1,5 +1,6 @@
 // The text of INFO. Fields that mean the same as in Redis have the same names. Others of Redis's are left out.
 import { byteStringFromText } from '../../../../protocol/bytes/byte-string.ts';
+import { printable } from '../../../../protocol/bytes/printable.ts';
 import { VERSION } from '../../../../protocol/control/version.ts';
 import type { RespNode } from '../node.ts';
 import type { RespSession } from '../session.ts';
@@ -129,7 +130,7 @@ const SECTIONS: Readonly<
     const { raft, alarms, nodeId, clusterId } = node.status();
     return {
       node_id: nodeId,
-      cluster_id: byteStringFromText(clusterId),
+      cluster_id: byteStringFromText(printable(clusterId)),
       raft_role: raft.role,
       current_term: raft.currentTerm,
       leader_id: raft.leaderId,

@@ -1,0 +1,20 @@
+// Finds the typographic quotes that word processors and chat programs substitute for straight ones.
+
+const CURLY = /[“”„‟‘’‚‛]/;
+
+/** Returns the first curly quote that opens a quotation in a word as it was typed. Apostrophes and text in straight quotes do not count. */
+export function curlyQuoteIn(typed: string): string | null {
+  if (!CURLY.test(typed)) return null;
+  let straight: string | null = null;
+  for (let at = 0; at < typed.length; at++) {
+    const character = typed.charAt(at);
+    const mayOpen = at === 0 || typed[at - 1] === '=';
+    if (straight !== null) {
+      if (character === '\\') at++;
+      else if (character === straight) straight = null;
+    } else if (character === '"' || (mayOpen && character === "'")) straight = character;
+    else if ('“„‟'.includes(character)) return character;
+    else if (mayOpen && CURLY.test(character) && (character !== '’' || typed.endsWith('’'))) return character;
+  }
+  return null;
+}
