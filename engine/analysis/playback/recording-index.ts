@@ -62,6 +62,7 @@ export class TapeIndex {
   /** The place that this row begins; null when it goes on with the one before. Throws a TapeError. */
   add(row: string): TapePlace | null {
     const parsed = this.#parser.parse(row);
+    if (!this.#parser.hasHeader) return null;
     const reader = this.#reader ?? this.#begin();
     this.isOrdered &&= this.#parser.isOne;
     if (parsed === null || !this.isOrdered || this.#failure !== null) return null;
@@ -97,10 +98,21 @@ export class TapeIndex {
   /** Throws a TapeError for a tape without one, and, after the last row, for a line that was not understood. */
   header(): TapeHeader {
     if (this.#failure !== null && this.isOrdered) throw this.#failure;
+    this.#parser.checkEnd();
     if (this.#header !== null) return this.#header;
     const { header } = this.#parser.tapeOf([]);
     this.#header = { ...header, startedAt: header.startedAt || this.#startedAt };
     return this.#header;
+  }
+
+  /** After the last row: see `TapeParser.notices`. */
+  notices(): readonly string[] {
+    return this.#parser.notices();
+  }
+
+  /** After the last row: see `TapeParser.doubt`. */
+  get doubt(): string | null {
+    return this.#parser.doubt;
   }
 
   outline(): Outline {

@@ -12,23 +12,13 @@ import {
   withChanges,
 } from '../model/recording-line.ts';
 import { initialView } from '../reducer/reduce.ts';
+import { asName } from './normalize.ts';
+import { describeOtherFile } from './other-files.ts';
+import { pastLimit, quoted, RECORDING_LIMITS, TapeError } from './recording-error.ts';
+import { type Fields, parseObject } from './row-object.ts';
+import { headerFieldNamed } from './spellings.ts';
 
-export class TapeError extends Error {
-  override readonly name = 'TapeError';
-  /** Counted from 1. */
-  readonly line: number;
-  /** The message without the line. */
-  readonly reason: string;
-  /** The line is not valid JSON, for example because it was cut off. */
-  readonly isSyntax: boolean;
-
-  constructor(line: number, reason: string, isSyntax = false) {
-    super(`line ${line}: ${reason}`);
-    this.line = line;
-    this.reason = reason;
-    this.isSyntax = isSyntax;
-  }
-}
+export { TapeError };
 
 /** Some 100,000 years: calendars and scales end soon after. */
 const TIME_MS_MAX = 4e15;
@@ -37,28 +27,32 @@ function isTime(value: unknown): value is number {
   return typeof value === 'number' && Math.abs(value) <= TIME_MS_MAX;
 }
 
-const HEADER_WANTED = `a recording must start with a header such as {"tape":${TAPE_VERSION},"nodes":["1","2","3"]}`;
+export const HEADER_WANTED = `a recording must start with a header such as {"tape":${TAPE_VERSION},"nodes":["1","2","3"]}`;
 
 /** `number`: of its line; tapes may be put together. */
 export function parseHeader(text: string, number = 1): TapeHeader {
   if (text.trim() === '') throw new TapeError(number, `the file is empty; ${HEADER_WANTED}`);
-  if (/^<!doctype html/i.test(text)) {
-    throw new TapeError(number, 'the file is an HTML page; open it in a browser or drop it on the panel');
-  }
-  const header = parseObject(text.replace(/^\uFEFF/, ''), number);
-  if (header.tape === undefined) {
-    throw new TapeError(number, HEADER_WANTED);
-  }
+  const header = parseObject(text.trim(), number);
+  if (header.tape === undefined) throw new TapeError(number, describeOtherFile(text) ?? HEADER_WANTED);
+  if (typeof header.tape !== 'number')
+    throw new TapeError(number, `"tape" must be the number ${TAPE_VERSION}, not ${quoted(header.tape)}`);
   if (header.tape !== TAPE_VERSION) {
     throw new TapeError(
       number,
       `unsupported recording version ${JSON.stringify(header.tape)}; this release reads version ${TAPE_VERSION}`,
     );
   }
-  const { nodes = [], startedAt = 0, title, source } = header;
-  if (!Array.isArray(nodes) || nodes.some((name) => typeof name !== 'string')) {
-    throw new TapeError(number, '"nodes" must be a list of node names as strings');
+  for (const [name, value] of Object.entries(header)) {
+    const field = headerFieldNamed(name);
+    if (field !== undefined && (field === 'nodes' ? Array.isArray(value) : typeof value !== 'string'))
+      header[field] ??= value;
   }
+  const { nodes: listed = [], startedAt = 0, title, source } = header;
+  const nodes = Array.isArray(listed) ? listed.map(asName) : null;
+  if (nodes === null || !nodes.every((name) => typeof name === 'string')) {
+    throw new TapeError(number, '"nodes" must be a list of node names as strings or whole numbers');
+  }
+  if (nodes.length > RECORDING_LIMITS.nodes) throw pastLimit(number, 'nodes');
   if (!isTime(startedAt)) {
     throw new TapeError(number, '"startedAt" must be a Unix time in milliseconds');
   }
@@ -113,10 +107,19 @@ const TYPES: { readonly [field: string]: 'string' | 'number' | 'object' } = {
   },
 };
 
-/** `lastTime`: used when the line has no time of its own. Returns null for a header. */
-export function parseLine(text: string, number: number, lastTime: number): TapeLine | null {
+/**
+ * `lastTime`: used when the line has no time of its own. `prepare` may change the fields before they are validated.
+ * Returns null for a header.
+ */
+export function parseLine(
+  text: string,
+  number: number,
+  lastTime: number,
+  prepare?: (line: Fields, number: number) => void,
+): TapeLine | null {
   const line = parseObject(text, number);
   if (line.tape !== undefined) return null;
+  prepare?.(line, number);
   const { t = lastTime } = line;
   if (!isTime(t)) {
     throw new TapeError(number, '"t" must be a number of milliseconds since the start of the recording');
@@ -137,8 +140,6 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
   }
   // A writer may say in every line how many it has dropped.
   if (line.dropped === 0) delete line.dropped;
-  // Go's `Leader`.
-  if (typeof line.role === 'string') line.role = line.role.charAt(0).toLowerCase() + line.role.slice(1);
   if (vote === '' || vote === '-1')
     throw new TapeError(number, `invalid "vote" "${vote}"; use null if the node has not voted`);
   if (life !== undefined && !(LIVES as readonly unknown[]).includes(life)) {
@@ -153,13 +154,24 @@ export function parseLine(text: string, number: number, lastTime: number): TapeL
   if (process !== undefined && typeof process !== 'string' && typeof process !== 'number') {
     throw new TapeError(number, '"process" must be a string or a number that identifies the client');
   }
+  if (Array.isArray(log) && log[0]?.[0] === 0)
+    throw new TapeError(
+      number,
+      '"log" starts at index 0, but indexes start at 1; omit a placeholder entry, or add 1 to every index',
+    );
   if (log !== undefined && !isLog(log)) {
     throw new TapeError(
       number,
       '"log" must be a list of [index, term] or [index, term, hash] in ascending order of index',
     );
   }
-  return { ...line, t, ...(frame !== undefined && { frame: completed(frame) }) };
+  line.t = t;
+  try {
+    if (frame !== undefined) line.frame = completed(frame);
+  } catch {
+    throw new TapeError(number, '"frame" is reserved for Quorumlab nodes; rename the field');
+  }
+  return line as unknown as TapeLine;
 }
 
 /** Older pictures lack what was added since. */
@@ -188,23 +200,6 @@ function isLog(log: unknown): boolean {
       return isNext;
     })
   );
-}
-
-function parseObject(text: string, number: number): Record<string, unknown> {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (error) {
-    throw new TapeError(
-      number,
-      `invalid JSON: ${error instanceof Error ? error.message : String(error)}`,
-      true,
-    );
-  }
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new TapeError(number, 'each line of a recording must be a JSON object');
-  }
-  return value as Record<string, unknown>;
 }
 
 /** As numbers, ids above 2^53 would be rounded, and two messages taken for one. */

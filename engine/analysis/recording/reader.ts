@@ -1,6 +1,5 @@
 // Translates the lines of a tape into items of the ClusterView. Quorumlab's own tapes have every detail; those of other
 // programs may tell no more than who leads.
-import { printable } from '../../protocol/bytes/printable.ts';
 import { profileOf } from '../../protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../protocol/control/process-view.ts';
@@ -15,169 +14,16 @@ import {
   type UnderWay,
 } from '../model/recording-line.ts';
 import { initialView } from '../reducer/reduce.ts';
-import { inCausalOrder } from './causal-order.ts';
 import { ForeignVoters } from './external-voters.ts';
 import { ForeignVotes, type ToldEvent } from './external-votes.ts';
 import { MessageLines } from './message-lines.ts';
-import { isHeader, parseHeader, parseLine, TapeError } from './parse-line.ts';
-import { SavedParts } from './saved-parts.ts';
+import { quoted } from './recording-error.ts';
 import { statusAfter } from './state-lines.ts';
 
-/** A line of the file, counted from 1. */
-export interface NumberedLine {
-  number: number;
-  line: TapeLine;
-}
+// biome-ignore lint/performance/noBarrelFile: callers use the parser and the reader together
+export { type NumberedLine, readTape, startsRecording, type Tape, TapeParser } from './parser.ts';
 
-export interface Tape {
-  header: TapeHeader;
-  /** In order of time. */
-  lines: readonly NumberedLine[];
-}
-
-/** Throws a TapeError that names the line and what is wrong with it. */
-export function readTape(text: string): Tape {
-  const parser = new TapeParser();
-  const lines: NumberedLine[] = [];
-  for (const row of text.split('\n')) {
-    const line = parser.parse(row);
-    if (line !== null) lines.push(line);
-  }
-  return parser.tapeOf(lines);
-}
-
-/** Objects in a header, itself among them. */
-const HEADER_OBJECTS_MAX = 20;
-
-/** Where the header begins with which a row ends, whatever the order of its fields; 0 when there is none. */
-function headerIn(row: string): number {
-  let at = row.includes('"tape"') ? row.length : 0;
-  for (let tries = 0; at > 0 && tries < HEADER_OBJECTS_MAX; tries++) {
-    at = row.lastIndexOf('{', at - 1);
-    if (at > 0 && isHeader(row.slice(at))) return at;
-  }
-  return 0;
-}
-
-/** Whether the line holds the header of a recording of any version, also behind a prefix. */
-export function startsRecording(line: string): boolean {
-  if (!line.includes('"tape"')) return false;
-  try {
-    return JSON.parse(line.slice(line.indexOf('{'))).tape !== undefined;
-  } catch {
-    return false;
-  }
-}
-
-/** Takes a tape row by row, however long it is. */
-export class TapeParser {
-  #header: TapeHeader | null = null;
-  readonly #parts = new SavedParts();
-  #number = 0;
-  #lastTime = 0;
-  /** Of the last whole picture. */
-  #frameTime = Number.NEGATIVE_INFINITY;
-  #isOrdered = true;
-  /** A file may have several tapes. How much later than the first one the present one began. */
-  #startMs = 0;
-  /** The last row was the header of a tape that began at another time than the one before. */
-  #isOtherRun = false;
-  /** False when the file has several tapes that began at different times, have different nodes, or overlap. */
-  isOne = true;
-  /** The error of the row before. Ignored when that was a tape's last row, which is cut off when its writer was killed. */
-  #cutOff: TapeError | null = null;
-
-  /** What is wrong with the last row so far, if that was passed over. */
-  get cutOff(): TapeError | null {
-    return this.#cutOff;
-  }
-
-  /** What a command should tell the user after the last row. The sentences are safe to print in a terminal. */
-  notices(): readonly string[] {
-    if (this.#cutOff === null) return [];
-    return [printable(`ignoring the last line, which appears to be truncated: ${this.#cutOff.message}`)];
-  }
-
-  /** The next row of the file; null where it holds nothing new. Throws a TapeError. */
-  parse(row: string): NumberedLine | null {
-    this.#number += 1;
-    if (this.#header === null) {
-      this.#header = parseHeader(row);
-      return null;
-    }
-    if (row.trim() === '') return null;
-    if (this.#cutOff !== null && !isHeader(row)) throw this.#cutOff;
-    this.#cutOff = null;
-    try {
-      return this.#parseRow(row, this.#header);
-    } catch (error) {
-      if (!(error instanceof TapeError) || !error.isSyntax) throw error;
-      return this.#parseTorn(row, error);
-    }
-  }
-
-  /** Without a line end after its last row, a tape's end and the next one's header are one row. */
-  #parseTorn(row: string, error: TapeError): NumberedLine | null {
-    const end = headerIn(row);
-    if (end === 0) {
-      this.#cutOff = error;
-      return null;
-    }
-    this.#number -= 1;
-    const last = this.parse(row.slice(0, end));
-    this.#number -= 1;
-    this.parse(row.slice(end));
-    return last;
-  }
-
-  #parseRow(row: string, header: TapeHeader): NumberedLine | null {
-    const parsed = parseLine(row, this.#number, this.#lastTime - this.#startMs);
-    if (parsed === null) {
-      this.#join(header, parseHeader(row, this.#number));
-      return null;
-    }
-    const moved = this.#startMs === 0 ? parsed : { ...parsed, t: parsed.t + this.#startMs };
-    // The picture with which another run begins does not follow from this one.
-    const line = this.#isOtherRun && moved.frame !== undefined ? { ...moved, isCut: true } : moved;
-    this.#isOtherRun = false;
-    if (this.#parts.repeats(line)) {
-      this.isOne = false;
-      return null;
-    }
-    if (line.frame !== undefined) this.#frameTime = line.t;
-    // A line that follows a picture is not part of it, even when its time is earlier. So it counts from the picture on.
-    const t = Math.max(line.t, this.#frameTime);
-    this.#isOrdered &&= t >= this.#lastTime;
-    this.#lastTime = t;
-    return { number: this.#number, line: t === line.t ? line : { ...line, t } };
-  }
-
-  /** Begins the next tape of the file, as when `cat` has joined those of several nodes. */
-  #join(first: TapeHeader, next: TapeHeader): void {
-    // If one of them does not say when it began, both count from the same time.
-    this.#frameTime = Number.NEGATIVE_INFINITY;
-    const startMs = first.startedAt === 0 || next.startedAt === 0 ? 0 : next.startedAt - first.startedAt;
-    this.#isOtherRun = startMs !== this.#startMs;
-    this.#startMs = startMs;
-    this.#isOrdered &&= this.#startMs >= this.#lastTime;
-    this.#lastTime = this.#startMs;
-    const nodes = [...new Set([...first.nodes, ...next.nodes])];
-    this.isOne &&= this.#startMs === 0 && nodes.length === first.nodes.length;
-    this.#header = { ...first, nodes };
-  }
-
-  /** `lines`: all that were parsed, or what was kept of them. Throws a TapeError for a file without a header. */
-  tapeOf(lines: NumberedLine[]): Tape {
-    const header = this.#header ?? parseHeader('');
-    const [first] = lines;
-    // The run that stands first may have been the later one.
-    if (!this.isOne && first?.line.frame !== undefined)
-      lines[0] = { ...first, line: { ...first.line, isCut: true } };
-    return { header, lines: this.#isOrdered ? lines : inCausalOrder(lines) };
-  }
-}
-
-const NUMBERED = /^n?([1-9]\d{0,5})$/;
+export const NUMBERED = /^n?([1-9]\d{0,5})$/;
 
 /** The nodes' names, by their place in the header. Empty when all are numbers, such as `1` and `n1` for node 1. */
 export function ownNames({ nodes }: TapeHeader): ReadonlyMap<NodeId, string> {
@@ -461,7 +307,7 @@ function missing(lines: number, nodeId: NodeId | null, at: number): ClusterItem 
 }
 
 function unlisted(name: string): Error {
-  return new Error(`unknown node "${name}"; add it to "nodes" in the header`);
+  return new Error(`unknown node ${quoted(name)}; add it to "nodes" in the header`);
 }
 
 const STATES: Record<Life, ProcessState> = {

@@ -1,10 +1,9 @@
 // What a line about a node changes in its status.
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
-import type { NodeId, Role } from '../../raft/types.ts';
+import type { NodeId } from '../../raft/types.ts';
 import { changedLog, TERM_RUNS_MAX, termsBetween } from '../model/log-runs.ts';
 import { type TapeLine, withChanges } from '../model/recording-line.ts';
-
-const ROLES: readonly string[] = ['follower', 'preCandidate', 'candidate', 'leader'] satisfies Role[];
+import { roleNamed } from './spellings.ts';
 
 /** `at`: milliseconds since 1970. */
 export function statusAfter(
@@ -15,7 +14,7 @@ export function statusAfter(
 ): NodeStatus {
   const next = withChanges({ ...before, at }, line.status ?? {});
   const raft = { ...next.raft };
-  if (line.role !== undefined && ROLES.includes(line.role)) raft.role = line.role as Role;
+  if (line.role !== undefined) raft.role = roleNamed(line.role) ?? raft.role;
   raft.currentTerm = line.term ?? raft.currentTerm;
   if (line.vote !== undefined) raft.votedFor = line.vote === null ? 0 : idOf(line.vote);
   raft.commitIndex = line.commit ?? raft.commitIndex;

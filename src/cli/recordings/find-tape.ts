@@ -3,9 +3,11 @@ import { createReadStream, existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { TapeIndex } from '../../../engine/analysis/playback/recording-index.ts';
-import { type NumberedLine, TapeParser } from '../../../engine/analysis/recording/reader.ts';
+import { TapeParser } from '../../../engine/analysis/recording/reader.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { UsageError } from '../../shared/usage-error.ts';
+import { remark } from '../common/terminal.ts';
+import { readRecords } from './read-records.ts';
 
 export interface TapeName {
   /** A path, or the name of a built-in recording. */
@@ -16,7 +18,7 @@ export interface TapeName {
 
 const SUFFIX = '.tape.jsonl.gz';
 
-interface RowReader extends Pick<TapeIndex, 'header' | 'isOrdered'> {
+interface RowReader extends Pick<TapeIndex, 'header' | 'isOrdered' | 'notices' | 'doubt'> {
   add(row: string): unknown;
 }
 
@@ -50,6 +52,8 @@ export async function readTapeFile<Reader extends RowReader>(
       throw new Error(`no such file. The built-in recordings are ${names.join(', ')}.`);
     }
     const reader = await feed(newReader(), readLines(createReadStream(path), 'recording'));
+    for (const notice of reader.notices()) remark(notice);
+    if (reader.doubt !== null) remark(reader.doubt);
     return { path, reader: reader.isOrdered ? reader : await feed(newReader(), sortedRows(path)) };
   } catch (error) {
     throw new UsageError(`cannot play ${file}: ${error instanceof Error ? error.message : error}`);
@@ -65,13 +69,7 @@ async function feed<Reader extends RowReader>(reader: Reader, rows: AsyncIterabl
 
 /** Of a file that holds the tapes of several nodes, one after the other. */
 async function* sortedRows(path: string): AsyncIterable<string> {
-  const parser = new TapeParser();
-  const lines: NumberedLine[] = [];
-  for await (const row of readLines(createReadStream(path), 'recording')) {
-    const line = parser.parse(row);
-    if (line !== null) lines.push(line);
-  }
-  const tape = parser.tapeOf(lines);
+  const tape = await readRecords(readLines(createReadStream(path), 'recording'), new TapeParser());
   yield JSON.stringify(tape.header);
   for (const { line } of tape.lines) yield JSON.stringify(line);
 }

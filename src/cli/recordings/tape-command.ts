@@ -10,11 +10,13 @@ import {
 import { type Finding, RULES } from '../../../engine/analysis/checks/recording/rules.ts';
 import type { TapeLine } from '../../../engine/analysis/model/recording-line.ts';
 import { TapeError } from '../../../engine/analysis/recording/parse-line.ts';
-import { type NumberedLine, type Tape, TapeParser } from '../../../engine/analysis/recording/reader.ts';
+import { type Tape, TapeParser } from '../../../engine/analysis/recording/reader.ts';
+import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';
+import { readRecords } from './read-records.ts';
 
 const EXIT_CODES = { ok: 0, violation: 1, undecided: 2 } as const;
 
@@ -51,12 +53,15 @@ Exit codes:
     )
     .action(async (file: string, { json }: { json?: boolean }) => {
       try {
-        const tape = await readParts(file);
+        const parser = new TapeParser();
+        const tape = await readParts(file, parser);
+        const notices = parser.notices();
+        for (const notice of notices) remark(notice);
         const verdict = judgeTape(tape);
         const exitCode = EXIT_CODES[verdict.verdict];
         process.exitCode = exitCode;
-        if (json) printJson({ ...toJson(verdict), exitCode });
-        else for (const line of describe(verdict, tape)) printLine(line);
+        if (json) printJson({ ...toJson(verdict), ...(notices.length > 0 && { notices }), exitCode });
+        else for (const line of describe(verdict, tape)) printLine(printable(line));
       } catch (error) {
         if (!(error instanceof TapeError)) throw error;
         process.exitCode = 2;
@@ -67,21 +72,14 @@ Exit codes:
 }
 
 /** Keeps only what the judges need of each line. */
-async function readParts(file: string): Promise<Tape> {
-  const parser = new TapeParser();
-  const lines: NumberedLine[] = [];
+async function readParts(file: string, parser: TapeParser): Promise<Tape> {
   try {
-    for await (const row of readLines(file === '-' ? process.stdin : createReadStream(file), 'recording')) {
-      const parsed = parser.parse(row);
-      if (parsed !== null) lines.push({ number: parsed.number, line: partForJudges(parsed.line) });
-    }
+    const rows = readLines(file === '-' ? process.stdin : createReadStream(file), 'recording');
+    return await readRecords(rows, parser, partForJudges);
   } catch (error) {
     if (error instanceof TapeError) throw error;
     throw new UsageError(`cannot read ${file}: ${error instanceof Error ? error.message : error}`);
   }
-  if (parser.cutOff !== null)
-    remark(`ignoring the last line, which appears to be truncated: ${parser.cutOff.message}`);
-  return parser.tapeOf(lines);
 }
 
 function toJson({ findings, reason, ...rest }: TapeVerdict): object {
@@ -92,7 +90,9 @@ function toJson({ findings, reason, ...rest }: TapeVerdict): object {
 function describe(verdict: TapeVerdict, tape: Tape): string[] {
   const { findings, notSeen, operations, dropped, reason } = verdict;
   const lines = [`${verdict.verdict}${reason === null ? '' : `: ${reason}`}`];
-  const texts = new Map(tape.lines.map(({ number, line }) => [number, line]));
+  const witnesses = new Set(findings.flatMap((finding) => finding.witnesses));
+  const shown = tape.lines.filter(({ number }) => witnesses.has(number));
+  const texts = new Map(shown.map(({ number, line }) => [number, line]));
   for (const finding of findings) lines.push('', ...describeFinding(finding, texts));
   if (findings.length > 0) lines.push('');
   const clients = tape.lines.some(({ line }) => line.process !== undefined)
@@ -100,6 +100,7 @@ function describe(verdict: TapeVerdict, tape: Tape): string[] {
     : 'no client history';
   lines.push(`${counted(tape.lines.length, 'line')}, ${clients}`);
   if (notSeen.length > 0) lines.push(`not checked (insufficient data): ${notSeen.join(', ')}`);
+  if (tape.doubt !== undefined && tape.doubt !== reason) lines.push(`not understood: ${tape.doubt}`);
   if (dropped > 0)
     lines.push(
       `${counted(dropped, 'line')} dropped during recording; state that may have changed in a gap was not checked`,

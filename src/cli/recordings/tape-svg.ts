@@ -7,6 +7,7 @@ import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts
 import type { TapeHeader, TimedItem } from '../../../engine/analysis/model/recording-line.ts';
 import { TapeIndex } from '../../../engine/analysis/playback/recording-index.ts';
 import { ownNames } from '../../../engine/analysis/recording/reader.ts';
+import { unixUnitOf } from '../../../engine/analysis/recording/time-units.ts';
 import { operationsIn } from '../../../engine/analysis/timeline/client-operations.ts';
 import { linkTroublesIn } from '../../../engine/analysis/timeline/link-faults.ts';
 import { messagesIn } from '../../../engine/analysis/timeline/messages.ts';
@@ -80,13 +81,28 @@ class DrawnPart {
   add(row: string): void {
     const place = this.#index.add(row);
     if (place === null || this.#begin !== null) return;
+    const { startedAt } = this.header();
+    const firstTime = place.at - startedAt;
+    // If `t` is a Unix time, the range counts from the first line, unless the range is a Unix time too.
+    const isRangeAbsolute = [this.#from, this.#to].some(
+      (time) => Number.isFinite(time) && unixUnitOf(time) !== null,
+    );
+    const isWallClock = unixUnitOf(firstTime) !== null && !isRangeAbsolute;
     // A saved part begins later than the recording that it is from.
-    this.#begin = place.frame === null ? place.at : this.header().startedAt;
+    this.#begin = place.frame === null || isWallClock ? place.at : startedAt;
     for (const { process } of this.#index.end()?.nodes ?? []) this.#nodes.add(process.nodeId);
   }
 
   header(): TapeHeader {
     return this.#index.header();
+  }
+
+  notices(): readonly string[] {
+    return this.#index.notices();
+  }
+
+  get doubt(): string | null {
+    return this.#index.doubt;
   }
 
   get isOrdered(): boolean {

@@ -7,7 +7,7 @@ import { clockTime } from '../model/text/format.ts';
 import { dataUrl, saveFile } from './files.ts';
 import { type InterfaceStore, openTab } from './interface-store.ts';
 import type { Notify } from './notify.ts';
-import { copyOf, openRecording, unpacked } from './recording.ts';
+import { copyOf, openRecording, outOfPage, unpacked } from './recording.ts';
 import { fetchShipped, type Shipped } from './shipped-recordings.ts';
 import { showsOwnCluster, type TapeCursor } from './tape-cursor.ts';
 
@@ -60,10 +60,15 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
   };
   const open = (name: string, load: () => Promise<Blob>): Promise<void> =>
     shown(`Reading ${name}`, `${name} cannot be played`, async (goOn) => {
-      const recording = await openRecording(await unpacked(await load()), name, goOn);
+      const recording = await openRecording(await outOfPage(await load()), name, goOn);
       if (recording === null) return;
       if (recording.verdict !== null) openTab(ui, 'messages');
       await tape.open(recording);
+      const { doubt = null, notices = [] } = recording;
+      const title = doubt === null ? `Notes on ${name}` : `${name} could not be checked completely`;
+      const remarks = doubt === null ? notices : [doubt, ...notices];
+      const sentences = remarks.map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
+      if (sentences.length > 0) notify(title, sentences.join(' '));
     });
   return {
     /** Shows what is in the file in place of the live cluster, or says why it cannot be shown. */

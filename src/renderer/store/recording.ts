@@ -1,11 +1,12 @@
-// A tape in a file that somebody opened. What is looked at is read from the file when it is wanted.
+// A tape in a file that somebody opened. Its text is kept in blobs, and a part is parsed when it is shown.
 
 import type { ClientsVerdict } from '../../../engine/analysis/checks/recording/recorded-clients.ts';
 import type { ClusterView, Judgement, LessonView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { TapeHeader, TapeVerdict } from '../../../engine/analysis/model/recording-line.ts';
 import { TapeIndex, type TapePlace } from '../../../engine/analysis/playback/recording-index.ts';
 import type { TapeChunk } from '../../../engine/analysis/playback/trim-recording.ts';
-import { ownNames, readTape } from '../../../engine/analysis/recording/reader.ts';
+import { type NumberedLine, ownNames, TapeParser } from '../../../engine/analysis/recording/reader.ts';
+import { pastLimit, RECORDING_LIMITS } from '../../../engine/analysis/recording/recording-error.ts';
 import { operationsOfLines } from '../../../engine/analysis/timeline/client-operations.ts';
 import type { Outline } from '../../../engine/analysis/timeline/outline.ts';
 import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
@@ -13,14 +14,14 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { tapeInPage } from '../../shared/tape-page.ts';
 import { namesIn } from '../model/text/appearance.ts';
 import type { TapeSource } from './chunk-cache.ts';
+import { readFileLines } from './read-file.ts';
 
-/** A place and the byte of the file at which it begins. */
+/** A place and the rows from there to the next place. */
 interface FilePlace extends TapePlace {
-  offset: number;
+  rows: Blob;
 }
 
 interface FileTape {
-  file: Blob;
   header: TapeHeader;
   places: readonly FilePlace[];
   outline: Outline;
@@ -38,9 +39,14 @@ export interface Recording extends TapeSource {
   clients: Omit<ClientsVerdict, 'shown'> | null;
   /** What `quorumlab check` says, if it has made this, or the violation of `clients`. `shows`: in milliseconds since 1970. */
   verdict: TapeVerdict | null;
+  /** What the reader skipped or reinterpreted. */
+  notices?: readonly string[];
+  /** The first thing that the checks need but that was not understood, with its line. */
+  doubt?: string | null;
 }
 
-const PAGE_BEGIN = '<'.charCodeAt(0);
+const PAGE_START = /^<(?:!doctype|html|!--)/i;
+const PAGE_START_BYTES = 16;
 
 /** Larger files are not copied, and must stay as they are while they are open. */
 const COPY_BYTES_MAX = 256 * 1024 * 1024;
@@ -54,27 +60,25 @@ export async function copyOf(file: Blob): Promise<Blob> {
   return new Blob([bytes]);
 }
 
+/** Returns the compressed recording of an exported page, and any other file as it is. */
+export async function outOfPage(file: Blob): Promise<Blob> {
+  if (!PAGE_START.test(await file.slice(0, PAGE_START_BYTES).text())) return file;
+  const packed = tapeInPage(await file.text());
+  if (packed === null) throw new Error('The file is a web page that contains no recording.');
+  const text = atob(packed);
+  return new Blob([new Uint8Array(text.length).map((_, at) => text.charCodeAt(at))]);
+}
+
 /** The tape that a file holds, also where it is compressed, or a page that plays it. */
-export async function unpacked(file: Blob): Promise<Blob> {
-  const begin = new Uint8Array(await file.slice(0, 2).arrayBuffer());
-  if (begin[0] === PAGE_BEGIN) {
-    const packed = tapeInPage(await file.text());
-    if (packed === null) throw new Error('The file is a web page that contains no recording.');
-    const text = atob(packed);
-    const bytes = new Uint8Array(text.length).map((_, at) => text.charCodeAt(at));
-    return await unpacked(new Blob([bytes]));
-  }
-  if (!isGzip(begin)) return file;
+export async function unpacked(source: Blob): Promise<Blob> {
+  const file = await outOfPage(source);
+  if (!isGzip(new Uint8Array(await file.slice(0, 2).arrayBuffer()))) return file;
   return await new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).blob().catch(() => {
     throw new Error(
       'The gzip file is corrupt, truncated or concatenated from several files. Decompress it and try again.',
     );
   });
 }
-
-/** So much is read at once: a few frames' work, and the window moves on in between. */
-const PIECE_BYTES = 512 * 1024;
-const LINE_END = 10;
 
 /**
  * `goOn` hears how much is read, from 0 to 1, and says whether the rest is wanted; null when it was not. Throws a
@@ -88,13 +92,29 @@ export async function openRecording(
   // A tape that does not say when it began shows how long it has run. From the first midnight that is after 0 in every time zone.
   const index = new TapeIndex(new Date(1970, 0, 2).getTime());
   const places: FilePlace[] = [];
-  const isRead = await eachRow(file, goOn, (row, offset) => {
+  let current: TapePlace | null = null;
+  let rows: string[] = [];
+  const endPlace = (): void => {
+    if (current !== null) places.push({ ...current, rows: new Blob([rows.join('\n')]) });
+    rows = [];
+  };
+  const isRead = await eachRow(file, goOn, (row) => {
     const place = index.add(row);
-    if (place !== null) places.push({ ...place, offset });
+    if (place !== null) {
+      endPlace();
+      current = place;
+    }
+    if (current !== null && index.isOrdered && row !== '') rows.push(row);
   });
   if (!isRead) return null;
+  endPlace();
   const header = index.header();
-  if (!index.isOrdered) return await openRecording(sorted(await file.text()), name, goOn);
+  const remarks = { notices: index.notices(), doubt: index.doubt };
+  if (!index.isOrdered) {
+    const ordered = await sorted(file, goOn);
+    const recording = ordered && (await openRecording(ordered, name, goOn));
+    return recording && { ...recording, ...remarks };
+  }
   if (places.length === 0) throw new Error('The file has a header but no records.');
   const end = index.end();
   const clients = header.verdict === undefined && end?.judgement === undefined ? index.judgeClients() : null;
@@ -102,7 +122,7 @@ export async function openRecording(
     operations: operationsOfLines(clients.shown.lines, header.startedAt),
   };
   const all = { ...index.outline(), ...witnessed };
-  const tape = { file, header, places, outline: all };
+  const tape = { header, places, outline: all };
   const verdict = sinceEpoch(header.verdict ?? violationOf(clients), header);
   const [ofNodes, ofClients] = [index.judgeNodes(), brokenIn(verdict)];
   const first =
@@ -115,6 +135,7 @@ export async function openRecording(
     clients: clients && { result: clients.result, operations: clients.operations, reason: clients.reason },
     names: namesOf(header, end),
     verdict,
+    ...remarks,
     outline: async () => all,
     chunk: (at) => chunkOf(tape, at),
   };
@@ -147,35 +168,34 @@ function namesOf(header: TapeHeader, end: ClusterView | null): ReadonlyMap<NodeI
 async function eachRow(
   file: Blob,
   goOn: (share: number) => boolean,
-  take: (row: string, offset: number) => void,
+  take: (row: string) => void,
 ): Promise<boolean> {
-  const decoder = new TextDecoder();
-  let rest = new Uint8Array();
-  for (let offset = 0; offset < file.size; offset += PIECE_BYTES) {
-    const piece = new Uint8Array(await file.slice(offset, offset + PIECE_BYTES).arrayBuffer());
-    const bytes = new Uint8Array(rest.length + piece.length);
-    bytes.set(rest);
-    bytes.set(piece, rest.length);
-    const start = offset - rest.length;
-    let from = 0;
-    for (let end = bytes.indexOf(LINE_END); end >= 0; end = bytes.indexOf(LINE_END, from)) {
-      take(decoder.decode(bytes.subarray(from, end)), start + from);
-      from = end + 1;
-    }
-    rest = bytes.slice(from);
-    if (!goOn(Math.min(1, (offset + PIECE_BYTES) / file.size))) return false;
+  let isWanted = true;
+  const onProgress = (share: number): void => {
+    isWanted &&= goOn(share);
+  };
+  for await (const row of readFileLines(file, 'recording', onProgress)) {
+    if (!isWanted) return false;
+    take(row);
   }
-  if (rest.length > 0) take(decoder.decode(rest), file.size - rest.length);
-  return true;
+  return isWanted;
 }
 
-/** Logs of several nodes, one after the other in a file. */
-function sorted(text: string): Blob {
-  const { header, lines } = readTape(text);
+/** Logs of several nodes, one after the other in a file. Null when the rest was not wanted. */
+async function sorted(file: Blob, goOn: (share: number) => boolean): Promise<Blob | null> {
+  const parser = new TapeParser();
+  const records: NumberedLine[] = [];
+  const isRead = await eachRow(file, goOn, (row) => {
+    const record = parser.parse(row);
+    if (record !== null && records.push(record) > RECORDING_LIMITS.records)
+      throw pastLimit(record.number, 'records');
+  });
+  if (!isRead) return null;
+  const { header, lines } = parser.tapeOf(records);
   return new Blob([header, ...lines.map(({ line }) => line)].map((line) => `${JSON.stringify(line)}\n`));
 }
 
-async function chunkOf({ file, header, places }: FileTape, at: number): Promise<TapeChunk> {
+async function chunkOf({ header, places }: FileTape, at: number): Promise<TapeChunk> {
   const position = Math.max(
     0,
     places.findLastIndex((place) => sinceOf(place) <= at),
@@ -186,7 +206,7 @@ async function chunkOf({ file, header, places }: FileTape, at: number): Promise<
   const { frame: picture, underWay } = place;
   const frame = picture && { t: place.at - header.startedAt, frame: picture, underWay };
   const beginning = [header, ...(frame === null ? [] : [frame])].map((line) => `${JSON.stringify(line)}\n`);
-  const rows = await file.slice(place.offset, next?.offset ?? file.size).text();
+  const rows = await place.rows.text();
   const from = position === 0 ? Number.NEGATIVE_INFINITY : place.at;
   return {
     from,

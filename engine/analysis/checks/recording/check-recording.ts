@@ -4,11 +4,13 @@
 import type { Judgement } from '../../model/cluster-view.ts';
 import { plainItemOf, type TapeLine } from '../../model/recording-line.ts';
 import type { NumberedLine, Tape } from '../../recording/reader.ts';
+import { TapeError } from '../../recording/recording-error.ts';
 import { linesOfFrame } from '../../recording/writer.ts';
 import type { CheckOptions } from '../linearizability/check.ts';
 import { type ClientsJudgement, judgeClients } from './clients.ts';
 import { OneLeaderATerm, OneVoteATerm, TermGoesBack } from './elections.ts';
 import { CommitGoesBack, CommittedEntryLost, LogsMatch, StatesDiffer } from './logs.ts';
+import { checkNodeNames } from './node-names.ts';
 import { NodeStates } from './node-states.ts';
 import { type Finding, type Judge, RULES, type Rule } from './rules.ts';
 
@@ -26,11 +28,25 @@ export interface TapeVerdict {
   reason: string | null;
 }
 
-/** Throws a TapeError where calls and replies of clients do not fit together. */
+/** Throws a TapeError for an unknown node, and where calls and replies of clients do not fit together. */
 export function judgeTape(tape: Tape, options: CheckOptions = {}): TapeVerdict {
+  checkNodeNames(tape);
   const judges = new NodeJudges();
-  for (const line of tape.lines) judges.check(line);
-  return verdictOf(judges, judgeClients(tape, options), tape.lines);
+  for (const line of tape.lines) {
+    try {
+      judges.check(line);
+    } catch (error) {
+      // The parser does not validate the contents of Quorumlab's own fields.
+      if (!(error instanceof TypeError) || (line.line.frame ?? line.line.event) === undefined) throw error;
+      throw new TapeError(
+        line.number,
+        '"frame" and "event" are reserved for Quorumlab nodes; rename the field',
+      );
+    }
+  }
+  const verdict = verdictOf(judges, judgeClients(tape, options), tape.lines);
+  if (tape.doubt === undefined || verdict.verdict === 'violation') return verdict;
+  return { ...verdict, verdict: 'undecided', reason: tape.doubt };
 }
 
 /** Checks the rules about nodes line by line, also while the tape is being written. */
@@ -135,8 +151,13 @@ function verdictOf(
   const findings = [...judges.findings];
   if (clients.finding !== null) findings.push({ rule: 'linearizable', ...clients.finding });
   if (findings.length === 0) findings.push(...foundByPanel(lines));
-  const places = new Map(lines.map(({ number }, place) => [number, place]));
-  const placeOf = ({ witnesses }: Finding) => Math.max(...witnesses.map((line) => places.get(line) ?? 0));
+  const placeOf = ({ witnesses }: Finding) => {
+    const numbers = new Set(witnesses);
+    return Math.max(
+      0,
+      lines.findLastIndex(({ number }) => numbers.has(number)),
+    );
+  };
   findings.sort((left, right) => placeOf(left) - placeOf(right));
   const notSeen: Rule[] = judges.notSeen;
   if (clients.result === 'notSeen') notSeen.push('linearizable');
@@ -172,6 +193,7 @@ function foundByPanel(lines: readonly NumberedLine[]): Finding[] {
 /** The fields that the judges read. The others of a long tape need not be kept in memory. */
 export function partForJudges(line: TapeLine): TapeLine {
   if (line.process !== undefined) return line;
+  if ((line.frame ?? line.status ?? line.event ?? line.nodeProcess) === undefined) return line;
   const { frame, status: _status, event, nodeProcess: _process, ...rest } = line;
   if (frame !== undefined) return { ...rest, frame: { ...frame, samples: [], feed: [], failovers: [] } };
   return event?.type === 'messages' ? { ...rest, event } : rest;

@@ -2,6 +2,7 @@
 
 import { TAPE_VERSION, type TapeHeader, type TapeVerdict } from '../../model/recording-line.ts';
 import { isHeader } from '../../recording/parse-line.ts';
+import { objectIn } from '../../recording/row-object.ts';
 import type { CheckedText } from '../linearizability/check-text.ts';
 import type { Operation } from '../linearizability/history.ts';
 
@@ -16,15 +17,16 @@ export function checkedTape(
   if (verdict === null || history === null) return null;
   const witnesses = verdict.violation?.operations ?? [];
   const lines = new Set(witnesses.map(({ callLine }) => callLine));
-  const [first = '', ...rest] = rows;
+  const [firstRow = '', ...rest] = rows;
+  const first = objectIn(firstRow)?.text ?? firstRow;
   const says = { result, reason };
   if (!isHeader(first)) return textOf(historyTape(rows, { says, lines, isTimed: history.isTimed, title }));
-  const header = JSON.parse(first.replace(/^\uFEFF/, '')) as TapeHeader;
+  const header = JSON.parse(first) as TapeHeader;
   const hasNodes = (header.nodes ?? []).length > 0;
   const shows = stretchOf(hasNodes || witnesses.length > 0 ? witnesses : history.operations);
   const whole: TapeHeader = { ...header, verdict: { ...says, ...shows, isTimed: true } };
   const marked = rest.map((row, position) =>
-    lines.has(position + 2) ? { ...JSON.parse(row), witness: true } : row,
+    lines.has(position + 2) ? { ...JSON.parse(objectIn(row)?.text ?? row), witness: true } : row,
   );
   return textOf([whole, ...marked]);
 }

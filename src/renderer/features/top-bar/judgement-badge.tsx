@@ -15,6 +15,16 @@ export function JudgementBadge() {
   const live = useCluster(({ broken }) => broken);
   const broken = judgement?.broken ?? (recording === null ? live : recording.broken);
   if (broken !== null) return <Alarm broken={broken} />;
+  if (recording?.doubt)
+    return (
+      <Lamp
+        label="Safety"
+        value="undecided"
+        what={`The check is undecided: ${recording.doubt}`}
+        isGood={false}
+        isUndecided
+      />
+    );
   if (judgement !== null)
     return <Linearizable operations={judgement.operations} whom="the console, the load and Kill leader" />;
   const clients = recording?.clients ?? null;
@@ -47,17 +57,19 @@ function Lamp({
   value,
   what,
   isGood,
+  isUndecided = false,
 }: {
   label: string;
   value: string;
   what: string;
   isGood: boolean;
+  isUndecided?: boolean;
 }) {
   const hasNodes = useView(({ nodes }) => nodes.length > 0);
   return (
     <output
       className="whitespace-nowrap"
-      title={hasNodes ? `${what}. ${NODES_AGREE}` : what}
+      title={hasNodes && !isUndecided ? `${what}. ${NODES_AGREE}` : what}
       data-testid="promises"
     >
       <span className="sr-only">{what}</span>

@@ -42,6 +42,6 @@ test('a reader that goes on from a whole picture knows who votes', () => {
   });
 });
 
-test.each([[[]], [[1]], ['1']])('`voters` of %j are refused', (voters) => {
+test.each([[[]], [[1.5]], ['1']])('`voters` of %j are refused', (voters) => {
   expect(() => tapeOf([...GROWN, { voters }])).toThrow('"voters" must be a non-empty list');
 });

@@ -230,16 +230,17 @@ describe('what is no tape is refused with its line and the way out', () => {
   it.each([
     ['', 'line 1: the file is empty'],
     ['<!doctype html>', 'line 1: the file is an HTML page'],
-    ['tape', 'line 1: invalid JSON'],
-    ['{"process":0,"type":"invoke"}', 'line 1: a recording must start with a header such as {"tape":1'],
+    ['tape', 'line 1: no line holds a header'],
+    ['{"process":0,"type":"invoke"}', 'line 1: the file is a history'],
+    ['{"t":0,"n":"1"}', 'line 1: a recording must start with a header such as {"tape":1'],
     ['{"tape":2}', 'line 1: unsupported recording version 2; this release reads version 1'],
     ['{"tape":1,"startedAt":1e20}', 'line 1: "startedAt" must be a Unix time in milliseconds'],
     [`${header}\n{"t":1e17}`, 'line 2: "t" must be a number of milliseconds'],
     [`${header}\n\n{"t":"soon"}`, 'line 3: "t" must be a number of milliseconds'],
-    [`${header}\n{"n":1}`, 'line 2: "n" must be a string'],
+    [`${header}\n{"n":1.5}`, 'line 2: "n" must be a string'],
     [`${header}\n{"n":"1","status":null}`, 'line 2: "status" must be an object'],
     [`${header}\n{"n":"1","life":"gone"}`, 'line 2: "life" must be one of starting, up, paused, dead'],
-    [`${header}\n[1]`, 'line 2: each line of a recording must be a JSON object'],
+    [`${header}\n[{"t":1}]`, 'line 2: invalid JSON'],
   ])('%s', (text, message) => {
     expect(() => readTape(text)).toThrow(message);
   });

@@ -57,3 +57,8 @@ test('moments outside a saved part are refused with its length and its beginning
     'the recording lasts 30 ms, starting at the line with "t": 7200000',
   );
 });
+
+test('the range counts from the first line if "t" is a Unix time', async () => {
+  const wallClock = TAPE.replace('"t":0', '"t":1700000000000').replaceAll('"t":72000', '"t":17000000000');
+  expect(await drawn(wallClock, { from: 0, to: 50 })).toContain('RequestVote, term 4');
+});

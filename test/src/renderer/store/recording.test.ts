@@ -186,7 +186,7 @@ test('a tape that does not say when it began counts from midnight', async () => 
 });
 
 test('what is no recording is refused with its line and the reason', async () => {
-  await expect(openRecording(fileOf('GIF89a'), 'cat.gif')).rejects.toThrow('line 1: invalid JSON');
+  await expect(openRecording(fileOf('GIF89a'), 'cat.gif')).rejects.toThrow('line 1: no line holds a header');
   await expect(openRecording(fileOf(HEADER, ...ROWS, '{"t":"soon"}'), 'x')).rejects.toThrow(
     'line 6: "t" must',
   );
@@ -377,4 +377,14 @@ test('parts of two runs keep a failover each, though both are the first of their
   expect(recording.all.gaps).toHaveLength(2);
   await tape.goTo(START + 200);
   expect(feed.store.getState().view?.failovers).toEqual([failedAt(100)]);
+});
+
+test('a UTF-16 recording with log lines and an unknown role opens, and is undecided', async () => {
+  const text = ['\uFEFFstarting', HEADER, ...ROWS, '{"t":900,"n":"b","role":"primary"}', ''].join('\r\n');
+  const bytes = Uint16Array.from(text, (character) => character.charCodeAt(0));
+  const { recording, roles, tape } = await shown(new Blob([bytes]));
+  expect(recording.notices).toEqual(['skipped 1 line without a record (line 1)']);
+  expect(recording.doubt).toContain('line 7: unknown role "primary"');
+  await tape.goTo(5120);
+  expect(roles()).toEqual(['crashed', 'follower']);
 });

@@ -1,0 +1,159 @@
+// Recordings as other programs write them: other spellings, log lines, wrong units and oversized input.
+import { describe, expect, it } from 'vitest';
+import { judgeTape } from '../../../../engine/analysis/checks/recording/check-recording.ts';
+import { readTape, startsRecording, TapeParser } from '../../../../engine/analysis/recording/reader.ts';
+
+const HEADER = { tape: 1, nodes: ['1', '2', '3'] };
+const text = (...rows: unknown[]) =>
+  rows.map((row) => (typeof row === 'string' ? row : JSON.stringify(row))).join('\n');
+const check = (...rows: unknown[]) => judgeTape(readTape(text(...rows)));
+const rules = (...rows: unknown[]) => check(...rows).findings.map(({ rule }) => rule);
+const twoLeaders = (fields: object) => ['1', '2'].map((n, t) => ({ t, n, term: 3, ...fields }));
+const LEADERS = twoLeaders({ role: 'leader' });
+const TERMS = [1, 2].map((term) => ({ t: 0, n: '3', term }));
+const twoVotes = (type: string, request: object, response: object) =>
+  ['1', '3'].flatMap((n) => [
+    { t: 1, n, send: n, to: '2', type, body: request },
+    { t: 1, n, reply: n, body: response },
+  ]);
+
+function noticesOf(...rows: unknown[]) {
+  const parser = new TapeParser();
+  for (const row of text(...rows).split('\n')) parser.parse(row);
+  parser.checkEnd();
+  return parser.notices();
+}
+
+describe('other spellings', () => {
+  it.each([
+    { role: 'LEADER' },
+    { role: 'leader ' },
+    { role: 'StateLeader' },
+    { role: 'Role::Leader' },
+    { Role: 'leader' },
+    { state: 'Leader' },
+    { role: 'leader', process: 4711 },
+    { role: 'leader', term: undefined, current_term: 3 },
+  ])('finds two leaders written as %j', (fields) => {
+    expect(rules(HEADER, ...twoLeaders(fields))).toEqual(['oneLeaderATerm']);
+  });
+
+  it.each([
+    ['request_vote', { term: 4 }, { vote_granted: true }],
+    ['RequestVoteArgs', { Term: 4 }, { VoteGranted: 1 }],
+    ['Raft.RequestVote', { term: '4' }, { voteGranted: 'true' }],
+  ])('finds two votes in %s messages', (type, request, response) => {
+    expect(rules(HEADER, ...twoVotes(type, request, response))).toEqual(['oneVoteATerm']);
+  });
+
+  it('does not count a pre-vote', () => {
+    const votes = twoVotes('request_vote', { term: 4, PRE_VOTE: 'true' }, { vote_granted: true });
+    expect(check(HEADER, ...TERMS, ...votes).verdict).toBe('ok');
+  });
+
+  it('accepts whole numbers as names, including 0', () => {
+    const votes = [0, 1].map((vote) => ({ n: 1, term: 1, vote }));
+    expect(rules({ tape: 1, nodes: [0, 1] }, ...votes)).toEqual(['oneVoteATerm']);
+  });
+
+  it('prefers the documented field', () => {
+    expect(readTape(text(HEADER, { n: '1', currentTerm: 9, term: 2 })).lines[0]?.line.term).toBe(2);
+  });
+});
+
+describe('input that is not understood', () => {
+  it.each([
+    [twoLeaders({ role: 'primary' }), 'line 4: unknown role "primary"; expected one of leader, follower'],
+    [twoLeaders({ role: 2 }), 'line 4: unknown role 2'],
+    [twoLeaders({ isLeader: true }), 'line 4: no line has "role", but "isLeader"'],
+    [[{ t: 1, server: 1, role: 'leader' }], 'line 4: the line reports the state of a node, but has no "n"'],
+    [twoVotes('AskVote', { term: 4 }, {}), 'line 4: unknown message type "AskVote"'],
+    [twoVotes('RequestVote', { term: 'four' }, {}), 'line 4: "term" in "body" is "four"'],
+    [twoVotes('RequestVote', { term: 4 }, { yes: true }), 'line 5: the response to RequestVote has "yes"'],
+  ])('is undecided: %j', (rows, reason) => {
+    expect(check(HEADER, ...TERMS, ...rows)).toMatchObject({
+      verdict: 'undecided',
+      reason: expect.stringContaining(reason),
+    });
+  });
+
+  it('does not hide a violation on other lines', () => {
+    expect(check(HEADER, { n: '3', role: 'primary' }, ...LEADERS).verdict).toBe('violation');
+  });
+
+  it('is undecided if no rule could be checked', () => {
+    expect(check(HEADER, 'PASS').verdict).toBe('undecided');
+  });
+
+  it.each([
+    [[HEADER, { n: '2', term: 4, vote: 'None' }], 'line 2: invalid "vote" "None"; use null'],
+    [[HEADER, { n: '2', term: 4, vote: '0' }], 'line 2: invalid "vote" "0"; use null'],
+    [[HEADER, { n: 'N1', term: 4 }], 'line 2: unknown node "N1"'],
+    [[{ tape: 1 }, { n: 'a', term: 4 }, { n: 'A', term: 4 }], 'line 3: the node names "a" and "A"'],
+    [[HEADER, { n: '\u009b2J\n', term: 4 }], 'unknown node "\\u009b2J\\n"'],
+    [[HEADER, { n: '1', log: [[0, 0]] }], 'indexes start at 1'],
+    [[HEADER, { n: '1', event: { type: 'messages' }, sequence: 1 }], 'line 2: "frame" and "event"'],
+    [[HEADER, { frame: { nodes: [null] } }], 'line 2: "frame" is reserved'],
+  ])('is an error: %j', (rows, message) => {
+    expect(() => check(...rows)).toThrow(message);
+  });
+});
+
+describe('log output', () => {
+  it('is skipped and counted', () => {
+    const records = [HEADER, ...LEADERS].map((row) => `raft_test.go:41: ${JSON.stringify(row)}`);
+    const rows = ['', '=== RUN', { level: 'info', msg: 'up' }, ...records, 'got {"Term":3} from {2}', 'PASS'];
+    expect(check(...rows).findings[0]?.witnesses).toEqual([5, 6]);
+    expect(noticesOf(...rows)).toEqual([
+      'skipped 4 lines without a record (the first is line 2)',
+      'ignored a prefix on 3 lines (the first is line 4)',
+    ]);
+    expect(records.map(startsRecording)).toEqual([true, false, false]);
+  });
+
+  it.each(['{"t":1,}', '{"t":1\n', 'x: {"t":1,}\nPASS', "{'t': 1}", '"n":"1"}', 'x: { t: 1 }'])(
+    'does not include the broken object %j',
+    (row) => {
+      expect(() => check(HEADER, row)).toThrow('line 2: invalid JSON');
+    },
+  );
+
+  it('may end in an unfinished object', () => {
+    expect(noticesOf(HEADER, 'x: {"t":1,"body":{}')).toContainEqual(expect.stringContaining('truncated'));
+  });
+});
+
+describe('times', () => {
+  const seconds = (startedAt: number) => [{ ...HEADER, startedAt }, ...TERMS];
+
+  it('rejects "startedAt" in seconds only if it orders parts', () => {
+    expect(noticesOf(...seconds(1.7e9))).toEqual([expect.stringContaining('in seconds')]);
+    expect(() => check(...seconds(1.7e9), ...seconds(1.7e9 + 2))).toThrow('line 1: "startedAt" is in 1970');
+  });
+
+  it('rejects "time" only if it contradicts the order of the file', () => {
+    const rows = (...times: number[]) => [HEADER, ...times.map((time) => ({ time, n: '1', term: 1 }))];
+    expect(noticesOf(...rows(1, 2))).toEqual([expect.stringContaining('needs "t"')]);
+    expect(() => check(...rows(2, 1))).toThrow('line 3: the lines are not in order of time');
+  });
+});
+
+it.each([
+  ['{"format":"quorumlab-backup","version":1}', 'quorumlab restore'],
+  ['{"process":0,"type":"invoke","f":"read"}', 'quorumlab check'],
+  ['[{:process 0, :type :invoke, :f :read}', 'quorumlab check'],
+  ['INFO  jepsen.util - 4\t:invoke\t:read\tnil', 'quorumlab check'],
+  ['{"key":"a","value":1}', 'quorumlab bulk-set'],
+  ['title: A\nsteps:', 'quorumlab lesson'],
+])('names the command for %j', (file, command) => {
+  expect(() => readTape(file)).toThrow(command);
+});
+
+it('limits nesting and nodes', () => {
+  const nested = (depth: number) => `{"x":${'['.repeat(depth)}${']'.repeat(depth)}}`;
+  expect(readTape(text(HEADER, nested(199))).lines).toHaveLength(1);
+  expect(() => check(HEADER, nested(20_000))).toThrow('line 2: the object is nested deeper than the limit');
+  const nodes = Array.from({ length: 1001 }, (_, at) => at + 1);
+  expect(() => check({ tape: 1, nodes })).toThrow('line 1: the recording exceeds the limit of 1,000 nodes');
+  expect(() => check(HEADER, ...nodes.map((n) => ({ n })))).toThrow('line 1002: the recording exceeds');
+});
