@@ -570,7 +570,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a voter that is to go never campaigns',
-    seed: 857,
+    seed: 151,
+    nodes: 2,
     rule: 'M7',
     theme: 'members',
     edits: [
