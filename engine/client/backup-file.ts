@@ -6,7 +6,9 @@
 //   {"key":"/w==","key_encoding":"base64","value":{"n":9007199254740993},"expires_at":1769860800000}
 //   {"end":true,"keys":2}
 import { bytesFromByteString, textFromByteString } from '../protocol/bytes/byte-string.ts';
+import { refusalToParse } from '../protocol/bytes/json-source.ts';
 import { JsonText } from '../protocol/bytes/json-text.ts';
+import { printable } from '../protocol/bytes/printable.ts';
 import { ParseContext, Refusal } from '../protocol/json-lines/body.ts';
 import type { ReplyItem } from '../protocol/json-lines/client.ts';
 import { type ClientValue, keyFields, valueFields } from '../protocol/json-lines/client-value.ts';
@@ -18,7 +20,10 @@ import { ClientError } from './client-error.ts';
 
 const FORMAT = 'quorumlab-backup';
 const VERSION = 1;
-const END = '{"end":';
+/** The header and the end marker are shorter than this. */
+const MARKER_CHARS_MAX = 65_536;
+/** A longer line must be within a node's limit on JSON values, because parsing it could exhaust the memory. */
+const UNCHECKED_CHARS_MAX = 4 * 1024 * 1024;
 /** In JSON a control character takes six characters. Values that get longer than this are written as base64 instead. */
 const TEXT_CHARS_MAX = 8 * 1024 * 1024 + 2;
 
@@ -61,6 +66,8 @@ const NO_LIMITS = { ...DEFAULT_JSON_LIMITS, keyBytesMax: Infinity, valueBytesMax
 
 /** An item as `bulk_set` takes it. A string says why it is none. */
 export function readItem(line: string): BulkItem | string {
+  const refusal = line.length > UNCHECKED_CHARS_MAX ? refusalToParse(line) : null;
+  if (refusal !== null) return refusal;
   try {
     const parsed: unknown = JSON.parse(line);
     const { key, value, kind, expiry } = itemOf(parsed, 'the item', new ExactLine(line, NO_LIMITS));
@@ -71,10 +78,16 @@ export function readItem(line: string): BulkItem | string {
       text === null ? bytesFromByteString(value) : kind === ValueKind.json ? new JsonText(text) : text;
     return [textFromByteString(key) ?? bytesFromByteString(key), given, ends];
   } catch (error) {
-    if (error instanceof Refusal) return error.message;
-    if (error instanceof SyntaxError) return `invalid JSON: ${error.message.slice(0, 200)}`;
+    if (error instanceof Refusal) return printable(error.message.slice(0, 500));
+    if (error instanceof SyntaxError) return `invalid JSON: ${printable(error.message.slice(0, 200))}`;
     throw error;
   }
+}
+
+/** Counts the items whose expiry time has passed, by the local clock. */
+export function countExpired(items: readonly BulkItem[]): number {
+  const now = Date.now();
+  return items.filter(([, , expiry]) => (expiry?.expiresAt ?? Infinity) <= now).length;
 }
 
 export interface BackupProgress {
@@ -144,50 +157,71 @@ export interface BackupSummary {
 /** Checks a file before it is restored. Throws a BackupFileError for the first line that a restore could not use. */
 export async function checkBackup(lines: AsyncIterable<string>): Promise<BackupSummary> {
   let number = 0;
-  let head: Fields | null = null;
+  let last = 0;
+  let head: Omit<BackupSummary, 'keys'> | null = null;
   let keys = 0;
   let end: Fields | null = null;
   for await (const line of lines) {
     number++;
-    if (line === '') continue;
+    if (line.trim() === '') continue;
+    last = number;
     if (end !== null) throw new BackupFileError(number, 'unexpected data after the end of the backup');
     if (head === null) {
       head = headOf(line, number);
       continue;
     }
     end = endOf(line);
-    if (end !== null) continue;
+    if (end !== null) {
+      if (typeof end.keys !== 'number') throw wrongType(number, 'keys', end.keys);
+      if (end.keys === keys) continue;
+      throw new BackupFileError(number, `the backup declares ${end.keys} keys but contains ${keys}`);
+    }
     const item = readItem(line);
     if (typeof item === 'string') throw new BackupFileError(number, item);
     keys++;
   }
   if (head === null) throw new BackupFileError(1, 'the file is empty');
-  if (end === null) throw new BackupFileError(number, 'the backup is truncated: its end marker is missing');
-  if (end.keys !== keys)
-    throw new BackupFileError(number, `the backup declares ${end.keys} keys but contains ${keys}`);
-  return { keys, revision: Number(head.revision), takenAt: String(head.taken_at) };
+  if (end === null) throw new BackupFileError(last, 'the backup is truncated: its end marker is missing');
+  return { keys, ...head };
 }
 
-function headOf(line: string, number: number): Fields {
+function wrongType(line: number, field: string, value: unknown): BackupFileError {
+  if (value === undefined) return new BackupFileError(line, `"${field}" is missing`);
+  const found =
+    typeof value === 'string' ? `the string "${printable(value.slice(0, 40))}"` : describeValue(value);
+  return new BackupFileError(line, `"${field}" must be a number, but is ${found}`);
+}
+
+function describeValue(value: unknown): string {
+  if (value === null || typeof value !== 'object') return String(value);
+  return Array.isArray(value) ? 'an array' : 'an object';
+}
+
+function headOf(line: string, number: number): Omit<BackupSummary, 'keys'> {
   const head = fieldsOf(line);
   if (head.format !== FORMAT) {
     const reason =
-      'the file was not created by `quorumlab backup`; to load plain key-value lines, use `quorumlab bulk-set`';
+      'the file was not created by `quorumlab backup`; to load keys from JSON, CSV or .env, use `quorumlab bulk-set`';
     throw new BackupFileError(number, reason);
   }
+  if (typeof head.version !== 'number') throw wrongType(number, 'version', head.version);
   if (head.version !== VERSION) {
     const reason = `unsupported backup version ${head.version}; this release reads version ${VERSION}`;
     throw new BackupFileError(number, reason);
   }
-  return head;
+  const revision = typeof head.revision === 'object' ? Number.NaN : Number(head.revision ?? 0);
+  if (Number.isNaN(revision)) throw wrongType(number, 'revision', head.revision);
+  return { revision, takenAt: describeValue(head.taken_at ?? 'an unknown time') };
 }
 
 function endOf(line: string): Fields | null {
-  return line.startsWith(END) ? fieldsOf(line) : null;
+  const fields = line.includes('"end"') ? fieldsOf(line) : {};
+  return fields.end === undefined || fields.key !== undefined ? null : fields;
 }
 
 /** Empty when the line is no object. */
 function fieldsOf(line: string): Fields {
+  if (line.length > MARKER_CHARS_MAX) return {};
   try {
     return (JSON.parse(line) ?? {}) as Fields;
   } catch {
@@ -199,10 +233,11 @@ function fieldsOf(line: string): Fields {
 export async function* itemsOf(lines: AsyncIterable<string>): AsyncGenerator<BulkItem, void, undefined> {
   let isHead = true;
   for await (const line of lines) {
-    const item = isHead || line === '' || line.startsWith(END) ? null : readItem(line);
+    if (line.trim() === '') continue;
+    const item = isHead || endOf(line) !== null ? null : readItem(line);
     // A restore that has lost its beginning must not go on from the middle.
-    if (isHead && line !== '') headOf(line, 1);
-    if (line !== '') isHead = false;
+    if (isHead) headOf(line, 1);
+    isHead = false;
     if (typeof item === 'string') throw new Error(`the file has changed since it was checked: ${item}`);
     if (item !== null) yield item;
   }

@@ -3,6 +3,7 @@
 
 import { JsonText } from '../protocol/bytes/json-text.ts';
 import type { ClientKey } from '../protocol/json-lines/client-value.ts';
+import { countExpired } from './backup-file.ts';
 import type { BulkItem, Client } from './client.ts';
 import { ClientError } from './client-error.ts';
 
@@ -22,6 +23,8 @@ export interface RestoreProgress {
   replaced: number;
   /** The first few of them. */
   replacedFirst: readonly ClientKey[];
+  /** How many of the written keys had already expired. */
+  expired: number;
   /** What etcd does not take, such as an empty key or a large value, and why the first was refused. Absent: nothing. */
   leftOut?: { keys: number; first: ClientKey; why: string };
   reached: RestorePoint;
@@ -48,7 +51,10 @@ export async function restoreItems(
 ): Promise<RestoreProgress> {
   const replacedFirst: ClientKey[] = [];
   let done: RestoreProgress = {
-    ...{ keys: 0, replaced: 0, replacedFirst },
+    keys: 0,
+    replaced: 0,
+    replacedFirst,
+    expired: 0,
     reached: from ?? { done: 0, began: Number.MAX_SAFE_INTEGER },
   };
   let toSkip = done.reached.done;
@@ -66,7 +72,8 @@ export async function restoreItems(
       // Only one that goes on can meet its own keys: in any other, what is newer was written by somebody else meanwhile.
       const older = present.flatMap(([key, written]) => (from == null || written <= began ? [key] : []));
       replacedFirst.push(...older.slice(0, REPLACED_NAMED_MAX - replacedFirst.length));
-      goOn({ keys: done.keys + items.length, replaced: done.replaced + older.length }, began);
+      const expired = done.expired + countExpired(items);
+      goOn({ keys: done.keys + items.length, replaced: done.replaced + older.length, expired }, began);
     } catch (error) {
       // Of our own nodes, which count the values that are replaced too.
       const isTooMuch = items.length > 1 && error instanceof ClientError && error.code === 'TOO_LARGE';

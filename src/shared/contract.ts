@@ -217,6 +217,8 @@ export interface Calls {
       keys: number;
       replaced: number;
       replacedFirst: readonly ByteString[];
+      /** How many of the written keys had already expired. */
+      expired?: number;
       /** What etcd does not take, and why the first key was refused. */
       leftOut?: { keys: number; why: string };
       /** Null before anything is written. */

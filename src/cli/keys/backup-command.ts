@@ -17,8 +17,10 @@ import {
 import type { Client } from '../../../engine/client/client.ts';
 import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
 import { type RestorePoint, type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
+import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { counted } from '../../shared/console/counted.ts';
+import { rejectForeignBytes, rejectForeignLines } from '../../shared/text/foreign-file.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { type CommonFlags, withClient, withClientOptions } from '../common/client-options.ts';
 import { CliExitCode, EXIT_CODES_HELP, WRONG_REQUESTS } from '../common/exit-code.ts';
@@ -127,14 +129,15 @@ export function addRestore(program: Command): void {
       `
 The file is validated before anything is written. Keys in the backup overwrite
 existing keys, and other keys are not changed. Values, types and expiry times are
-preserved, so a key whose expiry time has passed stays expired.
+preserved, so a key whose expiry time has passed stays expired. The command
+reports the number of such keys. The file may be compressed with gzip.
 
 Keys are written in batches of 1,000, so a restore is not atomic. After an error
 or Ctrl-C, the command prints its progress and the --from position to resume at.
 
 Examples:
   quorumlab restore monday.jsonl
-  gunzip < monday.jsonl.gz | quorumlab restore
+  quorumlab restore monday.jsonl.gz
 ${EXIT_CODES_HELP}`,
     )
     .action(async (name: string | undefined, flags: RestoreFlags) => {
@@ -173,12 +176,12 @@ function placeOf(text: string): RestorePoint & { backup: number | null } {
 }
 
 async function restore(file: string, flags: RestoreFlags): Promise<void> {
-  const lines = () => readLines(createReadStream(file), 'backup');
+  const lines = () => readLines(rejectForeignBytes(createReadStream(file)), 'backup');
   const {
     keys: keysTotal,
     revision,
     takenAt,
-  } = await checkBackup(lines()).catch((error: Error) => {
+  } = await checkBackup(rejectForeignLines(lines(), 'restore')).catch((error: Error) => {
     throw new UsageError(`${error.message}. Nothing was restored`);
   });
   const { backup = null, done: before = 0 } = flags.from ?? {};
@@ -210,21 +213,30 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
       throw new ClientError(message, { ...error, outcome: 'unknown' });
     })
     .finally(() => progress.end());
-  const { keys, replaced, reached: end } = done;
+  const { keys, replaced, expired, reached: end } = done;
   const isWhole = end.done === keysTotal;
   if (!isWhole) process.exitCode = CliExitCode.interrupted;
   if (flags.json) {
     const place = isWhole ? {} : { from: placeWords(end, revision) };
-    printJson({ keys, replaced, left_out: done.leftOut?.keys ?? 0, revision, taken_at: takenAt, ...place });
+    printJson({
+      keys,
+      replaced,
+      expired,
+      left_out: done.leftOut?.keys ?? 0,
+      revision,
+      taken_at: takenAt,
+      ...place,
+    });
     return;
   }
   if (isWhole) printLine(`OK ${keys}`);
+  if (expired > 0) remark(`${counted(expired, 'key')} had already expired and cannot be read`);
   if (done.leftOut !== undefined) remark(leftOutWords(done.leftOut));
   if (!isWhole) {
     remark(`${partWords(done, keysTotal)}. Resume ${wayOn(done, revision)}`);
     return;
   }
-  remark(`restored the backup of revision ${revision}, taken at ${takenAt}`);
+  remark(`restored the backup of revision ${revision}, taken at ${printable(takenAt)}`);
   remark(replacedWords(done));
 }
 

@@ -1,22 +1,17 @@
 // bulk-set: many keys in one log entry, all or nothing.
 import { createReadStream } from 'node:fs';
-import type { Command } from 'commander';
-import { readItem } from '../../../engine/client/backup-file.ts';
+import { type Command, Option } from 'commander';
+import { countExpired } from '../../../engine/client/backup-file.ts';
 import type { BulkItem } from '../../../engine/client/client.ts';
+import { counted } from '../../shared/console/counted.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { type WriteFlags, withClient, withWriteOptions, writeOptions } from '../common/client-options.ts';
 import { EXIT_CODES_HELP } from '../common/exit-code.ts';
 import { describeReceipt, printJson, printLine, remark } from '../common/terminal.ts';
-import {
-  parseValue,
-  readStandardInput,
-  readWhole,
-  textOf,
-  type ValueFlags,
-  withValueOption,
-} from '../common/values.ts';
+import { parseValue, type ValueFlags, withValueOption } from '../common/values.ts';
+import { type InputFlags, ITEM_FORMATS, readItems } from './bulk-input/read-items.ts';
 
-interface BulkFlags extends WriteFlags, ValueFlags {
+interface BulkFlags extends WriteFlags, InputFlags {
   file?: string;
 }
 
@@ -29,10 +24,10 @@ export function addBulkSet(program: Command): void {
         .argument('[items...]', 'key=value pairs'),
     ),
   )
-    .option(
-      '-f, --file <file>',
-      'read items from a file with {"key":k,"value":v} or [k,v] on each line; - for standard input',
-    )
+    .option('-f, --file <file>', 'read items from a JSON, CSV or .env file; - for standard input')
+    .addOption(new Option('--format <format>', 'the input format (default: detected)').choices(ITEM_FORMATS))
+    .option('--header', 'treat the first CSV row as a header')
+    .option('--no-header', 'treat the first CSV row as an item')
     .addHelpText(
       'after',
       `
@@ -41,9 +36,19 @@ written in one log entry, so readers see all of them or none. If a key appears
 twice, the last value is stored. By default, a node accepts up to 10,000 items
 (setting bulkItemsMax).
 
+Input formats, each optionally compressed with gzip:
+  JSON   {"key":k,"value":v} or [k,v] on each line, or one array of these
+  CSV    a key and a value in each row, separated by a comma, semicolon or tab;
+         the header key,value is optional
+  .env   NAME=value on each line, with optional quotes, export and # comments
+
+A JSON object, or CSV with a header, may also have ttl_ms or expires_at (Unix
+time in milliseconds). CSV and .env values are text unless you pass --parse.
+
 Examples:
   quorumlab bulk-set a=1 b=2 c=3
   quorumlab bulk-set --file users.jsonl
+  quorumlab bulk-set --file prices.csv --format csv-semicolon
   quorumlab scan user: --all --lines | quorumlab bulk-set -e 127.0.0.1:8001    # copy keys to another cluster
 ${EXIT_CODES_HELP}`,
     )
@@ -51,45 +56,35 @@ ${EXIT_CODES_HELP}`,
       const items = args.map((arg) => itemFromArgument(arg, flags));
       const file = flags.file ?? (args.length === 0 ? '-' : null);
       // There may be more than a call takes arguments.
-      if (file !== null) for (const item of parseJsonLines(await readItems(file))) items.push(item);
+      if (file !== null) for (const item of await itemsFromFile(file, flags)) items.push(item);
       if (items.length === 0)
-        throw new UsageError(
-          'no items to set: pass key=value arguments, --file, or JSON lines on standard input',
-        );
+        throw new UsageError('no items to set: pass key=value arguments, --file, or items on standard input');
       const { count, receipt } = await withClient(flags, (client) =>
         client.bulkSet(items, writeOptions(flags)),
       );
-      if (flags.json) printJson({ count, receipt });
+      const expired = countExpired(items);
+      if (flags.json) printJson({ count, expired, receipt });
       else {
         printLine(`OK ${count}`);
+        if (expired > 0) remark(`${counted(expired, 'item')} had already expired and cannot be read`);
         remark(describeReceipt(receipt));
       }
     });
 }
 
-async function readItems(file: string): Promise<string> {
-  const what = 'the list of items';
-  if (file === '-') return textOf(await readStandardInput(what), what);
-  const bytes = await readWhole(createReadStream(file), file).catch((error: Error) => {
-    throw new UsageError(`--file: ${error.message}`);
+async function itemsFromFile(file: string, flags: BulkFlags): Promise<BulkItem[]> {
+  if (file === '-' && process.stdin.isTTY)
+    throw new UsageError('the list of items is missing: pass it as an argument or on standard input');
+  const source = file === '-' ? process.stdin : createReadStream(file);
+  const list = await readItems(source, file, flags).catch((error: Error) => {
+    throw 'syscall' in error ? new UsageError(`--file: ${error.message}`) : error;
   });
-  return textOf(bytes, file);
+  for (const notice of list.notices()) remark(notice);
+  return list.items;
 }
 
 function itemFromArgument(argument: string, flags: ValueFlags): BulkItem {
   const equals = argument.indexOf('=');
   if (equals < 1) throw new UsageError(`invalid item "${argument}": expected key=value`);
   return [argument.slice(0, equals), parseValue(argument.slice(equals + 1), flags)];
-}
-
-/** Empty lines are skipped. Throws a UsageError with the line's number. */
-function parseJsonLines(text: string): BulkItem[] {
-  const items: BulkItem[] = [];
-  for (const [index, line] of text.split('\n').entries()) {
-    if (line.trim() === '') continue;
-    const item = readItem(line);
-    if (typeof item === 'string') throw new UsageError(`invalid item on line ${index + 1}: ${item}`);
-    items.push(item);
-  }
-  return items;
 }

@@ -1,14 +1,15 @@
 // Backups of all keys, out of the window and back. A restore that ended early goes on from there, in another page too.
 import type { Bridge } from '../../shared/contract.ts';
+import { checkSignature, rejectForeignLines } from '../../shared/text/foreign-file.ts';
 import { count } from '../model/text/format.ts';
 import { keyWords } from '../model/text/keys.ts';
 import { saveFile } from './files.ts';
 import { type BegunRestore, type CheckedBackup, lookForKeysAgain } from './interface-store.ts';
 import { type KeyActionsOptions, type Perform, Stopped, type Work } from './key-work.ts';
-import { unpacked } from './recording.ts';
+import { readFileLines } from './read-file.ts';
 
-/** Backup files are sent in pieces of this size. */
-const PIECE_BYTES = 256 * 1024;
+/** Backup files are sent in pieces of up to this length. */
+const PIECE_CHARACTERS = 256 * 1024;
 /** When the node that gives a backup is lost, another one begins anew. */
 const BACKUPS_TRIED_MAX = 3;
 
@@ -49,9 +50,9 @@ export function backupActions(options: KeyActionsOptions, perform: Perform) {
   return {
     backUpKeys: () => perform(async (show) => saveBackup({ bridge, ui }, await backUp(bridge, show))),
     /** Reads the whole file, and asks then: nothing is written yet. */
-    checkBackup: (packed: File, goesOn = false) =>
+    checkBackup: (file: File, goesOn = false) =>
       perform(async (show) => {
-        const file = new File([await unpacked(packed)], packed.name);
+        checkSignature(new Uint8Array(await file.slice(0, 1024).arrayBuffer()));
         const summary = await sendFile(file, (piece) => {
           show(`Checking ${file.name}.`, piece.share);
           return bridge.call('restore:check', { id: piece.id, text: piece.text });
@@ -119,11 +120,21 @@ async function sendFile<T>(
   send: (piece: { id: string; text: string | null; share: number }) => Promise<T>,
 ): Promise<T> {
   const id = transferId();
-  const decoder = new TextDecoder('utf-8', { fatal: true });
-  for (let at = 0; at < file.size; at += PIECE_BYTES) {
-    const bytes = await file.slice(at, at + PIECE_BYTES).arrayBuffer();
-    await send({ id, text: decoder.decode(bytes, { stream: true }), share: at / file.size });
+  let [text, separator, share] = ['', '', 0];
+  const lines = readFileLines(file, 'backup', (read) => {
+    share = read;
+  });
+  for await (const line of rejectForeignLines(lines, 'restore')) {
+    text += separator + line;
+    separator = '\n';
+    while (text.length > PIECE_CHARACTERS) {
+      // A piece must not end inside a surrogate pair.
+      const end = PIECE_CHARACTERS - ((text.codePointAt(PIECE_CHARACTERS - 1) ?? 0) > 0xff_ff ? 1 : 0);
+      await send({ id, text: text.slice(0, end), share });
+      text = text.slice(end);
+    }
   }
+  if (text !== '') await send({ id, text, share });
   return await send({ id, text: null, share: 1 });
 }
 
@@ -137,6 +148,7 @@ function together(before: Restored, now: Restored): Restored {
   return {
     keys: before.keys + now.keys,
     replaced: before.replaced + now.replaced,
+    expired: (before.expired ?? 0) + (now.expired ?? 0),
     replacedFirst: [...before.replacedFirst, ...now.replacedFirst].slice(0, REPLACED_NAMED_MAX),
     ...(leftOut && {
       leftOut: { ...leftOut, keys: (before.leftOut?.keys ?? 0) + (now.leftOut?.keys ?? 0) },
@@ -145,10 +157,12 @@ function together(before: Restored, now: Restored): Restored {
   };
 }
 
-export function restoredWords({ keys, replaced, replacedFirst, leftOut }: Restored, total: number): string {
+export function restoredWords(restored: Restored, total: number): string {
+  const { keys, replaced, replacedFirst, leftOut, expired = 0 } = restored;
+  const past = expired > 0 ? ` ${count(expired)} had already expired.` : '';
   const named = `${replacedFirst.map(keyWords).join(', ')}${replaced > replacedFirst.length ? ', …' : ''}`;
   const before =
     replaced === 0 ? 'No existing keys were overwritten' : `${count(replaced)} overwritten: ${named}`;
   const rest = leftOut === undefined ? '' : ` ${count(leftOut.keys)} skipped: ${leftOut.why}.`;
-  return `${count(keys)} of ${count(total)} keys restored. ${before}.${rest}`;
+  return `${count(keys)} of ${count(total)} keys restored. ${before}.${past}${rest}`;
 }

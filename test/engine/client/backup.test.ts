@@ -287,10 +287,30 @@ describe('a file that is not whole is refused by its line, before anything is wr
     [[head, '{"key":"?","key_encoding":"base64","value":1}'], 'line 2: "key" is not valid base64'],
     [[head, '{"key":"a","value":"x","encoding":"hex"}'], 'line 2: the encoding must be "base64"'],
     [[head, '{"key":"a","value":1,"expires_at":"soon"}'], 'line 2: "expires_at" must be an integer'],
+    [[head, '["a",1]', ''], 'line 2: the backup is truncated'],
+    [[head.replace('"version":1', '"version":"1"')], '"version" must be a number, but is the string "1"'],
+    [[head.replace('"revision":1', '"revision":{}')], '"revision" must be a number, but is an object'],
+    [[head, '{"end":true,"keys":"0"}'], 'line 2: "keys" must be a number, but is the string "0"'],
+    [[head, '{"end":true}'], 'line 2: "keys" is missing'],
+    [[head, '\x1b[31m'], '"\\u001b[31m"'],
     [[head, '{"end":true,"keys":0}', head], 'line 3: unexpected data after the end'],
   ])('%j', async (lines, message) => {
     await expect(checkBackup(each(lines))).rejects.toThrow(message);
   });
+});
+
+test('a reformatted backup is restored, and its expired keys are counted', async () => {
+  const lines = [
+    ' ',
+    '{"version":1,"format":"quorumlab-backup","revision":1,"taken_at":"now"}',
+    '{"key":"end","value":{"end":true},"expires_at":5}',
+    `{"key":"b","value":1,"expires_at":${2 ** 47}}`,
+    '{ "keys": 2, "end": true }',
+    '  ',
+  ];
+  expect(await checkBackup(each(lines))).toEqual({ keys: 2, revision: 1, takenAt: 'now' });
+  const restored = await restoreItems(new OneNode().client, itemsOf(each(lines)));
+  expect(restored).toMatchObject({ keys: 2, expired: 1 });
 });
 
 test.each(['1.0', '0.0000001', '-0', '{"price":19.90,"10":"x","2":"y"}', '{"a":1,"a":2}', '["\\u0041\\/"]'])(

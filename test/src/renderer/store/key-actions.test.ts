@@ -90,6 +90,28 @@ test('a compressed backup is checked and restored as what is in it', async () =>
   bridge.answers['restore:check'] = () => ({ keys: 3, revision: 7, takenAt: '2026-01-01T00:00:00Z' });
   await actions.checkBackup(new File([gzipSync(text)], 'monday.jsonl.gz'));
   expect(bridge.asked('restore:check')).toMatchObject([{ text }, { text: null }]);
-  const checked = ui.getState().checkedBackup;
-  expect([checked?.file.name, await checked?.file.text()]).toEqual(['monday.jsonl.gz', text]);
+  bridge.answers['restore:write'] = () => ({ ...done(3), expired: 2 });
+  const { checkedBackup } = ui.getState();
+  if (checkedBackup !== null) await actions.restoreKeys(checkedBackup);
+  expect(bridge.asked('restore:write')).toMatchObject([{ text }, { text: null }]);
+  expect(ui.getState().keyWork?.words).toContain('2 had already expired.');
+});
+
+test('a UTF-16 backup is sent in pieces that keep every character intact', async () => {
+  const { bridge, actions } = open();
+  const text = `["ab","${'😀'.repeat(300_000)}"]\n`;
+  bridge.answers['restore:check'] = () => ({ keys: 1, revision: 7, takenAt: '' });
+  await actions.checkBackup(new File([Buffer.from(`\ufeff${text}`, 'utf16le')], 'monday.jsonl'));
+  const pieces = bridge.asked('restore:check').map((piece) => Buffer.from(piece.text ?? ''));
+  expect(pieces.length).toBeGreaterThan(2);
+  expect(Buffer.concat(pieces).equals(Buffer.from(text))).toBe(true);
+});
+
+test.each([
+  ['PK\x03\x04', 'a spreadsheet'],
+  ['{"tape":1,"nodes":["a"]}\n', 'a recording'],
+])('a file that is not a backup is named: %j', async (text, name) => {
+  const { actions, work } = open();
+  await actions.checkBackup(new File([text], 'monday'));
+  expect(work()?.words).toContain(name);
 });

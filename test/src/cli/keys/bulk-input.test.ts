@@ -1,0 +1,116 @@
+// The input formats of bulk-set.
+import { Readable } from 'node:stream';
+import { gzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { JsonText } from '../../../../engine/protocol/bytes/json-text.ts';
+import { type InputFlags, readItems } from '../../../../src/cli/keys/bulk-input/read-items.ts';
+import { UsageError } from '../../../../src/shared/usage-error.ts';
+
+type Input = string | Buffer;
+const read = (input: Input, flags: InputFlags = {}, file = '-') =>
+  readItems(Readable.from([Buffer.from(input)]), file, flags);
+const pairs = async (...args: Parameters<typeof read>) =>
+  (await read(...args)).items.map(([key, value]) => [key, value]);
+
+const JSON_LINES = '{"key":"a","value":"x y"}\n["b","2"]\n';
+
+test.each<[string, Input]>([
+  ['JSON Lines', JSON_LINES],
+  [
+    'items with other fields',
+    '{"header":{},"key":"a","value":"x y","t":1,"n":2,"mod_revision":3}\n["b","2"]',
+  ],
+  ['gzip', gzipSync(JSON_LINES)],
+  ['UTF-16', Buffer.from(`\ufeff${JSON_LINES}`, 'utf16le')],
+  ['concatenated files', '\ufeff["a","x y"]\r\n\ufeff["b","2"]\r\n'],
+  ['a JSON array', '[\n  {\n "key": "a", "value": "x y"},\n  ["b", "2"]\n]'],
+  ['CSV', 'a,x y\nb,2'],
+  ['CSV with a header', '\nKey,Value,\r\n"a","x y",\r\n,,\r\nb,2,\r\n'],
+  ['CSV with reordered columns', 'value;key\nx y;a\n2;b\n'],
+  ['CSV with a declared delimiter', 'sep=;\na;x y\nb;2\n'],
+  ['TSV', 'a\tx y\nb\t2\n'],
+  ['.env', '# one, two\nexport a="x y" # note\n\nb = 2\n'],
+])('reads %s', async (_, input) => {
+  expect(await pairs(input)).toEqual([
+    ['a', 'x y'],
+    ['b', '2'],
+  ]);
+});
+
+test.each([
+  ['a,"x, ""y""\n\nz"', 'x, "y"\n\nz'],
+  ['a\t{"n":1}', '{"n":1}'],
+  ['a,007', '007'],
+  ['a,', ''],
+  ['a=x#y=z', 'x#y=z'],
+  ['a=#fff', '#fff'],
+  ['a="x, y # z"', 'x, y # z'],
+  ["a='C:\\new\n# b'", 'C:\\new\n# b'],
+  ['a="\\"x\\"\\n\\d\\\\"', '"x"\n\\d\\'],
+])('keeps the text of %j', async (input, value) => {
+  expect(await pairs(input)).toEqual([['a', value]]);
+});
+
+test.each([
+  ['a=Entry #3\nb=x # y', 'line 1 and 1 other line: the text from " #" on was read as a comment'],
+  ['a=$HOME/x', 'variables are not expanded'],
+  ['a="C:\\new"', 'was read as an escape'],
+  ['name,colour\na,1', '"name" was read as a key'],
+  ['key,value\na, 1', 'line 2: white space'],
+])('reports how it read %j', async (input, notice) => {
+  expect((await read(input)).notices()).toEqual([expect.stringContaining(notice)]);
+});
+
+test('flags and file names resolve ambiguity', async () => {
+  expect(await pairs('a;1,5', { format: 'csv-semicolon' })).toEqual([['a', '1,5']]);
+  expect(await pairs('a=1,5', {}, 'app/.env.local')).toEqual([['a', '1,5']]);
+  expect(await pairs('{a}=1,5', {}, 'items.csv')).toEqual([['{a}=1', '5']]);
+  expect(await pairs('["a","1"]', {}, 'items.csv')).toEqual([['a', '1']]);
+  expect(await pairs('name,value\na,1', { header: true })).toEqual([['a', '1']]);
+  expect(await pairs('key,value', { header: false })).toEqual([['key', 'value']]);
+  expect(await pairs('a=[1]', { parse: true })).toEqual([['a', new JsonText('[1]')]]);
+});
+
+test('CSV columns set the expiry', async () => {
+  const { items } = await read('key,value,ttl_ms,expires_at\na,1,500,\nb,2,,4102444800000\n');
+  expect(items.map((item) => item[2])).toEqual([{ ttlMs: 500 }, { expiresAt: 4102444800000 }]);
+});
+
+test.each<[Input, string]>([
+  ['a;1,5\nb;2,5', 'Pass --format csv or --format csv-semicolon'],
+  ['a=1,5', 'Pass --format csv or --format env'],
+  ['name,value\na,1', 'Pass --header'],
+  ['Title,\nkey,value\na,1', 'line 2: a header must be the first row'],
+  ['key,value,note\n', 'the column "note" is unknown'],
+  ['a,"1\n2"\n\nb,2,3', 'line 4: unexpected field "3"'],
+  ['a,1\nb\n', 'line 2: expected a key and a value'],
+  ['a,1\nb,"2\nc,3\n', 'line 2: a field has no closing quote'],
+  ['a="1\nb="2"', 'line 1: "2"" follows the closing quote on line 2'],
+  ["a='1", 'no closing quote'],
+  ['a=“x”', 'curly quote'],
+  ['a=1\nb\x1b[31m', 'line 2: expected NAME=value, but found "b\\u001b[31m"'],
+  ['hello', 'expected {"key":"a","value":1} (JSON)'],
+  ['{"key":"a","value":1,"expires_at":4102444800}', 'seconds, not milliseconds'],
+  ['key,value,expires_at\na,1,4102444800', 'seconds, not milliseconds'],
+  ['{"key":"a","value":1,"expires_at":0}', 'Omit it'],
+  ['key,value,expires_at\na,1,4.1E+12', 'must be an integer'],
+  ['{"format":"quorumlab-backup","version":1}\n', 'quorumlab restore'],
+  ['{"header":{"revision":2},"kvs":[]}', 'etcdctl'],
+  ['{\n  "header": {\n', 'etcdctl'],
+  [Buffer.from(`${'00'.repeat(8)}0400000000000000edda0ced02000000`, 'hex'), 'etcd snapshot'],
+  [Buffer.from('REDIS0011\xfa', 'latin1'), 'Redis RDB'],
+  [Buffer.from('*2\r\n$6\r\n\xff', 'latin1'), 'Redis append-only file'],
+  ['[{"key":"YQ==","value":"MQ==","mod_revision":2}]', 'etcdctl'],
+  ['PK\x03\x04', 'spreadsheet'],
+  ['{"nodes":["a"],"tape":1}', 'quorumlab recording check'],
+  ['{:process 0, :type :invoke}', 'quorumlab check'],
+])('rejects %j', async (input, message) => {
+  const error = await read(input).catch((thrown) => thrown);
+  expect(error).toBeInstanceOf(UsageError);
+  expect(error.message).toContain(message);
+});
+
+test('enforces its limits', async () => {
+  await expect(read(`["a",${'['.repeat(5_000_000)}`)).rejects.toThrow('limit of 500000 JSON values');
+  await expect(read(`a=${'x'.repeat(2 ** 26)}`)).rejects.toThrow('limit of 67,108,864 characters');
+});
