@@ -23,6 +23,9 @@ const TEXT_CHARACTERS_MAX = 64 * 1024 * 1024;
 const SAMPLE_LINES = 1000;
 const SAMPLE_LINE_CHARACTERS = 65_536;
 
+/** A JSON item that starts in what would be the key of a CSV row. Its comma must not be taken for a delimiter. */
+const JSON_ITEM = /^[^,;\t="]*(\{\s*"(key|value)"\s*:|\[\s*"[^"]*"\s*,)/;
+
 export interface InputFlags extends ValueFlags {
   format?: ItemFormat;
   header?: boolean;
@@ -68,6 +71,12 @@ function detectFormat(lines: readonly string[], name: string): ItemFormat {
   if (name.endsWith('.tsv')) return 'tsv';
   const isCsv = name.endsWith('.csv');
   if (!isCsv && /^\.env\.|\.env$/.test(name)) return 'env';
+  const json = lines.slice(0, SAMPLE_LINES).findIndex((line) => JSON_ITEM.test(line.slice(0, 1000)));
+  if (json >= 0 && !isCsv)
+    failAt(
+      json + 1,
+      'other text precedes this JSON item. Remove that text, or pass --format if the input is not JSON',
+    );
   const declared = DELIMITER_LINE.exec(lines[0] ?? '')?.[1];
   const start = lines.findIndex((line) => !BLANK_OR_COMMENT.test(line));
   const first = lines[start] ?? '';

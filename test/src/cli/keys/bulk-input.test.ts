@@ -89,6 +89,8 @@ test.each<[Input, string]>([
   ["a='1", 'no closing quote'],
   ['a=“x”', 'curly quote'],
   ['a=1\nb\x1b[31m', 'line 2: expected NAME=value, but found "b\\u001b[31m"'],
+  ['INFO {"key":"a","value":1}', 'line 1: other text precedes this JSON item'],
+  ['// one, two\n["a",1]', 'line 2: other text precedes this JSON item'],
   ['hello', 'expected {"key":"a","value":1} (JSON)'],
   ['{"key":"a","value":1,"expires_at":4102444800}', 'seconds, not milliseconds'],
   ['key,value,expires_at\na,1,4102444800', 'seconds, not milliseconds'],

@@ -102,7 +102,9 @@ test('a UTF-16 backup is sent in pieces that keep every character intact', async
   const text = `["ab","${'😀'.repeat(300_000)}"]\n`;
   bridge.answers['restore:check'] = () => ({ keys: 1, revision: 7, takenAt: '' });
   await actions.checkBackup(new File([Buffer.from(`\ufeff${text}`, 'utf16le')], 'monday.jsonl'));
-  const pieces = bridge.asked('restore:check').map((piece) => Buffer.from(piece.text ?? ''));
+  const pieces = (bridge.asked('restore:check') as { text: string | null }[]).map((piece) =>
+    Buffer.from(piece.text ?? ''),
+  );
   expect(pieces.length).toBeGreaterThan(2);
   expect(Buffer.concat(pieces).equals(Buffer.from(text))).toBe(true);
 });
