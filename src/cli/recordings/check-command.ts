@@ -1,18 +1,25 @@
 // check: tells whether a recorded history is linearizable. engine/analysis/checks/linearizability does the work.
 import { createReadStream } from 'node:fs';
 import { basename } from 'node:path';
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { checkToJson, describeCheck } from '../../../engine/analysis/checks/linearizability/check-text.ts';
-import type { ClientHistory } from '../../../engine/analysis/checks/recording/clients.ts';
+import {
+  findUnsafePart,
+  type JsonValue,
+} from '../../../engine/analysis/checks/linearizability/json-values.ts';
 import { checkedTape } from '../../../engine/analysis/checks/recording/history-recording.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';
-import { checkClients, readHistory } from './client-history.ts';
+import { checkClients, type ReadHistory, type ReadOptions, readHistory } from './client-history.ts';
 
 interface CheckFlags {
   budget?: number;
+  values?: 'plain' | 'keyed';
+  appends?: 'list' | 'string';
+  initial?: { value: JsonValue };
+  nilReads?: 'missing' | 'any';
   html?: string;
   json?: boolean;
 }
@@ -23,12 +30,31 @@ export type WritePage = (rows: Iterable<string>, options: { file: string; output
 export function addCheck(program: Command, writePage: WritePage): void {
   program
     .command('check')
-    .argument('<file>', 'history or recording in JSON Lines format; - reads standard input')
+    .argument('<file>', 'history (JSON, EDN or Jepsen log) or recording; - reads standard input')
     .description('check a recorded history for linearizability')
     .option(
       '--budget <steps>',
       'maximum number of search steps before the verdict is "undecided"',
       integer(1),
+    )
+    .addOption(
+      new Option('--values <kind>', 'whether values are [key, value] tuples (default: detected)').choices([
+        'plain',
+        'keyed',
+      ]),
+    )
+    .addOption(
+      new Option('--appends <kind>', 'what an append extends (default: detected)').choices([
+        'list',
+        'string',
+      ]),
+    )
+    .option('--initial <json>', 'initial value of every key (default: the key is missing)', initialValue)
+    .addOption(
+      new Option('--nil-reads <meaning>', 'what a read that returns nil or null matches').choices([
+        'missing',
+        'any',
+      ]),
     )
     .option('--html <file>', 'write a standalone HTML page that shows the operations')
     .option('--json', 'print the verdict as one line of JSON')
@@ -41,31 +67,37 @@ A history has one JSON object per line. Each operation consists of an invocation
 "f" is read, write, cas (with the value [expected, new]) or append. "type" is invoke, ok, fail (the operation had no
 effect) or info (the outcome is unknown). See docs/reference/history-format.md for the full format.
 
+The command also reads Jepsen's history.edn, history.txt and jepsen.log, and a JSON array. If the verdict depends on a
+convention that the file leaves open, the verdict is "undecided" and the message names the option to pass.
+
 The --html page opens at the operations that violate linearizability. If the file is a recording, the page also shows
 the nodes. The page works offline.
 
 Examples:
   quorumlab check history.jsonl
   quorumlab check history.jsonl --html history.html
+  quorumlab check history.edn --initial 0 --nil-reads any
 
 Exit codes:
   0  ok: the history is linearizable
   1  violation: the history is not linearizable; a minimized counterexample is printed
-  2  the search exceeded its budget, or the file is invalid; the reason is printed`,
+  2  the verdict is undecided, or the file is invalid; the reason is printed`,
     )
     .action(async (file: string, flags: CheckFlags) => {
-      const rows: string[] | null = flags.html === undefined ? null : [];
+      const { values, initial, html, json: _json, ...options } = flags;
+      const read = await readFile(file, { keepsRows: html !== undefined, ...(values && { values }) });
+      for (const notice of read.notices) remark(notice);
       const checked = checkClients(
-        await readFile(file, rows),
-        flags.budget === undefined ? {} : { budget: flags.budget },
+        read,
+        initial === undefined ? options : { ...options, initial: initial.value },
       );
       if (flags.json === true) printJson(checkToJson(checked) as object);
       else printLine(describeCheck(checked));
       process.exitCode = checked.exitCode;
-      if (flags.html === undefined || rows === null) return;
+      if (html === undefined) return;
       try {
-        const tape = checkedTape(rows, checked, file === '-' ? 'history' : basename(file));
-        if (tape !== null) await writePage(tape, { file, output: flags.html });
+        const tape = checkedTape(read.rows, checked, file === '-' ? 'history' : basename(file));
+        if (tape !== null) await writePage(tape, { file, output: html });
       } catch (error) {
         // Only a remark, because the exit code is for the verdict.
         remark(`could not write the HTML page: ${(error as Error).message}`);
@@ -73,19 +105,24 @@ Exit codes:
     });
 }
 
-/** Puts every row into `kept`. */
-async function readFile(file: string, kept: string[] | null): Promise<ClientHistory> {
+async function readFile(file: string, options: ReadOptions): Promise<ReadHistory> {
   const rows = readLines(file === '-' ? process.stdin : createReadStream(file), 'history');
   try {
-    return await readHistory(kept === null ? rows : keeping(rows, kept));
+    return await readHistory(rows, options);
   } catch (error) {
     throw new UsageError(`cannot read ${file}: ${error instanceof Error ? error.message : error}`);
+  } finally {
+    await rows.return();
   }
 }
 
-async function* keeping(rows: AsyncIterable<string>, kept: string[]): AsyncGenerator<string, void> {
-  for await (const row of rows) {
-    kept.push(row);
-    yield row;
+/** Wraps the value, because commander replaces a null result. */
+function initialValue(text: string): { value: JsonValue } {
+  try {
+    const value: JsonValue = text === 'nil' ? null : JSON.parse(text);
+    if (findUnsafePart(value) === null) return { value };
+  } catch {
+    // The error below covers invalid JSON too.
   }
+  throw new InvalidArgumentError(`Expected a JSON value, such as 0, null or '"text"'.`);
 }

@@ -1,52 +1,174 @@
-// Reads and checks what clients saw, from a file of their calls and replies or from a tape.
+// Reads and checks the operations of clients, from a history in any supported format or from a recording.
 import type { CheckOptions } from '../../../engine/analysis/checks/linearizability/check.ts';
 import { type CheckedText, checkParsed } from '../../../engine/analysis/checks/linearizability/check-text.ts';
-import { parseHistory } from '../../../engine/analysis/checks/linearizability/parse-history.ts';
+import type { HistoryError } from '../../../engine/analysis/checks/linearizability/history.ts';
+import {
+  historyFromLines,
+  type ParsedHistory,
+} from '../../../engine/analysis/checks/linearizability/parse-history.ts';
 import {
   type ClientHistory,
   clientHistory,
   HAS_GAPS,
 } from '../../../engine/analysis/checks/recording/clients.ts';
 import { TapeError } from '../../../engine/analysis/recording/parse-line.ts';
-import { type NumberedLine, TapeParser } from '../../../engine/analysis/recording/reader.ts';
+import { type NumberedLine, startsRecording, TapeParser } from '../../../engine/analysis/recording/reader.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { checkByConvention, undecided } from './history/conventions.ts';
+import { type Entry, LineError, SizeLimit, type Source } from './history/entries.ts';
+import { detectFormat, HistoryCollector, type HistoryFormat } from './history/history-file.ts';
+import { describeOtherFile } from './history/other-files.ts';
+import { detectValues, splitTuples, type ValueConvention } from './history/tuples.ts';
 
-/** `rows`: of the file, as `readLines` gives them. */
-export async function readHistory(rows: AsyncGenerator<string, void>): Promise<ClientHistory> {
-  const { value: first } = await rows.next();
-  if (first !== undefined && beginsTape(first)) return readTapeHistory(first, rows);
-  const all = [first ?? ''];
-  for await (const row of rows) all.push(row);
-  return { parsed: parseHistory(all.join('\n')), hasGaps: false };
+export interface ReadOptions {
+  values?: ValueConvention;
+  /** Keeps the rows that the HTML page needs. */
+  keepsRows?: boolean;
 }
 
-export function checkClients({ parsed, hasGaps }: ClientHistory, options: CheckOptions = {}): CheckedText {
-  const checked = checkParsed(parsed, options);
-  if (!hasGaps || checked.result === 'ok' || checked.result === 'undecided') return checked;
-  return { result: 'undecided', exitCode: 2, reason: HAS_GAPS, verdict: null, history: null, errors: [] };
+export interface ReadHistory extends ClientHistory {
+  format: HistoryFormat | 'recording';
+  notices: readonly string[];
+  /** With `keepsRows`: the input of `checkedTape`, in which each entry is at the index of its line. */
+  rows: readonly string[];
+  /** The history with its values read as [key, value] tuples, if the file leaves open whether they are. */
+  asTuples?: ParsedHistory;
 }
 
-function beginsTape(row: string): boolean {
+/** The part of a file in which EDN and the files of other tools are recognized. */
+const START_CHARACTERS = 16 * 1024;
+
+/** `rows`: of the file, as `readLines` gives them. Throws a UsageError past a limit and for a file of another tool. */
+export async function readHistory(
+  rows: AsyncGenerator<string, void>,
+  options: ReadOptions = {},
+): Promise<ReadHistory> {
+  const head: Source[] = [];
+  const limit = new SizeLimit();
+  let [start, line] = ['', 0];
+  let format: ReadHistory['format'] | null = null;
+  while (format === null) {
+    const { value: text, done } = await rows.next();
+    if (done) break;
+    line++;
+    if (text.trim() === '') continue;
+    limit.count(text);
+    head.push({ line, text });
+    const isAtStart = start.length < START_CHARACTERS;
+    if (isAtStart) start += `${text.slice(0, START_CHARACTERS)}\n`;
+    format = startsRecording(text) ? 'recording' : detectFormat(text, isAtStart ? start : '');
+  }
+  const forEachRow: ForEachRow = async (visit) => {
+    for (const source of head.splice(0)) visit(source.text, source.line);
+    for await (const text of rows) visit(text, ++line);
+  };
+  if (format === 'recording') return readRecording(forEachRow, options);
+  const read = await readEntries(forEachRow, format ?? 'json', options);
+  const other = read.parsed.ok ? null : describeOtherFile(start);
+  if (other !== null) throw new UsageError(other);
+  return read;
+}
+
+export function checkClients(read: ReadHistory, options: CheckOptions = {}): CheckedText {
+  const { parsed, hasGaps, format, asTuples } = read;
+  const check = (each: ParsedHistory): CheckedText =>
+    each.ok
+      ? checkByConvention(each.history, options, format === 'edn' || format === 'log')
+      : checkParsed(each);
+  const checked = check(parsed);
+  if (hasGaps && checked.result !== 'ok' && checked.result !== 'undecided') return undecided(HAS_GAPS);
+  if (checked.verdict?.counts.operations === 0) {
+    const reason = `the ${format === 'recording' ? 'recording' : 'history'} has no client operations`;
+    const verdict = { ...checked.verdict, result: 'undecided', reason } as const;
+    return { ...checked, result: 'undecided', exitCode: 2, reason, verdict };
+  }
+  if (checked.result !== 'violation' || !asTuples?.ok || check(asTuples).result === 'violation')
+    return checked;
+  return undecided(
+    'every value is a pair, and the verdict depends on its meaning. Pass --values keyed for [key, value] tuples, or --values plain for a single register',
+  );
+}
+
+/** Visits the rows in order. It may omit blank rows. */
+type ForEachRow = (visit: (text: string, line: number) => void) => Promise<void>;
+
+async function readEntries(
+  forEachRow: ForEachRow,
+  format: HistoryFormat,
+  options: ReadOptions,
+): Promise<ReadHistory> {
+  const collector = new HistoryCollector(format);
   try {
-    return JSON.parse(row).tape !== undefined;
-  } catch {
-    return false;
+    await forEachRow((text, line) => collector.push(text, line));
+    const { entries: plain, errors, errorCount, notices } = collector.finish();
+    if (errorCount > 0) return invalid(format, errors, errorCount);
+    const values = options.values ?? detectValues(plain);
+    const entries = values === 'keyed' ? splitTuples(plain) : plain;
+    const parsed = historyFromLines(entries);
+    const rows: string[] = [];
+    if (options.keepsRows && parsed.ok) for (const entry of entries) rows[entry.line - 1] = rowOf(entry);
+    const read = { parsed, hasGaps: false, format, notices, rows };
+    return values === 'ambiguous' ? { ...read, asTuples: readTuples(plain) } : read;
+  } catch (error) {
+    if (!(error instanceof LineError)) throw error;
+    return invalid(format, [error]);
   }
 }
 
-async function readTapeHistory(header: string, rows: AsyncIterable<string>): Promise<ClientHistory> {
-  const parser = new TapeParser();
-  // Only lines about clients, and those that say that lines are missing.
-  const lines: NumberedLine[] = [];
+function rowOf({ fields: { process, type, f, key, value, time, name, target, until } }: Entry): string {
+  return JSON.stringify(
+    type === 'fault' ? { type, name, target, time, until } : { process, type, f, key, value, time },
+  );
+}
+
+function readTuples(entries: readonly Entry[]): ParsedHistory {
   try {
-    parser.parse(header);
-    for await (const row of rows) {
-      const parsed = parser.parse(row);
-      if (parsed?.line.process !== undefined || parsed?.line.dropped !== undefined) lines.push(parsed);
-    }
+    return historyFromLines(splitTuples(entries));
+  } catch (error) {
+    if (!(error instanceof LineError)) throw error;
+    return { ok: false, errors: [error], errorCount: 1 };
+  }
+}
+
+async function readRecording(forEachRow: ForEachRow, options: ReadOptions): Promise<ReadHistory> {
+  if (options.values === 'keyed')
+    throw new UsageError('--values keyed applies to histories, and this is a recording');
+  const parser = new TapeParser();
+  const limit = new SizeLimit();
+  // Only lines about clients, and those that report missing lines.
+  const lines: NumberedLine[] = [];
+  const rows: string[] = [];
+  let [parsedRows, hasHeader] = [0, false];
+  try {
+    await forEachRow((text, line) => {
+      while (++parsedRows < line) parser.parse('');
+      const parsed = parser.parse(text);
+      const isKept = parsed?.line.process !== undefined || parsed?.line.dropped !== undefined;
+      if (isKept) {
+        limit.count(text);
+        lines.push(parsed);
+      }
+      if (!options.keepsRows) return;
+      // `checkedTape` needs the header in the first row, and no prefix before the header or a client's line.
+      const isHeader = !hasHeader && startsRecording(text);
+      hasHeader ||= isHeader;
+      if (hasHeader)
+        rows[isHeader ? 0 : line - 1] = isHeader || isKept ? text.slice(text.search(/\{\s*"/)) : text;
+    });
+    const history = clientHistory(parser.tapeOf(lines));
+    return {
+      ...history,
+      format: 'recording',
+      notices: parser.notices(),
+      rows: Array.from(rows, (row) => row ?? ''),
+    };
   } catch (error) {
     if (!(error instanceof TapeError)) throw error;
-    const { line, reason } = error;
-    return { parsed: { ok: false, errors: [{ line, message: reason }], errorCount: 1 }, hasGaps: false };
+    return invalid('recording', [{ line: error.line, message: error.reason }]);
   }
-  return clientHistory(parser.tapeOf(lines));
+}
+
+function invalid(format: ReadHistory['format'], found: readonly HistoryError[], errorCount = 1): ReadHistory {
+  const errors = found.map(({ line, message }) => ({ line, message }));
+  return { parsed: { ok: false, errors, errorCount }, hasGaps: false, format, notices: [], rows: [] };
 }

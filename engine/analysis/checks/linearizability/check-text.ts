@@ -1,5 +1,6 @@
 // `quorumlab check` without reading and printing: takes the text of a history, returns the verdict in words and the exit
 // code.
+import { printable } from '../../../protocol/bytes/printable.ts';
 import { type CheckOptions, checkHistory, type Verdict } from './check.ts';
 import { describeCall, describeKey, type History, type HistoryError, type Operation } from './history.ts';
 import type { JsonValue } from './json-values.ts';
@@ -41,7 +42,7 @@ export function describeCheck(checked: CheckedText): string {
   const lines = [`${checked.result}: ${checked.reason}`];
   for (const error of checked.errors) lines.push(`  line ${error.line}: ${error.message}`);
   if (checked.verdict !== null) lines.push(...describeVerdict(checked.verdict));
-  return `${lines.join('\n')}\n`;
+  return `${lines.map(printable).join('\n')}\n`;
 }
 
 function describeVerdict({ counts, violation }: Verdict): string[] {

@@ -18,6 +18,12 @@ import type { ModelName } from './models/model.ts';
 export interface CheckOptions {
   /** Steps of the search for all keys together; CHECK_BUDGET_STEPS when absent. Explaining a violation takes up to as many. */
   readonly budget?: number;
+  /** With `string`, appends concatenate on every key that holds only strings. The default is `list`. */
+  readonly appends?: 'list' | 'string';
+  /** The value of every key before the first operation. By default, keys are missing. */
+  readonly initial?: JsonValue;
+  /** With `any`, a read that returned null matches every value. The default is `missing`. */
+  readonly nilReads?: 'missing' | 'any';
 }
 
 /** Some seconds. Histories of correct stores need fewer. */
@@ -83,9 +89,8 @@ export interface Verdict {
 /** A history is linearizable if it is for each key (Herlihy & Wing 1990, locality), so each key is checked by itself. */
 export function checkHistory(history: History, options: CheckOptions = {}): Verdict {
   const budget = options.budget ?? CHECK_BUDGET_STEPS;
-  const byKey = new Map<string, Operation[]>();
-  for (const operation of history.operations) addToGroup(byKey, operation.key, operation);
-  const { verdicts, steps } = checkKeys(byKey, budget);
+  const byKey = operationsByKey(history, options);
+  const { verdicts, steps } = checkKeys(byKey, budget, options.appends);
   const keys = [...byKey.keys()].map((key) => verdicts.get(key) as KeyVerdict);
   const counts = countOperations(history, byKey.size, steps);
   const failing = keys.filter((verdict) => verdict.result === 'violation');
@@ -107,6 +112,46 @@ export function checkHistory(history: History, options: CheckOptions = {}): Verd
   return { result: 'ok', reason, counts, keys, violation: null };
 }
 
+function operationsByKey(
+  history: History,
+  { initial = null, nilReads }: CheckOptions,
+): Map<string, Operation[]> {
+  const byKey = new Map<string, Operation[]>();
+  for (const each of history.operations) {
+    const isWildcard =
+      nilReads === 'any' && each.f === 'read' && each.outcome === 'ok' && each.value === null;
+    const operation: Operation = isWildcard
+      ? { ...each, outcome: 'unknown', returnPosition: Number.POSITIVE_INFINITY }
+      : each;
+    if (initial === null) {
+      addToGroup(byKey, operation.key, operation);
+      continue;
+    }
+    // The initial value is a write that takes the first two positions.
+    const { key, callPosition, returnPosition } = operation;
+    if (!byKey.has(key)) byKey.set(key, [{ ...INITIAL_WRITE, key, value: initial }]);
+    addToGroup(byKey, key, {
+      ...operation,
+      callPosition: callPosition + 2,
+      returnPosition: returnPosition + 2,
+    });
+  }
+  return byKey;
+}
+
+const INITIAL_WRITE = {
+  index: -1,
+  process: 'initial',
+  f: 'write',
+  outcome: 'ok',
+  callPosition: 0,
+  returnPosition: 1,
+  callTime: null,
+  returnTime: null,
+  callLine: 0,
+  returnLine: 0,
+} as const;
+
 /**
  * Keys with few operations first, each with an equal share of the remaining budget, so that a hard key cannot use up what
  * the others need. Then the undecided ones once more with all that is left.
@@ -114,12 +159,13 @@ export function checkHistory(history: History, options: CheckOptions = {}): Verd
 function checkKeys(
   byKey: ReadonlyMap<string, readonly Operation[]>,
   budget: number,
+  appends: CheckOptions['appends'],
 ): { verdicts: Map<string, KeyVerdict>; steps: number } {
   const verdicts = new Map<string, KeyVerdict>();
   let steps = 0;
   const judge = (key: string, stepsMax: number) => {
     const operations = byKey.get(key) ?? [];
-    const model = chooseModel(operations);
+    const model = chooseModel(operations, appends);
     const compiled = compileKey(operations, model, { forExplanation: false });
     const found = findLinearization(compiled, { stepsMax, forExplanation: false });
     steps += found.steps;
@@ -187,7 +233,7 @@ const EXPLANATION_STEPS_MAX = 200_000;
 
 function describe(violation: Violation, all: readonly Operation[]): string {
   const { failing, partialOrder, partialState, unplaced, key } = violation;
-  const origin = describeOrigin(failing, violation.operations, all);
+  const origin = violation.model === 'string' ? null : describeOrigin(failing, violation.operations, all);
   if (origin !== null) return `${describeKey(key)}: ${describeOperation(failing)} observed ${origin}`;
   const total = partialOrder.length + unplaced.length;
   const value = JSON.stringify(partialState);

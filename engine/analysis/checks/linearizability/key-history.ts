@@ -5,6 +5,7 @@ import type { Operation } from './history.ts';
 import { AppendModel } from './models/append.ts';
 import type { Effect, Model, ModelName } from './models/model.ts';
 import { RegisterModel } from './models/register.ts';
+import { holdsStrings, StringModel } from './models/string.ts';
 
 export interface KeyHistory {
   readonly model: Model;
@@ -22,7 +23,11 @@ export interface KeyHistory {
 }
 
 /** Failed appends count too, because they show that the key holds a list. */
-export function chooseModel(operations: readonly Operation[]): ModelName {
+export function chooseModel(
+  operations: readonly Operation[],
+  appends: 'list' | 'string' = 'list',
+): ModelName {
+  if (appends === 'string' && holdsStrings(operations)) return 'string';
   if (!operations.some((operation) => operation.f === 'append')) return 'register';
   const changesWhole = (operation: Operation) =>
     (operation.f === 'write' || operation.f === 'cas') && operation.outcome !== 'fail';
@@ -41,7 +46,9 @@ export function compileKey(
   const model =
     modelName === 'register'
       ? new RegisterModel()
-      : new AppendModel(modelName, { useTarget: !options.forExplanation });
+      : modelName === 'string'
+        ? new StringModel(operations, options)
+        : new AppendModel(modelName, { useTarget: !options.forExplanation });
   const known = operations.filter((operation) => operation.outcome === 'ok');
   const open = operations.filter((operation) => operation.outcome === 'unknown' && operation.f !== 'read');
   const knownEffects = known.map((operation) => model.effectOf(operation));

@@ -65,6 +65,15 @@ export function historyFromTape(
   return reader.finish();
 }
 
+/** Entries that another reader has parsed, with their line numbers. */
+export function historyFromLines(
+  entries: Iterable<{ readonly line: number; readonly fields: unknown }>,
+): ParsedHistory {
+  const reader = new HistoryReader();
+  for (const { line, fields } of entries) reader.add(fields, line);
+  return reader.finish();
+}
+
 /** The same for objects. The first one counts as line 1. */
 export function historyFromEntries(entries: Iterable<HistoryEntry>): ParsedHistory {
   const reader = new HistoryReader();
@@ -146,7 +155,14 @@ function readFault(fields: Readonly<Record<string, unknown>>, line: number): Fau
   if (typeof time === 'string') return time;
   const until = readTime(fields, 'until');
   if (typeof until === 'string') return until;
-  const label = target === undefined || target === null ? null : String(target);
+  const problem = findUnsafePart(typeof target === 'object' ? target : null);
+  if (problem !== null) return `"target" contains an unsupported value: expected ${problem}`;
+  const label =
+    target === undefined || target === null
+      ? null
+      : typeof target === 'object'
+        ? JSON.stringify(target)
+        : String(target);
   return { line, time, type: 'fault', name, target: label, until };
 }
 

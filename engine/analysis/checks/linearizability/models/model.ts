@@ -3,7 +3,7 @@
 import type { Operation } from '../history.ts';
 import type { JsonValue } from '../json-values.ts';
 
-export type ModelName = 'register' | 'append' | 'mixed';
+export type ModelName = 'register' | 'append' | 'mixed' | 'string';
 
 /** Possible in any state: a write, an append. */
 export const ANY_STATE = -1;
