@@ -4,8 +4,9 @@
 const KINDS: readonly (readonly [readonly RegExp[], string])[] = [
   [[/"format"\s*:\s*"quorumlab-backup"/], 'a Quorumlab backup. Load it with "quorumlab restore FILE"'],
   [[/"header"\s*:/, /"kvs"\s*:/], 'the output of "etcdctl get". Copy keys with "quorumlab bulk-set -f FILE"'],
-  [[/^title:/m, /^steps:/m], 'a lesson. Run it with "quorumlab rehearse FILE"'],
+  [[/^title:/m, /^steps:/m], 'a lesson. Run it with "quorumlab lesson FILE"'],
   [[/"peers"\s*:/, /"dataDir"\s*:/], 'a node configuration. Use it with "quorumlab serve --config FILE"'],
+  [[/^key[,;\t]value\b/i], 'a CSV file of keys and values. Load it with "quorumlab bulk-set -f FILE"'],
   [[/:valid\?/], 'the result of a Jepsen analysis. Check the history.edn in the same directory'],
   [
     [/^\s*<(!doctype|html)/i],

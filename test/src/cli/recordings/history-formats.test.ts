@@ -186,7 +186,7 @@ test.each([json(...op('read', null, 1, { process: '\u001b[31m\nok' })), '\u001b[
 test.each([
   ['{"format":"quorumlab-backup","version":1}', 'quorumlab restore'],
   ['{"key":"a","value":"b"}', 'quorumlab bulk-set'],
-  ['title: A\nsteps:\n', 'quorumlab rehearse'],
+  ['title: A\nsteps:\n', 'quorumlab lesson'],
   ['{:valid? true}', 'history.edn'],
 ])('the file of another tool is named: %j', async (text, advice) => {
   await expect(check(text)).rejects.toThrow(advice);
