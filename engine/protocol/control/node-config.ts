@@ -1,6 +1,5 @@
 // The configuration that a node is started with: its schema, defaults and errors.
 import { z } from 'zod';
-import { printable } from '../bytes/printable.ts';
 
 const port = z.number().int().min(0).max(65_535);
 const nodeId = z.number().int().min(1).max(65_535);
@@ -201,7 +200,7 @@ function configError({ issues }: z.ZodError): ConfigError {
     .slice(0, FAULTS_SHOWN_MAX)
     .map((issue) => `${issue.path.join('.') || 'config'}: ${issue.message}`);
   if (issues.length > faults.length) faults.push(`and ${issues.length - faults.length} more`);
-  return new ConfigError(`invalid configuration: ${printable(faults.join('; '))}`);
+  return new ConfigError(`invalid configuration: ${faults.join('; ')}`);
 }
 
 /** Returns a warning for each setting that is accepted but has no effect. */
