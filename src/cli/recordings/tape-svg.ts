@@ -33,7 +33,19 @@ export interface TapeSvgOptions extends TapeName {
   output?: string | undefined;
 }
 
-export async function writeSvg({ from, to, output, ...name }: TapeSvgOptions): Promise<void> {
+export async function writeSvg(options: TapeSvgOptions): Promise<void> {
+  try {
+    await drawAndWrite(options);
+  } catch (error) {
+    // The parser does not validate the contents of Quorumlab's own fields.
+    if (!(error instanceof TypeError)) throw error;
+    throw new UsageError(
+      `cannot draw ${options.file}: a field that is reserved for Quorumlab nodes, such as "event" or "operations", has invalid contents (${error.message})`,
+    );
+  }
+}
+
+async function drawAndWrite({ from, to, output, ...name }: TapeSvgOptions): Promise<void> {
   const { file, rendererDir } = name;
   const { path, reader } = await readTapeFile(name, () => new DrawnPart(from, to));
   const { begin, items, nodes, outline } = reader;

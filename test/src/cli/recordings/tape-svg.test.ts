@@ -62,3 +62,8 @@ test('the range counts from the first line if "t" is a Unix time', async () => {
   const wallClock = TAPE.replace('"t":0', '"t":1700000000000').replaceAll('"t":72000', '"t":17000000000');
   expect(await drawn(wallClock, { from: 0, to: 50 })).toContain('RequestVote, term 4');
 });
+
+test('invalid contents of a reserved field are an input error', async () => {
+  const damaged = `${TAPE}{"t":7200040,"operations":{"operations":[null]}}\n`;
+  await expect(drawn(damaged, { from: 7_200_000, to: 7_200_050 })).rejects.toThrow('has invalid contents');
+});
