@@ -121,6 +121,7 @@ function rowOf({ fields: { process, type, f, key, value, time, name, target, unt
   );
 }
 
+/** Changes the entries, so it must be their last use. */
 function readTuples(entries: readonly Entry[]): ParsedHistory {
   try {
     return historyFromLines(splitTuples(entries));

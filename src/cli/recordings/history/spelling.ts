@@ -9,12 +9,15 @@ const FUNCTIONS = new Map<unknown, string>([
   ['put', 'write'],
   ['w', 'write'],
 ]);
+const TYPES = ['invoke', 'ok', 'fail', 'info'];
 const OTHER_TIME_FIELDS = ['t', 'ts', 'timestamp'];
 const TARGET_CHARACTERS_MAX = 80;
 
 /** Changes `fields` in place, unless they are a nemesis operation, which becomes a fault. Throws a LineError. */
 export function normalized({ line, fields }: Entry): Fields {
-  fields.type = nameOf(fields.type);
+  const type = nameOf(fields.type);
+  // Sharing the constants saves one string for each entry.
+  fields.type = TYPES.find((known) => known === type) ?? type;
   if (fields.type === 'fault') return fields;
   const f = nameOf(fields.f);
   if (nameOf(fields.process) === 'nemesis' && typeof f === 'string' && !FUNCTIONS.has(f)) {

@@ -27,14 +27,13 @@ export function detectValues(entries: readonly Entry[]): ValueConvention | 'ambi
   return reads.length > 0 && reads.every(namesKey) ? 'keyed' : 'ambiguous';
 }
 
-/** Returns the entries with each tuple split into `key` and `value`. Throws a LineError. */
-export function splitTuples(entries: readonly Entry[]): Entry[] {
+/** Splits each tuple into `key` and `value`, in place to save memory. Throws a LineError. */
+export function splitTuples(entries: readonly Entry[]): readonly Entry[] {
   const reads = new Map<unknown, Fields>();
-  return entries.map((entry) => {
-    const { line } = entry;
-    const fields = { ...entry.fields };
+  for (const entry of entries) {
+    const { line, fields } = entry;
     const { process, type, value } = fields;
-    if (type === 'fault') return entry;
+    if (type === 'fault') continue;
     const read = reads.get(process);
     if (isRead(entry)) reads.set(process, fields);
     else reads.delete(process);
@@ -48,6 +47,6 @@ export function splitTuples(entries: readonly Entry[]): Entry[] {
         '"value" is not a [key, value] tuple. If it is not meant as one, pass --values plain',
       );
     }
-    return { line, fields };
-  });
+  }
+  return entries;
 }
