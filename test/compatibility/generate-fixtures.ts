@@ -26,6 +26,7 @@ import {
   pack,
   unpack,
 } from './fixture-files.ts';
+import { clockInThePast } from './past-clock.ts';
 import { ReleaseCluster, readContents } from './release-cluster.ts';
 import { SCENARIOS, Workload } from './scenarios.ts';
 import { checkRecording, restoreBackup, runCli, runLesson } from './user-files.ts';
@@ -51,17 +52,6 @@ async function generate(name: string, write: (directory: string) => Promise<unkn
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
-}
-
-/**
- * Returns a Node.js option that sets the clock to 2020. A node whose clock is behind its log reports shifted expiry times, so
- * data written at the present time would fail the tests on any machine with an earlier clock.
- */
-function clockInThePast(): string {
-  const offsetMs = Date.UTC(2020, 0, 1) - Date.now();
-  const code = `const { now } = Date; Date.now = () => now() + ${offsetMs};
-    Object.defineProperty(performance, 'timeOrigin', { value: performance.timeOrigin + ${offsetMs} });`;
-  return `--import=data:text/javascript,${encodeURIComponent(code)}`;
 }
 
 async function writeDataDirectories(name: string, directory: string): Promise<ExpectedData> {
@@ -116,6 +106,8 @@ async function writeRecording(directory: string): Promise<unknown> {
 }
 
 mkdirSync(target, { recursive: true });
+// A node whose clock is behind its log reports shifted expiry times, so data written at the present time would fail the
+// tests on any machine with an earlier clock.
 process.env.NODE_OPTIONS = clockInThePast();
 for (const name of Object.keys(SCENARIOS)) {
   await generate(name, (directory) => writeDataDirectories(name, directory));

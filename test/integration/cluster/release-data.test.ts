@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   ARCHIVE_SUFFIX,
   type ExpectedData,
@@ -10,6 +10,7 @@ import {
   readExpected,
   unpack,
 } from '../../compatibility/fixture-files.ts';
+import { clockInThePast } from '../../compatibility/past-clock.ts';
 import { type Contents, ReleaseCluster, readContents } from '../../compatibility/release-cluster.ts';
 import { program } from './harness.ts';
 
@@ -69,6 +70,9 @@ describe.each(findFixtures(ARCHIVE_SUFFIX))('$name of $release', ({ release, nam
   if (retries.length === 0) return;
   test('a write that is retried after the upgrade is not applied again', async () => {
     const cluster = await unpackCluster(path, members);
+    // A client ID is retained for an hour. With an earlier wall clock, the cluster's time continues from the log.
+    vi.stubEnv('NODE_OPTIONS', clockInThePast());
+    onTestFinished(() => void vi.unstubAllEnvs());
     await cluster.start(members);
     for (const { request, reply } of retries) {
       expect(await cluster.request(request), JSON.stringify(request)).toMatchObject(reply);
