@@ -1,10 +1,12 @@
 // Reads and checks the file of `serve --config`.
 import { createReadStream } from 'node:fs';
+import { editDistance } from '../../../engine/protocol/bytes/edit-distance.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { checkSettings, type PartialSettings } from '../../../engine/protocol/control/node-config.ts';
 import { readText } from '../../backend/read-lines.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { parseJsonDocument } from '../common/json-document.ts';
+import { remark } from '../common/terminal.ts';
 
 const CHARACTERS_MAX = 100_000;
 
@@ -19,7 +21,8 @@ export async function readConfigFile(path: string, overrides: PartialSettings): 
     const settings = withoutNulls(file, NULLABLE);
     for (const key of ['client', 'peer']) {
       const listener = settings[key];
-      if (isObject(listener)) settings[key] = withoutNulls(listener, ['host', 'port']);
+      if (isObject(listener))
+        settings[key] = withoutUnrelatedKeys(withoutNulls(listener, LISTENER_KEYS), key);
     }
     for (const [key, value] of Object.entries(overrides)) if (value !== undefined) settings[key] = value;
     const merged: unknown = settings;
@@ -46,6 +49,19 @@ const NULLABLE = [
 function withoutNulls(object: object, keys: readonly string[]): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(object).filter(([key, value]) => value !== null || !keys.includes(key)),
+  );
+}
+
+const LISTENER_KEYS = ['host', 'port'];
+
+/** Ignores keys such as "comment". A misspelled host or port stays, so that the schema rejects it. */
+function withoutUnrelatedKeys(listener: object, parent: string): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(listener).filter(([key]) => {
+      const isRelated = LISTENER_KEYS.some((known) => editDistance(key.toLowerCase(), known) <= 2);
+      if (!isRelated) remark(printable(`warning: the unknown setting ${parent}.${key} is ignored`));
+      return isRelated;
+    }),
   );
 }
 

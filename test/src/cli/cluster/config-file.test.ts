@@ -45,6 +45,10 @@ test('accepts null for a default and a placeholder for an overridden key', async
   });
 });
 
+test('ignores an unrelated key in a listener', async () => {
+  expect(await read('{"client":{"port":1,"comment":"public"}}')).toEqual({ client: { port: 1 } });
+});
+
 test('counts JSON values and curly quotes only outside strings', () => {
   expect(() => parseJsonDocument('['.repeat(5_000_001), 'it')).toThrow('limit of 5,000,000 JSON values');
   const text = `"“${','.repeat(5_000_001)}`;
