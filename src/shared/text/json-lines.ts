@@ -4,6 +4,7 @@ import { UsageError } from '../usage-error.ts';
 /** An array of objects or of arrays. `["key","value"]` is a line of JSON Lines, and `[{:a 1}]` is EDN. */
 const ARRAY_START = /^\[(\{["}]|\[|\])/;
 const ARRAY_START_CHARACTERS = 3;
+const HELD_LINES_MAX = 100_000;
 
 /**
  * Yields the lines unchanged, unless they are one JSON array: then it yields the source text of each element as one line.
@@ -14,7 +15,7 @@ export async function* asJsonLines(
   elementCharactersMax: number,
 ): AsyncGenerator<string, void, undefined> {
   let held: string[] | null = [];
-  let start = '';
+  let [start, blankLines] = ['', 0];
   let array: ArraySplitter | null = null;
   for await (const line of lines) {
     if (held === null) {
@@ -22,11 +23,17 @@ export async function* asJsonLines(
       else yield* array.push(line);
       continue;
     }
-    held.push(line);
-    start += /^\s*(\S?)\s*(\S?)\s*(\S?)/.exec(line)?.slice(1).join('');
-    if (start.length < ARRAY_START_CHARACTERS && start !== '[]' && (start === '' || start.startsWith('[')))
+    // Blank lines before the first character need no decision, so they are not held in memory.
+    if (start === '' && line.trim() === '') {
+      blankLines++;
+      yield line;
       continue;
-    if (ARRAY_START.test(start)) array = new ArraySplitter(elementCharactersMax);
+    }
+    if (held.push(line) > HELD_LINES_MAX)
+      throw new UsageError(`more than ${HELD_LINES_MAX} blank lines follow the opening bracket`);
+    start += /^\s*(\S?)\s*(\S?)\s*(\S?)/.exec(line)?.slice(1).join('');
+    if (start.length < ARRAY_START_CHARACTERS && start !== '[]' && start.startsWith('[')) continue;
+    if (ARRAY_START.test(start)) array = new ArraySplitter(elementCharactersMax, blankLines);
     for (const each of held) yield* array === null ? [each] : array.push(each);
     held = null;
   }
@@ -41,10 +48,12 @@ class ArraySplitter {
   #depth = 0;
   #element = '';
   #elementLine = 0;
-  #linesRead = 0;
-  #linesYielded = 0;
+  #linesRead: number;
+  #linesYielded: number;
 
-  constructor(charactersMax: number) {
+  constructor(charactersMax: number, linesBefore: number) {
+    this.#linesRead = linesBefore;
+    this.#linesYielded = linesBefore;
     this.#charactersMax = charactersMax;
   }
 
