@@ -136,6 +136,11 @@ const PARTS = [
     ],
     volume: 20,
   }),
+  tests('fuzz', {
+    what: 'damaged recordings, histories, backups and other input files, none of which may crash a reader',
+    files: ['test/src/cli/fuzz-inputs.test.ts', 'test/src/shared/text/'],
+    volume: 50,
+  }),
   tests('checker', {
     what: 'the linearizability checker, compared with a brute-force search',
     files: [
