@@ -5,7 +5,7 @@ import type { Bridge } from '../shared/contract.ts';
 
 const bridge: Bridge = {
   async call(channel, argument) {
-    if (!isCallChannel(channel)) throw new Error(`There is no call "${String(channel)}".`);
+    if (!isCallChannel(channel)) throw new Error(`Unknown request "${String(channel)}".`);
     // Electron wraps an error of the other side in words of its own; so the answer carries it as a value.
     const answer = await ipcRenderer.invoke(channel, argument);
     if (!answer.ok) throw new Error(answer.message);

@@ -22,7 +22,10 @@ test('disks that lose what they had', async ({ window }) => {
     ).toBeVisible();
     await panel.choose(follower, 'Restart');
     const inspector = await inspect(panel, follower);
-    await expect(inspector.getByTestId('recovery')).toContainText(/Corrupt at offset \d+ of segment-/, SLOW);
+    await expect(inspector.getByTestId('recovery')).toContainText(
+      /Corruption at offset \d+ of segment-/,
+      SLOW,
+    );
     const alarms = await panel.events('alarm');
     await expect(alarms.getByText(/Alarm raised \(repairing log\)/)).toBeVisible(SLOW);
     await expect(alarms.getByText(/Alarm cleared: the log is repaired/)).toBeVisible(SLOW);
@@ -92,7 +95,7 @@ test('disks that are slow and full', async ({ window }) => {
     await dialog.getByLabel('Effect').selectOption('delay');
     await dialog.getByLabel('Delay by').fill('35');
     await dialog.getByLabel('Probability').fill('50');
-    await expect(dialog).toContainText('Sync takes 35 ms longer, 50% of calls.');
+    await expect(dialog).toContainText('Fsync takes 35 ms longer, 50% of calls.');
     expect(await panel.barriers()).toEqual([]);
     await dialog.getByRole('button', { name: 'Apply fault' }).click();
     const remove = inspector.getByRole('button', {

@@ -8,7 +8,7 @@ test('only the token opens the panel, and a key survives the death of the leader
   panelUrl,
 }) => {
   await page.goto(new URL('/', panelUrl).href);
-  await expect(page.getByText(/Open the address that the terminal printed/)).toBeVisible();
+  await expect(page.getByText(/Open the full address that the terminal printed/)).toBeVisible();
   await expect(page.getByTestId('node-1')).toHaveCount(0);
 
   await page.goto('about:blank');

@@ -205,7 +205,7 @@ describe('on the command line', () => {
     expect(await run('txn', JSON.stringify(steps))).toMatchObject({ code: 1, out: 'else\n  z' });
     expect((await run('txn', '{"then":[{"command":"fly"}]}')).code).toBe(2);
     await human.exited();
-    expect(human.stdout).toMatch(/c-1 = a .*until .*\n.*c-1 = a\n.*c-2 = 5 .*until/);
+    expect(human.stdout).toMatch(/c-1 = a .*expires .*\n.*c-1 = a\n.*c-2 = 5 .*expires/);
     expect((await watch.exited()).code).toBe(0);
     const events = watch.stdout
       .trim()

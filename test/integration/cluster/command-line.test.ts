@@ -384,7 +384,7 @@ describe('status and errors', () => {
     [['get'], "missing required argument 'key'"],
     [['get', 'k', '-e', 'nowhere'], 'use host:port'],
     [['get', 'k', '--deadline', '0'], 'an integer from 1'],
-    [['bulk-set', 'novalue'], 'write key=value'],
+    [['bulk-set', 'novalue'], 'expected key=value'],
     [['member', 'promote', 'abc'], 'an integer from 1'],
     [['bench', 'everything'], 'Allowed choices are all'],
   ])('quorumlab %j is wrong usage', async (args, words) => {

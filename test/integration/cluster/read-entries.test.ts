@@ -28,7 +28,7 @@ test('an entry reads alike on every node, and the leader knows who has it; a dea
   const { received, committed, followers } = entries[0]?.life ?? { followers: [] };
   expect(Number(committed)).toBeGreaterThanOrEqual(Number(received));
   expect(followers.some(({ acknowledged }) => Number(acknowledged) >= Number(received))).toBe(true);
-  await expect(leader.readEntries(1, 500)).rejects.toThrow('at most 200 entries');
+  await expect(leader.readEntries(1, 500)).rejects.toThrow('must be from 1 to 200');
   await leader.kill();
   await expect(leader.readEntries(1, 1)).rejects.toThrow('is not running');
 });
