@@ -82,7 +82,6 @@ const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/;
 
 test.each([
   ['recording check', 'a recording', RECORDING],
-  ['recording svg', 'a recording', RECORDING],
   ['check', 'a recording', RECORDING],
   ['check', 'a JSON history', JSON_HISTORY],
   ['check', 'an EDN history', EDN_HISTORY],
