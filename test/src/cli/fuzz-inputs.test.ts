@@ -16,6 +16,8 @@ import { parseLesson } from '../../../src/shared/lessons/parse-lesson.ts';
 import { runHere } from '../../integration/cluster/run-here.ts';
 import { asyncProperty } from '../../support/property.ts';
 
+type Bytes = string | Buffer;
+
 const directory = mkdtempSync(join(tmpdir(), 'quorumlab-fuzz-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 const file = join(directory, 'input');
@@ -66,8 +68,8 @@ const edits = fc.array(fc.record({ at: fc.nat(), with: fc.constantFrom('', ...TO
 const encodings = fc.constantFrom('utf8', 'utf8', 'utf8', 'utf8', 'utf16le', 'latin1', 'gzip');
 
 /** Replaces a few tokens, encodes the text, and sometimes truncates it. */
-function damaged(text) {
-  const tokens = text.match(/"[^"\n]*"|[\w.-]+|./gs);
+function damaged(text: string) {
+  const tokens = text.match(/"[^"\n]*"|[\w.-]+|./gs) ?? [];
   const end = fc.nat(5 * text.length).map((cut) => (cut < text.length ? cut : undefined));
   return fc.tuple(edits, encodings, end).map(([changes, encoding, length]) => {
     const changed = [...tokens];
@@ -87,7 +89,7 @@ test.each([
   ['check', 'an EDN history', EDN_HISTORY],
   ['check', 'a Jepsen log', LOG_HISTORY],
 ])('%s survives damage to %s', async (command, _kind, text) => {
-  const run = (bytes) => {
+  const run = (bytes: Bytes) => {
     writeFileSync(file, bytes);
     return runHere([...command.split(' '), file]);
   };
@@ -104,24 +106,24 @@ test.each([
   );
 });
 
-const source = (bytes) => Readable.from([Buffer.from(bytes)]);
-const items = (bytes) => readItems(source(bytes), '-', {});
+const source = (bytes: Bytes) => Readable.from([Buffer.from(bytes)]);
+const items = (bytes: Bytes) => readItems(source(bytes), '-', {});
 
 test.each([
-  ['a backup', BACKUP, (bytes) => checkBackup(readLines(source(bytes), 'backup'))],
+  ['a backup', BACKUP, (bytes: Bytes) => checkBackup(readLines(source(bytes), 'backup'))],
   ['JSON items', ITEMS, items],
   ['CSV items', 'key,value\na,1\n"b,c","x ""y"""\n', items],
   ['.env items', '# comment\nA=1\nexport B="x\\ny"\nC=\'z\'\n', items],
-  ['a lesson', LESSON, async (bytes) => parseLesson(await readText(source(bytes), 'document'))],
+  ['a lesson', LESSON, async (bytes: Bytes) => parseLesson(await readText(source(bytes), 'document'))],
   [
     'a transaction',
     TRANSACTION,
-    async (bytes) => parseConsoleLine(await readText(source(bytes), 'transaction')),
+    async (bytes: Bytes) => parseConsoleLine(await readText(source(bytes), 'transaction')),
   ],
   [
     'a configuration file',
     CONFIG,
-    (bytes) => {
+    (bytes: Bytes) => {
       writeFileSync(file, bytes);
       return readConfigFile(file, {});
     },
