@@ -66,9 +66,8 @@ export class Normalizer {
   nodes: readonly string[] = [];
   #number = 0;
   #doubt: string | null = null;
-  /** The first other field that seems to hold a role. It matters only if no line has `role`. */
-  #roleLike: string | null = null;
-  #hasRoles = false;
+  /** By node: the first other field that seems to hold a role, or null once a line about the node has `role`. */
+  readonly #roleLike = new Map<unknown, string | null>();
   #hasRolesInState = false;
   /** The first notice of each kind. */
   readonly #notices = new Map<string, string>();
@@ -77,7 +76,7 @@ export class Normalizer {
 
   /** The first thing that a check needs but that was not understood, with its line. */
   get doubt(): string | null {
-    return this.#doubt ?? (this.#hasRoles ? null : this.#roleLike);
+    return this.#doubt ?? [...this.#roleLike.values()].find((text) => text !== null) ?? null;
   }
 
   get notices(): string[] {
@@ -103,6 +102,13 @@ export class Normalizer {
     if (line.n !== undefined) this.#normalizeRole(line);
     else if (!isMessage && hasAny(line, STATE_FIELDS) && !isLogMessage(line))
       this.#doubtful('the line reports the state of a node, but has no "n" with the name of the node');
+    else if (!isMessage && line.t === undefined) {
+      const wrapper = Object.keys(line).find((name) => isWrappedRecord(line[name]));
+      if (wrapper !== undefined)
+        this.#doubtful(
+          `a record is wrapped in the field ${quoted(wrapper)}; write each record as a line of its own`,
+        );
+    }
   }
 
   #renameFields(line: Fields): void {
@@ -142,10 +148,11 @@ export class Normalizer {
       }
     }
     if (line.role === undefined) {
-      if (!this.#hasRoles) this.#roleLike ??= this.#findRoleLike(line);
+      const roleLike = this.#roleLike.has(line.n) ? null : this.#findRoleLike(line);
+      if (roleLike !== null) this.#roleLike.set(line.n, roleLike);
       return;
     }
-    this.#hasRoles = true;
+    this.#roleLike.set(line.n, null);
     const role = typeof line.role === 'string' ? roleNamed(line.role) : undefined;
     if (role === undefined)
       this.#doubtful(`unknown role ${quoted(line.role)}; expected one of ${ROLES.join(', ')}`);
@@ -160,7 +167,7 @@ export class Normalizer {
           ? roleNamed(value) === 'leader' && fieldNamed(name) === undefined
           : value === true && /^(?:is_?)?leader$/i.test(name);
       if (isLeader)
-        return `line ${this.#number}: no line has "role", but ${quoted(name)} looks like it; write "role" with one of ${ROLES.join(', ')}`;
+        return `line ${this.#number}: no line about this node has "role", but ${quoted(name)} looks like it; write "role" with one of ${ROLES.join(', ')}`;
     }
     return null;
   }
@@ -216,6 +223,13 @@ export class Normalizer {
 /** Whether a vote for this name means that the node has not voted. Without a list of nodes, `0` may be a node. */
 export function isNobody(name: string, nodes: readonly string[]): boolean {
   return meansNobody(name) && !nodes.includes(name) && (name !== '0' || nodes.length > 0);
+}
+
+/** Whether a logger has put a record into this value, as an object or as JSON text. */
+function isWrappedRecord(value: unknown): boolean {
+  if (typeof value === 'string')
+    return /"n"\s*:/.test(value) && NODE_FIELDS.some((field) => value.includes(`"${field}"`));
+  return typeof value === 'object' && value !== null && 'n' in value && hasAny(value as Fields, NODE_FIELDS);
 }
 
 /** A line of a structured logger that is not also a record. */

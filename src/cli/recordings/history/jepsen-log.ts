@@ -3,7 +3,7 @@
 import { EdnSplitter, parseEdnOperation } from './edn.ts';
 import { type Fields, LineError, type Source } from './entries.ts';
 
-const OPERATION = /(?:^|\s)(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*(.*)/;
+const OPERATION = /(?:^|\s)(\d+|:?[A-Za-z][\w.-]*)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*(.*)/;
 const OPERATION_START = /(?:^|jepsen\.(?:util|print):?(?: -)?)\s*\d+\s+:/;
 
 export function isLogOperation(row: string): boolean {
@@ -20,8 +20,8 @@ export function parseLogOperation({ line, text }: Source): Fields {
   const [, process, type, f, rest = ''] = OPERATION.exec(text) ?? [];
   if (process === undefined)
     throw new LineError(line, 'expected a process, :invoke, :ok, :fail or :info, a function and a value');
-  if (process === ':nemesis') return { process, type, f, value: rest };
-  const fields = { process: Number(process), type, f };
+  if (/^:?nemesis$/.test(process)) return { process, type, f, value: rest };
+  const fields = { process: /^\d/.test(process) ? Number(process) : process, type, f };
   if (type === 'fail' || type === 'info') return fields;
   const splitter = new EdnSplitter();
   const [source] = [...splitter.push(`{:value [${rest.split('\t', 1)[0]}]}`, line)];

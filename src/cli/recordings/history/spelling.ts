@@ -10,11 +10,17 @@ const FUNCTIONS = new Map<unknown, string>([
   ['w', 'write'],
 ]);
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
+const FIELDS = ['process', 'type', 'f', 'key', 'value', 'time'];
 const OTHER_TIME_FIELDS = ['t', 'ts', 'timestamp'];
 const TARGET_CHARACTERS_MAX = 80;
 
 /** Changes `fields` in place, unless they are a nemesis operation, which becomes a fault. Throws a LineError. */
 export function normalized({ line, fields }: Entry): Fields {
+  for (const name in fields) {
+    if (FIELDS.includes(name)) continue;
+    const field = FIELDS.find((known) => known === nameOf(name));
+    if (field !== undefined && !(field in fields)) fields[field] = fields[name];
+  }
   const type = nameOf(fields.type);
   // Sharing the constants saves one string for each entry.
   fields.type = TYPES.find((known) => known === type) ?? type;

@@ -65,7 +65,16 @@ describe('input that is not understood', () => {
   it.each([
     [twoLeaders({ role: 'primary' }), 'line 4: unknown role "primary"; expected one of leader, follower'],
     [twoLeaders({ role: 2 }), 'line 4: unknown role 2'],
-    [twoLeaders({ isLeader: true }), 'line 4: no line has "role", but "isLeader"'],
+    [twoLeaders({ isLeader: true }), 'line 4: no line about this node has "role", but "isLeader"'],
+    [
+      [LEADERS[0], { t: 2, n: '2', term: 3, raftState: 'leader' }],
+      'line 5: no line about this node has "role"',
+    ],
+    [[LEADERS[0], { level: 'info', msg: LEADERS[1] }], 'line 5: a record is wrapped in the field "msg"'],
+    [
+      [LEADERS[0], { Output: JSON.stringify(LEADERS[1]) }],
+      'line 5: a record is wrapped in the field "Output"',
+    ],
     [[{ t: 1, server: 1, role: 'leader' }], 'line 4: the line reports the state of a node, but has no "n"'],
     [twoVotes('AskVote', { term: 4 }, {}), 'line 4: unknown message type "AskVote"'],
     [twoVotes('RequestVote', { term: 'four' }, {}), 'line 4: "term" in "body" is "four"'],

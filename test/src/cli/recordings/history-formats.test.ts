@@ -197,3 +197,13 @@ test('the number of operations is limited', () => {
   for (let entry = 0; entry < 2_000_000; entry++) limit.count('{}');
   expect(() => limit.count('{}')).toThrow('limit of 1,000,000 operations');
 });
+
+test('reads field names in any case', async () => {
+  const history = json(...op('write', 1, 1, { Key: 'x' }), ...op('read', null, 1, { Key: 'y' }));
+  expect((await check(history)).result).toBe('violation');
+});
+
+test('reads the operations of a named process in a text log', async () => {
+  const history = '0 :invoke :write 1\n0 :ok :write 1\nc1 :invoke :read nil\nc1 :ok :read 2\n';
+  expect((await check(history)).result).toBe('violation');
+});
