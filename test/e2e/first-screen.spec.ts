@@ -94,8 +94,7 @@ test('Kill leader shows the election, the gap in writes and the lag, which drain
   await panel.button(`Restart n${before.nodeId}`).click();
   await expect.poll(() => lagOf(window)).toBeLessThan(20);
   await panel.button('Dismiss the result').click();
-  await panel.button('Heal all').click();
-  await expect(window.getByTestId('events')).toContainText('Heal all');
+  expect(await panel.run('heal')).toMatch(/All faults removed/);
   await expect(figures).toHaveCount(0);
 });
 

@@ -260,7 +260,7 @@ it('says what became of a campaign, cuts off whoever leads, and knows which entr
   );
   await run('heal');
   await expect(run(`corrupt n${follower} 999999`)).rejects.toThrow(
-    /the log has no entry 999999: it has 1 to \d+$/,
+    /the log has no entry 999999: it contains entries 1 to \d+$/,
   );
   await allUp();
 });
