@@ -4,6 +4,7 @@
 import type { DiskFault, LinkFault } from '../../protocol/control/faults.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
 import type { ProcessView } from '../../protocol/control/process-view.ts';
+import type { StepView } from '../../protocol/control/stepping.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { ConsoleLine } from './console-line.ts';
 
@@ -203,6 +204,8 @@ export interface ClusterView {
   lesson: LessonView | null;
   /** Absent before the first, and on tapes without judgements. */
   judgement?: Judgement | undefined;
+  /** Absent outside step mode. */
+  step?: StepView | undefined;
   dropped: number;
 }
 
