@@ -17,9 +17,9 @@ export interface WindowHost {
   onSwitched?(listener: () => void): () => void;
   /**
    * Starts a temporary cluster of the same engine beside this one, and resolves when its nodes have started. Closing
-   * either host stops it and deletes its data.
+   * either host stops it and deletes its data. A sandbox always consists of Quorumlab nodes.
    */
-  openTemporary?(nodes: number): Promise<WindowHost>;
+  openTemporary?(nodes: number, options?: { sandbox?: boolean }): Promise<WindowHost>;
   /** Stops what was started, and closes connections and files. Safe to call twice. */
   close(): Promise<void>;
   /** For the last moment of a process: SIGKILL to all nodes that were started, without waiting. */

@@ -17,6 +17,8 @@ export const ABILITIES = [
   'members',
   /** They report single messages around elections and faults. */
   'messages',
+  /** Stop Raft time, and deliver their messages one by one. */
+  'steps',
 ] as const;
 export type Ability = (typeof ABILITIES)[number];
 

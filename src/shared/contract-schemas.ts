@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { ENTRIES_READ_MAX } from '../../engine/protocol/control/entry-view.ts';
 import { diskFault, faultId, linkFault } from '../../engine/protocol/control/fault-schemas.ts';
 import { PACE_MAX } from '../../engine/protocol/control/pace.ts';
+import { SANDBOX_NODES, SANDBOX_RULES } from './console/step-commands.ts';
 import type { CallArgument, CallChannel } from './contract.ts';
 import { KEYS_PAGE_MAX } from './key-view.ts';
 
@@ -41,6 +42,23 @@ const filePiece = z.strictObject({
 });
 
 const restorePoint = z.strictObject({ done: z.int().min(0), began: z.int().min(0) });
+
+const messageId = z.int().min(1);
+const messages = z.union([
+  z.strictObject({ id: messageId }),
+  z.strictObject({ from: nodeId, to: nodeId }),
+  z.literal('all'),
+]);
+const stepCommand = z.discriminatedUnion('type', [
+  z.strictObject({ type: z.literal('step'), isOn: z.boolean() }),
+  z.strictObject({ type: z.literal('deliver'), messages }),
+  z.strictObject({ type: z.literal('drop'), messages }),
+  z.strictObject({ type: z.literal('duplicate'), id: messageId }),
+  z.strictObject({ type: z.literal('settle') }),
+  z.strictObject({ type: z.literal('timeout'), nodeId }),
+  z.strictObject({ type: z.literal('rule'), rule: z.enum(SANDBOX_RULES), isOn: z.boolean() }),
+  z.strictObject({ type: z.literal('sandboxReset') }),
+]);
 
 /** The schema of each channel's argument. */
 export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument<C>> } = {
@@ -81,6 +99,9 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'fault:applyDisk': z.strictObject({ nodeId, fault: diskFault }),
   'fault:applyLink': z.strictObject({ nodeId, fault: linkFault }),
   'fault:remove': z.strictObject({ nodeId, faultId }),
+  'step:perform': stepCommand,
+  'sandbox:open': z.strictObject({ nodes: z.int().min(SANDBOX_NODES.min).max(SANDBOX_NODES.max) }),
+  'sandbox:close': nothing,
   'console:execute': z.strictObject({ line: z.string().max(CONSOLE_LINE_CHARACTERS_MAX), permitted }),
   'keys:list': z.strictObject({ ...keysBatch, limit: z.int().min(1).max(KEYS_PAGE_MAX) }),
   'keys:read': z.strictObject({ key: byteString, nodeId: nodeId.nullable() }),

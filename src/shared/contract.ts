@@ -10,6 +10,7 @@ import type { ClusterEngine } from '../../engine/protocol/control/engine-profile
 import type { EntriesRead } from '../../engine/protocol/control/entry-view.ts';
 import type { DiskFault, LinkFault } from '../../engine/protocol/control/faults.ts';
 import type { FolderFate } from '../../engine/protocol/control/process-view.ts';
+import type { StepCommand } from '../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 import type { Ability } from './abilities.ts';
 import type { KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
@@ -17,8 +18,10 @@ import type { KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
 export interface ConsoleReply {
   ok: boolean;
   lines: readonly ConsoleLine[];
-  /** Only for the command `watch`: its changes come as `watch` items of batches with this id. */
+  /** For `watch`, and for a pending read or write: further lines come as `watch` items of batches with this id. */
   watchId?: number;
+  /** Set in step mode for a read or write that has reached its node and cannot finish yet. */
+  isPending?: true;
   /** Which node has answered a command on keys, and how. Null for other commands. */
   receipt: {
     node: NodeId;
@@ -47,6 +50,8 @@ export interface AppInfo {
   ephemeral: boolean;
   /** Set if this is a temporary cluster that is shown in place of the user's, which keeps running. */
   isStandIn?: true;
+  /** Set if this is a sandbox, whose rules can be turned off. */
+  isSandbox?: true;
   /** What can be done to the nodes of its cluster. */
   can: readonly Ability[];
   /** Null: the panel has started the cluster itself. */
@@ -98,6 +103,7 @@ export interface LessonBrief {
   name: string;
   title: string;
   about: string;
+  group: 'learn' | 'operate';
   /** If the cluster has another number of nodes, the lesson runs on a temporary cluster. */
   nodes: number;
   steps: number;
@@ -174,6 +180,12 @@ export interface Calls {
   'fault:applyDisk': [{ nodeId: NodeId; fault: DiskFault }, undefined];
   'fault:applyLink': [{ nodeId: NodeId; fault: LinkFault }, undefined];
   'fault:remove': [{ nodeId: NodeId; faultId: string }, undefined];
+  /** Resolves when the nodes have processed the command. `step` in the view shows the result. */
+  'step:perform': [StepCommand, undefined];
+  /** Shows a new sandbox in place of the current cluster. The user's cluster keeps running. `cluster:switched` follows. */
+  'sandbox:open': [{ nodes: number }, undefined];
+  /** Deletes the sandbox and returns to the user's cluster. */
+  'sandbox:close': [undefined, undefined];
   'console:execute': [{ line: string } & Permitted, ConsoleReply];
   /**
    * In the order of keys. `filter`: how keys begin, or a pattern (see PATTERN_CHARACTERS). `after`: the last key of the page

@@ -126,6 +126,8 @@ export type ClusterItem =
   | { type: 'operations'; operations: readonly ClientOperation[] }
   /** New lines of a watch in the console; not part of the ClusterView. `ended`: there will be no more. */
   | { type: 'watch'; watchId: number; lines: readonly ConsoleLine[]; ended: boolean }
+  /** Null: step mode has ended. */
+  | { type: 'step'; step: StepView | null }
   | { type: 'memberChange'; change: MemberChangeView }
   /** Null: the person has closed it. */
   | { type: 'lesson'; lesson: LessonView | null }

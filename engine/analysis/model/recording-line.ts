@@ -131,6 +131,7 @@ const PLAIN_ITEMS = Object.entries({
   experiment: 'experiment',
   lesson: 'lesson',
   judgement: 'judgement',
+  step: 'step',
   operations: 'operations',
   memberChange: 'change',
   nodeGone: 'nodeId',

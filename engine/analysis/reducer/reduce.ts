@@ -68,6 +68,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     failovers: view.failovers,
     experiment: view.experiment,
     judgement: view.judgement,
+    step: view.step,
     feed: new BoundedList(view.feed, FEED_MAX, trimFeed),
     lesson: view.lesson,
   };
@@ -85,6 +86,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     experiment: draft.experiment,
     lesson: draft.lesson,
     ...(draft.judgement !== undefined && { judgement: draft.judgement }),
+    ...(draft.step !== undefined && { step: draft.step }),
     dropped: (draft.clusterId === view.clusterId ? view.dropped : 0) + batch.dropped,
   };
 }
@@ -104,6 +106,7 @@ interface Draft {
   experiment: ClusterView['experiment'];
   lesson: ClusterView['lesson'];
   judgement: ClusterView['judgement'];
+  step: ClusterView['step'];
   feed: BoundedList<FeedItem>;
 }
 
@@ -213,6 +216,9 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       break;
     case 'judgement':
       draft.judgement = item.judgement;
+      break;
+    case 'step':
+      draft.step = item.step ?? undefined;
       break;
     case 'watch':
     case 'operations':

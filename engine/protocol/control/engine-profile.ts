@@ -12,6 +12,7 @@ export type Capability =
   | 'entries'
   | 'members'
   | 'timeouts'
+  | 'steps'
   | 'sentinel';
 
 /** A part of `NodeStatus`. The status of a node that does not report it holds a placeholder, which must not be shown. */
@@ -68,6 +69,7 @@ export const ETCD_PROFILE = {
     entries: 'etcd does not expose its log entries',
     members: 'etcd membership cannot be changed from Quorumlab. Use etcdctl member add, promote or remove',
     timeouts: 'etcd randomizes its election timeouts, so they cannot be set per node',
+    steps: 'etcd does not support step mode. Run "sandbox" to step through a cluster of Quorumlab nodes',
     wipe: 'etcd does not let a wiped member rejoin. Remove and add the member with etcdctl, or reset the cluster',
     sentinel:
       'Redis Sentinel is not available with etcd, which does not support the Redis protocol. Omit --as',

@@ -1,6 +1,7 @@
 // Parsed console commands, and the type of the table that describes them.
 import type { DiskFault, LinkEffect } from '../../../engine/protocol/control/faults.ts';
 import type { FolderFate } from '../../../engine/protocol/control/process-view.ts';
+import type { StepCommand } from '../../../engine/protocol/control/stepping.ts';
 import type {
   TransactionOperation,
   TransactionRequest,
@@ -11,7 +12,17 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 /** One node, or the leader or a follower at the moment in which the command is carried out. */
 export type NodeTarget = { kind: 'node'; nodeId: NodeId } | { kind: 'leader' | 'follower' };
 
+/** A command of step mode or the sandbox. */
+export type SteppingCommand =
+  | Exclude<StepCommand, { type: 'timeout' }>
+  | { type: 'timeout'; target: NodeTarget }
+  | { type: 'messages' }
+  | { type: 'ruleList' }
+  | { type: 'sandboxOpen'; nodes: number }
+  | { type: 'sandboxClose' };
+
 export type ConsoleCommand =
+  | SteppingCommand
   /** One after the other, and not as one transaction. */
   | { type: 'operations'; operations: readonly TransactionOperation[] }
   | { type: 'txn'; request: TransactionRequest }
@@ -51,8 +62,29 @@ export type ConsoleCommand =
   | { type: 'pace'; factor: number }
   | { type: 'reset' };
 
+const STEPPING_TYPES: Record<SteppingCommand['type'], true> = {
+  step: true,
+  messages: true,
+  deliver: true,
+  drop: true,
+  duplicate: true,
+  settle: true,
+  timeout: true,
+  rule: true,
+  ruleList: true,
+  sandboxOpen: true,
+  sandboxReset: true,
+  sandboxClose: true,
+};
+
+export function isSteppingCommand(command: ConsoleCommand): command is SteppingCommand {
+  return command.type in STEPPING_TYPES;
+}
+
 /** Whether it leaves the cluster and its keys as they are. */
 export function readsOnly(command: ConsoleCommand): boolean {
+  // An attached cluster rejects these commands, so there is nothing to confirm.
+  if (isSteppingCommand(command)) return true;
   switch (command.type) {
     case 'operations':
       return command.operations.every((operation) => isRead(operation.command));
@@ -99,7 +131,7 @@ export function readsOnly(command: ConsoleCommand): boolean {
 
 export interface ArgumentHelp {
   name: string;
-  kind: 'text' | 'number' | 'node' | 'target' | 'targetOrAll' | 'choice';
+  kind: 'text' | 'number' | 'node' | 'target' | 'targetOrAll' | 'nodeOrAll' | 'choice';
   choices?: readonly string[];
   optional?: true;
   /** It may be given several times. Only for the last argument. */
@@ -109,7 +141,7 @@ export interface ArgumentHelp {
 export interface CommandHelp {
   name: string;
   aliases: readonly string[];
-  group: 'keys' | 'cluster' | 'nodes' | 'faults';
+  group: 'keys' | 'cluster' | 'nodes' | 'faults' | 'steps';
   arguments: readonly ArgumentHelp[];
   summary: string;
   examples: readonly string[];

@@ -3,6 +3,7 @@ import { LINK_EFFECTS, NAMED_DISK_FAULTS } from '../../../engine/protocol/contro
 import type { ArgumentHelp, CommandHelp } from './command.ts';
 import { KEY_COMMANDS } from './key-commands.ts';
 import { LOAD_OPTIONS, optionArguments } from './options.ts';
+import { STEP_COMMANDS } from './step-commands.ts';
 
 export const FAULT_CHOICES = [...Object.keys(NAMED_DISK_FAULTS), 'clear'];
 
@@ -233,6 +234,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     summary: 'Clear all faults, resume paused nodes, and start nodes that are down.',
     examples: ['heal'],
   },
+  ...STEP_COMMANDS,
 ];
 
 /** Finds a command by its name or an alias, in upper or lower case. */

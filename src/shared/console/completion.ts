@@ -91,6 +91,8 @@ function argumentOptions(argument: ArgumentHelp, context: CompletionContext): re
       return ['leader', 'follower', ...nodes];
     case 'targetOrAll':
       return ['all', 'leader', 'follower', ...nodes];
+    case 'nodeOrAll':
+      return ['all', ...nodes];
     case 'node':
       return nodes;
     case 'choice':

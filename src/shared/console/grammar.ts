@@ -28,6 +28,7 @@ import { OPERATION_COMMANDS } from './key-commands.ts';
 import { parseOperations, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
 import { splitWords, type Word } from './line.ts';
 import { LOAD_OPTIONS } from './options.ts';
+import { parseStepCommand } from './step-grammar.ts';
 
 const SEED_MAX = 2 ** 32 - 1;
 /** Of a word that is no command. */
@@ -76,6 +77,7 @@ function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand
       refuse(`${help.name} accepts at most ${OPERATIONS_MAX} keys per line.`);
     return { type: 'operations', operations };
   }
+  if (help.group === 'steps') return parseStepCommand(help, words);
   const linkEffect = Object.values(LINK_EFFECTS).find(({ command }) => command === help.name);
   if (linkEffect !== undefined) return parseLinkEffect(help, linkEffect, words);
   switch (help.name) {

@@ -9,6 +9,7 @@ const GROUPS: Record<CommandHelp['group'], string> = {
   cluster: 'Cluster',
   nodes: 'Nodes',
   faults: 'Faults',
+  steps: 'Step mode and the sandbox',
 };
 
 /** A longer signature gets a row of its own, so that the description has room beside it in a narrow window. */

@@ -1,0 +1,92 @@
+// The console commands of step mode and the sandbox, as data.
+import { EXTENSIONS, SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
+import type { ArgumentHelp, CommandHelp } from './command.ts';
+
+export const SANDBOX_NODES = { min: 3, max: 7, usual: 3 } as const;
+export const SANDBOX_RULES = [...SAFETY_RULES, ...EXTENSIONS] as const;
+
+const onOrOff: ArgumentHelp = { name: 'on|off', kind: 'choice', choices: ['on', 'off'] };
+const messageChoice: readonly ArgumentHelp[] = [
+  { name: 'id|all|from', kind: 'nodeOrAll' },
+  { name: 'to', kind: 'node', optional: true },
+];
+
+export const STEP_COMMANDS: readonly CommandHelp[] = [
+  {
+    name: 'step',
+    aliases: [],
+    group: 'steps',
+    arguments: [onOrOff],
+    summary: 'Stop Raft time and hold every message between nodes, or release the messages and continue.',
+    examples: ['step on', 'step off'],
+  },
+  {
+    name: 'messages',
+    aliases: [],
+    group: 'steps',
+    arguments: [],
+    summary: 'List the held messages with their IDs and fields.',
+    examples: ['messages'],
+  },
+  {
+    name: 'deliver',
+    aliases: [],
+    group: 'steps',
+    arguments: messageChoice,
+    summary: 'Deliver a held message by its ID, the oldest from one node to another, or all that are held now.',
+    examples: ['deliver 3', 'deliver n1 n2', 'deliver all'],
+  },
+  {
+    name: 'drop',
+    aliases: [],
+    group: 'steps',
+    arguments: messageChoice,
+    summary: 'Discard a held message by its ID, the oldest from one node to another, or all.',
+    examples: ['drop 3', 'drop n1 n2', 'drop all'],
+  },
+  {
+    name: 'duplicate',
+    aliases: [],
+    group: 'steps',
+    arguments: [{ name: 'id', kind: 'number' }],
+    summary: 'Hold a second copy of a message.',
+    examples: ['duplicate 3'],
+  },
+  {
+    name: 'settle',
+    aliases: [],
+    group: 'steps',
+    arguments: [],
+    summary: 'Deliver messages and their replies until none is held.',
+    examples: ['settle'],
+  },
+  {
+    name: 'timeout',
+    aliases: [],
+    group: 'steps',
+    arguments: [{ name: 'node', kind: 'target' }],
+    summary: "Advance a node's clock: a leader sends a heartbeat, and any other node starts an election.",
+    examples: ['timeout n3', 'timeout leader'],
+  },
+  {
+    name: 'sandbox',
+    aliases: [],
+    group: 'steps',
+    arguments: [
+      { name: 'nodes|reset|close', kind: 'choice', choices: ['3', '5', '7', 'reset', 'close'], optional: true },
+    ],
+    summary: 'Open a temporary cluster in step mode whose rules can be turned off, reset it, or close it.',
+    examples: ['sandbox', 'sandbox 5', 'sandbox reset', 'sandbox close'],
+  },
+  {
+    name: 'rule',
+    aliases: ['rules'],
+    group: 'steps',
+    arguments: [
+      { name: 'name', kind: 'choice', choices: SANDBOX_RULES, optional: true },
+      { ...onOrOff, optional: true },
+    ],
+    summary: 'Turn a rule of Raft on or off in a sandbox, or list the rules.',
+    examples: ['rule one-vote off', 'rule pre-vote on', 'rule'],
+  },
+];

@@ -1,0 +1,80 @@
+// Parses the console commands of step mode and the sandbox.
+import type { MessageChoice } from '../../../engine/protocol/control/stepping.ts';
+import { checkCount, nodeOf, targetOf, textOf, wrongArguments } from './arguments.ts';
+import type { CommandHelp, SteppingCommand } from './command.ts';
+import type { Word } from './line.ts';
+import { SANDBOX_NODES, SANDBOX_RULES } from './step-commands.ts';
+
+export function parseStepCommand(help: CommandHelp, words: readonly Word[]): SteppingCommand {
+  switch (help.name) {
+    case 'step':
+      checkCount(help, words, 1, 1);
+      return { type: 'step', isOn: parseSwitch(help, words[0]) };
+    case 'deliver':
+    case 'drop':
+      return { type: help.name, messages: parseChoice(help, words) };
+    case 'duplicate':
+      checkCount(help, words, 1, 1);
+      return { type: 'duplicate', id: parseId(help, words[0]) };
+    case 'timeout':
+      checkCount(help, words, 1, 1);
+      return { type: 'timeout', target: targetOf(help, words[0]?.text) };
+    case 'sandbox':
+      return parseSandbox(help, words);
+    case 'rule':
+      return parseRule(help, words);
+    default:
+      checkCount(help, words, 0, 0);
+      return { type: help.name === 'settle' ? 'settle' : 'messages' };
+  }
+}
+
+function parseSwitch(help: CommandHelp, word: Word | undefined): boolean {
+  const text = textOf(help, word).toLowerCase();
+  if (text !== 'on' && text !== 'off') wrongArguments(help, `Expected on or off, not "${word?.text}".`);
+  return text === 'on';
+}
+
+function parseId(help: CommandHelp, word: Word | undefined): number {
+  const text = textOf(help, word);
+  if (!/^#?[1-9]\d{0,14}$/.test(text))
+    wrongArguments(help, `Invalid message ID "${text}". Run "messages" to list the IDs.`);
+  return Number(text.replace('#', ''));
+}
+
+function parseChoice(help: CommandHelp, words: readonly Word[]): MessageChoice {
+  checkCount(help, words, 1, 2);
+  const [first = '', second] = words.map(({ text }) => text.toLowerCase());
+  if (second === undefined) {
+    if (/^n\d+$/.test(first)) wrongArguments(help, 'Specify the receiver after the sender.');
+    return first === 'all' ? 'all' : { id: parseId(help, words[0]) };
+  }
+  // Two bare numbers could be meant as two message IDs.
+  if (!first.startsWith('n') || !second.startsWith('n'))
+    wrongArguments(help, 'Specify one message ID, or a sender and a receiver such as n1 n2.');
+  const [from, to] = [nodeOf(help, first), nodeOf(help, second)];
+  if (from === to) wrongArguments(help, 'The sender and the receiver must be different nodes.');
+  return { from, to };
+}
+
+function parseSandbox(help: CommandHelp, words: readonly Word[]): SteppingCommand {
+  checkCount(help, words, 0, 1);
+  const { min, max, usual } = SANDBOX_NODES;
+  const text = words[0]?.text.toLowerCase() ?? String(usual);
+  if (text === 'reset') return { type: 'sandboxReset' };
+  if (text === 'close') return { type: 'sandboxClose' };
+  const nodes = /^\d+$/.test(text) ? Number(text) : Number.NaN;
+  if (!(nodes >= min && nodes <= max))
+    wrongArguments(help, `Expected reset, close, or a number of nodes from ${min} to ${max}.`);
+  return { type: 'sandboxOpen', nodes };
+}
+
+function parseRule(help: CommandHelp, words: readonly Word[]): SteppingCommand {
+  if (words.length === 0) return { type: 'ruleList' };
+  const name = textOf(help, words[0]).toLowerCase();
+  const rule =
+    SANDBOX_RULES.find((known) => known === name) ??
+    wrongArguments(help, `Unknown rule "${name}". Available rules: ${SANDBOX_RULES.join(', ')}.`);
+  checkCount(help, words, 2, 2);
+  return { type: 'rule', rule, isOn: parseSwitch(help, words[1]) };
+}
