@@ -8,6 +8,7 @@ import {
   type LinkFault,
 } from '../../../engine/protocol/control/faults.ts';
 import type { FolderFate } from '../../../engine/protocol/control/process-view.ts';
+import type { StepCommand } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { readsOnly } from '../../shared/console/command.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
@@ -88,6 +89,7 @@ export function createActions(options: RecordingActionsOptions) {
     ...keyActions({ bridge, ui, messageOf, permit, attached, clusterId }),
     ...attachActions(ask, bridge, attached),
     ...memberActions(ask),
+    ...stepActions(ask),
     ...recordings,
     powerCutAll: () => ask('cut the power', 'cluster:powerCut', {}),
     healAll: () => ask('heal the cluster', 'cluster:heal', undefined),
@@ -168,6 +170,25 @@ function memberActions(ask: Ask) {
     promote: (nodeId: NodeId) => ask(`promote ${nodeName(nodeId)}`, 'member:promote', { nodeId }),
     removeNode: (nodeId: NodeId, folder: FolderFate) =>
       ask(`remove ${nodeName(nodeId)}`, 'member:remove', { nodeId, folder }),
+  };
+}
+
+const STEP_VERBS: Record<StepCommand['type'], string> = {
+  step: 'switch step mode',
+  deliver: 'deliver',
+  drop: 'drop',
+  duplicate: 'duplicate the message',
+  settle: 'deliver the messages',
+  timeout: 'fire the timeout',
+  rule: 'switch the rule',
+  sandboxReset: 'reset the sandbox',
+};
+
+function stepActions(ask: Ask) {
+  return {
+    step: (command: StepCommand) => ask(STEP_VERBS[command.type], 'step:perform', command),
+    openSandbox: (nodes: number) => ask('open a sandbox', 'sandbox:open', { nodes }),
+    closeSandbox: () => ask('close the sandbox', 'sandbox:close', undefined),
   };
 }
 

@@ -73,6 +73,12 @@ export function useLiveAbilities(): readonly Ability[] {
   return useCluster(({ info }) => info?.can ?? ABILITIES);
 }
 
+/** Whether the cluster that is shown is a sandbox, live or recorded. */
+export function useIsSandbox(): boolean {
+  const isOwn = useTape(showsOwnCluster);
+  return useCluster(({ info, view }) => view?.step?.rules != null || (isOwn && info?.isSandbox === true));
+}
+
 /** Null when the panel has started the cluster that is live. */
 export function useAttached(): AttachedTo | null {
   return useCluster(({ info }) => info?.attached ?? null);

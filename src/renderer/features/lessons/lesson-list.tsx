@@ -8,6 +8,11 @@ import { pickFile } from '../../store/files.ts';
 import { useActions, useCluster, useInterface, usePanel } from '../../store/panel-context.tsx';
 import { takenLessons } from './taken-lessons.ts';
 
+const GROUPS: readonly (readonly [LessonBrief['group'], string])[] = [
+  ['learn', 'Learn Raft'],
+  ['operate', 'Operate a cluster'],
+];
+
 export function LessonList() {
   const { ui } = usePanel();
   const open = useInterface((state) => state.overlay === 'lessons');
@@ -51,21 +56,7 @@ function Lessons({ close }: { close: () => void }) {
     const text = await actions.readLessonFile(file);
     if (text !== null) await start({ text });
   };
-  return (
-    <>
-      {failure === null ? null : <p className="mt-3 text-bad">{failure}</p>}
-      <label className="mt-3 flex items-center gap-2 whitespace-nowrap text-dim">
-        Cluster speed
-        <select className="field min-w-0" value={pace} onChange={(event) => setPace(event.target.value)}>
-          <option value="">Lesson default</option>
-          <option value="1">Real time</option>
-          <option value="5">5 times slower</option>
-          <option value="20">20 times slower (shows each vote)</option>
-          <option value="50">50 times slower</option>
-        </select>
-      </label>
-      <ul className="my-3 max-h-[56vh] overflow-y-auto" data-testid="lessons">
-        {lessons.map(({ name, title, about, nodes, steps, refusal }) => (
+  const choice = ({ name, title, about, nodes, steps, refusal }: LessonBrief) => (
           <li key={name}>
             <button
               type="button"
@@ -88,8 +79,30 @@ function Lessons({ close }: { close: () => void }) {
               ) : null}
             </button>
           </li>
+  );
+  return (
+    <>
+      {failure === null ? null : <p className="mt-3 text-bad">{failure}</p>}
+      <label className="mt-3 flex items-center gap-2 whitespace-nowrap text-dim">
+        Cluster speed
+        <select className="field min-w-0" value={pace} onChange={(event) => setPace(event.target.value)}>
+          <option value="">Lesson default</option>
+          <option value="1">Real time</option>
+          <option value="5">5 times slower</option>
+          <option value="20">20 times slower (shows each vote)</option>
+          <option value="50">50 times slower</option>
+        </select>
+      </label>
+      <div className="my-3 max-h-[56vh] overflow-y-auto" data-testid="lessons">
+        {GROUPS.map(([group, heading]) => (
+          <section key={group} aria-label={heading} className="not-first:mt-3">
+            <h3 className="mb-1.5 text-title font-semibold">{heading}</h3>
+            <ul>
+              {lessons.filter((lesson) => lesson.group === group).map(choice)}
+            </ul>
+          </section>
         ))}
-      </ul>
+      </div>
       <div className="flex items-center gap-2">
         <Button onClick={() => pickFile((file) => void startFile(file), '.yaml,.yml')}>
           <FolderOpen size={13} /> Open a file…

@@ -163,6 +163,21 @@ function clusterItems({ actions, ui }: Panel, view: ClusterView, can: readonly A
     hint: 'from recent console commands',
     run: () => void actions.saveLesson(),
   });
+  if (can.includes('steps')) {
+    const isOn = view.step === undefined;
+    items.push(
+      {
+        group,
+        label: isOn ? 'Enter step mode' : 'Leave step mode',
+        run: () => void actions.step({ type: 'step', isOn }),
+      },
+      ...[3, 5].map((nodes) => ({
+        group,
+        label: `Open a sandbox with ${nodes} nodes`,
+        run: () => void actions.openSandbox(nodes),
+      })),
+    );
+  }
   items.push({ group, label: 'Heal all', run: () => void actions.healAll() });
   if (view.workload.running) {
     items.push({ group, label: 'Stop load', run: () => void actions.stopLoad() });

@@ -1,5 +1,5 @@
 // The health of the cluster in a few words.
-import { CircleAlert, CircleCheck, History, LoaderCircle, TriangleAlert } from 'lucide-react';
+import { CircleAlert, CircleCheck, History, LoaderCircle, StepForward, TriangleAlert } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { usePast } from '../../components/use-past.ts';
 import { useToldFaults } from '../../components/use-told-faults.ts';
@@ -11,6 +11,7 @@ const HEALTH_ICONS: Record<Health['level'], ReactNode> = {
   warn: <TriangleAlert size={15} />,
   bad: <CircleAlert size={15} />,
   waiting: <LoaderCircle size={15} className="animate-spin" />,
+  stepping: <StepForward size={15} />,
 };
 
 const HEALTH_COLOURS: Record<Health['level'], string> = {
@@ -18,6 +19,7 @@ const HEALTH_COLOURS: Record<Health['level'], string> = {
   warn: 'text-warn',
   bad: 'text-bad',
   waiting: 'text-dim',
+  stepping: 'text-accent',
 };
 
 const DEGRADED = 'Degraded: ';

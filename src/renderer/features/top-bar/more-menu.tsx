@@ -4,8 +4,9 @@ import { NODES_MAX } from '../../../../engine/analysis/model/membership.ts';
 import { Button } from '../../components/button.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import type { Overlay, Theme } from '../../store/interface-store.ts';
-import { useCan, useInterface, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import { useCan, useInterface, useIsSandbox, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
+import { sandboxEntries } from '../step/sandbox-menu.ts';
 
 const THEMES: readonly (readonly [Theme, string])[] = [
   ['system', 'System'],
@@ -19,6 +20,8 @@ export function MoreMenu() {
   const isOwn = useTape(showsOwnCluster);
   const isLive = useTape(({ at }) => at === null);
   const canReset = useCan('processes') && isLive;
+  const canStep = useCan('steps') && isLive;
+  const isSandbox = useIsSandbox();
   const canAdd = useCan('members');
   const addObstacle = useView(({ nodes, changes }) => {
     if (nodes.length >= NODES_MAX) return `at most ${NODES_MAX} nodes`;
@@ -33,6 +36,8 @@ export function MoreMenu() {
       disabled: addObstacle !== '',
       onSelect: () => void actions.addNode(),
     },
+    canStep && { kind: 'sub', label: 'Open a sandbox', entries: sandboxEntries(actions) },
+    canStep && isSandbox && { kind: 'item', label: 'Close the sandbox', onSelect: () => void actions.closeSandbox() },
     isOwn && { kind: 'item', label: 'Attach to a cluster…', onSelect: open('attach') },
     {
       kind: 'sub',

@@ -1,7 +1,7 @@
 import { Button } from '../../components/button.tsx';
 import { Hint } from '../../components/hint.tsx';
 import { closeInspector } from '../../store/interface-store.ts';
-import { useCan, useCluster, useInterface, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import { useCan, useCluster, useInterface, useIsSandbox, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { LoadControl } from '../load/load-control.tsx';
 import { FaultControls } from '../topology/fault-controls.tsx';
@@ -16,6 +16,7 @@ export function TopBar() {
   const title = useTape(({ recording }) => recording?.title);
   const hasNodes = useView(({ nodes }) => nodes.length > 0);
   const canControl = useCan('processes');
+  const isSandbox = useIsSandbox();
   const togglePresenting = (): void => {
     closeInspector(ui);
     ui.setState(isPresenting ? { isPresenting: false } : { isPresenting: true, drawer: 'closed' });
@@ -36,7 +37,7 @@ export function TopBar() {
       ) : null}
       <div className="flex flex-[1_0_0] narrow:flex-none items-center justify-end gap-1.5">
         {hasNodes ? null : <JudgementBadge />}
-        {canControl ? <LoadControl /> : null}
+        {canControl && !isSandbox ? <LoadControl /> : null}
         {canControl ? <SpeedControl /> : <PaceLabel />}
         {canControl && !isPresenting ? (
           <Button onClick={() => ui.setState({ overlay: 'lessons' })}>Lessons</Button>
@@ -53,6 +54,7 @@ export function TopBar() {
 function Mark() {
   const isTemporary = useCluster(({ info }) => info?.ephemeral === true && info.attached === null);
   const isOwn = useTape(showsOwnCluster);
+  const isSandbox = useIsSandbox();
   const version = useView(({ nodes }) => nodes.find(({ status }) => status?.etcd)?.status?.etcd?.version);
   return (
     <div className="flex items-center gap-2">
@@ -64,7 +66,11 @@ function Mark() {
       </svg>
       <h1 className="text-title font-semibold narrow:sr-only">Quorumlab</h1>
       {version === undefined ? null : <span className="whitespace-nowrap text-dim">etcd {version}</span>}
-      {isTemporary && isOwn ? (
+      {isSandbox ? (
+        <span className="chip" data-tone="info">
+          Sandbox
+        </span>
+      ) : isTemporary && isOwn ? (
         <Hint text="The data of this cluster is deleted when Quorumlab exits">
           <span className="text-dim narrow:sr-only">temporary</span>
         </Hint>

@@ -24,6 +24,8 @@ export interface Tally {
 export interface CardContent {
   /** The commit index; the lag or the write rate; the fsync time or the cause of a crash. */
   metrics: readonly [Metric, Metric, Metric];
+  /** In step mode, the node's vote, commit index and last index, which replace the metrics. Otherwise null. */
+  stepMetrics: readonly [Metric, Metric, Metric] | null;
   tally: Tally | null;
   isStaleLeader: boolean;
   /** Set if the node follows no leader, or a leader other than the cluster's. */
@@ -54,14 +56,25 @@ export function cardContent(view: ClusterView, node: NodeView): CardContent {
       leader === node ? writeRate(view) : lagOf(node, leader, commit),
       isDown(node) ? { label: 'Cause', value: causeOf(node.process) } : syncTime(node),
     ],
+    stepMetrics: view.step === undefined ? null : stepMetricsOf(node),
     tally: tallyOf(view, node),
     isStaleLeader,
     disagreement:
-      other === null || other === nodeId ? null : other === 0 ? 'no leader' : `follows ${briefName(other)}`,
+      view.step !== undefined || other === null || other === nodeId ? null : other === 0 ? 'no leader' : `follows ${briefName(other)}`,
     membership: change?.failure === null ? stageWords(change) : badgeOf(view, node),
     failure: change?.failure ?? null,
     catchUp: isDown(node) ? null : catchUpOf(view, nodeId),
   };
+}
+
+function stepMetricsOf({ status, lastWords }: NodeView): [Metric, Metric, Metric] {
+  const raft = (status ?? lastWords)?.raft;
+  const vote = raft === undefined ? UNKNOWN : raft.votedFor === 0 ? 'none' : briefName(raft.votedFor);
+  return [
+    { label: 'Voted for', value: vote },
+    { label: 'Commit', value: raft === undefined ? UNKNOWN : fitted(raft.commitIndex) },
+    { label: 'Last index', value: raft === undefined ? UNKNOWN : fitted(raft.lastIndex) },
+  ];
 }
 
 function fitted(value: number): string {

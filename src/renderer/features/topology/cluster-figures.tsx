@@ -6,10 +6,12 @@ import {
 } from '../../../../engine/analysis/model/cluster-view.ts';
 import { followedLeader } from '../../../../engine/analysis/model/membership.ts';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
+import { DEFAULT_RULES, EXTENSIONS, SAFETY_RULES, type SandboxRules } from '../../../../engine/protocol/control/stepping.ts';
 import { useNow } from '../../components/use-now.ts';
 import { currentLeader } from '../../model/cluster/health.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { atPace, count, milliseconds, UNKNOWN } from '../../model/text/format.ts';
+import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { quorumSentence } from './member-text.ts';
 
 export function ClusterFigures({ view }: { view: ClusterView }) {
@@ -23,16 +25,31 @@ export function ClusterFigures({ view }: { view: ClusterView }) {
       <p>
         Leader <b data-testid="leader">{leaderText(view)}</b>
       </p>
+      {view.step ? <ChangedRules rules={view.step.rules} /> : (
       <p title={gapTitle(gap)}>
         {gap?.gapMs === null ? 'Writes unavailable for' : `Last failover${pace}`}{' '}
         <b data-testid="failover-gap">{gap === undefined ? UNKNOWN : <GapDuration gap={gap} />}</b>
-      </p>
+      </p>)}
       <p className="quorum" data-testid="quorum" data-joint={isJoint} data-holds={holds} title={why}>
         {isJoint ? 'Joint quorum' : 'Quorum'} <b>{majority}</b>{' '}
         <span className={holds ? '' : 'font-semibold text-bad'}>· {up}</span>
         {spare === '' || !knowsLinks ? null : <span className="quorum-spare">, {spare}</span>}
       </p>
     </>
+  );
+}
+
+/** Names the switches of a sandbox that differ from their defaults, because a lesson hides the switches. */
+function ChangedRules({ rules }: { rules: SandboxRules | null }) {
+  if (rules === null) return null;
+  const text = [...SAFETY_RULES, ...EXTENSIONS]
+    .filter((rule) => rules[rule] !== DEFAULT_RULES[rule])
+    .map((rule) => `${RULE_TEXTS[rule].label}: ${rules[rule] ? 'on' : 'off'}`)
+    .join(', ');
+  return text === '' ? null : (
+    <p className="max-w-1/2 truncate font-semibold text-warn" title={text} data-testid="changed-rules">
+      {text}
+    </p>
   );
 }
 

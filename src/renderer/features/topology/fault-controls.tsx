@@ -35,7 +35,7 @@ function KillLeader({ view }: { view: ClusterView }) {
   const { step, headline, detail } = adviceFor(view);
   const stage = view.experiment?.stage ?? 'done';
   const isRunning = stage !== 'done' && stage !== 'stopped';
-  const obstacle = isRunning
+  const obstacle = view.step ? 'The failover test does not run in step mode. Choose Kill on a node.' : isRunning
     ? 'A failover test is running.'
     : step.kind === 'kill'
       ? null

@@ -40,7 +40,8 @@ export function Links({
   const [selected, select] = useState<string | null>(null);
   const rates = useRef(new Map<string, number>());
   const leaders = view.nodes.flatMap(({ process, status }) =>
-    status?.raft.role === 'leader' ? process.nodeId : [],
+    // Rates are meaningless in step mode, which shows each message.
+    status?.raft.role === 'leader' && view.step === undefined ? process.nodeId : [],
   );
   const drawn = states.flatMap((link): DrawnLink[] => {
     const place = layout.links.find(({ a, b }) => a === link.a && b === link.b);

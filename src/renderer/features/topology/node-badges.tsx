@@ -92,7 +92,8 @@ function StateBadge({
     );
   }
   if (tally !== null) return <VoteTally {...tally} isBrief={hasFault} />;
-  if (alarms.includes('noQuorum') && node.status?.raft.leaderId === 0) {
+  // In step mode, a node has no leader until the user runs an election.
+  if (content.stepMetrics === null && alarms.includes('noQuorum') && node.status?.raft.leaderId === 0) {
     return <Badge tone="bad" text="no leader" title={alarmWords('noQuorum')} />;
   }
   if (membership !== null) return <Badge tone="info" text={membership} title={membership} />;

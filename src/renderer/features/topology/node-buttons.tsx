@@ -7,14 +7,17 @@ import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { useActions, useCan, useCanOn } from '../../store/panel-context.tsx';
 import { LeadHere } from '../attach/lead-here.tsx';
+import { useStepControls } from '../step/use-step.ts';
 
 export interface NodeButtonsProps {
   process: ProcessView;
   entries: readonly MenuEntry[];
   diskEntries: readonly MenuEntry[];
+  /** Time out replaces the Disk fault button, whose entries are also in the menu. */
+  isStepping: boolean;
 }
 
-export const NodeButtons = memo(function NodeButtons({ process, entries, diskEntries }: NodeButtonsProps) {
+export const NodeButtons = memo(function NodeButtons({ process, entries, diskEntries, isStepping }: NodeButtonsProps) {
   const actions = useActions();
   const { nodeId, state } = process;
   const name = nodeName(nodeId);
@@ -24,6 +27,7 @@ export const NodeButtons = memo(function NodeButtons({ process, entries, diskEnt
   const verb = down ? 'Restart' : 'Kill';
   return (
     <footer data-no-image className="node-buttons" onClickCapture={dropSecondClick}>
+      {isStepping && !down ? <TimeOutButton process={process} /> : null}
       {canKill ? (
         <Button
           size="small"
@@ -35,7 +39,7 @@ export const NodeButtons = memo(function NodeButtons({ process, entries, diskEnt
         </Button>
       ) : null}
       {canKillSome && !canKill ? <span className="text-small text-dim">unmanaged</span> : null}
-      {diskEntries.length === 0 ? null : (
+      {diskEntries.length === 0 || isStepping ? null : (
         <MenuButton label={`Disk faults of ${name}`} entries={diskEntries}>
           <Button size="small" aria-label={`Disk fault on ${name}`}>
             Disk fault <ChevronDown size={12} className="node-chevron" />
@@ -53,6 +57,22 @@ export const NodeButtons = memo(function NodeButtons({ process, entries, diskEnt
     </footer>
   );
 });
+
+function TimeOutButton({ process: { nodeId, state } }: { process: ProcessView }) {
+  const { disabled, perform } = useStepControls();
+  return (
+    <Button
+      size="small"
+      className="node-timeout"
+      aria-label={`Time out ${nodeName(nodeId)}`}
+      title="A leader sends heartbeats. Any other node starts an election."
+      disabled={disabled || state !== 'running'}
+      onClick={() => perform({ type: 'timeout', nodeId })}
+    >
+      Time out
+    </Button>
+  );
+}
 
 /** After the first click of a double click, the button that undoes it is under the pointer. */
 function dropSecondClick(event: MouseEvent): void {

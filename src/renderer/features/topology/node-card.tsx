@@ -30,6 +30,8 @@ export interface NodeCardProps {
   card: CardSize;
 }
 
+const STEP_METRIC_COUNTS: Record<Density, number> = { full: 3, compact: 2, small: 2, tiny: 1 };
+
 export function NodeCard({ node, content, peers, walledPeers, center, card }: NodeCardProps) {
   const { ui } = usePanel();
   const { process, status } = node;
@@ -94,7 +96,7 @@ export function NodeCard({ node, content, peers, walledPeers, center, card }: No
             )}
           </header>
           <Body node={node} content={content} density={card.density} />
-          <NodeButtons process={process} entries={menu.entries} diskEntries={menu.diskEntries} />
+          <NodeButtons process={process} entries={menu.entries} diskEntries={menu.diskEntries} isStepping={content.stepMetrics !== null} />
           <NodeBadges node={node} content={content} walledPeers={walledPeers} />
         </article>
       </MenuArea>
@@ -104,7 +106,7 @@ export function NodeCard({ node, content, peers, walledPeers, center, card }: No
 }
 
 function Body({ node, content, density }: { node: NodeView; content: CardContent; density: Density }) {
-  const { catchUp, metrics } = content;
+  const { catchUp, metrics, stepMetrics } = content;
   const { state, exit } = node.process;
   if (state === 'unreachable' && exit !== null) {
     return (
@@ -113,7 +115,7 @@ function Body({ node, content, density }: { node: NodeView; content: CardContent
       </p>
     );
   }
-  if (catchUp !== null) {
+  if (catchUp !== null && stepMetrics === null) {
     return (
       <div className="node-catch-up">
         <span className="truncate">{catchUp.words}</span>
@@ -129,7 +131,7 @@ function Body({ node, content, density }: { node: NodeView; content: CardContent
     : lag.label === 'Lag' || density === 'compact'
       ? [commit, lag]
       : [commit];
-  const shown = density === 'full' ? metrics : density === 'tiny' ? [urgent ? third : lag] : brief;
+  const shown = stepMetrics?.slice(0, STEP_METRIC_COUNTS[density]) ?? (density === 'full' ? metrics : density === 'tiny' ? [urgent ? third : lag] : brief);
   return (
     <dl className="node-figures" title={down ? exit?.reason : undefined}>
       {shown.map(({ label, value, isBad }) => (

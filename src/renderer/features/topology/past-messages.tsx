@@ -4,7 +4,7 @@ import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
 import { useCluster, useTape } from '../../store/panel-context.tsx';
 import { useMessages } from '../messages/use-messages.ts';
 import { messagesUnderWay } from './messages-in-flight.ts';
-import { placeSigns } from './sign.ts';
+import { placeSigns, signColour } from './sign.ts';
 
 /** So long can a message be read while the past plays. */
 const LEGIBLE_MS = 700;
@@ -30,7 +30,7 @@ function Messages({ at, speed, layout }: { at: number; speed: number; layout: To
           key={`${message.from} ${message.to}`}
           className="flight"
           data-filled={isAnswer(message)}
-          style={{ transform: `translate(${x}px, ${y}px)`, ['--sign' as string]: colourOf(message) }}
+          style={{ transform: `translate(${x}px, ${y}px)`, ['--sign' as string]: signColour(message) }}
         >
           {words}
         </div>
@@ -41,12 +41,4 @@ function Messages({ at, speed, layout }: { at: number; speed: number; layout: To
 
 function isAnswer({ type }: TapeMessage): boolean {
   return type.endsWith('Response');
-}
-
-function colourOf({ type, body, lost }: TapeMessage): string {
-  if (lost || body.voteGranted === false || body.success === false) return 'var(--dead)';
-  if (type === 'PreVote') return 'var(--pre-candidate)';
-  if (type === 'RequestVote') return 'var(--candidate)';
-  if (type === 'AppendEntriesResponse') return 'var(--follower)';
-  return 'var(--leader)';
 }

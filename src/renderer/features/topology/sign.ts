@@ -23,6 +23,18 @@ export function signWords({ type, body }: Pick<TapeMessage, 'type' | 'body'>): s
   return body.matchIndex === undefined ? 'ack' : `ack ${count(Number(body.matchIndex))}`;
 }
 
+export function signColour({
+  type,
+  body,
+  lost,
+}: Pick<TapeMessage, 'type' | 'body'> & Partial<Pick<TapeMessage, 'lost'>>): string {
+  if (lost || body.voteGranted === false || body.success === false) return 'var(--dead)';
+  if (type === 'PreVote') return 'var(--pre-candidate)';
+  if (type === 'RequestVote') return 'var(--candidate)';
+  if (type === 'AppendEntriesResponse') return 'var(--follower)';
+  return 'var(--leader)';
+}
+
 /** Returns an upper estimate of the size of a `.flight` or `.link-label` element. */
 export function signSize(words: string): Size {
   return { width: words.length * 6.4 + 20, height: 22 };

@@ -6,10 +6,12 @@ import { useSize } from '../../components/use-size.ts';
 import { linkStates } from '../../model/cluster/links.ts';
 import { layoutTopology } from '../../model/cluster/topology-layout.ts';
 import { useCan, useCluster } from '../../store/panel-context.tsx';
+import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
 import { AttachedHead } from './attached-head.tsx';
 import { cardContent } from './card-content.ts';
 import { ClusterFigures } from './cluster-figures.tsx';
 import { FlightLayer } from './flight-layer.tsx';
+import { HeldLabels } from './held-labels.tsx';
 import { Links } from './links.tsx';
 import { NodeCard } from './node-card.tsx';
 import { partitionSides } from './partition-sides.ts';
@@ -21,6 +23,7 @@ import { useStageView } from './use-stage-view.ts';
 
 export function Topology() {
   const view = useStageView();
+  const { step } = view;
   const isPast = useCluster(({ pastAt }) => pastAt !== null);
   const canKill = useCan('processes');
   const section = useRef<HTMLElement>(null);
@@ -34,13 +37,20 @@ export function Topology() {
   return (
     <section ref={section} className="topology" aria-label="Topology" data-past={isPast}>
       <div className="topology-head">
-        {isPast ? <PastHead /> : canKill ? <ResultStrip view={view} sides={sides} /> : <AttachedHead />}
+        {isPast ? <PastHead /> : step ? <StepStrip step={step} /> : canKill ? <ResultStrip view={view} sides={sides} /> : <AttachedHead />}
       </div>
+      {step ? <ViolationStrip violations={step.violations} /> : null}
       <div ref={ref} className="topology-stage">
         <PartitionWalls view={view} sides={sides} layout={layout} />
         <Links view={view} states={links} layout={layout} />
-        <FlightLayer layout={layout} />
-        <PastMessages layout={layout} />
+        {step ? (
+          <HeldLabels held={step.held} layout={layout} />
+        ) : (
+          <>
+            <FlightLayer layout={layout} />
+            <PastMessages layout={layout} />
+          </>
+        )}
         {view.nodes.map((node) => {
           const { nodeId } = node.process;
           const placed = layout.nodes.find(({ id }) => id === nodeId);

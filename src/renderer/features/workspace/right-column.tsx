@@ -1,12 +1,15 @@
 // The right column: the charts, and below them the event log. A selection or a lesson takes the place of the event log.
 // A lesson always stays visible, so during a lesson a selection takes the place of the charts.
+// In step mode, the held messages take the place of the charts.
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
-import { useCluster, useInterface, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import { useCluster, useInterface, useIsSandbox, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { SideCharts } from '../charts/side-charts.tsx';
 import { EventsPanel } from '../events/events-panel.tsx';
 import { Inspector } from '../inspector/inspector.tsx';
 import { LessonPanel } from '../lessons/lesson-panel.tsx';
 import { LessonReport } from '../lessons/lesson-report.tsx';
+import { SandboxPanel } from '../step/sandbox-panel.tsx';
+import { StepPanel } from '../step/step-panel.tsx';
 
 export function RightColumn() {
   const { cluster } = usePanel();
@@ -21,12 +24,16 @@ export function RightColumn() {
   const lesson = isRecording
     ? report && <LessonReport lesson={report} />
     : liveLesson && <LessonPanel lesson={liveLesson} />;
-  const lower = isInspecting ? <Inspector /> : lesson || isPresenting ? null : <EventsPanel />;
+  const step = useView((view) => view.step);
+  const isSandbox = useIsSandbox();
+  const resting = isSandbox ? <SandboxPanel events={<EventsPanel />} /> : isPresenting ? null : <EventsPanel />;
+  const lower = isInspecting ? <Inspector /> : lesson ? null : resting;
+  const lowerKind = lesson ? 'lesson' : isSandbox ? 'sandbox' : lower || hasDetails ? 'events' : 'none';
   return (
-    <div className="right-column" data-lower={lesson ? 'lesson' : lower || hasDetails ? 'events' : 'none'}>
+    <div className="right-column" data-lower={lowerKind} data-stepping={step !== undefined}>
       {lesson && (isInspecting || hasDetails) ? null : (
         <div className="min-h-0">
-          <SideCharts />
+          {step === undefined ? <SideCharts /> : <StepPanel step={step} />}
         </div>
       )}
       <div className="relative min-h-0 border-t border-line" hidden={lower === null && !hasDetails}>

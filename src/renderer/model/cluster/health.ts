@@ -20,7 +20,7 @@ import { cutPairs, type LinkState, linkCondition, linkFaultsInWords, linkStates 
 import { standstillOf } from './unavailability.ts';
 
 export interface Health {
-  level: 'good' | 'warn' | 'bad' | 'waiting';
+  level: 'good' | 'warn' | 'bad' | 'waiting' | 'stepping';
   words: string;
 }
 
@@ -34,6 +34,11 @@ const SILENT_MS = 2000;
 export function healthOf(view: ClusterView, told: readonly LastingFault[] = []): Health {
   const { nodes } = view;
   if (nodes.length === 0) return { level: 'waiting', words: 'Starting…' };
+  if (view.step !== undefined) {
+    const { length } = view.step.held;
+    const words = `Stepping: ${count(length)} ${length === 1 ? 'message' : 'messages'} in flight`;
+    return { level: 'stepping', words };
+  }
   const rivals = rivalLeaders(nodes);
   if (rivals !== null) return { level: 'bad', words: rivals };
   const standstill = standstillOf(view);

@@ -1,0 +1,147 @@
+// The held messages and the pending client operations. In step mode, they take the place of the charts.
+import { CopyPlus } from 'lucide-react';
+import { type RefObject, useLayoutEffect, useRef } from 'react';
+import type { HeldMessage, StepView } from '../../../../engine/protocol/control/stepping.ts';
+import { Button, IconButton } from '../../components/button.tsx';
+import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { count } from '../../model/text/format.ts';
+import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
+import { useStepControls } from './use-step.ts';
+
+const SHOWN_MESSAGES_MAX = 100;
+
+export function StepPanel({ step: { held, pending } }: { step: StepView }) {
+  const list = useRef<HTMLElement>(null);
+  const rememberFocus = useFocusAfterRemoval(list, held);
+  return (
+    <aside className="step-panel" aria-label="Step mode" data-testid="step-panel">
+      <h2 className="px-3 pt-2 text-title font-semibold">Messages in flight</h2>
+      <BulkButtons isEmpty={held.length === 0} />
+      <ScrollRegion ref={list} label="Held messages" className="held-list" onFocus={rememberFocus}>
+        {held.length === 0 ? (
+          <p className="text-dim">
+            No messages are in flight. Choose Time out on a node, or send a write from the console.
+          </p>
+        ) : (
+          <ul>
+            {held.slice(0, SHOWN_MESSAGES_MAX).map((message) => (
+              <MessageRow key={message.id} message={message} />
+            ))}
+          </ul>
+        )}
+        {held.length > SHOWN_MESSAGES_MAX ? (
+          <p className="text-dim">{count(held.length - SHOWN_MESSAGES_MAX)} newer messages are not shown.</p>
+        ) : null}
+        {held.some(({ type }) => type.startsWith('PreVote')) ? (
+          <p className="text-small text-dim">
+            A follower that knows a leader rejects pre-votes until you choose Time out on that follower.
+          </p>
+        ) : null}
+      </ScrollRegion>
+      {pending.length === 0 ? null : (
+        <p className="step-pending" data-testid="step-pending" title={pending.join('\n')}>
+          Pending client operations: <code className="text-text">{pending.join(', ')}</code>
+        </p>
+      )}
+    </aside>
+  );
+}
+
+function BulkButtons({ isEmpty }: { isEmpty: boolean }) {
+  const { disabled, perform } = useStepControls();
+  return (
+    <div className="flex flex-wrap gap-1 px-3 py-1.5">
+      <Button
+        size="small"
+        disabled={disabled || isEmpty}
+        title="Deliver the messages that are held now, and hold the replies"
+        onClick={() => perform({ type: 'deliver', messages: 'all' })}
+      >
+        Deliver all
+      </Button>
+      <Button
+        size="small"
+        disabled={disabled || isEmpty}
+        title="Deliver messages and their replies until none is left"
+        onClick={() => perform({ type: 'settle' })}
+      >
+        Settle
+      </Button>
+      <Button
+        size="small"
+        disabled={disabled || isEmpty}
+        onClick={() => perform({ type: 'drop', messages: 'all' })}
+      >
+        Drop all
+      </Button>
+      <Button
+        size="small"
+        className="ml-auto"
+        disabled={disabled}
+        title="Leave step mode and release the held messages"
+        onClick={() => perform({ type: 'step', isOn: false })}
+      >
+        Resume
+      </Button>
+    </div>
+  );
+}
+
+function MessageRow({ message }: { message: HeldMessage }) {
+  const { disabled, perform } = useStepControls();
+  const { id } = message;
+  const title = messageTitle(message);
+  const name = `message ${id}, ${title}`;
+  return (
+    <li className="held-message" data-testid="held-message">
+      <div className="flex items-center gap-1">
+        <p className="min-w-0 flex-1 leading-3.5 font-semibold">{title}</p>
+        <Button
+          size="small"
+          kind="primary"
+          aria-label={`Deliver ${name}`}
+          disabled={disabled}
+          onClick={() => perform({ type: 'deliver', messages: { id } })}
+        >
+          Deliver
+        </Button>
+        <Button
+          size="small"
+          aria-label={`Drop ${name}`}
+          disabled={disabled}
+          onClick={() => perform({ type: 'drop', messages: { id } })}
+        >
+          Drop
+        </Button>
+        <IconButton
+          size="small"
+          name={`Duplicate ${name}`}
+          hint="Duplicate"
+          icon={<CopyPlus size={13} />}
+          disabled={disabled}
+          onClick={() => perform({ type: 'duplicate', id })}
+        />
+      </div>
+      <p className="held-fields selectable">
+        {[`#${id}`, ...messageFields(message)].map((field) => (
+          <span key={field}>{field} </span>
+        ))}
+      </p>
+    </li>
+  );
+}
+
+/** Keeps the keyboard focus in the list when the focused message is delivered or dropped. Returns the focus handler. */
+function useFocusAfterRemoval(list: RefObject<HTMLElement | null>, held: StepView['held']): () => void {
+  const focused = useRef<Element | null>(null);
+  useLayoutEffect(() => {
+    if (focused.current?.isConnected !== false) return;
+    focused.current = null;
+    if (document.activeElement !== document.body) return;
+    const next = held.length === 0 ? list.current : list.current?.querySelector('button');
+    next?.focus({ preventScroll: true });
+  }, [list, held]);
+  return () => {
+    focused.current = document.activeElement;
+  };
+}

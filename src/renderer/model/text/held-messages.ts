@@ -1,0 +1,19 @@
+// The labels of the messages that step mode holds.
+import type { HeldMessage } from '../../../../engine/protocol/control/stepping.ts';
+import { nodeName } from './appearance.ts';
+
+const REPLY_NAMES: Partial<Record<HeldMessage['type'], string>> = {
+  RequestVoteResponse: 'Vote reply',
+  AppendEntriesResponse: 'Append reply',
+  InstallSnapshotResponse: 'Snapshot reply',
+};
+
+/** Returns a title such as `RequestVote n5 → n2`. */
+export function messageTitle({ type, from, to }: HeldMessage): string {
+  return `${REPLY_NAMES[type] ?? type.replace(/Response$/, ' reply')} ${nodeName(from)} → ${nodeName(to)}`;
+}
+
+/** Returns the term and the other fields, such as `['term 3', 'voteGranted true']`. */
+export function messageFields({ term, fields }: HeldMessage): string[] {
+  return Object.entries({ term, ...fields }).map(([name, value]) => `${name} ${value}`);
+}

@@ -1,0 +1,64 @@
+// The names and sources of the rules that a sandbox can switch.
+import type { SandboxRule } from '../../../../engine/protocol/control/stepping.ts';
+
+interface RuleText {
+  label: string;
+  /** The section of the Raft paper or of Ongaro's thesis. */
+  source: string;
+  effect: string;
+}
+
+export const RULE_TEXTS: Record<SandboxRule, RuleText> = {
+  'one-vote': {
+    label: 'One vote per term',
+    source: '§5.2',
+    effect: 'Without this rule, two nodes can become leader in the same term.',
+  },
+  'consistency-check': {
+    label: 'Consistency check',
+    source: '§5.3',
+    effect: 'Without this rule, logs can diverge.',
+  },
+  'election-restriction': {
+    label: 'Election restriction',
+    source: '§5.4.1',
+    effect: 'Without this rule, a new leader can lack committed entries.',
+  },
+  'current-term-commit': {
+    label: 'Commit only current-term entries',
+    source: '§5.4.2',
+    effect: 'Without this rule, a later leader can overwrite a committed entry, as in Figure 8.',
+  },
+  'fsync-before-reply': {
+    label: 'fsync before replying',
+    source: 'Figure 2',
+    effect: 'Without this rule, a power cut can lose an acknowledged write.',
+  },
+  'read-confirmation': {
+    label: 'Confirm leadership on reads',
+    source: '§8',
+    effect: 'Without this rule, a deposed leader can serve a stale read.',
+  },
+  'pre-vote': {
+    label: 'Pre-vote',
+    source: 'thesis §9.6',
+    effect: 'A node raises its term only if a majority would vote for it.',
+  },
+  'check-quorum': {
+    label: 'Check quorum',
+    source: 'thesis §6.2',
+    effect: 'An isolated leader steps down, and followers ignore candidates while their leader is alive.',
+  },
+  'fast-failover': {
+    label: 'Fast failover',
+    source: 'Quorumlab',
+    effect: 'A closed connection to the leader starts an election.',
+  },
+  'leader-noop': {
+    label: 'No-op entry of a new leader',
+    source: '§8',
+    effect: 'A new leader appends an empty entry, so that it can commit the entries of earlier terms.',
+  },
+};
+
+export const SANDBOX_SIZES = [3, 4, 5, 6, 7] as const;
