@@ -6,6 +6,7 @@ import tailwindcss from '@tailwindcss/vite';
 import react from '@vitejs/plugin-react';
 import { defineConfig, type UserConfig } from 'electron-vite';
 import type { Plugin } from 'vite';
+import { buildSandboxNode } from './scripts/lib/sandbox-bundle.ts';
 
 const root = import.meta.dirname;
 
@@ -31,8 +32,18 @@ function executableCli(): Plugin {
   };
 }
 
+/** The sandbox node is built from patched sources, so it cannot be one of MAIN_ENTRIES. */
+function sandboxNode(): Plugin {
+  return {
+    name: 'quorumlab:sandbox-node',
+    async writeBundle({ dir }) {
+      if (dir) await buildSandboxNode(resolve(root, 'engine'), dir);
+    },
+  };
+}
+
 const main: UserConfig['main'] = {
-  plugins: [executableCli()],
+  plugins: [executableCli(), sandboxNode()],
   build: {
     // The oldest host: Node.js 20.19 runs the browser host, and Electron 33 brings nearly the same.
     target: 'node20.19',

@@ -17,9 +17,10 @@ export function createUtilityLauncher({ entryPath }: { entryPath: string }): Nod
       });
       return finishTask({ out: child.stdout, error: child.stderr }, (onExit) => child.on('exit', onExit));
     },
-    launch({ engine, settings, logPath, listener }) {
+    launch(launch) {
+      const { settings, logPath, listener } = launch;
       const child = utilityProcess.fork(
-        programOf(entryPath, engine),
+        programOf(entryPath, launch),
         ['--config', JSON.stringify(settings)],
         {
           serviceName: `quorumlab n${settings.nodeId}`,

@@ -26,8 +26,9 @@ export function createChildProcessLauncher({
         child.on('error', () => onExit(-1));
       });
     },
-    launch({ engine, settings, logPath, listener }) {
-      const child = fork(programOf(entryPath, engine), ['--config', JSON.stringify(settings)], {
+    launch(launch) {
+      const { settings, logPath, listener } = launch;
+      const child = fork(programOf(entryPath, launch), ['--config', JSON.stringify(settings)], {
         execArgv: [...nodeArguments(availableParallelism()), ...more],
         // Copies messages as Electron's port does, which is faster than JSON.
         serialization: 'advanced',

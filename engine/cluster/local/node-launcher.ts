@@ -59,6 +59,8 @@ export interface NodeProcess {
 export interface NodeLaunch {
   /** Our own when absent. */
   engine?: ClusterEngine | undefined;
+  /** Starts the sandbox node in place of the production node. */
+  isSandbox?: boolean;
   settings: NodeSettings;
   /** Standard output and error are appended here. */
   logPath: string;
@@ -72,7 +74,8 @@ export interface NodeLauncher {
 }
 
 /** The program of a node beside that of our own nodes, `entryPath`. */
-export function programOf(entryPath: string, engine: ClusterEngine = 'quorumlab'): string {
+export function programOf(entryPath: string, { engine = 'quorumlab', isSandbox }: NodeLaunch): string {
+  if (isSandbox) return join(dirname(entryPath), 'sandbox-node.js');
   const { adapter } = ENGINES[engine];
   return adapter === undefined ? entryPath : join(dirname(entryPath), adapter);
 }

@@ -11,6 +11,7 @@ import type { LogStore, LogStoreError, Recovered } from '../../replica/storage/t
 import { PROCESS_CLOCK } from '../process/process-clock.ts';
 import { refuseForeignSnapshot } from './cluster-origin.ts';
 import { createNodeFileSystem } from './node-file-system.ts';
+import { refuseSandboxFolder } from './sandbox-folder.ts';
 
 export interface NodeDisk {
   store: LogStore;
@@ -40,6 +41,7 @@ export interface NodeDiskOptions {
 
 export async function openNodeDisk(options: NodeDiskOptions): Promise<NodeDisk> {
   const { folder, wasMember, segmentBytes, keyspace, onFatal, onFaultsChanged } = options;
+  refuseSandboxFolder(folder);
   const fs = createFaultyFileSystem(createNodeFileSystem(), { clock: PROCESS_CLOCK, onFaultsChanged });
   const { log, snapshots, recovered } = await openStorage({
     fs,
