@@ -1,5 +1,5 @@
 // Runs a local cluster as a sandbox. See docs/internals/sandbox.md.
-import { renameSync, writeFileSync } from 'node:fs';
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SANDBOX_FILE } from '../../node/disk/sandbox-folder.ts';
 import { DEFAULT_RULES, type SandboxRules } from '../../protocol/control/stepping.ts';
@@ -23,6 +23,11 @@ export async function openSandboxFolder(nodes = NODES_MIN): Promise<ClusterFolde
     throw error;
   }
   return folder;
+}
+
+/** Whether `openSandboxFolder` created the directory. A directory that the user has chosen is never a sandbox. */
+export function isSandboxFolder(folder: ClusterFolder): boolean {
+  return folder.ephemeral && existsSync(join(folder.path, SANDBOX_FILE));
 }
 
 /** Nodes read the file before each decision, so the rules apply at once to running, paused and future processes. */

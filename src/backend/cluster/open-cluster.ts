@@ -8,6 +8,7 @@ import {
   panelFolder,
 } from '../../../engine/cluster/local/cluster-folder.ts';
 import { choosePorts, type NodePorts, type PortWishes } from '../../../engine/cluster/local/node-ports.ts';
+import { openSandboxFolder } from '../../../engine/cluster/local/sandbox.ts';
 import type { ClusterEngine, EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { ANOTHER_FOLDER } from '../app-paths.ts';
@@ -23,6 +24,8 @@ export interface WantedCluster {
   nodes?: number;
   /** For panels that run side by side: the client port of n1, or any free ports. Absent: the usual ones. */
   ports?: number | 'any' | undefined;
+  /** Starts sandbox nodes in a new temporary directory. `dataDir` and `engine` are ignored. */
+  sandbox?: true | undefined;
 }
 
 export interface OpenCluster {
@@ -44,6 +47,7 @@ export async function openCluster({
   nodes,
   engine,
   ports,
+  sandbox,
 }: WantedCluster): Promise<OpenCluster> {
   // A folder that was chosen may hold a cluster of etcd alone.
   const isFound =
@@ -51,14 +55,14 @@ export async function openCluster({
     CLUSTER_ENGINES.some((other) => other !== 'quorumlab' && dataDir?.endsWith(panelFolder(other)));
   const wayOut = `${ANOTHER_FOLDER}${isFound ? ', or --engine quorumlab for Quorumlab nodes' : ''}`;
   const open = (path: string | null) => openClusterFolder({ path, nodes, engine, wayOut });
-  const folder = await open(dataDir).catch((error: unknown) => {
+  const folder = await (sandbox ? openSandboxFolder(nodes) : open(dataDir)).catch((error: unknown) => {
     if (orTemporary && error instanceof FolderInUse) return open(null);
     throw error;
   });
-  const isOther = folder.ephemeral && dataDir !== null;
+  const isOther = folder.ephemeral && dataDir !== null && !sandbox;
   const { profile, firstPort, hasFixedPorts, checkInstalled } = ENGINES[folder.engine];
   // The cluster of the other program may come back to the usual ports.
-  const wishes = ports === 'any' || isOther ? { anyPorts: true } : { firstPort: ports ?? firstPort };
+  const wishes = ports === 'any' || isOther || sandbox ? { anyPorts: true } : { firstPort: ports ?? firstPort };
   const why = isOther ? [`Started a temporary cluster because another process is using ${dataDir}`] : [];
   let notes: readonly string[] = [];
   const moved = new Set<NodeId>();

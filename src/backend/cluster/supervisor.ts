@@ -3,6 +3,7 @@
 import { LocalCluster, type LocalClusterOptions } from '../../../engine/cluster/local/local-cluster.ts';
 import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
 import type { NodePorts } from '../../../engine/cluster/local/node-ports.ts';
+import { isSandboxFolder, sandboxLauncher, writeSandboxRules } from '../../../engine/cluster/local/sandbox.ts';
 import type { NodeAction } from '../../../engine/protocol/control/control.ts';
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
 import {
@@ -13,6 +14,7 @@ import {
 } from '../../../engine/protocol/control/faults.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { FolderFate, ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { SandboxRules } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CorruptedRecordView } from '../../shared/contract.ts';
 import { actionWords, linkWords } from './action-text.ts';
@@ -65,6 +67,7 @@ export class Supervisor {
     };
     this.#cluster = new LocalCluster({
       ...options,
+      launcher: isSandboxFolder(options.folder) ? sandboxLauncher(options.launcher) : options.launcher,
       settings,
       listener: { ...options.listener, onProcess, onStatus },
     });
@@ -85,6 +88,14 @@ export class Supervisor {
 
   get timing(): Timing {
     return this.#timing;
+  }
+
+  /** Applies to running nodes and to every later start, including those after a reset. Rejects outside a sandbox. */
+  async setRules(rules: SandboxRules): Promise<void> {
+    const { folder } = this.#options;
+    if (!isSandboxFolder(folder))
+      throw new Error('Rules can be changed only in a sandbox. Open one with "sandbox".');
+    writeSandboxRules(folder, rules);
   }
 
   processes(): ProcessView[] {
