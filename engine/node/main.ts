@@ -4,6 +4,7 @@ import { ExitCode } from '../protocol/control/control.ts';
 import { parseNodeConfig } from '../protocol/control/node-config.ts';
 import { openControlChannel } from './control/control-channel.ts';
 import { fail, readConfig, say, serveNode } from './control/serve-parent.ts';
+import { holdInParent } from './control/serve-steps.ts';
 import { corruptFolder } from './disk/corrupt-folder.ts';
 import { startNode } from './node.ts';
 import { installHostCodecs } from './process/host-codecs.ts';
@@ -17,6 +18,14 @@ async function damage(request: string): Promise<void> {
   process.stdout.write(`${JSON.stringify(record)}\n`, () => process.exit(ExitCode.stopped));
 }
 
+/** The parent adds `stepping: true` to start a node in step mode. It is not a setting: a node without a parent cannot step. */
+function splitStepping(input: unknown): { settings: unknown; isStepping: boolean } {
+  if (typeof input !== 'object' || input === null || !('stepping' in input))
+    return { settings: input, isStepping: false };
+  const { stepping, ...settings } = input;
+  return { settings, isStepping: stepping === true };
+}
+
 async function main(): Promise<void> {
   const damageFlag = process.argv.indexOf('--corrupt-record');
   if (damageFlag !== -1) return damage(process.argv[damageFlag + 1] ?? '');
@@ -24,7 +33,8 @@ async function main(): Promise<void> {
   // When the parent is gone, the node must end at once, also when its disk hangs. Nobody reads its exit code, and everything
   // that was acknowledged is on disk.
   channel?.onGone(() => process.kill(process.pid, 'SIGKILL'));
-  const config = parseNodeConfig(readConfig());
+  const { settings, isStepping } = splitStepping(readConfig());
+  const config = parseNodeConfig(settings);
   installHostCodecs(config);
   let tellStatus = (): void => {};
   const node = await startNode(config, {
@@ -34,6 +44,7 @@ async function main(): Promise<void> {
       if (events.some(({ event }) => !MESSAGES.has(event.type))) tellStatus();
     },
     fatal: fail,
+    hold: isStepping && channel !== null ? holdInParent(channel) : undefined,
     log: {
       info: (fields, message) => say('info', fields, message),
       warn: (fields, message) => say('warn', fields, message),

@@ -13,6 +13,7 @@ import type { Raft } from '../raft/raft.ts';
 import { EntryKind } from '../raft/types.ts';
 import { createCore } from '../replica/driver/core.ts';
 import { configurationOf } from '../replica/driver/raft-options.ts';
+import type { HoldMessages, StepMode } from '../replica/driver/step-mode.ts';
 import { Keyspace } from '../replica/kv/keyspace.ts';
 import type { Logger } from '../replica/platform/log.ts';
 import type { PeerTransport } from '../replica/platform/peers.ts';
@@ -35,6 +36,8 @@ export interface NodeHost {
   /** The node has failed and closed its ports. The process should end with this exit code. */
   fatal(exitCode: number, message: string): void;
   log: Logger;
+  /** If present, the node starts in step mode and hands its peer messages to this function. */
+  hold?: HoldMessages | undefined;
 }
 
 /** A stop waits for the disk only so long. Everything that was acknowledged is synced already. */
@@ -131,6 +134,7 @@ export class RunningNode {
       },
       powerCut: (seed) => this.#powerCut(seed),
     });
+    if (host.hold !== undefined) this.steps.enter(host.hold);
   }
 
   #drawOrigin(raft: Raft): void {
@@ -201,6 +205,10 @@ export class RunningNode {
   /** Its power was cut or its disk has failed. It tells nothing more, though its process needs a moment to end. */
   get hasFailed(): boolean {
     return this.#hasFailed;
+  }
+
+  get steps(): StepMode {
+    return this.#replica.steps;
   }
 
   status(): NodeStatus {

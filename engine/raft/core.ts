@@ -151,6 +151,8 @@ export class Core {
 
   /** Leader: the lease during which reads need no quorum round. [R5] */
   readonly lease = new Lease();
+  /** Set in step mode, where ticks do not measure real time and promises therefore prove nothing. [R5] */
+  isLeaseSuspended = false;
   /** Follower: the only node that it may vote for until `promisedUntilTick`; 0 after a restart. [R6] */
   promisedTo: NodeId = 0;
   promisedUntilTick = 0;

@@ -75,6 +75,31 @@ export class Raft {
     sendHeartbeats(core);
   }
 
+  /**
+   * For step mode: advances a leader by one heartbeat interval, and another node to its election timeout. That timeout is
+   * random, so it is skipped instead of counted: the result must not depend on it.
+   */
+  fireTimer(): void {
+    const core = this.#core;
+    const { heartbeatTicks, electionTimeoutTicks } = core.options;
+    if (core.role === 'leader') {
+      for (let done = 0; done < heartbeatTicks && core.role === 'leader'; done++) this.tick();
+      return;
+    }
+    core.tickCount = Math.max(core.tickCount, core.promisedUntilTick);
+    core.electionElapsedTicks = Math.max(core.campaignAfterTicks, core.silenceTicksMax);
+    // A node that cannot campaign needs real ticks to repeat its requests. [E14]
+    const ticks = core.mayCampaign ? 1 : electionTimeoutTicks[0];
+    for (let done = 0; done < ticks; done++) this.tick();
+  }
+
+  /** While suspended, every read needs a round of heartbeats, and no such round counts toward a later lease. [R5] */
+  suspendLease(isSuspended: boolean): void {
+    const core = this.#core;
+    core.isLeaseSuspended = isSuspended;
+    if (isSuspended) core.lease.end();
+  }
+
   /** Time that the host does not make up for. It has passed for the followers, so it counts towards the next heartbeat. */
   ticksMissed(count: number): void {
     this.#core.heartbeatElapsedTicks += count;

@@ -24,6 +24,7 @@ import { NodeSnapshots, type SnapshotSizes } from './driver/node-snapshots.ts';
 import { tickIntervalMsOf } from './driver/raft-options.ts';
 import { recoveryEvent } from './driver/recovery-event.ts';
 import { buildStatus, type OriginStatus, statusReplyOf } from './driver/status-builder.ts';
+import { StepMode } from './driver/step-mode.ts';
 import { Ticker } from './driver/ticker.ts';
 import { Watchdog } from './driver/watchdog.ts';
 import type { Keyspace } from './kv/keyspace.ts';
@@ -84,6 +85,7 @@ export class Replica {
   /** Must be told what happens on the connections to the other members. */
   readonly peerListener: PeerTransportListener;
   readonly members: NodeMembers;
+  readonly steps: StepMode;
   readonly #parts: ReplicaParts;
   readonly #events: EventRecorder;
   readonly #alarms: Alarms;
@@ -112,7 +114,10 @@ export class Replica {
     this.#parts = parts;
     this.#startedAt = parts.startedAt;
     this.#limits = { ...CLIENT_LIMITS_DEFAULT, ...config.limits };
-    this.#events = new EventRecorder(config.nodeId, clock, parts.events);
+    this.#events = new EventRecorder(config.nodeId, clock, (events) => {
+      this.steps.observe(events);
+      parts.events(events);
+    });
     this.#alarms = new Alarms(this.#events);
     this.#entryTimes = new EntryTimes(clock, raft);
     this.#ticker = new Ticker(clock, tickIntervalMsOf(config), (...ticks) => this.#tick(...ticks));
@@ -149,6 +154,17 @@ export class Replica {
       },
       parts.turnLimits,
     );
+    this.steps = new StepMode({
+      clock,
+      raft,
+      loop: this.#loop,
+      events: this.#events,
+      snapshots: this.#snapshots,
+      watchdog: this.#watchdog,
+      requestTimeoutMs: config.requestTimeoutMs,
+      faults: () => this.#faults,
+      isConnecting: (id) => this.#peers?.status().some(({ peer, connected }) => peer === id && !connected) ?? false,
+    });
     this.peerListener = this.#createPeerListener();
   }
 
@@ -230,19 +246,22 @@ export class Replica {
 
   #createPeerListener(): PeerTransportListener {
     const { raft } = this.#parts;
+    const { steps } = this;
     return {
-      onMessages: this.#loop.receive,
-      onBytesMoved: (peer) => raft.peerBytesMoved(peer),
+      onMessages: (messages) => (steps.isOn ? steps.hold(messages) : this.#loop.receive(messages)),
+      onBytesMoved: (peer) => {
+        if (!steps.isOn) raft.peerBytesMoved(peer);
+      },
       onLost: (message) => this.#events.recordLost(message),
       onConnected: (peer) => {
         this.record({ type: 'peerConnected', peer });
-        raft.peerConnected(peer);
+        if (!steps.isOn) raft.peerConnected(peer);
         this.#loop.wake();
       },
       onUnknownNode: (peer) => this.members.unknownNodeRefused(peer),
       onDisconnected: (peer, reason, broken) => {
         this.record({ type: 'peerDisconnected', peer, reason });
-        if (broken && !this.#isSilent) raft.peerLost(peer);
+        if (broken && !this.#isSilent && !steps.isOn) raft.peerLost(peer);
         this.#loop.wake();
       },
     };
@@ -251,8 +270,10 @@ export class Replica {
   /** Runs a hundred times a second or more, so it does as little as possible while nothing happens. */
   #tick(count: number, missed: number): void {
     const { raft, config } = this.#parts;
-    raft.ticksMissed(missed);
-    for (let done = 0; done < count; done++) raft.tick();
+    if (!this.steps.isOn) {
+      raft.ticksMissed(missed);
+      for (let done = 0; done < count; done++) raft.tick();
+    }
     this.#time.tick();
     this.#ticksSinceHousekeeping += count;
     const isDue = this.#ticksSinceHousekeeping * tickIntervalMsOf(config) >= HOUSEKEEPING_MS;
@@ -263,11 +284,12 @@ export class Replica {
   /** Timeouts and checks that need not run at every tick. */
   #runHousekeeping(): void {
     const now = this.#parts.clock.now();
-    this.#queue.expire();
+    const { isOn: isStepping, timeoutsFrom } = this.steps;
+    if (now >= timeoutsFrom) this.#queue.expire();
     this.#json.tick();
-    this.members.tick(now);
-    this.#snapshots.watch(now);
-    this.#watchdog.watch(now - this.#housekeepingAt);
+    if (now >= timeoutsFrom) this.members.tick(now);
+    this.#snapshots.watch(isStepping ? Number.NEGATIVE_INFINITY : now);
+    this.#watchdog.watch(isStepping ? 0 : now - this.#housekeepingAt);
     this.#housekeepingAt = now;
     this.#ticksSinceHousekeeping = 0;
     this.#events.tellMessages(this.#entryTimes);
@@ -327,7 +349,8 @@ export class Replica {
   /** Hands leadership over. Resolves when this node no longer leads, or after an election timeout if nobody takes over. */
   async stepDown(): Promise<void> {
     const { raft, clock, config } = this.#parts;
-    if (raft.role !== 'leader') return;
+    // In step mode no successor could answer.
+    if (raft.role !== 'leader' || this.steps.isOn) return;
     raft.transferLeadership(0);
     this.#loop.wake();
     const deadline = clock.now() + config.electionTimeoutMs[1];

@@ -9,6 +9,7 @@ import { NO_FAULTS, type NodeFaults } from '../../protocol/control/faults.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
 import { PACE_FAULT } from '../../protocol/control/pace.ts';
 import { type ProcessState, type ProcessView, WIPED } from '../../protocol/control/process-view.ts';
+import type { CapturedMessage, Explanation, StepRequest } from '../../protocol/control/step-request.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { type CorruptedRecord, corruptRecord } from './corrupt-record.ts';
 import { exitReason } from './exit-reason.ts';
@@ -23,6 +24,8 @@ const STOP_MS_MAX = 4_000;
 /** How long the system may take to end a killed process. On a busy machine that can be seconds. */
 const GONE_MS_MAX = 20_000;
 const REPLY_MS_MAX = 5_000;
+/** A step waits for the node's disk. */
+const STEP_MS_MAX = 60_000;
 /** A snapshot of a large state on a slow disk. */
 const SNAPSHOT_MS_MAX = 600_000;
 
@@ -30,6 +33,8 @@ export interface ManagedNodeListener {
   onProcess(process: ProcessView): void;
   onStatus(status: NodeStatus): void;
   onEvents(events: readonly NodeEvent[]): void;
+  /** In step mode: the peer messages that it would have sent. */
+  onHeld?(messages: readonly CapturedMessage[]): void;
   /** What its process prints to standard error. */
   onLine?(line: string, nodeId: NodeId): void;
   /** Something that the user should know. `nodeId` is null when it is not about one node. */
@@ -215,14 +220,21 @@ export class ManagedNode {
   }
 
   async act(action: NodeAction): Promise<void> {
-    this.#mustAnswer();
+    this.mustAnswer();
     const timeoutMs = action.kind === 'snapshot' ? SNAPSHOT_MS_MAX : REPLY_MS_MAX;
     await this.#request({ type: 'act', action }, timeoutMs);
   }
 
+  /** For the Stepper. A paused node replies when it is resumed. */
+  async step(request: StepRequest): Promise<Explanation | null> {
+    this.#mustBeAlive();
+    const answer = await this.#request({ type: 'step', request }, STEP_MS_MAX);
+    return answer.type === 'stepped' ? answer.explanation : null;
+  }
+
   /** Simulates a power cut. Resolves when the process has ended; it sends no answer before. */
   async cutPower(seed: number): Promise<void> {
-    this.#mustAnswer();
+    this.mustAnswer();
     this.#ending = true;
     this.#struckAt ??= wallClockMs();
     await this.act({ kind: 'powerCut', seed }).catch((error: unknown) => {
@@ -241,13 +253,13 @@ export class ManagedNode {
 
   /** How often the node reports its status, in milliseconds. 0: never. */
   async setStatusInterval(intervalMs: number): Promise<void> {
-    this.#mustAnswer();
+    this.mustAnswer();
     await this.#request({ type: 'setStatusInterval', intervalMs });
   }
 
   /** Reads up to `count` entries (at most 200) of its log, from index `from` on. Rejects when the node is not running. */
   async readEntries(from: number, count: number): Promise<EntriesRead> {
-    this.#mustAnswer();
+    this.mustAnswer();
     const answer = await this.#request({ type: 'readEntries', from, count });
     if (answer.type !== 'entries')
       throw new Error(`${this.name} sent an unexpected reply of type ${answer.type}.`);
@@ -262,7 +274,7 @@ export class ManagedNode {
 
   /** Replaces all faults. When the node refuses, the old ones stay. */
   async setFaults(faults: NodeFaults): Promise<void> {
-    this.#mustAnswer();
+    this.mustAnswer();
     const before = this.#faults;
     this.#faults = faults;
     try {
@@ -281,7 +293,8 @@ export class ManagedNode {
     if (!this.alive) throw new Error(`${this.name} is not running. Start it with "restart ${this.name}".`);
   }
 
-  #mustAnswer(): void {
+  /** Throws, saying why, unless the node is running. */
+  mustAnswer(): void {
     this.#mustBeAlive();
     if (this.#view.state === 'paused')
       throw new Error(`${this.name} is paused. Run "resume ${this.name}" first.`);
@@ -317,6 +330,10 @@ export class ManagedNode {
         this.#options.listener.onEvents(events);
         break;
       }
+      case 'held':
+        this.#options.listener.onHeld?.(message.messages);
+        break;
+      case 'stepped':
       case 'done':
       case 'entries':
         this.#requests.get(message.requestId)?.resolve(message);

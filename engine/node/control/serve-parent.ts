@@ -12,7 +12,9 @@ import type { NodeFaults } from '../../protocol/control/faults.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 import { ActionRefused } from '../../replica/driver/node-actions.ts';
+import type { StepMode } from '../../replica/driver/step-mode.ts';
 import type { ControlChannel } from './control-channel.ts';
+import { carryOutStep } from './serve-steps.ts';
 import { StatusTimer } from './status-timer.ts';
 
 /** What is served: all that is refused is refused with an ActionRefused. */
@@ -24,6 +26,8 @@ export interface ServedNode {
   readonly peerAddress: string;
   /** It counts as dead already. */
   readonly hasFailed?: boolean;
+  /** Absent when the node has no step mode. */
+  readonly steps?: StepMode;
   /** Null while there is nothing new to say. */
   status(): NodeStatus | null;
   setFaults(faults: NodeFaults): void;
@@ -81,6 +85,14 @@ function serveParent(node: ServedNode, channel: ControlChannel, end: () => void)
   const carryOut = async (message: ParentMessage): Promise<NodeMessage> => {
     const { requestId } = message;
     if (message.type === 'readEntries') return { type: 'entries', requestId, ...node.readEntries(message) };
+    if (message.type === 'step') {
+      if (node.steps === undefined) throw new ActionRefused('step mode needs Quorumlab nodes');
+      const explanation = await carryOutStep(node.steps, message.request, channel);
+      // A node whose disk has failed is about to exit, and its exit is the answer.
+      if (node.hasFailed) await new Promise(() => {});
+      tellStatus();
+      return { type: 'stepped', requestId, explanation };
+    }
     if (message.type === 'setFaults') node.setFaults(message.faults);
     else if (message.type === 'act') await node.act(message.action);
     else if (message.type === 'setStatusInterval') statusTimer.set(message.intervalMs);

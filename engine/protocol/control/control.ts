@@ -4,6 +4,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { EntriesRead } from './entry-view.ts';
 import type { NodeFaults } from './faults.ts';
 import type { NodeEvent, NodeStatus } from './node-status.ts';
+import type { CapturedMessage, Explanation, StepRequest } from './step-request.ts';
 
 export const CONTROL_VERSION = 1;
 
@@ -23,6 +24,8 @@ export type ParentMessage =
   | { type: 'setStatusInterval'; requestId: number; intervalMs: number }
   /** Requests up to ENTRIES_READ_MAX log entries, starting at index `from`. The reply is an `entries` message. */
   | { type: 'readEntries'; requestId: number; from: number; count: number }
+  /** The reply is a `stepped` message. */
+  | { type: 'step'; requestId: number; request: StepRequest }
   /** Stops the node gracefully: it transfers leadership and closes its files. */
   | { type: 'stop'; requestId: number };
 
@@ -38,6 +41,9 @@ export type NodeMessage =
   | { type: 'status'; status: NodeStatus }
   | { type: 'events'; events: readonly NodeEvent[] }
   | ({ type: 'entries'; requestId: number } & EntriesRead)
+  /** Sent in step mode, in place of sending the messages to their receivers. */
+  | { type: 'held'; messages: readonly CapturedMessage[] }
+  | { type: 'stepped'; requestId: number; explanation: Explanation | null }
   | { type: 'done'; requestId: number }
   | { type: 'refused'; requestId: number; message: string };
 

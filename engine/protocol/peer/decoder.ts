@@ -189,6 +189,11 @@ const CLOCKED: ReadonlySet<number> = new Set([
   MessageCode.RequestVoteResponse,
 ]);
 
+/** Decodes one whole frame of `encodeMessage`. The message does not refer to `frame`. */
+export function decodeMessage(frame: Uint8Array): Message {
+  return decodeFrame(frame, 0, frame.length, true);
+}
+
 /** The message in `bytes[start, end)`. `shared`: the bytes belong to the caller, so what the message keeps is copied. */
 function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: boolean): Message {
   const code = bytes[start + 8] as number;

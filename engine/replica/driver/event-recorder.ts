@@ -79,6 +79,11 @@ export class EventRecorder {
     }
   }
 
+  /** Reports the messages around this moment, as after an election event. */
+  watchMessages(): void {
+    this.#messages.somethingHappened();
+  }
+
   /** The transport dropped it. */
   recordLost(message: Message): void {
     this.#messages.lost(message);

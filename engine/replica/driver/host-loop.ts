@@ -57,6 +57,7 @@ const APPLIED_AT_ONCE_MAX = 64;
 export class HostLoop {
   readonly #parts: HostLoopParts;
   #peers: Pick<PeerTransport, 'send' | 'flush'> | null = null;
+  #diverted: ((messages: readonly Message[]) => void) | null = null;
   readonly #turnMsMax: number;
   readonly #appliedAtOnceMax: number;
   /** Handed to the disk and not durable yet, or waiting for one that is. Oldest first. */
@@ -89,12 +90,23 @@ export class HostLoop {
     this.#outstanding = [];
   }
 
+  /** A turn is due, or a batch is not durable yet. */
+  get isBusy(): boolean {
+    return this.#turnScheduled || this.#outstanding.length > 0;
+  }
+
+  /** Outgoing messages go to `take` instead of the peers; null ends that. */
+  divert(take: ((messages: readonly Message[]) => void) | null): void {
+    this.#diverted = take;
+  }
+
   send(messages: readonly Message[]): void {
     const { clock, time, history, events } = this.#parts;
     const sentAt = clock.now();
     time.tell(messages);
     history.tell(messages);
-    this.#peers?.send(messages);
+    if (this.#diverted === null) this.#peers?.send(messages);
+    else if (!this.#stopped) this.#diverted(messages);
     // At once, before this node writes its own log: followers need longer, for the network comes on top of their disks.
     this.#peers?.flush();
     events.recordSent(messages, sentAt);

@@ -111,6 +111,11 @@ export class NodeSnapshots {
     return this.#taker.writtenBytes;
   }
 
+  /** A snapshot is being read for a follower or written for the leader, and a message will follow. */
+  get isTransferBusy(): boolean {
+    return this.#sender.isBusy || this.#receiver.isBusy;
+  }
+
   progressOf(follower: NodeId): SnapshotProgress | null {
     return this.#sender.progressOf(follower);
   }

@@ -39,6 +39,10 @@ export class SnapshotReceiver {
     this.#options = options;
   }
 
+  get isBusy(): boolean {
+    return this.#queued > 0;
+  }
+
   /** A leader sends one chunk at a time. If several wait already, this one is a repetition and is dropped. */
   take(chunk: InstallSnapshot): void {
     if (this.#queued >= 4) return;

@@ -51,12 +51,18 @@ export class SnapshotSender {
   readonly #options: SnapshotSenderOptions;
   readonly #transfers = new Map<NodeId, Transfer>();
   #closed = false;
+  /** Transfers whose snapshot is still being checked or taken. */
+  #preparing = 0;
   /** New snapshots taken since one could last be sent. */
   #takenInVain = 0;
   #retryAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: SnapshotSenderOptions) {
     this.#options = options;
+  }
+
+  get isBusy(): boolean {
+    return this.#preparing > 0 || [...this.#transfers.values()].some(({ reading }) => reading);
   }
 
   progressOf(follower: NodeId): SnapshotProgress | null {
@@ -76,6 +82,7 @@ export class SnapshotSender {
       raft.snapshotFailed(follower);
       return;
     }
+    this.#preparing++;
     snapshots
       .newestSound(onUnusable)
       .then(async (snapshot) => {
@@ -86,7 +93,8 @@ export class SnapshotSender {
         await this.#renew(takenInVain);
         raft.snapshotFailed(follower);
       })
-      .catch((error: unknown) => this.#giveUp(follower, error));
+      .catch((error: unknown) => this.#giveUp(follower, error))
+      .finally(() => this.#preparing--);
   }
 
   /** None can be sent. If that holds for a new one too, this disk is at fault, and another leader's may do better. */

@@ -4,6 +4,7 @@ import { LocalCluster, type LocalClusterOptions } from '../../../engine/cluster/
 import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
 import type { NodePorts } from '../../../engine/cluster/local/node-ports.ts';
 import { isSandboxFolder, sandboxLauncher, writeSandboxRules } from '../../../engine/cluster/local/sandbox.ts';
+import { Stepper } from '../../../engine/cluster/local/stepper.ts';
 import type { NodeAction } from '../../../engine/protocol/control/control.ts';
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
 import {
@@ -45,6 +46,7 @@ export interface SupervisorOptions extends Omit<LocalClusterOptions, 'settings'>
 }
 
 export class Supervisor {
+  readonly stepper: Stepper;
   readonly #beingWiped = new Set<ManagedNode>();
   readonly #wholeVoters = new WholeVoters();
   readonly #options: SupervisorOptions;
@@ -55,9 +57,19 @@ export class Supervisor {
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
-    const settings = (nodeId: NodeId) => timingSettings(this.#timing, nodeId);
+    this.stepper = new Stepper({
+      cluster: () => this.#cluster,
+      isOn: isSandboxFolder(options.folder),
+      refusal: () => this.#refusalToStep(),
+      onRemark: (text) => this.#tell(text, null),
+    });
+    const settings = (nodeId: NodeId) => ({
+      ...timingSettings(this.#timing, nodeId),
+      ...this.stepper.nodeSettings,
+    });
     const onProcess = (process: ProcessView): void => {
       if (process.state === 'starting') this.#wholeVoters.starting(process.nodeId);
+      this.stepper.processChanged(process);
       const { pace } = this.#timing;
       options.listener.onProcess(pace === 1 ? process : { ...process, pace });
     };
@@ -69,7 +81,7 @@ export class Supervisor {
       ...options,
       launcher: isSandboxFolder(options.folder) ? sandboxLauncher(options.launcher) : options.launcher,
       settings,
-      listener: { ...options.listener, onProcess, onStatus },
+      listener: { ...options.listener, onProcess, onStatus, onHeld: (messages) => this.stepper.hold(messages) },
     });
   }
 
@@ -106,6 +118,7 @@ export class Supervisor {
   async startAll(): Promise<void> {
     await this.#cluster.startAll().catch(() => undefined);
     await this.#setPace();
+    await this.#quiesce();
   }
 
   /** Starts a new node with an empty folder, which is not a member yet. Resolves once it serves. */
@@ -141,7 +154,7 @@ export class Supervisor {
     // Before its death, whose time is that of the signal.
     if (node.alive) this.#tell(`SIGKILL sent to ${node.name}`, nodeId);
     node.kill();
-    return node.gone();
+    return node.gone().then(() => this.#quiesce());
   }
 
   pause(nodeId: NodeId): void {
@@ -161,6 +174,7 @@ export class Supervisor {
     const node = this.#node(nodeId);
     this.#tell(`Stopping ${node.name}`, nodeId);
     await node.stop();
+    await this.#quiesce();
   }
 
   /** A running node is stopped gracefully first. Resolves once the new process serves. */
@@ -181,6 +195,7 @@ export class Supervisor {
     this.#options.listener.onDisruption(nodeId);
     this.#tell(`Cut the power of ${node.name} (seed ${seed})`, nodeId);
     await node.cutPower(seed);
+    await this.#quiesce();
   }
 
   /** All nodes that run, at the same moment. A paused one cannot obey: it is killed, which loses no more. */
@@ -236,6 +251,7 @@ export class Supervisor {
       this.#tell(`Wiped the data directory of ${node.name}`, nodeId);
     });
     await wiped.finally(() => this.#beingWiped.delete(node));
+    await this.#quiesce();
   }
 
   #othersMustRemember(node: ManagedNode): void {
@@ -272,6 +288,7 @@ export class Supervisor {
     if (isLong) this.#tell(actionWords(action, nodeId), nodeId);
     await node.act(action);
     if (!isLong) this.#tell(actionWords(action, nodeId), nodeId);
+    await this.#quiesce();
   }
 
   /** A fault with the id of one in force replaces it. */
@@ -323,11 +340,22 @@ export class Supervisor {
       await this.applyLink(nodeId, cutLink(peer));
   }
 
-  /** Removes all faults, resumes paused nodes and starts dead ones. What cannot be healed is told in the error. */
+  /**
+   * Removes all faults, resumes paused nodes and starts dead ones. What cannot be healed is told in the error. Leaves step
+   * mode, except in a sandbox.
+   */
   async heal(): Promise<void> {
     this.mustNotReset();
     this.#tell('Heal all', null);
-    const outcomes = await Promise.allSettled(this.#nodes.map((node) => this.#healNode(node)));
+    if (this.stepper.isOn && !isSandboxFolder(this.#options.folder)) await this.stepper.leave();
+    const healing: Promise<void>[] = [];
+    for (const node of this.#nodes) {
+      healing.push(this.#healNode(node));
+      // A start sends messages, whose order must not depend on which process is faster.
+      if (this.stepper.isOn) await Promise.allSettled(healing);
+    }
+    const outcomes = await Promise.allSettled(healing);
+    await this.#quiesce();
     throwFailures(outcomes);
   }
 
@@ -335,6 +363,7 @@ export class Supervisor {
   reset(): Promise<void> {
     return this.#startAnew('Reset: deleting all data', 'to delete all data', () => {
       this.#timing = USUAL_TIMING;
+      this.stepper.clear();
       this.#backToFounders();
       this.#wholeVoters.forget();
       this.#options.listener.onCluster(this.#options.folder.clusterId);
@@ -384,6 +413,20 @@ export class Supervisor {
     await this.#cluster.start(node);
     mustGoOn();
     await this.#setPace();
+    await this.#quiesce();
+  }
+
+  /** In step mode, an action returns when its consequences are held. */
+  async #quiesce(): Promise<void> {
+    if (this.stepper.isOn) await this.stepper.quiesce();
+  }
+
+  #refusalToStep(): string | null {
+    if (this.#options.folder.engine !== 'quorumlab')
+      return 'Step mode needs Quorumlab nodes. Run "sandbox" to step through a temporary cluster.';
+    const [outsider] = this.outsiders;
+    if (outsider === undefined) return null;
+    return `n${outsider} is not managed by this app, so its messages cannot be held. Remove it from the cluster first.`;
   }
 
   async #setPace(): Promise<void> {

@@ -1,0 +1,62 @@
+// Converts peer messages to and from the form in which the parent process holds them in step mode.
+import type { CapturedMessage } from '../../protocol/control/step-request.ts';
+import { decodeMessage } from '../../protocol/peer/decoder.ts';
+import { encodeMessage } from '../../protocol/peer/frames.ts';
+import type { Entry, Message } from '../../raft/types.ts';
+
+const ENTRIES_SHOWN_MAX = 4;
+
+export function capture(message: Message): CapturedMessage {
+  const { from, to, type, term } = message;
+  const chunks: Uint8Array[] = [];
+  encodeMessage(message, chunks);
+  return { from, to, type, term, fields: fieldsOf(message), frame: Buffer.concat(chunks).toString('base64') };
+}
+
+export function messageOf(frame: string): Message {
+  return decodeMessage(Buffer.from(frame, 'base64'));
+}
+
+/** Request IDs and clocks are left out: they differ from run to run. */
+function fieldsOf(message: Message): CapturedMessage['fields'] {
+  switch (message.type) {
+    case 'PreVote':
+    case 'RequestVote':
+      return { candidateId: message.from, lastLogIndex: message.lastLogIndex, lastLogTerm: message.lastLogTerm };
+    case 'PreVoteResponse':
+    case 'RequestVoteResponse':
+      return { voteGranted: message.voteGranted };
+    case 'AppendEntries': {
+      const { prevLogIndex, prevLogTerm, entries, leaderCommit } = message;
+      return { prevLogIndex, prevLogTerm, entries: entriesText(entries), leaderCommit };
+    }
+    case 'AppendEntriesResponse': {
+      const { success, matchIndex, conflictIndex, conflictTerm } = message;
+      return success ? { success, matchIndex } : { success, conflictIndex, conflictTerm };
+    }
+    case 'Heartbeat':
+      return { leaderCommit: message.leaderCommit };
+    case 'InstallSnapshot': {
+      const { lastIncludedIndex, lastIncludedTerm, offset, data, done } = message;
+      return { lastIncludedIndex, lastIncludedTerm, offset, data: `${data.length} bytes`, done };
+    }
+    case 'InstallSnapshotResponse':
+      return { offset: message.offset, installed: message.installed };
+    case 'ReadIndexResponse':
+      return { readIndex: message.readIndex };
+    case 'Propose':
+      return { commands: message.entries.length };
+    case 'ProposeResponse':
+      return { firstIndex: message.firstIndex };
+    case 'HeartbeatResponse':
+    case 'TimeoutNow':
+    case 'ReadIndex':
+      return {};
+  }
+}
+
+function entriesText(entries: readonly Entry[]): string {
+  const isLong = entries.length > ENTRIES_SHOWN_MAX;
+  const shown = isLong ? [...entries.slice(0, 1), ...entries.slice(-1)] : entries;
+  return `[${shown.map(({ index, term }) => `${index}@${term}`).join(isLong ? ' … ' : ', ')}]`;
+}

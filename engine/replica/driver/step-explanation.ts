@@ -1,0 +1,285 @@
+// Says what a node did in one step and which rule decided it. The sentences follow from what was observed, not from what
+// the rules prescribe, so they stay true in a sandbox that has turned a rule off.
+import type { NodeEvent } from '../../protocol/control/node-status.ts';
+import type { Explanation } from '../../protocol/control/step-request.ts';
+import { quorumValue } from '../../raft/quorum.ts';
+import type { CoreStatus } from '../../raft/status.ts';
+import type {
+  AppendEntries,
+  AppendEntriesResponse,
+  Message,
+  NodeId,
+  PreVote,
+  PreVoteResponse,
+  RequestVote,
+  RequestVoteResponse,
+} from '../../raft/types.ts';
+
+export interface StepFacts {
+  nodeId: NodeId;
+  before: CoreStatus;
+  after: CoreStatus;
+  events: readonly NodeEvent['event'][];
+  sent: readonly Message[];
+  isWaitingForDisk: boolean;
+}
+
+const RULES = {
+  staleTerm: 'A message from an earlier term is rejected (§5.1)',
+  laterTerm: 'A later term makes a node a follower (§5.1)',
+  electionTimeout: 'Election timeout (§5.2)',
+  oneVote: 'One vote per term (§5.2)',
+  majority: 'A majority of votes elects a leader (§5.2)',
+  oneLeader: 'One leader per term (§5.2)',
+  heartbeat: 'Heartbeats prevent elections (§5.2)',
+  consistency: 'Consistency check (§5.3)',
+  conflict: "The leader's entries replace conflicting ones (§5.3)",
+  commit: 'An entry is committed when a majority stores it (§5.3)',
+  restriction: 'Election restriction (§5.4.1)',
+  currentTerm: 'Only entries of the current term are committed by counting replicas (§5.4.2)',
+  snapshot: 'A snapshot replaces compacted entries (§7)',
+  read: 'A majority confirms the leader before a read (§8)',
+  preVote: 'Pre-vote (thesis §9.6)',
+  stickiness: 'A node that knows a leader does not help to replace it (thesis §4.2.3)',
+  checkQuorum: 'Check quorum (thesis §6.2)',
+  transfer: 'Leadership transfer (thesis §3.10)',
+} as const;
+
+function say(text: string, rule: keyof typeof RULES | null = null): Explanation {
+  return { text, rule: rule === null ? null : RULES[rule] };
+}
+
+/** As `say`, for a result that the rule forbids. */
+function despite(text: string, rule: keyof typeof RULES): Explanation {
+  return { text, rule: `Turned off: ${RULES[rule]}` };
+}
+
+export function explainTimeout(facts: StepFacts): Explanation {
+  return withSequel(timerResult(facts), facts);
+}
+
+export function explainDelivery(message: Message, facts: StepFacts): Explanation {
+  const { nodeId, before, after } = facts;
+  if (message.term < before.currentTerm) {
+    const verb = facts.sent.length > 0 ? 'rejected' : 'ignored';
+    const terms = `it is from term ${message.term} and n${nodeId} is in term ${before.currentTerm}`;
+    return say(`n${nodeId} ${verb} the ${message.type}, because ${terms}.`, 'staleTerm');
+  }
+  const isPreVoteGrant = message.type === 'PreVoteResponse' && message.voteGranted;
+  if (isPreVoteGrant || message.term === before.currentTerm || after.currentTerm === before.currentTerm)
+    return withSequel(messageResult(message, facts), facts);
+  const change = before.role === 'follower' ? 'advanced to' : 'became a follower in';
+  const adopted = `n${nodeId} ${change} term ${message.term}.`;
+  if (message.type.endsWith('Response')) return say(`The reply has a later term, so ${adopted}`, 'laterTerm');
+  const { text, rule } = messageResult(message, facts);
+  return withSequel({ text: `${adopted} ${text}`, rule: rule ?? RULES.laterTerm }, facts);
+}
+
+function withSequel({ text, rule }: Explanation, facts: StepFacts): Explanation {
+  const { nodeId, before, after, isWaitingForDisk } = facts;
+  const sentences = [text];
+  if (after.commitIndex > before.commitIndex)
+    sentences.push(`n${nodeId} advanced its commitIndex to ${after.commitIndex}.`);
+  if (isWaitingForDisk) sentences.push(`n${nodeId} is still waiting for its disk.`);
+  return { text: sentences.join(' '), rule };
+}
+
+function timerResult({ nodeId, before, after, events }: StepFacts): Explanation {
+  const [name, term] = [`n${nodeId}`, after.currentTerm];
+  if (before.role === 'leader') {
+    return after.role === 'leader'
+      ? say(`The heartbeat interval of ${name} elapsed, and it sent heartbeats.`, 'heartbeat')
+      : say(`${name} stepped down, because it has not heard from a majority.`, 'checkQuorum');
+  }
+  if (!events.some(({ type }) => type === 'electionStarted'))
+    return say(
+      `${name} timed out but cannot start an election: it is not a voter, is recovering lost entries, or cannot write to its disk.`,
+    );
+  if (after.role === 'leader') return say(`${name} timed out and elected itself in term ${term}.`, 'majority');
+  if (after.role === 'preCandidate')
+    return say(`${name} timed out and requested pre-votes for term ${term + 1}. It stays in term ${term}.`, 'preVote');
+  return say(`${name} timed out, became a candidate in term ${term} and voted for itself.`, 'electionTimeout');
+}
+
+function messageResult(message: Message, facts: StepFacts): Explanation {
+  const { before, after, sent, events } = facts;
+  const [name, peer] = [`n${message.to}`, `n${message.from}`];
+  const ignored = (why: string) => `${name} ignored the ${message.type}, because ${why}.`;
+  const { type } = message;
+  if (type === 'AppendEntries' || type === 'Heartbeat' || type === 'InstallSnapshot') {
+    if (after.leaderId === 0) return say(ignored(`its committed log differs from that of ${peer}`));
+    if (after.leaderId !== message.from)
+      return say(ignored(`n${after.leaderId} is the leader of term ${after.currentTerm}`), 'oneLeader');
+  }
+  const isForLeader = ['AppendEntriesResponse', 'HeartbeatResponse', 'InstallSnapshotResponse', 'Propose'];
+  if (isForLeader.includes(type) && before.role !== 'leader') return say(ignored('it is not the leader'));
+  switch (message.type) {
+    case 'PreVote':
+    case 'RequestVote':
+      return voteResult(message, facts);
+    case 'PreVoteResponse':
+    case 'RequestVoteResponse':
+      return countResult(message, facts);
+    case 'AppendEntries':
+      return appendResult(message, facts);
+    case 'AppendEntriesResponse':
+      return acknowledgementResult(message, facts);
+    case 'Heartbeat':
+      return say(`${name} accepted ${peer} as the leader and reset its election timer.`, 'heartbeat');
+    case 'HeartbeatResponse': {
+      const resends = sent.some((each) => each.type === 'AppendEntries' || each.type === 'InstallSnapshot');
+      const sequel = resends ? ` ${peer} may be behind, so ${name} resumed replication to it.` : '';
+      return say(`${name} recorded that ${peer} accepts it as the leader.${sequel}`);
+    }
+    case 'InstallSnapshot': {
+      const isInstalled = events.some((event) => event.type === 'snapshotInstalled');
+      const verb = isInstalled ? 'installed' : 'received a chunk of';
+      return say(`${name} ${verb} the snapshot up to index ${message.lastIncludedIndex}.`, 'snapshot');
+    }
+    case 'InstallSnapshotResponse': {
+      const has = message.installed ? 'installed' : `${message.offset} bytes of`;
+      return say(`${name} recorded that ${peer} has ${has} the snapshot.`, 'snapshot');
+    }
+    case 'TimeoutNow':
+      return after.currentTerm > message.term
+        ? say(`${name} started an election in term ${after.currentTerm}, as ${peer} asked.`, 'transfer')
+        : say(ignored(`it does not follow ${peer} or cannot start an election`), 'transfer');
+    case 'ReadIndex':
+      return after.role === 'leader'
+        ? say(`${name} accepted the request of ${peer} for a read index.`, 'read')
+        : say(`${name} rejected the request for a read index, because it is not the leader.`, 'read');
+    case 'ReadIndexResponse':
+      return message.readIndex === 0
+        ? say(`${name} learned that ${peer} could not confirm the read.`, 'read')
+        : say(`${name} may serve the read once it has applied index ${message.readIndex}.`, 'read');
+    case 'Propose':
+      return after.lastIndex > before.lastIndex
+        ? say(`${name} appended ${range(before.lastIndex + 1, after.lastIndex)}, which ${peer} forwarded.`)
+        : say(`${name} appended nothing: the proposal is a repetition, or ${name} cannot accept writes now.`);
+    case 'ProposeResponse':
+      return message.firstIndex === 0
+        ? say(`${name} learned that ${peer} did not accept the forwarded write.`)
+        : say(`${name} learned that the forwarded write has index ${message.firstIndex}.`);
+  }
+}
+
+function voteResult(message: PreVote | RequestVote, { before, events }: StepFacts): Explanation {
+  const [name, peer] = [`n${message.to}`, `n${message.from}`];
+  const vote = events.find((event) => event.type === 'voteCast');
+  const isPreVote = message.type === 'PreVote';
+  const knows =
+    before.role === 'leader'
+      ? 'it is the leader'
+      : `it knows a leader, n${before.leaderId}. It will do so until its own timer fires ("timeout ${name}")`;
+  if (vote === undefined) {
+    if (isPreVote && message.hasLostMemory) return say(`${name} told ${peer}, which lost its data, its term.`);
+    const why = before.leaderId === 0 ? `it has granted a lease or its log has diverged` : knows;
+    return say(`${name} ignored the ${message.type} of ${peer}, because ${why}.`, 'stickiness');
+  }
+  const [theirs, own] = [`${message.lastLogIndex}@${message.lastLogTerm}`, `${before.lastIndex}@${before.lastLogTerm}`];
+  const behind = `the log of ${peer} (last entry ${theirs}) is less up-to-date than its own (${own})`;
+  if (vote.granted) {
+    if (isPreVote) return say(`${name} would vote for ${peer} in term ${message.term}. Its own term is unchanged.`, 'preVote');
+    const voted = `${name} voted for ${peer} in term ${message.term}`;
+    const earlier = before.currentTerm === message.term ? before.votedFor : 0;
+    if (earlier !== 0 && earlier !== message.from)
+      return despite(`${voted}, although it had already voted for n${earlier}.`, 'oneVote');
+    if ((message.lastLogTerm - before.lastLogTerm || message.lastLogIndex - before.lastIndex) < 0)
+      return despite(`${voted}, although ${behind}.`, 'restriction');
+    return say(earlier === 0 ? `${voted}.` : `${name} repeated its vote for ${peer} in term ${message.term}.`, 'oneVote');
+  }
+  const refused = `${name} rejected the ${isPreVote ? 'pre-vote' : 'vote'} request of ${peer}`;
+  switch (vote.rule) {
+    case 'E3': {
+      const whom = before.votedFor === message.to ? 'itself' : `n${before.votedFor}`;
+      return say(`${refused}, because it has already voted for ${whom} in term ${message.term}.`, 'oneVote');
+    }
+    case 'E4':
+      return say(`${refused}, because n${before.leaderId} is the leader of term ${message.term}.`, 'oneLeader');
+    case 'E5':
+      return say(`${refused}, because ${behind}.`, 'restriction');
+    case 'E6':
+      return say(`${refused}, because it is already in term ${before.currentTerm}.`, 'preVote');
+    case 'E7':
+      return say(`${refused}, because ${knows}.`, 'stickiness');
+    default:
+      return say(`${refused}: ${vote.reason}.`);
+  }
+}
+
+function countResult(message: PreVoteResponse | RequestVoteResponse, { before, after }: StepFacts): Explanation {
+  const [name, peer] = [`n${message.to}`, `n${message.from}`];
+  const isPreVote = message.type === 'PreVoteResponse';
+  const [vote, rule] = isPreVote ? (['pre-vote', 'preVote'] as const) : (['vote', 'majority'] as const);
+  const isEarlier = isPreVote && message.voteGranted && message.term !== before.currentTerm + 1;
+  if (isEarlier || before.role !== (isPreVote ? 'preCandidate' : 'candidate'))
+    return say(`${name} ignored the reply, because it is no longer collecting these ${vote}s.`);
+  if (before.votes.some(({ id }) => id === message.from))
+    return say(`${name} ignored the reply, because it has already counted the answer of ${peer}.`, rule);
+  const granted = before.votes.filter((each) => each.granted).length + Number(message.voteGranted);
+  const tally = `${granted} of ${after.configuration.voters.length} ${vote}s`;
+  if (after.role === 'leader')
+    return say(`${name} has ${tally} and became the leader of term ${after.currentTerm}.`, rule);
+  if (after.role === 'follower')
+    return say(`A majority has rejected ${name}, so it became a follower again.`, rule);
+  if (after.role !== before.role)
+    return say(`${name} has ${tally} and became a candidate in term ${after.currentTerm}.`, rule);
+  const answer = message.voteGranted ? vote : 'rejection';
+  return say(`${name} counted the ${answer} of ${peer}. It has ${tally}, which is not a majority.`, rule);
+}
+
+function appendResult(message: AppendEntries, { before, after, events, sent }: StepFacts): Explanation {
+  const name = `n${message.to}`;
+  const { prevLogIndex, prevLogTerm, entries } = message;
+  const ownTerm = termAt(before, prevLogIndex);
+  const mismatch =
+    prevLogIndex > before.lastIndex
+      ? `it has no entry at index ${prevLogIndex}`
+      : `its entry at index ${prevLogIndex} has term ${ownTerm}, not ${prevLogTerm}`;
+  if (sent.some((reply) => reply.type === 'AppendEntriesResponse' && !reply.success))
+    return say(`${name} rejected the AppendEntries, because ${mismatch}.`, 'consistency');
+  const cut = events.find((event) => event.type === 'logTruncated');
+  const firstNew = cut?.fromIndex ?? before.lastIndex + 1;
+  const deleted = cut === undefined ? '' : `deleted its conflicting ${range(cut.fromIndex, cut.toIndex)} and `;
+  const did =
+    after.lastIndex >= firstNew
+      ? `${name} ${deleted}appended ${range(firstNew, after.lastIndex)}`
+      : `${name} accepted the AppendEntries, which has no ${entries.length > 0 ? 'new ' : ''}entries`;
+  if (ownTerm !== null && ownTerm !== prevLogTerm) return despite(`${did}, although ${mismatch}.`, 'consistency');
+  return say(`${did}.`, cut === undefined ? 'consistency' : 'conflict');
+}
+
+function acknowledgementResult(message: AppendEntriesResponse, facts: StepFacts): Explanation {
+  const { nodeId, before, after } = facts;
+  const [name, peer] = [`n${nodeId}`, `n${message.from}`];
+  const progressOf = (id: NodeId) => after.progress.find((each) => each.id === id);
+  if (!message.success) {
+    const retry = facts.sent.find((each) => each.type === 'AppendEntries');
+    const learned = `${name} learned that the log of ${peer} does not match at index ${message.prevLogIndex}`;
+    return say(`${learned}${retry ? `, and retried from index ${retry.prevLogIndex + 1}` : ''}.`, 'consistency');
+  }
+  const recorded = `${name} recorded that ${peer} stores the log up to index ${message.matchIndex}.`;
+  const isCommitted = after.commitIndex > before.commitIndex;
+  const index = isCommitted
+    ? after.commitIndex
+    : quorumValue(after.configuration, (id) => (id === nodeId ? after.stableIndex : (progressOf(id)?.matchIndex ?? 0)));
+  if (index <= before.commitIndex)
+    return message.matchIndex > after.commitIndex
+      ? say(`${recorded} No majority stores entry ${after.commitIndex + 1} yet.`, 'commit')
+      : say(recorded);
+  const stored = `${recorded} A majority stores entry ${index}`;
+  const term = termAt(after, index);
+  if (term === after.currentTerm) return say(`${stored}.`, 'commit');
+  return isCommitted
+    ? despite(`${stored}, and ${name} committed it although it is from term ${term}.`, 'currentTerm')
+    : say(`${stored}, but it is from term ${term}, so ${name} cannot commit it yet.`, 'currentTerm');
+}
+
+function range(from: number, to: number): string {
+  return from === to ? `entry ${from}` : `entries ${from} to ${to}`;
+}
+
+/** Null if the status does not tell. */
+function termAt({ logTerms, lastIndex }: CoreStatus, index: number): number | null {
+  return index > lastIndex ? null : (logTerms.findLast(([first]) => first <= index)?.[1] ?? null);
+}
