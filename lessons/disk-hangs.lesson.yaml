@@ -2,8 +2,8 @@ title: The leader's disk hangs
 about: The leader still sends heartbeats but cannot persist any entry.
 steps:
   - show: stage
-    say: As an extension to Raft, each Quorumlab node monitors its own disk. The leader's fsync calls are about to hang, while its process and network stay healthy.
-  - ask: The leader detects that its disk hangs. What happens next?
+    say: As extensions to Raft, each Quorumlab node monitors its own disk, and a leader can transfer its leadership. The leader's fsync calls are about to hang, while its process and network stay healthy.
+  - ask: The leader detects that its disk hangs. With these extensions, what happens next?
     options: [Writes stop until the disk is repaired, Another node becomes the leader, It acknowledges writes that no disk has]
     answer: 2
     because: >-

@@ -2,7 +2,7 @@ title: A slow follower
 about: One of three nodes has a high network latency to the leader.
 steps:
   - show: stage
-    ask: Every message between the leader and one follower is delayed by 200 ms. How much does write latency increase?
+    ask: Every message between the leader and one follower is delayed by 200 ms. The pre-vote extension keeps that follower from starting an election. How much does write latency increase?
     options: [By 200 ms, By 400 ms, Not at all]
     answer: 3
     because: >-

@@ -1,21 +1,39 @@
 title: A split vote
-about: Two followers time out together, and the cluster must break the tie.
-timeouts: { n1: 200, n2: 200, n3: 200 }
+about: Two candidates tie, and one vote per term keeps both from winning (§5.2).
+sandbox: true
+nodes: 4
 steps:
   - show: stage
-    say: In this lesson, all three nodes have the same election timeout of 200 ms, and every message is delayed by 40 ms. $leader is the leader in term $term.
-    do: [slow n1 n2 40, slow n2 n3 40, slow n1 n3 40]
-    expect: writes within 5s
-  - ask: The leader dies, and both followers time out together. Each votes for itself, so neither wins. How does the Raft paper break this tie?
-    options: [The lower node ID wins, Randomized election timeouts, The clients decide]
+    say: This cluster has four nodes, so a majority is three. The election timers of n1 and n2 expire at the same moment.
+    do: [timeout n1, timeout n2]
+    expect: [n1 campaigns, n2 campaigns, n1 n2 have term 1]
+  - say: The request from n1 reaches n3 first, and the request from n2 reaches n4 first.
+    do: [deliver n1 n3, deliver n2 n4]
+    expect: [n1 n3 voted for n1, n2 n4 voted for n2]
+  - ask: All remaining requests and replies are delivered. Which node leads term 1?
+    options: ["n1, which has the lower ID", Both n1 and n2, No node]
+    answer: 3
+    because: >-
+      A node has one vote per term and gives it to the first eligible candidate that asks. Each candidate has two votes
+      and needs three, so term 1 has no leader (§5.2).
+  - do: settle
+    expect: [no leader, n1 n3 voted for n1, n2 n4 voted for n2]
+  - ask: The candidates try again in a new term when their timers expire. What makes another tie unlikely?
+    options: [The lower node ID wins, Randomized election timeouts, The voters switch sides]
     answer: 2
     because: >-
-      With random timeouts, one node usually wins before the other times out (Raft paper §5.2). Here the timeouts were
-      fixed, yet $leader won term $term, because Quorumlab adds a tie-break to pre-vote: the node with the more
-      up-to-date log goes first, or else the node with the lower ID.
-  - show: messages
-    do: kill leader
-    expect: [new leader within 20s, writes within 20s]
-  - expect: nothing lost
-  - do: heal
-    expect: all level within 15s
+      Each node draws a new random timeout for every election, so one node usually collects its votes before another
+      timer expires (§5.2). Here the timer of n2 expired first.
+  - do: [timeout n2, settle]
+    expect: [n2 leads, n1 n2 n3 n4 have term 2, no violation]
+  - say: The same schedule now runs on a new cluster without the one-vote rule, so a node can vote again in the same term.
+    do: [sandbox reset, rule one-vote off, timeout n1, timeout n2, deliver n1 n3, deliver n2 n4]
+    expect: [n1 n3 voted for n1, n2 n4 voted for n2]
+  - ask: The remaining messages are delivered again. Which node leads term 1 this time?
+    options: ["n1, which has the lower ID", Both n1 and n2, No node]
+    answer: 2
+    because: >-
+      Any two majorities share a node. That prevents a second leader only if the shared node votes once. Two leaders of
+      one term violate Election Safety (Figure 3), and they can create different entries with the same index and term.
+  - do: settle
+    expect: [n1 leads, n2 leads, n1 n2 have term 1, violates oneVoteATerm, violates oneLeaderATerm]

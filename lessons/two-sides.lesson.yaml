@@ -5,7 +5,7 @@ steps:
     say: The leader, $leader, is about to be partitioned from both followers. One client will be able to reach only $leader.
     do: [set lesson:color green --ttl 1h, partition leader]
     expect: [new leader within 5s, writes within 5s]
-  - ask: $former does not know that $leader is now the leader. Its client asks it to set a key to black. What is the result?
+  - ask: $former has received no message from the new leader, $leader. Its client asks it to set a key to black. What is the result?
     options: [The write is acknowledged, The write is not acknowledged, "It is acknowledged, then undone"]
     answer: 2
     because: >-
@@ -19,7 +19,7 @@ steps:
   - do: heal
     expect: all level within 10s
   - show: log
-    ask: The partition has healed. Which value does a read from $former return?
+    ask: The partition has healed. With the ReadIndex extension, a follower asks the leader for its commit index before it serves a read. Which value does a read from $former return?
     options: [green, black, blue]
     answer: 3
     because: $former now follows $leader. The leader's log replaces any uncommitted entries that conflict with it (Raft paper §5.3).

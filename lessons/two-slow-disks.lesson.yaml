@@ -4,7 +4,7 @@ steps:
   - show: metrics
     say: Under a light load, one slow disk has no effect, because the other two nodes are a majority. Now every fsync on n1 and n2 will take 100 ms longer.
     do: [fault n1 sync-delay 100, fault n2 sync-delay 100]
-  - ask: What happens to writes?
+  - ask: Quorumlab nodes send and answer heartbeats without waiting for the disk. What happens to writes?
     options: [They stop, They wait for the second-fastest disk, They trigger repeated elections]
     answer: 2
     because: >-

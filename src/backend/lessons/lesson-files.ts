@@ -1,11 +1,28 @@
 // The built-in lessons, which are the files of one folder.
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import type { LessonBrief } from '../../shared/contract.ts';
 
 const SUFFIX = '.lesson.yaml';
 
-/** The lessons for beginners, in their order. The others follow by name. */
-const FIRST = ['leader-dies', 'minority-cut-off', 'two-sides', 'slow-follower', 'two-candidates'];
+/** The course, in the order of the Raft paper. */
+const COURSE = [
+  'first-election',
+  'two-candidates',
+  'log-replication',
+  'divergent-log',
+  'election-restriction',
+  'figure-8',
+  'stale-read',
+  'fsync',
+  'pre-vote',
+];
+/** The lessons that are listed first, in this order. The others follow by name. */
+const FIRST = [...COURSE, 'leader-dies', 'minority-cut-off', 'two-sides', 'slow-follower'];
+
+export function lessonGroup(name: string): LessonBrief['group'] {
+  return COURSE.includes(name) ? 'learn' : 'operate';
+}
 
 export async function lessonNames(folder: string): Promise<string[]> {
   const files = await readdir(folder);

@@ -55,7 +55,7 @@ export class LessonRouter {
     const { own, current, show } = this.#hosts;
     if (own.openTemporary === undefined) throw mismatch;
     const before = current();
-    const temporary = await own.openTemporary(mismatch.nodes);
+    const temporary = await own.openTemporary(mismatch.nodes, { sandbox: mismatch.sandbox });
     try {
       await temporary.call('lesson:start', request);
       if (current() !== before)

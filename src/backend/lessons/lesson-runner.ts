@@ -13,11 +13,11 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CallArgument, LessonBrief } from '../../shared/contract.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { parseLesson } from '../../shared/lessons/parse-lesson.ts';
-import type { LessonEvent, LessonReader, StallChoice } from '../../shared/lessons/run-lesson.ts';
+import { isStepping, type LessonEvent, type LessonReader, type StallChoice } from '../../shared/lessons/run-lesson.ts';
 import type { Workload } from '../clients/workload.ts';
 import type { Timing } from '../cluster/timing.ts';
 import { lessonRefusal } from '../cluster/unsupported.ts';
-import { lessonNames, readLesson } from './lesson-files.ts';
+import { lessonGroup, lessonNames, readLesson } from './lesson-files.ts';
 import { LessonTranscript } from './lesson-transcript.ts';
 import {
   type LessonEnd,
@@ -34,6 +34,7 @@ export interface LessonRunnerOptions extends PerformLessonOptions {
   /** The folder of the built-in lessons. */
   folder: string;
   engine: ClusterEngine;
+  isSandbox: boolean;
   onChange: (lesson: LessonView | null) => void;
   /** Ends all faults. */
   heal: () => Promise<void>;
@@ -46,10 +47,12 @@ export const ANOTHER_LESSON = 'Another lesson is running. End it first.';
 /** The lesson cannot run on this cluster, but it can on a new one with `nodes` nodes. */
 export class NeedsNewCluster extends Error {
   readonly nodes: number;
+  readonly sandbox: boolean;
 
-  constructor(nodes: number, message: string) {
+  constructor({ nodes, sandbox }: Lesson, message: string) {
     super(message);
     this.nodes = nodes;
+    this.sandbox = sandbox;
   }
 }
 
@@ -65,7 +68,7 @@ export class LessonRunner {
 
   /** Removes what an earlier panel could not, because nobody led when it closed. Lessons wait for that. */
   clean(started: Promise<void>): void {
-    this.#ending = started.then(() => removeLessonKeys(this.#options));
+    this.#ending = this.#options.isSandbox ? started : started.then(() => removeLessonKeys(this.#options));
   }
 
   async list(): Promise<LessonBrief[]> {
@@ -75,7 +78,8 @@ export class LessonRunner {
       names.map(async (name) => {
         const lesson = parseLesson(await readLesson(folder, name));
         const { title, about, nodes, steps } = lesson;
-        return { name, title, about, nodes, steps: steps.length, refusal: lessonRefusal(engine, lesson) };
+        const refusal = lessonRefusal(engine, lesson);
+        return { name, group: lessonGroup(name), title, about, nodes, steps: steps.length, refusal };
       }),
     );
   }
@@ -88,8 +92,8 @@ export class LessonRunner {
     this.#mustMakeSense(lesson);
     // The last one may have added nodes.
     await this.stop();
-    const mismatch = mismatchOf(lesson, this.#options.view());
-    if (mismatch !== null) throw new NeedsNewCluster(lesson.nodes, mismatch);
+    const mismatch = mismatchOf(lesson, this.#options);
+    if (mismatch !== null) throw new NeedsNewCluster(lesson, mismatch);
     // Two windows may have waited here.
     if (this.#run !== null) throw new Error(ANOTHER_LESSON);
     const isOwn = 'name' in which;
@@ -184,6 +188,9 @@ class Run {
       withdraw: () => this.#withdraw(),
     };
     const perform = async () => {
+      // A sandbox is deleted with its lesson, so there is nothing to heal or remove.
+      if (lesson.sandbox)
+        return performLesson(lesson, { ...options, signal, reader }, (event) => this.#tell(event));
       this.#hasBegun = true;
       this.#ownsLoadKeys = !(await mayHoldLoadKeys(options));
       signal.throwIfAborted();
@@ -320,8 +327,12 @@ class Run {
   }
 }
 
-/** Returns why the lesson does not fit the cluster's members, or null if it does. */
-function mismatchOf(lesson: Lesson, view: ClusterView): string | null {
+/** Returns why the lesson does not fit the cluster, or null if it does. */
+function mismatchOf(lesson: Lesson, options: LessonRunnerOptions): string | null {
+  if (lesson.sandbox !== options.isSandbox)
+    return lesson.sandbox ? 'This lesson needs a sandbox.' : 'This lesson cannot run in a sandbox.';
+  const view = options.view();
+  if (!lesson.sandbox && isStepping(view)) return 'This lesson cannot start in step mode.';
   const unmanaged = view.nodes.find(({ process }) => process.isElsewhere)?.process.nodeId;
   if (unmanaged !== undefined)
     return `A lesson must control every node, but n${unmanaged} was started elsewhere.`;
@@ -357,10 +368,10 @@ function warningOf(lesson: Lesson, timing: Timing): string {
 }
 
 /** Nothing is left to heal. */
-function isWhole({ nodes }: ClusterView): boolean {
+function isWhole(view: ClusterView): boolean {
   const isWell = ({ process, disk, links }: NodeView) =>
     process.state === 'running' && disk.length + links.length === 0;
-  return nodes.every(isWell);
+  return view.nodes.every(isWell) && !isStepping(view);
 }
 
 function nodeIdsOf({ nodes }: ClusterView): readonly NodeId[] {

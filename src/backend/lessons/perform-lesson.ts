@@ -5,6 +5,7 @@ import type { ClusterView, LessonTally } from '../../../engine/analysis/model/cl
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { type Client, createClient } from '../../../engine/client/client.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import {
   type ClusterRequests,
   lossWords,
@@ -14,17 +15,19 @@ import {
 } from '../../shared/lessons/expectation.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import {
+  isStepping,
   type LessonCluster,
   type LessonEvent,
   type LessonReader,
   runLesson,
+  type Tell,
 } from '../../shared/lessons/run-lesson.ts';
 import { holdsLoadKeys, removeLoadKeys } from '../clients/load-keys.ts';
 import { WriteChecker, type WriteCheckerOptions } from '../clients/write-checker.ts';
 import { pacedDeadlineMs, type Timing } from '../cluster/timing.ts';
 import type { PanelConsole } from '../console/console.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
-import { prepareLesson } from './prepare-lesson.ts';
+import { awaitSandbox, prepareLesson } from './prepare-lesson.ts';
 
 export const LESSON_PREFIX = 'lesson:';
 const CLEANING_MS_MAX = 10_000;
@@ -33,6 +36,13 @@ const CLIENT_DEADLINE_MS = 5_000;
 const WRITE_MESSAGES = 4;
 /** Followers learn of the last commit within this time. */
 const HEARTBEAT_MS = 100;
+const NO_WRITES: WriteReport = {
+  lastAcknowledged: null,
+  writesSince: Number.POSITIVE_INFINITY,
+  acknowledged: 0,
+  unknown: 0,
+  lost: null,
+};
 
 export interface PerformLessonOptions {
   view: () => ClusterView;
@@ -50,7 +60,8 @@ export interface PerformLessonOptions {
 export interface LessonEnd {
   /** True when every expectation held, and no write was lost that the lesson does not mean to lose. */
   held: boolean;
-  tally: LessonTally;
+  /** Absent in a sandbox, which has no background writer. */
+  tally?: LessonTally;
 }
 
 /** Rejects when the cluster has no leader to begin with. */
@@ -59,6 +70,7 @@ export async function performLesson(
   options: PerformLessonOptions,
   tell: (event: LessonEvent) => void | Promise<void>,
 ): Promise<LessonEnd> {
+  if (lesson.sandbox) return performInSandbox(lesson, options, tell);
   mustBeWhole(options.view());
   const timing = newTiming(lesson, options.timing());
   if (timing !== null) await options.setTiming(timing);
@@ -84,7 +96,14 @@ export async function performLesson(
       return sleep(ms);
     },
     ...clusterRequests({ ...options, signal }, writeChecker),
-    execute: (line) => panelConsole.execute(line),
+    execute: async (line) => {
+      const parsed = parseConsoleLine(line);
+      // In step mode, background writes would add held messages that the lesson does not expect.
+      if (parsed.ok && parsed.command?.type === 'step' && parsed.command.isOn) await writeChecker.stop();
+      const reply = await panelConsole.execute(line);
+      if (writeChecker.lastAcknowledged !== null && !isStepping(view()) && !signal.aborted) writeChecker.start();
+      return reply;
+    },
     writes: () => {
       const { lastAcknowledged, writesSince, acknowledged, unknown } = writeChecker;
       return { lastAcknowledged, writesSince, acknowledged, unknown, lost };
@@ -98,6 +117,7 @@ export async function performLesson(
       (event) => writeChecker.restDuring(() => tell(event)),
       reader && restingReader(reader, writeChecker),
     );
+    if (isStepping(view())) await panelConsole.execute('step off');
     const stops = writeChecker.stops(pacedDeadlineMs(STOP_MS, options.timing(), WRITE_MESSAGES));
     const endedAt = cluster.now();
     // Without a leader nothing could be read, and waiting for that takes minutes in a slowed cluster.
@@ -114,12 +134,43 @@ export async function performLesson(
   } finally {
     finished.abort();
     const stopped = writeChecker.stop();
-    const isLed = leaderOf(view()) !== null;
+    const isLed = leaderOf(view()) !== null && !isStepping(view());
     if (!isLed) client.close();
     // Otherwise writes that are under way would come after the removal.
     await stopped;
     if (isLed) await writeChecker.removeKeys(CLEANING_MS_MAX * pace()).catch(() => {});
     client.close();
+  }
+}
+
+/** Runs only the lesson's commands, so that the logs contain no other entries. */
+async function performInSandbox(
+  lesson: Lesson,
+  { view, panelConsole, judge, timing, reader, signal }: PerformLessonOptions,
+  tell: Tell,
+): Promise<LessonEnd> {
+  let isFinished = false;
+  const cluster: LessonCluster = {
+    view,
+    now: wallClockMs,
+    pace: () => timing().pace,
+    wait: async (ms) => {
+      signal?.throwIfAborted();
+      if (isFinished) throw new Error('The lesson has ended.');
+      await sleep(ms);
+    },
+    execute: (line) => panelConsole.execute(line),
+    writes: () => NO_WRITES,
+    readBack: async () => null,
+    tryToRead: async () => 'a sandbox lesson has no client of its own',
+    judgeAnswers: async () => judge.violation,
+    compareKeys: () => differenceOf(view()),
+  };
+  try {
+    await awaitSandbox(cluster);
+    return { held: await runLesson(lesson, cluster, tell, reader) };
+  } finally {
+    isFinished = true;
   }
 }
 
@@ -188,7 +239,7 @@ function clusterRequests(
         return await differenceOf(view());
       } finally {
         // Another expectation may have seen the end of the lesson first.
-        if (!signal?.aborted) writeChecker.start();
+        if (!signal?.aborted && !isStepping(view())) writeChecker.start();
       }
     },
   };

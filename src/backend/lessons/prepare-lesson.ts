@@ -37,6 +37,19 @@ export async function prepareLesson(preparation: Preparation): Promise<void> {
   }
 }
 
+/** Waits until every node of a sandbox has reported its state. A sandbox starts without a leader. */
+export async function awaitSandbox(cluster: LessonCluster): Promise<void> {
+  const endsAt = cluster.now() + LEADER_WITHIN_MS;
+  while (!areAllUp(cluster)) {
+    if (cluster.now() > endsAt) throw new Error('The lesson cannot start: a node of the sandbox is down.');
+    await cluster.wait(10);
+  }
+}
+
+function areAllUp(cluster: LessonCluster): boolean {
+  return cluster.view().nodes.every(({ process, status }) => process.state === 'running' && status !== null);
+}
+
 async function startWriting({ cluster, writeChecker, reader, signal }: Preparation): Promise<void> {
   const waitUntil = async (isTrue: () => boolean, limitMs: number, error: string): Promise<void> => {
     const endsAt = cluster.now() + limitMs * cluster.pace();
@@ -45,9 +58,7 @@ async function startWriting({ cluster, writeChecker, reader, signal }: Preparati
       await cluster.wait(10);
     }
   };
-  const isUp = (): boolean =>
-    leaderOf(cluster.view()) !== null &&
-    cluster.view().nodes.every(({ process, status }) => process.state === 'running' && status !== null);
+  const isUp = (): boolean => leaderOf(cluster.view()) !== null && areAllUp(cluster);
   await waitUntil(isUp, LEADER_WITHIN_MS, 'The lesson cannot start: a node is down, or there is no leader.');
   for (;;) {
     try {

@@ -10,7 +10,7 @@ import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
 import { lessonRefusal } from '../../backend/cluster/unsupported.ts';
-import { lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
+import { lessonGroup, lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
 import { createPanelHost } from '../../backend/local-backend.ts';
 import { readText } from '../../backend/read-lines.ts';
 import { counted } from '../../shared/console/counted.ts';
@@ -29,6 +29,7 @@ import { RehearsalFiles } from './rehearsal-files.ts';
 
 /** A recording begins so long before the first step, and ends so long after the last one. */
 const AROUND_MS = 500;
+const GROUP_TITLES = { learn: 'Learn Raft', operate: 'Operate a cluster' };
 
 export interface RehearseFlags {
   all?: true;
@@ -111,10 +112,16 @@ function canBeTaken(name: string, lesson: Lesson, { all, engine = 'quorumlab' }:
 }
 
 async function list(flags: RehearseFlags): Promise<void> {
+  let previous: string | null = null;
   for (const name of await lessonNames(flags.lessonsDir)) {
     const { title, about } = await load(name, flags);
-    if (flags.json) printJson({ name, title, about });
-    else printLine(`${pc.bold(name.padEnd(24))} ${title}. ${pc.dim(about)}`);
+    const group = lessonGroup(name);
+    if (flags.json) printJson({ name, title, about, group });
+    else {
+      if (group !== previous) printLine(`${previous === null ? '' : '\n'}${GROUP_TITLES[group]}`);
+      printLine(`  ${pc.bold(name.padEnd(22))} ${title}. ${pc.dim(about)}`);
+    }
+    previous = group;
   }
 }
 
@@ -160,6 +167,7 @@ async function takeLesson(
     },
     ...{ host: 'browser', version: VERSION, runtime: `Node.js ${process.versions.node}`, ports: 'any' },
     ...{ lessonsDir: flags.lessonsDir, seed, engine: flags.engine },
+    ...(lesson.sandbox && { sandbox: true }),
   });
   process.once('exit', host.killNow);
   const stop = () => void host.close().finally(() => process.exit(130));
@@ -182,8 +190,8 @@ async function takeLesson(
       else if (!isQuiet) printLine(eventText(event));
     });
     if (isQuiet && !held && !flags.json) for (const event of lastStep) printLine(eventText(event));
-    if (flags.json) printJson({ lesson: name, event: 'tally', ...tally });
-    else if (!isQuiet) printLine(`\n${tallyWords(tally)}`);
+    if (tally && flags.json) printJson({ lesson: name, event: 'tally', ...tally });
+    else if (tally && !isQuiet) printLine(`\n${tallyWords(tally)}`);
     if (files.wants(held)) {
       const part = { from: startedAt, to: wallClockMs() + AROUND_MS };
       const texts = await excerptOf((at) => host.call('tape:chunk', { at }), part);
@@ -234,8 +242,9 @@ function eventText(event: LessonEvent): string {
       return `${pc.dim('>')} ${event.line}${reply.join('')}`;
     }
     case 'expected': {
-      const { text, held, afterMs, instead } = event.outcome;
+      const { text, held, afterMs, instead, found } = event.outcome;
       const when = `after ${Math.round(afterMs)} ms`;
+      if (found !== undefined) return `  ${pc.green('✓')} ${text}: ${found}`;
       if (held) return `  ${pc.green('✓')} ${text}  ${pc.dim(when)}`;
       return `  ${pc.red('✗')} ${text}: ${when}, ${instead}`;
     }

@@ -1,11 +1,13 @@
 // What a step of a lesson expects of the cluster, such as `new leader within 1s` or `no election for 3s`. This is checked on the
 // ClusterView that the window draws, and on what a client sees that writes all the time.
 
+import { RULES } from '../../../engine/analysis/checks/recording/rules.ts';
 import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
 import { unitMs } from '../console/durations.ts';
+import { STATE_EXPECTATIONS, type Condition } from './state-expectations.ts';
 
 export interface Expectation {
   /** As it was written. */
@@ -14,6 +16,8 @@ export interface Expectation {
   label: string;
   /** Whether it checks the reply to the step's last command. */
   isAboutReply: boolean;
+  /** Whether it uses the lesson's own client, which does not run in step mode. */
+  needsClient: boolean;
   /** `within`: true once before so many milliseconds have passed. `for`: true all that time. */
   time: { kind: 'within' | 'for'; ms: number };
   /** For what the ClusterView does not tell: asks the cluster itself, before each call of `holds`. The result is `problem`. */
@@ -22,6 +26,8 @@ export interface Expectation {
   holds(seen: Observation): boolean | null;
   /** What was seen instead, in words, when the expectation has failed. */
   instead(seen: Observation): string;
+  /** Returns the checker's finding that satisfied the expectation, if there is one. */
+  found(seen: Observation): string | undefined;
 }
 
 /** What some expectations ask the cluster itself. Each resolves to the problem in words, or to null. */
@@ -76,16 +82,11 @@ export const STOP_MS = 250;
 /** A reply does not change any more. */
 const AT_ONCE: Expectation['time'] = { kind: 'for', ms: 0 };
 
-interface Kind {
-  /** For people who write lessons. */
-  example: string;
-  pattern: RegExp;
-  label(match: RegExpExecArray): string;
+interface Kind extends Condition<Observation> {
+  needsClient?: true;
   /** When it says no time of its own. */
   time?: Expectation['time'];
   inquire?(requests: ClusterRequests, match: RegExpExecArray): Promise<string | null>;
-  holds(seen: Observation, match: RegExpExecArray): boolean | null;
-  instead(seen: Observation, match: RegExpExecArray): string;
 }
 
 const ROLES: Readonly<Record<string, Role>> = {
@@ -129,6 +130,13 @@ export const EXPECTATIONS: readonly Kind[] = [
     instead: ({ view }) => leaderWords(view),
   },
   {
+    example: 'no leader',
+    pattern: /^no leader$/,
+    label: () => 'The cluster has no leader',
+    holds: ({ view }) => leaderOf(view) === null,
+    instead: ({ view }) => leaderWords(view),
+  },
+  {
     example: 'no election for 3s',
     pattern: /^no election$/,
     label: () => 'No election takes place',
@@ -157,6 +165,7 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'writes within 1s',
     pattern: /^writes$/,
+    needsClient: true,
     label: () => 'Writes are acknowledged',
     holds: (seen) => {
       const last = seen.writes.lastAcknowledged;
@@ -168,6 +177,7 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'no writes for 2s',
     pattern: /^no writes$/,
+    needsClient: true,
     label: () => 'No write is acknowledged',
     time: { kind: 'for', ms: 2000 },
     // One that was under way when the step began may still be answered.
@@ -248,6 +258,7 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'reads refused on n2 within 5s',
     pattern: /^reads refused(?: on (n\d+))?$/,
+    needsClient: true,
     label: ([, node]) => `${node ?? 'The cluster'} rejects reads`,
     inquire: (requests, [, node]) => requests.tryToRead(node),
     ...NO_PROBLEM,
@@ -269,11 +280,13 @@ export const EXPECTATIONS: readonly Kind[] = [
   {
     example: 'nothing lost',
     pattern: /^nothing lost$/,
+    needsClient: true,
     label: () => 'No acknowledged write is lost',
     inquire: (requests) => requests.readBack(),
     holds: ({ writes: { lost } }) => (lost === null ? null : lost === 0),
     instead: ({ writes }) => lossWords(writes),
   },
+  ...STATE_EXPECTATIONS,
 ];
 
 /** Returns an error that lists all expectations when the text is not one of them. */
@@ -298,12 +311,16 @@ export function parseExpectation(text: string): Expectation | { error: string } 
       text,
       label: known.label(match),
       isAboutReply: known.time === AT_ONCE,
+      needsClient: known.needsClient === true,
       time,
       inquire: known.inquire && ((requests) => known.inquire?.(requests, match) ?? Promise.resolve(null)),
       holds: (seen) => known.holds(seen, match),
       instead: (seen) => known.instead(seen, match),
+      found: (seen) => known.found?.(seen, match),
     };
   }
+  if (words.startsWith('violates'))
+    return { error: `unknown rule in "${text}". Valid rules: ${Object.keys(RULES).join(', ')}.` };
   const examples = EXPECTATIONS.map(({ example }) => example).join('; ');
   return { error: `unknown expectation "${text}". Valid forms: ${examples}.` };
 }

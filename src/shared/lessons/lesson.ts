@@ -17,6 +17,8 @@ export interface Lesson {
   timeouts: Readonly<Record<NodeId, number>>;
   /** It is about lost writes. Otherwise one that is lost fails the lesson. */
   loses: boolean;
+  /** The lesson runs in a new sandbox, which starts in step mode and has no background writer. */
+  sandbox: boolean;
   steps: readonly Step[];
 }
 

@@ -34,8 +34,9 @@ const CHARACTERS_MAX = 100_000;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
 const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/;
 const NODES_MAX = 7;
+const SANDBOX_NODES_MIN = 3;
 export const TIMEOUT_MS: readonly [min: number, max: number] = [100, 1000];
-export const LESSON_FIELDS = ['title', 'about', 'nodes', 'pace', 'timeouts', 'loses', 'steps'];
+export const LESSON_FIELDS = ['title', 'about', 'nodes', 'pace', 'timeouts', 'loses', 'sandbox', 'steps'];
 export const STEP_FIELDS = ['show', 'say', 'ask', 'options', 'answer', 'because', 'do', 'expect'];
 
 /** Receives a message about text that is valid but probably not what the author meant. It starts with the line. */
@@ -99,6 +100,7 @@ class Reader {
   readonly #lineCounter: LineCounter;
   readonly #source: string;
   readonly #warn: Warn;
+  #isSandbox = false;
 
   constructor(lines: LineCounter, source: string, warn: Warn) {
     this.#source = source;
@@ -111,7 +113,14 @@ class Reader {
     const steps = map.get('steps', true);
     if (!isSeq(steps) || steps.items.length === 0)
       this.#refuse(steps ?? map, '"steps" must list at least one step');
-    const nodes = this.#whole(map, 'nodes', [1, NODES_MAX]) ?? 3;
+    this.#isSandbox = this.#flag(map, 'sandbox');
+    const timing = ['pace', 'timeouts'].find((field) => map.has(field));
+    if (this.#isSandbox && timing !== undefined)
+      this.#refuse(
+        map.get(timing, true),
+        `"${timing}" has no effect in a sandbox, where time is stopped. Remove it and use the timeout command`,
+      );
+    const nodes = this.#whole(map, 'nodes', [this.#isSandbox ? SANDBOX_NODES_MIN : 1, NODES_MAX]) ?? 3;
     return {
       title: this.#text(map, 'title') ?? this.#refuse(map, 'a lesson needs a "title"'),
       about: this.#text(map, 'about') ?? '',
@@ -119,6 +128,7 @@ class Reader {
       pace: this.#whole(map, 'pace', [1, PACE_MAX]),
       timeouts: this.#timeouts(map.get('timeouts', true), nodes),
       loses: this.#flag(map, 'loses'),
+      sandbox: this.#isSandbox,
       steps: isSeq(steps) ? steps.items.map((item) => this.#step(item)) : [],
     };
   }
@@ -208,6 +218,11 @@ class Reader {
     const parsed = parseExpectation(sample);
     const asWritten = (message: string) => message.replace(sample, () => text);
     if ('error' in parsed) this.#refuse(place, asWritten(parsed.error));
+    if (this.#isSandbox && parsed.needsClient)
+      this.#refuse(
+        place,
+        `"${text}" needs the lesson's own client, which a sandbox does not have. Use "pending" or "no violation"`,
+      );
     return text;
   }
 

@@ -47,6 +47,8 @@ export interface Outcome {
   afterMs: number;
   /** What was seen instead; null when it held. */
   instead: string | null;
+  /** The checker's finding that satisfied `violates`. */
+  found?: string;
   /** Set if the reader chose to continue without it. */
   isSkipped?: true;
 }
@@ -200,7 +202,7 @@ class Run {
     const late = unmet.filter((check) => expectationIn(check).time.kind === 'within');
     const stall: LessonStall = {
       kind: 'expectations',
-      isWaiting: late.length === unmet.length,
+      isWaiting: late.length === unmet.length && !isStepping(this.#cluster.view()),
       unmet: unmet.map(({ outcome }) => ({ text: outcome.text, instead: outcome.instead ?? '' })),
     };
     return Promise.race([
@@ -228,15 +230,24 @@ class Run {
     for (;;) {
       // Which node a $name means may be known only now, for example the new leader.
       const text = this.#fill(written);
-      const { time, inquire, holds, instead } = expectationOf(text, written);
+      const { time, needsClient, inquire, holds, instead, found } = expectationOf(text, written);
+      // In step mode the state changes only through commands, so waiting would not change the result.
+      const isFinal = wait === undefined && isStepping(this.#cluster.view());
       // An answer tells about the moment of its question, however long it took.
       const afterMs = this.#cluster.now() - since.at;
+      if (isFinal && needsClient) {
+        const reason = "the lesson's client does not run in step mode";
+        return { written, since, outcome: { text, held: false, afterMs, instead: reason } };
+      }
       const problem = (await inquire?.(this.#cluster)) ?? null;
       const seen = { ...this.#observe(), since, problem };
-      const isOver = wait?.isOver ?? afterMs >= time.ms * seen.pace;
+      const isOver = wait?.isOver ?? (isFinal || afterMs >= time.ms * seen.pace);
       const held = holds(seen);
-      const isWell = held === true && (time.kind === 'for') === isOver;
-      if (isWell) return { written, since, outcome: { text, held: true, afterMs, instead: null } };
+      if (held === true && (isFinal || (time.kind === 'for') === isOver)) {
+        const finding = found(seen);
+        const outcome = { text, held, afterMs, instead: null, ...(finding && { found: finding }) };
+        return { written, since, outcome };
+      }
       if (isOver || (time.kind === 'for' && held === false)) {
         return { written, since, outcome: { text, held: false, afterMs, instead: instead(seen) } };
       }
@@ -282,6 +293,10 @@ class Run {
   #fill(text: string): string {
     return fillText(text, this.#observe());
   }
+}
+
+export function isStepping(view: ClusterView): boolean {
+  return view.step != null;
 }
 
 function expectationIn({ written, outcome }: Check): Expectation {

@@ -1,0 +1,107 @@
+// Expectations about the state of Figure 2 of the Raft paper, pending requests and the checkers' findings.
+import { RULES } from '../../../engine/analysis/checks/recording/rules.ts';
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { RaftStatus } from '../../../engine/protocol/control/node-status.ts';
+
+/** One form of expectation, which is evaluated on a `Seen`. */
+export interface Condition<Seen = { view: ClusterView }> {
+  /** An example for authors of lessons. */
+  example: string;
+  /** Matches the text in lower case, without its time limit. */
+  pattern: RegExp;
+  label(match: RegExpExecArray): string;
+  holds(seen: Seen, match: RegExpExecArray): boolean | null;
+  instead(seen: Seen, match: RegExpExecArray): string;
+  found?(seen: Seen, match: RegExpExecArray): string | undefined;
+}
+
+/** Longer logs are described by their length. */
+const LOG_ENTRIES_MAX = 100;
+
+export const STATE_EXPECTATIONS: readonly Condition[] = [
+  nodeState('n1 has term 2', 'has term \\d+', ({ currentTerm }) => `has term ${currentTerm}`),
+  nodeState(
+    'n2 voted for n1',
+    'voted for (?:n\\d+|nobody)',
+    ({ votedFor }) => `voted for ${votedFor === 0 ? 'nobody' : `n${votedFor}`}`,
+  ),
+  nodeState('n1 n2 have log 1 1 2', 'has (?:log(?: \\d+)+|an empty log)', describeLog),
+  nodeState(
+    'n1 has commit index 2',
+    'has commit index \\d+',
+    ({ commitIndex }) => `has commit index ${commitIndex}`,
+  ),
+  {
+    example: 'pending',
+    pattern: /^pending$/,
+    label: () => 'A client is waiting for its reply',
+    holds: ({ view }) => pendingIn(view).length > 0,
+    instead: () => 'no request is pending',
+  },
+  {
+    example: 'nothing pending',
+    pattern: /^nothing pending$/,
+    label: () => 'Every client has its reply',
+    holds: ({ view }) => pendingIn(view).length === 0,
+    instead: ({ view }) => `still pending: ${pendingIn(view).join(', ')}`,
+  },
+  {
+    example: 'no violation',
+    pattern: /^no violation$/,
+    label: () => 'The checkers find no violation',
+    holds: ({ view }) => violationsIn(view).length === 0,
+    instead: ({ view }) => describeViolations(view),
+  },
+  {
+    example: 'violates oneLeaderATerm',
+    pattern: new RegExp(`^violates (${Object.keys(RULES).join('|').toLowerCase()})$`),
+    label: ([, rule]) => `Violated: ${Object.entries(RULES).find(([id]) => id.toLowerCase() === rule)?.[1]}`,
+    holds: ({ view }, [, rule]) => findingOf(view, rule) !== undefined,
+    instead: ({ view }) => describeViolations(view),
+    found: ({ view }, [, rule]) => findingOf(view, rule),
+  },
+];
+
+/** Creates an expectation that holds if `describe` returns the written predicate for each of the named nodes. */
+function nodeState(example: string, predicate: string, describe: (raft: RaftStatus) => string): Condition {
+  const mismatches = (view: ClusterView, [, names = '', written = '']: RegExpExecArray): string[] =>
+    names.split(' ').flatMap((name) => {
+      const node = view.nodes.find(({ process }) => `n${process.nodeId}` === name);
+      if (node === undefined) return `there is no ${name}`;
+      const raft = (node.status ?? node.lastWords)?.raft;
+      const actual = raft === undefined ? 'has not reported its state' : describe(raft);
+      return actual === written.replace(/^have/, 'has') ? [] : `${name} ${actual}`;
+    });
+  return {
+    example,
+    pattern: new RegExp(`^(n\\d+(?: n\\d+)*) (${predicate.replace(/^has/, '(?:has|have)')})$`),
+    label: ([, names = '', written = '']) =>
+      `${names.replaceAll(' ', ', ')} ${written.replace(/log (?=\d)/, 'a log with the terms ')}`,
+    holds: ({ view }, match) => mismatches(view, match).length === 0,
+    instead: ({ view }, match) => mismatches(view, match).join(', '),
+  };
+}
+
+function describeLog({ lastIndex, logTerms }: RaftStatus): string {
+  if (lastIndex === 0) return 'has an empty log';
+  if (lastIndex > LOG_ENTRIES_MAX || logTerms[0]?.[0] !== 1) return `has a log that ends at ${lastIndex}`;
+  const termAt = (index: number): number | undefined => logTerms.findLast(([first]) => first <= index)?.[1];
+  return `has log ${Array.from({ length: lastIndex }, (_, position) => termAt(position + 1)).join(' ')}`;
+}
+
+function pendingIn(view: ClusterView): readonly string[] {
+  return view.step?.pending ?? [];
+}
+
+function violationsIn({ step, judgement }: ClusterView): readonly { rule: string; message: string }[] {
+  return step?.violations ?? (judgement?.broken ? [judgement.broken] : []);
+}
+
+function findingOf(view: ClusterView, lowerCaseRule: string | undefined): string | undefined {
+  return violationsIn(view).find(({ rule }) => rule.toLowerCase() === lowerCaseRule)?.message;
+}
+
+function describeViolations(view: ClusterView): string {
+  const all = violationsIn(view).map(({ rule, message }) => `${rule}: ${message}`);
+  return all.length === 0 ? 'the checkers found no violation' : all.join('; ');
+}
