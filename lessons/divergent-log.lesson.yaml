@@ -43,5 +43,5 @@ steps:
     because: >-
       The leader takes a successful reply as proof that the logs agree up to the new entry. That follows from Log Matching
       (Figure 3), which no longer holds. n1 committed its own entry 2, so x is 2 on n1 and 3 on the other nodes.
-  - do: [deliver n3 n1, settle, timeout n3, settle, at n1 get x --stale]
-    expect: [answer 2, n1 has log 1 1 3, n2 n3 have log 1 2 3, violates logsMatch, violates committedEntryLost]
+  - do: [deliver n3 n1, settle, timeout n3, settle]
+    expect: [n1 has log 1 1 3, n2 n3 have log 1 2 3, n1 stores x = 2, n3 stores x = 3, violates logsMatch, violates committedEntryLost]

@@ -18,8 +18,8 @@ steps:
   - do: [deliver n3 n2, deliver n2 n3]
     expect: [n2 has term 2, n2 voted for nobody, no leader]
   - say: The timer of n2 expires next. n2 wins term 3, and its first write also brings entry 1 to n3.
-    do: [timeout n2, settle, at n2 set y 2, settle, at n2 get x --stale]
-    expect: [answer 1, n2 leads, n2 n3 have log 1 3, no violation]
+    do: [timeout n2, settle, at n2 set y 2, settle]
+    expect: [n2 stores x = 1, n2 leads, n2 n3 have log 1 3, no violation]
   - say: The same schedule now runs on a new cluster without the election restriction, so voters do not compare logs.
     do: [sandbox reset, rule election-restriction off]
   - do: [timeout n1, settle, at n1 set x 1, deliver n1 n2, deliver n2 n1, drop all]
@@ -33,4 +33,4 @@ steps:
       Entries flow only from the leader to its followers, and a follower deletes entries that conflict with the leader's.
       That is safe only if every leader has all committed entries, which is Leader Completeness (Figure 3).
   - do: [settle, at n3 set y 2, settle]
-    expect: [n2 n3 have log 2, violates committedEntryLost]
+    expect: [n2 n3 have log 2, n3 stores no x, violates committedEntryLost]

@@ -23,12 +23,12 @@ steps:
     answer: 2
     because: >-
       A leader counts replicas only for entries of its current term (§5.4.2). Entry 2 keeps its original term, 2, and n1
-      leads term 4.
+      leads term 4. The commit index is volatile, so it has been 0 since n1 restarted.
     do: [deliver n1 n2, deliver n2 n1, deliver n1 n2, deliver n2 n1, deliver n1 n3, deliver n3 n1, deliver n1 n3, deliver n3 n1, deliver n1 n3, deliver n3 n1]
-    expect: [n1 n2 n3 have log 1 2, n1 has commit index 1]
-  - say: n1 appends entry 3 in term 4, but the messages are lost. In its state machine, x is still 1.
-    do: [at n1 set x 4, drop all, at n1 get x --stale]
-    expect: [answer 1, n1 has log 1 2 4]
+    expect: [n1 n2 n3 have log 1 2, n1 has commit index 0]
+  - say: n1 appends entry 3 in term 4, but the messages are lost. The logs now match panel (c).
+    do: [at n1 set x 4, drop all]
+    expect: [n1 has log 1 2 4]
   - ask: (d) n1 crashes, and n5 restarts and campaigns. It lacks the entry that a majority stores. Can it win term 5?
     options: ["Yes", "No, the election restriction prevents it"]
     answer: 1
@@ -36,7 +36,7 @@ steps:
       The log of n5 ends in term 3, and the logs of n2, n3 and n4 end in earlier terms, so all three voted for it. n5
       then overwrote entry 2. This is safe, because that entry was never committed or applied.
   - do: [kill n1, restart n5, timeout n5, drop all, timeout n5, settle]
-    expect: [n5 leads, n5 has term 5, n2 n3 n4 n5 have log 1 3, n5 has commit index 1, no violation]
+    expect: [n5 leads, n5 has term 5, n2 n3 n4 n5 have log 1 3, n5 has commit index 0, no violation]
   - say: >-
       In the alternative (e), n1 replicates its entry of term 4 to a majority before it crashes. That commits entries 2
       and 3 together, and n5 can no longer win. n5 now commits its old entry in the same way, through an entry of term 5.
@@ -52,13 +52,13 @@ steps:
     do: [kill n5, restart n1, timeout n1, drop all, timeout n1, deliver n1 n2, deliver n1 n3, deliver n2 n1, deliver n3 n1]
   - do: [deliver n1 n2, deliver n2 n1, deliver n1 n2, deliver n2 n1]
   - do: [deliver n1 n3, deliver n3 n1, deliver n1 n3, deliver n3 n1, deliver n1 n3, deliver n3 n1]
-  - do: [at n1 set x 4, drop all, at n1 get x --stale]
-    expect: [answer 2, n1 has log 1 2 4, n2 n3 have log 1 2, n1 has commit index 2, no violation]
+  - do: [at n1 set x 4, drop all]
+    expect: [n1 stores x = 2, n1 has log 1 2 4, n2 n3 have log 1 2, n1 has commit index 2, no violation]
   - ask: (d) n1 crashes, and n5 campaigns again. What happens to the committed entry?
     options: ["It survives, because n5 cannot win", It is overwritten]
     answer: 2
     because: >-
       Voters compare only the ends of the logs, which are the same as before. n1 applied x = 2 at index 2, and n5 applied
       x = 3 at the same index. This violates Leader Completeness and State Machine Safety (Figure 3).
-  - do: [kill n1, restart n5, timeout n5, drop all, timeout n5, settle, at n5 get x --stale]
-    expect: [answer 3, n5 leads, n2 n3 n4 n5 have log 1 3, violates committedEntryLost]
+  - do: [kill n1, restart n5, timeout n5, drop all, timeout n5, settle]
+    expect: [n5 stores x = 3, n5 leads, n2 n3 n4 n5 have log 1 3, violates committedEntryLost]

@@ -15,8 +15,8 @@ steps:
   - do: [power-cut all, restart n1, restart n2, restart n3]
     expect: [n1 n2 n3 have log 1, no leader]
   - say: n2 wins term 2. Its first write commits the earlier entry too, and x is still 1.
-    do: [timeout n2, settle, at n2 set y 2, settle, at n2 get x --stale]
-    expect: [answer 1, n1 n2 n3 have log 1 2, no violation]
+    do: [timeout n2, settle, at n2 set y 2, settle]
+    expect: [n2 stores x = 1, n1 n2 n3 have log 1 2, no violation]
   - say: >-
       The same schedule now runs on a new cluster whose nodes acknowledge entries without fsync. The write succeeds as
       before, and nothing looks different.
@@ -32,4 +32,4 @@ steps:
     expect: n1 n2 n3 have an empty log
   - say: n2 wins term 2 without the committed entry, and its first write takes index 1.
     do: [timeout n2, settle, at n2 set y 2, settle]
-    expect: [n1 n2 n3 have log 2, violates committedEntryLost]
+    expect: [n1 n2 n3 have log 2, n2 stores no x, violates committedEntryLost]

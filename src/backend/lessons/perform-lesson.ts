@@ -5,6 +5,7 @@ import type { ClusterView, LessonTally } from '../../../engine/analysis/model/cl
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { type Client, createClient } from '../../../engine/client/client.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { ReplyValue } from '../../../engine/protocol/json-lines/client-value.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import {
   type ClusterRequests,
@@ -26,6 +27,7 @@ import { holdsLoadKeys, removeLoadKeys } from '../clients/load-keys.ts';
 import { WriteChecker, type WriteCheckerOptions } from '../clients/write-checker.ts';
 import { pacedDeadlineMs, type Timing } from '../cluster/timing.ts';
 import type { PanelConsole } from '../console/console.ts';
+import { shownValue } from '../console/console-values.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
 import { awaitSandbox, prepareLesson } from './prepare-lesson.ts';
 
@@ -165,6 +167,7 @@ async function performInSandbox(
     tryToRead: async () => 'a sandbox lesson has no client of its own',
     judgeAnswers: async () => judge.violation,
     compareKeys: () => differenceOf(view()),
+    compareValue: (node, key, value) => compareValue(view(), { node, key, value }),
   };
   try {
     await awaitSandbox(cluster);
@@ -225,6 +228,7 @@ function clusterRequests(
 ): Omit<ClusterRequests, 'readBack'> {
   return {
     judgeAnswers: async () => judge.violation,
+    compareValue: (node, key, value) => compareValue(view(), { node, key, value }),
     tryToRead: async (node) => {
       const isThere = view().nodes.some(({ process }) => `n${process.nodeId}` === node);
       if (node !== undefined && !isThere) return `there is no ${node}`;
@@ -264,6 +268,31 @@ async function differenceOf({ nodes }: ClusterView): Promise<string | null> {
       return `${first?.name} and ${name} differ in ${key}; stop any load before this check`;
   }
   return null;
+}
+
+/** Reads the key from the node's own state machine. Returns the difference from `value`, or null. */
+async function compareValue(
+  { nodes }: ClusterView,
+  { node, key, value }: { node: string; key: string; value: string | null },
+): Promise<string | null> {
+  const process = nodes.find((each) => `n${each.process.nodeId}` === node)?.process;
+  if (process === undefined) return `there is no ${node}`;
+  if (process.state !== 'running') return `${node} is ${stateWords(process.state)}`;
+  const client = createClient({ addresses: [process.clientAddress], stay: true, json: 'text' });
+  try {
+    const result = await client.run({ command: 'get', key, consistency: 'stale' });
+    const actual = result.revision === null ? null : valueText(result.value);
+    if (actual === value) return null;
+    return actual === null ? `${node} stores no ${key}` : `${node} stores ${key} = ${actual}`;
+  } catch (error) {
+    return (error as Error).message;
+  } finally {
+    client.close();
+  }
+}
+
+function valueText(value: ReplyValue): string {
+  return typeof value === 'string' ? value : shownValue(value);
 }
 
 async function keysOf(client: Client): Promise<Map<string, string>> {

@@ -25,11 +25,13 @@ const LOOK_INTERVAL_MS = 50;
 const WATCHED_MS_MAX = 15_000;
 /** `no election` is expected only if the user has waited so long without one. */
 const CALM_MS = 2_000;
+const ABOUT = 'Console commands and their observed results.';
 const DEADLINES_S = [2, 5, 10, 20, 30, 60];
 const ALARMS = ['noSpace', 'diskHung', 'refetching', 'noQuorum'].map((alarm) => `alarm ${alarm}`);
 /** Commands that change nothing, or nothing that a lesson could repeat. */
 const LEFT_OUT: readonly ConsoleCommand['type'][] = [
   ...(['help', 'status', 'ping', 'memberList', 'watch', 'unwatch', 'reset'] as const),
+  ...(['messages', 'ruleList', 'sandboxOpen', 'sandboxClose'] as const),
 ];
 
 export interface DraftOptions {
@@ -54,6 +56,7 @@ export function draftLesson(
   if (first === undefined) {
     throw new Error('Nothing was typed that a lesson can repeat. Run the commands in the console first.');
   }
+  if (viewAt(first.from).step?.rules) return draftSandboxLesson(lines, viewAt(now));
   const repeatable = repeatableLines(lines, viewAt);
   const steps: { do: string[]; expect?: string[] }[] = [];
   let waiting: string[] = [];
@@ -70,10 +73,22 @@ export function draftLesson(
   const nodes = begin.nodes.length;
   const hasNumbers = repeatable.some((line) => numbersIn(line).length > 0);
   const timeouts = hasNumbers && canSetTimeouts ? timeoutsOf(begin) : undefined;
-  const about = 'Console commands and their observed results.';
   const say = '$leader is the leader in term $term.';
   return stringify(
-    { title: 'My lesson', about, nodes, timeouts, steps: [{ say }, ...steps] },
+    { title: 'My lesson', about: ABOUT, nodes, timeouts, steps: [{ say }, ...steps] },
+    { lineWidth: 0 },
+  );
+}
+
+/** A sandbox is deterministic, so its commands are repeated as they were typed. */
+function draftSandboxLesson(lines: readonly TypedLine[], end: ClusterView): string {
+  const broken = [...new Set(end.step?.violations.map(({ rule }) => `violates ${rule}`))];
+  const step = {
+    do: lines.filter(({ ok }) => ok).map(({ line }) => line),
+    expect: broken.length === 0 ? ['no violation'] : broken,
+  };
+  return stringify(
+    { title: 'My lesson', about: ABOUT, nodes: end.nodes.length, sandbox: true, steps: [step] },
     { lineWidth: 0 },
   );
 }

@@ -40,6 +40,8 @@ export interface ClusterRequests {
   judgeAnswers(): Promise<string | null>;
   /** Whether a read is refused, by this node or, without one, by the whole cluster. */
   tryToRead(node: string | undefined): Promise<string | null>;
+  /** Whether the node's own state machine has this value. A null value means that the key must be absent. */
+  compareValue(node: string, key: string, value: string | null): Promise<string | null>;
 }
 
 /** What is known at one moment, and since the last step that did something. */
@@ -286,6 +288,14 @@ export const EXPECTATIONS: readonly Kind[] = [
     holds: ({ writes: { lost } }) => (lost === null ? null : lost === 0),
     instead: ({ writes }) => lossWords(writes),
   },
+  {
+    example: 'n1 stores color = blue',
+    pattern: /^(n\d+) stores (?:(\S+) = (.+)|no (\S+))$/,
+    label: ([text]) => text,
+    inquire: (requests, [, node = '', key, value = null, absentKey = '']) =>
+      requests.compareValue(node, key ?? absentKey, value),
+    ...NO_PROBLEM,
+  },
   ...STATE_EXPECTATIONS,
 ];
 
@@ -325,7 +335,7 @@ export function parseExpectation(text: string): Expectation | { error: string } 
   return { error: `unknown expectation "${text}". Valid forms: ${examples}.` };
 }
 
-/** Separates the time from the condition, and normalizes the case of everything but an expected answer. */
+/** Separates the time from the condition, and normalizes the case of everything but an expected key or value. */
 function partsOf(text: string): { words: string; kind: string | undefined; amount: number; unit: string } {
   const time = / (within|for) (\d+(?:\.\d+)?) ?([a-z]*)$/i.exec(text);
   const [kind, unit = ''] = [time?.[1]?.toLowerCase(), time?.[3]?.toLowerCase()];
@@ -338,7 +348,7 @@ function partsOf(text: string): { words: string; kind: string | undefined; amoun
   }
   const words = ALARMS.reduce(
     (all, alarm) => all.replace(alarm.toLowerCase(), alarm),
-    condition.toLowerCase(),
+    condition.replace(/^n\d+ stores |^.*/i, (start) => start.toLowerCase()),
   );
   return { words, kind, amount: Number(time?.[2]), unit };
 }

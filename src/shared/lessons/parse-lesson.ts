@@ -210,6 +210,10 @@ class Reader {
       this.#refuse(place, 'a lesson cannot use watch; use get after the change');
     if (parsed.command?.type === 'reset')
       this.#refuse(place, 'a lesson cannot reset the cluster, because a reset ends the lesson');
+    if (parsed.command?.type === 'sandboxOpen' || parsed.command?.type === 'sandboxClose')
+      this.#refuse(place, 'a lesson cannot open or close a sandbox. Add "sandbox: true" to the lesson');
+    if (!this.#isSandbox && ['rule', 'ruleList', 'sandboxReset'].includes(parsed.command?.type ?? ''))
+      this.#refuse(place, `"${text}" works only in a sandbox. Add "sandbox: true" to the lesson`);
     return text;
   }
 

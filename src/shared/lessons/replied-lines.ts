@@ -22,7 +22,9 @@ export function repliedLines({
   lines: readonly ConsoleLine[];
 }): readonly ConsoleLine[] {
   const parsed = parseConsoleLine(line);
-  const isRead = !ok || (parsed.ok && parsed.command !== null && readsOnly(parsed.command));
+  const command = parsed.ok ? parsed.command : null;
+  // The dozens of deliveries of `settle` would bury the lesson's text.
+  const isRead = !ok || (command !== null && command.type !== 'settle' && readsOnly(command));
   const all = (isRead ? lines : lines.filter(({ tone }) => tone === 'value')).map(({ tone, text }) => ({
     ...{ tone, text: text.length > LINE_CHARS_MAX ? `${text.slice(0, LINE_CHARS_MAX)} …` : text },
   }));

@@ -59,6 +59,7 @@ function clusterOf(lost = 0, changes: Partial<LessonCluster> = {}) {
     compareKeys: async () => null,
     judgeAnswers: async () => null,
     tryToRead: async () => null,
+    compareValue: async () => null,
     ...changes,
   };
   return { cluster, lines };
