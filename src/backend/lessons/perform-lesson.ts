@@ -280,7 +280,7 @@ async function compareValue(
   if (process.state !== 'running') return `${node} is ${stateWords(process.state)}`;
   const client = createClient({ addresses: [process.clientAddress], stay: true, json: 'text' });
   try {
-    const result = await client.run({ command: 'get', key, consistency: 'stale' });
+    const result = await client.run({ command: 'get', key }, { consistency: 'stale' });
     const actual = result.revision === null ? null : valueText(result.value);
     if (actual === value) return null;
     return actual === null ? `${node} stores no ${key}` : `${node} stores ${key} = ${actual}`;
