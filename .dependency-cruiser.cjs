@@ -107,6 +107,7 @@ const ORDERS = {
     ['cluster', 'web'],
     ['clients', 'console'],
     ['recorder'],
+    ['steps'],
     ['lessons'],
     ['local'],
     ['local-backend.ts', 'attached-backend.ts'],

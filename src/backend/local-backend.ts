@@ -9,6 +9,7 @@ import type { LessonRunner } from './lessons/lesson-runner.ts';
 import { createHandlers } from './local/handlers.ts';
 import type { PanelHostOptions } from './local/options.ts';
 import { closeParts, createParts } from './local/parts.ts';
+import { callInStepMode } from './steps/step-calls.ts';
 import { TemporaryClusters } from './temporary-clusters.ts';
 
 export interface PanelHost extends WindowHost {
@@ -24,19 +25,24 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
   const { folder } = cluster;
   const parts = createParts(options, cluster);
   const info = appInfo(options, folder);
-  const started = parts.supervisor.startAll();
-  parts.lessons.clean(started);
-  parts.experiment.clean(started);
+  const started = options.sandbox
+    ? parts.steps.settled(() => parts.supervisor.startAll())
+    : parts.supervisor.startAll();
+  if (!options.sandbox) {
+    parts.lessons.clean(started);
+    parts.experiment.clean(started);
+  }
   void started.then(() => {
     for (const text of cluster.notes()) parts.recorder.notice(text, null);
     return parts.changes.announceMoved(cluster.moved());
-  });
+  }, () => undefined);
   const handlers = createHandlers(parts, info);
-  const temporaries = new TemporaryClusters((nodes) =>
+  const temporaries = new TemporaryClusters((nodes, sandbox) =>
     createPanelHost({
       ...options,
       nodes,
-      engine: folder.engine,
+      engine: sandbox ? 'quorumlab' : folder.engine,
+      sandbox: sandbox || undefined,
       dataDir: null,
       ports: 'any',
       isStandIn: true,
@@ -53,7 +59,7 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
     started,
     async call(channel, argument) {
       if (closing !== null) throw new Error('Quorumlab is closing.');
-      return answerCall(handlers, channel, argument);
+      return callInStepMode(parts.steps, channel, () => answerCall(handlers, channel, argument));
     },
     rehearse: (lesson, tell) => parts.lessons.rehearse(lesson, tell),
     onBatch: (listener) => {
@@ -65,7 +71,7 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
         if (windows.size === 0) parts.demoLoad.forgetWindows();
       };
     },
-    openTemporary: (nodes) => temporaries.open(nodes),
+    openTemporary: (nodes, how) => temporaries.open(nodes, how?.sandbox === true),
     close: () => {
       closing ??= closeAll();
       return closing;
@@ -77,7 +83,7 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
   };
 }
 
-function appInfo({ version, host, runtime, isStandIn }: PanelHostOptions, folder: ClusterFolder): AppInfo {
+function appInfo({ version, host, runtime, isStandIn, sandbox }: PanelHostOptions, folder: ClusterFolder): AppInfo {
   return {
     name: 'Quorumlab',
     version,
@@ -87,7 +93,8 @@ function appInfo({ version, host, runtime, isStandIn }: PanelHostOptions, folder
     dataDir: folder.path,
     ephemeral: folder.ephemeral,
     ...(isStandIn && { isStandIn }),
-    can: abilitiesOf(PROFILES[folder.engine]),
+    ...(sandbox && { isSandbox: true }),
+    can: abilitiesOf(PROFILES[folder.engine]).filter((ability) => !sandbox || ability !== 'members'),
     attached: null,
   };
 }

@@ -1,9 +1,10 @@
-// Shows an attached cluster or a lesson's temporary cluster in place of the user's, which keeps running meanwhile.
+// Shows an attached cluster, a sandbox or a lesson's temporary cluster in place of the user's, which keeps running meanwhile.
 import type { ClusterBatch } from '../../engine/analysis/model/cluster-view.ts';
 import type { AttachRequest, CallChannel, CallResult } from '../shared/contract.ts';
 import { parseCallArgument } from '../shared/contract-schemas.ts';
 import { MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
 import { LessonRouter } from './lessons/lesson-router.ts';
+import { SandboxRouter } from './steps/sandbox-router.ts';
 
 type Batches = (batch: ClusterBatch) => void;
 
@@ -39,7 +40,10 @@ export function createSwitchableHost({ own, attach }: SwitchableHostOptions): Wi
     throw new Error('The attempt to attach was canceled.');
   };
   const lessons = new LessonRouter({ own, current: () => current, show });
+  const sandboxes = new SandboxRouter({ own, current: () => current, show });
   const call = async (channel: CallChannel, argument: unknown): Promise<unknown> => {
+    const switching = sandboxes.handle(channel, argument);
+    if (switching !== null) return switching;
     if (channel === 'cluster:attach') await attachTo(parseCallArgument(channel, argument));
     else if (channel === 'cluster:detach') {
       if (current !== own) show(own);
@@ -47,7 +51,7 @@ export function createSwitchableHost({ own, attach }: SwitchableHostOptions): Wi
     else {
       // One that somebody else has started knows its own permissions.
       if (current.info.attached === null && isPermitted(argument)) throw new Error(MEANT_FOR_ANOTHER);
-      return current.info.isStandIn
+      return current.info.isStandIn && !sandboxes.isShown
         ? lessons.callTemporary(channel, argument)
         : current.call(channel, argument);
     }

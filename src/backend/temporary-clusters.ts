@@ -4,24 +4,27 @@ import type { WindowHost } from './backend.ts';
 type StartingHost = WindowHost & { readonly started: Promise<void> };
 
 export class TemporaryClusters {
-  readonly #create: (nodes: number) => Promise<StartingHost>;
+  readonly #create: (nodes: number, isSandbox: boolean) => Promise<StartingHost>;
   readonly #opening = new Set<Promise<unknown>>();
   readonly #hosts = new Set<WindowHost>();
   #isClosed = false;
 
-  constructor(create: (nodes: number) => Promise<StartingHost>) {
+  constructor(create: (nodes: number, isSandbox: boolean) => Promise<StartingHost>) {
     this.#create = create;
   }
 
-  async open(nodes: number): Promise<WindowHost> {
+  async open(nodes: number, isSandbox: boolean): Promise<WindowHost> {
     this.#mustBeOpen();
-    const opening = this.#create(nodes).then((host) => {
+    const opening = this.#create(nodes, isSandbox).then((host) => {
       this.#hosts.add(host);
       return host;
     });
     this.#opening.add(opening);
     const host = await opening.finally(() => this.#opening.delete(opening));
-    await host.started;
+    await host.started.catch(async (error: unknown) => {
+      await host.close();
+      throw error;
+    });
     this.#mustBeOpen();
     return { ...host, close: () => host.close().finally(() => this.#hosts.delete(host)) };
   }

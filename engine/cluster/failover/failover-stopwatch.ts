@@ -85,6 +85,7 @@ export class FailoverStopwatch {
   #probesInFlight = 0;
   #timer: NodeJS.Timeout | null = null;
   #closed = false;
+  #isPaused = false;
   readonly #waiting: WaitingWrites;
 
   constructor(options: FailoverStopwatchOptions) {
@@ -213,6 +214,11 @@ export class FailoverStopwatch {
     this.#lastAcknowledgedAt = Number.NEGATIVE_INFINITY;
   }
 
+  /** While paused, the stopwatch follows elections, but sends no probes and opens no gaps. */
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused;
+  }
+
   close(): void {
     this.#closed = true;
     this.forget();
@@ -324,6 +330,10 @@ export class FailoverStopwatch {
   ): void {
     const from = this.#leader;
     if (this.#closed || from === null) return;
+    if (this.#isPaused) {
+      if (certain) this.#leader = null;
+      return;
+    }
     if (this.#outage === null) {
       this.#outage = this.#newOutage(from, { cause, isExplained: explained, certain, pause });
       this.#scheduleProbe(this.#outage);
@@ -388,7 +398,7 @@ export class FailoverStopwatch {
     const deadlineMs = Math.min(PROBE_DEADLINE_MS_MAX, Math.max(PROBE_DEADLINE_MS_MIN, elapsedMs));
     const intervalMs = Math.max(PROBE_INTERVAL_MS_MIN, deadlineMs / PROBES_IN_FLIGHT_MAX);
     const probesMax = outage.certain ? PROBES_IN_FLIGHT_MAX : PROBES_SUSPECTED_MAX;
-    if (this.#probesInFlight < probesMax) this.#probe(deadlineMs, outage.from.term);
+    if (!this.#isPaused && this.#probesInFlight < probesMax) this.#probe(deadlineMs, outage.from.term);
     this.#timer = setTimeout(() => {
       if (this.#outage === outage) this.#scheduleProbe(outage);
     }, intervalMs);

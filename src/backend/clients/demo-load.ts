@@ -80,7 +80,7 @@ export class DemoLoad {
   }
 
   /** Suspends the load, and the deletion of its keys, until every reason has been lifted. */
-  setPaused(reason: 'experiment' | 'lesson' | 'reset' | 'closing', isPaused: boolean): void {
+  setPaused(reason: 'experiment' | 'lesson' | 'step' | 'reset' | 'closing', isPaused: boolean): void {
     if (this.#pauses.has(reason) === isPaused) return;
     if (isPaused) this.#pauses.add(reason);
     else this.#pauses.delete(reason);
@@ -90,7 +90,7 @@ export class DemoLoad {
     if (!isPaused) return;
     // A lesson may start a load of its own, and no write may reach the cluster that follows a reset.
     this.#ownsStatus = false;
-    if (reason === 'reset' || reason === 'closing') this.#workload.abandon();
+    if (reason !== 'experiment' && reason !== 'lesson') this.#workload.abandon();
   }
 
   #update(): void {

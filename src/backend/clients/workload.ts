@@ -49,6 +49,8 @@ export class Workload {
   /** With those that were stopped, until their last operation has ended. */
   readonly #underWay = new Set<Run>();
   #startsCount = 0;
+  /** The settings of the load that is running or paused. */
+  #request: WorkloadRequest | null = null;
   /** Resolves when the last load was stopped and none of its operations is under way. */
   ended: Promise<void> = Promise.resolve();
 
@@ -65,6 +67,7 @@ export class Workload {
   start(request: WorkloadRequest): void {
     checkWorkload(request);
     this.stop();
+    this.#request = request;
     const number = ++this.#startsCount;
     // The last operations of the load before may still end, and would tell that it has stopped.
     const onStatus = (status: WorkloadStatus) => {
@@ -81,12 +84,23 @@ export class Workload {
   stop(): void {
     this.#run?.stop();
     this.#run = null;
+    this.#request = null;
+  }
+
+  /** Pausing abandons the operations in flight, so that none is retried. Resuming starts the same load again. */
+  setPaused(isPaused: boolean): void {
+    const request = this.#request;
+    if (isPaused) {
+      this.abandon();
+      this.#request = request;
+    } else if (request !== null && this.#run === null) this.start(request);
   }
 
   /** To be called before a reset. Gives up operations that are under way, so that none reaches the new cluster. */
   abandon(): void {
     for (const run of this.#underWay) run.abandon();
     this.#run = null;
+    this.#request = null;
   }
 }
 

@@ -18,6 +18,8 @@ export async function campaign(
   const leads = () => leaderOf(view())?.process.nodeId ?? null;
   const before = leads();
   await supervisor.act(nodeId, { kind: 'campaign' });
+  // In step mode the user decides how the election continues.
+  if (view().step !== undefined) return;
   const deadline = performance.now() + OUTCOME_MS_MAX;
   while (leads() === before && performance.now() < deadline) {
     await sleep(LOOK_INTERVAL_MS);

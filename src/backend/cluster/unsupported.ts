@@ -20,6 +20,7 @@ const NEEDED_FOR: { readonly [Type in ConsoleCommand['type']]?: Capability } = {
   memberAdd: 'members',
   memberPromote: 'members',
   memberRemove: 'members',
+  step: 'steps',
 };
 
 /** Null when the command can be carried out. */

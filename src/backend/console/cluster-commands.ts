@@ -23,6 +23,7 @@ export interface ClusterCommandsOptions {
   stopWorkload: () => void;
   setPace: (pace: number) => Promise<void>;
   reset: () => Promise<void>;
+  heal: () => Promise<void>;
 }
 
 type MemberCommand = Extract<ConsoleCommand, { type: 'memberAdd' | 'memberPromote' | 'memberRemove' }>;
@@ -111,10 +112,10 @@ export class ClusterCommands {
   }
 
   async #everything(command: WholeCommand): Promise<ConsoleLine[]> {
-    const { supervisor, setPace, reset } = this.#options;
+    const { supervisor, setPace, reset, heal } = this.#options;
     switch (command.type) {
       case 'heal':
-        await supervisor.heal();
+        await heal();
         return done(`All faults removed, all ${this.#nodesWord()} up`);
       case 'pace':
         supervisor.mustNotReset();

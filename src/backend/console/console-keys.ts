@@ -23,11 +23,14 @@ const PAGE_KEYS = 1000;
 
 export type KeyCommand = Extract<ConsoleCommand, { type: (typeof KEY_TYPES)[number] }>;
 
+/** The methods that key commands use. */
+export type KeyClient = Pick<Client, 'run' | 'txn' | 'scanPage' | 'ping'>;
+
 export function isKeyCommand(command: ConsoleCommand): command is KeyCommand {
   return KEY_TYPES.some((type) => type === command.type);
 }
 
-export async function answerKeyCommand(client: Client, command: KeyCommand): Promise<Answer> {
+export async function answerKeyCommand(client: KeyClient, command: KeyCommand): Promise<Answer> {
   switch (command.type) {
     case 'operations':
       return command.operations.length > 1 && command.operations[0]?.command === 'get'
@@ -45,7 +48,7 @@ export async function answerKeyCommand(client: Client, command: KeyCommand): Pro
 }
 
 async function answerOperations(
-  client: Client,
+  client: KeyClient,
   operations: readonly TransactionOperation[],
 ): Promise<Answer> {
   const results = await Promise.all(operations.map((operation) => client.run(operation)));
@@ -58,7 +61,7 @@ async function answerOperations(
 }
 
 /** A few at a time: how long the values are shows only when they come. */
-async function readValues(client: Client, reads: readonly TransactionOperation[]): Promise<Answer> {
+async function readValues(client: KeyClient, reads: readonly TransactionOperation[]): Promise<Answer> {
   const answer: Answer = { lines: [], receipt: null };
   let chars = 0;
   for (let from = 0; from < reads.length; from += READS_AT_ONCE) {
@@ -77,7 +80,7 @@ async function readValues(client: Client, reads: readonly TransactionOperation[]
   return answer;
 }
 
-async function answerTransaction(client: Client, request: TransactionRequest): Promise<Answer> {
+async function answerTransaction(client: KeyClient, request: TransactionRequest): Promise<Answer> {
   const { succeeded, results, receipt } = await client.txn(request);
   const done = (succeeded ? request.success : request.failure) ?? [];
   const head: ConsoleLine = succeeded
@@ -97,7 +100,7 @@ function lineOf(operation: TransactionOperation | undefined, result: Transaction
 }
 
 async function scanKeys(
-  client: Client,
+  client: KeyClient,
   { type: _type, ...range }: Extract<KeyCommand, { type: 'scan' }>,
 ): Promise<Answer> {
   const { prefix, limit } = range;

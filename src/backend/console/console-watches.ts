@@ -67,6 +67,11 @@ export class ConsoleWatches {
     }
   }
 
+  /** Returns an ID under which a pending request reports its result. */
+  reserveId(): number {
+    return this.#nextId++;
+  }
+
   /** Resolves to how many have ended. */
   end(watchId: number | null): number {
     if (watchId !== null && !this.#running.has(watchId)) {

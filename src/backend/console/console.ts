@@ -10,16 +10,25 @@ import { ClientError } from '../../../engine/client/client-error.ts';
 import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
+import { type ConsoleCommand, isSteppingCommand, type NodeTarget, type SteppingCommand } from '../../shared/console/command.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { helpLines } from '../../shared/console/help.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { errorWords } from '../cluster/error-text.ts';
-import { answerKeyCommand, isKeyCommand, type KeyCommand } from './console-keys.ts';
+import { answerKeyCommand, isKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts';
 import { memberLines, statusLines } from './console-status.ts';
 import type { ConsoleWatches } from './console-watches.ts';
 
+/** Executes a parsed line. `runUsually` executes it as outside step mode. */
+export type CommandRunner = (
+  command: ConsoleCommand,
+  line: string,
+  runUsually: () => Promise<ConsoleReply>,
+) => Promise<ConsoleReply>;
+
 export interface ConsoleOptions {
+  /** Absent on an attached cluster, which has no step mode. */
+  runner?: CommandRunner;
   /** Returns the client of the present cluster. After a reset there is a new one. */
   client: () => Client;
   /** Creates a client that uses only this node. The caller must close it. */
@@ -35,8 +44,11 @@ export interface ConsoleOptions {
 /** What is not about keys, and changes something. */
 export type ClusterCommand = Exclude<
   ConsoleCommand,
-  KeyCommand | { type: 'watch' | 'unwatch' | 'at' | 'help' | 'status' | 'memberList' }
+  KeyCommand | SteppingCommand | { type: 'watch' | 'unwatch' | 'at' | 'help' | 'status' | 'memberList' }
 >;
+
+const NO_STEPS_WHEN_ATTACHED =
+  'Step mode and the sandbox are not available on an attached cluster. Use a local cluster.';
 
 export class PanelConsole {
   readonly #options: ConsoleOptions;
@@ -50,16 +62,22 @@ export class PanelConsole {
     const parsed = parseConsoleLine(line);
     if (!parsed.ok) return { ok: false, lines: [{ tone: 'error', text: parsed.message }], receipt: null };
     if (parsed.command === null) return { ok: true, lines: [], receipt: null };
+    const { command } = parsed;
+    const runUsually = () => this.#run(command);
     try {
-      if (parsed.command.type === 'watch') return await this.#watch(parsed.command);
-      if (isKeyCommand(parsed.command)) return await this.#keys(parsed.command, this.#options.client());
-      if (parsed.command.type === 'at') return await this.#at(parsed.command);
-      const lines = await this.#other(parsed.command);
-      return { ok: true, lines, receipt: null };
+      return await (this.#options.runner?.(command, line, runUsually) ?? runUsually());
     } catch (error) {
       const text = error instanceof Error ? error.message : String(error);
       return { ok: false, lines: [{ tone: 'error', text }], receipt: null };
     }
+  }
+
+  async #run(command: ConsoleCommand): Promise<ConsoleReply> {
+    if (isSteppingCommand(command)) throw new Error(NO_STEPS_WHEN_ATTACHED);
+    if (command.type === 'watch') return this.#watch(command);
+    if (isKeyCommand(command)) return keyReply(this.#options.client(), command, this.#options);
+    if (command.type === 'at') return this.#at(command);
+    return { ok: true, lines: await this.#other(command), receipt: null };
   }
 
   async #watch(command: Extract<ConsoleCommand, { type: 'watch' }>): Promise<ConsoleReply> {
@@ -77,30 +95,14 @@ export class PanelConsole {
     if (!isKeyCommand(command)) throw new Error('Only key commands can be sent to one node.');
     const client = this.#options.clientAt(nodeOf(this.#options.view(), target));
     try {
-      return await this.#keys(command, client);
+      return await keyReply(client, command, this.#options);
     } finally {
       client.close();
     }
   }
 
-  async #keys(command: KeyCommand, client: Client): Promise<ConsoleReply> {
-    const startedAt = wallClockMs();
-    try {
-      const { lines, receipt, ok = true } = await answerKeyCommand(client, command);
-      // Reads have no term.
-      if (receipt !== null && receipt.term !== null) {
-        const { nodeId, term } = receipt;
-        this.#options.onAcknowledged({ startedAt, at: wallClockMs(), nodeId, term });
-      }
-      return { ok, lines, receipt: receipt === null ? null : shownReceipt(receipt) };
-    } catch (error) {
-      if (!(error instanceof ClientError)) throw error;
-      return { ok: false, lines: errorLines(error, this.#options.view()), receipt: null };
-    }
-  }
-
   async #other(
-    command: Exclude<ConsoleCommand, KeyCommand | { type: 'watch' | 'at' }>,
+    command: Exclude<ConsoleCommand, KeyCommand | SteppingCommand | { type: 'watch' | 'at' }>,
   ): Promise<ConsoleLine[]> {
     switch (command.type) {
       case 'help':
@@ -118,6 +120,27 @@ export class PanelConsole {
       default:
         return this.#options.perform(command);
     }
+  }
+}
+
+/** Executes a key command. An error of the cluster becomes a reply. */
+export async function keyReply(
+  client: KeyClient,
+  command: KeyCommand,
+  { view, onAcknowledged }: Pick<ConsoleOptions, 'view'> & Partial<Pick<ConsoleOptions, 'onAcknowledged'>>,
+): Promise<ConsoleReply> {
+  const startedAt = wallClockMs();
+  try {
+    const { lines, receipt, ok = true } = await answerKeyCommand(client, command);
+    // Reads have no term.
+    if (receipt !== null && receipt.term !== null) {
+      const { nodeId, term } = receipt;
+      onAcknowledged?.({ startedAt, at: wallClockMs(), nodeId, term });
+    }
+    return { ok, lines, receipt: receipt === null ? null : shownReceipt(receipt) };
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    return { ok: false, lines: errorLines(error, view()), receipt: null };
   }
 }
 

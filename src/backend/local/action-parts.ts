@@ -13,13 +13,15 @@ import { MemberChanges } from '../cluster/member-changes.ts';
 import type { OpenCluster } from '../cluster/open-cluster.ts';
 import type { Timing } from '../cluster/timing.ts';
 import { ClusterCommands } from '../console/cluster-commands.ts';
-import { PanelConsole } from '../console/console.ts';
+import { type ConsoleOptions, PanelConsole } from '../console/console.ts';
 import { ConsoleWatches } from '../console/console-watches.ts';
 import { LessonRunner } from '../lessons/lesson-runner.ts';
 import { TypedLines } from '../lessons/typed-lines.ts';
+import type { StepMode } from '../steps/step-mode.ts';
 import { type ObserverParts, ownCluster } from './observer-parts.ts';
 import { type PanelHostOptions, randomOf } from './options.ts';
 import type { ProcessParts } from './process-parts.ts';
+import { createStepParts } from './step-parts.ts';
 
 /** How long the experiment writes before and after the kill. */
 const EXPERIMENT_WRITING_MS = 1_000;
@@ -30,6 +32,7 @@ export interface ActionParts {
   demoLoad: DemoLoad;
   /** Controls the user's load, which replaces the demo load. */
   loads: Pick<Workload, 'start' | 'stop'>;
+  steps: StepMode;
   commands: ClusterCommands;
   experiment: ExperimentRunner;
   panelConsole: PanelConsole;
@@ -48,20 +51,26 @@ interface Context extends ProcessParts, ObserverParts {
 }
 
 export function createActionParts(context: Context): ActionParts {
-  const { supervisor, clients, tape, cluster } = context;
+  const { supervisor, clients, tape, cluster, recorder } = context;
   const changes = createChanges(context);
   const { workload, demoLoad, loads } = createLoads(context);
-  const commands = createCommands(context, changes, loads);
-  const panelConsole = createConsole(context, commands);
+  const watches = new ConsoleWatches({
+    client: clients.client,
+    onLines: (watchId, lines, ended) => recorder.add({ type: 'watch', watchId, lines, ended }),
+  });
+  const { steps, stepConsole } = createStepParts({ ...context, changes, workload, demoLoad, watches });
+  const commands = createCommands(context, { changes, loads, steps });
+  const panelConsole = createConsole(context, commands, { watches, runner: stepConsole.run });
   return {
     changes,
     workload,
     demoLoad,
     loads,
+    steps,
     commands,
     panelConsole,
     experiment: createExperiment(context),
-    lessons: createLessons(context, { changes, workload, panelConsole }),
+    lessons: createLessons(context, { changes, workload, panelConsole, steps }),
     typed: new TypedLines({ panelConsole, tape, supervisor, engine: cluster.folder.engine }),
     keys: new KeyBrowser({ client: clients.client, clientAt: (nodeId) => clientAt(context, nodeId) }),
     transfers: new KeyTransfers(clients.client),
@@ -100,7 +109,7 @@ function createLoads(context: Context): Pick<ActionParts, 'workload' | 'demoLoad
   };
   const workload = new Workload(common);
   const { path: directory, isNew } = cluster.folder;
-  const isNewCluster = isNew && !options.isStandIn;
+  const isNewCluster = isNew && !options.isStandIn && !options.sandbox;
   const demoLoad = new DemoLoad({ ...common, directory, isNewCluster, client: clients.client });
   const hasLesson = (): boolean => recorder.view().lesson !== null;
   recorder.subscribe(() => {
@@ -138,8 +147,7 @@ function createExperiment({ cluster, supervisor, judge, recorder, stopwatch }: C
 
 function createCommands(
   context: Context,
-  changes: MemberChanges,
-  loads: ActionParts['loads'],
+  { changes, loads, steps }: Pick<ActionParts, 'changes' | 'loads' | 'steps'>,
 ): ClusterCommands {
   const { cluster, supervisor, recorder, reset } = context;
   const view = () => recorder.view();
@@ -147,6 +155,7 @@ function createCommands(
     supervisor,
     changes,
     reset,
+    heal: () => steps.heal(),
     view,
     engine: cluster.folder.engine,
     setPace: (pace) => setTiming(context, { ...supervisor.timing, pace }),
@@ -155,14 +164,11 @@ function createCommands(
   });
 }
 
-function createConsole(context: Context, commands: ClusterCommands): PanelConsole {
+function createConsole(context: Context, commands: ClusterCommands, { watches, runner }: Required<Pick<ConsoleOptions, 'watches' | 'runner'>>): PanelConsole {
   const { judge, clients, recorder, stopwatch } = context;
   const view = () => recorder.view();
-  const watches = new ConsoleWatches({
-    client: clients.client,
-    onLines: (watchId, lines, ended) => recorder.add({ type: 'watch', watchId, lines, ended }),
-  });
   return new PanelConsole({
+    runner,
     client: clients.client,
     watches,
     view,
@@ -174,7 +180,7 @@ function createConsole(context: Context, commands: ClusterCommands): PanelConsol
 
 function createLessons(
   context: Context,
-  { changes, workload, panelConsole }: Pick<ActionParts, 'changes' | 'workload' | 'panelConsole'>,
+  { changes, workload, panelConsole, steps }: Pick<ActionParts, 'changes' | 'workload' | 'panelConsole' | 'steps'>,
 ): LessonRunner {
   const { options, cluster, supervisor, judge, recorder, stopwatch } = context;
   return new LessonRunner({
@@ -189,7 +195,7 @@ function createLessons(
     onAcknowledged: (ack) => stopwatch.acknowledged(ack),
     onChange: (lesson) => recorder.add({ type: 'lesson', lesson }),
     removeNode: (nodeId) => changes.remove(nodeId, 'delete'),
-    heal: () => supervisor.heal(),
+    heal: () => steps.heal(),
   });
 }
 

@@ -5,8 +5,8 @@ import type { CallHandlers } from '../backend.ts';
 import { campaign } from '../cluster/campaign.ts';
 import { type Parts, resetParts } from './parts.ts';
 
-/** The others are of clusters that somebody else has started. */
-type Handlers = CallHandlers<Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead'>>;
+/** The other calls switch clusters, or apply only to an attached cluster. */
+type Handlers = CallHandlers<Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead' | 'sandbox:open' | 'sandbox:close'>>;
 
 export function createHandlers(parts: Parts, info: AppInfo): Handlers {
   const { supervisor, changes, recorder, workload, experiment, tape } = parts;
@@ -18,7 +18,7 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
     'app:info': () => info,
     'cluster:view': () => recorder.view(),
     'cluster:reset': () => nothing(resetParts(parts)),
-    'cluster:heal': () => nothing(supervisor.heal()),
+    'cluster:heal': () => nothing(parts.steps.heal()),
     'cluster:partition': ({ groups }) => nothing(supervisor.partition(groups)),
     'cluster:pace': ({ factor }) => nothing(parts.commands.perform({ type: 'pace', factor })),
     'cluster:powerCut': ({ seed }) => nothing(supervisor.powerCutAll(seed)),
@@ -40,6 +40,7 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
     'fault:applyDisk': ({ nodeId, fault }) => nothing(supervisor.applyDisk(nodeId, fault)),
     'fault:applyLink': ({ nodeId, fault }) => nothing(supervisor.applyLink(nodeId, fault)),
     'fault:remove': ({ nodeId, faultId }) => nothing(supervisor.removeFault(nodeId, faultId)),
+    'step:perform': (command) => nothing(parts.steps.perform(command)),
     'console:execute': ({ line }) => parts.typed.execute(line),
     ...parts.keys.handlers(),
     ...parts.transfers.handlers(),

@@ -34,7 +34,7 @@ const RESET: Record<keyof Parts, ResetSteps> = {
     after: ({ demoLoad }) => demoLoad.setPaused('reset', false),
   },
   experiment: { before: ({ experiment }) => experiment.abandon() },
-  lessons: { before: ({ lessons }) => void lessons.abandon() },
+  lessons: { before: ({ lessons, steps }) => void (steps.isResettingSandbox || lessons.abandon()) },
   outsiders: { between: ({ outsiders }) => outsiders.forget() },
   // The death of the old leader must not count as a failover.
   stopwatch: {
@@ -43,9 +43,14 @@ const RESET: Record<keyof Parts, ResetSteps> = {
   },
   clients: { between: ({ clients }) => clients.renew() },
   judge: { between: ({ judge }) => judge.forget() },
+  steps: { between: ({ steps }) => steps.forget() },
   changes: { between: ({ changes }) => changes.forget() },
   recorder: {
-    between: ({ recorder }, clusterId) => recorder.add({ type: 'cluster', clusterId, at: wallClockMs() }),
+    between: ({ recorder, steps }, clusterId) => {
+      const { lesson } = recorder.view();
+      recorder.add({ type: 'cluster', clusterId, at: wallClockMs() });
+      if (steps.isResettingSandbox && lesson !== null) recorder.add({ type: 'lesson', lesson });
+    },
   },
   tape: { between: ({ tape }) => tape.clear() },
   typed: { after: ({ typed }) => typed.forget() },
@@ -74,13 +79,14 @@ export async function resetParts(parts: Parts): Promise<void> {
   parts.supervisor.mustNotReset();
   for (const steps of Object.values(RESET)) steps.before?.(parts);
   try {
-    await parts.supervisor.reset();
+    await parts.steps.duringReset(() => parts.supervisor.reset());
   } finally {
     for (const steps of Object.values(RESET)) steps.after?.(parts);
   }
 }
 
 export async function closeParts(parts: Parts, folder: ClusterFolder): Promise<void> {
+  parts.steps.close();
   parts.workload.stop();
   parts.demoLoad.setPaused('closing', true);
   parts.experiment.abandon();

@@ -7,12 +7,16 @@ import type { TapeLine } from '../../../engine/analysis/model/recording-line.ts'
 import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client.ts';
 import type { FailoverStopwatch } from '../../../engine/cluster/failover/failover-stopwatch.ts';
+import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import type { KeyClient } from '../console/console-keys.ts';
 import { type AnsweredOperation, ClientJudge } from './client-checker.ts';
 import { observedClient } from './observed-client.ts';
 import { SlowOperations } from './slow-operations.ts';
+import { StaleReads } from './stale-reads.ts';
 
 const TELL_INTERVAL_MS = 1000;
+const FINDINGS_MAX = 50;
 
 export class LiveJudge {
   readonly #tell: (item: ClusterItem) => void;
@@ -22,6 +26,9 @@ export class LiveJudge {
   readonly #operations = new SlowOperations();
   #nodes = new NodeJudges();
   #broken: Judgement['broken'] = null;
+  #findings: { rule: string; message: string }[] = [];
+  /** Null outside a sandbox. */
+  readonly #staleReads: StaleReads | null;
   #timer: NodeJS.Timeout | null = null;
 
   /** `tell`: the judgement and some of the operations, at most once a second, and never when nothing is new. */
@@ -29,14 +36,18 @@ export class LiveJudge {
     tell: (item: ClusterItem) => void,
     stopwatch: Pick<FailoverStopwatch, 'unanswered'>,
     engine: ClusterEngine,
+    { isSandbox } = { isSandbox: false },
   ) {
+    const onStale = (message: string): void =>
+      this.#found({ rule: 'linearizable', message, from: wallClockMs(), to: wallClockMs() });
+    this.#staleReads = isSandbox ? new StaleReads(onStale) : null;
     this.#answersNameEntries = PROFILES[engine].replyIndex === 'index';
     this.#stopwatch = stopwatch;
     this.#tell = tell;
   }
 
   /** Returns a client whose answers are checked. */
-  readonly observe = (client: Client): Client =>
+  readonly observe = <Observed extends Partial<Client>>(client: Observed): Observed =>
     observedClient(client, {
       answered: (operation, receipt) => this.#answered(operation, receipt),
       ended: (operation) => {
@@ -46,6 +57,15 @@ export class LiveJudge {
         this.#tellSoon();
       },
     });
+
+  /** Like `observe`, for a request in step mode. In a sandbox, the values that reads return are checked too. */
+  readonly observeStep = (client: KeyClient): KeyClient =>
+    this.#staleReads?.observe(this.observe(client)) ?? this.observe(client);
+
+  /** The violations since the last reset, oldest first. A rule about nodes appears once. */
+  get findings(): readonly { rule: string; message: string }[] {
+    return this.#findings;
+  }
 
   /** The first promise that was broken, in words, or null. */
   get violation(): string | null {
@@ -65,6 +85,19 @@ export class LiveJudge {
     this.#operations.take();
     this.#nodes = new NodeJudges();
     this.#broken = null;
+    this.#findings = [];
+    this.#staleReads?.forget();
+  }
+
+  /** Reports what is new now, instead of within a second. */
+  flush(): void {
+    if (this.#timer === null) return;
+    clearTimeout(this.#timer);
+    this.#timer = null;
+    const judgement = { operations: this.#clients.operations, broken: this.#broken };
+    this.#tell({ type: 'judgement', judgement });
+    const operations = this.#operations.take();
+    if (operations.length > 0) this.#tell({ type: 'operations', operations });
   }
 
   close(): void {
@@ -73,7 +106,7 @@ export class LiveJudge {
 
   #answered(operation: AnsweredOperation, { nodeId, node, term }: Receipt): void {
     const found = this.#clients.judge(operation);
-    if (found !== null) this.#found({ rule: 'linearizable', ...found });
+    if (found !== null && this.#staleReads === null) this.#found({ rule: 'linearizable', ...found });
     if (term === null || !this.#answersNameEntries) return;
     const lost = this.#nodes.checkAnswerAt(
       { index: operation.index, term },
@@ -83,19 +116,18 @@ export class LiveJudge {
     if (lost !== null) this.#found(lost);
   }
 
-  /** Keeps only the first violation, because later ones may be its consequences. */
+  /** The judgement keeps only the first violation, because later ones may be its consequences. */
   #found(broken: NonNullable<Judgement['broken']>): void {
     this.#broken ??= broken;
+    // One report of a node can break several rules.
+    for (const { rule, message } of [...this.#nodes.findings, broken]) {
+      const isKnown = this.#findings.some((known) => known.message === message);
+      if (!isKnown && this.#findings.length < FINDINGS_MAX) this.#findings.push({ rule, message });
+    }
     this.#tellSoon();
   }
 
   #tellSoon(): void {
-    this.#timer ??= setTimeout(() => {
-      this.#timer = null;
-      const judgement = { operations: this.#clients.operations, broken: this.#broken };
-      this.#tell({ type: 'judgement', judgement });
-      const operations = this.#operations.take();
-      if (operations.length > 0) this.#tell({ type: 'operations', operations });
-    }, TELL_INTERVAL_MS);
+    this.#timer ??= setTimeout(() => this.flush(), TELL_INTERVAL_MS);
   }
 }

@@ -1,0 +1,64 @@
+// The parts of the local backend that implement step mode and the sandbox.
+
+import type { Workload } from '../clients/workload.ts';
+import type { DemoLoad } from '../clients/demo-load.ts';
+import type { MemberChanges } from '../cluster/member-changes.ts';
+import type { OpenCluster } from '../cluster/open-cluster.ts';
+import type { ConsoleWatches } from '../console/console-watches.ts';
+import { PendingRequests } from '../steps/pending-requests.ts';
+import { StepConsole } from '../steps/step-console.ts';
+import { StepMode } from '../steps/step-mode.ts';
+import type { ObserverParts } from './observer-parts.ts';
+import type { PanelHostOptions } from './options.ts';
+import type { ProcessParts } from './process-parts.ts';
+
+interface Context extends ProcessParts, ObserverParts {
+  options: PanelHostOptions;
+  cluster: OpenCluster;
+  reset: () => Promise<void>;
+  changes: MemberChanges;
+  workload: Workload;
+  demoLoad: DemoLoad;
+  watches: ConsoleWatches;
+}
+
+export function createStepParts(context: Context): { steps: StepMode; stepConsole: StepConsole } {
+  const { options, cluster, supervisor, recorder, judge, watches, reset } = context;
+  const view = () => recorder.view();
+  const requests = new PendingRequests({
+    view,
+    nextId: () => watches.reserveId(),
+    onResult: (watchId, { lines }) => {
+      recorder.add({ type: 'watch', watchId, lines, ended: true });
+      steps.publishSoon();
+    },
+  });
+  const steps: StepMode = new StepMode({
+    engine: cluster.folder.engine,
+    isSandbox: options.sandbox === true,
+    supervisor,
+    recorder,
+    judge,
+    requests,
+    reset,
+    mustBeIdle: () => mustBeIdle(context),
+    setClientsPaused: (isPaused) => {
+      context.stopwatch.setPaused(isPaused);
+      context.demoLoad.setPaused('step', isPaused);
+      context.workload.setPaused(isPaused);
+    },
+  });
+  return { steps, stepConsole: new StepConsole({ steps, requests, view, observe: judge.observeStep }) };
+}
+
+function mustBeIdle({ changes, recorder }: Context): void {
+  changes.mustBeIdle('Step mode stops Raft time');
+  const { experiment, lesson } = recorder.view();
+  if (experiment !== null && experiment.stage !== 'done' && experiment.stage !== 'stopped')
+    throw new Error('A failover test is running. Stop it, or wait until it ends.');
+  if (lesson?.ended === null)
+    throw new Error(
+      'The running lesson writes in the background. End it first. A lesson that steps needs "sandbox: true".',
+    );
+}
+

@@ -1,0 +1,88 @@
+// Finds stale reads in the client history of a sandbox. It compares values, because log indexes prove nothing once a
+// safety rule is off.
+
+import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
+import { isRead } from '../../../engine/protocol/operations/command.ts';
+import type { KeyClient } from '../console/console-keys.ts';
+import { shownKey, shownValue } from '../console/console-values.ts';
+
+interface Write {
+  /** Null if the write may change any key. */
+  key: string | null;
+  /** The value that the write leaves, as the console shows it; null if that is not known in advance. */
+  value: string | null;
+  /** Positions in the history. The end is infinite until the write is acknowledged. */
+  start: number;
+  end: number;
+}
+
+const NIL = '(nil)';
+
+export class StaleReads {
+  readonly #onFound: (message: string) => void;
+  #writes: Write[] = [];
+  #position = 0;
+
+  constructor(onFound: (message: string) => void) {
+    this.#onFound = onFound;
+  }
+
+  /** Returns a client whose operations are added to the history. */
+  observe(client: KeyClient): KeyClient {
+    return {
+      ping: () => client.ping(),
+      scanPage: (options) => client.scanPage(options),
+      txn: (request) => {
+        this.#begin({ key: null, value: null });
+        return client.txn(request);
+      },
+      run: async (operation) => {
+        const write = isRead(operation.command) ? null : this.#begin(effectOf(operation));
+        const start = ++this.#position;
+        const result = await client.run(operation);
+        if (write !== null && write.value !== null && result.error === null) write.end = ++this.#position;
+        if (operation.command === 'get' && result.error === null) {
+          const value = result.revision === null ? NIL : shownValue(result.value);
+          this.#checkRead({ key: shownKey(operation.key), value, start }, `n${result.receipt.nodeId}`);
+        }
+        return result;
+      },
+    };
+  }
+
+  forget(): void {
+    this.#writes = [];
+  }
+
+  #begin(effect: Pick<Write, 'key' | 'value'>): Write {
+    const write = { ...effect, start: ++this.#position, end: Number.POSITIVE_INFINITY };
+    this.#writes.push(write);
+    return write;
+  }
+
+  /** A read is stale if every write that can explain its value had ended before an acknowledged write began. */
+  #checkRead({ key, value, start }: { key: string; value: string; start: number }, node: string): void {
+    const writes = this.#writes.filter((write) => write.key === null || write.key === key);
+    const sources = writes.filter((write) => write.value === null || write.value === value);
+    // A client outside the console has written this value.
+    if (sources.length === 0 && value !== NIL) return;
+    const missed = writes.findLast(
+      (write) => write.end < start && sources.every(({ end }) => end < write.start),
+    );
+    if (missed === undefined) return;
+    const command = missed.value === NIL ? `delete ${key}` : `set ${key} ${missed.value}`;
+    this.#onFound(
+      `stale read: ${node} returned ${value} for get ${key}, but ${command} was acknowledged before the read began`,
+    );
+  }
+}
+
+function effectOf(operation: TransactionOperation): Pick<Write, 'key' | 'value'> {
+  if (!('key' in operation)) return { key: null, value: null };
+  const key = shownKey(operation.key);
+  if (operation.command === 'delete') return { key, value: NIL };
+  if (operation.command !== 'set') return { key, value: null };
+  const { value, onlyIf, ttlMs, keepTtl } = operation;
+  const isPlain = typeof value === 'string' && onlyIf === undefined && ttlMs === undefined && !keepTtl;
+  return { key, value: isPlain ? shownValue(value) : null };
+}

@@ -1,0 +1,120 @@
+// Executes the console's reads and writes in step mode, where a request may wait for any number of steps.
+
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ConsoleReply } from '../../shared/contract.ts';
+import type { KeyClient } from '../console/console-keys.ts';
+import { StepConnection } from './step-connection.ts';
+
+const PENDING_MAX = 32;
+const SHOWN_CHARS_MAX = 100;
+/** A node that is paused during a round trip must not block the console. */
+const ROUND_TRIP_MS_MAX = 10_000;
+
+export interface PendingRequestsOptions {
+  view: () => ClusterView;
+  /** Returns an ID that no watch or other request has. */
+  nextId: () => number;
+  /** Called with the result of a request that was reported as pending. */
+  onResult: (id: number, reply: ConsoleReply) => void;
+}
+
+interface Request {
+  readonly text: string;
+  readonly connection: StepConnection;
+  /** Set once the request has been reported as pending. */
+  id: number | null;
+  reply: ConsoleReply | null;
+}
+
+export class PendingRequests {
+  readonly #options: PendingRequestsOptions;
+  readonly #open = new Set<Request>();
+
+  constructor(options: PendingRequestsOptions) {
+    this.#options = options;
+  }
+
+  /** The console lines of the requests that have no reply yet, oldest first. */
+  get lines(): string[] {
+    return [...this.#open].map(({ text }) => text);
+  }
+
+  /** Sends a request on a connection of its own. `flush` then waits until the node has read it. */
+  async send(
+    nodeId: NodeId,
+    line: string,
+    execute: (client: KeyClient) => Promise<ConsoleReply>,
+  ): Promise<Request> {
+    if (this.#open.size >= PENDING_MAX)
+      throw new Error(`${PENDING_MAX} requests are already pending. Run "settle" to let them finish.`);
+    const process = this.#processOf(nodeId);
+    if (process === undefined) throw new Error(`There is no n${nodeId}.`);
+    if (process.state !== 'running')
+      throw new Error(`n${nodeId} is not running. Resume or restart it, or send the request to another node.`);
+    const connection = new StepConnection(nodeId, process.clientAddress);
+    await roundTrip(connection);
+    const text = line.length > SHOWN_CHARS_MAX ? `${line.slice(0, SHOWN_CHARS_MAX)}…` : line;
+    const request: Request = { text: text.trim(), connection, id: null, reply: null };
+    this.#open.add(request);
+    void execute(connection)
+      .catch((error: Error): ConsoleReply => {
+        return { ok: false, lines: [{ tone: 'error', text: error.message }], receipt: null };
+      })
+      .then((reply) => {
+        request.reply = reply;
+        this.#open.delete(request);
+        connection.close();
+        if (request.id !== null) this.#options.onResult(request.id, reply);
+      });
+    return request;
+  }
+
+  /** Returns the request's reply, or a reply that reports it as pending. */
+  replyTo(request: Request): ConsoleReply {
+    if (request.reply !== null) return request.reply;
+    request.id = this.#options.nextId();
+    const text = `Pending on n${request.connection.nodeId}. Deliver the held messages to let it finish`;
+    return { ok: true, lines: [{ tone: 'note', text }], receipt: null, watchId: request.id, isPending: true };
+  }
+
+  /**
+   * Resolves when the nodes have read every request, and every reply that they had written has been processed here.
+   * Replies on a connection keep their order, so the round trip uses a second connection. Both ends handle all
+   * readable sockets in one event-loop iteration, and the loopback interface does not reorder data.
+   */
+  async flush(): Promise<void> {
+    if (this.#open.size === 0) return;
+    await nextTurn();
+    const nodeIds = new Set([...this.#open].map(({ connection }) => connection.nodeId));
+    await Promise.all(
+      [...nodeIds].map(async (nodeId) => {
+        const process = this.#processOf(nodeId);
+        if (process?.state !== 'running') return;
+        const connection = new StepConnection(nodeId, process.clientAddress);
+        await roundTrip(connection);
+        connection.close();
+      }),
+    );
+    // The sockets of a node that has exited are read in the next poll phase.
+    await nextTurn();
+    await nextTurn();
+  }
+
+  cancelAll(): void {
+    for (const { connection } of this.#open) connection.close();
+  }
+
+  #processOf(nodeId: NodeId): ClusterView['nodes'][number]['process'] | undefined {
+    return this.#options.view().nodes.find(({ process }) => process.nodeId === nodeId)?.process;
+  }
+}
+
+/** A failure is ignored here, because the request itself then fails with the reason. */
+async function roundTrip(connection: StepConnection): Promise<void> {
+  await Promise.race([
+    connection.ping().catch(() => undefined),
+    sleep(ROUND_TRIP_MS_MAX, undefined, { ref: false }),
+  ]);
+}

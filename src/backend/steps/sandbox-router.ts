@@ -1,0 +1,82 @@
+// Opens a sandbox in place of the cluster that the window shows, and returns to the user's cluster when it is closed.
+import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import type { CallChannel, ConsoleReply } from '../../shared/contract.ts';
+import { parseCallArgument } from '../../shared/contract-schemas.ts';
+import type { WindowHost } from '../backend.ts';
+
+interface Hosts {
+  own: WindowHost;
+  current: () => WindowHost;
+  /** Shows a host in the window, and closes the previous one unless it is `own`. */
+  show: (host: WindowHost) => void;
+}
+
+export class SandboxRouter {
+  readonly #hosts: Hosts;
+  #opened: WindowHost | null = null;
+  #isOpening = false;
+
+  constructor(hosts: Hosts) {
+    this.#hosts = hosts;
+  }
+
+  /** Whether the window shows a sandbox that the user opened, as opposed to one of a lesson. */
+  get isShown(): boolean {
+    return this.#hosts.current() === this.#opened;
+  }
+
+  /** Returns null unless the call opens or closes a sandbox. */
+  handle(channel: CallChannel, argument: unknown): Promise<ConsoleReply | undefined> | null {
+    if (channel === 'sandbox:open') return this.#open(parseCallArgument(channel, argument).nodes);
+    if (channel === 'sandbox:close') return this.#close();
+    const command = channel === 'console:execute' ? sandboxCommandIn(argument) : null;
+    if (command?.type === 'sandboxOpen')
+      return replyAfter(this.#open(command.nodes), `Opened a sandbox of ${command.nodes} nodes`);
+    return command?.type === 'sandboxClose' ? replyAfter(this.#close(), 'Closed the sandbox') : null;
+  }
+
+  async #open(nodes: number): Promise<undefined> {
+    const { own, current, show } = this.#hosts;
+    if (own.openTemporary === undefined)
+      throw new Error('A sandbox is not available, because Quorumlab was started for an attached cluster.');
+    if (this.#isOpening) throw new Error('A sandbox is already being opened.');
+    this.#isOpening = true;
+    try {
+      const before = current();
+      const { lesson } = await before.call('cluster:view', undefined);
+      if (lesson?.ended === null) throw new Error('A lesson is running. End it first.');
+      const sandbox = await own.openTemporary(nodes, { sandbox: true });
+      if (current() !== before) {
+        await sandbox.close();
+        throw new Error('The sandbox was not opened, because the window switched clusters.');
+      }
+      this.#opened = sandbox;
+      show(sandbox);
+    } finally {
+      this.#isOpening = false;
+    }
+    return undefined;
+  }
+
+  async #close(): Promise<undefined> {
+    const { own, current, show } = this.#hosts;
+    if (current() === own || !current().info.isSandbox) throw new Error('No sandbox is open.');
+    show(own);
+    return undefined;
+  }
+}
+
+function sandboxCommandIn(argument: unknown): ConsoleCommand | null {
+  const { line } = parseCallArgument('console:execute', argument);
+  // Other lines can be megabytes long, and are not parsed twice.
+  const parsed = /^\s*["']?sandbox/i.test(line) ? parseConsoleLine(line) : null;
+  return parsed?.ok ? parsed.command : null;
+}
+
+function replyAfter(work: Promise<unknown>, text: string): Promise<ConsoleReply> {
+  return work.then(
+    () => ({ ok: true, lines: [{ tone: 'ok', text }], receipt: null }),
+    (error: Error) => ({ ok: false, lines: [{ tone: 'error', text: error.message }], receipt: null }),
+  );
+}

@@ -1,0 +1,91 @@
+// A connection to one node for step mode. Unlike the client library, it sends a request exactly once and never times
+// out, opens a session or looks for a leader, because each of those would change the schedule.
+
+import type { Receipt, Settled } from '../../../engine/client/call.ts';
+import { ClientError, type ClientErrorDetails } from '../../../engine/client/client-error.ts';
+import { NodeLink } from '../../../engine/client/node-link.ts';
+import { type ClientCommand, encodeRequest, type Reply } from '../../../engine/protocol/json-lines/client.ts';
+import { operationResult } from '../../../engine/protocol/json-lines/client-result.ts';
+import { isRead } from '../../../engine/protocol/operations/command.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { KeyClient } from '../console/console-keys.ts';
+
+const LINK_OPTIONS = {
+  connectTimeoutMs: 10_000,
+  replyCharsMax: 256 * 1024 * 1024,
+  password: null,
+  route: (address: string) => address,
+};
+
+export class StepConnection implements KeyClient {
+  readonly nodeId: NodeId;
+  readonly #link: NodeLink;
+  /** Resolves when the connection is open or has failed. */
+  readonly #connected: Promise<void>;
+
+  constructor(nodeId: NodeId, address: string) {
+    let resolve = (): void => {};
+    this.nodeId = nodeId;
+    this.#connected = new Promise((resolved) => {
+      resolve = resolved;
+    });
+    this.#link = new NodeLink(address, { linkOpened: resolve, linkClosed: resolve }, LINK_OPTIONS);
+    this.#link.connect();
+  }
+
+  readonly run: KeyClient['run'] = async (operation) => {
+    const { reply, receipt } = await this.#send(operation, !isRead(operation.command));
+    return { ...operationResult(reply.fields, reply.value), receipt };
+  };
+
+  readonly txn: KeyClient['txn'] = async (request) => {
+    const { reply, receipt } = await this.#send({ command: 'txn', ...request }, true);
+    return { succeeded: reply.fields.succeeded === true, results: reply.results ?? [], receipt };
+  };
+
+  readonly scanPage: KeyClient['scanPage'] = async ({ prefix, match, start, end, limit, cursor } = {}) => {
+    const scan = { command: 'scan', prefix, match, start, end, limit, cursor } as const;
+    const { reply, receipt } = await this.#send(scan, false);
+    return { items: reply.items ?? [], cursor: reply.cursor, receipt };
+  };
+
+  readonly ping: KeyClient['ping'] = async () => {
+    await this.#connected;
+    return this.#send({ command: 'ping' }, false);
+  };
+
+  close(): void {
+    this.#link.abandon('the request was canceled');
+  }
+
+  #send(command: ClientCommand, isWrite: boolean): Promise<Settled> {
+    const { nodeId } = this;
+    const node = this.#link.address;
+    const startedAt = performance.now();
+    const elapsedMs = (): number => Math.round(performance.now() - startedAt);
+    return new Promise((resolve, reject) => {
+      const fail = (message: string, { code, outcome }: Pick<ClientErrorDetails, 'code' | 'outcome'>): void =>
+        reject(
+          new ClientError(message, { code, outcome, attempts: 1, elapsedMs: elapsedMs(), node, session: null }),
+        );
+      const lost = (wasSent: boolean): void =>
+        fail(`the connection to n${nodeId} was closed before the reply arrived`, {
+          code: 'UNAVAILABLE',
+          outcome: wasSent && isWrite ? 'unknown' : 'definite',
+        });
+      const answered = (reply: Reply): void => {
+        if (reply.status === 'ok') {
+          const { index, term } = reply;
+          const receipt: Receipt = { node, nodeId, index, term, attempts: 1, elapsedMs: elapsedMs() };
+          resolve({ reply, receipt });
+        } else if (reply.status === 'redirect') {
+          const message = `n${nodeId} is not the leader and could not forward the request`;
+          fail(message, { code: 'UNAVAILABLE', outcome: 'definite' });
+        } else fail(reply.message, reply);
+      };
+      const line = encodeRequest(command, { forward: true }).slice(0, -1);
+      if (this.#link.state === 'open') this.#link.send({ line, jsonForm: 'text', answered, lost });
+      else lost(false);
+    });
+  }
+}

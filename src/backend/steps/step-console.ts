@@ -1,0 +1,128 @@
+// Executes console commands on a local cluster with regard to step mode, and formats the replies of its commands.
+
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import type { HeldMessage, StepOutcome, StepView } from '../../../engine/protocol/control/stepping.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import {
+  type ConsoleCommand,
+  isSteppingCommand,
+  type NodeTarget,
+  readsOnly,
+  type SteppingCommand,
+} from '../../shared/console/command.ts';
+import { counted } from '../../shared/console/counted.ts';
+import type { ConsoleReply } from '../../shared/contract.ts';
+import { type CommandRunner, keyReply, nodeOf } from '../console/console.ts';
+import { isKeyCommand, type KeyClient, type KeyCommand } from '../console/console-keys.ts';
+import type { PendingRequests } from './pending-requests.ts';
+import type { StepMode } from './step-mode.ts';
+
+/** Commands that need Raft time to pass, or that send requests in the background. */
+const NEEDS_TIME: { readonly [Type in ConsoleCommand['type']]?: string } = {
+  watch: 'A new watch',
+  load: 'Load',
+  pace: 'Changing the speed',
+  memberAdd: 'A membership change',
+  memberPromote: 'A membership change',
+  memberRemove: 'A membership change',
+};
+
+export interface StepConsoleOptions {
+  steps: StepMode;
+  requests: PendingRequests;
+  view: () => ClusterView;
+  /** Returns a client whose replies the checkers see. */
+  observe: (client: KeyClient) => KeyClient;
+}
+
+export class StepConsole {
+  readonly #options: StepConsoleOptions;
+
+  constructor(options: StepConsoleOptions) {
+    this.#options = options;
+  }
+
+  readonly run: CommandRunner = async (command, line, runUsually) => {
+    const { steps } = this.#options;
+    if (!steps.isOn && !isSteppingCommand(command)) return runUsually();
+    const known = steps.isOn ? steps.view().violations.length : Number.POSITIVE_INFINITY;
+    const reply = await this.#reply(command, line, runUsually);
+    const found = steps.isOn ? steps.view().violations.slice(known) : [];
+    return { ...reply, lines: [...reply.lines, ...found.map(violationLine)] };
+  };
+
+  readonly #reply: CommandRunner = async (command, line, runUsually) => {
+    const { steps } = this.#options;
+    if (isSteppingCommand(command)) return { ok: true, lines: await this.#step(command), receipt: null };
+    if (isKeyCommand(command)) return this.#request(command, line, null);
+    if (command.type === 'at' && isKeyCommand(command.command))
+      return this.#request(command.command, line, command.target);
+    const action = NEEDS_TIME[command.type];
+    if (action !== undefined) steps.mustBeOff(action);
+    return readsOnly(command) ? runUsually() : steps.settled(runUsually);
+  };
+
+  async #step(command: SteppingCommand): Promise<ConsoleLine[]> {
+    const { steps, view } = this.#options;
+    switch (command.type) {
+      case 'messages':
+        return messageLines(steps.view());
+      case 'ruleList':
+        return Object.entries(steps.rules()).map(([rule, isOn]) => ({
+          tone: 'table',
+          text: `${rule.padEnd(22)}${isOn ? 'on' : 'off'}`,
+        }));
+      case 'sandboxOpen':
+      case 'sandboxClose':
+        throw new Error('Only the window can open or close a sandbox. In a lesson, set "sandbox: true".');
+      default: {
+        const { summary, outcomes } = await steps.perform(
+          command.type === 'timeout' ? { type: 'timeout', nodeId: nodeOf(view(), command.target) } : command,
+        );
+        return outcomes.length === 0 ? [{ tone: 'ok', text: summary }] : outcomes.map(outcomeLine);
+      }
+    }
+  }
+
+  /** Without a target, the request goes to the leader with the highest term. */
+  async #request(command: KeyCommand, line: string, target: NodeTarget | null): Promise<ConsoleReply> {
+    const { steps, requests, view, observe } = this.#options;
+    const request = await steps.inTurn(() => {
+      const nodeId = target === null ? defaultNode(view(), command) : nodeOf(view(), target);
+      return requests.send(nodeId, line, (client) => keyReply(observe(client), command, { view }));
+    });
+    return requests.replyTo(request);
+  }
+}
+
+function defaultNode(view: ClusterView, command: KeyCommand): NodeId {
+  const leader = leaderOf(view);
+  if (leader !== null) return leader.process.nodeId;
+  if (command.type === 'ping') return nodeOf(view, { kind: 'follower' });
+  throw new Error('The cluster has no leader. Elect one first, for example with "timeout n1" and "settle".');
+}
+
+function messageLines({ held, pending }: StepView): ConsoleLine[] {
+  const summary = held.length === 0 ? 'No message is held' : `${counted(held.length, 'message')} held`;
+  return [
+    ...held.map((message): ConsoleLine => ({ tone: 'table', text: messageText(message) })),
+    { tone: 'note', text: summary },
+    ...pending.map((line): ConsoleLine => ({ tone: 'note', text: `Pending: ${line}` })),
+  ];
+}
+
+function messageText({ id, from, to, type, term, fields }: HeldMessage): string {
+  const values = Object.entries({ term, ...fields }).map(([name, value]) => `${name}=${value}`);
+  return `${String(id).padEnd(4)}n${from} → n${to}  ${type}  ${values.join(' ')}`;
+}
+
+function outcomeLine({ text, rule }: StepOutcome): ConsoleLine {
+  return { tone: 'ok', text: rule === null ? text : `${text} Rule: ${rule}` };
+}
+
+function violationLine({ rule, message, allowedBy }: StepView['violations'][number]): ConsoleLine {
+  const cause = allowedBy.length === 0 ? '' : `. Turned off: ${allowedBy.join(', ')}`;
+  return { tone: 'error', text: `Safety violation (${rule}): ${message}${cause}` };
+}

@@ -1,0 +1,283 @@
+// Executes the commands of step mode and the sandbox, and keeps `step` in the cluster view current.
+
+import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
+import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import {
+  DEFAULT_RULES,
+  SAFETY_RULES,
+  type SandboxRule,
+  type SandboxRules,
+  type StepCommand,
+  type StepOutcome,
+  type StepView,
+} from '../../../engine/protocol/control/stepping.ts';
+import { counted } from '../../shared/console/counted.ts';
+import type { Supervisor } from '../cluster/supervisor.ts';
+import type { LiveJudge } from '../recorder/live-checker.ts';
+import type { Recorder } from '../recorder/recorder.ts';
+import type { PendingRequests } from './pending-requests.ts';
+
+/** Changes that no command has caused are shown after this delay, so that a burst becomes one update. */
+const PUBLISH_DELAY_MS = 30;
+
+export interface StepModeOptions {
+  engine: ClusterEngine;
+  isSandbox: boolean;
+  supervisor: Supervisor;
+  recorder: Recorder;
+  judge: LiveJudge;
+  requests: PendingRequests;
+  /** Throws if work is in progress that cannot continue in step mode. */
+  mustBeIdle: () => void;
+  /** Stops or resumes every client that sends requests in the background. */
+  setClientsPaused: (isPaused: boolean) => void;
+  /** Deletes all data and starts a new cluster. */
+  reset: () => Promise<void>;
+}
+
+interface StepResult {
+  summary: string;
+  outcomes: readonly StepOutcome[];
+}
+
+export class StepMode {
+  /** True during `sandbox reset`, which does not end a running lesson as other resets do. */
+  isResettingSandbox = false;
+  readonly #options: StepModeOptions;
+  #queue: Promise<unknown> = Promise.resolve();
+  #outcomes: readonly StepOutcome[] = [];
+  #rules: SandboxRules = DEFAULT_RULES;
+  /** The safety rules that have been off since the last reset. */
+  readonly #turnedOff = new Set<SandboxRule>();
+  #violations: StepView['violations'] = [];
+  #published: StepView | null = null;
+  #areClientsPaused = false;
+  #commandsRunning = 0;
+  #timer: NodeJS.Timeout | null = null;
+  #isClosed = false;
+
+  constructor(options: StepModeOptions) {
+    this.#options = options;
+    options.supervisor.stepper.onChange(() => this.publishSoon());
+    this.#publish();
+  }
+
+  get isOn(): boolean {
+    return this.#options.isSandbox || this.#options.supervisor.stepper.isOn;
+  }
+
+  /** Returns the current state. Throws outside step mode. */
+  view(): StepView {
+    this.#mustBeSupported();
+    if (!this.isOn) throw new Error('Step mode is off. Run "step on" first, or "sandbox" to open a sandbox.');
+    const { supervisor, requests, isSandbox } = this.#options;
+    return {
+      held: [...supervisor.stepper.held],
+      outcomes: this.#outcomes,
+      pending: requests.lines,
+      rules: isSandbox ? this.#rules : null,
+      violations: this.#violations,
+    };
+  }
+
+  /** Throws outside a sandbox. */
+  rules(): SandboxRules {
+    if (!this.#options.isSandbox)
+      throw new Error('Rules can be changed only in a sandbox. Run "sandbox" to open one.');
+    return this.#rules;
+  }
+
+  /** Rejects if the command is invalid. Nothing has changed in that case. */
+  perform(command: StepCommand): Promise<StepResult> {
+    return this.inTurn(async () => {
+      const result = await this.#execute(command);
+      if (result.outcomes.length > 0) this.#outcomes = result.outcomes;
+      return result;
+    });
+  }
+
+  /** Runs `work` like `settled`, after the commands that were given before it. */
+  inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#queue.then(() => this.settled(work));
+    this.#queue = result.catch(() => undefined);
+    return result;
+  }
+
+  /**
+   * Runs `work` immediately. In step mode, it then waits until the nodes are idle, and the view shows their state and
+   * the findings of the checkers.
+   */
+  async settled<Result>(work: () => Result | Promise<Result>): Promise<Result> {
+    const { supervisor, requests } = this.#options;
+    this.#commandsRunning += 1;
+    try {
+      const result = await work();
+      if (this.isOn && !this.#isClosed) {
+        await requests.flush();
+        await supervisor.stepper.quiesce();
+        await requests.flush();
+      }
+      return result;
+    } finally {
+      this.#commandsRunning -= 1;
+      this.#publish();
+    }
+  }
+
+  /** Removes all faults. Outside a sandbox, this also ends step mode. */
+  heal(): Promise<void> {
+    const { supervisor, isSandbox } = this.#options;
+    return this.settled(async () => {
+      supervisor.mustNotReset();
+      if (this.isOn && !isSandbox) await this.#leave();
+      await supervisor.heal();
+    });
+  }
+
+  /** Runs a reset of the nodes. Outside a sandbox, the new cluster is not in step mode. */
+  duringReset(reset: () => Promise<void>): Promise<void> {
+    return this.settled(async () => {
+      if (this.isOn && !this.#options.isSandbox) await this.#leave();
+      await reset();
+    });
+  }
+
+  /** Throws in step mode. `action` is the subject of the error message. */
+  mustBeOff(action: string): void {
+    if (!this.isOn) return;
+    const wayOut = this.#options.isSandbox ? 'sandbox close' : 'step off';
+    throw new Error(`${action} is not available in step mode. Run "${wayOut}" first.`);
+  }
+
+  /** Call this during a reset, while no node is running. */
+  forget(): void {
+    this.#options.requests.cancelAll();
+    this.#outcomes = [];
+    this.#violations = [];
+    this.#turnedOff.clear();
+    this.#rules = DEFAULT_RULES;
+    if (this.#options.isSandbox) void this.#options.supervisor.setRules(DEFAULT_RULES).catch(console.error);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer ?? undefined);
+    this.#options.requests.cancelAll();
+  }
+
+  publishSoon(): void {
+    if (this.#isClosed || this.#commandsRunning > 0) return;
+    this.#timer ??= setTimeout(() => {
+      this.#timer = null;
+      if (this.#commandsRunning === 0) this.#publish();
+    }, PUBLISH_DELAY_MS);
+  }
+
+  async #execute(command: StepCommand): Promise<StepResult> {
+    const { supervisor } = this.#options;
+    const { stepper } = supervisor;
+    supervisor.mustNotReset();
+    if (command.type === 'step') return summarized(command.isOn ? await this.#enter() : await this.#stepOff());
+    if (command.type === 'rule') return summarized(await this.#setRule(command.rule, command.isOn));
+    if (command.type === 'sandboxReset') return summarized(await this.#resetSandbox());
+    const heldBefore = this.view().held.length;
+    switch (command.type) {
+      case 'deliver':
+      case 'settle': {
+        const outcomes = await (command.type === 'settle' ? stepper.settle() : stepper.deliver(command.messages));
+        return { summary: `Delivered ${counted(outcomes.length, 'message')}`, outcomes };
+      }
+      case 'timeout':
+        return { summary: `The timer of n${command.nodeId} fired`, outcomes: await stepper.timeout(command.nodeId) };
+      case 'drop':
+        await stepper.drop(command.messages);
+        return summarized(this.#noted(`Dropped ${counted(heldBefore - stepper.held.length, 'message')}`));
+      case 'duplicate':
+        await stepper.duplicate(command.id);
+        return summarized(this.#noted(`Message ${stepper.held.at(-1)?.id} is a copy of message ${command.id}`));
+    }
+  }
+
+  async #enter(): Promise<string> {
+    const { supervisor, mustBeIdle } = this.#options;
+    this.#mustBeSupported();
+    if (this.isOn) return 'Step mode is already on';
+    const [unmanaged] = supervisor.outsiders;
+    if (unmanaged !== undefined)
+      throw new Error(`Step mode must control every node, but n${unmanaged} was started elsewhere.`);
+    mustBeIdle();
+    this.#setClientsPaused(true);
+    await supervisor.stepper.enter();
+    return this.#noted('Step mode is on: Raft time is stopped, and messages between nodes are held');
+  }
+
+  async #stepOff(): Promise<string> {
+    this.#mustBeSupported();
+    if (this.#options.isSandbox)
+      throw new Error('A sandbox is always in step mode. Run "sandbox close" to return to your cluster.');
+    return this.isOn ? this.#leave() : 'Step mode is already off';
+  }
+
+  async #leave(): Promise<string> {
+    const summary = this.#noted('Step mode is off: the held messages were released');
+    await this.#options.supervisor.stepper.leave();
+    return summary;
+  }
+
+  async #setRule(rule: SandboxRule, isOn: boolean): Promise<string> {
+    const rules = { ...this.rules(), [rule]: isOn };
+    await this.#options.supervisor.setRules(rules);
+    this.#rules = rules;
+    if (!isOn) this.#turnedOff.add(rule);
+    return this.#noted(`The rule ${rule} is ${isOn ? 'on' : 'off'}`);
+  }
+
+  async #resetSandbox(): Promise<string> {
+    if (!this.#options.isSandbox) throw new Error('No sandbox is open. Run "sandbox" to open one.');
+    this.isResettingSandbox = true;
+    await this.#options.reset().finally(() => {
+      this.isResettingSandbox = false;
+    });
+    return 'The sandbox was reset: every node is a follower in term 0, with an empty log and the default rules';
+  }
+
+  #mustBeSupported(): void {
+    const refusal = PROFILES[this.#options.engine].unsupported.steps;
+    if (refusal !== undefined) throw new Error(`${refusal}.`);
+  }
+
+  /** Adds the text to the event log and returns it. */
+  #noted(text: string): string {
+    this.#options.recorder.notice(text, null);
+    return text;
+  }
+
+  #setClientsPaused(isPaused: boolean): void {
+    if (isPaused === this.#areClientsPaused) return;
+    this.#areClientsPaused = isPaused;
+    this.#options.setClientsPaused(isPaused);
+  }
+
+  #publish(): void {
+    if (this.#isClosed) return;
+    const { recorder, judge } = this.#options;
+    if (this.isOn || this.#commandsRunning === 0) this.#setClientsPaused(this.isOn);
+    if (this.isOn) {
+      // The checkers read the nodes' reports when the recorder flushes them.
+      recorder.flush();
+      judge.flush();
+      const allowedBy = SAFETY_RULES.filter((rule) => this.#turnedOff.has(rule));
+      const found = judge.findings.slice(this.#violations.length);
+      this.#violations = [...this.#violations, ...found.map((finding) => ({ ...finding, allowedBy }))];
+    } else this.#outcomes = [];
+    const step = this.isOn ? this.view() : null;
+    if (sameJson(step, this.#published)) return;
+    this.#published = step;
+    recorder.add({ type: 'step', step });
+    recorder.flush();
+  }
+}
+
+function summarized(summary: string): StepResult {
+  return { summary, outcomes: [] };
+}
