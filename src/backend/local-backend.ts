@@ -25,9 +25,7 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
   const { folder } = cluster;
   const parts = createParts(options, cluster);
   const info = appInfo(options, folder);
-  const started = options.sandbox
-    ? parts.steps.settled(() => parts.supervisor.startAll())
-    : parts.supervisor.startAll();
+  const started = parts.supervisor.startAll();
   if (!options.sandbox) {
     parts.lessons.clean(started);
     parts.experiment.clean(started);
@@ -35,7 +33,7 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
   void started.then(() => {
     for (const text of cluster.notes()) parts.recorder.notice(text, null);
     return parts.changes.announceMoved(cluster.moved());
-  }, () => undefined);
+  });
   const handlers = createHandlers(parts, info);
   const temporaries = new TemporaryClusters((nodes, sandbox) =>
     createPanelHost({

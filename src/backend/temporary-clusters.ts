@@ -21,10 +21,7 @@ export class TemporaryClusters {
     });
     this.#opening.add(opening);
     const host = await opening.finally(() => this.#opening.delete(opening));
-    await host.started.catch(async (error: unknown) => {
-      await host.close();
-      throw error;
-    });
+    await host.started;
     this.#mustBeOpen();
     return { ...host, close: () => host.close().finally(() => this.#hosts.delete(host)) };
   }
