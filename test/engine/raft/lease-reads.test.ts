@@ -47,6 +47,17 @@ function servesAtOnce(cluster: CoreCluster, node: CoreNode): boolean {
 }
 
 describe('a leader with a lease', () => {
+  test('[R5] has none while it is suspended, and needs new promises afterwards', () => {
+    const { cluster, leader, tick } = leased();
+    leader.raft.suspendLease(true);
+    expect(servesAtOnce(cluster, leader)).toBe(false);
+    tick(heartbeatTicks * 2);
+    leader.raft.suspendLease(false);
+    expect(servesAtOnce(cluster, leader)).toBe(false);
+    tick(heartbeatTicks * 2);
+    expect(servesAtOnce(cluster, leader)).toBe(true);
+  });
+
   test('[R5] serves a read without a round, again and again, while heartbeats are answered', () => {
     const { cluster, leader, tick } = leased();
     for (let turn = 0; turn < MAX_TICKS * 2; turn++) {
