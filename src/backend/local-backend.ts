@@ -26,10 +26,8 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
   const parts = createParts(options, cluster);
   const info = appInfo(options, folder);
   const started = parts.supervisor.startAll();
-  if (!options.sandbox) {
-    parts.lessons.clean(started);
-    parts.experiment.clean(started);
-  }
+  parts.lessons.clean(started);
+  if (!options.sandbox) parts.experiment.clean(started);
   void started.then(() => {
     for (const text of cluster.notes()) parts.recorder.notice(text, null);
     return parts.changes.announceMoved(cluster.moved());

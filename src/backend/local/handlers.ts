@@ -1,5 +1,6 @@
 // Maps each call of src/shared/contract.ts to a part of the local backend.
 
+import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import type { AppInfo, CallChannel } from '../../shared/contract.ts';
 import type { CallHandlers } from '../backend.ts';
 import { campaign } from '../cluster/campaign.ts';
@@ -8,12 +9,21 @@ import { type Parts, resetParts } from './parts.ts';
 /** The other calls switch clusters, or apply only to an attached cluster. */
 type Handlers = CallHandlers<Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead' | 'sandbox:open' | 'sandbox:close'>>;
 
+const LESSON_WRITES = 'Step mode is not available while this lesson writes in the background. End the lesson first.';
+
+function isStepOn(line: string): boolean {
+  const parsed = parseConsoleLine(line);
+  return parsed.ok && parsed.command?.type === 'step' && parsed.command.isOn;
+}
+
 export function createHandlers(parts: Parts, info: AppInfo): Handlers {
   const { supervisor, changes, recorder, workload, experiment, tape } = parts;
   const nothing = async (work: unknown) => {
     await work;
     return undefined;
   };
+  // A lesson stops its background writer only when the lesson itself enters step mode.
+  const hasLessonWriter = (): boolean => !parts.steps.isOn && recorder.view().lesson?.ended === null;
   return {
     'app:info': () => info,
     'cluster:view': () => recorder.view(),
@@ -40,8 +50,14 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
     'fault:applyDisk': ({ nodeId, fault }) => nothing(supervisor.applyDisk(nodeId, fault)),
     'fault:applyLink': ({ nodeId, fault }) => nothing(supervisor.applyLink(nodeId, fault)),
     'fault:remove': ({ nodeId, faultId }) => nothing(supervisor.removeFault(nodeId, faultId)),
-    'step:perform': (command) => nothing(parts.steps.perform(command)),
-    'console:execute': ({ line }) => parts.typed.execute(line),
+    'step:perform': (command) => {
+      if (command.type === 'step' && command.isOn && hasLessonWriter()) throw new Error(LESSON_WRITES);
+      return nothing(parts.steps.perform(command));
+    },
+    'console:execute': ({ line }) =>
+      hasLessonWriter() && isStepOn(line)
+        ? { ok: false, lines: [{ tone: 'error', text: LESSON_WRITES }], receipt: null }
+        : parts.typed.execute(line),
     ...parts.keys.handlers(),
     ...parts.transfers.handlers(),
     'experiment:start': () => nothing(experiment.start()),

@@ -53,12 +53,8 @@ export function createStepParts(context: Context): { steps: StepMode; stepConsol
 
 function mustBeIdle({ changes, recorder }: Context): void {
   changes.mustBeIdle('Step mode stops Raft time');
-  const { experiment, lesson } = recorder.view();
+  const { experiment } = recorder.view();
   if (experiment !== null && experiment.stage !== 'done' && experiment.stage !== 'stopped')
     throw new Error('A failover test is running. Stop it, or wait until it ends.');
-  if (lesson?.ended === null)
-    throw new Error(
-      'The running lesson writes in the background. End it first. A lesson that steps needs "sandbox: true".',
-    );
 }
 

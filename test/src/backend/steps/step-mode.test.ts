@@ -1,0 +1,150 @@
+// Step mode and the sandbox through the window's calls, on real node processes.
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
+import { Playback } from '../../../../engine/analysis/playback/playback.ts';
+import { readTape } from '../../../../engine/analysis/recording/reader.ts';
+import { createChildProcessLauncher } from '../../../../engine/cluster/local/child-process-launcher.ts';
+import { wallClockMs } from '../../../../engine/cluster/local/wall-clock.ts';
+import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
+import { createPanelHost } from '../../../../src/backend/local-backend.ts';
+import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
+import { program } from '../../../integration/cluster/harness.ts';
+
+let host: ReturnType<typeof createSwitchableHost>;
+const results = new Map<number | undefined, string>();
+
+beforeAll(async () => {
+  const own = await createPanelHost({
+    lessonsDir: 'lessons',
+    launcher: createChildProcessLauncher({ entryPath: await program('engine-node.js') }),
+    dataDir: null,
+    host: 'browser',
+    version: '0.0.0',
+    runtime: 'test',
+    ports: 'any',
+  });
+  host = createSwitchableHost({ own, attach: () => Promise.reject(new Error('unused')) });
+  host.onBatch(({ items }) => {
+    for (const item of items) if (item.type === 'watch') results.set(item.watchId, textOf(item));
+  });
+  await own.started;
+  await expect.poll(async () => leaderOf(await view())).not.toBeNull();
+});
+
+afterAll(() => host.close());
+
+const view = () => host.call('cluster:view', undefined);
+const execute = (line: string) => host.call('console:execute', { line });
+const textOf = ({ lines }: { lines: readonly { text: string }[] }) => lines.map(({ text }) => text).join('\n');
+const lastIndexes = async () => (await view()).nodes.map(({ status }) => status?.raft.lastIndex);
+
+/** Runs the commands, which are separated by commas, and returns the last reply. */
+async function run(script: string): Promise<string> {
+  let text = '';
+  for (const line of script.split(', ')) {
+    const reply = await execute(line);
+    text = textOf(reply);
+    if (!reply.ok) throw new Error(text);
+  }
+  return text;
+}
+
+describe("the user's cluster", () => {
+  it.each([
+    ['deliver 1', 'Step mode is off'],
+    ['messages', 'Step mode is off'],
+    ['rule one-vote off', 'only in a sandbox'],
+    ['sandbox reset', 'No sandbox is open'],
+    ['sandbox close', 'No sandbox is open'],
+    ['sandbox 8', 'from 3 to 7'],
+    ['deliver 1 2', 'one message ID'],
+    ['rule gravity off', 'Unknown rule'],
+  ])('rejects %s', async (line, message) => {
+    await expect(run(line)).rejects.toThrow(message);
+    expect((await view()).step).toBeUndefined();
+  });
+
+  it('pauses the load, keeps a write pending, and continues after heal', async () => {
+    await run('set x 0, load 50 --clients 1, step on');
+    expect((await view()).workload.running).toBe(false);
+    await expect(run('load 50')).rejects.toThrow('not available in step mode');
+    await expect(host.call('experiment:start', undefined)).rejects.toThrow('not available in step mode');
+    const write = await execute('set x 1');
+    expect(write.isPending).toBe(true);
+    expect((await view()).step).toMatchObject({ pending: ['set x 1'], rules: null });
+    await run('heal');
+    const { step, workload } = await view();
+    expect([step, workload.running, workload.ratePerSecond]).toEqual([undefined, true, 50]);
+    await expect.poll(() => results.has(write.watchId)).toBe(true);
+    await run('load stop');
+  });
+});
+
+describe('a sandbox', () => {
+  beforeAll(() => run('sandbox'));
+
+  it('makes one entry of a write, and reports the result with the deciding delivery', async () => {
+    results.clear();
+    expect(host.info.isSandbox).toBe(true);
+    await expect(run('set x 1')).rejects.toThrow('no leader');
+    await expect(run('at n2 set x 1')).rejects.toThrow('n2 is not the leader');
+    await run('timeout n1');
+    expect(await run('messages')).toMatch(/^1 +n1 → n2 +RequestVote +term=1 /);
+    const before = (await view()).step;
+    await expect(run('deliver 99')).rejects.toThrow('99');
+    await expect(run('step off')).rejects.toThrow('always in step mode');
+    expect((await view()).step).toEqual(before);
+    await run('settle');
+    const { watchId } = await execute('set x old');
+    const pendingAt = wallClockMs();
+    expect(await lastIndexes()).toEqual([1, 0, 0]);
+    await run('deliver n1 n2');
+    expect(results.has(watchId)).toBe(false);
+    await run('deliver n2 n1');
+    expect([results.get(watchId), (await view()).step?.pending]).toEqual(['OK', []]);
+    await run('settle');
+    expect(await lastIndexes()).toEqual([1, 1, 1]);
+    const { text } = await host.call('tape:chunk', { at: pendingAt });
+    expect(new Playback(readTape(text)).viewAt(pendingAt).step?.pending).toEqual(['set x old']);
+  });
+
+  it('names a stale read and the rule that allowed it', async () => {
+    await run('timeout n2, deliver n2 n3, deliver n3 n2, drop all');
+    await run('set x new, deliver n2 n3, deliver n3 n2, drop all, rule read-confirmation off');
+    expect(await run('at n2 get x')).toBe('"new"');
+    expect(await run('at n1 get x')).toContain('Safety violation');
+    expect((await view()).step?.violations).toEqual([
+      {
+        rule: 'linearizable',
+        message:
+          'stale read: n1 returned "old" for get x, but set x "new" was acknowledged before the read began',
+        allowedBy: ['read-confirmation'],
+      },
+    ]);
+  });
+
+  it('starts again after a reset, and keeps every finding', async () => {
+    await run('at n2 set y 1, sandbox reset');
+    const empty = { held: [], outcomes: [], pending: [], rules: DEFAULT_RULES, violations: [] };
+    expect([(await view()).step, await lastIndexes()]).toEqual([empty, [0, 0, 0]]);
+    await run('rule one-vote off, timeout n1, timeout n2');
+    await run('deliver n1 n3, deliver n2 n3, deliver n3 n1, deliver n3 n2');
+    expect((await view()).step?.violations.map(({ rule, allowedBy }) => [rule, allowedBy])).toEqual([
+      ['oneVoteATerm', ['one-vote']],
+      ['oneLeaderATerm', ['one-vote']],
+    ]);
+  });
+
+  it('stays in step mode after heal, and sends no probe when a leader dies', async () => {
+    await run('drop all, kill n2, kill n1');
+    const { failovers, step } = await view();
+    expect([failovers, step?.held]).toEqual([[], []]);
+    await run('heal');
+    expect((await view()).step).toBeDefined();
+  });
+
+  it("returns to the user's cluster", async () => {
+    await run('sandbox close, set z 1');
+    expect([host.info.isSandbox, (await view()).step]).toEqual([undefined, undefined]);
+  });
+});
