@@ -19,6 +19,10 @@ const ARROW_ONLY: Size = { width: 24, height: 22 };
 /** Positions along a link in order of preference. The middle is left to the label of a fault. */
 const SHARES = [0.25, 0.1, 0.4, 0, 0.55, 0.7, 0.85, 1];
 
+function laneOf({ from, to }: HeldMessage): string {
+  return `${from} ${to}`;
+}
+
 export function HeldLabels({ held, layout }: { held: readonly HeldMessage[]; layout: TopologyLayout }) {
   const { disabled, perform } = useStepControls();
   const taken: Box[] = [];
@@ -26,7 +30,8 @@ export function HeldLabels({ held, layout }: { held: readonly HeldMessage[]; lay
     SHARES.map((share) => ({ ...pointAt(path, share), ...size })).find(
       (box) => !taken.some((other) => overlaps(box, other)),
     );
-  return [...Map.groupBy(held, ({ from, to }) => `${from} ${to}`)].map(([lane, [message, ...later]]) => {
+  return [...new Set(held.map(laneOf))].map((lane) => {
+    const [message, ...later] = held.filter((each) => laneOf(each) === lane);
     if (message === undefined) return null;
     const sign = { type: message.type, body: message.fields };
     const words = `${signWords(sign)}${later.length === 0 ? '' : ` +${later.length}`}`;

@@ -1,0 +1,40 @@
+// The controls of step mode and the sandbox.
+import { act, fireEvent, screen } from '@testing-library/react';
+import { expect, test } from 'vitest';
+import { DEFAULT_RULES, type StepView } from '../../../../../engine/protocol/control/stepping.ts';
+import { App } from '../../../../../src/renderer/app.tsx';
+import { settled } from '../../hand-turned-host.ts';
+import { openPanel } from '../../open-panel.tsx';
+import { START } from '../../sample-view.ts';
+
+const step: StepView = {
+  held: [{ id: 7, from: 1, to: 3, type: 'RequestVote', term: 2, fields: { lastLogIndex: 4 } }],
+  outcomes: [],
+  pending: ['set x 1'],
+  rules: { ...DEFAULT_RULES, 'one-vote': false },
+  violations: [{ rule: 'oneLeaderATerm', message: 'n1 and n2 both led term 1', allowedBy: ['one-vote'] }],
+};
+
+test('a sandbox shows its violations and pending operations, and a replay disables its controls', async () => {
+  const { bridge, cluster, happen } = await openPanel(<App />);
+  happen({ type: 'step', step });
+  expect(screen.getByTestId('health').textContent).toBe('Stepping: 1 message in flight');
+  expect(screen.getByTestId('step-violation').textContent).toMatch(/both led term 1.*One vote per term/);
+  expect(screen.getByTestId('step-pending').textContent).toContain('set x 1');
+
+  const controls = () =>
+    [/^Duplicate message 7/, 'One vote per term', 'Time out n2', 'Reset sandbox'].map((label) =>
+      screen.getByLabelText<HTMLButtonElement>(label),
+    );
+  for (const control of controls()) fireEvent.click(control);
+  await act(settled);
+  expect(bridge.asked('step:perform')).toEqual([
+    { type: 'duplicate', id: 7 },
+    { type: 'rule', rule: 'one-vote', isOn: true },
+    { type: 'timeout', nodeId: 2 },
+    { type: 'sandboxReset' },
+  ]);
+
+  act(() => cluster.jumpTo(bridge.view, START, []));
+  expect(controls().map(({ disabled }) => disabled)).toEqual([true, true, true, true]);
+});
