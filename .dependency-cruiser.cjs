@@ -26,7 +26,11 @@ const AREAS = {
     packages: ['prom-client', 'zod'],
     node: true,
   },
-  'engine/sandbox': { uses: ['engine/protocol', 'engine/node'], types: ['engine/raft', 'engine/replica'], node: true },
+  'engine/sandbox': {
+    uses: ['engine/protocol', 'engine/node'],
+    types: ['engine/raft', 'engine/replica'],
+    node: true,
+  },
   'engine/cluster': { uses: CLUSTER, packages: ['get-port', 'zod'], node: true },
   'engine/harness': { uses: CLUSTER, packages: ['get-port'], node: true },
   'src/shared': {

@@ -79,7 +79,10 @@ export async function createPanelHost(options: PanelHostOptions): Promise<PanelH
   };
 }
 
-function appInfo({ version, host, runtime, isStandIn, sandbox }: PanelHostOptions, folder: ClusterFolder): AppInfo {
+function appInfo(
+  { version, host, runtime, isStandIn, sandbox }: PanelHostOptions,
+  folder: ClusterFolder,
+): AppInfo {
   return {
     name: 'Quorumlab',
     version,

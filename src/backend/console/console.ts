@@ -10,7 +10,12 @@ import { ClientError } from '../../../engine/client/client-error.ts';
 import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { type ConsoleCommand, isSteppingCommand, type NodeTarget, type SteppingCommand } from '../../shared/console/command.ts';
+import {
+  type ConsoleCommand,
+  isSteppingCommand,
+  type NodeTarget,
+  type SteppingCommand,
+} from '../../shared/console/command.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { helpLines } from '../../shared/console/help.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';

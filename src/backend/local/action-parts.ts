@@ -164,7 +164,11 @@ function createCommands(
   });
 }
 
-function createConsole(context: Context, commands: ClusterCommands, { watches, runner }: Required<Pick<ConsoleOptions, 'watches' | 'runner'>>): PanelConsole {
+function createConsole(
+  context: Context,
+  commands: ClusterCommands,
+  { watches, runner }: Required<Pick<ConsoleOptions, 'watches' | 'runner'>>,
+): PanelConsole {
   const { judge, clients, recorder, stopwatch } = context;
   const view = () => recorder.view();
   return new PanelConsole({
@@ -180,11 +184,17 @@ function createConsole(context: Context, commands: ClusterCommands, { watches, r
 
 function createLessons(
   context: Context,
-  { changes, workload, panelConsole, steps }: Pick<ActionParts, 'changes' | 'workload' | 'panelConsole' | 'steps'>,
+  {
+    changes,
+    workload,
+    panelConsole,
+    steps,
+  }: Pick<ActionParts, 'changes' | 'workload' | 'panelConsole' | 'steps'>,
 ): LessonRunner {
   const { options, cluster, supervisor, judge, recorder, stopwatch } = context;
   return new LessonRunner({
     folder: options.lessonsDir,
+    isSandbox: options.sandbox === true,
     engine: cluster.folder.engine,
     workload,
     panelConsole,

@@ -7,9 +7,12 @@ import { campaign } from '../cluster/campaign.ts';
 import { type Parts, resetParts } from './parts.ts';
 
 /** The other calls switch clusters, or apply only to an attached cluster. */
-type Handlers = CallHandlers<Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead' | 'sandbox:open' | 'sandbox:close'>>;
+type Handlers = CallHandlers<
+  Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead' | 'sandbox:open' | 'sandbox:close'>
+>;
 
-const LESSON_WRITES = 'Step mode is not available while this lesson writes in the background. End the lesson first.';
+const LESSON_WRITES =
+  'Step mode is not available while this lesson writes in the background. End the lesson first.';
 
 function isStepOn(line: string): boolean {
   const parsed = parseConsoleLine(line);

@@ -37,7 +37,9 @@ export function createObserverParts(
   });
   // The stopwatch probes with a client, the checker observes the clients, and it reports failed writes to the stopwatch.
   const stopwatch = createStopwatch(folder, recorder, () => clients.probe());
-  const judge = new LiveJudge((item) => recorder.add(item), stopwatch, folder.engine, { isSandbox: options.sandbox === true });
+  const judge = new LiveJudge((item) => recorder.add(item), stopwatch, folder.engine, {
+    isSandbox: options.sandbox === true,
+  });
   const clients: PanelClients = new PanelClients(
     () => ownCluster(supervisor, folder),
     judge.observe,

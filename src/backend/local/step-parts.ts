@@ -1,7 +1,7 @@
 // The parts of the local backend that implement step mode and the sandbox.
 
-import type { Workload } from '../clients/workload.ts';
 import type { DemoLoad } from '../clients/demo-load.ts';
+import type { Workload } from '../clients/workload.ts';
 import type { MemberChanges } from '../cluster/member-changes.ts';
 import type { OpenCluster } from '../cluster/open-cluster.ts';
 import type { ConsoleWatches } from '../console/console-watches.ts';
@@ -57,4 +57,3 @@ function mustBeIdle({ changes, recorder }: Context): void {
   if (experiment !== null && experiment.stage !== 'done' && experiment.stage !== 'stopped')
     throw new Error('A failover test is running. Stop it, or wait until it ends.');
 }
-

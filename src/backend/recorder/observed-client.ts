@@ -29,7 +29,10 @@ export interface Observer {
   ended: (operation: EndedOperation) => void;
 }
 
-export function observedClient<Observed extends Partial<Client>>(client: Observed, observer: Observer): Observed {
+export function observedClient<Observed extends Partial<Client>>(
+  client: Observed,
+  observer: Observer,
+): Observed {
   const methods = new Map<string | symbol, unknown>();
   return new Proxy(client, {
     get(target, name) {

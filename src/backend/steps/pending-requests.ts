@@ -52,7 +52,9 @@ export class PendingRequests {
     const process = this.#processOf(nodeId);
     if (process === undefined) throw new Error(`There is no n${nodeId}.`);
     if (process.state !== 'running')
-      throw new Error(`n${nodeId} is not running. Resume or restart it, or send the request to another node.`);
+      throw new Error(
+        `n${nodeId} is not running. Resume or restart it, or send the request to another node.`,
+      );
     const connection = new StepConnection(nodeId, process.clientAddress);
     await roundTrip(connection);
     const text = line.length > SHOWN_CHARS_MAX ? `${line.slice(0, SHOWN_CHARS_MAX)}…` : line;

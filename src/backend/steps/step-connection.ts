@@ -66,7 +66,14 @@ export class StepConnection implements KeyClient {
     return new Promise((resolve, reject) => {
       const fail = (message: string, { code, outcome }: Pick<ClientErrorDetails, 'code' | 'outcome'>): void =>
         reject(
-          new ClientError(message, { code, outcome, attempts: 1, elapsedMs: elapsedMs(), node, session: null }),
+          new ClientError(message, {
+            code,
+            outcome,
+            attempts: 1,
+            elapsedMs: elapsedMs(),
+            node,
+            session: null,
+          }),
         );
       const lost = (wasSent: boolean): void =>
         fail(`the connection to n${nodeId} was closed before the reply arrived`, {

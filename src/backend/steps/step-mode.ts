@@ -177,24 +177,32 @@ export class StepMode {
     const { supervisor } = this.#options;
     const { stepper } = supervisor;
     supervisor.mustNotReset();
-    if (command.type === 'step') return summarized(command.isOn ? await this.#enter() : await this.#stepOff());
+    if (command.type === 'step')
+      return summarized(command.isOn ? await this.#enter() : await this.#stepOff());
     if (command.type === 'rule') return summarized(await this.#setRule(command.rule, command.isOn));
     if (command.type === 'sandboxReset') return summarized(await this.#resetSandbox());
     const heldBefore = this.view().held.length;
     switch (command.type) {
       case 'deliver':
       case 'settle': {
-        const outcomes = await (command.type === 'settle' ? stepper.settle() : stepper.deliver(command.messages));
+        const outcomes = await (command.type === 'settle'
+          ? stepper.settle()
+          : stepper.deliver(command.messages));
         return { summary: `Delivered ${counted(outcomes.length, 'message')}`, outcomes };
       }
       case 'timeout':
-        return { summary: `The timer of n${command.nodeId} fired`, outcomes: await stepper.timeout(command.nodeId) };
+        return {
+          summary: `The timer of n${command.nodeId} fired`,
+          outcomes: await stepper.timeout(command.nodeId),
+        };
       case 'drop':
         await stepper.drop(command.messages);
         return summarized(this.#noted(`Dropped ${counted(heldBefore - stepper.held.length, 'message')}`));
       case 'duplicate':
         await stepper.duplicate(command.id);
-        return summarized(this.#noted(`Message ${stepper.held.at(-1)?.id} is a copy of message ${command.id}`));
+        return summarized(
+          this.#noted(`Message ${stepper.held.at(-1)?.id} is a copy of message ${command.id}`),
+        );
     }
   }
 

@@ -33,7 +33,8 @@ export const STEP_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'steps',
     arguments: messageChoice,
-    summary: 'Deliver a held message by its ID, the oldest from one node to another, or all that are held now.',
+    summary:
+      'Deliver a held message by its ID, the oldest from one node to another, or all that are held now.',
     examples: ['deliver 3', 'deliver n1 n2', 'deliver all'],
   },
   {
@@ -73,7 +74,12 @@ export const STEP_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'steps',
     arguments: [
-      { name: 'nodes|reset|close', kind: 'choice', choices: ['3', '5', '7', 'reset', 'close'], optional: true },
+      {
+        name: 'nodes|reset|close',
+        kind: 'choice',
+        choices: ['3', '5', '7', 'reset', 'close'],
+        optional: true,
+      },
     ],
     summary: 'Open a temporary cluster in step mode whose rules can be turned off, reset it, or close it.',
     examples: ['sandbox', 'sandbox 5', 'sandbox reset', 'sandbox close'],

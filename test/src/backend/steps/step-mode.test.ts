@@ -35,7 +35,8 @@ afterAll(() => host.close());
 
 const view = () => host.call('cluster:view', undefined);
 const execute = (line: string) => host.call('console:execute', { line });
-const textOf = ({ lines }: { lines: readonly { text: string }[] }) => lines.map(({ text }) => text).join('\n');
+const textOf = ({ lines }: { lines: readonly { text: string }[] }) =>
+  lines.map(({ text }) => text).join('\n');
 const lastIndexes = async () => (await view()).nodes.map(({ status }) => status?.raft.lastIndex);
 
 /** Runs the commands, which are separated by commas, and returns the last reply. */
