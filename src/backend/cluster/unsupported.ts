@@ -32,8 +32,9 @@ export function commandRefusal(engine: ClusterEngine, command: ConsoleCommand): 
 }
 
 /** Null when the lesson can be taken. */
-export function lessonRefusal(engine: ClusterEngine, { steps, timeouts }: Lesson): string | null {
+export function lessonRefusal(engine: ClusterEngine, { steps, timeouts, sandbox }: Lesson): string | null {
   const { unsupported } = PROFILES[engine];
+  if (unsupported.steps !== undefined && sandbox) return unsupported.steps;
   if (unsupported.timeouts !== undefined && Object.keys(timeouts).length > 0) return unsupported.timeouts;
   for (const line of steps.flatMap((step) => step.do)) {
     // Whom a $name means does not matter here.
