@@ -26,7 +26,8 @@ function leaseTicks(core: Core): number {
 /** Leader: records the start of a heartbeat round. The lease counts from now, before any follower promises. [R5] */
 export function noteHeartbeatRound(core: Core): void {
   const { leaseClock } = core.options;
-  if (leaseClock !== null && !core.isLeaseSuspended) core.lease.sent(core.readRound, leaseClock(), leaseTicks(core));
+  if (leaseClock !== null && !core.isLeaseSuspended)
+    core.lease.sent(core.readRound, leaseClock(), leaseTicks(core));
 }
 
 /** Leader: records a follower's promise. In joint consensus, both majorities must promise. [R5] [M2] */

@@ -163,7 +163,8 @@ export class Replica {
       watchdog: this.#watchdog,
       requestTimeoutMs: config.requestTimeoutMs,
       faults: () => this.#faults,
-      isConnecting: (id) => this.#peers?.status().some(({ peer, connected }) => peer === id && !connected) ?? false,
+      isConnecting: (id) =>
+        this.#peers?.status().some(({ peer, connected }) => peer === id && !connected) ?? false,
     });
     this.peerListener = this.#createPeerListener();
   }

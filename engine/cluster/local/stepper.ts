@@ -159,7 +159,8 @@ export class Stepper {
     if (!this.#isOn) return;
     for (const message of messages) {
       const isHeld = this.#held.add(message);
-      if (!isHeld && !this.#isOverflowing) this.#options.onRemark(`${FULL}; until then, new messages are lost`);
+      if (!isHeld && !this.#isOverflowing)
+        this.#options.onRemark(`${FULL}; until then, new messages are lost`);
       this.#isOverflowing = !isHeld;
     }
     this.#changed();

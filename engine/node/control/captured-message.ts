@@ -22,7 +22,11 @@ function fieldsOf(message: Message): CapturedMessage['fields'] {
   switch (message.type) {
     case 'PreVote':
     case 'RequestVote':
-      return { candidateId: message.from, lastLogIndex: message.lastLogIndex, lastLogTerm: message.lastLogTerm };
+      return {
+        candidateId: message.from,
+        lastLogIndex: message.lastLogIndex,
+        lastLogTerm: message.lastLogTerm,
+      };
     case 'PreVoteResponse':
     case 'RequestVoteResponse':
       return { voteGranted: message.voteGranted };

@@ -95,10 +95,17 @@ function timerResult({ nodeId, before, after, events }: StepFacts): Explanation 
     return say(
       `${name} timed out but cannot start an election: it is not a voter, is recovering lost entries, or cannot write to its disk.`,
     );
-  if (after.role === 'leader') return say(`${name} timed out and elected itself in term ${term}.`, 'majority');
+  if (after.role === 'leader')
+    return say(`${name} timed out and elected itself in term ${term}.`, 'majority');
   if (after.role === 'preCandidate')
-    return say(`${name} timed out and requested pre-votes for term ${term + 1}. It stays in term ${term}.`, 'preVote');
-  return say(`${name} timed out, became a candidate in term ${term} and voted for itself.`, 'electionTimeout');
+    return say(
+      `${name} timed out and requested pre-votes for term ${term + 1}. It stays in term ${term}.`,
+      'preVote',
+    );
+  return say(
+    `${name} timed out, became a candidate in term ${term} and voted for itself.`,
+    'electionTimeout',
+  );
 }
 
 function messageResult(message: Message, facts: StepFacts): Explanation {
@@ -172,21 +179,32 @@ function voteResult(message: PreVote | RequestVote, { before, events }: StepFact
       ? 'it is the leader'
       : `it knows a leader, n${before.leaderId}. It will do so until its own timer fires ("timeout ${name}")`;
   if (vote === undefined) {
-    if (isPreVote && message.hasLostMemory) return say(`${name} told ${peer}, which lost its data, its term.`);
+    if (isPreVote && message.hasLostMemory)
+      return say(`${name} told ${peer}, which lost its data, its term.`);
     const why = before.leaderId === 0 ? `it has granted a lease or its log has diverged` : knows;
     return say(`${name} ignored the ${message.type} of ${peer}, because ${why}.`, 'stickiness');
   }
-  const [theirs, own] = [`${message.lastLogIndex}@${message.lastLogTerm}`, `${before.lastIndex}@${before.lastLogTerm}`];
+  const [theirs, own] = [
+    `${message.lastLogIndex}@${message.lastLogTerm}`,
+    `${before.lastIndex}@${before.lastLogTerm}`,
+  ];
   const behind = `the log of ${peer} (last entry ${theirs}) is less up-to-date than its own (${own})`;
   if (vote.granted) {
-    if (isPreVote) return say(`${name} would vote for ${peer} in term ${message.term}. Its own term is unchanged.`, 'preVote');
+    if (isPreVote)
+      return say(
+        `${name} would vote for ${peer} in term ${message.term}. Its own term is unchanged.`,
+        'preVote',
+      );
     const voted = `${name} voted for ${peer} in term ${message.term}`;
     const earlier = before.currentTerm === message.term ? before.votedFor : 0;
     if (earlier !== 0 && earlier !== message.from)
       return despite(`${voted}, although it had already voted for n${earlier}.`, 'oneVote');
     if ((message.lastLogTerm - before.lastLogTerm || message.lastLogIndex - before.lastIndex) < 0)
       return despite(`${voted}, although ${behind}.`, 'restriction');
-    return say(earlier === 0 ? `${voted}.` : `${name} repeated its vote for ${peer} in term ${message.term}.`, 'oneVote');
+    return say(
+      earlier === 0 ? `${voted}.` : `${name} repeated its vote for ${peer} in term ${message.term}.`,
+      'oneVote',
+    );
   }
   const refused = `${name} rejected the ${isPreVote ? 'pre-vote' : 'vote'} request of ${peer}`;
   switch (vote.rule) {
@@ -195,7 +213,10 @@ function voteResult(message: PreVote | RequestVote, { before, events }: StepFact
       return say(`${refused}, because it has already voted for ${whom} in term ${message.term}.`, 'oneVote');
     }
     case 'E4':
-      return say(`${refused}, because n${before.leaderId} is the leader of term ${message.term}.`, 'oneLeader');
+      return say(
+        `${refused}, because n${before.leaderId} is the leader of term ${message.term}.`,
+        'oneLeader',
+      );
     case 'E5':
       return say(`${refused}, because ${behind}.`, 'restriction');
     case 'E6':
@@ -207,7 +228,10 @@ function voteResult(message: PreVote | RequestVote, { before, events }: StepFact
   }
 }
 
-function countResult(message: PreVoteResponse | RequestVoteResponse, { before, after }: StepFacts): Explanation {
+function countResult(
+  message: PreVoteResponse | RequestVoteResponse,
+  { before, after }: StepFacts,
+): Explanation {
   const [name, peer] = [`n${message.to}`, `n${message.from}`];
   const isPreVote = message.type === 'PreVoteResponse';
   const [vote, rule] = isPreVote ? (['pre-vote', 'preVote'] as const) : (['vote', 'majority'] as const);
@@ -240,12 +264,14 @@ function appendResult(message: AppendEntries, { before, after, events, sent }: S
     return say(`${name} rejected the AppendEntries, because ${mismatch}.`, 'consistency');
   const cut = events.find((event) => event.type === 'logTruncated');
   const firstNew = cut?.fromIndex ?? before.lastIndex + 1;
-  const deleted = cut === undefined ? '' : `deleted its conflicting ${range(cut.fromIndex, cut.toIndex)} and `;
+  const deleted =
+    cut === undefined ? '' : `deleted its conflicting ${range(cut.fromIndex, cut.toIndex)} and `;
   const did =
     after.lastIndex >= firstNew
       ? `${name} ${deleted}appended ${range(firstNew, after.lastIndex)}`
       : `${name} accepted the AppendEntries, which has no ${entries.length > 0 ? 'new ' : ''}entries`;
-  if (ownTerm !== null && ownTerm !== prevLogTerm) return despite(`${did}, although ${mismatch}.`, 'consistency');
+  if (ownTerm !== null && ownTerm !== prevLogTerm)
+    return despite(`${did}, although ${mismatch}.`, 'consistency');
   return say(`${did}.`, cut === undefined ? 'consistency' : 'conflict');
 }
 
@@ -256,13 +282,18 @@ function acknowledgementResult(message: AppendEntriesResponse, facts: StepFacts)
   if (!message.success) {
     const retry = facts.sent.find((each) => each.type === 'AppendEntries');
     const learned = `${name} learned that the log of ${peer} does not match at index ${message.prevLogIndex}`;
-    return say(`${learned}${retry ? `, and retried from index ${retry.prevLogIndex + 1}` : ''}.`, 'consistency');
+    return say(
+      `${learned}${retry ? `, and retried from index ${retry.prevLogIndex + 1}` : ''}.`,
+      'consistency',
+    );
   }
   const recorded = `${name} recorded that ${peer} stores the log up to index ${message.matchIndex}.`;
   const isCommitted = after.commitIndex > before.commitIndex;
   const index = isCommitted
     ? after.commitIndex
-    : quorumValue(after.configuration, (id) => (id === nodeId ? after.stableIndex : (progressOf(id)?.matchIndex ?? 0)));
+    : quorumValue(after.configuration, (id) =>
+        id === nodeId ? after.stableIndex : (progressOf(id)?.matchIndex ?? 0),
+      );
   if (index <= before.commitIndex)
     return message.matchIndex > after.commitIndex
       ? say(`${recorded} No majority stores entry ${after.commitIndex + 1} yet.`, 'commit')

@@ -3,7 +3,11 @@
 import { LocalCluster, type LocalClusterOptions } from '../../../engine/cluster/local/local-cluster.ts';
 import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
 import type { NodePorts } from '../../../engine/cluster/local/node-ports.ts';
-import { isSandboxFolder, sandboxLauncher, writeSandboxRules } from '../../../engine/cluster/local/sandbox.ts';
+import {
+  isSandboxFolder,
+  sandboxLauncher,
+  writeSandboxRules,
+} from '../../../engine/cluster/local/sandbox.ts';
 import { Stepper } from '../../../engine/cluster/local/stepper.ts';
 import type { NodeAction } from '../../../engine/protocol/control/control.ts';
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
@@ -81,7 +85,12 @@ export class Supervisor {
       ...options,
       launcher: isSandboxFolder(options.folder) ? sandboxLauncher(options.launcher) : options.launcher,
       settings,
-      listener: { ...options.listener, onProcess, onStatus, onHeld: (messages) => this.stepper.hold(messages) },
+      listener: {
+        ...options.listener,
+        onProcess,
+        onStatus,
+        onHeld: (messages) => this.stepper.hold(messages),
+      },
     });
   }
 

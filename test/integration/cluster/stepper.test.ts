@@ -107,7 +107,12 @@ test('an election advances message by message, and a message outlives its sender
   await stepper.drop('all');
 
   await request(1, { command: 'set', key: 'k', value: 1 });
-  expect(stepper.held[0]?.fields).toEqual({ prevLogIndex: 1, prevLogTerm: 1, entries: '[2@1]', leaderCommit: 1 });
+  expect(stepper.held[0]?.fields).toEqual({
+    prevLogIndex: 1,
+    prevLogTerm: 1,
+    entries: '[2@1]',
+    leaderCommit: 1,
+  });
   await supervisor.kill(1);
   await expect(stepper.timeout(1)).rejects.toThrow('n1 is not running');
   expect((await deliver(1, 2))?.text).toContain('n2 appended entry 2.');
