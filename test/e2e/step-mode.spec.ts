@@ -7,7 +7,8 @@ test('an election in a sandbox advances one message at a time', async ({ window 
   const panel = new PanelPage(window);
   await panel.ready();
   await panel.button('More actions').click();
-  for (const name of ['Open a sandbox', '3 nodes']) await window.getByRole('menuitem', { name }).press('Enter');
+  for (const name of ['Open a sandbox', '3 nodes'])
+    await window.getByRole('menuitem', { name }).press('Enter');
   const health = window.getByTestId('health');
   const messages = window.getByTestId('held-message');
   await expect(health).toHaveText('Stepping: 0 messages in flight');

@@ -56,29 +56,29 @@ function Lessons({ close }: { close: () => void }) {
     const text = await actions.readLessonFile(file);
     if (text !== null) await start({ text });
   };
-  const choice = ({ name, title, about, nodes, steps, refusal }: LessonBrief) => (
-          <li key={name}>
-            <button
-              type="button"
-              className="lesson-choice"
-              disabled={refusal !== null || isStarting}
-              onClick={() => void start({ name })}
-            >
-              <span className="font-semibold">{title}</span>
-              <span className="flex items-center gap-1 text-faint">
-                {taken.includes(title) ? (
-                  <Check size={13} className="text-good" aria-label="Completed" />
-                ) : null}
-                {steps} steps
-              </span>
-              <span className="col-span-2 text-dim">{about}</span>
-              {refusal !== null ? (
-                <span className="col-span-2 text-faint">Unavailable: {refusal}.</span>
-              ) : (ownNodes ?? nodes) !== nodes ? (
-                <span className="col-span-2 text-faint">Runs on a temporary {nodes}-node cluster.</span>
-              ) : null}
-            </button>
-          </li>
+  const choice = ({ name, group, title, about, nodes, steps, refusal }: LessonBrief) => (
+    <li key={name}>
+      <button
+        type="button"
+        className="lesson-choice"
+        disabled={refusal !== null || isStarting}
+        onClick={() => void start({ name })}
+      >
+        <span className="font-semibold">{title}</span>
+        <span className="flex items-center gap-1 text-faint">
+          {taken.includes(title) ? <Check size={13} className="text-good" aria-label="Completed" /> : null}
+          {steps} steps
+        </span>
+        <span className="col-span-2 text-dim">{about}</span>
+        {refusal !== null ? (
+          <span className="col-span-2 text-faint">Unavailable: {refusal}.</span>
+        ) : group === 'learn' ? (
+          <span className="col-span-2 text-faint">Runs in a {nodes}-node sandbox.</span>
+        ) : (ownNodes ?? nodes) !== nodes ? (
+          <span className="col-span-2 text-faint">Runs on a temporary {nodes}-node cluster.</span>
+        ) : null}
+      </button>
+    </li>
   );
   return (
     <>
@@ -97,9 +97,7 @@ function Lessons({ close }: { close: () => void }) {
         {GROUPS.map(([group, heading]) => (
           <section key={group} aria-label={heading} className="not-first:mt-3">
             <h3 className="mb-1.5 text-title font-semibold">{heading}</h3>
-            <ul>
-              {lessons.filter((lesson) => lesson.group === group).map(choice)}
-            </ul>
+            <ul>{lessons.filter((lesson) => lesson.group === group).map(choice)}</ul>
           </section>
         ))}
       </div>

@@ -6,7 +6,7 @@ import type { LessonLine, LessonView } from '../../../../engine/analysis/model/c
 import { tallyWords } from '../../../../engine/analysis/model/lesson-text.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
-import { useActions, useCluster, useInterface, usePanel } from '../../store/panel-context.tsx';
+import { useActions, useCluster, useInterface, useIsSandbox, usePanel } from '../../store/panel-context.tsx';
 import { isTaken } from '../top-bar/shortcuts.ts';
 import { Explanations, Line } from './lesson-lines.tsx';
 import { StallNotice } from './lesson-stall.tsx';
@@ -17,6 +17,7 @@ const SCROLL_MARGIN = 8;
 
 export function LessonPanel({ lesson }: { lesson: LessonView }) {
   const { lines, stall, ended } = lesson;
+  const isSandbox = useIsSandbox();
   const scroller = useCurrentStepInView(lesson);
   const step = useSteps(lesson);
   useAnswerKeys(lesson);
@@ -28,7 +29,7 @@ export function LessonPanel({ lesson }: { lesson: LessonView }) {
     <aside className="lesson" aria-label="Lesson" data-testid="lesson">
       <LessonHead lesson={lesson} />
       <ScrollRegion ref={scroller} label="Steps of the lesson" className="lesson-lines selectable">
-        {lines.length === 0 && ended === null ? (
+        {lines.length === 0 && ended === null && !isSandbox ? (
           <p className="text-dim">Waiting for the cluster to elect a leader and accept writes…</p>
         ) : null}
         {lines.map((line, position) => (

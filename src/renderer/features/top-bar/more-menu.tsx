@@ -4,7 +4,14 @@ import { NODES_MAX } from '../../../../engine/analysis/model/membership.ts';
 import { Button } from '../../components/button.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import type { Overlay, Theme } from '../../store/interface-store.ts';
-import { useCan, useInterface, useIsSandbox, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import {
+  useCan,
+  useInterface,
+  useIsSandbox,
+  usePanel,
+  useTape,
+  useView,
+} from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { sandboxEntries } from '../step/sandbox-menu.ts';
 
@@ -37,7 +44,8 @@ export function MoreMenu() {
       onSelect: () => void actions.addNode(),
     },
     canStep && { kind: 'sub', label: 'Open a sandbox', entries: sandboxEntries(actions) },
-    canStep && isSandbox && { kind: 'item', label: 'Close the sandbox', onSelect: () => void actions.closeSandbox() },
+    canStep &&
+      isSandbox && { kind: 'item', label: 'Close the sandbox', onSelect: () => void actions.closeSandbox() },
     isOwn && { kind: 'item', label: 'Attach to a cluster…', onSelect: open('attach') },
     {
       kind: 'sub',

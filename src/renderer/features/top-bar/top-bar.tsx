@@ -1,7 +1,15 @@
 import { Button } from '../../components/button.tsx';
 import { Hint } from '../../components/hint.tsx';
 import { closeInspector } from '../../store/interface-store.ts';
-import { useCan, useCluster, useInterface, useIsSandbox, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import {
+  useCan,
+  useCluster,
+  useInterface,
+  useIsSandbox,
+  usePanel,
+  useTape,
+  useView,
+} from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { LoadControl } from '../load/load-control.tsx';
 import { FaultControls } from '../topology/fault-controls.tsx';

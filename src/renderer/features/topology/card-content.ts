@@ -60,7 +60,11 @@ export function cardContent(view: ClusterView, node: NodeView): CardContent {
     tally: tallyOf(view, node),
     isStaleLeader,
     disagreement:
-      view.step !== undefined || other === null || other === nodeId ? null : other === 0 ? 'no leader' : `follows ${briefName(other)}`,
+      view.step !== undefined || other === null || other === nodeId
+        ? null
+        : other === 0
+          ? 'no leader'
+          : `follows ${briefName(other)}`,
     membership: change?.failure === null ? stageWords(change) : badgeOf(view, node),
     failure: change?.failure ?? null,
     catchUp: isDown(node) ? null : catchUpOf(view, nodeId),

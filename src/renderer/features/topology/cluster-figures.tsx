@@ -6,7 +6,12 @@ import {
 } from '../../../../engine/analysis/model/cluster-view.ts';
 import { followedLeader } from '../../../../engine/analysis/model/membership.ts';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
-import { DEFAULT_RULES, EXTENSIONS, SAFETY_RULES, type SandboxRules } from '../../../../engine/protocol/control/stepping.ts';
+import {
+  DEFAULT_RULES,
+  EXTENSIONS,
+  SAFETY_RULES,
+  type SandboxRules,
+} from '../../../../engine/protocol/control/stepping.ts';
 import { useNow } from '../../components/use-now.ts';
 import { currentLeader } from '../../model/cluster/health.ts';
 import { nodeName } from '../../model/text/appearance.ts';
@@ -25,11 +30,14 @@ export function ClusterFigures({ view }: { view: ClusterView }) {
       <p>
         Leader <b data-testid="leader">{leaderText(view)}</b>
       </p>
-      {view.step ? <ChangedRules rules={view.step.rules} /> : (
-      <p title={gapTitle(gap)}>
-        {gap?.gapMs === null ? 'Writes unavailable for' : `Last failover${pace}`}{' '}
-        <b data-testid="failover-gap">{gap === undefined ? UNKNOWN : <GapDuration gap={gap} />}</b>
-      </p>)}
+      {view.step ? (
+        <ChangedRules rules={view.step.rules} />
+      ) : (
+        <p title={gapTitle(gap)}>
+          {gap?.gapMs === null ? 'Writes unavailable for' : `Last failover${pace}`}{' '}
+          <b data-testid="failover-gap">{gap === undefined ? UNKNOWN : <GapDuration gap={gap} />}</b>
+        </p>
+      )}
       <p className="quorum" data-testid="quorum" data-joint={isJoint} data-holds={holds} title={why}>
         {isJoint ? 'Joint quorum' : 'Quorum'} <b>{majority}</b>{' '}
         <span className={holds ? '' : 'font-semibold text-bad'}>· {up}</span>

@@ -35,11 +35,13 @@ function KillLeader({ view }: { view: ClusterView }) {
   const { step, headline, detail } = adviceFor(view);
   const stage = view.experiment?.stage ?? 'done';
   const isRunning = stage !== 'done' && stage !== 'stopped';
-  const obstacle = view.step ? 'The failover test does not run in step mode. Choose Kill on a node.' : isRunning
-    ? 'A failover test is running.'
-    : step.kind === 'kill'
-      ? null
-      : `${headline} ${detail}`;
+  const obstacle = view.step
+    ? 'The failover test does not run in step mode. Choose Kill on a node.'
+    : isRunning
+      ? 'A failover test is running.'
+      : step.kind === 'kill'
+        ? null
+        : `${headline} ${detail}`;
   return (
     <Button
       kind="primary"

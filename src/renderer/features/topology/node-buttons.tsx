@@ -17,7 +17,12 @@ export interface NodeButtonsProps {
   isStepping: boolean;
 }
 
-export const NodeButtons = memo(function NodeButtons({ process, entries, diskEntries, isStepping }: NodeButtonsProps) {
+export const NodeButtons = memo(function NodeButtons({
+  process,
+  entries,
+  diskEntries,
+  isStepping,
+}: NodeButtonsProps) {
   const actions = useActions();
   const { nodeId, state } = process;
   const name = nodeName(nodeId);

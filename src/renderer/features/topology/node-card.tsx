@@ -96,7 +96,12 @@ export function NodeCard({ node, content, peers, walledPeers, center, card }: No
             )}
           </header>
           <Body node={node} content={content} density={card.density} />
-          <NodeButtons process={process} entries={menu.entries} diskEntries={menu.diskEntries} isStepping={content.stepMetrics !== null} />
+          <NodeButtons
+            process={process}
+            entries={menu.entries}
+            diskEntries={menu.diskEntries}
+            isStepping={content.stepMetrics !== null}
+          />
           <NodeBadges node={node} content={content} walledPeers={walledPeers} />
         </article>
       </MenuArea>
@@ -131,7 +136,9 @@ function Body({ node, content, density }: { node: NodeView; content: CardContent
     : lag.label === 'Lag' || density === 'compact'
       ? [commit, lag]
       : [commit];
-  const shown = stepMetrics?.slice(0, STEP_METRIC_COUNTS[density]) ?? (density === 'full' ? metrics : density === 'tiny' ? [urgent ? third : lag] : brief);
+  const shown =
+    stepMetrics?.slice(0, STEP_METRIC_COUNTS[density]) ??
+    (density === 'full' ? metrics : density === 'tiny' ? [urgent ? third : lag] : brief);
   return (
     <dl className="node-figures" title={down ? exit?.reason : undefined}>
       {shown.map(({ label, value, isBad }) => (

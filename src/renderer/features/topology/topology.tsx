@@ -37,7 +37,15 @@ export function Topology() {
   return (
     <section ref={section} className="topology" aria-label="Topology" data-past={isPast}>
       <div className="topology-head">
-        {isPast ? <PastHead /> : step ? <StepStrip step={step} /> : canKill ? <ResultStrip view={view} sides={sides} /> : <AttachedHead />}
+        {isPast ? (
+          <PastHead />
+        ) : step ? (
+          <StepStrip step={step} />
+        ) : canKill ? (
+          <ResultStrip view={view} sides={sides} />
+        ) : (
+          <AttachedHead />
+        )}
       </div>
       {step ? <ViolationStrip violations={step.violations} /> : null}
       <div ref={ref} className="topology-stage">

@@ -2,7 +2,14 @@
 // A lesson always stays visible, so during a lesson a selection takes the place of the charts.
 // In step mode, the held messages take the place of the charts.
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
-import { useCluster, useInterface, useIsSandbox, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import {
+  useCluster,
+  useInterface,
+  useIsSandbox,
+  usePanel,
+  useTape,
+  useView,
+} from '../../store/panel-context.tsx';
 import { SideCharts } from '../charts/side-charts.tsx';
 import { EventsPanel } from '../events/events-panel.tsx';
 import { Inspector } from '../inspector/inspector.tsx';
@@ -26,15 +33,17 @@ export function RightColumn() {
     : liveLesson && <LessonPanel lesson={liveLesson} />;
   const step = useView((view) => view.step);
   const isSandbox = useIsSandbox();
-  const resting = isSandbox ? <SandboxPanel events={<EventsPanel />} /> : isPresenting ? null : <EventsPanel />;
+  const resting = isSandbox ? (
+    <SandboxPanel events={<EventsPanel />} />
+  ) : isPresenting ? null : (
+    <EventsPanel />
+  );
   const lower = isInspecting ? <Inspector /> : lesson ? null : resting;
   const lowerKind = lesson ? 'lesson' : isSandbox ? 'sandbox' : lower || hasDetails ? 'events' : 'none';
   return (
     <div className="right-column" data-lower={lowerKind} data-stepping={step !== undefined}>
       {lesson && (isInspecting || hasDetails) ? null : (
-        <div className="min-h-0">
-          {step === undefined ? <SideCharts /> : <StepPanel step={step} />}
-        </div>
+        <div className="min-h-0">{step === undefined ? <SideCharts /> : <StepPanel step={step} />}</div>
       )}
       <div className="relative min-h-0 border-t border-line" hidden={lower === null && !hasDetails}>
         <div id={INSPECTOR_SLOT_ID} className="h-full" hidden={!hasDetails} />
