@@ -113,6 +113,12 @@ const FIGURE_2: readonly SourcePatch[] = [
     to: 'if (false) {',
   },
   {
+    purpose: 'a new leader without a no-op probes each follower after its first heartbeat',
+    file: 'raft/replication.ts',
+    from: 'if ((core.tickCount - progress.sentAtTick) * 2 <',
+    to: 'if (progress.sentAtTick > 0 && (core.tickCount - progress.sentAtTick) * 2 <',
+  },
+  {
     purpose: 'no tie-breaking between pre-candidates',
     file: 'raft/elections.ts',
     from: 'if (voteGranted) yieldTo(core, message);',

@@ -48,7 +48,6 @@ export async function buildSandboxNode(engineDir: string, outDir: string): Promi
     target: 'node20.19',
     banner: { js: BANNER },
     minifyWhitespace: true,
-    lineLimit: 200,
     logLevel: 'error',
     plugins: [patcher],
   });

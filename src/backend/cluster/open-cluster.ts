@@ -62,7 +62,8 @@ export async function openCluster({
   const isOther = folder.ephemeral && dataDir !== null && !sandbox;
   const { profile, firstPort, hasFixedPorts, checkInstalled } = ENGINES[folder.engine];
   // The cluster of the other program may come back to the usual ports.
-  const wishes = ports === 'any' || isOther || sandbox ? { anyPorts: true } : { firstPort: ports ?? firstPort };
+  const wishes =
+    ports === 'any' || isOther || sandbox ? { anyPorts: true } : { firstPort: ports ?? firstPort };
   const why = isOther ? [`Started a temporary cluster because another process is using ${dataDir}`] : [];
   let notes: readonly string[] = [];
   const moved = new Set<NodeId>();

@@ -116,7 +116,10 @@ it('runs a sandbox node only in a directory that the sandbox created', () => {
 it('does not run a production node in a sandbox, or in a copy of its data', () => {
   expectRefusal(production, cluster.folder.nodeDir(8), 'belongs to a sandbox');
   const copy = join(temporaryFolder(), 'n1');
-  cpSync(cluster.folder.nodeDir(1), copy, { recursive: true, filter: (path) => !basename(path).startsWith('lock') });
+  cpSync(cluster.folder.nodeDir(1), copy, {
+    recursive: true,
+    filter: (path) => !basename(path).startsWith('lock'),
+  });
   expectRefusal(production, copy, 'belongs to a sandbox');
 });
 
