@@ -158,7 +158,10 @@ class Run {
       const line = fillCommand(written, this.#observe());
       const at = this.#cluster.now();
       const reply = await this.#cluster.execute(line);
-      const text = reply.lines.map((each) => each.text).join(' ');
+      // In step mode, the console appends the checkers' findings to a successful reply.
+      const hasFindings = reply.ok && isStepping(this.#cluster.view());
+      const own = reply.lines.filter(({ tone }) => !hasFindings || tone !== 'error');
+      const text = own.map((each) => each.text).join(' ');
       this.#reply = { ok: reply.ok, text };
       await this.#tell({ step, type: 'done', at, line, ...reply });
       // An invalid line, as when $former is nobody, was not rejected by the cluster.
