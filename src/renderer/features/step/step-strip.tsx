@@ -64,16 +64,16 @@ export function StepStrip({ step: { outcomes, rules } }: { step: StepView }) {
 
 export function ViolationStrip({ violations }: Pick<StepView, 'violations'>) {
   const [isOpen, setOpen] = useState(false);
-  const [first] = violations;
-  if (first === undefined) return null;
+  const latest = violations.at(-1);
+  if (latest === undefined) return null;
   return (
     <div className="step-violation" data-testid="step-violation">
       <ShieldAlert size={16} className="shrink-0 text-bad" aria-hidden="true" />
       <div role="alert" className="min-w-0 flex-1">
-        <p className="truncate font-semibold text-bad" title={first.message}>
-          Safety violation: {first.message}
+        <p className="truncate font-semibold text-bad" title={latest.message}>
+          Safety violation: {latest.message}
         </p>
-        <p className="truncate">{causeOf(first)}</p>
+        <p className="truncate">{causeOf(latest)}</p>
       </div>
       <Button size="small" data-no-image onClick={() => setOpen(true)}>
         {violations.length === 1 ? 'Show violation' : `All ${count(violations.length)} violations`}

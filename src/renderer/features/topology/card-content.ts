@@ -49,7 +49,10 @@ export function cardContent(view: ClusterView, node: NodeView): CardContent {
   const commit = status === null ? undefined : reportedFigures(status).commitIndex;
   const change = view.changes.find((each) => each.nodeId === nodeId);
   const other = otherLeaderOf(view, node);
-  const isStaleLeader = node.status?.raft.role === 'leader' && leader !== null && leader !== node;
+  // With a safety rule off, a sandbox can have two leaders in one term. Neither is stale.
+  const isRival =
+    view.step !== undefined && node.status?.raft.currentTerm === leader?.status?.raft.currentTerm;
+  const isStaleLeader = node.status?.raft.role === 'leader' && leader !== null && leader !== node && !isRival;
   return {
     metrics: [
       { label: 'Commit', value: commit === undefined ? UNKNOWN : fitted(commit) },

@@ -6,6 +6,7 @@ import {
   type LinkPath,
   messagePath,
   overlaps,
+  placeLabel,
   pointAt,
   type Size,
   type TopologyLayout,
@@ -21,6 +22,22 @@ const SHARES = [0.25, 0.1, 0.4, 0, 0.55, 0.7, 0.85, 1];
 
 function laneOf({ from, to }: HeldMessage): string {
   return `${from} ${to}`;
+}
+
+/** Returns a free place one row below or above a link that has no room for the label. */
+function placeBeside(
+  layout: TopologyLayout,
+  path: LinkPath,
+  size: Size,
+  taken: readonly Box[],
+): Box | undefined {
+  const { x, y } = pointAt(path, 0.5);
+  for (const offset of [size.height + 2, -size.height - 2]) {
+    const center = { x, y: y + offset };
+    const box = placeLabel(layout, { start: center, end: center }, size, taken);
+    if (box !== null) return box;
+  }
+  return undefined;
 }
 
 export function HeldLabels({ held, layout }: { held: readonly HeldMessage[]; layout: TopologyLayout }) {
@@ -39,7 +56,8 @@ export function HeldLabels({ held, layout }: { held: readonly HeldMessage[]; lay
     const wide = messagePath(layout, message, size);
     const narrow = messagePath(layout, message, ARROW_ONLY);
     if (wide === null || narrow === null) return null;
-    const labeled = wide.fitsLabel ? freePlace(wide.path, size) : undefined;
+    const onLink = wide.fitsLabel ? freePlace(wide.path, size) : undefined;
+    const labeled = onLink ?? placeBeside(layout, narrow.path, size, taken);
     const box = labeled ??
       freePlace(narrow.path, ARROW_ONLY) ?? { ...pointAt(narrow.path, 0.5), ...ARROW_ONLY };
     taken.push(box);

@@ -143,7 +143,7 @@ function Body({ node, content, density }: { node: NodeView; content: CardContent
     <dl className="node-figures" title={down ? exit?.reason : undefined}>
       {shown.map(({ label, value, isBad }) => (
         <div key={label} data-metric={label}>
-          <dt>{label}</dt>
+          <dt>{density === 'tiny' && stepMetrics !== null ? 'Vote' : label}</dt>
           <dd data-tone={isBad ? 'bad' : undefined}>{value}</dd>
         </div>
       ))}
