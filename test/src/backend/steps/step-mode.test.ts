@@ -8,7 +8,7 @@ import { wallClockMs } from '../../../../engine/cluster/local/wall-clock.ts';
 import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import { createPanelHost } from '../../../../src/backend/local-backend.ts';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
-import { program } from '../../../integration/cluster/harness.ts';
+import { eventually, program } from '../../../integration/cluster/harness.ts';
 
 let host: ReturnType<typeof createSwitchableHost>;
 const results = new Map<number | undefined, string>();
@@ -28,7 +28,7 @@ beforeAll(async () => {
     for (const item of items) if (item.type === 'watch') results.set(item.watchId, textOf(item));
   });
   await own.started;
-  await expect.poll(async () => leaderOf(await view())).not.toBeNull();
+  await eventually('a node leads', async () => leaderOf(await view()));
 });
 
 afterAll(() => host.close());
