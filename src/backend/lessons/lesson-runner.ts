@@ -13,7 +13,12 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CallArgument, LessonBrief } from '../../shared/contract.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { parseLesson } from '../../shared/lessons/parse-lesson.ts';
-import { isStepping, type LessonEvent, type LessonReader, type StallChoice } from '../../shared/lessons/run-lesson.ts';
+import {
+  isStepping,
+  type LessonEvent,
+  type LessonReader,
+  type StallChoice,
+} from '../../shared/lessons/run-lesson.ts';
 import type { Workload } from '../clients/workload.ts';
 import type { Timing } from '../cluster/timing.ts';
 import { lessonRefusal } from '../cluster/unsupported.ts';

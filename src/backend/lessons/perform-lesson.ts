@@ -103,7 +103,8 @@ export async function performLesson(
       // In step mode, background writes would add held messages that the lesson does not expect.
       if (parsed.ok && parsed.command?.type === 'step' && parsed.command.isOn) await writeChecker.stop();
       const reply = await panelConsole.execute(line);
-      if (writeChecker.lastAcknowledged !== null && !isStepping(view()) && !signal.aborted) writeChecker.start();
+      if (writeChecker.lastAcknowledged !== null && !isStepping(view()) && !signal.aborted)
+        writeChecker.start();
       return reply;
     },
     writes: () => {

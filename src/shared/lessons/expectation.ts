@@ -7,7 +7,7 @@ import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
 import { unitMs } from '../console/durations.ts';
-import { STATE_EXPECTATIONS, type Condition } from './state-expectations.ts';
+import { type Condition, STATE_EXPECTATIONS } from './state-expectations.ts';
 
 export interface Expectation {
   /** As it was written. */

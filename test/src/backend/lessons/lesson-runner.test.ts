@@ -263,6 +263,39 @@ it('a reset of a temporary cluster returns to the own one, and closing deletes a
   await open();
 });
 
+it('runs a sandbox lesson beside the own cluster, across a reset, and deletes the sandbox afterward', async () => {
+  const window = createSwitchableHost({ own: host, attach: () => Promise.reject(new Error('unused')) });
+  const text = `title: x
+sandbox: true
+steps:
+  - do: [timeout n1, settle, set x 1, settle]
+    expect: n1 n2 n3 have log 1
+  - do: [sandbox reset, rule one-vote off, timeout n1, timeout n2, settle]
+    expect: [n1 n2 n3 have an empty log, violates oneLeaderATerm]`;
+  await window.call('lesson:start', { text });
+  const { isSandbox, dataDir } = window.info;
+  expect(isSandbox).toBe(true);
+  await window.call('lesson:next', {});
+  const end = await eventually('the end or a stall', async () => {
+    const { lesson } = await window.call('cluster:view', undefined);
+    return lesson?.ended ?? lesson?.stall;
+  });
+  expect(end).toEqual({ held: true, why: null });
+  await window.call('lesson:stop', undefined);
+  expect(window.info.dataDir).toBe(root);
+  await eventually('its directory is deleted', async () => !existsSync(dataDir));
+});
+
+it('stops its writer in step mode, and leaves step mode at its end', async () => {
+  const steps =
+    '  - do: [step on, settle, set stepped 1]\n    expect: pending\n  - do: settle\n    expect: nothing pending';
+  const { ended } = await begin('Stepped', steps);
+  expect(ended).toMatchObject({ held: true, tally: { lost: 0 } });
+  expect((await host.call('cluster:view', undefined)).step ?? null).toBeNull();
+  await host.call('lesson:stop', undefined);
+  await run('delete stepped');
+});
+
 it('a reset that is refused leaves it as it is', async () => {
   await begin('Undisturbed', '  - say: Somebody leads.');
   const slowed = run('pace 2');

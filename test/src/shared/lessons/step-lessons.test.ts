@@ -6,7 +6,10 @@ import { type Outcome, runLesson } from '../../../../src/shared/lessons/run-less
 import { sampleProcess, sampleStatus } from '../../backend/sample-values.ts';
 
 const sample = sampleStatus(1, { role: 'leader', term: 4, at: 0, leaderId: 1 });
-const logTerms = [[1, 1], [3, 4]] as const;
+const logTerms = [
+  [1, 1],
+  [3, 4],
+] as const;
 const status = { ...sample, raft: { ...sample.raft, votedFor: 1, lastIndex: 3, commitIndex: 2, logTerms } };
 const violations = [
   { rule: 'oneVoteATerm', message: 'two votes', allowedBy: [] },
