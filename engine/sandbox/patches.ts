@@ -1,5 +1,5 @@
 // The differences between a production node and a sandbox node. The build applies them to the sources in memory, and
-// fails unless each `from` occurs exactly once in its file. `to` may call the exports of hooks.ts.
+// fails unless each `from` occurs exactly once in its file. `to` may call the exports of the other files in this directory.
 
 export interface SourcePatch {
   /** The switch or behavior that the patch implements. */

@@ -4,6 +4,8 @@ import { join, relative, sep } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { SANDBOX_PATCHES, type SourcePatch } from '../../engine/sandbox/patches.ts';
 
+/** The patches use the exports of these files as global names. */
+const HOOKS = ['sandbox-disk.ts', 'switches.ts', 'violations.ts'];
 /** The CommonJS libraries in the bundle require Node.js modules. */
 const BANNER = "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
 
@@ -40,7 +42,7 @@ export async function buildSandboxNode(engineDir: string, outDir: string): Promi
   };
   await build({
     entryPoints: [join(engineDir, 'node/main.ts')],
-    inject: [join(engineDir, 'sandbox/hooks.ts')],
+    inject: HOOKS.map((file) => join(engineDir, 'sandbox', file)),
     outfile: join(outDir, 'sandbox-node.js'),
     bundle: true,
     platform: 'node',
