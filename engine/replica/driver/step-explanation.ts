@@ -114,6 +114,8 @@ function messageResult(message: Message, facts: StepFacts): Explanation {
   const ignored = (why: string) => `${name} ignored the ${message.type}, because ${why}.`;
   const { type } = message;
   if (type === 'AppendEntries' || type === 'Heartbeat' || type === 'InstallSnapshot') {
+    if (after.leaderId === 0 && after.refetching !== null)
+      return say(ignored('it lost its data and must first learn the terms of the other nodes'));
     if (after.leaderId === 0) return say(ignored(`its committed log differs from that of ${peer}`));
     if (after.leaderId !== message.from)
       return say(ignored(`n${after.leaderId} is the leader of term ${after.currentTerm}`), 'oneLeader');
@@ -180,7 +182,7 @@ function voteResult(message: PreVote | RequestVote, { before, events }: StepFact
       : `it knows a leader, n${before.leaderId}. It will do so until its own timer fires ("timeout ${name}")`;
   if (vote === undefined) {
     if (isPreVote && message.hasLostMemory)
-      return say(`${name} told ${peer}, which lost its data, its term.`);
+      return say(`${name} reported its term to ${peer}, which lost its data.`);
     const why = before.leaderId === 0 ? `it has granted a lease or its log has diverged` : knows;
     return say(`${name} ignored the ${message.type} of ${peer}, because ${why}.`, 'stickiness');
   }
@@ -235,6 +237,7 @@ function countResult(
   const [name, peer] = [`n${message.to}`, `n${message.from}`];
   const isPreVote = message.type === 'PreVoteResponse';
   const [vote, rule] = isPreVote ? (['pre-vote', 'preVote'] as const) : (['vote', 'majority'] as const);
+  if (isPreVote && before.refetching !== null) return say(`${name} learned the term of ${peer}.`);
   const isEarlier = isPreVote && message.voteGranted && message.term !== before.currentTerm + 1;
   if (isEarlier || before.role !== (isPreVote ? 'preCandidate' : 'candidate'))
     return say(`${name} ignored the reply, because it is no longer collecting these ${vote}s.`);

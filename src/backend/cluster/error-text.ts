@@ -9,3 +9,11 @@ export function errorWords(error: unknown, { nodes }: ClusterView): string {
     .replace(/ Nodes: .*$/s, ` Nodes: ${states}.`)
     .replace(/[^\s(]+:\d+/g, (address) => names.get(address) ?? address);
 }
+
+/** Throws one error with the messages of all rejections, if there are any. */
+export function throwFailures(outcomes: readonly PromiseSettledResult<unknown>[]): void {
+  const failures = outcomes.flatMap((outcome) =>
+    outcome.status === 'rejected' ? [String(outcome.reason?.message ?? outcome.reason)] : [],
+  );
+  if (failures.length > 0) throw new Error(failures.join(' '));
+}

@@ -1,5 +1,6 @@
 // Which links a partition cuts, and the same fault as seen from the other end of its link.
 import type { LinkFault } from '../../../engine/protocol/control/faults.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
 const OPPOSITE = { inbound: 'outbound', outbound: 'inbound', both: 'both' } as const;
@@ -32,4 +33,26 @@ export function cutLink(peer: NodeId): LinkFault {
 /** What the peer has to do so that the link behaves as if `nodeId` had the fault. */
 export function atOtherEnd(nodeId: NodeId, { direction, effect }: LinkFault): LinkFault {
   return { id: `${effect.kind}-n${nodeId}`, peer: nodeId, direction: OPPOSITE[direction], effect };
+}
+
+/** A dead or paused node takes no orders, and its link can as well be cut at the other end. */
+export function fromRunningEnd(
+  { from, to }: { from: NodeId; to: NodeId },
+  processes: readonly ProcessView[],
+  outsiders: readonly NodeId[],
+): { nodeId: NodeId; peer: NodeId } {
+  mustHaveOwnEnd(from, to, outsiders);
+  const runs = (id: NodeId) => processes.some(({ nodeId, state }) => nodeId === id && state === 'running');
+  if (runs(from)) return { nodeId: from, peer: to };
+  if (runs(to)) return { nodeId: to, peer: from };
+  throw new Error(
+    `Cannot cut the link n${from}–n${to}, because neither node is running. Resume or restart one of them.`,
+  );
+}
+
+export function mustHaveOwnEnd(from: NodeId, to: NodeId, outsiders: readonly NodeId[]): void {
+  if (!outsiders.includes(from) || !outsiders.includes(to)) return;
+  throw new Error(
+    `Neither n${from} nor n${to} is managed by this app, so it cannot inject a fault into their link.`,
+  );
 }

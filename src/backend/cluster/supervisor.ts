@@ -23,9 +23,11 @@ import type { SandboxRules } from '../../../engine/protocol/control/stepping.ts'
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CorruptedRecordView } from '../../shared/contract.ts';
 import { actionWords, linkWords } from './action-text.ts';
+import { throwFailures } from './error-text.ts';
 import { WholeVoters } from './intact-voters.ts';
-import { atOtherEnd, cutLink, cutsBetween } from './link-faults.ts';
+import { atOtherEnd, cutLink, cutsBetween, fromRunningEnd, mustHaveOwnEnd } from './link-faults.ts';
 import { NodeChanges } from './node-changes.ts';
+import { othersMustRemember, refusalToStep } from './refusals.ts';
 import {
   paced,
   type Timing,
@@ -64,7 +66,7 @@ export class Supervisor {
     this.stepper = new Stepper({
       cluster: () => this.#cluster,
       isOn: isSandboxFolder(options.folder),
-      refusal: () => this.#refusalToStep(),
+      refusal: () => refusalToStep(options.folder.engine, this.outsiders),
       onRemark: (text) => this.#tell(text, null),
     });
     const settings = (nodeId: NodeId) => ({
@@ -247,7 +249,12 @@ export class Supervisor {
   async wipe(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
     const { folder, listener } = this.#options;
-    this.#othersMustRemember(node);
+    othersMustRemember(node, {
+      nodes: this.#nodes,
+      beingWiped: this.#beingWiped,
+      voters: this.#wholeVoters,
+      folder,
+    });
     this.mustNotReset();
     this.#beingWiped.add(node);
     const wiped = this.#changes.run(nodeId, async (mustGoOn) => {
@@ -261,27 +268,6 @@ export class Supervisor {
     });
     await wiped.finally(() => this.#beingWiped.delete(node));
     await this.#quiesce();
-  }
-
-  #othersMustRemember(node: ManagedNode): void {
-    const { folder } = this.#options;
-    // One that was never taken in has nothing to remember, and will never catch up.
-    const members = this.#nodes.filter(
-      (other) => other !== node && !this.#wholeVoters.isOutside(other.nodeId),
-    );
-    const forgetful = members.filter(
-      (other) => this.#beingWiped.has(other) || !folder.hasMemory(other.nodeId),
-    );
-    if (forgetful.length === 0) {
-      if (this.#wholeVoters.canDoWithout(node.nodeId, this.nodeIds)) return;
-      throw new Error(
-        `Cannot wipe ${node.name}: no majority with intact data would remain, and the cluster would be permanently unavailable. Add a voter first, restart damaged nodes and let them catch up, or reset the cluster.`,
-      );
-    }
-    throw new Error(
-      `Cannot wipe ${node.name} while ${forgetful.map(({ name }) => name).join(' and ')} ${forgetful.length === 1 ? 'is' : 'are'} recovering lost data: no majority would ` +
-        'have the acknowledged writes. Wait for the recovery to complete, or reset the cluster.',
-    );
   }
 
   /** Rejects, saying why, when the node does not run. */
@@ -312,7 +298,7 @@ export class Supervisor {
   /** A fault with the id of one in force replaces it. In a slowed cluster, its delay is slowed too. */
   async applyLink(nodeId: NodeId, asked: LinkFault): Promise<void> {
     if (this.outsiders.includes(nodeId)) {
-      this.#mustHaveOwnEnd(nodeId, asked.peer);
+      mustHaveOwnEnd(nodeId, asked.peer, this.outsiders);
       return this.applyLink(asked.peer, atOtherEnd(nodeId, asked));
     }
     const node = this.#node(nodeId);
@@ -345,7 +331,7 @@ export class Supervisor {
   async partition(groups: readonly (readonly NodeId[])[]): Promise<void> {
     for (const nodeId of groups.flat()) this.#mustBeKnown(nodeId);
     const cuts = cutsBetween(groups, [...this.nodeIds, ...this.outsiders]);
-    for (const { nodeId, peer } of cuts.map((cut) => this.#fromRunningEnd(cut)))
+    for (const { nodeId, peer } of cuts.map((cut) => fromRunningEnd(cut, this.processes(), this.outsiders)))
       await this.applyLink(nodeId, cutLink(peer));
   }
 
@@ -363,9 +349,8 @@ export class Supervisor {
       // A start sends messages, whose order must not depend on which process is faster.
       if (this.stepper.isOn) await Promise.allSettled(healing);
     }
-    const outcomes = await Promise.allSettled(healing);
     await this.#quiesce();
-    throwFailures(outcomes);
+    throwFailures(await Promise.allSettled(healing));
   }
 
   /** Kills all nodes, empties their folders and starts a new cluster on the same ports. */
@@ -430,14 +415,6 @@ export class Supervisor {
     if (this.stepper.isOn) await this.stepper.quiesce();
   }
 
-  #refusalToStep(): string | null {
-    if (this.#options.folder.engine !== 'quorumlab')
-      return 'Step mode needs Quorumlab nodes. Run "sandbox" to step through a temporary cluster.';
-    const [outsider] = this.outsiders;
-    if (outsider === undefined) return null;
-    return `n${outsider} is not managed by this app, so its messages cannot be held. Remove it from the cluster first.`;
-  }
-
   async #setPace(): Promise<void> {
     if (this.#timing.pace === 1) return;
     // A new process has no delays yet, and a new member is new to the others.
@@ -491,18 +468,6 @@ export class Supervisor {
     if (disk.length + links.length > 0) await this.clearFaults(node.nodeId);
   }
 
-  /** A dead or paused node takes no orders, and its link can as well be cut at the other end. */
-  #fromRunningEnd({ from, to }: { from: NodeId; to: NodeId }): { nodeId: NodeId; peer: NodeId } {
-    this.#mustHaveOwnEnd(from, to);
-    const runs = (id: NodeId) =>
-      this.#nodes.some(({ nodeId, view }) => nodeId === id && view.state === 'running');
-    if (runs(from)) return { nodeId: from, peer: to };
-    if (runs(to)) return { nodeId: to, peer: from };
-    throw new Error(
-      `Cannot cut the link n${from}–n${to}, because neither node is running. Resume or restart one of them.`,
-    );
-  }
-
   #node(nodeId: NodeId): ManagedNode {
     if (this.outsiders.includes(nodeId)) throw new Error(`n${nodeId} is not managed by this app.`);
     return this.#cluster.node(nodeId);
@@ -512,21 +477,7 @@ export class Supervisor {
     if (!this.outsiders.includes(nodeId)) this.#node(nodeId);
   }
 
-  #mustHaveOwnEnd(from: NodeId, to: NodeId): void {
-    if (!this.outsiders.includes(from) || !this.outsiders.includes(to)) return;
-    throw new Error(
-      `Neither n${from} nor n${to} is managed by this app, so it cannot inject a fault into their link.`,
-    );
-  }
-
   #tell(text: string, nodeId: NodeId | null): void {
     this.#options.listener.onRemark(text, nodeId);
   }
-}
-
-function throwFailures(outcomes: readonly PromiseSettledResult<unknown>[]): void {
-  const failures = outcomes.flatMap((outcome) =>
-    outcome.status === 'rejected' ? [String(outcome.reason?.message ?? outcome.reason)] : [],
-  );
-  if (failures.length > 0) throw new Error(failures.join(' '));
 }

@@ -1,4 +1,6 @@
 // Step mode on production nodes in their own processes.
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
@@ -117,6 +119,7 @@ test('an election advances message by message, and a message outlives its sender
   await expect(stepper.timeout(1)).rejects.toThrow('n1 is not running');
   expect((await deliver(1, 2))?.text).toContain('n2 appended entry 2.');
   expect((await deliver(2, 1))?.text).toContain('lost, because n1 is not running');
+  await stepper.timeout(2);
   await stepper.drop('all');
 
   await stepper.timeout(3);
@@ -146,13 +149,18 @@ test('requests wait without a timeout or a lease, and snapshots and forwarded wr
   await stepper.timeout(1);
   await stepper.settle();
   await supervisor.partition([[3]]);
-  const write = await request(2, { command: 'set', key: 'k', value: 'forwarded' });
+  // A follower forwards the writes of Redis clients.
+  const redis = connect(Number(supervisor.processes()[1]?.clientAddress.split(':')[1]), '127.0.0.1');
+  onTestFinished(() => void redis.destroy());
+  const written = once(redis, 'data');
+  redis.write('SET k forwarded\r\n');
+  await eventually('the write is forwarded', () => stepper.held.length > 0);
   expect(stepper.held).toMatchObject([{ from: 2, to: 1, type: 'Propose' }]);
   // Longer than the request timeout and the election timeout of n3 would be in real time.
   await sleep(1.5 * REQUEST_TIMEOUT_MS);
   expect(stepper.held).toHaveLength(1);
   await stepper.settle();
-  expect(await write.reply).toMatchObject({ status: 'ok' });
+  expect(String(await written)).toBe('+OK\r\n');
 
   await stepper.timeout(1);
   await stepper.settle();
