@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
 import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import { DEFAULT_RULES } from '../../../engine/protocol/control/stepping.ts';
+import { DEFAULT_RULES, SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
 import { readHandshake } from '../../../engine/protocol/peer/handshake.ts';
 import { patchSources } from '../../../scripts/lib/sandbox-bundle.ts';
 import { type OpenCluster, openCluster } from '../../../src/backend/cluster/open-cluster.ts';
@@ -92,8 +92,8 @@ it('has every switch in the sandbox node and none in a production program', () =
   expect(ours).toContain('function advanceCommit');
   for (const rule of Object.keys(DEFAULT_RULES)) {
     expect(theirs.includes(`isRuleOn("${rule}")`), rule).toBe(true);
-    expect(ours.includes(`"${rule}"`), rule).toBe(false);
   }
+  expect(['isRuleOn', ...SAFETY_RULES].filter((name) => ours.includes(name))).toEqual([]);
   const folder = dirname(production);
   const withSwitches = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
     (name) => name.endsWith('.js') && /function isRuleOn\b/.test(readFileSync(join(folder, name), 'utf8')),
