@@ -41,7 +41,8 @@ steps:
     expect: [n5 leads, n5 has term 5, n2 n3 n4 n5 have log 1 3, n5 has commit index 0, no violation]
   - say: >-
       In the alternative (e), n1 replicates its entry of term 4 to a majority before it crashes. That commits entries 2
-      and 3 together, and n5 can no longer win. n5 now commits its old entry in the same way, through an entry of term 5.
+      and 3 together, and n5 can no longer win. Back in (d), n5 now commits its own entry 2 in
+      the same way, through an entry of term 5.
     do: [at n5 set y 1, settle]
     expect: [n2 n3 n4 n5 have log 1 3 5, n5 has commit index 3, no violation]
   - say: The same schedule now runs on a new cluster whose leaders commit any entry that a majority stores. First come (a) and (b).

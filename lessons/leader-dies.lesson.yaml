@@ -13,7 +13,7 @@ steps:
       (election restriction, Raft paper §5.4.1).
   - do: kill leader
     expect: [new leader within 5s, writes within 5s, nothing lost]
-  - say: $leader replaced $former as the leader in term $term. Writes were unavailable for $gap. Of $acknowledged acknowledged writes, $lost were lost. With the fast failover extension, the followers reacted to the closed connection instead of waiting for an election timeout.
+  - say: $leader replaced $former as the leader in term $term. Writes were unavailable for $gap. Of $acknowledged acknowledged writes, $lost were lost. In basic Raft, followers wait for an election timeout; Quorumlab nodes also react to the closed connection.
   - show: log
     say: $former is about to restart with its existing data directory. Watch its log catch up.
     do: heal
