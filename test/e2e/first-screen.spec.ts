@@ -94,7 +94,9 @@ test('Kill leader shows the election, the gap in writes and the lag, which drain
   await panel.button(`Restart n${before.nodeId}`).click();
   await expect.poll(() => lagOf(window)).toBeLessThan(20);
   await panel.button('Dismiss the result').click();
-  expect(await panel.run('heal')).toMatch(/All faults removed/);
+  await panel.button('Heal all').click();
+  // The search also finds the event if it was grouped with the outage that has just ended.
+  await expect(await panel.events('Heal all')).toContainText('Heal all');
   await expect(figures).toHaveCount(0);
 });
 

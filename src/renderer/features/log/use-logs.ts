@@ -3,6 +3,7 @@
 import { useMemo, useSyncExternalStore } from 'react';
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
+import { SAFETY_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import type { ClusterFeed } from '../../store/cluster-store.ts';
 import { usePanel, useView } from '../../store/panel-context.tsx';
 import { type Logs, logsOf, loneWords } from './node-logs.ts';
@@ -27,9 +28,11 @@ export function useLogs(): ShownLogs {
   return useSyncExternalStore(source.subscribe, source.current);
 }
 
-function shownLogs(view: Pick<ClusterView, 'nodes'> | null): ShownLogs {
+function shownLogs(view: Pick<ClusterView, 'nodes' | 'step'> | null): ShownLogs {
   const logs = logsOf(view ?? { nodes: [] });
-  return { ...logs, unreplicated: view === null ? '' : loneWords(view, logs).join(' · ') };
+  // The text predicts which entries will be replaced, which holds only with all safety rules on.
+  const isUnsafe = SAFETY_RULES.some((rule) => view?.step?.rules?.[rule] === false);
+  return { ...logs, unreplicated: view === null || isUnsafe ? '' : loneWords(view, logs).join(' · ') };
 }
 
 function logSource(store: ClusterFeed['store']) {

@@ -52,9 +52,7 @@ export function SandboxPanel({ events }: { events: ReactNode }) {
         <div className="relative min-h-0 flex-1">{events}</div>
       ) : (
         <ScrollRegion label="Rules of the sandbox" className="min-h-0 flex-1 overflow-y-auto px-3 pb-1">
-          {rules === null ? (
-            <p className="text-dim">Choose Step to see and change the rules.</p>
-          ) : (
+          {rules === null ? null : (
             <>
               <h2 className="font-semibold">
                 Safety rules <small className="rule-note">Turn one off to see what it prevents.</small>

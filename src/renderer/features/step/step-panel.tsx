@@ -10,13 +10,13 @@ import { useStepControls } from './use-step.ts';
 
 const SHOWN_MESSAGES_MAX = 100;
 
-export function StepPanel({ step: { held, pending } }: { step: StepView }) {
+export function StepPanel({ step: { held, pending, rules } }: { step: StepView }) {
   const list = useRef<HTMLElement>(null);
   const rememberFocus = useFocusAfterRemoval(list, held);
   return (
     <aside className="step-panel" aria-label="Step mode" data-testid="step-panel">
       <h2 className="px-3 pt-2 text-title font-semibold">Messages in flight</h2>
-      <BulkButtons isEmpty={held.length === 0} />
+      <BulkButtons isEmpty={held.length === 0} canResume={rules === null} />
       <ScrollRegion ref={list} label="Held messages" className="held-list" onFocus={rememberFocus}>
         {held.length === 0 ? (
           <p className="text-dim">
@@ -47,7 +47,8 @@ export function StepPanel({ step: { held, pending } }: { step: StepView }) {
   );
 }
 
-function BulkButtons({ isEmpty }: { isEmpty: boolean }) {
+/** A sandbox cannot resume, because it is always in step mode. */
+function BulkButtons({ isEmpty, canResume }: { isEmpty: boolean; canResume: boolean }) {
   const { disabled, perform } = useStepControls();
   return (
     <div className="flex flex-wrap gap-1 px-3 py-1.5">
@@ -74,15 +75,17 @@ function BulkButtons({ isEmpty }: { isEmpty: boolean }) {
       >
         Drop all
       </Button>
-      <Button
-        size="small"
-        className="ml-auto"
-        disabled={disabled}
-        title="Leave step mode and release the held messages"
-        onClick={() => perform({ type: 'step', isOn: false })}
-      >
-        Resume
-      </Button>
+      {canResume ? (
+        <Button
+          size="small"
+          className="ml-auto"
+          disabled={disabled}
+          title="Leave step mode and release the held messages"
+          onClick={() => perform({ type: 'step', isOn: false })}
+        >
+          Resume
+        </Button>
+      ) : null}
     </div>
   );
 }

@@ -70,7 +70,7 @@ export function ViolationStrip({ violations }: Pick<StepView, 'violations'>) {
     <div className="step-violation" data-testid="step-violation">
       <ShieldAlert size={16} className="shrink-0 text-bad" aria-hidden="true" />
       <div role="alert" className="min-w-0 flex-1">
-        <p className="truncate font-semibold text-bad" title={latest.message}>
+        <p className="line-clamp-2 font-semibold text-bad" title={latest.message}>
           Safety violation: {latest.message}
         </p>
         <p className="truncate">{causeOf(latest)}</p>

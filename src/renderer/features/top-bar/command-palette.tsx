@@ -166,11 +166,13 @@ function clusterItems({ actions, ui }: Panel, view: ClusterView, can: readonly A
   if (can.includes('steps')) {
     const isOn = view.step === undefined;
     items.push(
-      {
-        group,
-        label: isOn ? 'Enter step mode' : 'Leave step mode',
-        run: () => void actions.step({ type: 'step', isOn }),
-      },
+      view.step?.rules
+        ? { group, label: 'Close the sandbox', run: () => void actions.closeSandbox() }
+        : {
+            group,
+            label: isOn ? 'Enter step mode' : 'Leave step mode',
+            run: () => void actions.step({ type: 'step', isOn }),
+          },
       ...[3, 5].map((nodes) => ({
         group,
         label: `Open a sandbox with ${nodes} nodes`,

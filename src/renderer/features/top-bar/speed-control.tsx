@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { paceOf } from '../../../../engine/analysis/model/cluster-view.ts';
 import { Hint } from '../../components/hint.tsx';
-import { useActions, useCan, useView } from '../../store/panel-context.tsx';
+import { useActions, useCan, useIsSandbox, useView } from '../../store/panel-context.tsx';
 
 const SLOW_FACTOR = 20;
 
@@ -11,6 +11,7 @@ export function SpeedControl() {
   const pace = useView(paceOf) ?? 1;
   const canStep = useCan('steps');
   const isStepping = useView(({ step }) => step !== undefined);
+  const isSandbox = useIsSandbox();
   const [isChanging, setChanging] = useState(false);
   const change = async (factor: number): Promise<void> => {
     if (isChanging) return;
@@ -21,11 +22,21 @@ export function SpeedControl() {
   };
   return (
     <fieldset className="segments" aria-label="Cluster speed" aria-busy={isChanging}>
-      <button type="button" aria-pressed={!isStepping && pace === 1} onClick={() => void change(1)}>
+      <button
+        type="button"
+        disabled={isSandbox}
+        aria-pressed={!isStepping && pace === 1}
+        onClick={() => void change(1)}
+      >
         Real time
       </button>
       <Hint text={`Restarts the nodes with timeouts and message delays that are ${SLOW_FACTOR} times longer`}>
-        <button type="button" aria-pressed={!isStepping && pace > 1} onClick={() => void change(SLOW_FACTOR)}>
+        <button
+          type="button"
+          disabled={isSandbox}
+          aria-pressed={!isStepping && pace > 1}
+          onClick={() => void change(SLOW_FACTOR)}
+        >
           {pace > 1 ? <PaceLabel /> : 'Slow'}
         </button>
       </Hint>
