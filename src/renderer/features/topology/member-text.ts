@@ -86,7 +86,7 @@ export interface QuorumSentence {
   why: string;
 }
 
-export function quorumSentence(view: Pick<ClusterView, 'nodes'>): QuorumSentence {
+export function quorumSentence(view: Pick<ClusterView, 'nodes' | 'step'>): QuorumSentence {
   const members = membersOf(view);
   const sides = votingSides(view, members);
   const isJoint = members.votersOutgoing.length > 0;
@@ -99,10 +99,12 @@ export function quorumSentence(view: Pick<ClusterView, 'nodes'>): QuorumSentence
   const holds = standstillOf(view) === null;
   // Whether members are up that do not answer here is not known.
   const isUnknown = !holds && view.nodes.some(({ process }) => process.state === 'unreachable');
+  // In step mode, a node that has not heard from the leader yet is healthy, so the count would be too low.
+  const spare = view.step === undefined ? spareVoters(view, sides) : null;
   return {
     majority,
     up: sides.map((side) => `${side.up} ${isUnknown ? 'reachable' : 'up'}`).join(' and '),
-    spare: holds ? spareWords(spareVoters(view, sides)) : hasMajority(view) ? 'too few can participate' : '',
+    spare: holds ? spareWords(spare) : hasMajority(view) ? 'too few can participate' : '',
     isJoint,
     holds,
     why: isJoint
