@@ -299,7 +299,10 @@ function acknowledgementResult(message: AppendEntriesResponse, facts: StepFacts)
       );
   if (index <= before.commitIndex)
     return message.matchIndex > after.commitIndex
-      ? say(`${recorded} No majority stores entry ${after.commitIndex + 1} yet.`, 'commit')
+      ? say(
+          `${recorded} ${name} does not know yet that a majority stores entry ${after.commitIndex + 1}.`,
+          'commit',
+        )
       : say(recorded);
   const stored = `${recorded} A majority stores entry ${index}`;
   const term = termAt(after, index);

@@ -78,6 +78,12 @@ export class LiveJudge {
     if (broken !== null) this.#found(broken);
   }
 
+  /** Adds a violation that was found elsewhere, unless its rule has one already. */
+  reportOnce({ rule, message }: { rule: string; message: string }): void {
+    if (this.#findings.some((known) => known.rule === rule)) return;
+    this.#found({ rule, message, from: wallClockMs(), to: wallClockMs() });
+  }
+
   /** To be called when a new cluster begins. */
   forget(): void {
     this.#clients.forget();

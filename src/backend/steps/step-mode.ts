@@ -15,6 +15,7 @@ import { counted } from '../../shared/console/counted.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
 import type { Recorder } from '../recorder/recorder.ts';
+import { findDifferingEntries } from './differing-entries.ts';
 import type { PendingRequests } from './pending-requests.ts';
 
 /** Changes that no command has caused are shown after this delay, so that a burst becomes one update. */
@@ -116,6 +117,7 @@ export class StepMode {
         await requests.flush();
         await supervisor.stepper.quiesce();
         await requests.flush();
+        if (SAFETY_RULES.some((rule) => this.#turnedOff.has(rule))) await this.#compareLogs();
       }
       return result;
     } finally {
@@ -204,6 +206,12 @@ export class StepMode {
           this.#noted(`Message ${stepper.held.at(-1)?.id} is a copy of message ${command.id}`),
         );
     }
+  }
+
+  async #compareLogs(): Promise<void> {
+    const { recorder, supervisor, judge } = this.#options;
+    recorder.flush();
+    for (const finding of await findDifferingEntries(recorder.view(), supervisor)) judge.reportOnce(finding);
   }
 
   async #enter(): Promise<string> {

@@ -124,6 +124,18 @@ describe('a sandbox', () => {
     ]);
   });
 
+  it('finds different commands with the same index and term', async () => {
+    await run('sandbox reset, rule one-vote off, timeout n1, timeout n2, settle');
+    await run('at n1 set x 1, at n2 set x 2, settle, timeout n1, settle');
+    expect((await view()).step?.violations.slice(2)).toMatchObject([
+      {
+        rule: 'logsMatch',
+        message: expect.stringMatching(/^entry 1 of term 1 is .*"1" on n1 and .*"2" on n2$/),
+      },
+      { rule: 'committedEntryLost' },
+    ]);
+  });
+
   it('starts again after a reset, and keeps every finding', async () => {
     await run('at n2 set y 1, sandbox reset');
     const empty = { held: [], outcomes: [], pending: [], rules: DEFAULT_RULES, violations: [] };

@@ -1,0 +1,49 @@
+// Compares the commands in the logs of a sandbox. The live checkers see only indexes and terms, which identify an entry
+// only while all safety rules hold.
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { ENTRIES_READ_MAX, type EntryView } from '../../../engine/protocol/control/entry-view.ts';
+import type { Supervisor } from '../cluster/supervisor.ts';
+
+interface Finding {
+  rule: 'logsMatch' | 'committedEntryLost';
+  message: string;
+}
+
+interface StoredEntry extends EntryView {
+  node: string;
+  isCommitted: boolean;
+}
+
+/** Returns the violations among the first ENTRIES_READ_MAX entries of the running nodes, lowest index first. */
+export async function findDifferingEntries(
+  view: ClusterView,
+  supervisor: Pick<Supervisor, 'readEntries'>,
+): Promise<Finding[]> {
+  const logs = await Promise.all(
+    view.nodes.map(async ({ process: { nodeId, state }, status }): Promise<StoredEntry[]> => {
+      if (state !== 'running' || status === null) return [];
+      // A node that exits meanwhile has no log to compare.
+      const read = await supervisor.readEntries(nodeId, 1, ENTRIES_READ_MAX).catch(() => null);
+      return (read?.entries ?? []).map((entry) => ({
+        ...entry,
+        node: `n${nodeId}`,
+        isCommitted: entry.index <= status.raft.commitIndex,
+      }));
+    }),
+  );
+  const seen = new Map<number, StoredEntry[]>();
+  const findings: Finding[] = [];
+  for (const entry of logs.flat().sort((a, b) => a.index - b.index)) {
+    const others = seen.get(entry.index) ?? [];
+    seen.set(entry.index, [...others, entry]);
+    for (const other of others) {
+      if (other.term !== entry.term || other.words === entry.words) continue;
+      const both = `${other.words} on ${other.node} and ${entry.words} on ${entry.node}`;
+      findings.push({ rule: 'logsMatch', message: `entry ${entry.index} of term ${entry.term} is ${both}` });
+      if (!other.isCommitted || !entry.isCommitted) continue;
+      const message = `two different entries were committed at index ${entry.index}: ${both}`;
+      findings.push({ rule: 'committedEntryLost', message });
+    }
+  }
+  return findings;
+}
