@@ -86,6 +86,8 @@ export class Normalizer {
   /** Changes `line` in place. */
   normalize(line: Fields, number: number): void {
     this.#number = number;
+    // Loggers use this field for their own name.
+    if (typeof line.log === 'string' && isLogMessage(line)) delete line.log;
     this.#renameFields(line);
     if (line.process !== undefined) {
       if (line.f !== undefined || isClientType(line.type) || !hasAny(line, NODE_FIELDS)) return;

@@ -38,7 +38,8 @@ export async function readItems(source: Chunks, file: string, flags: InputFlags)
   const lines: string[] = [];
   let isJson = flags.format === undefined ? undefined : flags.format === 'json';
   let [number, characters] = [0, 0];
-  for await (const line of rejectForeignLines(readLines(rejectForeignBytes(source), 'items'), 'bulk-set')) {
+  const input = readLines(rejectForeignBytes(source), isJson === false ? 'rows' : 'items');
+  for await (const line of rejectForeignLines(input, 'bulk-set')) {
     if (++number > LINES_MAX) throw overLimit(counted(LINES_MAX, 'line'));
     const isBlank = line.trim() === '';
     if (!isBlank) isJson ??= startsJson(line, name);

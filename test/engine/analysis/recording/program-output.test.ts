@@ -166,3 +166,9 @@ it('limits nesting and nodes', () => {
   expect(() => check({ tape: 1, nodes })).toThrow('line 1: the recording exceeds the limit of 1,000 nodes');
   expect(() => check(HEADER, ...nodes.map((n) => ({ n })))).toThrow('line 1002: the recording exceeds');
 });
+
+it('accepts a log message whose logger is named in "log"', () => {
+  expect(rules(HEADER, { level: 'info', msg: 'started', log: 'raft' }, ...LEADERS)).toEqual([
+    'oneLeaderATerm',
+  ]);
+});

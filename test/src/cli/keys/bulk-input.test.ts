@@ -116,3 +116,7 @@ test('enforces its limits', async () => {
   await expect(read(`["a",${'['.repeat(5_000_000)}`)).rejects.toThrow('limit of 500000 JSON values');
   await expect(read(`a=${'x'.repeat(2 ** 26)}`)).rejects.toThrow('limit of 67,108,864 characters');
 });
+
+test('reads a CSV key that starts like a JSON array if the format is given', async () => {
+  expect(await pairs('[]a,1\n', { format: 'csv' })).toEqual([['[]a', '1']]);
+});
