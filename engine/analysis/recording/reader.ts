@@ -23,7 +23,7 @@ import { statusAfter } from './state-lines.ts';
 // biome-ignore lint/performance/noBarrelFile: callers use the parser and the reader together
 export { type NumberedLine, readTape, startsRecording, type Tape, TapeParser } from './parser.ts';
 
-export const NUMBERED = /^n?([1-9]\d{0,5})$/;
+const NUMBERED = /^n?([1-9]\d{0,5})$/;
 
 /** The nodes' names, by their place in the header. Empty when all are numbers, such as `1` and `n1` for node 1. */
 export function ownNames({ nodes }: TapeHeader): ReadonlyMap<NodeId, string> {

@@ -28,7 +28,7 @@ export interface TapeVerdict {
   reason: string | null;
 }
 
-/** Throws a TapeError for an unknown node, and where calls and replies of clients do not fit together. */
+/** Throws a TapeError for an ambiguous node name, and where calls and replies of clients do not fit together. */
 export function judgeTape(tape: Tape, options: CheckOptions = {}): TapeVerdict {
   checkNodeNames(tape);
   const judges = new NodeJudges();

@@ -1,21 +1,15 @@
-// Checks node names against the header. A misspelled name would count as another node and cause a false violation.
+// Rejects two spellings of one node name, which would count as two nodes and cause a false violation.
 import { isNobody } from '../../recording/normalize.ts';
-import { NUMBERED, ownNames, type Tape } from '../../recording/reader.ts';
+import type { Tape } from '../../recording/reader.ts';
 import { quoted, TapeError } from '../../recording/recording-error.ts';
 
 /** Throws a TapeError for the first name that cannot be a node of this recording. */
 export function checkNodeNames({ header, lines }: Tape): void {
   const { nodes } = header;
-  const isNumbered = ownNames(header).size === 0;
   const accepted = new Set(nodes);
-  const byLowerCase = new Map<string, string>();
+  const byLowerCase = new Map(nodes.map((name) => [name.trim().toLowerCase(), name]));
   const check = (name: string | null | undefined, number: number): void => {
     if (typeof name !== 'string' || accepted.has(name)) return;
-    if (nodes.length > 0 && !(isNumbered && NUMBERED.test(name)))
-      throw new TapeError(
-        number,
-        `unknown node ${quoted(name)}; "nodes" in the header lists ${quoted(nodes)}`,
-      );
     const other = byLowerCase.get(name.trim().toLowerCase());
     if (other !== undefined)
       throw new TapeError(

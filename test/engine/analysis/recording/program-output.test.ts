@@ -97,9 +97,15 @@ describe('input that is not understood', () => {
   it.each([
     [[HEADER, { n: '2', term: 4, vote: 'None' }], 'line 2: invalid "vote" "None"; use null'],
     [[HEADER, { n: '2', term: 4, vote: '0' }], 'line 2: invalid "vote" "0"; use null'],
-    [[HEADER, { n: 'N1', term: 4 }], 'line 2: unknown node "N1"'],
+    [
+      [
+        { tape: 1, nodes: ['n1'] },
+        { n: 'N1', term: 4 },
+      ],
+      'line 2: the node names "n1" and "N1"',
+    ],
     [[{ tape: 1 }, { n: 'a', term: 4 }, { n: 'A', term: 4 }], 'line 3: the node names "a" and "A"'],
-    [[HEADER, { n: '\u009b2J\n', term: 4 }], 'unknown node "\\u009b2J\\n"'],
+    [[HEADER, { n: '\u009b2J', term: 4 }, { n: '\u009b2j', term: 4 }], 'names "\\u009b2J" and'],
     [[HEADER, { n: '1', log: [[0, 0]] }], 'indexes start at 1'],
     [[HEADER, { n: '1', event: { type: 'messages' }, sequence: 1 }], 'line 2: "frame" and "event"'],
     [[HEADER, { frame: { nodes: [null] } }], 'line 2: "frame" is reserved'],
@@ -171,4 +177,8 @@ it('accepts a log message whose logger is named in "log"', () => {
   expect(rules(HEADER, { level: 'info', msg: 'started', log: 'raft' }, ...LEADERS)).toEqual([
     'oneLeaderATerm',
   ]);
+});
+
+it('checks a node that the header does not list', () => {
+  expect(rules({ tape: 1, nodes: ['a'] }, ...LEADERS)).toEqual(['oneLeaderATerm']);
 });
