@@ -158,7 +158,7 @@ export class RaftLog {
     return this.#entries.slice(start, end);
   }
 
-  /** Returns the entries not yet passed on for persisting, and marks them as passed. */
+  /** Returns the entries that have not been submitted to storage, and marks them as submitted. */
   takeUnhanded(): readonly Entry[] {
     if (this.handedIndex === this.lastIndex) return [];
     const entries = this.#entries.slice(this.handedIndex + 1 - this.firstIndex);

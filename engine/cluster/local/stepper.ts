@@ -232,7 +232,7 @@ export class Stepper {
     await Promise.all(this.#nodes.map((node) => this.#ask(node, request(node))));
   }
 
-  /** Null when the node is not running or exits meanwhile. A paused node carries out the request when it is resumed. */
+  /** Returns null if the node is not running or exits before it replies. A paused node executes the request on resume. */
   async #ask(node: ManagedNode, request: StepRequest): Promise<Explanation | null> {
     if (node.view.state === 'paused' && request.kind !== 'quiesce') node.step(request).catch(() => undefined);
     if (!isRunning(node)) return null;

@@ -1,4 +1,4 @@
-// Carries out the step mode requests of the parent process.
+// Handles the step mode requests of the parent process.
 import type { Explanation, StepRequest } from '../../protocol/control/step-request.ts';
 import type { HoldMessages, StepMode } from '../../replica/driver/step-mode.ts';
 import { capture, messageOf } from './captured-message.ts';

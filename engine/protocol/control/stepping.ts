@@ -1,4 +1,4 @@
-// Step mode, in which Raft time stands still and every peer message is held until the user decides, and the rules that a
+// Step mode, in which Raft time is stopped and every peer message is held until the user decides, and the rules that a
 // sandbox can turn off. Plain data.
 import type { MessageType, NodeId } from '../../raft/types.ts';
 

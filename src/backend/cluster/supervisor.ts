@@ -336,7 +336,7 @@ export class Supervisor {
   }
 
   /**
-   * Removes all faults, resumes paused nodes and starts dead ones. What cannot be healed is told in the error. Leaves step
+   * Removes all faults, resumes paused nodes and starts dead ones. The error lists what could not be healed. Leaves step
    * mode, except in a sandbox.
    */
   async heal(): Promise<void> {
