@@ -95,7 +95,7 @@ const ORDERS = {
     ['reducer'],
     ['recording'],
     ['checks'],
-    ['playback', 'diagram'],
+    ['playback', 'diagram', 'inference'],
   ],
   'engine/node': [['process'], ['peers'], ['disk', 'server'], ['node.ts'], ['control'], ['main.ts']],
   'engine/cluster': [

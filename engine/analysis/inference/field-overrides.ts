@@ -1,0 +1,48 @@
+// The option `--field MEANING=NAME[:VALUE]`, which names a field that was not recognized.
+
+const MEANINGS = [
+  'term',
+  'replyTerm',
+  'lastLogIndex',
+  'lastLogTerm',
+  'voteGranted',
+  'preVote',
+  'prevLogIndex',
+  'prevLogTerm',
+  'entries',
+  'entryTerm',
+  'leaderCommit',
+  'success',
+  'lastIncludedIndex',
+  'lastIncludedTerm',
+] as const;
+export type Meaning = (typeof MEANINGS)[number];
+
+const FLAGS: readonly Meaning[] = ['voteGranted', 'preVote', 'success'];
+
+export interface FieldOverride {
+  meaning: Meaning;
+  /** The program's name for the field. A dot separates the names of nested fields. */
+  name: string;
+  /** The value that means yes. */
+  value?: string;
+}
+
+/** Parses the argument of `--field`. Throws an Error whose message is meant for the user. */
+export function parseFieldOverride(text: string): FieldOverride {
+  const [, word, name, value] = /^([^=]+)=([^:]+)(?::(.+))?$/.exec(text) ?? [];
+  if (word === undefined || name === undefined)
+    throw new Error('Expected MEANING=NAME or MEANING=NAME:VALUE, such as success=Err:1.');
+  const meaning = MEANINGS.find((known) => plainName(known) === plainName(word));
+  if (meaning === undefined)
+    throw new Error(`Unknown meaning ${JSON.stringify(word)}. Use one of ${MEANINGS.join(', ')}.`);
+  if (value === undefined) return { meaning, name };
+  if (!FLAGS.includes(meaning))
+    throw new Error(`Only ${FLAGS.join(', ')} take a value. Use ${meaning}=NAME without one.`);
+  return { meaning, name, value };
+}
+
+/** Returns a name in lower case and without separators. */
+export function plainName(name: string): string {
+  return name.toLowerCase().replace(/[\s_-]/g, '');
+}
