@@ -93,7 +93,15 @@ export interface Judgement {
   /** Answers to the panel's own clients, since the cluster was new or the panel was started. */
   operations: number;
   /** The first promise that was broken. `from` and `to`: when, in milliseconds since 1970. */
-  broken: { rule: string; message: string; from: number; to: number } | null;
+  broken: {
+    rule: string;
+    message: string;
+    from: number;
+    to: number;
+    /** The name of the node at fault, and further sentences, in a recording with `answer` lines. */
+    node?: string;
+    details?: readonly string[];
+  } | null;
 }
 
 /** What a client asked for, and what came of it. */

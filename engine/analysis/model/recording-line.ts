@@ -69,6 +69,20 @@ export interface SentMessage extends Pick<RecordedMessage, 'type' | 'term' | 'bo
 }
 export type UnderWay = readonly [id: string | number, message: SentMessage];
 
+/** The persistent state that a node wrote. A field is absent if the recorder could not identify it. */
+export interface SavedState {
+  term?: number;
+  vote?: string | null;
+  /** The index of the last entry, counting the entries in a snapshot. */
+  last?: number;
+}
+
+/** The result of the test that a recording covers. */
+export interface TestOutcome {
+  result: 'passed' | 'failed' | 'unfinished';
+  message?: string;
+}
+
 /** Every line but the first. Whatever else it has is kept. */
 export interface TapeLine extends NodeState {
   /** Milliseconds since `startedAt`, with a fraction. */
@@ -94,10 +108,25 @@ export interface TapeLine extends NodeState {
   recv?: string | number;
   reply?: string | number;
   lost?: string | number;
+  /** The ID of a request that `n` answers here with `body`, whether or not the answer arrives. */
+  answer?: string | number;
   to?: string;
   type?: string;
   /** The message as it is. */
   body?: object;
+  /** The message under the program's own field names. */
+  fields?: Readonly<Record<string, string | number | boolean | null>>;
+  /** Short texts of the entries in a request, the first time that an index and term is sent. */
+  commands?: readonly (readonly [index: number, text: string])[];
+  /** Hashes of the contents of entries in a request. Equal contents have equal hashes. */
+  entryHashes?: readonly (readonly [index: number, hash: string | number])[];
+  /** What `n` has just written to stable storage. */
+  saved?: SavedState;
+  /** The node state on this line was inferred from messages, not reported or saved. */
+  inferred?: boolean;
+  /** All directed links that are cut from now on. */
+  cut?: readonly (readonly [from: string, to: string])[];
+  outcome?: TestOutcome;
   /** Of the fault that begins here, on `n` if it has one. */
   fault?: string;
   /** The fault ends here. */

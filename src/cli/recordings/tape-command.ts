@@ -82,7 +82,7 @@ async function readParts(file: string, parser: TapeParser): Promise<Tape> {
   }
 }
 
-function toJson({ findings, reason, ...rest }: TapeVerdict): object {
+function toJson({ findings, hints: _hints, reason, ...rest }: TapeVerdict): object {
   const [first, ...others] = findings;
   return { ...rest, ...first, ...(others.length > 0 && { others }), ...(reason !== null && { reason }) };
 }

@@ -12,12 +12,14 @@ import { OneLeaderATerm, OneVoteATerm, TermGoesBack } from './elections.ts';
 import { CommitGoesBack, CommittedEntryLost, LogsMatch, StatesDiffer } from './logs.ts';
 import { checkNodeNames } from './node-names.ts';
 import { NodeStates } from './node-states.ts';
-import { type Finding, type Judge, RULES, type Rule } from './rules.ts';
+import { type Finding, type Hint, type Judge, RULES, type Rule } from './rules.ts';
 
 export interface TapeVerdict {
   verdict: 'ok' | 'violation' | 'undecided';
   /** One for each broken rule, the earliest first. */
   findings: readonly Finding[];
+  /** One for each kind of hint, the earliest first. Hints do not affect the verdict. */
+  hints: readonly Hint[];
   /** Rules for which the tape says too little. */
   notSeen: readonly Rule[];
   /** Calls of clients. */
@@ -52,6 +54,7 @@ export function judgeTape(tape: Tape, options: CheckOptions = {}): TapeVerdict {
 /** Checks the rules about nodes line by line, also while the tape is being written. */
 export class NodeJudges {
   readonly #findings: Finding[] = [];
+  readonly #hints: Hint[] = [];
   #states = new NodeStates();
   #votes = new OneVoteATerm();
   #committed = new CommittedEntryLost();
@@ -104,6 +107,10 @@ export class NodeJudges {
   /** In the order in which they were broken. */
   get findings(): readonly Finding[] {
     return this.#findings;
+  }
+
+  get hints(): readonly Hint[] {
+    return this.#hints;
   }
 
   get notSeen(): Rule[] {
@@ -166,6 +173,7 @@ function verdictOf(
   return {
     verdict: findings.length > 0 ? 'violation' : isOpen ? 'undecided' : 'ok',
     findings,
+    hints: judges.hints,
     notSeen,
     operations: clients.operations,
     dropped: lines.reduce((sum, { line }) => sum + (line.dropped ?? 0), 0),

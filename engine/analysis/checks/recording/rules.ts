@@ -11,8 +11,69 @@ export const RULES = {
   statesDiffer: 'nodes at the same applied index have the same state (State Machine Safety)',
   linearizable: 'the client history is linearizable',
 } as const;
+
+/** The rules that apply only to a recording with `answer` lines. */
+export const MESSAGE_RULES = {
+  voteForOlderLog: 'a node votes only for a log that is at least as up to date as its own',
+  leaderWithoutMajority: 'a node leads only after a majority has voted for it in that term',
+  commitOfEarlierTerm: 'an entry of an earlier term is not committed by counting copies',
+  commitWithoutMajority: 'an entry is committed only after a majority has acknowledged it',
+  acknowledgedEntryLost: 'a node keeps acknowledged entries unless a later leader replaces them',
+  voteNotSaved: 'a node saves its vote before it grants the vote',
+  entriesNotSaved: 'a node saves entries before it acknowledges them',
+  oldTermAccepted: 'a node rejects a request of an earlier term',
+  noProgress: 'a leader does not keep repeating a rejected request',
+  acceptedWithoutPreviousEntry: 'a node accepts entries only if it has the previous entry',
+  leaderLogChanged: 'a leader never overwrites its own entries (Leader Append-Only)',
+} as const;
+
 /** `violationTold`: not by our judges, but by whoever wrote the tape. */
-export type Rule = keyof typeof RULES | 'violationTold';
+export type Rule = keyof typeof RULES | keyof typeof MESSAGE_RULES | 'violationTold';
+
+/** Behavior that suggests a bug but that a correct program can also show. */
+export type HintId = 'electionTimerDelayed' | 'leaderAfterHigherTerm' | 'inferredStateConflict';
+
+/** The title of each violation and hint, and the part of the extended Raft paper that it concerns. */
+export const RULE_TEXTS: Readonly<Record<Rule | HintId, { title: string; section: string | null }>> = {
+  oneLeaderATerm: { title: 'Two nodes were leaders in the same term', section: '§5.2' },
+  oneVoteATerm: { title: 'A node voted twice in one term, or lost its vote', section: '§5.2' },
+  termGoesBack: { title: 'The term of a node decreased', section: '§5.1' },
+  commitGoesBack: { title: 'The commit index of a node decreased', section: 'Figure 2' },
+  logsMatch: { title: 'Two logs share an entry but differ at or before it', section: '§5.3' },
+  committedEntryLost: { title: 'A committed entry was lost or replaced', section: '§5.4' },
+  statesDiffer: { title: 'Two nodes applied different commands', section: '§5.4.3' },
+  linearizable: { title: 'The client history is not linearizable', section: '§8' },
+  violationTold: { title: 'The recorded program reported a violation', section: null },
+  voteForOlderLog: { title: 'A node voted for a candidate with an older log', section: '§5.4.1' },
+  leaderWithoutMajority: { title: 'A node acted as leader without a majority of votes', section: '§5.2' },
+  commitOfEarlierTerm: {
+    title: 'A leader committed an entry of an earlier term by counting copies',
+    section: '§5.4.2',
+  },
+  commitWithoutMajority: {
+    title: 'A leader committed an entry that no majority had acknowledged',
+    section: '§5.3',
+  },
+  acknowledgedEntryLost: { title: 'A node lost an entry that it had acknowledged', section: '§5.3' },
+  voteNotSaved: { title: 'A node granted a vote that it had not saved', section: 'Figure 2' },
+  entriesNotSaved: { title: 'A node acknowledged entries that it had not saved', section: 'Figure 2' },
+  oldTermAccepted: { title: 'A node accepted a request of an earlier term', section: '§5.1' },
+  noProgress: { title: 'A leader kept repeating a request that a follower rejected', section: '§5.3' },
+  acceptedWithoutPreviousEntry: {
+    title: 'A node accepted a request without having the previous entry',
+    section: '§5.3',
+  },
+  leaderLogChanged: { title: 'A leader changed an entry in its own log', section: 'Figure 3' },
+  electionTimerDelayed: {
+    title: 'A node waited unusually long for an election while it rejected votes',
+    section: '§5.2',
+  },
+  leaderAfterHigherTerm: { title: 'A leader continued after a reply with a higher term', section: '§5.1' },
+  inferredStateConflict: {
+    title: 'The state inferred from messages contradicts a safety property',
+    section: 'Figure 3',
+  },
+};
 
 export interface Finding {
   rule: Rule;
@@ -20,6 +81,18 @@ export interface Finding {
   witnesses: readonly number[];
   /** A sentence without a full stop. */
   message: string;
+  /** The name of the node at fault, as the recording spells it. */
+  node?: string;
+  /** The `t` of the first violation. */
+  at?: number;
+  /** How often the rule was violated. The other fields describe the first time. */
+  count?: number;
+  /** Further complete sentences, each with its full stop. */
+  details?: readonly string[];
+}
+
+export interface Hint extends Omit<Finding, 'rule'> {
+  rule: HintId;
 }
 
 export interface Judge {
