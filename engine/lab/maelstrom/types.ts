@@ -1,0 +1,76 @@
+// The values that cross the interface of a cluster of Maelstrom nodes.
+import type { JsonValue } from '../../analysis/checks/linearizability/json-values.ts';
+import type { FieldOverride } from '../../analysis/inference/field-overrides.ts';
+
+export interface ClusterOptions {
+  /** The program and its arguments. Each node is one process. */
+  command: readonly string[];
+  /** The number of nodes. Node ID 1 is named `n1`, both for the program and in the recording. */
+  nodes: number;
+  /** An existing, empty directory for the recording and the nodes' logs. */
+  directory: string;
+  overrides?: readonly FieldOverride[];
+  /** Determines the load's operations and which messages a lossy link drops. */
+  seed?: number;
+  limits?: Partial<Limits>;
+}
+
+export interface Limits {
+  initTimeoutMs: number;
+  /** How long a node may receive requests without writing anything before it is reported. */
+  silenceMs: number;
+  recordingBytes: number;
+}
+
+/** A problem with the user's program. Each kind is reported once, except `stopped`. */
+export interface Notice {
+  /** `stopped`: a node exited by itself, or was killed because its output exceeded a limit. */
+  kind:
+    | 'stopped'
+    | 'silent'
+    | 'invalidOutput'
+    | 'invalidReply'
+    | 'unpairedReply'
+    | 'unknownDestination'
+    | 'service'
+    | 'overflow'
+    | 'logLimit'
+    | 'recordingEnded';
+  /** Complete sentences with the cause and the way out, free of control characters. */
+  message: string;
+}
+
+export type ClientRequest =
+  | { f: 'read'; key: JsonValue }
+  | { f: 'write'; key: JsonValue; value: JsonValue }
+  | { f: 'cas'; key: JsonValue; from: JsonValue; to: JsonValue };
+
+export type ClientResult =
+  /** `value` is null for a write, a cas and a read of a missing key. */
+  | { type: 'ok'; value: JsonValue }
+  /** `fail`: the operation had no effect. `info`: the outcome is unknown. `code` is Maelstrom's error code. */
+  | { type: 'fail' | 'info'; code: number | null; text: string };
+
+export interface OperationCounts {
+  ok: number;
+  fail: number;
+  info: number;
+  /** The successful writes and cas operations, which `ok` includes. */
+  writes: number;
+  /** The text of the latest `fail` or `info`. */
+  lastError: string | null;
+}
+
+/** The faults of one direction of a link. */
+export interface LinkFaults {
+  isCut?: boolean;
+  delayMs?: number;
+  /** From 0 to 1. */
+  lossRate?: number;
+}
+
+export type NodeState = 'starting' | 'up' | 'paused' | 'dead';
+
+export function nameOfNode(nodeId: number): string {
+  return `n${nodeId}`;
+}
