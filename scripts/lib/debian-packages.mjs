@@ -30,6 +30,8 @@ export const DESKTOP_PACKAGES = [
 ];
 /** The real clients, and the real server to compare with. */
 export const REDIS_PACKAGES = ['redis-server', 'redis-tools', 'python3-redis'];
+/** The Go toolchain without a C compiler, which the tests do not need. */
+export const GO_PACKAGES = ['golang-go'];
 export const BROWSER_PACKAGES = ['chromium', 'fonts-liberation'];
 
 /** @param {string[]} packages */

@@ -5,6 +5,7 @@ import { missingLibraries, resolveElectronRuntime } from '../electron-runtime.mj
 import {
   BROWSER_PACKAGES,
   DESKTOP_PACKAGES,
+  GO_PACKAGES,
   installDebianPackages,
   REDIS_PACKAGES,
 } from './debian-packages.mjs';
@@ -80,16 +81,19 @@ async function prepareBrowser(timeLimitMs) {
 }
 
 /**
- * Without Redis's own programs everything else of the suite still runs, unless it is to be strict: their tests are
- * skipped by name.
+ * Installs Redis and Go if they are missing. If that fails, only their tests are skipped, or the suite fails in
+ * strict mode.
  * @param {number} _timeLimitMs @param {boolean} isStrict
  */
 async function prepareCluster(_timeLimitMs, isStrict) {
   try {
     const found = await Promise.all(['redis-server', 'redis-benchmark'].map((name) => findProgram([name])));
     const python = await run('/usr/bin/python3', ['-c', 'import redis'], { timeLimitMs: 20_000 });
-    if (!found.every(Boolean) || python.code !== 0)
-      await installDebianPackages('the Redis clients', REDIS_PACKAGES);
+    const packages = [
+      ...(found.every(Boolean) && python.code === 0 ? [] : REDIS_PACKAGES),
+      ...((await findProgram(['go'])) ? [] : GO_PACKAGES),
+    ];
+    if (packages.length > 0) await installDebianPackages('the cluster suite', packages);
   } catch (error) {
     if (isStrict || !(error instanceof PlainError)) throw error;
     say(yellow(error.message));

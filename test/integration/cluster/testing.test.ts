@@ -152,7 +152,8 @@ describe('quorumlab testbed', () => {
     expect(stdout).toMatch(/^\[('127\.0\.0\.1:\d+'(, )?){3}\] 127\.0\.0\.1:\d+\n$/);
   });
 
-  test.skipIf(!isInstalled('go', 'version'))('and so does the one in Go', async () => {
+  test('and so does the one in Go', async ({ skip }) => {
+    skip(!isInstalled('go', 'version'), 'Go is not installed');
     const page = await readFile('docs/guides/testing.md', 'utf8');
     const example = /```go\n([\s\S]*?)```/.exec(page)?.[1] ?? '';
     const words = [process.execPath, await program('cli.js'), 'testbed'].map((word) => JSON.stringify(word));

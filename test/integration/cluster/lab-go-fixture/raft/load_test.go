@@ -1,0 +1,56 @@
+// Long tests for `quorumlab bench lab` and for interrupting a run. They are skipped unless RAFTLAB_REPORT names a file.
+
+package raft
+
+import (
+	"fmt"
+	"io/ioutil"
+	"os"
+	"strconv"
+	"testing"
+	"time"
+)
+
+func reportFile(t *testing.T) string {
+	file := os.Getenv("RAFTLAB_REPORT")
+	if file == "" {
+		t.Skip("RAFTLAB_REPORT is not set")
+	}
+	return file
+}
+
+// TestLoad makes RAFTLAB_CALLS calls with one entry each, and sleeps RAFTLAB_PAUSE after each round of two calls.
+func TestLoad(t *testing.T) {
+	file := reportFile(t)
+	calls, err := strconv.Atoi(os.Getenv("RAFTLAB_CALLS"))
+	must(err)
+	pause, err := time.ParseDuration(os.Getenv("RAFTLAB_PAUSE"))
+	must(err)
+	started := time.Now()
+	c := newCluster(t, NoBug, NoBug, NoBug)
+	defer c.close()
+	c.elect(0, 1, 2)
+	for round := 1; round < calls/2; round++ {
+		c.propose(0, round)
+		c.replicate(0, 1, 2)
+		if round%50 == 0 {
+			for _, server := range c.servers {
+				server.compact()
+			}
+		}
+		time.Sleep(pause)
+	}
+	report := fmt.Sprintf(`{"testMs":%f,"endedAtMs":%d}`, time.Since(started).Seconds()*1e3, time.Now().UnixNano()/1e6)
+	must(ioutil.WriteFile(file, []byte(report), 0600))
+}
+
+// TestHangs breaks a rule, reports its process IDs and then blocks.
+func TestHangs(t *testing.T) {
+	file := reportFile(t)
+	c := newCluster(t, NoBug, NoBug, VotesTwice)
+	defer c.close()
+	c.campaign(0, 2)
+	c.campaign(1, 2)
+	must(ioutil.WriteFile(file, []byte(fmt.Sprintf("[%d,%d]", os.Getpid(), os.Getppid())), 0600))
+	time.Sleep(3 * time.Minute)
+}

@@ -1,0 +1,11 @@
+package raft
+
+// Persister is the disk of one server. It has the declaration that the recorder wraps.
+type Persister struct {
+	state    []byte
+	snapshot []byte
+}
+
+func (ps *Persister) Save(raftstate []byte, snapshot []byte) {
+	ps.state, ps.snapshot = raftstate, snapshot
+}
