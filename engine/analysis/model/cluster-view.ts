@@ -6,7 +6,9 @@ import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.t
 import type { ProcessView } from '../../protocol/control/process-view.ts';
 import type { StepView } from '../../protocol/control/stepping.ts';
 import type { NodeId } from '../../raft/types.ts';
+import type { CallUpdate } from './call.ts';
 import type { ConsoleLine } from './console-line.ts';
+import type { FindingView } from './finding-view.ts';
 
 /** The load that the panel's own clients make. */
 export interface WorkloadStatus {
@@ -102,6 +104,8 @@ export interface Judgement {
     node?: string;
     details?: readonly string[];
   } | null;
+  /** All violations and hints of live third-party nodes. */
+  findings?: readonly FindingView[];
 }
 
 /** What a client asked for, and what came of it. */
@@ -121,6 +125,13 @@ export interface ClientOperation {
   untold: number;
 }
 
+/** The links that a third-party recording has cut. */
+export interface RecordedCuts {
+  links: readonly (readonly [from: NodeId, to: NodeId])[];
+  /** The nodes with the fault `disconnected`, which cuts all of their links. */
+  disconnected: readonly NodeId[];
+}
+
 export type ClusterItem =
   | { type: 'process'; process: ProcessView }
   | { type: 'status'; status: NodeStatus }
@@ -132,6 +143,9 @@ export type ClusterItem =
   | { type: 'judgement'; judgement: Judgement }
   /** What the panel's own clients asked for; not part of the ClusterView. */
   | { type: 'operations'; operations: readonly ClientOperation[] }
+  /** The progress of a request between third-party nodes; not part of the ClusterView. */
+  | { type: 'call'; call: CallUpdate }
+  | { type: 'cuts'; cuts: RecordedCuts }
   /** New lines of a watch in the console; not part of the ClusterView. `ended`: there will be no more. */
   | { type: 'watch'; watchId: number; lines: readonly ConsoleLine[]; ended: boolean }
   /** Null: step mode has ended. */
@@ -216,6 +230,8 @@ export interface ClusterView {
   judgement?: Judgement | undefined;
   /** Absent outside step mode. */
   step?: StepView | undefined;
+  /** Lets a reader continue from this view. The window uses the `links` of the nodes. */
+  cuts?: RecordedCuts | undefined;
   dropped: number;
 }
 

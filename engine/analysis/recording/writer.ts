@@ -80,6 +80,8 @@ export class TapeWriter {
       }
       case 'userAction':
         return { ...this.#about(item.nodeId, at), action: item.text };
+      case 'call':
+      case 'cuts':
       case 'watch':
         return null;
       default: {

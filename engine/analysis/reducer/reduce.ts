@@ -69,6 +69,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     experiment: view.experiment,
     judgement: view.judgement,
     step: view.step,
+    cuts: view.cuts,
     feed: new BoundedList(view.feed, FEED_MAX, trimFeed),
     lesson: view.lesson,
   };
@@ -87,6 +88,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     lesson: draft.lesson,
     ...(draft.judgement !== undefined && { judgement: draft.judgement }),
     ...(draft.step !== undefined && { step: draft.step }),
+    ...(draft.cuts !== undefined && { cuts: draft.cuts }),
     dropped: (draft.clusterId === view.clusterId ? view.dropped : 0) + batch.dropped,
   };
 }
@@ -107,6 +109,7 @@ interface Draft {
   lesson: ClusterView['lesson'];
   judgement: ClusterView['judgement'];
   step: ClusterView['step'];
+  cuts: ClusterView['cuts'];
   feed: BoundedList<FeedItem>;
 }
 
@@ -220,6 +223,10 @@ function applyItem(draft: Draft, item: ClusterItem): void {
     case 'step':
       draft.step = item.step ?? undefined;
       break;
+    case 'cuts':
+      draft.cuts = item.cuts;
+      break;
+    case 'call':
     case 'watch':
     case 'operations':
       break;
@@ -234,24 +241,7 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       draft.changes = draft.changes.filter(({ nodeId }) => nodeId !== item.nodeId);
       break;
     case 'cluster':
-      draft.clusterId = item.clusterId;
-      draft.changes = [];
-      draft.workload = IDLE_WORKLOAD;
-      draft.failovers = [];
-      draft.experiment = null;
-      draft.lesson = null;
-      draft.judgement = undefined;
-      draft.samples.clear();
-      // What the dead said last is about the former one.
-      for (const { process } of draft.nodes.done())
-        if (!isAlive(process)) draft.nodes.set(process.nodeId, nodeOf(process));
-      // Why there is a new one.
-      draft.feed.clear(
-        draft.feed
-          .done()
-          .filter(({ source }) => source === 'userAction')
-          .slice(-1),
-      );
+      applyNewCluster(draft, item.clusterId);
       break;
     case 'userAction': {
       const { type: source, ...told } = item;
@@ -259,6 +249,23 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       break;
     }
   }
+}
+
+function applyNewCluster(draft: Draft, clusterId: string): void {
+  draft.clusterId = clusterId;
+  draft.changes = [];
+  draft.workload = IDLE_WORKLOAD;
+  draft.failovers = [];
+  draft.experiment = null;
+  draft.lesson = null;
+  draft.judgement = undefined;
+  draft.samples.clear();
+  // The last status of a stopped node belongs to the previous cluster.
+  for (const { process } of draft.nodes.done())
+    if (!isAlive(process)) draft.nodes.set(process.nodeId, nodeOf(process));
+  // The last action explains why there is a new cluster.
+  const actions = draft.feed.done().filter(({ source }) => source === 'userAction');
+  draft.feed.clear(actions.slice(-1));
 }
 
 function applyEvent(draft: Draft, said: NodeEvent): void {
