@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { ENTRIES_READ_MAX } from '../../engine/protocol/control/entry-view.ts';
 import { diskFault, faultId, linkFault } from '../../engine/protocol/control/fault-schemas.ts';
 import { PACE_MAX } from '../../engine/protocol/control/pace.ts';
+import { HOLDABLE_TYPES } from '../../engine/protocol/control/stepping.ts';
 import { SANDBOX_NODES, SANDBOX_RULES } from './console/step-commands.ts';
 import type { CallArgument, CallChannel } from './contract.ts';
 import { KEYS_PAGE_MAX } from './key-view.ts';
@@ -54,6 +55,10 @@ const stepCommand = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('deliver'), messages }),
   z.strictObject({ type: z.literal('drop'), messages }),
   z.strictObject({ type: z.literal('duplicate'), id: messageId }),
+  z.strictObject({
+    type: z.literal('hold'),
+    next: z.strictObject({ from: nodeId, to: nodeId, type: z.enum(HOLDABLE_TYPES) }).nullable(),
+  }),
   z.strictObject({ type: z.literal('settle') }),
   z.strictObject({ type: z.literal('timeout'), nodeId }),
   z.strictObject({ type: z.literal('rule'), rule: z.enum(SANDBOX_RULES), isOn: z.boolean() }),

@@ -42,11 +42,27 @@ export interface HeldMessage {
 /** One message by its ID, the oldest on a link, or all that are held now. */
 export type MessageChoice = { id: number } | { from: NodeId; to: NodeId } | 'all';
 
+export const HOLDABLE_TYPES = [
+  'AppendEntries',
+  'AppendEntriesResponse',
+  'RequestVote',
+  'RequestVoteResponse',
+] as const satisfies readonly MessageType[];
+
+/** Selects the next message of a type on one direction of a link. */
+export interface NextMessage {
+  from: NodeId;
+  to: NodeId;
+  type: (typeof HOLDABLE_TYPES)[number];
+}
+
 export type StepCommand =
   | { type: 'step'; isOn: boolean }
   | { type: 'deliver'; messages: MessageChoice }
   | { type: 'drop'; messages: MessageChoice }
   | { type: 'duplicate'; id: number }
+  /** Holds one future message while the others flow. Null cancels the holds that have not caught a message yet. */
+  | { type: 'hold'; next: NextMessage | null }
   | { type: 'settle' }
   | { type: 'timeout'; nodeId: NodeId }
   | { type: 'rule'; rule: SandboxRule; isOn: boolean }
@@ -74,4 +90,6 @@ export interface StepView {
   rules: SandboxRules | null;
   /** What the checkers have found since the last reset. `allowedBy`: the safety rules that were off by then. */
   violations: readonly { rule: string; message: string; allowedBy: readonly SandboxRule[] }[];
+  /** The messages that will be held. Present only for the programs of `quorumlab lab`, whose timers keep running. */
+  holds?: { all: boolean; next: readonly NextMessage[] };
 }

@@ -17,7 +17,7 @@ import type { ConsoleReply } from '../../shared/contract.ts';
 import { type CommandRunner, keyReply, nodeOf } from '../console/console.ts';
 import { isKeyCommand, type KeyClient, type KeyCommand } from '../console/console-keys.ts';
 import type { PendingRequests } from './pending-requests.ts';
-import type { StepMode } from './step-mode.ts';
+import { HOLD_NEEDS_LAB, type StepMode } from './step-mode.ts';
 
 /** Commands that need Raft time to pass, or that send requests in the background. */
 const NEEDS_TIME: { readonly [Type in ConsoleCommand['type']]?: string } = {
@@ -74,6 +74,8 @@ export class StepConsole {
           tone: 'table',
           text: `${rule.padEnd(22)}${isOn ? 'on' : 'off'}`,
         }));
+      case 'hold':
+        throw new Error(HOLD_NEEDS_LAB);
       case 'sandboxOpen':
       case 'sandboxClose':
         throw new Error('Only the window can open or close a sandbox. In a lesson, set "sandbox: true".');
@@ -104,7 +106,7 @@ function defaultNode(view: ClusterView, command: KeyCommand): NodeId {
   throw new Error('The cluster has no leader. Elect one first, for example with "timeout n1" and "settle".');
 }
 
-function messageLines({ held, pending }: StepView): ConsoleLine[] {
+export function messageLines({ held, pending }: StepView): ConsoleLine[] {
   const summary = held.length === 0 ? 'No message is held' : `${counted(held.length, 'message')} held`;
   return [
     ...held.map((message): ConsoleLine => ({ tone: 'table', text: messageText(message) })),

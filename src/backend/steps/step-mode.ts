@@ -21,6 +21,9 @@ import type { PendingRequests } from './pending-requests.ts';
 /** Changes that no command has caused are shown after this delay, so that a burst becomes one update. */
 const PUBLISH_DELAY_MS = 30;
 
+export const HOLD_NEEDS_LAB =
+  'Holding a single message is available only for the programs of "quorumlab lab". Run "step on" to hold all messages.';
+
 export interface StepModeOptions {
   engine: ClusterEngine;
   isSandbox: boolean;
@@ -181,6 +184,7 @@ export class StepMode {
     supervisor.mustNotReset();
     if (command.type === 'step')
       return summarized(command.isOn ? await this.#enter() : await this.#stepOff());
+    if (command.type === 'hold') throw new Error(HOLD_NEEDS_LAB);
     if (command.type === 'rule') return summarized(await this.#setRule(command.rule, command.isOn));
     if (command.type === 'sandboxReset') return summarized(await this.#resetSandbox());
     const heldBefore = this.view().held.length;

@@ -178,6 +178,7 @@ const STEP_VERBS: Record<StepCommand['type'], string> = {
   deliver: 'deliver',
   drop: 'drop',
   duplicate: 'duplicate the message',
+  hold: 'hold the message',
   settle: 'deliver the messages',
   timeout: 'fire the timeout',
   rule: 'switch the rule',

@@ -1,7 +1,7 @@
 // Parsed console commands, and the type of the table that describes them.
 import type { DiskFault, LinkEffect } from '../../../engine/protocol/control/faults.ts';
 import type { FolderFate } from '../../../engine/protocol/control/process-view.ts';
-import type { StepCommand } from '../../../engine/protocol/control/stepping.ts';
+import type { NextMessage, StepCommand } from '../../../engine/protocol/control/stepping.ts';
 import type {
   TransactionOperation,
   TransactionRequest,
@@ -14,7 +14,8 @@ export type NodeTarget = { kind: 'node'; nodeId: NodeId } | { kind: 'leader' | '
 
 /** A command of step mode or the sandbox. */
 export type SteppingCommand =
-  | Exclude<StepCommand, { type: 'timeout' }>
+  | Exclude<StepCommand, { type: 'timeout' | 'hold' }>
+  | { type: 'hold'; next: { from: NodeTarget; to: NodeTarget; type: NextMessage['type'] } | null }
   | { type: 'timeout'; target: NodeTarget }
   | { type: 'messages' }
   | { type: 'ruleList' }
@@ -68,6 +69,7 @@ const STEPPING_TYPES: Record<SteppingCommand['type'], true> = {
   deliver: true,
   drop: true,
   duplicate: true,
+  hold: true,
   settle: true,
   timeout: true,
   rule: true,

@@ -16,10 +16,10 @@ const GROUPS: Record<CommandHelp['group'], string> = {
 const SIGNATURE_CHARS_MAX = 32;
 
 /** All commands, or one with its examples. */
-export function helpLines(topic: string | null): ConsoleLine[] {
+export function helpLines(topic: string | null, commands = COMMAND_HELP): ConsoleLine[] {
   if (topic !== null) {
-    const help = findCommand(topic);
-    if (help === null)
+    const help = commands.find(({ name }) => name === findCommand(topic)?.name);
+    if (help === undefined)
       return [{ tone: 'error', text: `Unknown command "${topic}". Type help to list the commands.` }];
     return [
       { tone: 'table', text: signatureOf(help) },
@@ -29,7 +29,7 @@ export function helpLines(topic: string | null): ConsoleLine[] {
   }
   return Object.entries(GROUPS).flatMap(([group, title]): ConsoleLine[] => [
     { tone: 'note', text: title },
-    ...COMMAND_HELP.filter((help) => help.group === group).flatMap(rowsOf),
+    ...commands.filter((help) => help.group === group).flatMap(rowsOf),
   ]);
 }
 

@@ -1,5 +1,5 @@
 // The console commands of step mode and the sandbox, as data.
-import { EXTENSIONS, SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
+import { EXTENSIONS, HOLDABLE_TYPES, SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
 import type { ArgumentHelp, CommandHelp } from './command.ts';
 
 export const SANDBOX_NODES = { min: 3, max: 7, usual: 3 } as const;
@@ -52,6 +52,19 @@ export const STEP_COMMANDS: readonly CommandHelp[] = [
     arguments: [{ name: 'id', kind: 'number' }],
     summary: 'Hold a second copy of a message.',
     examples: ['duplicate 3'],
+  },
+  {
+    name: 'hold',
+    aliases: [],
+    group: 'steps',
+    arguments: [
+      { name: 'from|cancel', kind: 'target' },
+      { name: 'to', kind: 'target', optional: true },
+      { name: 'type', kind: 'choice', choices: HOLDABLE_TYPES, optional: true },
+    ],
+    summary:
+      'In "quorumlab lab", hold the next message of a type from one node to another. The default type is AppendEntries.',
+    examples: ['hold leader n2', 'hold n2 n1 RequestVoteResponse', 'hold cancel'],
   },
   {
     name: 'settle',

@@ -1,5 +1,5 @@
 // Parses the console commands of step mode and the sandbox.
-import type { MessageChoice } from '../../../engine/protocol/control/stepping.ts';
+import { HOLDABLE_TYPES, type MessageChoice } from '../../../engine/protocol/control/stepping.ts';
 import { checkCount, nodeOf, targetOf, textOf, wrongArguments } from './arguments.ts';
 import type { CommandHelp, SteppingCommand } from './command.ts';
 import type { Word } from './line.ts';
@@ -16,6 +16,8 @@ export function parseStepCommand(help: CommandHelp, words: readonly Word[]): Ste
     case 'duplicate':
       checkCount(help, words, 1, 1);
       return { type: 'duplicate', id: parseId(help, words[0]) };
+    case 'hold':
+      return parseHold(help, words);
     case 'timeout':
       checkCount(help, words, 1, 1);
       return { type: 'timeout', target: targetOf(help, words[0]?.text) };
@@ -55,6 +57,16 @@ function parseChoice(help: CommandHelp, words: readonly Word[]): MessageChoice {
   const [from, to] = [nodeOf(help, first), nodeOf(help, second)];
   if (from === to) wrongArguments(help, 'The sender and the receiver must be different nodes.');
   return { from, to };
+}
+
+function parseHold(help: CommandHelp, words: readonly Word[]): SteppingCommand {
+  if (words.length === 1 && words[0]?.text.toLowerCase() === 'cancel') return { type: 'hold', next: null };
+  checkCount(help, words, 2, 3);
+  const [from, to, name = HOLDABLE_TYPES[0]] = words.map(({ text }) => text);
+  const type =
+    HOLDABLE_TYPES.find((known) => known.toLowerCase() === name.replaceAll('_', '').toLowerCase()) ??
+    wrongArguments(help, `Unknown message type "${name}". Available types: ${HOLDABLE_TYPES.join(', ')}.`);
+  return { type: 'hold', next: { from: targetOf(help, from), to: targetOf(help, to), type } };
 }
 
 function parseSandbox(help: CommandHelp, words: readonly Word[]): SteppingCommand {

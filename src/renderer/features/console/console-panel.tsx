@@ -1,7 +1,7 @@
 // The console tab: the commands that were run, and their output.
 import { useEffect, useLayoutEffect, useRef } from 'react';
 import type { Ability } from '../../../shared/abilities.ts';
-import { useActions, useInterface, useLiveAbilities } from '../../store/panel-context.tsx';
+import { useActions, useCluster, useInterface, useLiveAbilities } from '../../store/panel-context.tsx';
 import { ConsoleEntryView } from './console-entry.tsx';
 
 const EXAMPLES: readonly { line: string; needs?: Ability }[] = [
@@ -15,6 +15,17 @@ const EXAMPLES: readonly { line: string; needs?: Ability }[] = [
   { line: 'scan' },
   { line: 'watch' },
   { line: 'help' },
+];
+
+const LAB_EXAMPLES = [
+  'set 0 3',
+  'get 0',
+  'cas 0 3 4',
+  'status',
+  'hold leader follower',
+  'partition leader',
+  'heal',
+  'help',
 ];
 
 export function ConsolePanel() {
@@ -72,7 +83,10 @@ export function ConsolePanel() {
 function Welcome() {
   const actions = useActions();
   const can = useLiveAbilities();
-  const examples = EXAMPLES.filter(({ needs }) => needs === undefined || can.includes(needs));
+  const isLab = useCluster(({ info }) => info?.lab !== undefined);
+  const examples = isLab
+    ? LAB_EXAMPLES
+    : EXAMPLES.filter(({ needs }) => needs === undefined || can.includes(needs)).map(({ line }) => line);
   return (
     <div className="font-sans">
       <p className="text-title font-medium">Console</p>
@@ -83,7 +97,7 @@ function Welcome() {
         Tab completes a command, and ↑ recalls the previous one. Pasted lines run in order.
       </p>
       <div className="flex flex-wrap gap-1.5">
-        {examples.map(({ line }) => (
+        {examples.map((line) => (
           <button
             key={line}
             type="button"

@@ -4,18 +4,21 @@ import { Popover } from 'radix-ui';
 import { useId, useState } from 'react';
 import type { WorkloadStatus } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { WorkloadRequest } from '../../../shared/contract.ts';
+import { LAB_RATE_MAX } from '../../../shared/lab.ts';
 import { Button } from '../../components/button.tsx';
 import { count, shortCount } from '../../model/text/format.ts';
 import { useActions, useInterface, usePanel, useView } from '../../store/panel-context.tsx';
+import { useLab } from '../step/use-lab.ts';
 
 export function LoadPopover() {
   const { ui, cluster } = usePanel();
+  const isLab = useLab() !== null;
   const running = useView(({ workload }) => workload.running);
   const rate = useView(({ workload }) => rateText(workload));
   /** A load that runs may have been started elsewhere, in the console for one: the form starts from it. */
   const onOpenChange = (open: boolean) => {
     const workload = cluster.store.getState().view?.workload;
-    if (!open || !workload?.running) return;
+    if (!open || isLab || !workload?.running) return;
     const { ratePerSecond, valueBytes, clients, writeRatio } = workload;
     ui.setState({ loadRequest: { ratePerSecond, valueBytes, clients, writeRatio } });
   };
@@ -65,11 +68,19 @@ const FIELDS: readonly FieldSpec[] = [
   { name: 'writeRatio', label: 'Writes', unit: '% of operations', min: 0, max: 100, scale: 100 },
 ];
 
+const LAB_FIELDS: readonly FieldSpec[] = [
+  { name: 'ratePerSecond', label: 'Rate', unit: 'ops/s', min: 1, max: LAB_RATE_MAX, scale: 1 },
+];
+
 function LoadForm() {
   const workload = useView((view) => view.workload);
   const { ui } = usePanel();
   const actions = useActions();
-  const request = useInterface((state) => state.loadRequest);
+  const lab = useLab();
+  const remembered = useInterface((state) => state.loadRequest);
+  // The remembered rate suits Quorumlab nodes, and can overwhelm a script.
+  const [labRate, setLabRate] = useState(workload.ratePerSecond || (lab?.ratePerSecond ?? 0));
+  const request = lab === null ? remembered : { ...remembered, ratePerSecond: labRate };
   return (
     <form
       onSubmit={(event) => {
@@ -78,18 +89,27 @@ function LoadForm() {
       }}
     >
       <h2 className="text-title font-semibold">Load generator</h2>
-      <p className="mb-3 text-dim">
-        Real clients read and write keys named <code>load:N</code> over TCP. These keys remain after the load
-        stops.
-      </p>
+      {lab === null ? (
+        <p className="mb-3 text-dim">
+          Real clients read and write keys named <code>load:N</code> over TCP. These keys remain after the
+          load stops.
+        </p>
+      ) : (
+        <p className="mb-3 text-dim">
+          Clients send the read, write and cas requests of the lin-kv workload. Their history is checked for
+          linearizability.
+        </p>
+      )}
       <div className="grid gap-2">
-        {FIELDS.map((field) => (
+        {(lab === null ? FIELDS : LAB_FIELDS).map((field) => (
           <LoadField
             key={field.name}
             field={field}
             value={Math.round(request[field.name] * field.scale)}
             onChange={(value) =>
-              ui.setState({ loadRequest: { ...request, [field.name]: value / field.scale } })
+              lab !== null
+                ? setLabRate(value)
+                : ui.setState({ loadRequest: { ...request, [field.name]: value / field.scale } })
             }
           />
         ))}

@@ -1,7 +1,7 @@
 // The held messages and the pending client operations. In step mode, they take the place of the charts.
 import { CopyPlus } from 'lucide-react';
 import { type RefObject, useLayoutEffect, useRef } from 'react';
-import type { HeldMessage, StepView } from '../../../../engine/protocol/control/stepping.ts';
+import type { HeldMessage, NextMessage, StepView } from '../../../../engine/protocol/control/stepping.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { count } from '../../model/text/format.ts';
@@ -10,17 +10,20 @@ import { useStepControls } from './use-step.ts';
 
 const SHOWN_MESSAGES_MAX = 100;
 
-export function StepPanel({ step: { held, pending, rules } }: { step: StepView }) {
+export function StepPanel({ step: { held, pending, rules, holds } }: { step: StepView }) {
   const list = useRef<HTMLElement>(null);
   const rememberFocus = useFocusAfterRemoval(list, held);
   return (
     <aside className="step-panel" aria-label="Step mode" data-testid="step-panel">
       <h2 className="px-3 pt-2 text-title font-semibold">Messages in flight</h2>
-      <BulkButtons isEmpty={held.length === 0} canResume={rules === null} />
+      <BulkButtons isEmpty={held.length === 0} canResume={rules === null} canSettle={holds === undefined} />
       <ScrollRegion ref={list} label="Held messages" className="held-list" onFocus={rememberFocus}>
+        {holds === undefined ? null : <WaitingHolds next={holds.next} />}
         {held.length === 0 ? (
           <p className="text-dim">
-            No messages are in flight. Choose Time out on a node, or send a write from the console.
+            {holds === undefined
+              ? 'No messages are in flight. Choose Time out on a node, or send a write from the console.'
+              : 'No message is held yet.'}
           </p>
         ) : (
           <ul>
@@ -47,27 +50,47 @@ export function StepPanel({ step: { held, pending, rules } }: { step: StepView }
   );
 }
 
-/** A sandbox cannot resume, because it is always in step mode. */
-function BulkButtons({ isEmpty, canResume }: { isEmpty: boolean; canResume: boolean }) {
+/** The holds that have not caught a message yet. */
+function WaitingHolds({ next }: { next: readonly NextMessage[] }) {
+  const { disabled, perform } = useStepControls();
+  if (next.length === 0) return null;
+  return (
+    <div className="held-message flex items-center gap-1" data-testid="waiting-holds">
+      <p className="min-w-0 flex-1">Waiting for the next {next.map(messageTitle).join(', ')}</p>
+      <Button size="small" disabled={disabled} onClick={() => perform({ type: 'hold', next: null })}>
+        Cancel
+      </Button>
+    </div>
+  );
+}
+
+/** A sandbox cannot resume, because it is always in step mode. Nodes whose timers keep running never settle. */
+function BulkButtons({
+  isEmpty,
+  canResume,
+  canSettle,
+}: Record<'isEmpty' | 'canResume' | 'canSettle', boolean>) {
   const { disabled, perform } = useStepControls();
   return (
     <div className="flex flex-wrap gap-1 px-3 py-1.5">
       <Button
         size="small"
         disabled={disabled || isEmpty}
-        title="Deliver the messages that are held now, and hold the replies"
+        title={`Deliver the messages that are held now${canSettle ? ', and hold the replies' : ''}`}
         onClick={() => perform({ type: 'deliver', messages: 'all' })}
       >
         Deliver all
       </Button>
-      <Button
-        size="small"
-        disabled={disabled || isEmpty}
-        title="Deliver messages and their replies until none is left"
-        onClick={() => perform({ type: 'settle' })}
-      >
-        Settle
-      </Button>
+      {canSettle ? (
+        <Button
+          size="small"
+          disabled={disabled || isEmpty}
+          title="Deliver messages and their replies until none is left"
+          onClick={() => perform({ type: 'settle' })}
+        >
+          Settle
+        </Button>
+      ) : null}
       <Button
         size="small"
         disabled={disabled || isEmpty}

@@ -9,11 +9,13 @@ import { count, listed } from '../../model/text/format.ts';
 import { messageTitle } from '../../model/text/held-messages.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { useActions } from '../../store/panel-context.tsx';
+import { HoldStrip } from './lab-controls.tsx';
 import { sandboxEntries } from './sandbox-menu.ts';
 
-export function StepStrip({ step: { outcomes, rules } }: { step: StepView }) {
+export function StepStrip({ step: { outcomes, rules, holds } }: { step: StepView }) {
   const actions = useActions();
   const [isOpen, setOpen] = useState(false);
+  if (holds !== undefined) return <HoldStrip holds={holds} />;
   const last = outcomes.at(-1);
   return (
     <div className="experiment step-outcome" data-testid="step-outcome">

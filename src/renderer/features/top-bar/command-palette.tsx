@@ -53,7 +53,12 @@ function PaletteList({ close }: { close: () => void }) {
   const abilities = useAbilities();
   // Nobody can change the past.
   const can = isLive ? abilities : [];
-  const cluster = view === null || !can.includes('processes') ? [] : clusterItems(panel, view, can);
+  const cluster =
+    view === null || !can.includes('processes')
+      ? []
+      : isLab(panel)
+        ? labItems(panel, view)
+        : clusterItems(panel, view, can);
   const all = view === null ? [] : [...cluster, ...nodeItems(panel, view, can), ...windowItems(panel)];
   const [typed, setTyped] = useState('');
   const items = found(all, typed);
@@ -199,13 +204,43 @@ function clusterItems({ actions, ui }: Panel, view: ClusterView, can: readonly A
   return items;
 }
 
+/** The actions on the programs of `quorumlab lab`. */
+function labItems({ actions }: Panel, view: ClusterView): PaletteItem[] {
+  const leader = currentLeader(view)?.process.nodeId;
+  const isOn = view.step?.holds?.all !== true;
+  const ofLeader = (nodeId: number) => [
+    { label: 'Kill leader', run: () => void actions.kill(nodeId) },
+    { label: 'Pause the leader', run: () => void actions.pause(nodeId) },
+    { label: 'Isolate the leader', run: () => isolate(actions, view, nodeId) },
+  ];
+  return [
+    ...(leader === undefined ? [] : ofLeader(leader)),
+    {
+      label: isOn ? 'Hold all messages' : 'Release all messages',
+      run: () => void actions.step({ type: 'step', isOn }),
+    },
+    { label: 'Heal all', run: () => void actions.healAll() },
+    view.workload.running
+      ? { label: 'Stop load', run: () => void actions.stopLoad() }
+      : { label: 'Start load', run: () => void actions.startDemoLoad() },
+  ].map((item) => ({ group: 'Cluster', ...item }));
+}
+
+function isLab({ cluster }: Pick<Panel, 'cluster'>): boolean {
+  return cluster.store.getState().info?.lab !== undefined;
+}
+
 function isolate(actions: Panel['actions'], view: ClusterView, nodeId: number): void {
   for (const { process } of view.nodes) {
     if (process.nodeId !== nodeId) void actions.cutLink(nodeId, process.nodeId, 'both');
   }
 }
 
-function nodeItems({ actions, ui }: Panel, view: ClusterView, can: readonly Ability[]): PaletteItem[] {
+function nodeItems(
+  { actions, ui, cluster }: Panel,
+  view: ClusterView,
+  can: readonly Ability[],
+): PaletteItem[] {
   return view.nodes.flatMap((node) => {
     const { nodeId, state } = node.process;
     const name = nodeName(nodeId);
@@ -239,6 +274,7 @@ function nodeItems({ actions, ui }: Panel, view: ClusterView, can: readonly Abil
     items.push({
       group,
       label: `${isDown(node) ? 'Start' : 'Restart'} ${name}`,
+      ...(isLab({ cluster }) && { hint: 'a loss of its disk' }),
       run: () => void actions.restart(nodeId),
     });
     if (can.includes('elections')) {
@@ -253,7 +289,7 @@ function nodeItems({ actions, ui }: Panel, view: ClusterView, can: readonly Abil
   });
 }
 
-function windowItems({ actions, ui, tape }: Panel): PaletteItem[] {
+function windowItems({ actions, ui, tape, cluster }: Panel): PaletteItem[] {
   const group = 'Window';
   const { at, outline, hasLive } = tape.store.getState();
   const gap = outline?.gaps.findLast(({ to }) => to !== null);
@@ -268,11 +304,11 @@ function windowItems({ actions, ui, tape }: Panel): PaletteItem[] {
       run: () => pickFile((file) => void actions.openRecording(file)),
     },
     ...(showsOwnCluster(tape.store.getState()) ? saveItems({ actions, tape }) : []),
-    ...(hasLive ? hostItems({ actions, ui }) : []),
-    { group, label: 'Show members', run: () => openTab(ui, 'members') },
+    ...(hasLive ? hostItems({ actions, ui, cluster }) : []),
+    ...(isLab({ cluster }) ? [] : [{ group, label: 'Show members', run: () => openTab(ui, 'members') }]),
     { group, label: 'Show the log', run: () => openTab(ui, 'log') },
     { group, label: 'Show messages', run: () => openTab(ui, 'messages') },
-    { group, label: 'Show metrics', run: () => openTab(ui, 'charts') },
+    ...(isLab({ cluster }) ? [] : [{ group, label: 'Show metrics', run: () => openTab(ui, 'charts') }]),
     { group, label: 'Show events', run: () => closeInspector(ui) },
     { group, label: 'Present', run: () => ui.setState({ isPresenting: true, drawer: 'closed' }) },
     { group, label: 'Theme: dark', run: () => ui.setState({ theme: 'dark' }) },
@@ -293,8 +329,13 @@ function saveItems({ actions, tape }: Pick<Panel, 'actions' | 'tape'>): PaletteI
 }
 
 /** A page that carries a recording has no host. */
-function hostItems({ actions, ui }: Pick<Panel, 'actions' | 'ui'>): PaletteItem[] {
+function hostItems({ actions, ui, cluster }: Pick<Panel, 'actions' | 'ui' | 'cluster'>): PaletteItem[] {
   const group = 'Window';
+  const ofConsole = [
+    { group, label: 'Focus the console', run: () => focusConsole() },
+    { group, label: 'Clear the console', run: actions.clearConsole },
+  ];
+  if (isLab({ cluster })) return ofConsole;
   return [
     ...SHIPPED.map((shipped) => ({
       ...{ group, label: `Recording: ${shipped.title}` },
@@ -304,8 +345,7 @@ function hostItems({ actions, ui }: Pick<Panel, 'actions' | 'ui'>): PaletteItem[
       ...{ group, label: 'Attach to a cluster…', hint: 'Quorumlab or etcd' },
       run: () => ui.setState({ overlay: 'attach' }),
     },
-    { group, label: 'Focus the console', run: () => focusConsole() },
-    { group, label: 'Clear the console', run: actions.clearConsole },
+    ...ofConsole,
     { group, label: 'Show keys', run: () => openTab(ui, 'keys') },
   ];
 }

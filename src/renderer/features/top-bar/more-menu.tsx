@@ -14,6 +14,7 @@ import {
 } from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { sandboxEntries } from '../step/sandbox-menu.ts';
+import { useLab } from '../step/use-lab.ts';
 
 const THEMES: readonly (readonly [Theme, string])[] = [
   ['system', 'System'],
@@ -26,8 +27,9 @@ export function MoreMenu() {
   const theme = useInterface((state) => state.theme);
   const isOwn = useTape(showsOwnCluster);
   const isLive = useTape(({ at }) => at === null);
-  const canReset = useCan('processes') && isLive;
-  const canStep = useCan('steps') && isLive;
+  const isLab = useLab() !== null;
+  const canReset = useCan('processes') && isLive && !isLab;
+  const canStep = useCan('steps') && isLive && !isLab;
   const isSandbox = useIsSandbox();
   const canAdd = useCan('members');
   const addObstacle = useView(({ nodes, changes }) => {
@@ -46,7 +48,7 @@ export function MoreMenu() {
     canStep && { kind: 'sub', label: 'Open a sandbox', entries: sandboxEntries(actions) },
     canStep &&
       isSandbox && { kind: 'item', label: 'Close the sandbox', onSelect: () => void actions.closeSandbox() },
-    isOwn && { kind: 'item', label: 'Attach to a cluster…', onSelect: open('attach') },
+    isOwn && !isLab && { kind: 'item', label: 'Attach to a cluster…', onSelect: open('attach') },
     {
       kind: 'sub',
       label: 'Theme',

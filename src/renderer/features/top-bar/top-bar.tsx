@@ -12,6 +12,8 @@ import {
 } from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { LoadControl } from '../load/load-control.tsx';
+import { HoldControl } from '../step/lab-controls.tsx';
+import { useLab } from '../step/use-lab.ts';
 import { FaultControls } from '../topology/fault-controls.tsx';
 import { HealthSummary } from './health.tsx';
 import { JudgementBadge } from './judgement-badge.tsx';
@@ -25,6 +27,7 @@ export function TopBar() {
   const hasNodes = useView(({ nodes }) => nodes.length > 0);
   const canControl = useCan('processes');
   const isSandbox = useIsSandbox();
+  const isLab = useLab() !== null;
   const togglePresenting = (): void => {
     closeInspector(ui);
     ui.setState(isPresenting ? { isPresenting: false } : { isPresenting: true, drawer: 'closed' });
@@ -38,7 +41,9 @@ export function TopBar() {
       {canControl ? (
         <div className="flex items-center gap-1.5">
           <FaultControls />
-          <Hint text="Remove all faults, resume paused nodes and restart nodes that are down">
+          <Hint
+            text={`Remove all faults, resume paused nodes and ${isLab ? 'release held messages' : 'restart nodes that are down'}`}
+          >
             <Button onClick={() => void actions.healAll()}>Heal all</Button>
           </Hint>
         </div>
@@ -46,8 +51,8 @@ export function TopBar() {
       <div className="flex flex-[1_0_0] narrow:flex-none items-center justify-end gap-1.5">
         {hasNodes ? null : <JudgementBadge />}
         {canControl && !isSandbox ? <LoadControl /> : null}
-        {canControl ? <SpeedControl /> : <PaceLabel />}
-        {canControl && !isPresenting ? (
+        {isLab ? <HoldControl /> : canControl ? <SpeedControl /> : <PaceLabel />}
+        {canControl && !isLab && !isPresenting ? (
           <Button onClick={() => ui.setState({ overlay: 'lessons' })}>Lessons</Button>
         ) : null}
         {hasNodes ? (

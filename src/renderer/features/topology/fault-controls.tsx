@@ -12,6 +12,7 @@ import { currentLeader } from '../../model/cluster/health.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { listed } from '../../model/text/format.ts';
 import { useAbilities, useActions, useCan } from '../../store/panel-context.tsx';
+import { useLab } from '../step/use-lab.ts';
 import { diskFaultEntries, diskOf, isWriting, type Question } from './disk-menu.tsx';
 import { adviceFor } from './experiment-text.ts';
 import { NodeQuestion } from './node-question.tsx';
@@ -21,9 +22,10 @@ import { useStageView } from './use-stage-view.ts';
 export function FaultControls() {
   const view = useStageView();
   const canCut = useCan('links');
+  const isLab = useLab() !== null;
   return (
     <>
-      <KillLeader view={view} />
+      {isLab ? <KillLabLeader view={view} /> : <KillLeader view={view} />}
       {canCut ? <PartitionMenu view={view} /> : null}
       <DiskFaultMenu view={view} />
     </>
@@ -48,6 +50,22 @@ function KillLeader({ view }: { view: ClusterView }) {
       disabled={obstacle !== null}
       title={obstacle ?? 'Kill the leader during writes, then verify every acknowledged write'}
       onClick={({ detail: clicks }) => clicks < 2 && void actions.killTheLeader()}
+    >
+      Kill leader
+    </Button>
+  );
+}
+
+/** Kills the leader without a failover test, which needs Quorumlab's client protocol. */
+function KillLabLeader({ view }: { view: ClusterView }) {
+  const actions = useActions();
+  const leader = currentLeader(view)?.process.nodeId;
+  return (
+    <Button
+      kind="primary"
+      disabled={leader === undefined}
+      title={leader === undefined ? 'The cluster has no leader.' : `Send SIGKILL to ${nodeName(leader)}`}
+      onClick={({ detail: clicks }) => clicks < 2 && leader !== undefined && void actions.kill(leader)}
     >
       Kill leader
     </Button>

@@ -10,6 +10,7 @@ import { type LaneTraffic, SILENT } from '../../model/cluster/traffic.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, milliseconds } from '../../model/text/format.ts';
 import { useCan, usePanel } from '../../store/panel-context.tsx';
+import { useLab } from '../step/use-lab.ts';
 import { linkEntries } from './link-menu.tsx';
 
 const RATES: readonly (readonly [string, keyof LaneTraffic])[] = [
@@ -25,9 +26,10 @@ export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () =>
   const { actions, activity } = usePanel();
   const canBreak = useCan('links');
   const canLose = useCan('loss');
+  const canHold = useLab() !== null;
   const [question, ask] = useState<NumberQuestion | null>(null);
   const lanes = [link.forward, link.backward];
-  const entries = canBreak ? linkEntries({ actions, link, canLose, ask }) : [];
+  const entries = canBreak ? linkEntries({ actions, link, canLose, canHold, ask }) : [];
   const roundTrip = link.roundTripMs === null ? '' : `, round-trip time ${milliseconds(link.roundTripMs)}`;
   return (
     <InInspector title={`Link ${nodeName(link.a)}–${nodeName(link.b)}`} onClose={onClose}>

@@ -13,11 +13,14 @@ export function linkEntries({
   actions,
   link,
   canLose,
+  canHold = false,
   ask,
 }: {
   actions: Actions;
   link: LinkState;
   canLose: boolean;
+  /** Whether a single message can be held while the others flow. */
+  canHold?: boolean;
   ask: (question: NumberQuestion) => void;
 }): MenuEntry[] {
   const { a, b } = link;
@@ -53,6 +56,7 @@ export function linkEntries({
       disabled: neither || link.backward.cut,
       onSelect: () => void oneWay(b, a),
     },
+    ...(canHold ? [holdEntry(actions, link)] : []),
     ...Object.values(LINK_EFFECTS).flatMap(({ label, summary, figures: [figure], of }): MenuEntry[] => {
       if (figure === undefined || (of().kind !== 'delay' && !canLose)) return [];
       const { unit, max, usual } = figure;
@@ -92,6 +96,19 @@ export function linkEntries({
       onSelect: () => void actions.healLink(link),
     },
   ];
+}
+
+function holdEntry(actions: Actions, { forward, backward }: LinkState): MenuEntry {
+  return {
+    kind: 'sub',
+    label: 'Hold the next AppendEntries',
+    entries: [forward, backward].map(({ from, to, cut }) => ({
+      kind: 'item',
+      label: `From ${nodeName(from)} to ${nodeName(to)}`,
+      disabled: cut,
+      onSelect: () => void actions.step({ type: 'hold', next: { from, to, type: 'AppendEntries' } }),
+    })),
+  };
 }
 
 function iconOf(unit: string) {

@@ -2,11 +2,13 @@
 import { ChevronDown, MoreHorizontal } from 'lucide-react';
 import { type MouseEvent, memo } from 'react';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
+import { RESTART_LOSES_DISK } from '../../../shared/lab.ts';
 import { Button } from '../../components/button.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
-import { useActions, useCan, useCanOn } from '../../store/panel-context.tsx';
+import { useActions, useCan, useCanOn, useView } from '../../store/panel-context.tsx';
 import { LeadHere } from '../attach/lead-here.tsx';
+import { useLab } from '../step/use-lab.ts';
 import { useStepControls } from '../step/use-step.ts';
 
 export interface NodeButtonsProps {
@@ -29,15 +31,18 @@ export const NodeButtons = memo(function NodeButtons({
   const down = state === 'crashed' || state === 'stopped';
   const canKillSome = useCan('processes');
   const canKill = useCanOn(nodeId, 'processes');
-  const verb = down ? 'Restart' : 'Kill';
+  const losesDisk = useLab() !== null && down;
+  const canTimeOut = useView(({ step }) => step?.holds === undefined);
+  const verb = losesDisk ? 'Wipe and restart' : down ? 'Restart' : 'Kill';
   return (
     <footer data-no-image className="node-buttons" onClickCapture={dropSecondClick}>
-      {isStepping && !down ? <TimeOutButton process={process} /> : null}
+      {isStepping && canTimeOut && !down ? <TimeOutButton process={process} /> : null}
       {canKill ? (
         <Button
           size="small"
           kind={down ? 'primary' : 'danger'}
           aria-label={`${verb} ${name}`}
+          title={losesDisk ? RESTART_LOSES_DISK : undefined}
           onClick={() => void (down ? actions.restart(nodeId) : actions.kill(nodeId))}
         >
           {verb}

@@ -22,6 +22,7 @@ import type { MenuEntry } from '../../components/menu.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import type { Actions } from '../../store/actions.ts';
 import { useAbilities, useActions, useView } from '../../store/panel-context.tsx';
+import { useLab } from '../step/use-lab.ts';
 import { diskFaultEntries, diskOf, isWriting, type Question, snapshotEntry } from './disk-menu.tsx';
 
 const ICON = 14;
@@ -38,6 +39,7 @@ export interface NodeMenu {
 export function useNodeMenu(node: NodeView, peers: readonly number[]): NodeMenu {
   const actions = useActions();
   const all = useAbilities();
+  const isLab = useLab() !== null;
   const { isElsewhere } = node.process;
   const can = useMemo(() => abilitiesOn({ isElsewhere }, all), [isElsewhere, all]);
   const [question, setQuestion] = useState<Question | null>(null);
@@ -75,7 +77,7 @@ export function useNodeMenu(node: NodeView, peers: readonly number[]): NodeMenu 
     const entries = withSeparators([
       [
         ...(can.includes('processes')
-          ? lifeEntries(actions, { ...state, canCampaign: can.includes('elections') })
+          ? lifeEntries(actions, { ...state, canCampaign: can.includes('elections'), isLab })
           : []),
         ...(hasDisks ? [snapshotEntry(actions, inMenu)] : []),
       ],
@@ -91,6 +93,7 @@ export function useNodeMenu(node: NodeView, peers: readonly number[]): NodeMenu 
     actions,
     can,
     hasWrites,
+    isLab,
     process.nodeId,
     process.state,
     role,
@@ -148,18 +151,17 @@ interface NodeInMenu {
 
 interface LifeInMenu extends NodeInMenu {
   canCampaign: boolean;
+  /** The node is a program that accepts only signals and keeps nothing on disk. */
+  isLab: boolean;
 }
 
-function lifeEntries(
-  actions: Actions,
-  { nodeId, peers, state, leads, hearsLeader, canCampaign }: LifeInMenu,
-): MenuEntry[] {
+function item(entry: Omit<Extract<MenuEntry, { kind: 'item' }>, 'kind'>): MenuEntry {
+  return { kind: 'item', ...entry };
+}
+
+function signalEntries(actions: Actions, { nodeId, state }: NodeInMenu): MenuEntry[] {
   const down = state === 'crashed' || state === 'stopped';
   const running = state === 'running';
-  const item = (entry: Omit<Extract<MenuEntry, { kind: 'item' }>, 'kind'>): MenuEntry => ({
-    kind: 'item',
-    ...entry,
-  });
   return [
     item({
       label: 'Kill',
@@ -183,18 +185,29 @@ function lifeEntries(
           disabled: !running,
           onSelect: () => void actions.pause(nodeId),
         }),
+  ];
+}
+
+function lifeEntries(actions: Actions, node: LifeInMenu): MenuEntry[] {
+  const { nodeId, peers, state, leads, hearsLeader, canCampaign, isLab } = node;
+  const running = state === 'running';
+  const restart = item({
+    label: isLab ? 'Wipe and restart' : 'Restart',
+    ...(isLab && { description: 'A loss of the disk: the node forgets its term, vote and log.' }),
+    icon: <RotateCcw size={ICON} />,
+    disabled: state === 'starting',
+    onSelect: () => void actions.restart(nodeId),
+  });
+  if (isLab) return [...signalEntries(actions, node), restart];
+  return [
+    ...signalEntries(actions, node),
     item({
       label: 'Stop gracefully',
       icon: <Square size={ICON} />,
       disabled: !running,
       onSelect: () => void actions.stop(nodeId),
     }),
-    item({
-      label: 'Restart',
-      icon: <RotateCcw size={ICON} />,
-      disabled: state === 'starting',
-      onSelect: () => void actions.restart(nodeId),
-    }),
+    restart,
     { kind: 'separator', id: 'leadership' },
     {
       kind: 'sub',

@@ -6,7 +6,9 @@ import { useSize } from '../../components/use-size.ts';
 import { linkStates } from '../../model/cluster/links.ts';
 import { layoutTopology } from '../../model/cluster/topology-layout.ts';
 import { useCan, useCluster } from '../../store/panel-context.tsx';
+import { LabStrip } from '../step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
+import { useLab } from '../step/use-lab.ts';
 import { AttachedHead } from './attached-head.tsx';
 import { cardContent } from './card-content.ts';
 import { ClusterFigures } from './cluster-figures.tsx';
@@ -26,6 +28,7 @@ export function Topology() {
   const { step } = view;
   const isPast = useCluster(({ pastAt }) => pastAt !== null);
   const canKill = useCan('processes');
+  const lab = useLab();
   const section = useRef<HTMLElement>(null);
   const { ref, size } = useSize<HTMLDivElement>();
   const links = linkStates(view.nodes);
@@ -41,6 +44,8 @@ export function Topology() {
           <PastHead />
         ) : step ? (
           <StepStrip step={step} />
+        ) : lab !== null ? (
+          <LabStrip command={lab.command} />
         ) : canKill ? (
           <ResultStrip view={view} sides={sides} />
         ) : (

@@ -14,6 +14,7 @@ import { LogPanel } from '../log/log-panel.tsx';
 import { useHasLogs } from '../log/use-logs.ts';
 import { MembersPanel } from '../members/members-panel.tsx';
 import { MessagesPanel } from '../messages/messages-panel.tsx';
+import { useLab } from '../step/use-lab.ts';
 import { rememberedLayout } from './remembered-layout.ts';
 
 const TABS: readonly { id: Tab; label: string; body: () => ReactNode }[] = [
@@ -83,9 +84,12 @@ export function Drawer({ children }: { children: ReactNode }) {
 function useAvailableTabs(): typeof TABS {
   const hasLive = useTape((state) => state.hasLive);
   const isRecording = useTape(({ recording }) => recording !== null);
+  const isLab = useLab() !== null;
   const isAvailable: Partial<Record<Tab, boolean>> = {
     console: hasLive,
-    keys: hasLive,
+    keys: hasLive && !isLab,
+    members: !isLab,
+    charts: !isLab,
     log: useHasLogs(),
     messages: useCan('messages') || isRecording,
   };

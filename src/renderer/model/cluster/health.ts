@@ -36,7 +36,8 @@ export function healthOf(view: ClusterView, told: readonly LastingFault[] = []):
   if (nodes.length === 0) return { level: 'waiting', words: 'Starting…' };
   if (view.step !== undefined) {
     const { length } = view.step.held;
-    const words = `Stepping: ${count(length)} ${length === 1 ? 'message' : 'messages'} in flight`;
+    const messages = `${count(length)} ${length === 1 ? 'message' : 'messages'}`;
+    const words = view.step.holds === undefined ? `Stepping: ${messages} in flight` : `Holding ${messages}`;
     return { level: 'stepping', words };
   }
   const rivals = rivalLeaders(nodes);

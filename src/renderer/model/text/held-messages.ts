@@ -9,7 +9,7 @@ const REPLY_NAMES: Partial<Record<HeldMessage['type'], string>> = {
 };
 
 /** Returns a title such as `RequestVote n5 → n2`. */
-export function messageTitle({ type, from, to }: HeldMessage): string {
+export function messageTitle({ type, from, to }: Pick<HeldMessage, 'type' | 'from' | 'to'>): string {
   return `${REPLY_NAMES[type] ?? type.replace(/Response$/, ' reply')} ${nodeName(from)} → ${nodeName(to)}`;
 }
 

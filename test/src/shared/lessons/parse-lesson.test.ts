@@ -39,7 +39,7 @@ describe('the documentation', () => {
   it('lists every command but those for keys, and every disk fault', () => {
     const inTable = (text: string) => text.replaceAll('|', '\\|');
     const known = COMMAND_HELP.filter(
-      ({ group, name }) => group !== 'keys' && name !== 'reset' && name !== 'help',
+      ({ group, name }) => group !== 'keys' && !['reset', 'help', 'hold'].includes(name),
     );
     for (const { examples, summary } of known) {
       const written = examples.map((example) => `\`${inTable(example)}\``).join(', ');

@@ -1,0 +1,61 @@
+// The strips and the top bar's switch for the programs of `quorumlab lab`, whose timers cannot be stopped.
+import type { StepView } from '../../../../engine/protocol/control/stepping.ts';
+import { Hint } from '../../components/hint.tsx';
+import { useView } from '../../store/panel-context.tsx';
+import { useStepControls } from './use-step.ts';
+
+export function LabStrip({ command }: { command: string }) {
+  return (
+    <div className="experiment step-outcome" data-testid="lab-strip">
+      <div className="experiment-words">
+        <p className="font-semibold" title={command}>
+          Each node runs <code>{command}</code>
+        </p>
+        <p className="text-dim">
+          Roles, terms and logs are inferred from messages. Click a link to cut it or to hold a message. The
+          programs' timers cannot be stopped.
+        </p>
+      </div>
+    </div>
+  );
+}
+
+export function HoldStrip({ holds }: { holds: NonNullable<StepView['holds']> }) {
+  return (
+    <div className="experiment step-outcome" data-testid="step-outcome">
+      <div role="status" className="experiment-words">
+        <p className="font-semibold">The programs' timers cannot be stopped.</p>
+        <p className="text-dim">
+          {holds.all
+            ? 'Every message between nodes is held, but the nodes still time out and start elections.'
+            : 'Only the selected messages are held. The others flow, so a held message arrives late.'}
+        </p>
+      </div>
+    </div>
+  );
+}
+
+export function HoldControl() {
+  const { disabled, perform } = useStepControls();
+  const holdsAll = useView(({ step }) => step?.holds?.all === true);
+  return (
+    <fieldset className="segments" aria-label="Message delivery" disabled={disabled}>
+      <button
+        type="button"
+        aria-pressed={!holdsAll}
+        onClick={() => holdsAll && perform({ type: 'step', isOn: false })}
+      >
+        Real time
+      </button>
+      <Hint text="Holds every message until you deliver or drop it. The programs' timers cannot be stopped or slowed.">
+        <button
+          type="button"
+          aria-pressed={holdsAll}
+          onClick={() => holdsAll || perform({ type: 'step', isOn: true })}
+        >
+          Hold all
+        </button>
+      </Hint>
+    </fieldset>
+  );
+}
