@@ -18,7 +18,8 @@ const MEANINGS = [
 ] as const;
 export type Meaning = (typeof MEANINGS)[number];
 
-const FLAGS: readonly Meaning[] = ['voteGranted', 'preVote', 'success'];
+/** The meanings whose value is yes or no. */
+export const FLAGS: readonly Meaning[] = ['voteGranted', 'preVote', 'success'];
 
 export interface FieldOverride {
   meaning: Meaning;

@@ -1,0 +1,113 @@
+// Finds the fields of a program's messages by meaning, and keeps track of what it could not find.
+import { type CallKind, findField, REPLY_MEANINGS, REQUEST_MEANINGS } from './field-names.ts';
+import { type FieldOverride, FLAGS, type Meaning, plainName } from './field-overrides.ts';
+import { isList, isRecord, type Leaves, type List, leavesOf, tailOf } from './values.ts';
+
+export type Paths = Readonly<Partial<Record<Meaning, string>>>;
+
+const SHAPES_MAX = 256;
+const CANDIDATES_MAX = 8;
+const VALUES_MAX = 4;
+/** Maelstrom's own fields in a message body. */
+export const ENVELOPE: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);
+
+export class FieldReader {
+  /** The first field that was found for each meaning. */
+  readonly found = new Map<Meaning, string>();
+  /** For each meaning that a message lacked, the unassigned fields of a suitable type and some of their values. */
+  readonly candidates = new Map<Meaning, Map<string, Set<unknown>>>();
+  readonly #overrides: ReadonlyMap<Meaning, FieldOverride>;
+  readonly #shapes = new Map<string, Paths>();
+
+  constructor(overrides: readonly FieldOverride[]) {
+    this.#overrides = new Map(overrides.map((override) => [override.meaning, override]));
+  }
+
+  /** The overrides whose field no message had. */
+  get unusedOverrides(): FieldOverride[] {
+    return [...this.#overrides.values()].filter(
+      ({ meaning, name }) => plainName(this.found.get(meaning) ?? '') !== plainName(name),
+    );
+  }
+
+  requestPaths(kind: CallKind, leaves: Leaves): Paths {
+    return this.#paths(kind, REQUEST_MEANINGS[kind], leaves);
+  }
+
+  replyPaths(kind: CallKind, leaves: Leaves): Paths {
+    const paths = this.#paths(`${kind} reply`, REPLY_MEANINGS[kind], leaves);
+    const flag = kind === 'AppendEntries' ? 'success' : 'voteGranted';
+    if (kind !== 'InstallSnapshot' && !this.found.has(flag))
+      for (const [path, values] of this.candidates.get(flag) ?? [])
+        if (values.size < VALUES_MAX && leaves.has(path)) values.add(leaves.get(path));
+    return paths;
+  }
+
+  /** Returns the name of the field that holds the term in the elements of a list. */
+  entryTermField(list: List): string | undefined {
+    const entry = tailOf(list).at(-1);
+    const known = this.found.get('entryTerm');
+    if (known !== undefined && isRecord(entry) && known in entry) return known;
+    return entry === undefined ? undefined : this.#paths('entry', ['entryTerm'], leavesOf(entry)).entryTerm;
+  }
+
+  /** Reads a field that means yes or no. Returns undefined for a value that could mean either. */
+  flag(meaning: Meaning, paths: Paths, leaves: Leaves): boolean | undefined {
+    const path = paths[meaning];
+    if (path === undefined) return undefined;
+    const value = leaves.get(path);
+    const override = this.#overrides.get(meaning);
+    if (override?.value !== undefined && plainName(override.name) === plainName(path))
+      return String(value) === override.value;
+    if (value === true || value === 1) return true;
+    return value === false || value === 0 || value === -1 ? false : undefined;
+  }
+
+  #paths(message: string, meanings: readonly Meaning[], leaves: Leaves): Paths {
+    let shape = message;
+    for (const [path, value] of leaves) shape += value === null ? `;${path}` : `,${path}`;
+    let paths = this.#shapes.get(shape);
+    if (paths === undefined) {
+      paths = this.#resolve(meanings, leaves, message !== 'InstallSnapshot reply');
+      if (this.#shapes.size >= SHAPES_MAX) this.#shapes.clear();
+      this.#shapes.set(shape, paths);
+    }
+    return paths;
+  }
+
+  #resolve(meanings: readonly Meaning[], leaves: Leaves, isRequired: boolean): Paths {
+    const paths: Partial<Record<Meaning, string>> = {};
+    const all = [...leaves.keys()].filter((path) => !ENVELOPE.has(path));
+    const free = (meaning: Meaning): string[] =>
+      all.filter((path) => !Object.values(paths).includes(path) && suits(meaning, path, leaves.get(path)));
+    for (const meaning of meanings) {
+      const name = this.#overrides.get(meaning)?.name;
+      const path = name && free(meaning).find((own) => plainName(own) === plainName(name));
+      if (!path) continue;
+      paths[meaning] = path;
+      this.found.set(meaning, path);
+    }
+    for (const meaning of meanings) {
+      const named = free(meaning).filter((own) => typeof leaves.get(own) !== 'string');
+      const path = paths[meaning] ?? findField(meaning, named);
+      if (path === undefined) continue;
+      paths[meaning] = path;
+      if (isRequired && !this.found.has(meaning)) this.found.set(meaning, path);
+    }
+    for (const meaning of isRequired ? meanings : []) {
+      if (paths[meaning] !== undefined || meaning === 'preVote') continue;
+      const known = this.candidates.get(meaning) ?? new Map<string, Set<unknown>>();
+      this.candidates.set(meaning, known);
+      for (const path of free(meaning))
+        if (known.size < CANDIDATES_MAX && !known.has(path)) known.set(path, new Set());
+    }
+    return paths;
+  }
+}
+
+function suits(meaning: Meaning, path: string, value: unknown): boolean {
+  if (meaning !== 'entries')
+    return FLAGS.includes(meaning) ? typeof value !== 'object' : typeof value === 'number';
+  if (value === null) return /entr|log/i.test(path);
+  return isList(value) && typeof (tailOf(value)[0] ?? {}) === 'object';
+}

@@ -1,0 +1,149 @@
+// Reads a program's requests and replies under the names of the Raft paper, with log indexes that start at 1.
+import { type CallKind, kindOf } from './field-names.ts';
+import type { FieldOverride } from './field-overrides.ts';
+import { FieldReader, type Paths } from './field-reader.ts';
+import { asInteger, isList, type Leaves, type List, lengthOf, runsOf, type TermRun } from './values.ts';
+
+/** A field is undefined if the message does not have it or if it was not recognized. */
+export interface RequestBody {
+  term?: number | undefined;
+  lastLogIndex?: number | undefined;
+  lastLogTerm?: number | undefined;
+  prevLogIndex?: number | undefined;
+  prevLogTerm?: number | undefined;
+  entries?: number | undefined;
+  entryTerms?: readonly TermRun[] | undefined;
+  leaderCommit?: number | undefined;
+  lastIncludedIndex?: number | undefined;
+  lastIncludedTerm?: number | undefined;
+}
+
+export interface ReplyBody {
+  term?: number;
+  voteGranted?: boolean;
+  success?: boolean;
+}
+
+export interface Request {
+  kind: CallKind;
+  body: RequestBody;
+}
+
+const METHODS_MAX = 256;
+
+export class MessageReader {
+  readonly fields: FieldReader;
+  /** The kind of each method that was called. */
+  readonly methods = new Map<string, CallKind | undefined>();
+  /** The index that the program gives an empty log. It can differ between the two kinds of request. */
+  #emptyInVotes: number | undefined;
+  #emptyInAppends: number | undefined;
+  #initialCommit: number | undefined;
+
+  constructor(overrides: readonly FieldOverride[]) {
+    this.fields = new FieldReader(overrides);
+  }
+
+  /** Whether further requests can no longer change how indexes are read. */
+  get knowsIndexes(): boolean {
+    return this.#emptyInVotes !== undefined && this.#emptyInAppends !== undefined;
+  }
+
+  /** Returns undefined for a call that is not part of Raft. `entries` is the program's own list. */
+  readRequest(method: string, leaves: Leaves): (Request & { entries?: List | undefined }) | undefined {
+    if (!this.methods.has(method) && this.methods.size < METHODS_MAX)
+      this.methods.set(method, kindOf(method));
+    const kind = this.methods.get(method);
+    if (kind === undefined) return undefined;
+    const paths = this.fields.requestPaths(kind, leaves);
+    const term = integerAt(leaves, paths.term);
+    if (term === undefined || term < 0) return { kind, body: {} };
+    if (kind === 'AppendEntries') return this.#readAppend(term, paths, leaves);
+    if (kind === 'InstallSnapshot') {
+      const index = integerAt(leaves, paths.lastIncludedIndex);
+      const lastIncludedIndex = index === undefined ? undefined : Math.max(0, index - this.#emptyIndex);
+      const lastIncludedTerm = integerAt(leaves, paths.lastIncludedTerm);
+      return { kind, body: withoutUnknown({ term, lastIncludedIndex, lastIncludedTerm }) };
+    }
+    const index = integerAt(leaves, paths.lastLogIndex);
+    const lastTerm = integerAt(leaves, paths.lastLogTerm);
+    if (isEmptyLog(index, lastTerm) || (term === 1 && isEmptyLog(index, 0))) this.#emptyInVotes ??= index;
+    const [lastLogIndex, lastLogTerm] = position(index, lastTerm, this.#emptyInVotes ?? 0);
+    return {
+      kind: this.fields.flag('preVote', paths, leaves) ? 'PreVote' : kind,
+      body: withoutUnknown({ term, lastLogIndex, lastLogTerm }),
+    };
+  }
+
+  readReply(kind: CallKind, leaves: Leaves): ReplyBody {
+    const paths = this.fields.replyPaths(kind, leaves);
+    const body: ReplyBody = {};
+    const term = integerAt(leaves, paths.replyTerm);
+    if (term !== undefined) body.term = Math.max(0, term);
+    const meaning = kind === 'RequestVote' || kind === 'PreVote' ? 'voteGranted' : 'success';
+    const isYes = this.fields.flag(meaning, paths, leaves);
+    if (isYes !== undefined) body[meaning] = isYes;
+    return body;
+  }
+
+  get #emptyIndex(): number {
+    return this.#emptyInAppends ?? Math.max(0, this.#emptyInVotes ?? 0);
+  }
+
+  #readAppend(term: number, paths: Paths, leaves: Leaves): Request & { entries: List | undefined } {
+    const value = paths.entries === undefined ? undefined : (leaves.get(paths.entries) ?? []);
+    const list = isList(value) ? value : undefined;
+    const entries = list && lengthOf(list);
+    const index = integerAt(leaves, paths.prevLogIndex);
+    const prevTerm = integerAt(leaves, paths.prevLogTerm);
+    // A heartbeat is no evidence, because some programs fill its previous index with a placeholder.
+    if (entries && isEmptyLog(index, prevTerm)) this.#emptyInAppends ??= index;
+    const [prevLogIndex, prevLogTerm] = position(index, prevTerm, this.#emptyIndex);
+    const commit = integerAt(leaves, paths.leaderCommit);
+    let leaderCommit: number | undefined;
+    // Without the position and the entries of requests, every commit would appear to lack acknowledgments.
+    if (commit !== undefined && list !== undefined && index !== undefined) {
+      // A program whose first entry has index 0 may still count committed entries from 1.
+      this.#initialCommit ??= Math.min(0, commit);
+      leaderCommit = Math.max(0, commit - Math.max(this.#emptyIndex, this.#initialCommit));
+    }
+    const entryTerms = list && prevLogIndex !== undefined ? this.#termsOf(list, prevLogIndex + 1) : undefined;
+    const body = withoutUnknown({ term, prevLogIndex, prevLogTerm, entries, entryTerms, leaderCommit });
+    return { kind: 'AppendEntries', body, entries: list };
+  }
+
+  #termsOf(list: List, first: number): TermRun[] | undefined {
+    if (lengthOf(list) === 0) return [];
+    const field = this.fields.entryTermField(list);
+    const runs = field === undefined ? undefined : runsOf(list, field, first);
+    return runs?.every(([, term]) => term > 0) ? runs : undefined;
+  }
+}
+
+function integerAt(leaves: Leaves, path: string | undefined): number | undefined {
+  return path === undefined ? undefined : asInteger(leaves.get(path));
+}
+
+function isEmptyLog(index: number | undefined, term: number | undefined): boolean {
+  return index !== undefined && term !== undefined && term <= 0 && Math.abs(index) <= 1;
+}
+
+/** Converts a program's index and term of an entry. A placeholder yields neither. */
+function position(
+  index: number | undefined,
+  term: number | undefined,
+  emptyIndex: number,
+): [index?: number | undefined, term?: number | undefined] {
+  if (index === undefined || index < emptyIndex) return [];
+  if (index === emptyIndex) return [0, 0];
+  return [index - emptyIndex, term !== undefined && term > 0 ? term : undefined];
+}
+
+function withoutUnknown(body: RequestBody): RequestBody {
+  const known: Record<string, unknown> = {};
+  for (const name in body) {
+    const value = body[name as keyof RequestBody];
+    if (value !== undefined) known[name] = value;
+  }
+  return known;
+}
