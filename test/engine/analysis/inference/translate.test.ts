@@ -1,0 +1,201 @@
+import { describe, expect, test } from 'vitest';
+import { judgeTape } from '../../../../engine/analysis/checks/recording/check-recording.ts';
+import { kindOf } from '../../../../engine/analysis/inference/field-names.ts';
+import { parseFieldOverride } from '../../../../engine/analysis/inference/field-overrides.ts';
+import type { Observation } from '../../../../engine/analysis/inference/observation.ts';
+import { translateRun } from '../../../../engine/analysis/inference/translate.ts';
+import { readTape } from '../../../../engine/analysis/recording/reader.ts';
+
+const NODES = ['S0', 'S1', 'S2'];
+const EMPTY = { $list: 0 };
+let calls = 0;
+
+function call(
+  from: string,
+  to: string,
+  method: string,
+  args: unknown,
+  reply: unknown,
+  ...handler: Observation[]
+): Observation[] {
+  const id = ++calls;
+  return [
+    { kind: 'send', t: 0, id, from, to, method, args },
+    { kind: 'arrive', t: 0, id },
+    ...handler,
+    { kind: 'answer', t: 0, id, reply },
+    { kind: 'deliver', t: 0, id },
+  ];
+}
+
+const save = (node: string, ...values: unknown[]): Observation => ({ kind: 'save', t: 0, node, values });
+
+const grant = (from: string, to: string, Term: number, ...handler: Observation[]) =>
+  call(
+    from,
+    to,
+    'Raft.RequestVote',
+    { Term, LastLogIndex: 0, LastLogTerm: 0 },
+    { Term, VoteGranted: true },
+    ...handler,
+  );
+
+function translate(script: (Observation | Observation[])[], ...overrides: string[]) {
+  const starts = NODES.map((node): Observation => ({ kind: 'start', t: 0, node }));
+  const seen = [...starts, ...script.flat()].map((observation, t) => ({ ...observation, t }));
+  const { tests, interpretation } = translateRun([seen], overrides.map(parseFieldOverride));
+  const lines = tests[0] ?? [];
+  const text = [{ tape: 1, nodes: NODES }, ...lines].map((row) => JSON.stringify(row)).join('\n');
+  const rules = judgeTape(readTape(text)).findings.map(({ rule }) => rule);
+  const bodies = lines.filter((line) => line.send ?? line.answer).map(({ body }) => body);
+  return { ...interpretation, lines, bodies, rules };
+}
+
+describe('names', () => {
+  test.each([
+    ['Raft.HandleRequestVote', 'RequestVote'],
+    ['request_pre_vote', 'PreVote'],
+    ['Raft.AppendEntry', 'AppendEntries'],
+    ['Raft.InstallSnapshotRPC', 'InstallSnapshot'],
+    ['append_entries_res', undefined],
+    ['KVServer.PutAppend', undefined],
+  ])('%s is a call of kind %s', (method, kind) => {
+    expect(kindOf(method)).toBe(kind);
+  });
+
+  test('fields are found by their words, at any depth', () => {
+    const NewEntries = [
+      { ElectionTerm: 2, SnapshotTerm: 0, Command: 7 },
+      { ElectionTerm: 3, SnapshotTerm: 0, Command: 'x\u001b[2J' },
+    ];
+    const { bodies, lines, summary, notices } = translate([
+      call(
+        'S0',
+        'S1',
+        'Raft.RequestVote',
+        { CandidateTerm: 3, CandidateIndex: 0, CandidateLastLogIndex: 4, CandidateLastLogTerm: 2 },
+        { FollowerTerm: 3, VoteGrant: 1 },
+      ),
+      call(
+        'S0',
+        'S1',
+        'Raft.AppendEntries',
+        { LeaderTerm: 3, IndexBeforeNewEntries: 4, TermBeforeNewEntries: 2, NewEntries, CommittedIndex: 1 },
+        { XTerm: 9, ReplyTerm: 3, Success: false },
+      ),
+      call('S0', 'S1', 'Raft.InstallSnapshot', { Term: 3, Snapshot: { Index: 1, Term: 2 } }, { Term: 3 }),
+    ]);
+    expect(bodies).toEqual([
+      { term: 3, lastLogIndex: 4, lastLogTerm: 2 },
+      { term: 3, voteGranted: true },
+      {
+        term: 3,
+        prevLogIndex: 4,
+        prevLogTerm: 2,
+        entries: 2,
+        entryTerms: [
+          [5, 2],
+          [6, 3],
+        ],
+        leaderCommit: 1,
+      },
+      { term: 3, success: false },
+      { term: 3, lastIncludedIndex: 1, lastIncludedTerm: 2 },
+      { term: 3 },
+    ]);
+    expect(lines.find(({ commands }) => commands)).toMatchObject({
+      fields: { LeaderTerm: 3, NewEntries: '2 entries' },
+      commands: [
+        [5, '7'],
+        [6, 'x\uFFFD[2J'],
+      ],
+    });
+    expect(summary).toContain('vote granted = VoteGrant');
+    expect(notices).toEqual([]);
+  });
+
+  test('an unrecognized field is omitted until --field names it', () => {
+    const args = { Term: 1, PrevLogIndex: 0, PrevLogTerm: 0, Entries: EMPTY, LeaderCommit: 0 };
+    const script = [1, 3].map((Err) => call('S0', 'S1', 'Raft.AppendEntries', args, { Term: 1, Err }));
+    const unnamed = translate(script);
+    expect(unnamed.bodies[1]).toEqual({ term: 1 });
+    expect(unnamed.notices).toEqual([
+      expect.stringContaining('--field success=Err:VALUE, where VALUE means yes (seen: 1, 3)'),
+    ]);
+    const named = translate(script, 'success=err:1');
+    expect([named.bodies[1], named.bodies[3]]).toMatchObject([{ success: true }, { success: false }]);
+    expect(named.notices).toEqual([]);
+    expect(translate(script, 'success=Typo').notices[0]).toContain('--field success=Typo had no effect');
+  });
+
+  test.each([
+    ['success', 'Expected MEANING=NAME'],
+    ['colour=Red', 'Unknown meaning "colour"'],
+    ['term=Epoch:1', 'take a value'],
+  ])('--field %s is rejected', (text, message) => {
+    expect(() => parseFieldOverride(text)).toThrow(message);
+  });
+
+  test('a program without Raft calls or with malformed ones yields no state', () => {
+    const other = translate([call('S0', 'S1', 'gossip', { term: 1 }, {})]);
+    expect(other.notices).toEqual([expect.stringContaining('The program called gossip.')]);
+    const malformed = [null, 'text', [1], { term: 1.5, entries: [null] }, { term: { $list: 1 } }];
+    const { raftCalls, lines } = translate(
+      malformed.map((value) => call('S0', 'S1', 'append_entries', value, value)),
+    );
+    expect(raftCalls).toBe(0);
+    expect(lines.filter(({ inferred }) => inferred)).toEqual([]);
+  });
+});
+
+describe('state', () => {
+  test('a pre-vote is neither a vote nor a new term', () => {
+    const args = { Term: 5, LastLogIndex: 0, LastLogTerm: 0, PreVote: true };
+    const { lines, rules } = translate(
+      ['S0', 'S2'].map((from) => call(from, 'S1', 'Raft.RequestVote', args, { Term: 5, VoteGranted: true })),
+    );
+    expect(lines.filter(({ inferred }) => inferred)).toEqual([]);
+    expect(rules).toEqual([]);
+  });
+
+  test('a heartbeat with a placeholder index shows nothing about the log', () => {
+    const args = { Term: 1, PrevLogIndex: -1, PrevLogTerm: -1, Entries: EMPTY, LeaderCommit: 0 };
+    const { bodies } = translate([grant('S0', 'S1', 1), call('S0', 'S1', 'Raft.AppendEntries', args, {})]);
+    expect(bodies[2]).toEqual({ term: 1, entries: 0, leaderCommit: 0 });
+  });
+
+  test('a node that restarts without its term is reported', () => {
+    const restart: Observation[] = [
+      { kind: 'stop', t: 0, node: 'S1' },
+      { kind: 'start', t: 0, node: 'S1' },
+    ];
+    expect(translate([grant('S0', 'S1', 4), restart, grant('S1', 'S2', 1)]).rules).toEqual(['termGoesBack']);
+  });
+});
+
+describe('saves', () => {
+  const election = [save('S2', 1, 2, EMPTY), grant('S2', 'S1', 1, save('S1', 1, 2, EMPTY))];
+
+  test('a vote that is cleared within its term is reported', () => {
+    expect(translate([...election, save('S1', 1, -1, EMPTY)]).rules).toEqual(['oneVoteATerm']);
+  });
+
+  test('a vote that is cleared just before the term is raised is not reported', () => {
+    expect(translate([...election, save('S1', 1, -1, EMPTY), save('S1', 2, -1, EMPTY)]).rules).toEqual([]);
+  });
+
+  test('the vote is learned from candidates if voters do not save it', () => {
+    const { lines } = translate([save('S2', 1, 2, EMPTY), grant('S2', 'S1', 1, save('S1', 1, -1, EMPTY))]);
+    expect(lines.flatMap(({ saved }) => (saved ? [saved.vote] : []))).toEqual(['S2', null]);
+  });
+
+  test('the vote is null if nothing could hold it, and absent if it is not identified', () => {
+    const savedVotes = (...extra: number[][]) =>
+      translate([
+        save('S2', 1, EMPTY, ...(extra[0] ?? [])),
+        grant('S2', 'S1', 1, save('S1', 1, EMPTY, ...(extra[1] ?? []))),
+      ]).lines.flatMap(({ saved }) => (saved ? [saved.vote] : []));
+    expect(savedVotes()).toEqual([null, null]);
+    expect(savedVotes([70], [71])).toEqual([undefined, undefined]);
+  });
+});
