@@ -1,6 +1,7 @@
 // The values that cross the interface of a cluster of Maelstrom nodes.
 import type { JsonValue } from '../../analysis/checks/linearizability/json-values.ts';
 import type { FieldOverride } from '../../analysis/inference/field-overrides.ts';
+import type { Observation } from '../../analysis/inference/observation.ts';
 
 export interface ClusterOptions {
   /** The program and its arguments. Each node is one process. */
@@ -73,4 +74,25 @@ export type NodeState = 'starting' | 'up' | 'paused' | 'dead';
 
 export function nameOfNode(nodeId: number): string {
   return `n${nodeId}`;
+}
+
+export type Report = (kind: Notice['kind'], message: string) => void;
+
+/** An observation whose time the recorder adds. */
+export type Untimed<Event = Observation> = Event extends unknown ? Omit<Event, 't'> : never;
+
+/** A line on its way to a node. Exactly one of the two methods is called. */
+export interface Delivery {
+  readonly text: string;
+  /** Called just before the node receives the line. Returns false if the line must be discarded instead. */
+  arrive(): boolean;
+  lose(): void;
+}
+
+export const FAULT_KINDS = ['partition', 'hold', 'pause', 'kill'] as const;
+export type FaultKind = (typeof FAULT_KINDS)[number];
+
+export interface Link extends LinkFaults {
+  from: number;
+  to: number;
 }

@@ -1,0 +1,50 @@
+// Maelstrom's wire format: one JSON object per line, with `src`, `dest` and `body`.
+import { printable } from '../../protocol/bytes/printable.ts';
+
+/** Code that reads a message may recurse into it. */
+const DEPTH_MAX = 64;
+const EXCERPT_LENGTH = 120;
+
+export type Body = Readonly<Record<string, unknown>> & { readonly type: string };
+
+export interface Message {
+  src: string;
+  dest: string;
+  body: Body;
+}
+
+/** Returns the message, or what is wrong with the line, such as `is not JSON`. */
+export function parseMessage(text: string): Message | string {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return 'is not JSON';
+  }
+  if (!isObject(value)) return 'is not a JSON object';
+  const { src, dest, body } = value;
+  if (typeof src !== 'string') return 'has no "src" string';
+  if (typeof dest !== 'string') return 'has no "dest" string';
+  if (!isObject(body) || typeof body.type !== 'string') return 'has no "body" with a "type" string';
+  if (isDeeperThan(body, DEPTH_MAX)) return `is nested more than ${DEPTH_MAX} levels deep`;
+  return { src, dest, body: body as Body };
+}
+
+/** Returns a `msg_id` or `in_reply_to` as text, or null if it is absent. 0 is a valid ID. */
+export function idText(id: unknown): string | null {
+  return typeof id === 'number' || typeof id === 'string' ? String(id).slice(0, EXCERPT_LENGTH) : null;
+}
+
+/** Shortens a program's text and makes it safe for a terminal. */
+export function excerpt(text: string, length = EXCERPT_LENGTH): string {
+  return printable(text.length > length ? `${text.slice(0, length)}…` : text);
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function isDeeperThan(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return levels === 0 || Object.values(value).some((part) => isDeeperThan(part, levels - 1));
+}
