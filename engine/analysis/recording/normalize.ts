@@ -101,6 +101,7 @@ export class Normalizer {
       this.#doubtful('a client operation needs "process", the name of the client');
     const isMessage = hasAny(line, MESSAGE_FIELDS);
     if (isMessage) this.#normalizeMessage(line);
+    else if (line.answer !== undefined) normalizeBody(line.body);
     if (line.n !== undefined) this.#normalizeRole(line);
     else if (!isMessage && hasAny(line, STATE_FIELDS) && !isLogMessage(line))
       this.#doubtful('the line reports the state of a node, but has no "n" with the name of the node');

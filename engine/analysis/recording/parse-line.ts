@@ -13,6 +13,7 @@ import {
 } from '../model/recording-line.ts';
 import { initialView } from '../reducer/reduce.ts';
 import { asName } from './normalize.ts';
+import { readOptionalFields } from './optional-fields.ts';
 import { describeOtherFile } from './other-files.ts';
 import { pastLimit, quoted, RECORDING_LIMITS, TapeError } from './recording-error.ts';
 import { type Fields, parseObject } from './row-object.ts';
@@ -131,6 +132,7 @@ export function parseLine(
     }
   }
   keepLongIds(line, text);
+  readOptionalFields(line);
   const { life, vote, voters, process, log } = line;
   const { frame, event, sequence } = line as Partial<TapeLine>;
   const borrowed =
@@ -204,7 +206,7 @@ function isLog(log: unknown): boolean {
 
 /** As numbers, ids above 2^53 would be rounded, and two messages taken for one. */
 function keepLongIds(line: Record<string, unknown>, text: string): void {
-  for (const field of ['send', 'recv', 'reply']) {
+  for (const field of ['send', 'recv', 'reply', 'answer']) {
     const id = line[field];
     if (typeof id === 'number' && Math.abs(id) > Number.MAX_SAFE_INTEGER)
       line[field] = memberSource(text, field);

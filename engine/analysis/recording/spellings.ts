@@ -68,6 +68,8 @@ export const BODY_NUMBERS = [
   'prevLogIndex',
   'prevLogTerm',
   'leaderCommit',
+  'lastIncludedIndex',
+  'lastIncludedTerm',
 ];
 const BODY_FLAGS = ['voteGranted', 'preVote', 'success'];
 export const bodyFieldNamed = oneOf([...BODY_NUMBERS, ...BODY_FLAGS], {

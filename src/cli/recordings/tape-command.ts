@@ -7,8 +7,13 @@ import {
   partForJudges,
   type TapeVerdict,
 } from '../../../engine/analysis/checks/recording/check-recording.ts';
-import { type Finding, RULES } from '../../../engine/analysis/checks/recording/rules.ts';
-import type { TapeLine } from '../../../engine/analysis/model/recording-line.ts';
+import {
+  type Finding,
+  type Hint,
+  MESSAGE_RULES,
+  RULE_TEXTS,
+  RULES,
+} from '../../../engine/analysis/checks/recording/rules.ts';
 import { TapeError } from '../../../engine/analysis/recording/parse-line.ts';
 import { type Tape, TapeParser } from '../../../engine/analysis/recording/reader.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
@@ -16,6 +21,7 @@ import { readLines } from '../../backend/read-lines.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';
+import { describeFinding } from './describe-finding.ts';
 import { readRecords } from './read-records.ts';
 
 const EXIT_CODES = { ok: 0, violation: 1, undecided: 2 } as const;
@@ -26,6 +32,7 @@ export function addTape(program: Command): void {
     .alias('tape')
     .description('check, play and export recordings of a Raft cluster');
   const rules = Object.entries(RULES).map(([rule, what]) => `  ${rule.padEnd(20)}${what}`);
+  const messageRules = Object.entries(MESSAGE_RULES).map(([rule, what]) => `  ${rule.padEnd(30)}${what}`);
   tape
     .command('check')
     .alias('judge')
@@ -43,6 +50,9 @@ See docs/reference/recording-format.md for the full format.
 Rules:
 ${rules.join('\n')}
 
+Rules for a recording with "answer" lines, such as one from "quorumlab lab":
+${messageRules.join('\n')}
+
 Examples:
   quorumlab recording check cluster.tape.jsonl
 
@@ -57,7 +67,7 @@ Exit codes:
         const tape = await readParts(file, parser);
         const notices = parser.notices();
         for (const notice of notices) remark(notice);
-        const verdict = judgeTape(tape);
+        const verdict = withPlainFindings(judgeTape(tape));
         const exitCode = EXIT_CODES[verdict.verdict];
         process.exitCode = exitCode;
         if (json) printJson({ ...toJson(verdict), ...(notices.length > 0 && { notices }), exitCode });
@@ -82,19 +92,40 @@ async function readParts(file: string, parser: TapeParser): Promise<Tape> {
   }
 }
 
-function toJson({ findings, hints: _hints, reason, ...rest }: TapeVerdict): object {
-  const [first, ...others] = findings;
-  return { ...rest, ...first, ...(others.length > 0 && { others }), ...(reason !== null && { reason }) };
+/** Without `answer` lines, the output has only the rule, the message and the witnesses of a finding. */
+function withPlainFindings(verdict: TapeVerdict): TapeVerdict {
+  if (verdict.hasAnswers) return verdict;
+  return {
+    ...verdict,
+    findings: verdict.findings.map(({ rule, witnesses, message }) => ({ rule, witnesses, message })),
+  };
+}
+
+function toJson({ findings, hints, hasAnswers: _hasAnswers, reason, ...rest }: TapeVerdict): object {
+  const titled = (found: Finding | Hint): object => ({
+    ...found,
+    ...(found.at !== undefined && RULE_TEXTS[found.rule]),
+  });
+  const [first, ...others] = findings.map(titled);
+  return {
+    ...rest,
+    ...first,
+    ...(others.length > 0 && { others }),
+    ...(hints.length > 0 && { hints: hints.map(titled) }),
+    ...(reason !== null && { reason }),
+  };
 }
 
 function describe(verdict: TapeVerdict, tape: Tape): string[] {
-  const { findings, notSeen, operations, dropped, reason } = verdict;
+  const { findings, hints, notSeen, operations, dropped, reason } = verdict;
   const lines = [`${verdict.verdict}${reason === null ? '' : `: ${reason}`}`];
-  const witnesses = new Set(findings.flatMap((finding) => finding.witnesses));
+  const witnesses = new Set([...findings, ...hints].flatMap((finding) => finding.witnesses));
   const shown = tape.lines.filter(({ number }) => witnesses.has(number));
   const texts = new Map(shown.map(({ number, line }) => [number, line]));
   for (const finding of findings) lines.push('', ...describeFinding(finding, texts));
-  if (findings.length > 0) lines.push('');
+  if (hints.length > 0) lines.push('', 'hints (not proven; a correct program can also cause them):');
+  for (const hint of hints) lines.push('', ...describeFinding(hint, texts));
+  if (findings.length + hints.length > 0) lines.push('');
   const clients = tape.lines.some(({ line }) => line.process !== undefined)
     ? `${counted(operations, 'client operation')} checked`
     : 'no client history';
@@ -106,19 +137,4 @@ function describe(verdict: TapeVerdict, tape: Tape): string[] {
       `${counted(dropped, 'line')} dropped during recording; state that may have changed in a gap was not checked`,
     );
   return lines;
-}
-
-const WITNESSES_SHOWN_MAX = 20;
-const LINE_SHOWN_MAX = 160;
-
-function describeFinding(
-  { rule, message, witnesses }: Finding,
-  lines: ReadonlyMap<number, TapeLine>,
-): string[] {
-  const shown = witnesses.slice(0, WITNESSES_SHOWN_MAX).map((number) => {
-    const text = JSON.stringify(lines.get(number) ?? null);
-    return `  line ${number}  ${text.length > LINE_SHOWN_MAX ? `${text.slice(0, LINE_SHOWN_MAX)}…` : text}`;
-  });
-  const more = witnesses.length - shown.length;
-  return [`${rule}: ${message}`, ...shown, ...(more > 0 ? [`  and ${more} more`] : [])];
 }

@@ -7,12 +7,15 @@ import type { NumberedLine, Tape } from '../../recording/reader.ts';
 import { TapeError } from '../../recording/recording-error.ts';
 import { linesOfFrame } from '../../recording/writer.ts';
 import type { CheckOptions } from '../linearizability/check.ts';
+import type { Breach } from '../messages/facts.ts';
+import { MessageChecker } from '../messages/message-checker.ts';
 import { type ClientsJudgement, judgeClients } from './clients.ts';
 import { OneLeaderATerm, OneVoteATerm, TermGoesBack } from './elections.ts';
+import { describeBreach, Findings } from './findings.ts';
 import { CommitGoesBack, CommittedEntryLost, LogsMatch, StatesDiffer } from './logs.ts';
 import { checkNodeNames } from './node-names.ts';
 import { NodeStates } from './node-states.ts';
-import { type Finding, type Hint, type Judge, RULES, type Rule } from './rules.ts';
+import { type Finding, type Hint, type Judge, MESSAGE_RULES, RULES, type Rule } from './rules.ts';
 
 export interface TapeVerdict {
   verdict: 'ok' | 'violation' | 'undecided';
@@ -22,6 +25,8 @@ export interface TapeVerdict {
   hints: readonly Hint[];
   /** Rules for which the tape says too little. */
   notSeen: readonly Rule[];
+  /** Whether the recording has `answer` lines, so that the rules per message apply. */
+  hasAnswers: boolean;
   /** Calls of clients. */
   operations: number;
   /** Lines that its writer threw away. */
@@ -33,7 +38,7 @@ export interface TapeVerdict {
 /** Throws a TapeError for an ambiguous node name, and where calls and replies of clients do not fit together. */
 export function judgeTape(tape: Tape, options: CheckOptions = {}): TapeVerdict {
   checkNodeNames(tape);
-  const judges = new NodeJudges();
+  const judges = new NodeJudges(tape.header);
   for (const line of tape.lines) {
     try {
       judges.check(line);
@@ -51,46 +56,55 @@ export function judgeTape(tape: Tape, options: CheckOptions = {}): TapeVerdict {
   return { ...verdict, verdict: 'undecided', reason: tape.doubt };
 }
 
+/** The lines with inferred state that are remembered. Past this number, every line counts as inferred. */
+const INFERRED_LINES_MAX = 1_000_000;
+
 /** Checks the rules about nodes line by line, also while the tape is being written. */
 export class NodeJudges {
-  readonly #findings: Finding[] = [];
-  readonly #hints: Hint[] = [];
+  readonly #findings = new Findings();
   #states = new NodeStates();
   #votes = new OneVoteATerm();
   #committed = new CommittedEntryLost();
   #judges = this.#newJudges();
   readonly #seen = new Set<Rule>();
+  readonly #seenInMessages = new Set<Rule>();
+  /** Breaches of the current line. Until the first `answer` line, the first breach of each rule waits here. */
+  #breaches: Breach[] = [];
+  #messages: MessageChecker;
+  #hasAnswers = false;
+  readonly #inferredLines = new Set<number>();
   #isFirst = true;
+
+  /** `continues`: the recording begins while the cluster is already running. */
+  constructor({ continues = false }: { continues?: boolean } = {}) {
+    this.#messages = this.#newMessageChecker(!continues);
+  }
 
   /** Takes the lines in order of time. Returns null unless this line is the first to break a rule. */
   check(numbered: NumberedLine): Finding | null {
-    const { frame, t, isCut = false } = numbered.line;
+    const { number, line } = numbered;
     // A saved part begins with a picture, and its lines tell only what changes from there.
-    const isBeginning = frame !== undefined && (this.#isFirst || isCut);
+    const isBeginning = this.#isFirst || line.isCut === true;
     this.#isFirst = false;
-    if (isBeginning) {
+    if (isBeginning && line.frame !== undefined) {
       // Before it, disks may have been emptied, or the whole cluster.
-      this.#beginAnew();
-      return (
-        linesOfFrame(frame, t)
-          .map((line) => this.check({ ...numbered, line }))
-          .find(Boolean) ?? null
-      );
+      const parts = linesOfFrame(line.frame, line.t);
+      this.#beginAnew(parts.every(({ term = 0 }) => term === 0));
+      return parts.map((part) => this.check({ number, line: part })).find(Boolean) ?? null;
     }
     // Another cluster in the same folders: its terms and entries begin anew.
-    if (plainItemOf(numbered.line)?.type === 'cluster') this.#beginAnew();
-    const vote = this.#votes.checkMessage(numbered);
-    let found = vote === null ? null : this.#found({ rule: 'oneVoteATerm', ...vote });
-    const { violation: message } = numbered.line;
-    if (message !== undefined)
-      found = this.#found({ rule: 'violationTold', witnesses: [numbered.number], message }) ?? found;
-    const report = this.#states.read(numbered);
-    if (report === null) return found;
-    for (const judge of this.#judges) {
-      const broken = judge.check(report);
-      if (broken !== null) found = this.#found({ rule: judge.rule, ...broken }) ?? found;
-    }
-    return found;
+    if (plainItemOf(line)?.type === 'cluster') this.#beginAnew(true);
+    // A vote counts when it is answered: the voter may lose its disk before the reply arrives.
+    const vote = this.#votes.checkMessage(
+      this.#messages.repeatsAnswer(line) ? { number, line: { ...line, body: {} } } : numbered,
+    );
+    const cause = this.#checkMessages(numbered);
+    let found = vote === null ? null : this.#found({ rule: 'oneVoteATerm', ...vote }, line.t);
+    if (line.violation !== undefined)
+      found =
+        this.#found({ rule: 'violationTold', witnesses: [number], message: line.violation }, line.t) ?? found;
+    const state = this.#checkState(numbered);
+    return cause ?? state ?? found;
   }
 
   /** The same for a window, which shows moments and not lines. `at`: milliseconds since 1970. */
@@ -106,26 +120,88 @@ export class NodeJudges {
 
   /** In the order in which they were broken. */
   get findings(): readonly Finding[] {
-    return this.#findings;
+    return this.#findings.violations;
   }
 
+  /** In order of time. Later lines can withdraw the hint about timers. */
   get hints(): readonly Hint[] {
-    return this.#hints;
+    const timer = this.#hasAnswers ? this.#messages.timerHint : null;
+    const hints = [...this.#findings.hints];
+    if (timer !== null) hints.push({ rule: 'electionTimerDelayed', ...describeBreach(timer) });
+    return hints.sort((left, right) => (left.at ?? 0) - (right.at ?? 0));
+  }
+
+  /** Whether the rules per message apply. */
+  get hasAnswers(): boolean {
+    return this.#hasAnswers;
   }
 
   get notSeen(): Rule[] {
-    return this.#judges
+    const rules = this.#judges
       .filter((judge) => !judge.hasSeen && !this.#seen.has(judge.rule))
       .map(({ rule }) => rule);
+    if (!this.#hasAnswers) return rules;
+    return [...rules, ...(Object.keys(MESSAGE_RULES) as Rule[])].filter(
+      (rule) => !this.#seenInMessages.has(rule) && !this.findings.some((found) => found.rule === rule),
+    );
   }
 
-  #found(finding: Finding): Finding | null {
-    if (this.#findings.some(({ rule }) => rule === finding.rule)) return null;
-    this.#findings.push(finding);
-    return finding;
+  #checkMessages(numbered: NumberedLine): Finding | null {
+    if (numbered.line.dropped !== undefined) this.#messages = this.#newMessageChecker(false);
+    this.#messages.check(numbered);
+    this.#hasAnswers ||= this.#messages.hasAnswers;
+    if (!this.#hasAnswers || this.#breaches.length === 0) return null;
+    const found = this.#breaches.map((breach) => this.#findings.addBreach(breach));
+    this.#breaches = [];
+    return found.find(Boolean) ?? null;
   }
 
-  #beginAnew(): void {
+  #checkState(numbered: NumberedLine): Finding | null {
+    const report = this.#states.read(numbered);
+    if (report === null) return null;
+    const { t, n, inferred } = numbered.line;
+    const lines = this.#inferredLines;
+    if (inferred && lines.size < INFERRED_LINES_MAX) lines.add(numbered.number);
+    let found: Finding | null = null;
+    for (const judge of this.#judges) {
+      const broken = judge.check(report);
+      if (broken === null) continue;
+      const finding = {
+        rule: judge.rule,
+        ...broken,
+        ...(n !== undefined && { node: n }),
+      };
+      const isInferred = lines.size >= INFERRED_LINES_MAX || broken.witnesses.some((line) => lines.has(line));
+      if (this.#hasAnswers && isInferred) this.#hintAt(finding, t);
+      else found = this.#found(finding, t) ?? found;
+    }
+    return found;
+  }
+
+  /** Inferred state is what a correct node would have, so it cannot prove a violation. */
+  #hintAt({ rule, ...finding }: Finding, at: number): void {
+    // After a violation, the inference no longer describes the nodes.
+    if (this.findings.length > 0) return;
+    const details = [
+      `This would violate ${rule}, but the state was inferred from messages and may be wrong.`,
+    ];
+    this.#findings.addHint('inferredStateConflict', { ...finding, at, details });
+  }
+
+  #found(finding: Finding, at?: number): Finding | null {
+    return this.#findings.add(at !== undefined ? { ...finding, at } : finding);
+  }
+
+  #newMessageChecker(isComplete: boolean): MessageChecker {
+    const report = (breach: Breach): void => {
+      if (this.#hasAnswers || !this.#breaches.some(({ rule }) => rule === breach.rule))
+        this.#breaches.push(breach);
+    };
+    return new MessageChecker(report, this.#seenInMessages, isComplete);
+  }
+
+  #beginAnew(isNewCluster: boolean): void {
+    this.#messages = this.#newMessageChecker(isNewCluster);
     for (const { hasSeen, rule } of this.#judges) if (hasSeen) this.#seen.add(rule);
     this.#states = new NodeStates();
     this.#votes = new OneVoteATerm();
@@ -147,7 +223,15 @@ export class NodeJudges {
 }
 
 function brokenAt(found: Finding | null, at: number): Judgement['broken'] {
-  return found && { rule: found.rule, message: found.message, from: found.witnesses[0] ?? at, to: at };
+  if (found === null) return null;
+  const { rule, message, witnesses, node, details } = found;
+  return {
+    rule,
+    message,
+    from: witnesses[0] ?? at,
+    to: at,
+    ...(node !== undefined && details !== undefined && { node, details }),
+  };
 }
 
 function verdictOf(
@@ -156,25 +240,31 @@ function verdictOf(
   lines: readonly NumberedLine[],
 ): TapeVerdict {
   const findings = [...judges.findings];
-  if (clients.finding !== null) findings.push({ rule: 'linearizable', ...clients.finding });
-  if (findings.length === 0) findings.push(...foundByPanel(lines));
-  const placeOf = ({ witnesses }: Finding) => {
+  const placeOf = ({ witnesses }: Pick<Finding, 'witnesses'>) => {
     const numbers = new Set(witnesses);
     return Math.max(
       0,
       lines.findLastIndex(({ number }) => numbers.has(number)),
     );
   };
-  findings.sort((left, right) => placeOf(left) - placeOf(right));
+  if (clients.finding !== null) {
+    const at = lines[placeOf(clients.finding)]?.line.t;
+    findings.push({ rule: 'linearizable', ...clients.finding, ...(at !== undefined && { at }) });
+  }
+  if (findings.length === 0) findings.push(...foundByPanel(lines));
+  const places = new Map(findings.map((finding) => [finding, placeOf(finding)]));
+  findings.sort((left, right) => (places.get(left) ?? 0) - (places.get(right) ?? 0));
   const notSeen: Rule[] = judges.notSeen;
   if (clients.result === 'notSeen') notSeen.push('linearizable');
-  const isSilent = notSeen.length === Object.keys(RULES).length;
+  const isSilent =
+    notSeen.length === Object.keys({ ...RULES, ...(judges.hasAnswers && MESSAGE_RULES) }).length;
   const isOpen = clients.result === 'undecided' || isSilent;
   return {
     verdict: findings.length > 0 ? 'violation' : isOpen ? 'undecided' : 'ok',
     findings,
     hints: judges.hints,
     notSeen,
+    hasAnswers: judges.hasAnswers,
     operations: clients.operations,
     dropped: lines.reduce((sum, { line }) => sum + (line.dropped ?? 0), 0),
     reason:

@@ -123,6 +123,7 @@ export class OneVoteATerm implements Judge {
     const both = `for ${nameOf(known.candidate)} and for ${nameOf(candidate)}`;
     return {
       witnesses: [known.line, line],
+      node: voter,
       message: `${nameOf(voter)} voted ${both} in term ${term}`,
     };
   }

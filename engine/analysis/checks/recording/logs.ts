@@ -59,7 +59,7 @@ export class LogsMatch implements Judge {
       if (own === null || theirs === null || own === theirs) continue;
       const names = `${nameOf(other.node)} and ${nameOf(node)}`;
       const message = `${names} share entry ${common} of term ${term}, but their preceding entries have terms ${theirs} and ${own}`;
-      return { witnesses: [other.line, line], message };
+      return { witnesses: [other.line, line], message, index: common };
     }
     return null;
   }
@@ -116,7 +116,7 @@ export class CommittedEntryLost implements Judge {
     if (state.commit === undefined || last >= state.commit) return null;
     const witnesses = new Set([lines.commit ?? number, now.lines.last ?? number]);
     const message = `${nameOf(node)} had committed entry ${state.commit}, but its log ends at ${last}`;
-    return { witnesses: [...witnesses].sort((a, b) => a - b), message };
+    return { witnesses: [...witnesses].sort((a, b) => a - b), message, index: state.commit };
   }
 
   /** A leader has everything that was committed in earlier terms, from its first moment on. */
@@ -129,7 +129,7 @@ export class CommittedEntryLost implements Judge {
     const missed = this.#commits[firstWhere(this.#commits, ({ index }) => index > last)];
     if (missed === undefined || missed.term >= term) return this.#leadsWithOthers(report, term);
     const message = `${nameOf(missed.node)} reported entry ${missed.index} as committed in term ${missed.term}, but ${nameOf(node)} is the leader of term ${term} with a log that ends at ${last}`;
-    return { witnesses: [missed.line, number], message };
+    return { witnesses: [missed.line, number], message, index: missed.index };
   }
 
   /** Its log is long enough, and may still have other entries in their places. */
@@ -143,7 +143,7 @@ export class CommittedEntryLost implements Judge {
       const other = this.#otherThan({ ...own, end: Math.min(own.end, upTo) });
       if (other === undefined) continue;
       const message = `${nameOf(other.node)} had committed entry ${Math.max(own.from, other.from)} of term ${other.term}, but ${nameOf(node)} is the leader of term ${term} with an entry of term ${own.term} at that index`;
-      return { witnesses: [other.line, number], message };
+      return { witnesses: [other.line, number], message, index: Math.max(own.from, other.from) };
     }
     return null;
   }
@@ -191,6 +191,7 @@ export class CommittedEntryLost implements Judge {
       const [theirs, mine] = [other, own].map(({ node, term }) => `term ${term} on ${nameOf(node)}`);
       return {
         witnesses: [other.line, own.line],
+        index: Math.max(own.from, other.from),
         message: `two different entries were committed at index ${Math.max(own.from, other.from)}: ${theirs} and ${mine}`,
       };
     }

@@ -30,8 +30,13 @@ export const MESSAGE_RULES = {
 /** `violationTold`: not by our judges, but by whoever wrote the tape. */
 export type Rule = keyof typeof RULES | keyof typeof MESSAGE_RULES | 'violationTold';
 
+const HINT_IDS = ['electionTimerDelayed', 'leaderAfterHigherTerm', 'inferredStateConflict'] as const;
 /** Behavior that suggests a bug but that a correct program can also show. */
-export type HintId = 'electionTimerDelayed' | 'leaderAfterHigherTerm' | 'inferredStateConflict';
+export type HintId = (typeof HINT_IDS)[number];
+
+export function isHintId(id: string): id is HintId {
+  return (HINT_IDS as readonly string[]).includes(id);
+}
 
 /** The title of each violation and hint, and the part of the extended Raft paper that it concerns. */
 export const RULE_TEXTS: Readonly<Record<Rule | HintId, { title: string; section: string | null }>> = {
@@ -83,6 +88,8 @@ export interface Finding {
   message: string;
   /** The name of the node at fault, as the recording spells it. */
   node?: string;
+  /** The log index that the violation concerns. */
+  index?: number;
   /** The `t` of the first violation. */
   at?: number;
   /** How often the rule was violated. The other fields describe the first time. */

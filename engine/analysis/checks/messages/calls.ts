@@ -1,0 +1,161 @@
+// Reads requests and answers from the lines of a recording, and joins the lines of one call.
+import { fieldOf, hasPreVoteFlag } from '../../model/message-body.ts';
+import type { TapeLine } from '../../model/recording-line.ts';
+import type { Acknowledgment, Moment, NodeFacts } from './facts.ts';
+
+/** The entries from `from` to `end`, all of one term. */
+export interface EntryRun {
+  from: number;
+  end: number;
+  term: number;
+}
+
+/** A request between two nodes. A number is undefined if the recording does not have it. */
+export interface Call {
+  kind: 'vote' | 'append' | 'snapshot';
+  from: NodeFacts;
+  to: NodeFacts;
+  term: number;
+  sent: Moment;
+  /** The last entry of a candidate or of a snapshot, or the entry before those of an AppendEntries. */
+  index: number | undefined;
+  indexTerm: number | undefined;
+  /** The number of entries in an AppendEntries. */
+  count: number | undefined;
+  runs: readonly EntryRun[] | undefined;
+  commit: number | undefined;
+  arrival: Arrival | null;
+  answer: Answer | null;
+  isLost: boolean;
+}
+
+/** What the receiver had shown before a request arrived. Only this is certain to precede the handler. */
+export interface Arrival {
+  at: Moment;
+  incarnation: number;
+  shown: NodeFacts['shown'];
+  acknowledged: Acknowledgment | null;
+  /** The highest last index that the receiver had saved at the arrival or has saved since. */
+  savedLast: number;
+}
+
+export interface Answer {
+  at: Moment;
+  term: number | undefined;
+  /** `voteGranted` or `success`. */
+  isYes: boolean | undefined;
+}
+
+const KINDS = new Map<unknown, Call['kind']>([
+  ['RequestVote', 'vote'],
+  ['AppendEntries', 'append'],
+  ['InstallSnapshot', 'snapshot'],
+]);
+const INDEX_FIELDS = {
+  vote: ['lastLogIndex', 'lastLogTerm'],
+  append: ['prevLogIndex', 'prevLogTerm'],
+  snapshot: ['lastIncludedIndex', 'lastIncludedTerm'],
+} as const;
+const PRE_VOTE = /pre.?vote/i;
+/** Message types that carry neither votes nor entries. Maelstrom nodes forward the requests of clients. */
+const HARMLESS_TYPE = /^(?:read|write|cas|error)(?:_ok)?$|pre.?vote|heart.?beat|timeout.?now/i;
+const OPEN_CALLS_MAX = 100_000;
+
+function integerIn(body: unknown, name: string): number | undefined {
+  const value = fieldOf(body, name);
+  return Number.isSafeInteger(value) ? (value as number) : undefined;
+}
+
+/** Whether a message cannot elect a leader or change a log. */
+export function isHarmless({ type = '', body, fields = {}, n, to }: TapeLine): boolean {
+  if (n === to) return true;
+  if (type !== 'RequestVote') return !KINDS.has(type) && HARMLESS_TYPE.test(type);
+  return (
+    hasPreVoteFlag(body) || Object.keys(fields).some((name) => fields[name] === true && PRE_VOTE.test(name))
+  );
+}
+
+/** Returns null unless the line sends a request of Raft with a term. */
+export function callIn(line: TapeLine, sent: Moment, nodeNamed: (name: string) => NodeFacts): Call | null {
+  const { n, to, body } = line;
+  const [kind, term] = [KINDS.get(line.type), integerIn(body, 'term')];
+  if (kind === undefined || term === undefined || n === undefined || to === undefined) return null;
+  const index = integerIn(body, INDEX_FIELDS[kind][0]);
+  const entries = fieldOf(body, 'entries');
+  const count = Array.isArray(entries) ? entries.length : integerIn(body, 'entries');
+  return {
+    kind,
+    from: nodeNamed(n),
+    to: nodeNamed(to),
+    term,
+    sent,
+    index,
+    indexTerm: integerIn(body, INDEX_FIELDS[kind][1]),
+    count,
+    runs: count === 0 ? [] : runsIn(fieldOf(body, 'entryTerms'), index, count),
+    commit: integerIn(body, 'leaderCommit'),
+    arrival: null,
+    answer: null,
+    isLost: false,
+  };
+}
+
+/** Returns undefined unless `entryTerms` describes exactly the `count` entries after `previous`. */
+function runsIn(entryTerms: unknown, previous?: number, count?: number): EntryRun[] | undefined {
+  if (previous === undefined || count === undefined || !Array.isArray(entryTerms)) return undefined;
+  const runs: EntryRun[] = [];
+  const end = previous + count;
+  for (const pair of entryTerms) {
+    if (!Array.isArray(pair) || !Number.isSafeInteger(pair[0]) || !Number.isSafeInteger(pair[1]))
+      return undefined;
+    const [from, term] = pair as [number, number];
+    const before = runs.at(-1);
+    if (from > end || (before === undefined ? from !== previous + 1 : from <= before.from)) return undefined;
+    if (before !== undefined) before.end = from - 1;
+    runs.push({ from, end, term });
+  }
+  return runs.length > 0 ? runs : undefined;
+}
+
+export function answerIn({ body }: TapeLine, { kind }: Call, at: Moment): Answer {
+  const flag = fieldOf(body, kind === 'vote' ? 'voteGranted' : 'success');
+  return { at, term: integerIn(body, 'term'), isYes: typeof flag === 'boolean' ? flag : undefined };
+}
+
+/** Returns the index up to which an AppendEntries describes the leader's log. */
+export function endOf({ index, count }: Call): number | undefined {
+  return index === undefined || count === undefined ? undefined : index + count;
+}
+
+/** Returns the term that an AppendEntries shows for an index. */
+export function termAt(call: Call, index: number): number | undefined {
+  if (index === call.index) return call.indexTerm;
+  return call.runs?.findLast(({ from, end }) => from <= index && index <= end)?.term;
+}
+
+/** The calls that may still get a line. */
+export class OpenCalls {
+  /** Null for a message that the rules do not read. */
+  #calls = new Map<string | number, Call | null>();
+  hasEvicted = false;
+
+  /** Returns false if the ID is in use, so that later lines cannot be attributed to either call. */
+  add(id: string | number, call: Call | null): boolean {
+    if (this.#calls.get(id) != null) return !this.#calls.delete(id);
+    if (this.#calls.size >= OPEN_CALLS_MAX) {
+      const all = [...this.#calls];
+      this.hasEvicted ||= all.slice(0, OPEN_CALLS_MAX / 2).some(([, open]) => open !== null);
+      this.#calls = new Map(all.slice(OPEN_CALLS_MAX / 2));
+    }
+    this.#calls.set(id, call);
+    return true;
+  }
+
+  get(id: string | number): Call | null | undefined {
+    return this.#calls.get(id);
+  }
+
+  delete(id: string | number): void {
+    this.#calls.delete(id);
+  }
+}

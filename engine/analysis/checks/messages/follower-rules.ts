@@ -1,0 +1,145 @@
+// Holds a node to the entries that it was sent and has acknowledged: Raft §5.3 and §5.4.1.
+import { type Answer, type Call, endOf, termAt } from './calls.ts';
+import type { Acknowledgment, ClusterFacts, MessageRules, Moment, NodeFacts } from './facts.ts';
+import { acknowledgmentStory, entryName, secondsOf } from './sentences.ts';
+
+/** Reports a lost entry once: the node's later votes and answers are consequences. */
+export function reportLostEntry(
+  facts: ClusterFacts,
+  acknowledged: Acknowledgment,
+  evidence: { phrase: string; detail?: string; witnesses: readonly Moment[] },
+): void {
+  const node = acknowledged.call.to;
+  const story = acknowledgmentStory(node, acknowledged);
+  facts.report({
+    rule: 'acknowledgedEntryLost',
+    node,
+    index: acknowledged.index,
+    witnesses: [...story.witnesses, ...evidence.witnesses],
+    message: `${node.label} acknowledged entry ${acknowledged.index} and later ${evidence.phrase}`,
+    details: [...story.details, ...(evidence.detail === undefined ? [] : [evidence.detail])],
+  });
+  node.acknowledged = null;
+}
+
+export class FollowerRules implements MessageRules {
+  readonly #facts: ClusterFacts;
+  /** Nodes that have led. They may have committed and compacted entries without announcing it. */
+  readonly #formerLeaders = new WeakSet<NodeFacts>();
+
+  constructor(facts: ClusterFacts) {
+    this.#facts = facts;
+  }
+
+  sent({ kind, from, term, index, sent }: Call): void {
+    const { acknowledged } = from;
+    if (kind !== 'vote') this.#formerLeaders.add(from);
+    if (kind !== 'vote' || index === undefined || acknowledged === null || index >= acknowledged.index)
+      return;
+    // A request of an earlier term may have been built before the acknowledgment.
+    if (term <= Math.max(acknowledged.call.term, from.wipedInTerm)) return;
+    if (!this.#facts.isBinding(from, acknowledged)) return;
+    reportLostEntry(this.#facts, acknowledged, {
+      phrase: `asked for votes in term ${term} with a log that ends at ${index}`,
+      witnesses: [sent],
+    });
+  }
+
+  arrived({ kind, to, runs }: Call): void {
+    if (kind !== 'append') return;
+    if (runs === undefined) to.hasUnknownEntries = true;
+    for (const { term, end } of runs ?? []) {
+      const reached = this.#facts.term(term)?.entriesReached;
+      if (reached !== undefined && end > (reached.get(to.label) ?? 0)) reached.set(to.label, end);
+    }
+  }
+
+  answered(call: Call, answer: Answer): void {
+    if (call.arrival?.incarnation !== call.to.incarnation || !this.#facts.isComplete) return;
+    if (call.kind === 'vote' && answer.isYes) this.#checkVote(call, answer);
+    if (call.kind !== 'append' || answer.isYes === undefined) return;
+    if (!answer.isYes) this.#checkRejection(call, answer);
+    else if (this.#hasPreviousEntry(call, answer)) this.#acknowledge(call, answer);
+  }
+
+  #acknowledge(call: Call, { at }: Answer): void {
+    const [index, before] = [endOf(call), call.to.acknowledged];
+    if (index === undefined || call.index === undefined || call.index < 0) return;
+    this.#facts.seen.add('acknowledgedEntryLost');
+    const entryTerm = termAt(call, index);
+    if (before !== null && call.term <= before.call.term) {
+      if (call.term < before.call.term || index === before.index) return;
+      if (index < before.index) {
+        if (index > 0) before.shorter = call;
+        return;
+      }
+    }
+    // Some programs accept every heartbeat, so a heartbeat only renews an acknowledgment under a new leader.
+    if (call.count === 0 && (index !== before?.index || entryTerm !== before.entryTerm)) return;
+    call.to.acknowledged = { call, at, index, entryTerm, shorter: null };
+  }
+
+  #checkVote({ from, to, term, index, indexTerm, arrival, sent }: Call, { at }: Answer): void {
+    if (index === undefined || indexTerm === undefined) return;
+    this.#facts.seen.add('voteForOlderLog');
+    const acknowledged = arrival?.acknowledged;
+    // In the leader's own term, the node may be repeating a vote from before the acknowledgment.
+    if (!this.#facts.isBinding(to, acknowledged) || term <= acknowledged.call.term) return;
+    const { entryTerm } = acknowledged;
+    if (entryTerm === undefined || indexTerm > entryTerm) return;
+    if (indexTerm === entryTerm && index >= acknowledged.index) return;
+    const story = acknowledgmentStory(to, acknowledged);
+    const log = index > 0 ? `ends with ${entryName(index, indexTerm)}` : 'is empty';
+    this.#facts.report({
+      rule: 'voteForOlderLog',
+      node: to,
+      index: acknowledged.index,
+      witnesses: [...story.witnesses, sent, at],
+      message: `${to.label} voted in term ${term} for ${from.label}, whose log ${log}, after it had acknowledged ${entryName(acknowledged.index, entryTerm)}`,
+      details: story.details,
+    });
+  }
+
+  #checkRejection(call: Call, answer: Answer): void {
+    const { to, term, index, indexTerm, sent } = call;
+    const acknowledged = call.arrival?.acknowledged;
+    if (!this.#facts.isBinding(to, acknowledged) || acknowledged.call.term !== term) return;
+    // The node may have rejected the term, or a request that was overtaken.
+    if (answer.term !== term || Math.max(to.termReached, to.shown?.term ?? term) > term) return;
+    if (sent.order < acknowledged.call.sent.order || (endOf(call) ?? 0) < acknowledged.index) return;
+    // The previous entry may be inside a snapshot.
+    const committed = Math.max(to.commitReached, this.#formerLeaders.has(to) ? this.#facts.committable : 0);
+    if (index === undefined || index <= committed || index > acknowledged.index) return;
+    if (indexTerm === undefined || indexTerm !== termAt(acknowledged.call, index)) return;
+    reportLostEntry(this.#facts, acknowledged, {
+      phrase: `rejected a request from the same leader whose previous entry is ${index}`,
+      detail: `At ${secondsOf(answer.at)}, it rejected the request although it was still in term ${term}.`,
+      witnesses: [sent, answer.at],
+    });
+  }
+
+  /** Reports a violation and returns false if the node cannot have the entry before those that it accepted. */
+  #hasPreviousEntry({ from, to, term, index, indexTerm, sent }: Call, { at }: Answer): boolean {
+    if (index === undefined || indexTerm === undefined || to.hasUnknownEntries) return true;
+    this.#facts.seen.add('acceptedWithoutPreviousEntry');
+    if (index <= to.snapshotReached || indexTerm < 1 || indexTerm > term) return true;
+    const origin = this.#facts.term(indexTerm);
+    // A candidate of that term may have won and created the entry.
+    if (origin === null || origin.campaigns.has(to.label) || origin.leaders.has(to)) return true;
+    const reached = origin.entriesReached.get(to.label) ?? 0;
+    if (reached >= index) return true;
+    this.#facts.report({
+      rule: 'acceptedWithoutPreviousEntry',
+      node: to,
+      index,
+      witnesses: [sent, at],
+      message: `${to.label} accepted a request from ${from.label} whose previous entry is ${entryName(index, indexTerm)}, which it never received`,
+      details: [
+        reached === 0
+          ? `No entry of term ${indexTerm} had reached ${to.label}, and it did not lead that term.`
+          : `The last entry of term ${indexTerm} that had reached ${to.label} is entry ${reached}.`,
+      ],
+    });
+    return false;
+  }
+}

@@ -1,0 +1,79 @@
+// Validates the fields that earlier recordings were free to use for their own data. A value of another shape is ignored.
+import { asName } from './normalize.ts';
+import type { Fields } from './row-object.ts';
+
+const RESULTS: readonly unknown[] = ['passed', 'failed', 'unfinished'];
+
+function isObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function isText(value: unknown): value is string {
+  return typeof value === 'string';
+}
+
+function isId(value: unknown): boolean {
+  return isText(value) || typeof value === 'number';
+}
+
+function isPairs(
+  value: unknown,
+  isFirst: (item: unknown) => boolean,
+  isSecond: (item: unknown) => boolean,
+): boolean {
+  return (
+    Array.isArray(value) &&
+    value.every((pair) => Array.isArray(pair) && isFirst(pair[0]) && isSecond(pair[1]))
+  );
+}
+
+function readSaved(value: unknown): Fields | undefined {
+  if (!isObject(value)) return undefined;
+  const { term, last } = value;
+  const vote = asName(value.vote);
+  return {
+    ...(Number.isSafeInteger(term) && { term }),
+    ...((vote === null || isText(vote)) && { vote: vote === '' || vote === '-1' ? null : vote }),
+    ...(Number.isSafeInteger(last) && { last }),
+  };
+}
+
+function readCut(value: unknown): unknown {
+  const isName = (name: unknown): boolean => isText(asName(name));
+  return isPairs(value, isName, isName)
+    ? (value as unknown[][]).map(([from, to]) => [asName(from), asName(to)])
+    : undefined;
+}
+
+function readFields(value: unknown): Fields | undefined {
+  if (!isObject(value)) return undefined;
+  for (const name in value)
+    if (typeof value[name] === 'object' && value[name] !== null) value[name] = JSON.stringify(value[name]);
+  return value;
+}
+
+function readOutcome(value: unknown): Fields | undefined {
+  if (!isObject(value) || !RESULTS.includes(value.result)) return undefined;
+  return { result: value.result, ...(isText(value.message) && { message: value.message }) };
+}
+
+const READERS = Object.entries<(value: unknown) => unknown>({
+  answer: (value) => (isId(value) ? value : undefined),
+  saved: readSaved,
+  inferred: (value) => (typeof value === 'boolean' ? value : undefined),
+  cut: readCut,
+  outcome: readOutcome,
+  fields: readFields,
+  commands: (value) => (isPairs(value, Number.isSafeInteger, isText) ? value : undefined),
+  entryHashes: (value) => (isPairs(value, Number.isSafeInteger, isId) ? value : undefined),
+});
+
+/** Changes `line` in place, so that each of these fields is absent or has the type that `TapeLine` declares. */
+export function readOptionalFields(line: Fields): void {
+  for (const [name, read] of READERS) {
+    if (line[name] === undefined) continue;
+    const value = read(line[name]);
+    if (value === undefined) delete line[name];
+    else line[name] = value;
+  }
+}
