@@ -4,6 +4,7 @@ package raft
 
 import (
 	"testing"
+	"time"
 
 	"raftlab/labrpc"
 )
@@ -149,8 +150,12 @@ func laggingFollower(t *testing.T, bug Bug) {
 	c.elect(0, 1, 2)
 	c.agree("a", 0, 1)
 	c.elect(1, 0, 2)
-	for round := 0; round < 120; round++ {
+	// The rule requires 15 rejections over at least 500 ms. A longer pause cannot change the result.
+	for round := 0; round < 18 && c.servers[2].last() == 0; round++ {
 		c.replicate(1, 2)
+		if round == 2 {
+			time.Sleep(510 * time.Millisecond)
+		}
 	}
 }
 

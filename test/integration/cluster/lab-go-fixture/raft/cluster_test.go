@@ -44,8 +44,7 @@ func (c *cluster) crash(server int) *Raft {
 	c.ends[server] = nil
 	c.network.DeleteServer(server)
 	if old := c.servers[server]; old != nil {
-		disk := *old.persister
-		c.servers[server] = &Raft{persister: &disk}
+		c.servers[server] = &Raft{persister: &Persister{state: old.persister.state, snapshot: old.persister.snapshot}}
 		return old
 	}
 	c.servers[server] = &Raft{persister: &Persister{}}

@@ -1,9 +1,13 @@
 package raft
 
-// Persister is the disk of one server. It has the declaration that the recorder wraps.
+// Persister is the disk of one server. It has the declarations that the recorder wraps.
 type Persister struct {
 	state    []byte
 	snapshot []byte
+}
+
+func (ps *Persister) ReadRaftState() []byte {
+	return ps.state
 }
 
 func (ps *Persister) Save(raftstate []byte, snapshot []byte) {

@@ -43,8 +43,8 @@ type Raft struct {
 
 func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, bug Bug) *Raft {
 	rf := &Raft{peers: peers, persister: persister, me: me, bug: bug, votedFor: nobody, log: []Entry{{}}}
-	if len(persister.state) > 0 {
-		decoder := labgob.NewDecoder(bytes.NewReader(persister.state))
+	if state := persister.ReadRaftState(); len(state) > 0 {
+		decoder := labgob.NewDecoder(bytes.NewReader(state))
 		for _, field := range []interface{}{&rf.votedFor, &rf.base, &rf.term, &rf.log} {
 			must(decoder.Decode(field))
 		}
