@@ -112,9 +112,9 @@ const ORDERS = {
     ['clients', 'console'],
     ['recorder'],
     ['steps'],
-    ['lessons'],
+    ['lessons', 'lab'],
     ['local'],
-    ['local-backend.ts', 'attached-backend.ts'],
+    ['local-backend.ts', 'attached-backend.ts', 'lab-backend.ts'],
     ['switchable-backend.ts'],
   ],
   'src/cli': [

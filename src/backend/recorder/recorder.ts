@@ -1,7 +1,12 @@
 // Collects what nodes and clients say, keeps the current ClusterView through the same reducer that the window
 // uses, and hands out batches: one a frame, bounded, counting what was thrown away.
 
-import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type {
+  ClusterBatch,
+  ClusterItem,
+  ClusterView,
+  RateSample,
+} from '../../../engine/analysis/model/cluster-view.ts';
 import { inTime } from '../../../engine/analysis/model/recording-line.ts';
 import { RateSampler, SAMPLE_INTERVAL_MS } from '../../../engine/analysis/reducer/rate-sampler.ts';
 import { initialView, reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
@@ -25,10 +30,16 @@ export interface RecorderOptions {
   processes: readonly ProcessView[];
   /** Milliseconds since the epoch. */
   now: () => number;
+  /** The longest time for which an event waits for its batch. The default is one frame. */
+  frameMs?: number;
+  /** Fills in the metrics that the nodes do not report. */
+  completeSample?: (sample: RateSample, view: ClusterView) => RateSample;
 }
 
 export class Recorder {
   readonly #now: () => number;
+  readonly #frameMs: number;
+  readonly #completeSample: NonNullable<RecorderOptions['completeSample']>;
   readonly #sampler = new RateSampler();
   readonly #listeners = new Set<(batch: ClusterBatch, hasNews: boolean) => void>();
   #view: ClusterView;
@@ -39,7 +50,9 @@ export class Recorder {
   #frameDelayMs = 0;
   readonly #sampleTimer: NodeJS.Timeout;
 
-  constructor({ clusterId, processes, now }: RecorderOptions) {
+  constructor({ clusterId, processes, now, frameMs = FRAME_MS, completeSample }: RecorderOptions) {
+    this.#frameMs = frameMs;
+    this.#completeSample = completeSample ?? ((sample) => sample);
     this.#now = now;
     this.#view = initialView({ clusterId, at: now(), processes });
     this.#sampleTimer = setInterval(() => this.#sample(), SAMPLE_INTERVAL_MS);
@@ -94,7 +107,7 @@ export class Recorder {
   }
 
   #delayMsOf(item: ClusterItem): number {
-    if (item.type !== 'status') return item.type === 'sample' ? NO_NEWS_MS : FRAME_MS;
+    if (item.type !== 'status') return item.type === 'sample' ? NO_NEWS_MS : this.#frameMs;
     const { nodeId, raft } = item.status;
     const known = this.#view.nodes.find(({ process }) => process.nodeId === nodeId)?.status?.raft;
     const isCalm = raft.role === 'leader' || raft.electionElapsedMs * 4 < raft.electionTimeoutMs;
@@ -149,7 +162,7 @@ export class Recorder {
   #sample(): void {
     this.flush();
     const sample = this.#sampler.sample(this.#view, this.#now());
-    if (sample !== null) this.add({ type: 'sample', sample });
+    if (sample !== null) this.add({ type: 'sample', sample: this.#completeSample(sample, this.#view) });
   }
 }
 

@@ -4,11 +4,13 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
-import type { ClusterBatch, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import {
+  momentOf,
   TAPE_VERSION,
   type TapeHeader,
   type TapeLine,
+  type UnderWay,
 } from '../../../engine/analysis/model/recording-line.ts';
 import type { TapeChunk } from '../../../engine/analysis/playback/trim-recording.ts';
 import { TapeWriter } from '../../../engine/analysis/recording/writer.ts';
@@ -51,6 +53,21 @@ interface TapeFile {
   text: string[] | null;
 }
 
+/** The lines about third-party nodes. They are stored instead of the items that were derived from them. */
+interface ExternalLines {
+  header: TapeHeader;
+  /** Returns the lines since the last call. */
+  take: () => readonly TapeLine[];
+  underWay: () => readonly UnderWay[];
+}
+
+const DERIVED_FROM_LINES: ReadonlySet<ClusterItem['type']> = new Set([
+  'status',
+  'event',
+  'process',
+  'userAction',
+]);
+
 export interface TapeRingOptions {
   /** Made when missing; tapes of former sessions in it are removed. */
   folder: string;
@@ -62,6 +79,7 @@ export interface TapeRingOptions {
   /** Of everything that is recorded; `at`: milliseconds since 1970. */
   onLine?: (line: TapeLine, at: number) => void;
   limits?: Partial<TapeLimits> | undefined;
+  external?: ExternalLines;
 }
 
 export class TapeRing {
@@ -82,9 +100,16 @@ export class TapeRing {
     this.#options = options;
     this.#limits = { ...LIMITS, ...options.limits };
     const view = options.view();
-    const startedAt = options.now();
+    const startedAt = options.external?.header.startedAt ?? options.now();
     const nodes = view.nodes.map(({ process }) => String(process.nodeId));
-    this.#header = { tape: TAPE_VERSION, source: 'quorumlab', nodes, startedAt, continues: true };
+    this.#header = {
+      tape: TAPE_VERSION,
+      source: 'quorumlab',
+      nodes,
+      startedAt,
+      ...options.external?.header,
+      continues: true,
+    };
     this.#writer = new TapeWriter(startedAt);
     this.#outline = OutlineBuilder.from(view, startedAt);
     this.#disk = this.#empty();
@@ -95,13 +120,21 @@ export class TapeRing {
   record(batch: ClusterBatch, view: ClusterView): void {
     const current = this.#files.at(-1);
     if (current === undefined) return;
+    const { external } = this.#options;
+    // A line must not precede the frame with which its file begins.
+    const firstT = current.from - this.#header.startedAt;
+    for (const line of external?.take() ?? []) this.#tell(current, { ...line, t: Math.max(firstT, line.t) });
     for (const item of batch.items) {
+      if (external !== undefined && DERIVED_FROM_LINES.has(item.type)) {
+        this.#outline.add(item, momentOf(item, batch.at));
+        continue;
+      }
       const line = this.#writer.line(item, batch.at);
       if (line === null) continue;
       this.#outline.add(item, this.#header.startedAt + line.t);
       this.#tell(current, line);
     }
-    if (batch.dropped > 0) {
+    if (batch.dropped > 0 && external === undefined) {
       this.#tell(current, { t: Math.max(0, batch.at - this.#header.startedAt), dropped: batch.dropped });
     }
     const { fileMs, fileBytes } = this.#limits;
@@ -157,7 +190,8 @@ export class TapeRing {
       text: [JSON.stringify(this.#header)],
     };
     this.#files.push(file);
-    this.#add(file, this.#writer.frame({ ...view, at: file.from }));
+    const underWay = this.#options.external?.underWay();
+    this.#add(file, { ...this.#writer.frame({ ...view, at: file.from }), ...(underWay && { underWay }) });
     file.pictureSize = file.size;
   }
 

@@ -26,10 +26,10 @@ export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () =>
   const { actions, activity } = usePanel();
   const canBreak = useCan('links');
   const canLose = useCan('loss');
-  const canHold = useLab() !== null;
+  const isLab = useLab() !== null;
   const [question, ask] = useState<NumberQuestion | null>(null);
   const lanes = [link.forward, link.backward];
-  const entries = canBreak ? linkEntries({ actions, link, canLose, canHold, ask }) : [];
+  const entries = canBreak ? linkEntries({ actions, link, canLose, isLab, ask }) : [];
   const roundTrip = link.roundTripMs === null ? '' : `, round-trip time ${milliseconds(link.roundTripMs)}`;
   return (
     <InInspector title={`Link ${nodeName(link.a)}–${nodeName(link.b)}`} onClose={onClose}>

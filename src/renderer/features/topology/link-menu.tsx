@@ -13,14 +13,14 @@ export function linkEntries({
   actions,
   link,
   canLose,
-  canHold = false,
+  isLab = false,
   ask,
 }: {
   actions: Actions;
   link: LinkState;
   canLose: boolean;
-  /** Whether a single message can be held while the others flow. */
-  canHold?: boolean;
+  /** A router carries the messages of `quorumlab lab`. It can hold one, and the view shows only its cuts. */
+  isLab?: boolean;
   ask: (question: NumberQuestion) => void;
 }): MenuEntry[] {
   const { a, b } = link;
@@ -56,7 +56,7 @@ export function linkEntries({
       disabled: neither || link.backward.cut,
       onSelect: () => void oneWay(b, a),
     },
-    ...(canHold ? [holdEntry(actions, link)] : []),
+    ...(isLab ? [holdEntry(actions, link)] : []),
     ...Object.values(LINK_EFFECTS).flatMap(({ label, summary, figures: [figure], of }): MenuEntry[] => {
       if (figure === undefined || (of().kind !== 'delay' && !canLose)) return [];
       const { unit, max, usual } = figure;
@@ -92,8 +92,8 @@ export function linkEntries({
       kind: 'item',
       label: 'Heal this link',
       icon: <Wand2 size={ICON} />,
-      disabled: link.faults.length === 0,
-      onSelect: () => void actions.healLink(link),
+      disabled: !isLab && link.faults.length === 0,
+      onSelect: () => void (isLab ? actions.removeFault(a, `all:${b}:both`) : actions.healLink(link)),
     },
   ];
 }

@@ -1,0 +1,59 @@
+// Applies the rules for recordings to a user's programs while they run.
+import { NodeJudges } from '../../../engine/analysis/checks/recording/check-recording.ts';
+import type { Finding } from '../../../engine/analysis/checks/recording/rules.ts';
+import type { ClusterItem, Judgement } from '../../../engine/analysis/model/cluster-view.ts';
+import type { FindingView } from '../../../engine/analysis/model/finding-view.ts';
+import type { TapeHeader, TapeLine } from '../../../engine/analysis/model/recording-line.ts';
+import { FindingLog } from '../../../engine/analysis/playback/finding-log.ts';
+import type { TapeReader } from '../../../engine/analysis/recording/reader.ts';
+import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
+import { ClientHistories } from './client-histories.ts';
+
+export class LabChecker {
+  readonly #publish: (judgement: Judgement) => void;
+  readonly #nodes = new NodeJudges();
+  readonly #clients: ClientHistories;
+  readonly #log: FindingLog;
+  #clientFinding: Finding | null = null;
+  #lineNumber = 0;
+  #published: Judgement = { operations: 0, broken: null, findings: [] };
+
+  constructor(header: TapeHeader, reader: TapeReader, publish: (judgement: Judgement) => void) {
+    this.#publish = publish;
+    this.#clients = new ClientHistories(header);
+    this.#log = new FindingLog(reader);
+  }
+
+  /** `items`: what the reader derived from the line. A new violation is published immediately. */
+  add(line: TapeLine, items: readonly ClusterItem[]): void {
+    const numbered = { number: ++this.#lineNumber, line };
+    if (line.process !== undefined) {
+      if (this.#clientFinding === null) this.#clients.add(numbered);
+      return;
+    }
+    this.#log.add(numbered, items);
+    if (this.#nodes.check(numbered) !== null) this.#publishChanges();
+  }
+
+  /** Checks the client history, and publishes the counts and hints that have changed. */
+  update(): void {
+    this.#clientFinding ??= this.#clients.check();
+    this.#publishChanges();
+  }
+
+  #publishChanges(): void {
+    const { findings, hints } = this.#nodes;
+    const all = this.#clientFinding === null ? findings : [...findings, this.#clientFinding];
+    const views = this.#log.views({ findings: all, hints });
+    const first = views.find(({ isHint }) => !isHint);
+    const broken = this.#published.broken ?? (first === undefined ? null : brokenOf(first));
+    const judgement = { operations: this.#clients.verified, broken, findings: views };
+    if (sameJson(judgement, this.#published)) return;
+    this.#published = judgement;
+    this.#publish(judgement);
+  }
+}
+
+function brokenOf({ rule, sentences: [sentence = ''], witnesses, at }: FindingView): Judgement['broken'] {
+  return { rule, message: sentence.replace(/\.$/, ''), from: witnesses[0]?.at ?? at, to: at };
+}

@@ -1,0 +1,178 @@
+// Executes console commands on a user's programs.
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import type { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
+import type { ClientRequest } from '../../../engine/lab/maelstrom/types.ts';
+import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import {
+  type ConsoleCommand,
+  isSteppingCommand,
+  type NodeTarget,
+  type SteppingCommand,
+} from '../../shared/console/command.ts';
+import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import { helpLines } from '../../shared/console/help.ts';
+import type { ConsoleReply } from '../../shared/contract.ts';
+import { RESTART_LOSES_DISK } from '../../shared/lab.ts';
+import { done, nodeOf } from '../console/console.ts';
+import { statusLines } from '../console/console-status.ts';
+import { messageLines } from '../steps/step-console.ts';
+import { LAB_COMMANDS, refusalOf } from './lab-commands.ts';
+import type { LabHolds } from './lab-holds.ts';
+import type { LabLinks } from './lab-links.ts';
+import type { LabLoad } from './lab-load.ts';
+
+export interface LabParts {
+  cluster: MaelstromCluster;
+  links: LabLinks;
+  holds: LabHolds;
+  load: LabLoad;
+  view: () => ClusterView;
+}
+
+const VALUE_CHARS_MAX = 1000;
+
+/** Never rejects: an error is a reply. */
+export async function executeLabLine(parts: LabParts, line: string): Promise<ConsoleReply> {
+  try {
+    const parsed = parseConsoleLine(line);
+    if (!parsed.ok) throw new Error(parsed.message);
+    const { command } = parsed;
+    if (command?.type === 'operations') return await request(parts, command, undefined);
+    if (command?.type === 'at')
+      return await request(parts, command.command, nodeOf(parts.view(), command.target));
+    return { ok: true, lines: command === null ? [] : await perform(parts, command), receipt: null };
+  } catch (error) {
+    const text = error instanceof Error ? error.message : String(error);
+    return { ok: false, lines: [{ tone: 'error', text }], receipt: null };
+  }
+}
+
+/** Removes link faults, resumes paused nodes and releases held messages. A restart would lose a disk, so none is made. */
+export function healAll({ cluster, links, holds }: LabParts): void {
+  links.heal();
+  for (const nodeId of cluster.nodeIds) if (cluster.stateOf(nodeId) === 'paused') cluster.resume(nodeId);
+  holds.perform({ type: 'step', isOn: false });
+}
+
+async function perform(parts: LabParts, command: ConsoleCommand): Promise<ConsoleLine[]> {
+  const { cluster, links, load, view } = parts;
+  const idOf = (target: NodeTarget): NodeId => nodeOf(view(), target);
+  if (isSteppingCommand(command)) return step(parts, command);
+  switch (command.type) {
+    case 'help':
+      return helpLines(command.topic, LAB_COMMANDS);
+    case 'status':
+      return statusLines(view());
+    case 'kill':
+    case 'pause':
+    case 'resume': {
+      const nodeId = idOf(command.target);
+      cluster[command.type](nodeId);
+      return done(
+        `n${nodeId} ${{ kill: 'was killed', pause: 'is paused', resume: 'resumed' }[command.type]}`,
+      );
+    }
+    case 'restart': {
+      const nodeId = idOf(command.target);
+      await cluster.restart(nodeId);
+      return [...done(`n${nodeId} is up`), { tone: 'note', text: RESTART_LOSES_DISK }];
+    }
+    case 'partition':
+      links.partition(command.groups.map((group) => group.map(idOf)));
+      return done('Partitioned. Run "heal" to restore the links');
+    case 'link': {
+      const { direction, effect } = command;
+      const [from, peer] = [idOf(command.from), idOf(command.to)];
+      links.apply(from, { id: effect.kind, peer, direction, effect });
+      return done(`Applied a fault to the link n${from} – n${peer}. Run "heal" to remove it`);
+    }
+    case 'heal':
+      healAll(parts);
+      return done('All links are restored, and no node is paused. Nodes that are down stay down');
+    case 'load':
+      load.start(command.ratePerSecond);
+      return done(`Load: ${command.ratePerSecond} lin-kv operations/s. Run "load stop" to stop it`);
+    case 'loadStop':
+      load.stop();
+      return done('Load stopped');
+    default:
+      throw new Error(refusalOf(command.type));
+  }
+}
+
+function step({ holds, view }: LabParts, command: SteppingCommand): ConsoleLine[] {
+  switch (command.type) {
+    case 'messages':
+      return messageLines(holds.view());
+    case 'ruleList':
+    case 'sandboxOpen':
+    case 'sandboxClose':
+      throw new Error(refusalOf(command.type));
+    case 'timeout':
+      return done(holds.perform({ type: 'timeout', nodeId: nodeOf(view(), command.target) }));
+    case 'hold': {
+      const { next } = command;
+      const chosen = next && {
+        type: next.type,
+        from: nodeOf(view(), next.from),
+        to: nodeOf(view(), next.to),
+      };
+      return done(holds.perform({ type: 'hold', next: chosen }));
+    }
+    default:
+      return done(holds.perform(command));
+  }
+}
+
+async function request(
+  { cluster }: LabParts,
+  command: ConsoleCommand,
+  nodeId: NodeId | undefined,
+): Promise<ConsoleReply> {
+  const [operation, ...others] = command.type === 'operations' ? command.operations : [];
+  if (operation === undefined || others.length > 0) throw new Error(refusalOf('operations'));
+  const asked = requestOf(operation);
+  const result = await cluster.call(asked, nodeId === undefined ? {} : { nodeId });
+  if (result.type === 'ok') {
+    const value = result.value === null ? '(nil)' : JSON.stringify(result.value);
+    return {
+      ok: true,
+      lines: asked.f === 'read' ? [{ tone: 'value', text: value }] : done('OK'),
+      receipt: null,
+    };
+  }
+  const text = result.code === null ? result.text : `Error ${result.code}: ${result.text}`;
+  const effect = result.type === 'fail' ? 'The operation had no effect.' : 'The outcome is unknown.';
+  const lines: ConsoleLine[] = [
+    { tone: 'error', text },
+    { tone: 'note', text: effect },
+  ];
+  return { ok: false, lines, receipt: null };
+}
+
+function requestOf(operation: TransactionOperation): ClientRequest {
+  if (operation.command === 'get') return { f: 'read', key: jsonOf(operation.key) };
+  if (operation.command === 'cas' && operation.expected !== null)
+    return {
+      f: 'cas',
+      key: jsonOf(operation.key),
+      from: jsonOf(operation.expected),
+      to: jsonOf(operation.value),
+    };
+  if (operation.command === 'set') {
+    const { command: _command, key, value, ...options } = operation;
+    if (Object.values(options).every((option) => option === undefined))
+      return { f: 'write', key: jsonOf(key), value: jsonOf(value) };
+  }
+  throw new Error(refusalOf('operations'));
+}
+
+/** The workload's keys and values are integers, and a program in a typed language may accept nothing else. */
+function jsonOf(word: unknown): string | number {
+  const text = String(word);
+  if (text.length > VALUE_CHARS_MAX)
+    throw new Error(`A key or value for these nodes can have at most ${VALUE_CHARS_MAX} characters.`);
+  return /^(0|-?[1-9]\d{0,14})$/.test(text) ? Number(text) : text;
+}

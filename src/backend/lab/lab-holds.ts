@@ -1,0 +1,106 @@
+// Executes the message commands of step mode on a user's programs, and keeps `step` in the cluster view current.
+import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
+import type { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
+import type { HeldMessage, StepCommand, StepView } from '../../../engine/protocol/control/stepping.ts';
+import { counted } from '../../shared/console/counted.ts';
+import type { Recorder } from '../recorder/recorder.ts';
+import { refusalOf, TIMERS_KEEP_RUNNING } from './lab-commands.ts';
+
+/** While all messages are held, the nodes keep sending. A burst becomes one update. */
+const PUBLISH_DELAY_MS = 250;
+
+export class LabHolds {
+  readonly #cluster: MaelstromCluster;
+  readonly #recorder: Recorder;
+  #holdsAll = false;
+  #published: StepView | null = null;
+  #timer: NodeJS.Timeout | null = null;
+
+  constructor(cluster: MaelstromCluster, recorder: Recorder) {
+    this.#cluster = cluster;
+    this.#recorder = recorder;
+    cluster.onHeldChange(() => {
+      this.#timer ??= setTimeout(() => this.#publish(), PUBLISH_DELAY_MS).unref();
+    });
+  }
+
+  view(): StepView {
+    const { held, waitingHolds } = this.#cluster;
+    const holds = { all: this.#holdsAll, next: [...waitingHolds] };
+    return { held: [...held], outcomes: [], pending: [], rules: null, violations: [], holds };
+  }
+
+  /** Returns a summary. Throws if the command is invalid or cannot work on these nodes. */
+  perform(command: StepCommand): string {
+    const summary = this.#execute(command);
+    this.#publish();
+    return summary;
+  }
+
+  #execute(command: StepCommand): string {
+    const cluster = this.#cluster;
+    switch (command.type) {
+      case 'step':
+        return command.isOn ? this.#holdAll() : this.#releaseAll();
+      case 'hold': {
+        if (command.next === null) {
+          cluster.cancelHolds();
+          return 'No further single message will be held';
+        }
+        const { from, to, type } = command.next;
+        if (from === to) throw new Error('The sender and the receiver must be different nodes.');
+        cluster.holdNext(from, to, type);
+        return `The next ${type} from n${from} to n${to} will be held`;
+      }
+      case 'deliver':
+        return `Delivered ${describe(cluster.deliver(command.messages))}`;
+      case 'drop':
+        return `Dropped ${describe(cluster.drop(command.messages))}`;
+      case 'duplicate':
+        return `Message ${cluster.duplicate(command.id).id} is a copy of message ${command.id}`;
+      case 'settle':
+        throw new Error(
+          `${TIMERS_KEEP_RUNNING}, so the messages never end. Run "deliver all" or "step off".`,
+        );
+      case 'timeout':
+        throw new Error(`${TIMERS_KEEP_RUNNING}. Cut the leader's link to a node, and wait for its timeout.`);
+      case 'rule':
+      case 'sandboxReset':
+        throw new Error(refusalOf(command.type));
+    }
+  }
+
+  #holdAll(): string {
+    this.#cluster.holdAll(true);
+    this.#holdsAll = true;
+    return `Every message between nodes is held. ${TIMERS_KEEP_RUNNING}`;
+  }
+
+  #releaseAll(): string {
+    const cluster = this.#cluster;
+    if (this.#holdsAll) cluster.holdAll(false);
+    this.#holdsAll = false;
+    if (cluster.waitingHolds.length > 0) cluster.cancelHolds();
+    const released = cluster.held.length === 0 ? [] : cluster.deliver('all');
+    return `Stopped holding messages and delivered ${describe(released)}`;
+  }
+
+  #publish(): void {
+    clearTimeout(this.#timer ?? undefined);
+    this.#timer = null;
+    const view = this.view();
+    const isActive = this.#holdsAll || view.held.length > 0 || this.#cluster.waitingHolds.length > 0;
+    const step = isActive ? view : null;
+    if (sameJson(step, this.#published)) return;
+    this.#published = step;
+    this.#recorder.add({ type: 'step', step });
+    this.#recorder.flush();
+  }
+}
+
+function describe(messages: readonly HeldMessage[]): string {
+  const [only] = messages.length === 1 ? messages : [];
+  return only === undefined
+    ? counted(messages.length, 'held message')
+    : `the held ${only.type} from n${only.from} to n${only.to}`;
+}
