@@ -32,7 +32,11 @@ const AREAS = {
     node: true,
   },
   'engine/cluster': { uses: CLUSTER, packages: ['get-port', 'zod'], node: true },
-  'engine/harness': { uses: CLUSTER, packages: ['get-port'], node: true },
+  'engine/lab': {
+    uses: ['engine/protocol', 'engine/analysis', 'engine/cluster/local', 'engine/replica/platform/random.ts'],
+    node: true,
+  },
+  'engine/harness': { uses: [...CLUSTER, 'engine/lab'], packages: ['get-port'], node: true },
   'src/shared': {
     uses: ['engine/protocol', 'engine/analysis'],
     types: ['engine/raft'],
@@ -59,7 +63,7 @@ const AREAS = {
     ],
   },
   'src/backend': {
-    uses: ['src/shared', ...APPLICATION, 'engine/replica/platform/random.ts'],
+    uses: ['src/shared', ...APPLICATION, 'engine/lab', 'engine/replica/platform/random.ts'],
     types: ['engine/raft'],
     packages: ['env-paths', 'get-port', 'ws', 'zod'],
     node: true,
@@ -73,6 +77,7 @@ const AREAS = {
       'engine/replica/storage',
       'engine/replica/api/json-lines/auth.ts',
       'engine/harness/bench',
+      'engine/lab',
     ],
     types: ['engine/raft'],
     packages: ['cli-table3', 'commander', 'csv-parse', 'edn-data', 'picocolors', 'zod'],
@@ -121,6 +126,7 @@ const ORDERS = {
     ['common'],
     ['keys', 'cluster', 'storage', 'recordings'],
     ['panel', 'command-groups.ts'],
+    ['lab'],
     ['program.ts'],
     ['panel-commands.ts'],
     ['main.ts'],

@@ -21,7 +21,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   ],
   'Transactions and retries:': ['cas', 'txn', 'bulk-set', 'session'],
   'Back up and repair:': ['backup', 'restore', 'wal', 'snapshot'],
-  'Test your software:': ['testbed', 'check'],
+  'Test your software:': ['lab', 'testbed', 'check'],
 };
 const OTHER = 'Other:';
 

@@ -1,7 +1,8 @@
 // The commands that need the panel, which `createProgram` does not include by itself.
+import { addLab } from './lab/lab-command.ts';
 import { addAttach } from './panel/attach-command.ts';
 import { addPanel } from './panel/panel-command.ts';
 import { addRehearse } from './panel/rehearse-command.ts';
 import { addTapePages } from './recordings/tape-page-command.ts';
 
-export const PANEL_COMMANDS = [addPanel, addAttach, addRehearse, addTapePages];
+export const PANEL_COMMANDS = [addPanel, addAttach, addRehearse, addTapePages, addLab];
