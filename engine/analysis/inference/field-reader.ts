@@ -5,7 +5,13 @@ import { isList, isRecord, type Leaves, type List, leavesOf, tailOf } from './va
 
 export type Paths = Readonly<Partial<Record<Meaning, string>>>;
 
-const SHAPES_MAX = 256;
+const REPLY_NAMES: Readonly<Record<CallKind, string>> = {
+  RequestVote: 'RequestVote reply',
+  PreVote: 'PreVote reply',
+  AppendEntries: 'AppendEntries reply',
+  InstallSnapshot: 'InstallSnapshot reply',
+};
+const SHAPES_MAX = 16;
 const CANDIDATES_MAX = 8;
 const VALUES_MAX = 4;
 /** Maelstrom's own fields in a message body. */
@@ -17,7 +23,8 @@ export class FieldReader {
   /** For each meaning that a message lacked, the unassigned fields of a suitable type and some of their values. */
   readonly candidates = new Map<Meaning, Map<string, Set<unknown>>>();
   readonly #overrides: ReadonlyMap<Meaning, FieldOverride>;
-  readonly #shapes = new Map<string, Paths>();
+  /** The fields that were found in each kind of message, for its most recent shapes. */
+  readonly #shapes = new Map<string, { example: Leaves; paths: Paths }[]>();
 
   constructor(overrides: readonly FieldOverride[]) {
     this.#overrides = new Map(overrides.map((override) => [override.meaning, override]));
@@ -35,7 +42,7 @@ export class FieldReader {
   }
 
   replyPaths(kind: CallKind, leaves: Leaves): Paths {
-    const paths = this.#paths(`${kind} reply`, REPLY_MEANINGS[kind], leaves);
+    const paths = this.#paths(REPLY_NAMES[kind], REPLY_MEANINGS[kind], leaves);
     const flag = kind === 'AppendEntries' ? 'success' : 'voteGranted';
     if (kind !== 'InstallSnapshot' && !this.found.has(flag))
       for (const [path, values] of this.candidates.get(flag) ?? [])
@@ -64,14 +71,11 @@ export class FieldReader {
   }
 
   #paths(message: string, meanings: readonly Meaning[], leaves: Leaves): Paths {
-    let shape = message;
-    for (const [path, value] of leaves) shape += value === null ? `;${path}` : `,${path}`;
-    let paths = this.#shapes.get(shape);
-    if (paths === undefined) {
-      paths = this.#resolve(meanings, leaves, message !== 'InstallSnapshot reply');
-      if (this.#shapes.size >= SHAPES_MAX) this.#shapes.clear();
-      this.#shapes.set(shape, paths);
-    }
+    const shapes = this.#shapes.get(message) ?? [];
+    const known = shapes.find(({ example }) => haveSameShape(example, leaves));
+    if (known !== undefined) return known.paths;
+    const paths = this.#resolve(meanings, leaves, message !== 'InstallSnapshot reply');
+    this.#shapes.set(message, [{ example: leaves, paths }, ...shapes].slice(0, SHAPES_MAX));
     return paths;
   }
 
@@ -103,6 +107,12 @@ export class FieldReader {
     }
     return paths;
   }
+}
+
+function haveSameShape(left: Leaves, right: Leaves): boolean {
+  if (left.size !== right.size) return false;
+  for (const path of left.keys()) if (typeof left.get(path) !== typeof right.get(path)) return false;
+  return true;
 }
 
 function suits(meaning: Meaning, path: string, value: unknown): boolean {

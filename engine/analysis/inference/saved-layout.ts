@@ -19,6 +19,7 @@ export interface SavedLayout {
 }
 
 const PATHS_MAX = 48;
+const SAMPLES_PER_TEST = 100;
 const SHIFTS = [0, -1, 1];
 
 /** Returns undefined if the term is not among the saved values. */
@@ -26,11 +27,11 @@ export function learnLayout(tests: readonly TestSamples[]): SavedLayout | undefi
   const all: TestSamples = {
     campaigns: tests.flatMap(({ campaigns }) => campaigns),
     grants: tests.flatMap(({ grants }) => grants),
-    appends: tests.flatMap(({ appends }) => appends),
-    accepts: tests.flatMap(({ accepts }) => accepts),
+    appends: tests.flatMap(({ appends }) => thin(appends)),
+    accepts: tests.flatMap(({ accepts }) => thin(accepts)),
     saves: tests.flatMap(({ saves }) => saves),
   };
-  const { numbers, lists } = surveyPaths(all.saves);
+  const { numbers, lists } = surveyPaths(tests.flatMap(({ saves }) => thin(saves)));
   const term = learnTerm(all, numbers);
   if (term === undefined) return undefined;
   const current = inSavedTerm(all, term);
@@ -164,6 +165,14 @@ function learnLogEnd(
     count(group, ({ saved, last }) => lastIndexOf(saved, end) === last);
   const campaigns = samples.campaigns.filter(({ last }) => last !== undefined);
   const requests = [...samples.appends, ...samples.accepts];
+  const lengthIn = (saved: Leaves | undefined, path: string): number => {
+    const list = saved?.get(path);
+    return isList(list) ? lengthOf(list) : 0;
+  };
+  const paths = [...lists.keys()];
+  const trims = samples.saves.filter(({ saved, previous }) =>
+    paths.some((path) => lengthIn(saved, path) < lengthIn(previous, path)),
+  );
   // Only a candidate states exactly where its log ends. A request may cover less than the log.
   const plausible = ends.filter((end) =>
     campaigns.length > 0
@@ -172,7 +181,7 @@ function learnLogEnd(
   );
   return best(
     plausible,
-    (end) => fits(campaigns, end) + fits(requests, end) - count(samples.saves, (save) => shrinks(save, end)),
+    (end) => fits(campaigns, end) + fits(requests, end) - count(trims, (save) => shrinks(save, end)),
   );
 }
 
@@ -186,6 +195,12 @@ function inSavedTerm(samples: TestSamples, path: string): TestSamples {
     accepts: samples.accepts.filter(isCurrent),
     saves: samples.saves,
   };
+}
+
+/** Returns evenly spaced items, including the last one. */
+function thin<T>(items: readonly T[]): T[] {
+  const step = Math.ceil(items.length / SAMPLES_PER_TEST);
+  return items.filter((_item, at) => (items.length - 1 - at) % step === 0);
 }
 
 function count<T>(items: readonly T[], matches: (item: T) => boolean): number {
