@@ -51,7 +51,12 @@ function whyNothingWasRecorded(facts: RunFacts): string {
     let advice = 'Fix these errors and run the command again.';
     if (installedGo !== null && requiredGo !== null && isOlder(installedGo, requiredGo))
       advice = `go.mod asks for Go ${requiredGo}, but Go ${installedGo} is installed. If the errors are not in your code, install a newer Go.`;
-    else if (output.buildErrors.some((line) => /quorumlab(-\w+\.go|[A-Z])/.test(line)))
+    else if (
+      output.buildErrors.some(
+        (line) =>
+          /quorumlab(-\w+\.go|[A-Z])|too few values/.test(line) && /lab(rpc|gob)|persister/.test(line),
+      )
+    )
       advice =
         "The recorder does not fit this harness. Restore the course's labrpc, labgob and persister.go.";
     return `Nothing was recorded because the build failed. ${buildErrors(facts)}\n${advice}`;

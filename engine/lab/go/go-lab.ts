@@ -93,7 +93,7 @@ class GoLab {
   readonly #summary = new Summary();
   #started = 0;
   #incompleteKept = 0;
-  /** A run had nothing to check, so further runs would have nothing either. */
+  /** The first run had nothing to check, so further runs would have nothing either. */
   #isFutile = false;
   /** Runs are checked one at a time, so that the memory does not grow with `parallel`. */
   #checks: Promise<void> = Promise.resolve();
@@ -133,7 +133,7 @@ class GoLab {
 
   async #checkRun(run: number, trace: string, result: CommandResult): Promise<void> {
     const summary = this.#summary;
-    const { results } = result.output;
+    const { results, skipped } = result.output;
     const directory = new RunDirectory(this.#options.out);
     const counts = { recorded: 0, withServers: 0, withCalls: 0, checked: 0, withSeveralGroups: 0 };
     const totals: RunTotals = { run, tests: 0, passed: 0, violating: 0 };
@@ -143,6 +143,7 @@ class GoLab {
     };
     const outcomes = new Outcomes(results);
     for await (const test of checkTrace(trace, this.#options.fields)) {
+      if (skipped.has(test.name) && !results.some(({ name }) => name === test.name)) continue;
       const outcome = outcomes.take(test.name);
       count(outcome);
       counts.recorded += 1;
@@ -159,7 +160,7 @@ class GoLab {
     }
     summary.runs += 1;
     if (result.stoppedBy === 'timeout' && counts.recorded > 0) summary.addHang();
-    this.#isFutile ||= counts.checked === 0;
+    this.#isFutile ||= run === 1 && counts.checked === 0;
     const isExplained = this.#explain(result, counts);
     const isOutputHidden = result.isFlooded || (this.#options.runs > 1 && isExplained);
     if (

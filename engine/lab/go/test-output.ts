@@ -27,6 +27,7 @@ interface RunningTest {
 export class TestOutput {
   /** In the order in which the tests ended. Skipped tests and subtests are omitted. */
   readonly results: TestResult[] = [];
+  readonly skipped = new Set<string>();
   /** The first errors of the compiler or the go command. */
   readonly buildErrors: string[] = [];
   /** Increases when a test starts or ends. */
@@ -67,8 +68,9 @@ export class TestOutput {
     const [, word, name] = (line.includes('--- ') && RESULT.exec(line)) || [];
     if (name === undefined) return false;
     const message = this.#running.get(name)?.crash ?? this.#running.get(name)?.message;
-    if (word === 'SKIP') this.#running.delete(name);
-    else if (word === 'PASS') this.#finish(name, { result: 'passed' });
+    if (word === 'SKIP') {
+      if (this.#running.delete(name) && this.skipped.size < RESULTS_MAX) this.skipped.add(name);
+    } else if (word === 'PASS') this.#finish(name, { result: 'passed' });
     else this.#finish(name, message === undefined ? { result: 'failed' } : { result: 'failed', message });
     return true;
   }

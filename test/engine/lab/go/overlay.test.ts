@@ -1,0 +1,100 @@
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { GoPackage } from '../../../../engine/lab/go/anchors.ts';
+import { findHarness } from '../../../../engine/lab/go/harness.ts';
+import { overlayFiles } from '../../../../engine/lab/go/overlay.ts';
+import { goFlags, isOlder } from '../../../../engine/lab/go/toolchain.ts';
+
+const FIXTURE = join(import.meta.dirname, '../../../integration/cluster/lab-go-fixture');
+
+function edited(source: string, edit: (go: GoPackage) => void) {
+  const go = new GoPackage('labrpc', new Map([['a.go', source]]));
+  edit(go);
+  return go.changes[0]?.[1];
+}
+
+function temporaryDirectory() {
+  const directory = mkdtempSync(join(tmpdir(), 'quorumlab-overlay-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+describe('anchors', () => {
+  it('renames only the declaration on the given receiver', () => {
+    const others = [
+      'func (s *Server) dispatch(r req) {}',
+      '// func (s *Service) dispatch(',
+      'var url = "http://x/*"',
+      '/*\r\nfunc (s *Service) dispatch(old int) {}\r\n*/',
+      'var text = `\r\nfunc (s *Service) dispatch(\r\n`',
+    ].join('\r\n');
+    expect(
+      edited(`${others}\r\nfunc (dispatch *Service) dispatch() {}`, (go) => go.rename('Service', 'dispatch')),
+    ).toBe(`${others}\r\nfunc (dispatch *Service) quorumlabDispatch() {}`);
+  });
+
+  it('names an anchor that is missing or ambiguous', () => {
+    const rename = (go: GoPackage) => go.rename(null, 'MakeNetwork');
+    expect(() => edited('func MakeNetwork2() {}', rename)).toThrow('func MakeNetwork is missing. Restore');
+    expect(() => edited('func MakeNetwork() {}\nfunc MakeNetwork() {}', rename)).toThrow('declared 2 times');
+    expect(() =>
+      edited('type End struct {\n\tname int\n}\nvar endname int', (go) => go.requireField('End', 'endname')),
+    ).toThrow('End has no field endname');
+  });
+
+  it('hooks the saving methods that lock, and not a helper that runs under the lock', () => {
+    const source = [
+      'func (p *Persister) SaveState(s []byte, x interface{}) {\n\tp.mu.Lock()\n}',
+      'func (p *Persister) SaveHelper(s []byte) {\n\tp.state = s\n}',
+      'func (q *Persister) Save(\n\ta, b []byte,\n) {\n\tq.mu.Lock()\n}',
+    ].join('\n');
+    expect(edited(source, (go) => go.deferInMethods('Persister', 'Save', 'hook'))).toBe(
+      source.replace('interface{}) {', '$& defer p.hook();').replace('\n) {', '$& defer q.hook();'),
+    );
+  });
+});
+
+describe('overlay', () => {
+  it('keeps the line numbers and uses the import path of the module', () => {
+    const files = overlayFiles(findHarness(join(FIXTURE, 'raft')));
+    const replaced = files.filter(([path]) => !path.includes('quorumlab-', FIXTURE.length));
+    expect(replaced.map(([path]) => relative(FIXTURE, path))).toEqual([
+      join('labrpc', 'labrpc.go'),
+      join('labgob', 'labgob.go'),
+      join('raft', 'persister.go'),
+    ]);
+    for (const [path, source] of replaced)
+      expect(source.split('\n')).toHaveLength(readFileSync(path, 'utf8').split('\n').length);
+    expect(new Map(files).get(join(FIXTURE, 'raft', 'quorumlab-persister.go'))).toContain(
+      'package raft\n\nimport quorumlabgob "raftlab/labgob"',
+    );
+  });
+
+  it('finds a harness in src below go.mod, and skips an unrelated persister.go', () => {
+    const root = temporaryDirectory();
+    cpSync(FIXTURE, join(root, 'src'), { recursive: true });
+    rmSync(join(root, 'src', 'go.mod'));
+    writeFileSync(join(root, 'go.mod'), 'module x\n\ngo 1.22\n');
+    mkdirSync(join(root, 'src', 'notes'));
+    writeFileSync(join(root, 'src', 'notes', 'persister.go'), 'package notes\n');
+    const harness = findHarness(root);
+    expect(harness).toMatchObject({ labrpc: join(root, 'src', 'labrpc'), goVersion: '1.22' });
+    expect(overlayFiles(harness).filter(([path]) => path.includes('notes'))).toEqual([]);
+  });
+
+  it('explains a directory that is not a lab', () => {
+    const root = temporaryDirectory();
+    expect(() => findHarness(root)).toThrow(/no go\.mod.*go mod init/);
+    writeFileSync(join(root, 'go.mod'), 'module x\n');
+    expect(() => findHarness(root)).toThrow(/no labrpc directory.*--workload/);
+  });
+
+  it("keeps the user's GOFLAGS and lets them override the count", () => {
+    expect(goFlags({ version: '1.19', flags: '-count=3 -mod=mod' }, '/o.json')).toMatch(
+      /^-count=1 -count=3 -mod=mod .*-overlay=\/o\.json$/,
+    );
+    expect([isOlder('1.9.7', '1.16'), isOlder('1.16.0', '1.16')]).toEqual([true, false]);
+  });
+});

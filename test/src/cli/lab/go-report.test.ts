@@ -1,0 +1,71 @@
+import { stripVTControlCharacters } from 'node:util';
+import { expect, it } from 'vitest';
+import type { TapeVerdict } from '../../../../engine/analysis/checks/recording/check-recording.ts';
+import { Summary } from '../../../../engine/lab/go/summary.ts';
+import { describeReport, safeOutput } from '../../../../src/cli/lab/go-report.ts';
+
+const passed = { result: 'passed' } as const;
+const ok: TapeVerdict = {
+  verdict: 'ok',
+  findings: [],
+  hints: [],
+  notSeen: [],
+  operations: 0,
+  dropped: 0,
+  reason: null,
+  hasAnswers: true,
+};
+const violation: TapeVerdict = {
+  ...ok,
+  verdict: 'violation',
+  findings: [
+    { rule: 'voteNotSaved', witnesses: [2], message: 'S1 granted a vote', at: 2305, count: 7 },
+    { rule: 'oneVoteATerm', witnesses: [3], message: 'S1 voted twice' },
+  ],
+};
+const textOf = (summary: Summary) => describeReport(summary.report(false), 'out').join('\n');
+
+it('groups tests by their earliest violation and keeps three examples', () => {
+  const summary = new Summary();
+  const examples = [1, 2, 3, 4, 5].flatMap((run) => summary.addTest('TestA', run, passed, violation));
+  for (const example of examples) example.recording = `out/run-${example.run}/TestA.tape.jsonl`;
+  expect(examples).toHaveLength(3);
+  expect(summary.report(false)).toMatchObject({
+    verdict: 'violation',
+    findings: [{ rule: 'voteNotSaved', tests: 5 }],
+  });
+  const text = stripVTControlCharacters(textOf(summary));
+  expect(text).toContain('5 tests: 5 passed. 5 of them violated a rule of Raft.');
+  expect(text).toContain(
+    '(Figure 2)\n  TestA, which passed, at 2.305 s; 7 times in all\n  S1 granted a vote.',
+  );
+  expect(text).toContain('quorumlab recording open out/run-1/TestA.tape.jsonl');
+});
+
+it('is ok only after a complete check', () => {
+  const summary = new Summary();
+  summary.addTest('TestA', 1, passed, null);
+  expect(summary.report(false).verdict).toBe('undecided');
+  summary.addTest('TestB', 1, passed, ok);
+  expect([summary.report(false).verdict, summary.report(true).verdict]).toEqual(['ok', 'undecided']);
+  summary.addProblem('The trace reached its limit.');
+  expect(summary.report(false).verdict).toBe('undecided');
+  summary.addTest('TestC', 1, { result: 'failed' }, ok);
+  expect(summary.report(false).verdict).toBe('failed');
+});
+
+it('lists a rule as not checked only if no test had the data', () => {
+  const summary = new Summary();
+  summary.addTest('TestA', 1, passed, { ...ok, notSeen: ['voteNotSaved', 'noProgress'] });
+  summary.addTest('TestB', 1, passed, { ...ok, notSeen: ['voteNotSaved'] });
+  expect(summary.report(false).notSeen).toEqual(['voteNotSaved']);
+});
+
+it("does not let a program's text control the terminal", () => {
+  const summary = new Summary();
+  summary.addTest('TestA', 1, { result: 'failed', message: 'no leader\u001b[2J' }, ok);
+  expect(textOf(summary)).toContain('no leader\\u001b[2J');
+  expect(safeOutput(['\u001b[31mred\u001b[0m\tx\u001b]0;title\u0007\r'])).toBe(
+    'red\tx\\u001b]0;title\\u0007\n',
+  );
+});
