@@ -18,8 +18,8 @@ const VALUES_MAX = 4;
 export const ENVELOPE: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);
 
 export class FieldReader {
-  /** The first field that was found for each meaning. */
-  readonly found = new Map<Meaning, string>();
+  /** The first few fields that were found for each meaning. */
+  readonly found = new Map<Meaning, readonly string[]>();
   /** For each meaning that a message lacked, the unassigned fields of a suitable type and some of their values. */
   readonly candidates = new Map<Meaning, Map<string, Set<unknown>>>();
   readonly #overrides: ReadonlyMap<Meaning, FieldOverride>;
@@ -33,7 +33,7 @@ export class FieldReader {
   /** The overrides whose field no message had. */
   get unusedOverrides(): FieldOverride[] {
     return [...this.#overrides.values()].filter(
-      ({ meaning, name }) => plainName(this.found.get(meaning) ?? '') !== plainName(name),
+      ({ meaning, name }) => !this.found.get(meaning)?.some((path) => plainName(path) === plainName(name)),
     );
   }
 
@@ -53,7 +53,7 @@ export class FieldReader {
   /** Returns the name of the field that holds the term in the elements of a list. */
   entryTermField(list: List): string | undefined {
     const entry = tailOf(list).at(-1);
-    const known = this.found.get('entryTerm');
+    const known = this.found.get('entryTerm')?.[0];
     if (known !== undefined && isRecord(entry) && known in entry) return known;
     return entry === undefined ? undefined : this.#paths('entry', ['entryTerm'], leavesOf(entry)).entryTerm;
   }
@@ -79,6 +79,11 @@ export class FieldReader {
     return paths;
   }
 
+  #note(meaning: Meaning, path: string): void {
+    const known = this.found.get(meaning) ?? [];
+    if (known.length < VALUES_MAX && !known.includes(path)) this.found.set(meaning, [...known, path]);
+  }
+
   #resolve(meanings: readonly Meaning[], leaves: Leaves, isRequired: boolean): Paths {
     const paths: Partial<Record<Meaning, string>> = {};
     const all = [...leaves.keys()].filter((path) => !ENVELOPE.has(path));
@@ -89,20 +94,20 @@ export class FieldReader {
       const path = name && free(meaning).find((own) => plainName(own) === plainName(name));
       if (!path) continue;
       paths[meaning] = path;
-      this.found.set(meaning, path);
+      this.#note(meaning, path);
     }
     for (const meaning of meanings) {
       const named = free(meaning).filter((own) => typeof leaves.get(own) !== 'string');
       const path = paths[meaning] ?? findField(meaning, named);
       if (path === undefined) continue;
       paths[meaning] = path;
-      if (isRequired && !this.found.has(meaning)) this.found.set(meaning, path);
+      if (isRequired || meaning !== 'success') this.#note(meaning, path);
     }
     for (const meaning of isRequired ? meanings : []) {
       if (paths[meaning] !== undefined || meaning === 'preVote') continue;
       const known = this.candidates.get(meaning) ?? new Map<string, Set<unknown>>();
       this.candidates.set(meaning, known);
-      for (const path of free(meaning))
+      for (const path of free(meaning).filter((own) => isPlausible(meaning, own)))
         if (known.size < CANDIDATES_MAX && !known.has(path)) known.set(path, new Set());
     }
     return paths;
@@ -113,6 +118,13 @@ function haveSameShape(left: Leaves, right: Leaves): boolean {
   if (left.size !== right.size) return false;
   for (const path of left.keys()) if (typeof left.get(path) !== typeof right.get(path)) return false;
   return true;
+}
+
+/** Excludes from the suggestions the fields whose names show that they hold something else. */
+function isPlausible(meaning: Meaning, path: string): boolean {
+  const name = plainName(path);
+  if (/^(from|to|me|server|peer|leader|candidate|follower|node|sender)(id)?$/.test(name)) return false;
+  return !FLAGS.includes(meaning) || !/(index|idx|term|len|length)$/.test(name);
 }
 
 function suits(meaning: Meaning, path: string, value: unknown): boolean {

@@ -31,16 +31,18 @@ export interface SavesSeen {
 /** Lists the fields whose names differ from those in the paper, and the saved values. */
 export function summarize({ fields }: MessageReader, saves?: SavesSeen): string {
   const renamed = [...fields.found]
-    .filter(
-      ([meaning, path]) => plainName(path) !== plainName(meaning.replace(/^(reply|entry)Term$/, 'term')),
-    )
-    .map(([meaning, path]) => `${LABELS[meaning]} = ${shortText(path)}`);
+    .filter(([meaning, paths]) => paths.some((path) => plainName(path) !== nameInPaper(meaning)))
+    .map(([meaning, paths]) => `${LABELS[meaning]} = ${paths.map(shortText).join(' or ')}`);
   const usual = fields.found.size === 0 ? 'no Raft fields' : 'the field names of the Raft paper';
   const names = `Read as: ${renamed.join(', ') || usual}`;
   if (saves === undefined) return names;
   const { layout, count } = saves;
   const saved = [layout && 'term', layout?.vote && 'vote', layout?.log && 'log'].filter(Boolean);
   return `${names}; saved: ${saved.join(', ') || (count === 0 ? 'nothing' : 'not recognized')}`;
+}
+
+function nameInPaper(meaning: Meaning): string {
+  return meaning === 'replyTerm' || meaning === 'entryTerm' ? 'term' : plainName(meaning);
 }
 
 export function fieldNotices({ fields, methods }: MessageReader): string[] {

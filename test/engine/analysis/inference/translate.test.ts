@@ -111,16 +111,19 @@ describe('names', () => {
       ],
     });
     expect(summary).toContain('vote granted = VoteGrant');
+    expect(summary).toContain('term = CandidateTerm or LeaderTerm or Term');
     expect(notices).toEqual([]);
   });
 
   test('an unrecognized field is omitted until --field names it', () => {
     const args = { Term: 1, PrevLogIndex: 0, PrevLogTerm: 0, Entries: EMPTY, LeaderCommit: 0 };
-    const script = [1, 3].map((Err) => call('S0', 'S1', 'Raft.AppendEntries', args, { Term: 1, Err }));
+    const script = [1, 3].map((Err) =>
+      call('S0', 'S1', 'Raft.AppendEntries', args, { Term: 1, From: 1, XIndex: 0, Err }),
+    );
     const unnamed = translate(script);
     expect(unnamed.bodies[1]).toEqual({ term: 1 });
     expect(unnamed.notices).toEqual([
-      expect.stringContaining('--field success=Err:VALUE, where VALUE means yes (seen: 1, 3)'),
+      expect.stringContaining('Name it with --field success=Err:VALUE, where VALUE means yes (seen: 1, 3).'),
     ]);
     const named = translate(script, 'success=err:1');
     expect([named.bodies[1], named.bodies[3]]).toMatchObject([{ success: true }, { success: false }]);
@@ -164,12 +167,13 @@ describe('state', () => {
     expect(bodies[2]).toEqual({ term: 1, entries: 0, leaderCommit: 0 });
   });
 
-  test('a node that restarts without its term is reported', () => {
+  test('the term decreases when a node restarts without it', () => {
     const restart: Observation[] = [
       { kind: 'stop', t: 0, node: 'S1' },
       { kind: 'start', t: 0, node: 'S1' },
     ];
-    expect(translate([grant('S0', 'S1', 4), restart, grant('S1', 'S2', 1)]).rules).toEqual(['termGoesBack']);
+    const { lines } = translate([grant('S0', 'S1', 4), restart, grant('S1', 'S2', 1)]);
+    expect(lines.flatMap(({ n, term }) => (n === 'S1' && term ? [term] : []))).toEqual([4, 1]);
   });
 });
 
