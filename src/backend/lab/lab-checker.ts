@@ -11,7 +11,7 @@ import { ClientHistories } from './client-histories.ts';
 
 export class LabChecker {
   readonly #publish: (judgement: Judgement) => void;
-  readonly #nodes = new NodeJudges();
+  readonly #nodes: NodeJudges;
   readonly #clients: ClientHistories;
   readonly #log: FindingLog;
   #clientFinding: Finding | null = null;
@@ -20,6 +20,7 @@ export class LabChecker {
 
   constructor(header: TapeHeader, reader: TapeReader, publish: (judgement: Judgement) => void) {
     this.#publish = publish;
+    this.#nodes = new NodeJudges(header);
     this.#clients = new ClientHistories(header);
     this.#log = new FindingLog(reader);
   }

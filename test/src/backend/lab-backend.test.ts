@@ -24,7 +24,7 @@ it("controls a user's programs, reports their violations and records their past"
   await cluster.start();
   const view = () => host.call('cluster:view', undefined);
   const run = async (line) => (await host.call('console:execute', { line })).lines[0].text;
-  const eventually = (read) => expect.poll(async () => read(await view()), { timeout: 30_000 });
+  const eventually = (read) => expect.poll(async () => read(await view()), { timeout: 20_000 });
 
   await run('hold n1 n2');
   expect((await view()).step.holds.next).toEqual([{ from: 1, to: 2, type: 'AppendEntries' }]);
