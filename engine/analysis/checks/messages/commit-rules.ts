@@ -5,7 +5,7 @@ import { listed } from './sentences.ts';
 
 export class CommitRules implements MessageRules {
   readonly #facts: ClusterFacts;
-  /** Whether commit indexes count like log indexes; undefined before the first announcement. */
+  /** Whether requests have their indexes, and commit indexes count like them; undefined before the first request. */
   #isComparable: boolean | undefined;
   /** The highest commit index that was reported. Later requests repeat it. */
   #reported = 0;
@@ -17,10 +17,12 @@ export class CommitRules implements MessageRules {
   sent(call: Call): void {
     const { commit, from, term: number } = call;
     const { voterCount, committable } = this.#facts;
-    if (call.kind !== 'append' || commit === undefined || voterCount === null) return;
+    if (call.kind !== 'append' || voterCount === null) return;
+    if (call.count !== 0 && endOf(call) === undefined) this.#isComparable = false;
+    if (commit === undefined) return;
     this.#isComparable ??= commit <= Math.max(0, endOf(call) ?? 0);
     const term = this.#facts.term(number);
-    if (!this.#isComparable || term === null || committable === Number.POSITIVE_INFINITY) return;
+    if (!this.#isComparable || term === null) return;
     if (commit <= Math.max(committable, this.#reported)) return;
     this.#reported = commit;
     const matches = [...(term.matches.get(from.label) ?? [])];
@@ -66,9 +68,10 @@ export class CommitRules implements MessageRules {
     const term = call.kind === 'append' && isYes !== false ? facts.term(call.term) : null;
     const { voterCount } = facts;
     if (term === null || voterCount === null) return;
-    const end = endOf(call) ?? Number.POSITIVE_INFINITY;
+    // A heartbeat without a previous entry acknowledges nothing.
+    const end = endOf(call) ?? (call.count === 0 ? 0 : Number.POSITIVE_INFINITY);
     const endTerm = termAt(call, end);
-    if (isYes && call.commit !== undefined && Number.isFinite(end) && this.#isComparable) {
+    if (isYes && call.commit !== undefined && call.index !== undefined && this.#isComparable) {
       facts.seen.add('commitWithoutMajority');
       if (endTerm !== undefined) facts.seen.add('commitOfEarlierTerm');
     }

@@ -104,8 +104,8 @@ export class TermFacts {
   readonly campaigns = new Map<string, { at: Moment; granted: Set<string>; received: Map<string, Moment> }>();
   /** By the labels of the leader and the follower. */
   readonly matches = new Map<string, Map<string, Match>>();
-  /** By the label of a node: the highest index of an entry of this term that reached it. */
-  readonly entriesReached = new Map<string, number>();
+  /** By the label of a node: the entries of this term that reached it, as disjoint ranges in order. */
+  readonly entriesReached = new Map<string, EntryRun[]>();
   /** The parts of the leader's log that its requests showed, in order. */
   readonly log: (EntryRun & { fromAt: Moment; endAt: Moment })[] = [];
 }

@@ -1,7 +1,24 @@
 // Holds a node to the entries that it was sent and has acknowledged: Raft §5.3 and §5.4.1.
-import { type Answer, type Call, endOf, termAt } from './calls.ts';
+import { type Answer, type Call, type EntryRun, endOf, termAt } from './calls.ts';
 import type { Acknowledgment, ClusterFacts, MessageRules, Moment, NodeFacts } from './facts.ts';
 import { acknowledgmentStory, entryName, secondsOf } from './sentences.ts';
+
+const RANGES_MAX = 32;
+
+/** Adds entries to disjoint ranges. Too many ranges are joined into one, which can only hide a violation. */
+function withRun(ranges: EntryRun[], run: EntryRun): EntryRun[] {
+  if (ranges.some(({ from, end }) => from <= run.from && run.end <= end)) return ranges;
+  const apart = ranges.length < RANGES_MAX ? ranges : [];
+  const before = apart.filter(({ end }) => end + 1 < run.from);
+  const after = apart.filter(({ from }) => from - 1 > run.end);
+  const touched = ranges.slice(before.length, ranges.length - after.length);
+  const from = Math.min(run.from, touched[0]?.from ?? run.from);
+  return [
+    ...before,
+    { from, end: Math.max(run.end, touched.at(-1)?.end ?? run.end), term: run.term },
+    ...after,
+  ];
+}
 
 /** Reports a lost entry once: the node's later votes and answers are consequences. */
 export function reportLostEntry(
@@ -48,9 +65,9 @@ export class FollowerRules implements MessageRules {
   arrived({ kind, to, runs }: Call): void {
     if (kind !== 'append') return;
     if (runs === undefined) to.hasUnknownEntries = true;
-    for (const { term, end } of runs ?? []) {
-      const reached = this.#facts.term(term)?.entriesReached;
-      if (reached !== undefined && end > (reached.get(to.label) ?? 0)) reached.set(to.label, end);
+    for (const run of runs ?? []) {
+      const reached = this.#facts.term(run.term)?.entriesReached;
+      reached?.set(to.label, withRun(reached.get(to.label) ?? [], run));
     }
   }
 
@@ -126,7 +143,7 @@ export class FollowerRules implements MessageRules {
     const origin = this.#facts.term(indexTerm);
     // A candidate of that term may have won and created the entry.
     if (origin === null || origin.campaigns.has(to.label) || origin.leaders.has(to)) return true;
-    const reached = origin.entriesReached.get(to.label) ?? 0;
+    const reached = origin.entriesReached.get(to.label)?.findLast((run) => run.from <= index)?.end ?? 0;
     if (reached >= index) return true;
     this.#facts.report({
       rule: 'acceptedWithoutPreviousEntry',
@@ -136,8 +153,8 @@ export class FollowerRules implements MessageRules {
       message: `${to.label} accepted a request from ${from.label} whose previous entry is ${entryName(index, indexTerm)}, which it never received`,
       details: [
         reached === 0
-          ? `No entry of term ${indexTerm} had reached ${to.label}, and it did not lead that term.`
-          : `The last entry of term ${indexTerm} that had reached ${to.label} is entry ${reached}.`,
+          ? `No entry of term ${indexTerm} up to that index had reached ${to.label}, and it did not lead that term.`
+          : `The last earlier entry of term ${indexTerm} that had reached ${to.label} is entry ${reached}.`,
       ],
     });
     return false;

@@ -17,6 +17,17 @@ import { TimerHint } from './timer-hint.ts';
 /** Requests that one node handles concurrently. Further ones are not compared with its saves. */
 const HANDLING_MAX = 64;
 const UNKNOWN = Number.POSITIVE_INFINITY;
+const RULES_OF_COMPLETE_RECORDINGS: readonly Rule[] = [
+  'voteForOlderLog',
+  'leaderWithoutMajority',
+  'commitOfEarlierTerm',
+  'commitWithoutMajority',
+  'acknowledgedEntryLost',
+  'voteNotSaved',
+  'entriesNotSaved',
+  'noProgress',
+  'acceptedWithoutPreviousEntry',
+];
 
 /** Covers one run of lines without a gap. */
 export class MessageChecker {
@@ -26,6 +37,7 @@ export class MessageChecker {
   readonly #calls = new OpenCalls();
   readonly #timer = new TimerHint();
   readonly #rules: readonly MessageRules[];
+  readonly #wasComplete: boolean;
   #order = 0;
 
   /** `seen` collects the rules that had enough data. `isComplete` is false if earlier lines are missing. */
@@ -33,9 +45,15 @@ export class MessageChecker {
     const facts = new ClusterFacts(report, seen);
     facts.isComplete = isComplete;
     this.#facts = facts;
+    this.#wasComplete = isComplete;
     // A line that breaks several rules is reported under the cause first.
     const groups = [ElectionRules, LeaderLogRules, CommitRules, FollowerRules, SaveRules, ProgressRules];
     this.#rules = [...groups.map((Group) => new Group(facts)), this.#timer];
+  }
+
+  /** The rules that stopped early, because the recording has a message that could not be read or matched. */
+  get abandonedRules(): readonly Rule[] {
+    return this.#wasComplete && !this.#facts.isComplete ? RULES_OF_COMPLETE_RECORDINGS : [];
   }
 
   get timerHint(): Breach | null {

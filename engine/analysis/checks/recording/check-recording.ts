@@ -89,7 +89,7 @@ export class NodeJudges {
     if (isBeginning && line.frame !== undefined) {
       // Before it, disks may have been emptied, or the whole cluster.
       const parts = linesOfFrame(line.frame, line.t);
-      this.#beginAnew(parts.every(({ term = 0 }) => term === 0));
+      this.#beginAnew(line.frame.nodes.every((node) => !(node.status ?? node.lastWords)?.raft.currentTerm));
       return parts.map((part) => this.check({ number, line: part })).find(Boolean) ?? null;
     }
     // Another cluster in the same folders: its terms and entries begin anew.
@@ -142,7 +142,9 @@ export class NodeJudges {
       .map(({ rule }) => rule);
     if (!this.#hasAnswers) return rules;
     return [...rules, ...(Object.keys(MESSAGE_RULES) as Rule[])].filter(
-      (rule) => !this.#seenInMessages.has(rule) && !this.findings.some((found) => found.rule === rule),
+      (rule) =>
+        (!this.#seenInMessages.has(rule) || this.#messages.abandonedRules.includes(rule)) &&
+        !this.findings.some((found) => found.rule === rule),
     );
   }
 
@@ -172,7 +174,8 @@ export class NodeJudges {
         ...(n !== undefined && { node: n }),
       };
       const isInferred = lines.size >= INFERRED_LINES_MAX || broken.witnesses.some((line) => lines.has(line));
-      if (this.#hasAnswers && isInferred) this.#hintAt(finding, t);
+      // A term is read from a message and never guessed.
+      if (this.#hasAnswers && isInferred && judge.rule !== 'termGoesBack') this.#hintAt(finding, t);
       else found = this.#found(finding, t) ?? found;
     }
     return found;

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { judgeTape } from '../../../../engine/analysis/checks/recording/check-recording.ts';
-import { RULES } from '../../../../engine/analysis/checks/recording/rules.ts';
+import { RULE_TEXTS } from '../../../../engine/analysis/checks/recording/rules.ts';
 import { Playback } from '../../../../engine/analysis/playback/playback.ts';
 import { TapeError } from '../../../../engine/analysis/recording/parse-line.ts';
 import { readTape } from '../../../../engine/analysis/recording/reader.ts';
@@ -31,7 +31,7 @@ test.each(examples)('example %#: $verdict', ({ verdict, text }) => {
 });
 
 test('every rule is described, and every verdict has an example', () => {
-  for (const rule of Object.keys(RULES)) expect(document).toContain(`| \`${rule}\` |`);
+  for (const rule of Object.keys(RULE_TEXTS)) expect(document).toContain(`| \`${rule}\` |`);
   expect(examples.map(({ verdict }) => verdict)).toEqual(
     expect.arrayContaining(['ok', 'undecided', 'invalid', 'linearizable']),
   );
