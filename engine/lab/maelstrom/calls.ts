@@ -7,7 +7,7 @@ import { type Delivery, nameOfNode, type Report, type Untimed } from './types.ts
 
 const OPEN_CALLS_MAX = 10_000;
 const COPIES_MAX = 100;
-const RAFT_REQUESTS = ['RequestVote', 'AppendEntries', 'InstallSnapshot'];
+export const RAFT_REQUESTS = ['RequestVote', 'AppendEntries', 'InstallSnapshot'];
 const CLIENT_TYPE = /^(read|write|cas)(_ok)?$/;
 const RAFT_REPLY_TYPE = /(vote|append|snapshot|heartbeat).*(res|resp|response|reply|result|ok|ack)$/i;
 const RAFT_REPLY_FIELD = /success|granted/i;
@@ -67,8 +67,14 @@ export class Calls {
         `"${excerpt(body.type)}" without an "in_reply_to" that identifies one request`,
       );
     // Some encoders write `"in_reply_to": 0` in a request.
-    const method = isRaftReply || body.in_reply_to ? null : body.type;
-    return this.#request(sent, method, this.#incarnationOf(sent.from), false);
+    const isReply = isRaftReply || Boolean(body.in_reply_to);
+    const isForClient = CLIENT_TYPE.test(body.type) || body.type === 'error';
+    return this.#request(
+      sent,
+      isReply && !isForClient ? null : body.type,
+      this.#incarnationOf(sent.from),
+      false,
+    );
   }
 
   /** Ends the calls that a dead node can no longer answer. */
@@ -95,7 +101,7 @@ export class Calls {
     const line = lines.find(({ send }) => send === id);
     const type = line?.type ?? name;
     // The reply to a request that is forwarded under a client's name goes to that client.
-    const messageId = method === null || src !== names.from ? null : idText(body.msg_id);
+    const messageId = method === null || body.in_reply_to || src !== names.from ? null : idText(body.msg_id);
     const key = messageId === null ? null : keyOf(from, to, messageId, CLIENT_TYPE.test(body.type));
     if (key === null && RAFT_REQUESTS.includes(type))
       this.#recordGap(from, `"${name}" without a "msg_id", or with another node's name in "src"`);

@@ -27,7 +27,7 @@ import {
   type Report,
 } from './types.ts';
 
-const LIMITS: Limits = { initTimeoutMs: 10_000, silenceMs: 5000, recordingBytes: 128 * 1024 * 1024 };
+const LIMITS: Limits = { initTimeoutMs: 10_000, silenceMs: 5000, recordingBytes: 64 * 1024 * 1024 };
 const CALL_TIMEOUT_MS = 5000;
 /** Maelstrom's clients wait as long. */
 const LOAD_TIMEOUT_MS = 1000;
@@ -55,7 +55,9 @@ export class MaelstromCluster {
   readonly #heldListeners: (() => void)[] = [];
   /** The inferred term and role of each running node. */
   readonly #roles = new Map<string, { term: number; role: string }>();
-  #phase: 'starting' | 'running' | 'closed' = 'starting';
+  #silentNodes: readonly number[] = [];
+  #hasStarted = false;
+  #isClosed = false;
 
   /** Creates the recording. No process runs before `start`. */
   constructor({ command, nodes, directory, overrides, seed = 0, limits }: ClusterOptions) {
@@ -113,13 +115,14 @@ export class MaelstromCluster {
 
   /** Resolves when every node has sent `init_ok`. Otherwise it closes the cluster and rejects with the cause. */
   async start(): Promise<void> {
+    if (this.#isClosed) throw new Error('The cluster is closed.');
     try {
       await Promise.all(this.nodeIds.map((nodeId) => this.#launch(nodeId)));
     } catch (error) {
       await this.close();
       throw error;
     }
-    if (this.#phase === 'starting') this.#phase = 'running';
+    this.#hasStarted = true;
   }
 
   /** Kills the nodes, completes the recording and the logs, and waits until the processes are gone. */
@@ -130,8 +133,9 @@ export class MaelstromCluster {
 
   /** The synchronous part of `close`. */
   killNow(): void {
-    if (this.#phase === 'closed') return;
-    this.#phase = 'closed';
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#silentNodes = this.nodeIds.filter((nodeId) => this.#nodes.get(nodeId)?.isSilent);
     this.#load.setRate(0);
     this.#network.close();
     this.#clients.close();
@@ -162,9 +166,14 @@ export class MaelstromCluster {
     return found.nodeId;
   }
 
-  /** The nodes that receive requests but have stopped writing. */
-  get silentNodes(): number[] {
-    return this.nodeIds.filter((nodeId) => this.#nodes.get(nodeId)?.isSilent);
+  /** Whether every node has replied to its first `init`. */
+  get hasStarted(): boolean {
+    return this.#hasStarted;
+  }
+
+  /** The nodes that received requests but had stopped writing when the cluster was closed. */
+  get silentNodes(): readonly number[] {
+    return this.#silentNodes;
   }
 
   stateOf(nodeId: number): NodeState {
@@ -187,7 +196,7 @@ export class MaelstromCluster {
 
   /** Operations per second; 0 stops the load. */
   setLoad(rate: number): void {
-    if (this.#phase === 'closed') return;
+    if (this.#isClosed) return;
     this.#note(rate > 0 ? `start the load at ${rate} operations per second` : 'stop the load');
     this.#load.setRate(rate);
   }
@@ -201,7 +210,7 @@ export class MaelstromCluster {
   /** Starts a new incarnation, killing a running one first. Maelstrom nodes have no disk, so it is recorded as wiped. */
   async restart(nodeId: number): Promise<void> {
     const node = this.#node(nodeId);
-    if (this.#phase !== 'running') throw new Error('The cluster is not running.');
+    if (this.#isClosed) throw new Error('The cluster is not running.');
     this.#note(`restart ${nameOfNode(nodeId)} with an empty disk`);
     node.kill();
     this.#calls.nodeRestarted(nodeId);
@@ -328,7 +337,8 @@ export class MaelstromCluster {
   }
 
   readonly #report: Report = (kind, message) => {
-    if (kind !== 'stopped' && this.#notices.some((notice) => notice.kind === kind)) return;
+    const canRepeat = kind === 'stopped' && this.#hasStarted;
+    if (!canRepeat && this.#notices.some((notice) => notice.kind === kind)) return;
     const notice = { kind, message };
     if (this.#notices.length < NOTICES_MAX) this.#notices.push(notice);
     for (const listener of this.#noticeListeners) listener(notice);

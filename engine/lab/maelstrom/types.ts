@@ -23,7 +23,7 @@ export interface Limits {
   recordingBytes: number;
 }
 
-/** A problem with the user's program. Each kind is reported once, except `stopped`. */
+/** A problem with the user's program. Each kind is reported once, except `stopped` after the start. */
 export interface Notice {
   /** `stopped`: a node exited by itself, or was killed because its output exceeded a limit. */
   kind:

@@ -7,14 +7,13 @@ import { CliExitCode } from '../common/exit-code.ts';
 import { whenAskedToStop, whenNpmEnds } from '../common/stop-signals.ts';
 import { printJson, printLine, remark } from '../common/terminal.ts';
 import { describeReport, describeRun, safeOutput } from './go-report.ts';
+import { EXIT_CODES } from './report-text.ts';
 
 export interface GoLabFlags extends Pick<GoLabOptions, 'runs' | 'parallel' | 'keep' | 'out'> {
   timeout: number;
   field?: FieldOverride[];
   json?: boolean;
 }
-
-const EXIT_CODES = { ok: 0, violation: 1, failed: 1, undecided: 2 } as const;
 
 export async function runGoLabCommand(command: readonly string[], flags: GoLabFlags): Promise<void> {
   const { runs, parallel, keep, out, json = false } = flags;

@@ -5,6 +5,7 @@ import type { Example, FailureGroup, FindingGroup, LabReport } from '../../../en
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { pc } from '../common/colours.ts';
+import { findingHeading, findingSentences, joinSections, openCommand, section } from './report-text.ts';
 
 const RESULTS = { passed: 'passed', failed: 'failed', unfinished: 'did not finish' } as const;
 /** A Go lab never has the data for these rules. */
@@ -25,22 +26,15 @@ export function describeRun({ run, tests, passed, violating }: RunTotals, runs: 
 
 export function describeReport(report: LabReport, out: string): string[] {
   const notices = [...(report.readAs === null ? [] : [report.readAs]), ...report.notices];
-  const sections = [
+  return joinSections([
     notices.map(printable),
     report.tests.total > 0 ? [pc.bold(describeTotals(report))] : [],
     ...report.findings.map((group) => section(describeFinding(group), pc.red)),
     ...report.failures.map((group) => section(describeFailure(group), pc.red)),
-    ...report.hints.map((group) => section(describeFinding(group, 'Hint, not a violation: '), pc.yellow)),
+    ...report.hints.map((group) => section(describeFinding(group, true), pc.yellow)),
     ...report.problems.map((problem) => section(problem.split('\n'), pc.yellow)),
     describeScope(report, out),
-  ];
-  return sections
-    .filter((lines) => lines.length > 0)
-    .flatMap((lines, index) => (index > 0 ? ['', ...lines] : lines));
-}
-
-function section(lines: readonly string[], color: (text: string) => string): string[] {
-  return lines.map((line, index) => (index === 0 ? color(printable(line)) : printable(line)));
+  ]);
 }
 
 function describeTotals({ tests, runs, calls }: LabReport): string {
@@ -57,16 +51,13 @@ function describeTotals({ tests, runs, calls }: LabReport): string {
   return `${totals} ${verdict}${unchecked > 0 ? ` ${counted(unchecked, 'test')} could not be checked.` : ''}`;
 }
 
-function describeFinding({ title, section, tests, examples }: FindingGroup, prefix = ''): string[] {
+function describeFinding({ tests, examples, ...rule }: FindingGroup, isHint = false): string[] {
   const [first, ...rest] = examples;
-  const heading = `${prefix}${title}${section === null ? '' : ` (${section})`}`;
+  const heading = findingHeading(rule, isHint);
   if (first === undefined) return [heading];
-  const { test, result, at, count = 1, message, details = [], others, testerMessage } = first;
-  const when = at === undefined ? '' : `, at ${(at / 1000).toFixed(3)} s`;
+  const { test, result, others, testerMessage } = first;
   const lines = [
-    `${test}, which ${RESULTS[result]}${when}${count > 1 ? `; ${counted(count, 'time')} in all` : ''}`,
-    `${message}.`,
-    ...details,
+    ...findingSentences(`${test}, which ${RESULTS[result]}`, first),
     ...others.map((rule) => `Later in this test: ${RULE_TEXTS[rule].title}.`),
     ...(testerMessage === undefined ? [] : [`The test ended with: ${testerMessage}`]),
     ...openCommands([first]),
@@ -89,15 +80,6 @@ function describeFailure({ test, tests, examples }: FailureGroup): string[] {
 
 function openCommands(examples: readonly Example[]): string[] {
   return examples.flatMap(({ recording }) => (recording === null ? [] : [openCommand(recording)]));
-}
-
-/** Returns the command that opens a recording, quoted for the platform's shell. */
-export function openCommand(path: string): string {
-  const argument = path.startsWith('-') ? `./${path}` : path;
-  const isWindows = process.platform === 'win32';
-  const isPlain = (isWindows ? /^[\w./:\\-]+$/ : /^[\w./:-]+$/).test(argument);
-  const quoted = isWindows ? `"${argument}"` : `'${argument.replaceAll("'", "'\\''")}'`;
-  return `quorumlab recording open ${isPlain ? argument : quoted}`;
 }
 
 function describeScope({ tests, notSeen, isInterrupted, recordings }: LabReport, out: string): string[] {

@@ -1,0 +1,54 @@
+// The text that `quorumlab lab` prints for Maelstrom nodes.
+import type { Rule } from '../../../engine/analysis/checks/recording/rules.ts';
+import { counted } from '../../shared/console/counted.ts';
+import { pc } from '../common/colours.ts';
+import type { MaelstromReport } from './maelstrom-verdict.ts';
+import { findingHeading, findingSentences, joinSections, openCommand, section } from './report-text.ts';
+
+/** Maelstrom nodes show neither their saves nor their state machines. */
+const NEVER_SEEN: readonly Rule[] = ['statesDiffer', 'voteNotSaved', 'entriesNotSaved'];
+
+export function describeMaelstromReport(report: MaelstromReport): string[] {
+  const { readAs, notices, findings, hints, problems } = report;
+  const describe = (finding: (typeof findings | typeof hints)[number], isHint: boolean) => [
+    findingHeading(finding, isHint),
+    ...findingSentences(finding.node ?? 'The clients', finding).map((line) => `  ${line}`),
+  ];
+  return joinSections([
+    section(readAs === null ? [] : [readAs]),
+    ...notices.map((notice) => section(notice.split('\n'))),
+    section(describeTotals(report), pc.bold),
+    ...findings.map((finding) => section(describe(finding, false), pc.red)),
+    ...hints.map((hint) => section(describe(hint, true), pc.yellow)),
+    ...problems.map((problem) => section(problem.split('\n'), pc.yellow)),
+    section(describeScope(report)),
+  ]);
+}
+
+function describeTotals({ verdict, findings, nodes, calls, operations }: MaelstromReport): string[] {
+  const { ok, fail, info } = operations;
+  const later = findings.length > 1 ? ' Later violations are often consequences of the first.' : '';
+  const heading = {
+    ok: 'No violation was found.',
+    violation: `The nodes violated ${counted(findings.length, 'rule')}.${later}`,
+    failed: 'The run failed because a node stopped.',
+    undecided: 'The result is undecided.',
+  }[verdict];
+  if (calls + ok + fail + info === 0) return [heading];
+  const [succeeded, failed, unknown] = [ok, fail, info].map((count) => count.toLocaleString('en-US'));
+  return [
+    heading,
+    `${counted(nodes, 'node')}, ${counted(calls, 'Raft call')}, ${counted(ok + fail + info, 'client operation')}: ${succeeded} succeeded, ${failed} failed, ${unknown} with an unknown outcome.`,
+  ];
+}
+
+function describeScope({ isInterrupted, calls, notSeen, recording, logs }: MaelstromReport): string[] {
+  const unseen = calls === 0 ? [] : notSeen.filter((rule) => !NEVER_SEEN.includes(rule));
+  return [
+    ...(isInterrupted ? ['The run was interrupted, so this report is incomplete.'] : []),
+    ...(calls > 0 ? ['Not checked: what was saved to disk.'] : []),
+    ...(unseen.length > 0 ? [`Not checked for lack of data: ${unseen.join(', ')}.`] : []),
+    `The recording and the logs of the nodes are in ${logs}.`,
+    ...(calls > 0 ? [`  ${openCommand(recording)}`] : []),
+  ];
+}

@@ -1,0 +1,137 @@
+// Checks the recording of a run of Maelstrom nodes and decides the verdict.
+import { createReadStream } from 'node:fs';
+import { isHarmless } from '../../../engine/analysis/checks/messages/calls.ts';
+import { judgeTape, type TapeVerdict } from '../../../engine/analysis/checks/recording/check-recording.ts';
+import {
+  type Finding,
+  type Hint,
+  RULE_TEXTS,
+  type Rule,
+} from '../../../engine/analysis/checks/recording/rules.ts';
+import { TapeParser } from '../../../engine/analysis/recording/reader.ts';
+import { TapeError } from '../../../engine/analysis/recording/recording-error.ts';
+import { RAFT_REQUESTS } from '../../../engine/lab/maelstrom/calls.ts';
+import type { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
+import { type Notice, nameOfNode } from '../../../engine/lab/maelstrom/types.ts';
+import { readLines } from '../../backend/read-lines.ts';
+import { counted } from '../../shared/console/counted.ts';
+import { readRecords } from '../recordings/read-records.ts';
+
+/** After such a notice, the run or its recording is incomplete. */
+const PROBLEM_KINDS: readonly Notice['kind'][] = ['stopped', 'unpairedReply', 'recordingEnded'];
+
+interface Checked extends TapeVerdict {
+  /** The type of the first message that might have elected a leader or changed a log in an unknown way. */
+  unknownType: string | undefined;
+}
+
+type Titled<Found> = Found & { title: string; section: string | null };
+
+export interface MaelstromReport {
+  /** `failed`: a node stopped by itself after the start. */
+  verdict: 'ok' | 'violation' | 'failed' | 'undecided';
+  isInterrupted: boolean;
+  nodes: number;
+  /** The number of Raft's calls. */
+  calls: number;
+  operations: { ok: number; fail: number; info: number };
+  /** The earliest first. */
+  findings: Titled<Finding>[];
+  hints: Titled<Hint>[];
+  notSeen: readonly Rule[];
+  readAs: string | null;
+  /** Sentences that do not affect the verdict. */
+  notices: string[];
+  /** Sentences about whatever prevented a complete check. With any of them, the verdict is not `ok`. */
+  problems: string[];
+  recording: string;
+  /** The directory of the nodes' logs. */
+  logs: string;
+}
+
+/** The cluster must be closed. */
+export async function checkRun(cluster: MaelstromCluster, isInterrupted: boolean): Promise<MaelstromReport> {
+  const { interpretation, counts, hasStarted } = cluster;
+  const checked = await checkRecording(cluster.recordingPath);
+  const { findings = [], hints = [], notSeen = [], unknownType } = typeof checked === 'string' ? {} : checked;
+  const messages = (isProblem: boolean) =>
+    cluster.notices
+      .filter(({ kind }) => PROBLEM_KINDS.includes(kind) === isProblem)
+      .map(({ message }) => message);
+  const hasStopped = cluster.notices.some(({ kind }) => kind === 'stopped');
+  const problems = messages(true);
+  if (typeof checked === 'string') problems.push(checked);
+  else if (hasStarted && !hasStopped && !isInterrupted) problems.push(...gapsOf(cluster, checked));
+  const notices = [...interpretation.notices, ...messages(false)];
+  if (unknownType !== undefined && interpretation.raftCalls > 0)
+    notices.push(
+      `The nodes also sent "${unknownType}", whose effect on Raft is unknown. From then on, the rules that need every vote and acknowledgment were not checked. Forward client requests as read, write and cas to have them checked.`,
+    );
+  let verdict: MaelstromReport['verdict'] = 'ok';
+  if (findings.length > 0) verdict = 'violation';
+  else if (hasStarted && hasStopped) verdict = 'failed';
+  else if (!hasStarted || isInterrupted || problems.length > 0) verdict = 'undecided';
+  return {
+    verdict,
+    isInterrupted,
+    nodes: cluster.nodeIds.length,
+    calls: interpretation.raftCalls,
+    operations: { ok: counts.ok, fail: counts.fail, info: counts.info },
+    findings: findings.map((finding) => ({ ...finding, ...RULE_TEXTS[finding.rule] })),
+    hints: hints.map((hint) => ({ ...hint, ...RULE_TEXTS[hint.rule] })),
+    notSeen,
+    readAs: interpretation.raftCalls > 0 ? interpretation.summary : null,
+    notices,
+    problems,
+    recording: cluster.recordingPath,
+    logs: cluster.directory,
+  };
+}
+
+/** Reads the file, so that the findings equal those of `recording check`. Returns the cause if that fails. */
+async function checkRecording(path: string): Promise<Checked | string> {
+  try {
+    const rows = readLines(createReadStream(path), 'recording');
+    const tape = await readRecords(rows, new TapeParser());
+    const unknown = tape.lines.find(
+      ({ line }) => line.send !== undefined && !RAFT_REQUESTS.includes(line.type ?? '') && !isHarmless(line),
+    );
+    return { ...judgeTape(tape), unknownType: unknown?.line.type };
+  } catch (error) {
+    if (!(error instanceof TapeError) && (error as NodeJS.ErrnoException).code === undefined) throw error;
+    return `The recording ${path} cannot be checked: ${(error as Error).message}`;
+  }
+}
+
+/** Explains why a run that reached its end proves too little. */
+function gapsOf(cluster: MaelstromCluster, { verdict, reason, notSeen, unknownType }: Checked): string[] {
+  const { counts, interpretation, nodeIds, silentNodes, directory } = cluster;
+  const gaps: string[] = [];
+  if (silentNodes.length > 0)
+    gaps.push(
+      `${silentNodes.map(nameOfNode).join(', ')} had stopped responding by the end of the run. Look for a deadlock near the end of the logs in ${directory}.`,
+    );
+  if (nodeIds.length > 1 && interpretation.raftCalls === 0)
+    gaps.push(
+      'No Raft message was recognized, so the rules of Raft were not checked. The nodes must exchange request_vote and append_entries messages with a term. If they had no time for an election, run them longer.',
+    );
+  else if (
+    nodeIds.length > 1 &&
+    counts.writes > 0 &&
+    unknownType === undefined &&
+    notSeen.includes('commitWithoutMajority')
+  )
+    gaps.push(
+      'No acknowledged AppendEntries was understood, so replication was not checked. Use the field names of the Raft paper, or name the fields with --field.',
+    );
+  const total = counts.ok + counts.fail + counts.info;
+  if (total === 0)
+    gaps.push('No client operation was sent, so linearizability was not checked. Run with load.');
+  else if (counts.writes === 0)
+    gaps.push(
+      `No write succeeded in ${counted(total, 'client operation')}, so linearizability was not checked.${counts.lastError === null ? '' : ` The last failure was: ${counts.lastError}`}\nCheck in the logs that a leader is elected and replies to clients, or try a longer run with --faults none.`,
+    );
+  if (gaps.length === 0 && verdict === 'undecided')
+    gaps.push(`The check is undecided: ${reason}. Try a lower --rate or a shorter run.`);
+  return gaps;
+}

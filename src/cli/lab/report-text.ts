@@ -1,0 +1,44 @@
+// The parts that the reports for Go labs and for Maelstrom nodes share.
+import type { Finding } from '../../../engine/analysis/checks/recording/rules.ts';
+import { printable } from '../../../engine/protocol/bytes/printable.ts';
+import { counted } from '../../shared/console/counted.ts';
+
+export const EXIT_CODES = { ok: 0, violation: 1, failed: 1, undecided: 2 } as const;
+
+/** Escapes control characters, and colors the first line. */
+export function section(lines: readonly string[], color = (text: string) => text): string[] {
+  return lines.map((line, index) => (index === 0 ? color(printable(line)) : printable(line)));
+}
+
+/** Separates the sections that have lines with an empty line. */
+export function joinSections(sections: readonly (readonly string[])[]): string[] {
+  return sections
+    .filter((lines) => lines.length > 0)
+    .flatMap((lines, index) => (index > 0 ? ['', ...lines] : lines));
+}
+
+export function findingHeading(rule: { title: string; section: string | null }, isHint: boolean): string {
+  return `${isHint ? 'Hint, not a violation: ' : ''}${rule.title}${rule.section === null ? '' : ` (${rule.section})`}`;
+}
+
+/** `subject` names where the violation occurred, such as a test or a node. */
+export function findingSentences(
+  subject: string,
+  { at, count = 1, message, details = [] }: Omit<Finding, 'rule'>,
+): string[] {
+  const when = at === undefined ? '' : `, at ${(at / 1000).toFixed(3)} s`;
+  return [
+    `${subject}${when}${count > 1 ? `; ${counted(count, 'time')} in all` : ''}`,
+    `${message}.`,
+    ...details,
+  ];
+}
+
+/** Returns the command that opens a recording, quoted for the platform's shell. */
+export function openCommand(path: string): string {
+  const argument = path.startsWith('-') ? `./${path}` : path;
+  const isWindows = process.platform === 'win32';
+  const isPlain = (isWindows ? /^[\w./:\\-]+$/ : /^[\w./:-]+$/).test(argument);
+  const quoted = isWindows ? `"${argument}"` : `'${argument.replaceAll("'", "'\\''")}'`;
+  return `quorumlab recording open ${isPlain ? argument : quoted}`;
+}
