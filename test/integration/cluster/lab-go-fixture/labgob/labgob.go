@@ -9,7 +9,7 @@ import (
 type LabEncoder struct{ stream *gob.Encoder }
 
 func NewEncoder(w io.Writer) *LabEncoder {
-	return &LabEncoder{gob.NewEncoder(w)}
+	return &LabEncoder{stream: gob.NewEncoder(w)}
 }
 
 func (enc *LabEncoder) Encode(e interface{}) error {

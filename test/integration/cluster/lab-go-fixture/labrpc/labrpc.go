@@ -157,7 +157,7 @@ func MakeService(rcvr interface{}) *Service {
 	for i := 0; i < kind.NumMethod(); i++ {
 		methods[kind.Method(i).Name] = kind.Method(i)
 	}
-	return &Service{kind.Elem().Name(), reflect.ValueOf(rcvr), methods}
+	return &Service{name: kind.Elem().Name(), rcvr: reflect.ValueOf(rcvr), methods: methods}
 }
 
 func (svc *Service) dispatch(methname string, req reqMsg) replyMsg {
