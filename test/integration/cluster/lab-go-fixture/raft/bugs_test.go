@@ -89,8 +89,9 @@ func TestBugCommitsOnMinority(t *testing.T)     { minorityPartition(t, CommitsOn
 func TestCorrectMinorityPartition(t *testing.T) { minorityPartition(t, NoBug) }
 
 // A request with one entry reaches server 1 after a request with two.
+// With five servers the entries stay uncommitted, so a snapshot cannot explain the rejection that follows.
 func lateRequest(t *testing.T, bug Bug) {
-	c := newCluster(t, NoBug, bug, NoBug)
+	c := newCluster(t, NoBug, bug, NoBug, NoBug, NoBug)
 	defer c.close()
 	c.elect(0, 1, 2)
 	c.propose(0, "a")
