@@ -7,6 +7,7 @@ import { Argument, type Command, InvalidArgumentError } from 'commander';
 import { findEtcd } from '../../../engine/cluster/find-etcd.ts';
 import { compare, SHAPES } from '../../../engine/harness/bench/comparison.ts';
 import { measureFailovers } from '../../../engine/harness/bench/failover.ts';
+import { measureLab } from '../../../engine/harness/bench/lab.ts';
 import { measureProfile } from '../../../engine/harness/bench/profile.ts';
 import { measureRecovery, recoveryItem } from '../../../engine/harness/bench/recovery.ts';
 import { redisBytesPerKey } from '../../../engine/harness/bench/redis-memory.ts';
@@ -16,7 +17,7 @@ import { measureWatched } from '../../../engine/harness/bench/watched.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
-import { CliExitCode } from '../common/exit-code.ts';
+import { CliExitCode, UnavailableError } from '../common/exit-code.ts';
 import { findNodeEntry } from '../common/node-entry.ts';
 import { printJson, remark } from '../common/terminal.ts';
 import { type BenchFigures, type FailoverFigures, printBench } from './bench-report.ts';
@@ -46,6 +47,7 @@ const TOPICS = [
   'watched',
   'volume',
   'profile',
+  'lab',
 ] as const;
 type Topic = (typeof TOPICS)[number];
 const VALUE_BYTES = 100;
@@ -86,6 +88,7 @@ equally between writes and reads.
   watched                overhead of reporting to the panel
   volume                 4 KiB to 1 MiB values, 16 and 200 clients: terms, rejections, throughput (not in "all")
   profile                CPU time per operation, by stage (not in "all")
+  lab                    recording overhead and checking time of "quorumlab lab"; needs Go and a checkout (not in "all")
 
 Examples:
   quorumlab bench writes --seconds 5
@@ -173,6 +176,11 @@ async function measure(topic: Topic, flags: BenchFlags): Promise<BenchFigures> {
     figures.volume = await measureVolume({ entry, stores, valuesKib, durationMs, busyLoops, onStep: remark });
   }
   if (topic === 'profile') figures.profile = await measureProfile({ entry, durationMs, onStep: remark });
+  if (topic === 'lab') {
+    figures.lab = await measureLab({ entry, rounds, onStep: remark }).catch((error: Error) => {
+      throw new UnavailableError(`bench lab: ${error.message}`);
+    });
+  }
   return figures;
 }
 

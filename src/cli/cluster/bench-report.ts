@@ -1,5 +1,6 @@
 // Prints the figures of `quorumlab bench` as tables.
 import type { Comparison, ComparisonRow } from '../../../engine/harness/bench/comparison.ts';
+import type { LabResult } from '../../../engine/harness/bench/lab.ts';
 import type { ProfileRow } from '../../../engine/harness/bench/profile.ts';
 import { STAGES } from '../../../engine/harness/bench/profile-stages.ts';
 import type { RecoveryResult } from '../../../engine/harness/bench/recovery.ts';
@@ -14,6 +15,7 @@ const MIB = 1024 * 1024;
 export function printBench(figures: BenchFigures): void {
   if (figures.comparison !== undefined) printComparison(figures.comparison);
   if (figures.volume !== undefined) printVolume(figures.volume);
+  if (figures.lab !== undefined) printLab(figures.lab);
   const facts = [...failoverFacts(figures), ...recoveryFacts(figures), ...watchedFacts(figures)];
   if (facts.length > 0) printLine(plainTable(['', ''], facts));
   for (const row of figures.profile ?? []) printProfile(row);
@@ -91,6 +93,35 @@ function printVolume({ stores, skipped, busyLoops, rows }: VolumeResult): void {
   for (const name of skipped) remark(`${name}: skipped, not installed`);
 }
 
+function printLab({ go, recording, checking }: LabResult): void {
+  printLine(
+    plainTable(
+      ['test', 'plain, ms', 'recorded, ms', 'ratio', 'added µs per call'],
+      recording.map(({ calls, pauseMs, plainMs, recordedMs, ratio }): Cell[] => [
+        `${calls} calls, ${pauseMs === 0 ? 'no pauses' : `2 every ${pauseMs} ms`}`,
+        plainMs.toFixed(0),
+        recordedMs.toFixed(0),
+        ratio.toFixed(2),
+        (((recordedMs - plainMs) * 1000) / calls).toFixed(0),
+      ]),
+    ),
+  );
+  printLine('');
+  printLine(
+    plainTable(
+      ['calls', 'recording, MiB', 'end of test to report, ms', 'recording check, ms'],
+      checking.map(({ calls, recordingBytes, reportMs, checkMs }): Cell[] => [
+        String(calls),
+        (recordingBytes / MIB).toFixed(1),
+        reportMs.toFixed(0),
+        checkMs.toFixed(0),
+      ]),
+    ),
+  );
+  printLine('');
+  remark(go);
+}
+
 function ratioOf({ figures }: ComparisonRow, pair: { ours: StoreName; other: StoreName }): string {
   const [ours, other] = [figures[pair.ours], figures[pair.other]];
   return ours === undefined || other === undefined ? '' : (ours.perSecond / other.perSecond).toFixed(2);
@@ -157,6 +188,7 @@ export interface BenchFigures {
   watched?: WatchedResult;
   profile?: readonly ProfileRow[];
   volume?: VolumeResult;
+  lab?: LabResult;
 }
 
 export interface FailoverFigures {
