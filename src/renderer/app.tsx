@@ -34,8 +34,9 @@ export function App() {
   );
   const clusterId = useCluster(() => cluster.clusterId);
   useEffect(() => {
-    if (clusterId !== null) closeInspector(ui);
-  }, [clusterId, ui]);
+    // A recording keeps its selection when the live cluster connects behind it.
+    if (clusterId !== null && tape.store.getState().recording === null) closeInspector(ui);
+  }, [clusterId, ui, tape]);
   const isPresenting = useInterface((state) => state.isPresenting);
   useEffect(() => {
     document.documentElement.dataset.presenting = String(isPresenting);

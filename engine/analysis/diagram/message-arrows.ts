@@ -20,6 +20,8 @@ export interface Arrow {
   x2: number;
   y2: number;
   shapes: readonly Shape[];
+  /** The number of messages that were lost on a cut link and that this stub stands for. */
+  folded?: number | undefined;
 }
 
 /** The messages that explain most have the lowest rank. They are drawn and labelled before the others. */
@@ -34,23 +36,60 @@ const RANKS: Record<MessageType, number> = {
 const ARROWS_MAX = 1500;
 /** The arrow of a lost message ends so far before its receiver, as a share of the distance between two lines. */
 const LOST_SHORT = 0.25;
+const STUB_PX_MAX = 16;
 /** So that its arrow has the colour of what the sender was. */
 const BEFORE_DEATH_MS = 0.01;
 
 /** `omitted`: how many messages are left out, here and by the nodes. */
 export function placeArrows(input: SpaceTimeInput, scale: Scale): { arrows: Arrow[]; omitted: number } {
   const { messages, from, to, nodes } = input;
-  const inside = messages.filter((message) => {
-    const isShown = nodes.includes(message.from) && nodes.includes(message.to);
-    return isShown && beginOf(message) <= to && endOf(message) >= from;
-  });
+  const { inside, folds } = foldCutLinks(
+    messages.filter((message) => {
+      const isShown = nodes.includes(message.from) && nodes.includes(message.to);
+      const end = message.isLossUntimed ? beginOf(message) : endOf(message);
+      return isShown && beginOf(message) <= to && end >= from;
+    }),
+  );
   const shown = inside.length <= ARROWS_MAX ? inside : mostTelling(inside);
   const takesMs = typicalMs(inside);
   const untold = inside.reduce((sum, message) => sum + message.untold, 0);
   return {
-    arrows: shown.map((message) => arrowOf(message, { input, scale, takesMs })),
+    arrows: shown.map((message) =>
+      message.isLossUntimed
+        ? { ...stubOf(message, scale), folded: folds.get(message) }
+        : arrowOf(message, { input, scale, takesMs }),
+    ),
     omitted: inside.length - shown.length + Math.round(untold),
   };
+}
+
+/** Keeps the first of the messages that one sender lost during one cut, and counts the messages that it stands for. */
+function foldCutLinks(messages: readonly TapeMessage[]): {
+  inside: TapeMessage[];
+  folds: Map<TapeMessage, number>;
+} {
+  const firsts = new Map<string, TapeMessage>();
+  const folds = new Map<TapeMessage, number>();
+  const inside = messages.filter((message) => {
+    if (message.cutSince === undefined) return true;
+    const cut = `${message.from} ${message.to} ${message.cutSince}`;
+    const first = firsts.get(cut) ?? message;
+    firsts.set(cut, first);
+    folds.set(first, (folds.get(first) ?? 0) + 1);
+    return first === message;
+  });
+  return { inside, folds };
+}
+
+/** Draws a lost message as a short line towards its receiver, because the time of the loss is unknown. */
+function stubOf(message: TapeMessage, scale: Scale): Arrow {
+  const [x1, y1] = [scale.xOf(beginOf(message)), scale.yOf(message.from)];
+  const rows = (scale.yOf(message.to) - y1) / scale.pitch;
+  // Stubs to different receivers fan out.
+  const x2 = x1 + Math.min(28, 7 * Math.abs(rows)) - 4;
+  const y2 = y1 + Math.sign(rows) * Math.min(STUB_PX_MAX, scale.pitch * 0.35);
+  const line: Shape = { kind: 'line', points: [x1, y1, x2, y2], colour: 'dead', width: 1 };
+  return { message, x1, y1, x2, y2, shapes: [line, ...cross(x2, y2, 'dead', 2.5)] };
 }
 
 /** The kinds that explain most, and of the last one an even selection. In order of time. */
@@ -62,8 +101,8 @@ function mostTelling(messages: readonly TapeMessage[]): TapeMessage[] {
 
 /** How long a message usually takes on a sound link, for those of which only one end is known. */
 function typicalMs(messages: readonly TapeMessage[]): number {
-  const known = messages.flatMap(({ sentAt, receivedAt, delayMs }) =>
-    sentAt === null || receivedAt === null || delayMs > 0 ? [] : receivedAt - sentAt,
+  const known = messages.flatMap(({ sentAt, receivedAt, delayMs, isLossUntimed }) =>
+    isLossUntimed || sentAt === null || receivedAt === null || delayMs > 0 ? [] : receivedAt - sentAt,
   );
   return known.sort((left, right) => left - right)[known.length >> 1] ?? 0;
 }

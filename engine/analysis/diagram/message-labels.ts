@@ -61,7 +61,8 @@ export function placeLabels(
   const said = new Set<string>();
   const ranked = [...arrows].sort((left, right) => byRank(left.message, right.message));
   for (const arrow of ranked.slice(0, Math.ceil(PAIRS_MAX / Math.max(1, arrows.length)))) {
-    const text = messageWords(arrow.message);
+    const { folded = 0 } = arrow;
+    const text = folded > 1 ? `${folded} lost, link cut` : messageWords(arrow.message);
     const [name = text] = text.split(', ');
     const once = `${arrow.message.from} ${Math.round(arrow.x1 / 4)} ${text}`;
     if (said.has(once)) continue;

@@ -66,6 +66,9 @@ export interface NodeState {
 export interface SentMessage extends Pick<RecordedMessage, 'type' | 'term' | 'body' | 'sentAt'> {
   from: NodeId;
   to: NodeId;
+  /** `received`: the request has arrived. `closed`: the reply has arrived, or the call was lost. */
+  stage?: 'received' | 'closed';
+  answer?: Pick<RecordedMessage, 'type' | 'term' | 'body' | 'sentAt'>;
 }
 export type UnderWay = readonly [id: string | number, message: SentMessage];
 

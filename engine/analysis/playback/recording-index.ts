@@ -4,12 +4,21 @@
 import { JudgesInOrder } from '../checks/recording/ordered-checks.ts';
 import { type ClientsVerdict, RecordedClients } from '../checks/recording/recorded-clients.ts';
 import type { ClusterItem, ClusterView, Judgement, LessonView } from '../model/cluster-view.ts';
-import { CLOCKS_APART_MS, type TapeHeader, type TimedItem, type UnderWay } from '../model/recording-line.ts';
+import type { FindingView } from '../model/finding-view.ts';
+import {
+  CLOCKS_APART_MS,
+  type TapeHeader,
+  type TapeLine,
+  type TestOutcome,
+  type TimedItem,
+  type UnderWay,
+} from '../model/recording-line.ts';
 import { TapeError } from '../recording/parse-line.ts';
 import { type NumberedLine, TapeParser, TapeReader } from '../recording/reader.ts';
 import { reduceBatch } from '../reducer/reduce.ts';
 import { ChosenOperations, ClientLines } from '../timeline/client-operations.ts';
 import { type Outline, OutlineBuilder } from '../timeline/outline.ts';
+import { FindingLog } from './finding-log.ts';
 
 /** Where a reader can begin. */
 export interface TapePlace {
@@ -40,7 +49,11 @@ export class TapeIndex {
   #waiting: ClusterItem[] = [];
   readonly #clients = new ClientLines();
   readonly #operations = new ChosenOperations();
-  readonly #judges = new JudgesInOrder();
+  #findingLog: FindingLog | null = null;
+  #findings: readonly FindingView[] = [];
+  readonly #judges = new JudgesInOrder((judges) => {
+    this.#findings = this.#findingLog?.views(judges) ?? [];
+  });
   readonly #recordedClients = new RecordedClients();
   /** Of a line that was not understood. It may name a node that only a later header lists. */
   #failure: TapeError | null = null;
@@ -52,6 +65,10 @@ export class TapeIndex {
   isOrdered = true;
   /** The last lesson on the tape, as it was at its end. */
   lesson: LessonView | null = null;
+  /** The result of the test that the recording covers. */
+  outcome: TestOutcome | undefined;
+  /** Whether the recording has `answer` lines, as those of `quorumlab lab` do. */
+  hasAnswers = false;
 
   /** `startedAt`: of a tape that does not say when it began, in milliseconds since 1970. `told`: hears every item. */
   constructor(startedAt = 0, told: (item: TimedItem) => void = () => {}) {
@@ -82,7 +99,8 @@ export class TapeIndex {
     const place = this.#placeAt(at, line.frame ?? null, reader);
     const operation = line.process === undefined ? null : this.#clients.add(line, time);
     if (operation !== null) this.#operations.add(operation);
-    for (const item of this.#itemsOf(reader, parsed)) {
+    const items = this.#itemsOf(reader, parsed);
+    for (const item of items) {
       this.#told({ at, item });
       this.#outline?.add(item, at);
       // One that was closed before its end has nothing to report.
@@ -90,7 +108,7 @@ export class TapeIndex {
       this.#waiting.push(item);
     }
     this.#recordedClients.add(parsed);
-    if (line.process === undefined) this.#judges.add(line, at);
+    if (line.process === undefined) this.#check(line, items, at);
     if (this.#waiting.length >= ITEMS_MAX) this.#picture();
     return place !== null && cut !== undefined ? { ...place, endedAt } : place;
   }
@@ -126,6 +144,12 @@ export class TapeIndex {
     return this.#judges.end();
   }
 
+  /** After the last row: the violations and hints about its nodes. */
+  findings(): readonly FindingView[] {
+    this.#judges.end();
+    return this.#findings;
+  }
+
   /** After the last row. */
   judgeClients(): ClientsVerdict {
     return this.#recordedClients.verdict(this.header());
@@ -136,8 +160,16 @@ export class TapeIndex {
     return this.#view === null ? null : this.#picture();
   }
 
+  #check(line: TapeLine, items: readonly ClusterItem[], at: number): void {
+    this.outcome = line.outcome ?? this.outcome;
+    this.hasAnswers ||= line.answer !== undefined && items.some(({ type }) => type === 'call');
+    this.#findingLog?.add({ number: this.#judges.nextNumber, line }, items);
+    this.#judges.add(line, at);
+  }
+
   #begin(): TapeReader {
     this.#reader = new TapeReader(this.header());
+    this.#findingLog = new FindingLog(this.#reader);
     this.#view = this.#reader.begin();
     return this.#reader;
   }

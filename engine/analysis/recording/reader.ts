@@ -14,6 +14,8 @@ import {
   type UnderWay,
 } from '../model/recording-line.ts';
 import { initialView } from '../reducer/reduce.ts';
+import { summaryOf } from './call-lines.ts';
+import { ExternalCuts, isDisconnection } from './external-cuts.ts';
 import { ForeignVoters } from './external-voters.ts';
 import { ForeignVotes, type ToldEvent } from './external-votes.ts';
 import { MessageLines } from './message-lines.ts';
@@ -41,6 +43,7 @@ export class TapeReader {
   /** Of another program's nodes. */
   readonly #voters: ForeignVoters;
   readonly #messages = new MessageLines();
+  readonly #cuts = new ExternalCuts();
   readonly #votes = new ForeignVotes((nodeId) =>
     this.#unsure.has(nodeId) ? undefined : this.#statuses.get(nodeId)?.raft,
   );
@@ -81,6 +84,7 @@ export class TapeReader {
       this.#continueFrom(line.frame);
       this.#messages.continueFrom(line.underWay ?? []);
       this.#votes.continueFrom(line.frame.feed);
+      this.#cuts.continueFrom(line.frame);
       return [];
     }
     // What clients did is no part of the picture.
@@ -92,28 +96,40 @@ export class TapeReader {
     if (nodeId !== null && line.last !== undefined) this.#unsure.delete(nodeId);
     if (line.voters !== undefined) this.#voters.set(line.voters.map((name) => this.nodeId(name)));
     const told = [...this.#told(line, nodeId, at), ...this.#voters.tell(this.#statuses, this.#processes, at)];
-    return line.dropped === undefined ? told : [missing(line.dropped, nodeId, at), ...told];
+    const idOf = (name: string) => this.nodeId(name);
+    const items = this.#cuts.apply(line, told, { at, processes: this.#processes, idOf });
+    return line.dropped === undefined ? items : [missing(line.dropped, nodeId, at), ...items];
   }
 
   #told(line: TapeLine, nodeId: NodeId | null, at: number): ClusterItem[] {
-    const message = this.#messages.item(line, at, (name) => this.nodeId(name));
-    const items = [causeIn(line, nodeId, at), message].filter((item) => item !== null);
+    const messages = this.#messages.items(line, at, (name) => this.nodeId(name));
+    const cause = isDisconnection(line) ? null : causeIn(line, nodeId, at);
+    const items = cause === null ? messages : [cause, ...messages];
+    if (nodeId === null) return [...items, ...this.#votesIn(messages, at)];
+    const isAtReceiver = line.recv !== undefined || line.answer !== undefined;
+    const call = isAtReceiver ? messages.find((item) => item.type === 'call')?.call : undefined;
+    if (call !== undefined && line.recv !== undefined) call.before = summaryOf(this.#statuses.get(nodeId));
     // One line may tell of a message or a fault, and of what it has changed.
     const isChanged = line.life !== undefined || RAFT_FIELDS.some((field) => line[field] !== undefined);
-    if (nodeId === null || (items.length > 0 && !isChanged)) return [...items, ...this.#votesIn(message, at)];
     // An answer may have made it leader, and it asks as what it has become.
     const isAnswer = line.send === undefined;
-    const before = isAnswer ? this.#votesIn(message, at) : [];
-    const changes = this.#node(nodeId, line, at);
-    return [...items, ...before, ...changes, ...(isAnswer ? [] : this.#votesIn(message, at))];
+    const before = isAnswer ? this.#votesIn(messages, at) : [];
+    const changes = items.length > 0 && !isChanged ? [] : this.#node(nodeId, line, at);
+    if (call !== undefined && (isChanged || line.answer !== undefined))
+      call.after = summaryOf(this.#statuses.get(nodeId));
+    return [...items, ...before, ...changes, ...(isAnswer ? [] : this.#votesIn(messages, at))];
   }
 
   /** Quorumlab's own nodes, which have a process, tell of their votes themselves. */
-  #votesIn(item: ClusterItem | null, at: number): ClusterItem[] {
-    if (item?.type !== 'event' || item.event.event.type !== 'messages') return [];
-    const { nodeId, event } = item.event;
-    if ((this.#processes.get(nodeId)?.pid ?? 0) !== 0) return [];
-    return event.messages.flatMap((end) => this.#votes.message(nodeId, end)).map((told) => itemOf(told, at));
+  #votesIn(items: readonly ClusterItem[], at: number): ClusterItem[] {
+    return items.flatMap((item) => {
+      if (item.type !== 'event' || item.event.event.type !== 'messages') return [];
+      const { nodeId, event } = item.event;
+      if ((this.#processes.get(nodeId)?.pid ?? 0) !== 0) return [];
+      return event.messages
+        .flatMap((end) => this.#votes.message(nodeId, end))
+        .map((told) => itemOf(told, at));
+    });
   }
 
   #node(nodeId: NodeId, line: TapeLine, at: number): ClusterItem[] {

@@ -37,6 +37,8 @@ export interface Campaign {
   answers: readonly Answer[];
   /** A link of its candidate was slowed when it asked: answers may come when all is over. */
   isSlowed: boolean;
+  /** The nodes that the candidate could not reach when it asked. */
+  unreachable: readonly NodeId[];
   /** An answer came long after another had won. It is not among the `answers`. */
   isAnsweredLate: boolean;
   /** Its time ran out, and its candidate began anew. */
@@ -110,6 +112,13 @@ export function electionFacts(episode: Episode): ElectionFacts {
         isSlowed: troubles.some(
           ({ from, to }) => from === nodeId && delayMsOn(troubles, { from, to, at }) > 0,
         ),
+        unreachable: [
+          ...new Set(
+            troubles
+              .filter(({ from, to }) => from === nodeId && wasCut(troubles, { from, to, at }))
+              .map(({ to }) => to),
+          ),
+        ].sort((left, right) => left - right),
         isAnsweredLate: false,
         isRepeated: false,
         gaveUp: null,

@@ -19,6 +19,7 @@ import {
   type OutageDraft,
   silenceDuring,
 } from './episode-draft.ts';
+import { isRecordedCut } from './link-faults.ts';
 
 /** Starts of nodes that are closer together belong to one episode. */
 const STARTS_APART_MS = 5000;
@@ -215,7 +216,9 @@ export class FeedReader {
     if (added.length === 0) return old ?? null;
     const last = this.#faults.at(-1);
     // The links of a partition are cut one after the other.
-    const isPart = last !== undefined && (at - last.from < NEAR_MS || at - last.grownAt < NEAR_MS / 5);
+    const isNext = last !== undefined && (at - last.from < NEAR_MS || at - last.grownAt < NEAR_MS / 5);
+    // A test changes its partitions many times a second, each of them in one step.
+    const isPart = isNext && (!links.some(isRecordedCut) || at - last.grownAt < 1);
     const fault = isPart ? last : this.#fault(at);
     fault.grownAt = at;
     fault.to = null;

@@ -39,7 +39,7 @@ type Comparison = keyof typeof COMPARISONS;
 type Names = ReadonlyMap<NodeId, string>;
 
 /**
- * Kinds of marks (`election`, `process`, `fault`, `log`, `members`, `you`) and comparisons of `term`, `node` and
+ * Kinds of marks (`election`, `process`, `fault`, `log`, `members`, `you`, `finding`) and comparisons of `term`, `node` and
  * `role`, joined by `and`, `or`, `not` and parentheses; `and` binds closer than `or`. Nothing at all fits every mark.
  * `names`: of nodes that are not called by their numbers. Throws a ConditionError.
  */

@@ -13,6 +13,13 @@ export interface LinkTrouble {
   effect: LinkEffect;
 }
 
+/** The start of the ID of a fault that stands for a cut link of a third-party recording. */
+export const RECORDED_CUT_PREFIX = 'cut:';
+
+export function isRecordedCut({ id }: LinkFault): boolean {
+  return id.startsWith(RECORDED_CUT_PREFIX);
+}
+
 /** One direction of a link, at one moment. */
 interface Way {
   from: NodeId;
@@ -40,6 +47,11 @@ export function wasCut(troubles: readonly LinkTrouble[], way: Way): boolean {
   return effectsOn(troubles, way).some(({ kind }) => kind === 'cut');
 }
 
+/** Returns when the cut that is in effect began, or undefined if the link is not cut. */
+export function cutSince(troubles: readonly LinkTrouble[], way: Way): number | undefined {
+  return troubles.find((trouble) => trouble.effect.kind === 'cut' && applies(trouble, way))?.since;
+}
+
 /** For how long at least a message was held back, in milliseconds. */
 export function delayMsOn(troubles: readonly LinkTrouble[], way: Way): number {
   return effectsOn(troubles, way).reduce(
@@ -61,16 +73,16 @@ export function delayMsMax(troubles: readonly LinkTrouble[], from: number, to: n
   return Math.max(0, ...within.map(sumMs));
 }
 
-function effectsOn(troubles: readonly LinkTrouble[], { from, to, at }: Way): readonly LinkEffect[] {
-  return troubles
-    .filter(
-      (trouble) => trouble.from === from && trouble.to === to && trouble.since <= at && at < trouble.until,
-    )
-    .map(({ effect }) => effect);
+function effectsOn(troubles: readonly LinkTrouble[], way: Way): readonly LinkEffect[] {
+  return troubles.filter((trouble) => applies(trouble, way)).map(({ effect }) => effect);
+}
+
+function applies(trouble: LinkTrouble, { from, to, at }: Way): boolean {
+  return trouble.from === from && trouble.to === to && trouble.since <= at && at < trouble.until;
 }
 
 /** Null when the mark changes nothing about them. Faults are made by a node's process, and end with it. */
-function linkFaultsAfter(mark: OutlineMark | FeedItem): readonly LinkFault[] | null {
+export function linkFaultsAfter(mark: OutlineMark | FeedItem): readonly LinkFault[] | null {
   if (mark.source === 'process') return ['paused', 'running'].includes(mark.process.state) ? null : [];
   return mark.source === 'node' && mark.event.type === 'faultsChanged' ? mark.event.faults.links : null;
 }

@@ -4,9 +4,9 @@ import type { ProcessView } from '../../protocol/control/process-view.ts';
 import { messageKey, type RecordedMessage } from '../../protocol/control/recorded-message.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { TimedItem } from '../model/recording-line.ts';
-import { delayMsOn, type LinkTrouble, wasCut } from './link-faults.ts';
+import { cutSince, delayMsOn, type LinkTrouble, wasCut } from './link-faults.ts';
 
-export interface TapeMessage extends Pick<RecordedMessage, 'type' | 'term' | 'body'> {
+export interface TapeMessage extends Pick<RecordedMessage, 'type' | 'term' | 'body' | 'isLossUntimed'> {
   from: NodeId;
   to: NodeId;
   /** Milliseconds since 1970. Null when the sender has not told of the message. One of the two times is known. */
@@ -19,6 +19,8 @@ export interface TapeMessage extends Pick<RecordedMessage, 'type' | 'term' | 'bo
   untold: number;
   /** For so long at least a fault of its link held it back. */
   delayMs: number;
+  /** With `isLossUntimed`, the start of the cut during which the message was sent. */
+  cutSince?: number | undefined;
 }
 
 /** The end of a process is known at most so much later. */
@@ -49,6 +51,8 @@ export function messagesIn(
   // That its receiver does not tell of a message proves nothing: under load nodes leave some out.
   for (const message of messages) {
     const { sentAt, receivedAt, from, to } = message;
+    if (message.isLossUntimed && sentAt !== null)
+      message.cutSince = cutSince(troubles, { from, to, at: sentAt });
     if (sentAt === null || receivedAt !== null) continue;
     const isCut = [sentAt, endOf(message) + CLOCKS_APART_MS].every((at) =>
       wasCut(troubles, { from, to, at }),
@@ -101,13 +105,14 @@ function isTooLate(sent: TapeMessage, received: TapeMessage): boolean {
 
 function messageOf(
   nodeId: NodeId,
-  { direction, peer, at, type, term, body, lost, sentAt }: RecordedMessage,
+  { direction, peer, at, type, term, body, lost, sentAt, isLossUntimed }: RecordedMessage,
   troubles: readonly LinkTrouble[],
 ): Omit<TapeMessage, 'untold'> {
   const isSent = direction === 'sent';
   const link = isSent ? { from: nodeId, to: peer } : { from: peer, to: nodeId };
   return {
     ...{ type, term, body, lost, ...link },
+    ...(isLossUntimed && { isLossUntimed }),
     delayMs: lost ? 0 : delayMsOn(troubles, { ...link, at }),
     ...{ sentAt: isSent ? at : (sentAt ?? null), receivedAt: isSent ? null : at },
   };

@@ -4,6 +4,7 @@ import type { NodeEvent } from '../../protocol/control/node-status.ts';
 import type { ProcessView } from '../../protocol/control/process-view.ts';
 import type { NodeId, Role } from '../../raft/types.ts';
 import type { ClientOperation, ClusterItem, ClusterView, FailoverGap } from '../model/cluster-view.ts';
+import type { FindingView } from '../model/finding-view.ts';
 import { CLOCKS_APART_MS } from '../model/recording-line.ts';
 
 /** One node's role until its next span begins. */
@@ -22,7 +23,7 @@ export type OutlineMark = { at: number; kind: MarkKind } & (
   | { source: 'process'; nodeId: NodeId; process: ProcessView }
   | { source: 'userAction'; nodeId: NodeId | null; text: string; ends?: string }
 );
-export const MARK_KINDS = ['election', 'process', 'fault', 'log', 'members', 'you'] as const;
+export const MARK_KINDS = ['election', 'process', 'fault', 'log', 'members', 'you', 'finding'] as const;
 export type MarkKind = (typeof MARK_KINDS)[number];
 
 /** Clients could not write; `to` is null while they still cannot. */
@@ -163,9 +164,18 @@ export class OutlineBuilder {
       });
     } else if (item.type === 'nodeGone') this.#gone(item.nodeId, at);
     else if (item.type === 'failover') this.#gap(item.failover);
+    else if (item.type === 'judgement') this.addFindings(item.judgement.findings ?? []);
     // Nobody is going to tell that a gap of the former cluster has ended.
     else if (item.type === 'cluster')
       this.#gaps = this.#gaps.map((gap) => ({ ...gap, to: gap.to ?? at - 1 }));
+  }
+
+  /** Adds a marker for each violation that does not have one yet. */
+  addFindings(findings: readonly FindingView[]): void {
+    for (const { at, nodeId, title, isHint } of findings) {
+      if (isHint || this.#marks.some((mark) => mark.kind === 'finding' && mark.at === at)) continue;
+      this.#mark({ at, kind: 'finding', source: 'userAction', nodeId, text: title });
+    }
   }
 
   /** Another node has told of the same members, or of later ones. */

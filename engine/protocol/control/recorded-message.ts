@@ -36,6 +36,8 @@ export interface RecordedMessage {
   body: Readonly<Partial<Record<RecordedField, number | boolean>>>;
   /** Whether this node dropped the message because of an injected fault, a full queue or a missing connection. */
   lost: boolean;
+  /** Set if `at` is only the time at which a third-party recording reported the loss. */
+  isLossUntimed?: true;
   /** For a received message that has an ID, the `at` of the sender's record. */
   sentAt?: number | undefined;
 }

@@ -7,8 +7,10 @@ import type {
   ClusterView,
   Judgement,
 } from '../../../engine/analysis/model/cluster-view.ts';
+import type { FindingView } from '../../../engine/analysis/model/finding-view.ts';
 import { withCommitOnMajority } from '../../../engine/analysis/model/log-progress.ts';
 import { momentOf, type TimedItem } from '../../../engine/analysis/model/recording-line.ts';
+import { CommandLog } from '../../../engine/analysis/playback/command-log.ts';
 import { follows, reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
 import { nameNodes, namesIn } from '../model/text/appearance.ts';
@@ -28,7 +30,11 @@ export interface ClusterState {
   info: AppInfo | null;
   /** The promise that the cluster has broken by now, whatever is shown. */
   broken: Judgement['broken'];
+  /** The findings about live third-party nodes so far, whatever is shown. */
+  findings: readonly FindingView[];
 }
+
+const NO_FINDINGS: readonly FindingView[] = [];
 
 /** Each item has the time that it has on the tape, however long its batch has waited here. */
 type LiveListener = (items: readonly TimedItem[]) => void;
@@ -71,7 +77,10 @@ export class ClusterFeed {
     pastAt: null,
     info: null,
     broken: null,
+    findings: NO_FINDINGS,
   }));
+  /** The commands that live third-party nodes have sent since the window opened. */
+  readonly commands = new CommandLog();
   /** As it is now, whatever is shown. */
   #live: ClusterView | null = null;
   readonly #bridge: Bridge;
@@ -208,6 +217,7 @@ export class ClusterFeed {
     const aheadMs = batch.at - this.#heardAt;
     this.#aheadMs = Math.abs(aheadMs) < CLOCKS_APART_MS ? 0 : aheadMs;
     this.#tellWatches(batch);
+    for (const item of batch.items) this.commands.add(item);
     if (this.#waiting.length >= WAITING_BATCHES_MAX) {
       this.#waiting = [];
       void this.#reload();
@@ -281,11 +291,12 @@ export class ClusterFeed {
     const isLive = this.store.getState().pastAt === null;
     if (isLive) nameNodes(namesIn(live));
     const broken = live.judgement?.broken ?? null;
+    const findings = live.judgement?.findings ?? NO_FINDINGS;
     const shown = this.store.getState();
-    if (isLive) this.store.setState({ ...more, view: toShow(live), connection, broken });
-    // While the past is shown, the store changes only with these two.
-    else if (shown.connection.state !== 'live' || shown.broken !== broken)
-      this.store.setState({ ...more, connection, broken });
+    if (isLive) this.store.setState({ ...more, view: toShow(live), connection, broken, findings });
+    // While the past is shown, the store changes only with these three.
+    else if (shown.connection.state !== 'live' || shown.broken !== broken || shown.findings !== findings)
+      this.store.setState({ ...more, connection, broken, findings });
   }
 
   async #reload(): Promise<void> {

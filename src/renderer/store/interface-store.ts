@@ -13,6 +13,7 @@ import { recall, remember } from './remember.ts';
 
 export type Tab = 'console' | 'keys' | 'members' | 'log' | 'messages' | 'charts';
 export type DrawerState = 'closed' | 'open' | 'maximized';
+export type StageView = 'nodes' | 'diagram' | 'table';
 export type Theme = 'system' | 'dark' | 'light';
 export type Overlay = 'palette' | 'shortcuts' | 'reset' | 'lessons' | 'attach' | null;
 
@@ -83,6 +84,10 @@ export interface InterfaceState {
   why: Question | null;
   /** Identifies the `InInspector` component whose details are shown in place of the event log. */
   detailsId: string | null;
+  /** The rule of the finding that the user chose. Null selects the first violation. */
+  selectedRule: string | null;
+  /** What the stage shows for third-party nodes. */
+  stageView: StageView;
   tab: Tab;
   drawer: DrawerState;
   theme: Theme;
@@ -136,6 +141,8 @@ export function createInterfaceStore(): InterfaceStore {
     selectedNode: null,
     why: null,
     detailsId: null,
+    selectedRule: null,
+    stageView: 'nodes',
     drawer: recall('drawer', oneOf(DRAWER_STATES), 'closed'),
     tab: recall('tab', oneOf(TABS), 'console'),
     theme: recall('theme', oneOf(THEMES), 'system'),

@@ -7,7 +7,7 @@ import { clockTime } from '../model/text/format.ts';
 import { dataUrl, saveFile } from './files.ts';
 import { type InterfaceStore, openTab } from './interface-store.ts';
 import type { Notify } from './notify.ts';
-import { copyOf, openRecording, outOfPage, unpacked } from './recording.ts';
+import { copyOf, openRecording, outOfPage, type Recording, unpacked } from './recording.ts';
 import { fetchShipped, type Shipped } from './shipped-recordings.ts';
 import { showsOwnCluster, type TapeCursor } from './tape-cursor.ts';
 
@@ -62,7 +62,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
     shown(`Reading ${name}`, `${name} cannot be played`, async (goOn) => {
       const recording = await openRecording(await outOfPage(await load()), name, goOn);
       if (recording === null) return;
-      if (recording.verdict !== null) openTab(ui, 'messages');
+      arrangeFor(ui, recording);
       await tape.open(recording);
       const { doubt = null, notices = [] } = recording;
       const title = doubt === null ? `Notes on ${name}` : `${name} could not be checked completely`;
@@ -122,6 +122,15 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
         if (goOn(1)) saveFile(`${name}.${suffix}`, content);
       }),
   };
+}
+
+/** Selects the first violation and its node, and opens or closes the drawer accordingly. */
+function arrangeFor(ui: InterfaceStore, recording: Recording): void {
+  const violation = recording.findings.find(({ isHint }) => !isHint);
+  const isOfNodes = violation !== undefined && violation.rule !== 'linearizable';
+  if (recording.verdict !== null && !isOfNodes) openTab(ui, 'messages');
+  else if (recording.isTest) ui.setState({ drawer: 'closed' });
+  ui.setState({ selectedRule: null, selectedNode: violation?.nodeId ?? null, stageView: 'nodes' });
 }
 
 /** Compresses each text as it comes, and keeps none of them. */

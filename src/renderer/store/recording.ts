@@ -1,14 +1,18 @@
 // A tape in a file that somebody opened. Its text is kept in blobs, and a part is parsed when it is shown.
 
 import type { ClientsVerdict } from '../../../engine/analysis/checks/recording/recorded-clients.ts';
+import { RULE_TEXTS } from '../../../engine/analysis/checks/recording/rules.ts';
 import type { ClusterView, Judgement, LessonView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { TapeHeader, TapeVerdict } from '../../../engine/analysis/model/recording-line.ts';
+import type { FindingView } from '../../../engine/analysis/model/finding-view.ts';
+import type { TapeHeader, TapeVerdict, TestOutcome } from '../../../engine/analysis/model/recording-line.ts';
+import { profilesIn } from '../../../engine/analysis/model/reported.ts';
+import { CommandLog } from '../../../engine/analysis/playback/command-log.ts';
 import { TapeIndex, type TapePlace } from '../../../engine/analysis/playback/recording-index.ts';
 import type { TapeChunk } from '../../../engine/analysis/playback/trim-recording.ts';
 import { type NumberedLine, ownNames, TapeParser } from '../../../engine/analysis/recording/reader.ts';
 import { pastLimit, RECORDING_LIMITS } from '../../../engine/analysis/recording/recording-error.ts';
 import { operationsOfLines } from '../../../engine/analysis/timeline/client-operations.ts';
-import type { Outline } from '../../../engine/analysis/timeline/outline.ts';
+import { type Outline, OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
 import { isGzip } from '../../../engine/protocol/bytes/gzip.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { tapeInPage } from '../../shared/tape-page.ts';
@@ -34,6 +38,14 @@ export interface Recording extends TapeSource {
   lesson: LessonView | null;
   /** The promise that was broken in it. */
   broken: Judgement['broken'];
+  /** Violations first, then hints, each in order of time. */
+  findings: readonly FindingView[];
+  /** Whether it is the recording of a test or of a run of `quorumlab lab`. */
+  isTest: boolean;
+  outcome: TestOutcome | undefined;
+  /** Whether its nodes are those of another Raft implementation. */
+  isThirdParty: boolean;
+  commands: CommandLog;
   names: ReadonlyMap<NodeId, string>;
   /** What came of judging the lines of its clients. Null when `quorumlab check` or the panel that recorded it has done that. */
   clients: Omit<ClientsVerdict, 'shown'> | null;
@@ -89,8 +101,9 @@ export async function openRecording(
   name: string,
   goOn: (share: number) => boolean = () => true,
 ): Promise<Recording | null> {
+  const commands = new CommandLog();
   // A tape that does not say when it began shows how long it has run. From the first midnight that is after 0 in every time zone.
-  const index = new TapeIndex(new Date(1970, 0, 2).getTime());
+  const index = new TapeIndex(new Date(1970, 0, 2).getTime(), ({ item }) => commands.add(item));
   const places: FilePlace[] = [];
   let current: TapePlace | null = null;
   let rows: string[] = [];
@@ -116,29 +129,73 @@ export async function openRecording(
     return recording && { ...recording, ...remarks };
   }
   if (places.length === 0) throw new Error('The file has a header but no records.');
+  const title = header.title ?? name.replace(/(\.tape)?\.\w+(\.gz)?$/, '');
+  const checked = checkedParts(index);
+  const tape = { header, places, outline: checked.all };
+  return {
+    ...checked,
+    ...remarks,
+    title,
+    commands,
+    outline: async () => checked.all,
+    chunk: (at) => chunkOf(tape, at),
+  };
+}
+
+/** Runs the checks on an index that has read the last row. */
+function checkedParts(index: TapeIndex): Omit<Recording, keyof TapeSource | 'title' | 'commands'> {
+  const header = index.header();
   const end = index.end();
   const clients = header.verdict === undefined && end?.judgement === undefined ? index.judgeClients() : null;
   const witnessed = clients?.shown && {
     operations: operationsOfLines(clients.shown.lines, header.startedAt),
   };
-  const all = { ...index.outline(), ...witnessed };
-  const tape = { header, places, outline: all };
   const verdict = sinceEpoch(header.verdict ?? violationOf(clients), header);
   const [ofNodes, ofClients] = [index.judgeNodes(), brokenIn(verdict)];
   const first =
     clients !== null && ofNodes !== null && ofNodes.to <= (ofClients?.to ?? ofNodes.to) ? ofNodes : ofClients;
+  const findings = withClientFinding(index.findings(), ofClients);
+  const outline = index.outline();
+  const marked = new OutlineBuilder(outline);
+  // A history without nodes shows its violation in the diagram.
+  if (outline.spans.length > 0) marked.addFindings(findings);
   return {
-    title: header.title ?? name.replace(/(\.tape)?\.\w+(\.gz)?$/, ''),
-    all,
+    all: {
+      ...outline,
+      ...witnessed,
+      marks: marked.outline().marks.toSorted((left, right) => left.at - right.at),
+    },
+    findings,
+    isTest: index.outcome !== undefined || index.hasAnswers,
+    outcome: index.outcome,
+    isThirdParty: end !== null && profilesIn(end).some(({ isPartial }) => isPartial),
     lesson: index.lesson,
     broken: end?.judgement?.broken ?? first ?? ofNodes,
     clients: clients && { result: clients.result, operations: clients.operations, reason: clients.reason },
     names: namesOf(header, end),
     verdict,
-    ...remarks,
-    outline: async () => all,
-    chunk: (at) => chunkOf(tape, at),
   };
+}
+
+function withClientFinding(
+  findings: readonly FindingView[],
+  broken: Judgement['broken'],
+): readonly FindingView[] {
+  if (broken === null) return findings;
+  const finding: FindingView = {
+    ...RULE_TEXTS.linearizable,
+    rule: 'linearizable',
+    isHint: false,
+    sentences: [`${broken.message.charAt(0).toUpperCase()}${broken.message.slice(1)}.`],
+    nodeId: null,
+    at: broken.to,
+    count: 1,
+    index: null,
+    witnesses: [],
+  };
+  return [...findings, finding].sort(
+    (left, right) => Number(left.isHint) - Number(right.isHint) || left.at - right.at,
+  );
 }
 
 function violationOf(clients: ClientsVerdict | null): TapeVerdict | null {

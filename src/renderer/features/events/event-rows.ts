@@ -1,11 +1,13 @@
 // The rows of the event log, newest first. An incident is one row, which expands to show its events.
 
 import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { FindingView } from '../../../../engine/analysis/model/finding-view.ts';
 import type { EpisodeKind } from '../../../../engine/analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { headlineOf } from '../../model/text/episodes.ts';
 import { type EventKind, isEcho, type Sentence, sentenceOf } from '../../model/text/events.ts';
+import { findingWords } from '../../model/text/findings.ts';
 import { ruleLabel } from '../../model/why/rule-texts.ts';
 
 export interface EventRow {
@@ -83,6 +85,30 @@ export function rowsOf(
     .sort((left, right) => left.at - right.at)
     .reverse()
     .flatMap(({ rows }) => rows);
+}
+
+interface FindingRow {
+  type: 'finding';
+  finding: FindingView;
+}
+
+/** Inserts a row for each violation that matches `search`, above the rows of its time. */
+export function withFindings(
+  rows: readonly Row[],
+  findings: readonly FindingView[],
+  search: string,
+): readonly (Row | FindingRow)[] {
+  let all: readonly (Row | FindingRow)[] = rows;
+  for (const finding of findings) {
+    if (finding.isHint || !findingWords(finding).toLowerCase().includes(search.trim().toLowerCase()))
+      continue;
+    const position = all.findIndex((row) => {
+      if (row.type === 'event') return !row.isNested && row.item.at <= finding.at;
+      return (row.type === 'finding' ? row.finding.at : timeOf(row.episode)) <= finding.at;
+    });
+    all = all.toSpliced(position < 0 ? all.length : position, 0, { type: 'finding', finding });
+  }
+  return all;
 }
 
 /** A top-level row and the rows nested below it. */

@@ -1,15 +1,17 @@
 // The event log: incidents and events, newest first. The list is frozen while the user has scrolled away from the top.
 import { ArrowUp, ListFilter } from 'lucide-react';
 import { memo, useCallback, useEffect, useMemo, useRef, useState } from 'react';
+import { useShallow } from 'zustand/react/shallow';
 import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { count } from '../../model/text/format.ts';
-import { useInterface, usePanel, useView } from '../../store/panel-context.tsx';
+import { useFindings } from '../../store/findings.ts';
+import { useCluster, useInterface, usePanel, useView } from '../../store/panel-context.tsx';
 import { EventFilters } from './event-filters.tsx';
-import { EventLine, IncidentLine } from './event-lines.tsx';
-import { rowsOf } from './event-rows.ts';
+import { EventLine, FindingLine, IncidentLine } from './event-lines.tsx';
+import { type RowFilter, rowsOf, withFindings } from './event-rows.ts';
 
 /** The number of rows that are rendered at first, and that "Show older events" adds. */
 const PAGE_ROWS = 60;
@@ -34,10 +36,7 @@ export const EventsPanel = memo(function EventsPanel() {
   // biome-ignore lint/correctness/useExhaustiveDependencies: the frozen events belong to the previous cluster.
   useEffect(showLatest, [clusterId]);
   const feed = frozen ?? live;
-  const rows = useMemo(
-    () => rowsOf(episodesIn(feed), { hidden, search, unfolded }),
-    [feed, hidden, search, unfolded],
-  );
+  const rows = useRows(feed, { hidden, search, unfolded });
   const missed = (live.at(-1)?.id ?? 0) - (feed.at(-1)?.id ?? 0);
   return (
     <div className="@container relative flex h-full flex-col bg-surface">
@@ -83,7 +82,9 @@ export const EventsPanel = memo(function EventsPanel() {
             {rows
               .slice(0, limit)
               .map((row) =>
-                row.type === 'event' ? (
+                row.type === 'finding' ? (
+                  <FindingLine key={row.finding.rule} finding={row.finding} />
+                ) : row.type === 'event' ? (
                   <EventLine key={`event ${row.item.id} ${row.isNested}`} row={row} />
                 ) : (
                   <IncidentLine
@@ -111,6 +112,16 @@ export const EventsPanel = memo(function EventsPanel() {
     </div>
   );
 });
+
+/** Returns the rows of the events and of the violations up to the moment that is shown. */
+function useRows(feed: readonly FeedItem[], { hidden, search, unfolded }: RowFilter) {
+  const findings = useFindings();
+  const past = useCluster(useShallow(({ pastAt }) => findings.filter(({ at }) => at <= (pastAt ?? at))));
+  return useMemo(
+    () => withFindings(rowsOf(episodesIn(feed), { hidden, search, unfolded }), past, search),
+    [feed, hidden, search, unfolded, past],
+  );
+}
 
 function toggled(ids: ReadonlySet<number>, id: number): ReadonlySet<number> {
   const next = new Set(ids);

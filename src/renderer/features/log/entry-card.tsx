@@ -3,6 +3,7 @@ import type { EntryMoment } from '../../../../engine/protocol/control/entry-view
 import { NodeTag } from '../../components/node-tag.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';
+import { useIsThirdParty } from '../../store/findings.ts';
 import { useAttached, useCluster, useTape } from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import {
@@ -15,6 +16,7 @@ import {
 } from './entry-life.ts';
 import { committedWords, isCommitted, type Logs, termAt } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
+import { useCommands } from './use-commands.ts';
 import { useEntry, usePastHistory } from './use-entry.ts';
 
 export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; chosen: Chosen }) {
@@ -62,6 +64,8 @@ function Facts({ index, term, holders, keepers, nodeIds, isCommitted }: FactsPro
   const entry = useEntry((at === null ? holders : nodeIds).join(' '), index, term);
   const past = usePastHistory(holders, index);
   const silence = useSilence();
+  const command = useCommands().textOf(index, term);
+  const words = entry?.words ?? command;
   // The nodes say what they know now.
   const said = entry && withoutGuesses(at === null ? entry : historyAt(entry, at), keepers);
   const history = past === null || past.firstAt === null ? (said ?? past) : past;
@@ -79,16 +83,19 @@ function Facts({ index, term, holders, keepers, nodeIds, isCommitted }: FactsPro
   const facts = `${committedWords(isDone || isCommitted)}${after}. Stored on ${where}.`;
   return (
     <>
-      {entry ? (
+      {words !== undefined ? (
         <p className="selectable my-2 max-h-40 rounded bg-sunken p-2 overflow-y-auto font-mono break-words">
-          {entry.words}
+          {words}
         </p>
       ) : null}
       <p className="text-dim">
         {entry ? `${bytes(entry.sizeBytes)}, ${facts}` : `${facts[0]?.toUpperCase()}${facts.slice(1)}`}
-        {entry === null ? ` ${silence}` : ''}
+        {entry === null && command === undefined ? ` ${silence}` : ''}
       </p>
-      {silence === NOT_TOLD || entry === undefined || history === null ? null : firstAt === null ? (
+      {silence === NOT_TOLD ||
+      silence === NOT_SENT ||
+      entry === undefined ||
+      history === null ? null : firstAt === null ? (
         <p className="mt-2 text-dim">{SUMMED_UP}</p>
       ) : (
         <Life
@@ -105,6 +112,8 @@ function Facts({ index, term, holders, keepers, nodeIds, isCommitted }: FactsPro
 export function useSilence(): string {
   const isOwn = useTape(showsOwnCluster);
   const isAttached = useAttached() !== null;
+  const isThirdParty = useIsThirdParty();
+  if (isThirdParty) return NOT_SENT;
   if (!isOwn) return NOT_RECORDED;
   return isAttached ? NOT_TOLD : GONE;
 }
@@ -112,6 +121,7 @@ export function useSilence(): string {
 const GONE = 'The content is unavailable because no running node has this entry in its log.';
 const NOT_TOLD = 'An attached cluster does not report the content or timings of entries.';
 const NOT_RECORDED = 'Recordings do not include the content of entries.';
+const NOT_SENT = 'The recorded messages do not include the content of this entry.';
 const SUMMED_UP =
   'Timings are unavailable for this entry. Nodes keep them for one minute or until a restart. Recordings keep them for one second after an election or a fault.';
 

@@ -14,6 +14,7 @@ import { IndexField } from './index-field.tsx';
 import { LogRow } from './log-row.tsx';
 import { endsOf, type Logs, termColour, termColours } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
+import { useLogFocus } from './use-log-focus.ts';
 import { useLogPage } from './use-log-page.ts';
 import { useLogs } from './use-logs.ts';
 
@@ -39,9 +40,11 @@ function LogTable() {
   const within = (index: number) => Math.min(topMax, Math.max(firstIndex, index));
   /** The index in the first row, with a fraction while the wheel turns. Null: the end is followed. */
   const [stay, setStay] = useState<number | null>(null);
-  const top = Math.round(within(stay ?? topMax));
-  const stayAt = (index: number) => (index >= topMax ? null : index);
-  useWheel(ref, ({ deltaY }) => setStay((before) => stayAt(within(before ?? topMax) + deltaY / ROW_PX)));
+  const focus = useLogFocus(logs);
+  const followed = focus === null ? topMax : focus - Math.floor(rows / 3);
+  const top = Math.round(within(stay ?? followed));
+  const stayAt = (index: number) => (index >= topMax && focus === null ? null : index);
+  useWheel(ref, ({ deltaY }) => setStay((before) => stayAt(within(before ?? followed) + deltaY / ROW_PX)));
   const [selected, setSelected] = useState<Chosen | null>(null);
   const page = useLogPage(logs, top, rows);
   // Under load the end moves on faster than it is read: rows come together with their words.
@@ -82,7 +85,12 @@ function LogTable() {
         {/* Rows stand still for whoever reaches for one. */}
         <tbody onPointerDown={() => setStay(from)} onFocus={() => setStay(from)}>
           {Array.from({ length: rows }, (_, row) => from + row).map((index) => (
-            <LogRow key={index} {...{ index, logs, colours, page, selected }} onSelect={setSelected} />
+            <LogRow
+              key={index}
+              {...{ index, logs, colours, page, selected }}
+              isFirst={index === from}
+              onSelect={setSelected}
+            />
           ))}
         </tbody>
       </table>

@@ -1,8 +1,11 @@
 // One index in the log tab: the term that each node has there, and what the entry says.
 import { count } from '../../model/text/format.ts';
+import { useIsThirdParty } from '../../store/findings.ts';
+import { useTape } from '../../store/panel-context.tsx';
 import { useSilence } from './entry-card.tsx';
 import { entryWords, isCommitted, type Logs, type NodeLog, termAt, termColour } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
+import { useCommands } from './use-commands.ts';
 import { findEntry, type LogPage } from './use-log-page.ts';
 
 export interface LogRowProps {
@@ -11,16 +14,27 @@ export interface LogRowProps {
   colours: ReadonlyMap<number, number>;
   page: LogPage | null;
   selected: Chosen | null;
+  /** Only the first row of a recording explains why entries have no content. */
+  isFirst: boolean;
   onSelect: (entry: Chosen) => void;
 }
 
 export function LogRow(props: LogRowProps) {
-  const { index, logs, page } = props;
+  const { index, logs, page, isFirst } = props;
+  const commands = useCommands();
+  const isRecording = useTape(({ recording }) => recording !== null);
+  const isThirdParty = useIsThirdParty();
   const silence = useSilence();
   const terms = [...new Set(logs.nodes.flatMap((log) => termAt(log, index) ?? []))].sort((a, b) => b - a);
   const entries = new Set(terms.flatMap((term) => findEntry(page?.entries ?? [], index, term) ?? []));
   const isConflict = terms.filter((term) => term !== 0).length > 1;
-  const said = [...entries].map(({ term, words }) => (isConflict ? `term ${term}: ${words}` : words));
+  const recorded = terms.flatMap((term) => {
+    const words = commands.textOf(index, term);
+    return words === undefined ? [] : { term, words };
+  });
+  const said = (entries.size > 0 ? [...entries] : recorded).map(({ term, words }) =>
+    isConflict ? `term ${term}: ${words}` : words,
+  );
   const isRead = page !== null && index >= page.from && index < page.from + page.count;
   return (
     <tr data-last-committed={index === logs.commitIndex}>
@@ -41,7 +55,9 @@ export function LogRow(props: LogRowProps) {
           </div>
         </td>
       ) : (
-        <td className="text-faint">{isRead ? silence : ''}</td>
+        <td className="text-faint">
+          {isRead && (!(isRecording || isThirdParty) || (isFirst && commands.isEmpty)) ? silence : ''}
+        </td>
       )}
     </tr>
   );

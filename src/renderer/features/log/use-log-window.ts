@@ -6,6 +6,7 @@ import {
   type CellGrid,
   followScale,
   followWindow,
+  LABEL_CELLS,
   type LogWindow,
   revealing,
   scrolledWindow,
@@ -14,6 +15,7 @@ import {
 } from './log-window.ts';
 import { endsOf, type Logs } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
+import { useLogFocus } from './use-log-focus.ts';
 
 interface Stay {
   window: LogWindow;
@@ -40,7 +42,11 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
   const isThere = stay !== null && stay.window.from <= ends.lastIndex;
   const end = followWindow(ends.lastIndex, entriesPerCell, grid);
   const cutIndex = useTruncation();
-  const followed = cutIndex !== null && cutIndex < end.from ? windowAround(cutIndex, grid) : end;
+  const focus = useLogFocus(logs) ?? cutIndex;
+  const isOutOfSight =
+    focus !== null && (focus < end.from || (focus !== cutIndex && focus < end.from + LABEL_CELLS));
+  const around = isOutOfSight ? windowAround(focus, grid) : end;
+  const followed = { ...around, from: Math.max(0, around.from) };
   const window = isThere ? stay.window : followed;
   const look = (wanted: LogWindow) => {
     const next = scrolledWindow(wanted, ends, grid);

@@ -37,7 +37,12 @@ function isSameMessage(left: TapeMessage, right: TapeMessage): boolean {
 
 /** `isTimed`: false where times tell only the order. */
 export function wordsOf(mark: Mark, isTimed: boolean): MarkWords {
-  return 'message' in mark ? ofMessage(mark.message) : ofOperation(mark.operation, isTimed);
+  if (!('message' in mark)) return ofOperation(mark.operation, isTimed);
+  const words = ofMessage(mark.message);
+  const { folded = 0 } = mark;
+  return folded > 1
+    ? { ...words, fate: `${words.fate} ${count(folded)} messages in this range were lost on it.` }
+    : words;
 }
 
 /** Joins the title and the outcome into one line. */
@@ -50,9 +55,11 @@ function ofMessage(message: TapeMessage): MarkWords {
   return { title, fate: wayWords(message), fields: fieldsOf(message) };
 }
 
-function wayWords({ from, to, sentAt, receivedAt, lost, delayMs }: TapeMessage): string {
+function wayWords(message: TapeMessage): string {
+  const { from, to, sentAt, receivedAt, lost, delayMs } = message;
+  if (message.cutSince !== undefined) return 'Lost: the link was cut.';
   if (lost)
-    return receivedAt === null
+    return receivedAt === null || message.isLossUntimed
       ? 'Lost: the message never arrived.'
       : `Lost: the message was dropped before ${nodeName(to)} read it.`;
   const slow = delayMs === 0 ? '' : ` The link had an injected delay of ${milliseconds(delayMs)}.`;

@@ -16,6 +16,7 @@ import { useWheel } from '../../components/use-wheel.ts';
 import type { Size } from '../../model/cluster/topology-layout.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { saveFile } from '../../store/files.ts';
+import { useSelectedFinding } from '../../store/findings.ts';
 import { useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import { nodesWithin, spansByNode } from '../timeline/strip-places.ts';
 import { Legend } from './legend.tsx';
@@ -26,6 +27,7 @@ import type { ShownRange } from './shown-range.ts';
 import { useMessages } from './use-messages.ts';
 import { onKey, onWheel, usePointer } from './use-pointer.ts';
 import { useRange } from './use-range.ts';
+import { witnessShapes } from './witness-shapes.ts';
 
 export function MessagesPanel() {
   const { ref, size } = useSize<HTMLDivElement>();
@@ -39,7 +41,9 @@ export function MessagesPanel() {
   const [open, setOpen] = useState<Mark | null>(null);
   const chosen = (open && marks.find((mark) => isSame(mark, open))) ?? null;
   const words = chosen && wordsOf(chosen, isTimed);
+  const finding = useSelectedFinding();
   const canvas = useCanvas(size, (brush, colour) => {
+    paintShapes(brush, colour, witnessShapes(drawing.arrows, finding));
     paintShapes(brush, colour, drawing.shapes);
     if (chosen !== null) paintShapes(brush, colour, [chosenShape(chosen)]);
   });

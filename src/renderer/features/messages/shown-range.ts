@@ -1,5 +1,6 @@
 // Which moments the diagram shows: an election from its cause to its leader's first words, or the surroundings of the
 // cursor, until somebody looks elsewhere. Times are milliseconds since 1970.
+import type { FindingView } from '../../../../engine/analysis/model/finding-view.ts';
 import {
   type Outline,
   type OutlineSpan,
@@ -70,6 +71,22 @@ function electionOf({ spans }: Outline, won: OutlineSpan): ShownRange {
   // The first words of the new leader, and not yet all that is written under it.
   const after = Math.min(length * 0.5, Math.max(20, length * 0.12));
   return { from: from - length * 0.15, to: won.at + after, origin: from };
+}
+
+/** Evidence that is spread over more time than this is shown in parts. */
+const EVIDENCE_MS_MAX = 400;
+const EVIDENCE_ROOM_MS = 5;
+
+/** Returns the range of the messages that witness a finding, if `at` is the time of one of them. */
+export function evidenceRange(finding: FindingView | undefined, at: number | null): Edges | undefined {
+  if (finding === undefined || finding.witnesses.length === 0 || at === null) return undefined;
+  if (![finding, ...finding.witnesses].some((each) => each.at === at)) return undefined;
+  const times = finding.witnesses
+    .flatMap((each) =>
+      'call' in each ? [each.call.sentAt, each.at, each.call.repliedAt ?? each.at] : each.at,
+    )
+    .filter((time) => Math.abs(time - at) <= EVIDENCE_MS_MAX);
+  return { from: Math.min(at, ...times) - EVIDENCE_ROOM_MS, to: Math.max(at, ...times) + EVIDENCE_ROOM_MS };
 }
 
 /**

@@ -1,8 +1,9 @@
 // What the diagram shows, and the ways to look elsewhere.
 import { useMemo, useState } from 'react';
 import { wonElections } from '../../../../engine/analysis/timeline/outline.ts';
+import { useSelectedFinding } from '../../store/findings.ts';
 import { useCluster, usePanel, useTape } from '../../store/panel-context.tsx';
-import { automaticRange, movedRange, type ShownRange, zoomedRange } from './shown-range.ts';
+import { automaticRange, evidenceRange, movedRange, type ShownRange, zoomedRange } from './shown-range.ts';
 
 export type RangeView = ReturnType<typeof useRange>;
 
@@ -21,7 +22,9 @@ export function useRange() {
   const at = useCluster(({ pastAt }) => pastAt);
   const [choice, setChoice] = useState<Choice | null>(null);
   const replays = useTape((state) => state.replays);
-  const shows = useTape(({ recording }) => recording?.verdict?.shows);
+  const operations = useTape(({ recording }) => recording?.verdict?.shows);
+  const finding = useSelectedFinding();
+  const shows = useMemo(() => evidenceRange(finding, at) ?? operations, [finding, at, operations]);
   const isTimed = useTape(({ recording }) => recording?.verdict?.isTimed !== false);
   const automatic = useMemo(() => automaticRange(outline, at, shows), [outline, at, shows]);
   const electedAt = useMemo(() => wonElections(outline?.spans ?? []).at(-1)?.at, [outline]);

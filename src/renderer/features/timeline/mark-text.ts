@@ -1,12 +1,13 @@
 // The marks of the timeline in a few words, and in the colours and shapes that tell them apart.
 
+import { isRecordedCut } from '../../../../engine/analysis/timeline/link-faults.ts';
 import type { MarkKind, OutlineMark } from '../../../../engine/analysis/timeline/outline.ts';
 import type { NodeEvent } from '../../../../engine/protocol/control/node-status.ts';
 import { alarmWords } from '../../model/text/alarms.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 
 export interface MarkStyle {
-  shape: 'diamond' | 'cross' | 'triangle' | 'square' | 'circle' | 'bar';
+  shape: 'diamond' | 'cross' | 'triangle' | 'square' | 'circle' | 'bar' | 'alert';
   /** A name of tokens.css. */
   colour: string;
   /** Where there is no room for all, the lowest keeps its words. */
@@ -19,6 +20,7 @@ export function markStyle(mark: OutlineMark): MarkStyle {
 }
 
 const MARK_STYLES: Record<MarkKind, MarkStyle> = {
+  finding: { shape: 'alert', colour: '--bad', rank: -1 },
   process: { shape: 'cross', colour: '--dead', rank: 0 },
   election: { shape: 'diamond', colour: '--leader', rank: 1 },
   fault: { shape: 'triangle', colour: '--warn', rank: 2 },
@@ -55,6 +57,7 @@ function eventWords(name: string, event: NodeEvent['event']): string {
     case 'transferStarted':
       return `${name} transfers leadership to ${nodeName(event.target)}`;
     case 'faultsChanged':
+      if (event.faults.links.some(isRecordedCut)) return `${name} partitioned`;
       return event.faults.disk.length + event.faults.links.length > 0
         ? `Fault injected on ${name}`
         : `${name} healed`;

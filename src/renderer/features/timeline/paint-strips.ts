@@ -8,6 +8,7 @@ import { CANVAS_FONT } from '../../components/use-canvas.ts';
 import { type Edges, ticksOf } from '../../model/playback/time-range.ts';
 import { briefName } from '../../model/text/appearance.ts';
 import { clockTime, milliseconds } from '../../model/text/format.ts';
+import type { CutSpan } from './cut-spans.ts';
 import { type MarkStyle, markStyle, markWords } from './mark-text.ts';
 import { GUTTER_PX, MARGIN_PX, type PlacedMark, type Places, TOP_PX, xOf } from './strip-places.ts';
 
@@ -20,10 +21,13 @@ export interface Scene {
   end: number;
   nodes: ReadonlyMap<NodeId, readonly OutlineSpan[]>;
   gaps: readonly OutlineGap[];
+  cuts: readonly CutSpan[];
   marks: readonly PlacedMark[];
   /** The value of a name of tokens.css. */
   colour: (token: string) => string;
 }
+
+const HATCH_PX = 7;
 
 type Brush = CanvasRenderingContext2D;
 
@@ -48,11 +52,40 @@ export function paintStrips(brush: Brush, scene: Scene): void {
     brush.rect(GUTTER_PX, 0, places.width - GUTTER_PX - MARGIN_PX, places.height);
     brush.clip();
     paintNode(brush, scene, spans, top);
+    for (const cut of scene.cuts) if (cut.nodeId === nodeId) paintCut(brush, scene, cut, top);
     brush.restore();
     top += places.pitch;
   }
   const taken = scene.gaps.flatMap((gap) => paintGap(brush, scene, gap) ?? []);
+  brush.fillStyle = scene.colour('--bad');
+  for (const { x, facts } of scene.marks)
+    if (facts.kind === 'finding') brush.fillRect(Math.round(x) - 1, 0, 2, places.rowsEnd + 4);
   if (!isCompact) paintMarks(brush, scene, taken);
+}
+
+/** Fades and hatches the strip of a node while the node is partitioned. */
+function paintCut(brush: Brush, { places, edges, end, colour }: Scene, cut: CutSpan, top: number): void {
+  if (cut.to < edges.from || cut.from > edges.to) return;
+  const left = xOf(Math.max(cut.from, edges.from), edges, places.width);
+  const width = Math.max(1, xOf(Math.min(cut.to, end, edges.to), edges, places.width) - left);
+  const { pitch } = places;
+  brush.save();
+  brush.beginPath();
+  brush.rect(left, top, width, pitch - 1);
+  brush.clip();
+  brush.globalAlpha = 0.6;
+  brush.fillStyle = colour('--surface');
+  brush.fill();
+  brush.globalAlpha = 0.4;
+  brush.strokeStyle = colour('--bad');
+  brush.lineWidth = 1;
+  brush.beginPath();
+  for (let x = left - (left % HATCH_PX) - 2 * HATCH_PX; x < left + width; x += HATCH_PX) {
+    brush.moveTo(x, top + pitch);
+    brush.lineTo(x + pitch, top);
+  }
+  brush.stroke();
+  brush.restore();
 }
 
 function paintNode(brush: Brush, scene: Scene, spans: readonly OutlineSpan[], rowTop: number): void {
@@ -151,11 +184,12 @@ function paintMarks(brush: Brush, { places, marks, colour }: Scene, written: rea
   const taken = [...written, ...marks.map(({ x }) => ({ left: x - 4, right: x + 4 }))];
   const isFree = (left: number, right: number) =>
     right < places.width - 2 && taken.every((other) => other.right <= left || right <= other.left);
-  for (const { x, facts } of marks) paintGlyph(brush, markStyle(facts.mark), { x, middle, colour });
+  const byRank = [...marks].sort((a, b) => markStyle(a.facts.mark).rank - markStyle(b.facts.mark).rank);
+  for (const { x, facts } of byRank.toReversed())
+    paintGlyph(brush, markStyle(facts.mark), { x, middle, colour });
   brush.fillStyle = colour('--dim');
   // Beyond this there is no room for words anyway.
   if (marks.length > 120) return;
-  const byRank = [...marks].sort((a, b) => markStyle(a.facts.mark).rank - markStyle(b.facts.mark).rank);
   for (const { x, facts } of byRank) {
     const words = markWords(facts.mark);
     const [left, right] = [x + 6, x + 10 + brush.measureText(words).width];
@@ -175,6 +209,14 @@ function paintGlyph(
   brush.strokeStyle = colour(token);
   brush.lineWidth = 2;
   brush.beginPath();
+  if (shape === 'alert') {
+    brush.arc(x, middle, 7, 0, 2 * Math.PI);
+    brush.fill();
+    brush.fillStyle = colour('--surface');
+    brush.fillRect(x - 1, middle - 4, 2, 5);
+    brush.fillRect(x - 1, middle + 2, 2, 2);
+    return;
+  }
   if (shape === 'cross') {
     brush.moveTo(x - half, middle - half);
     brush.lineTo(x + half, middle + half);

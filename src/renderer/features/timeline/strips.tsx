@@ -9,6 +9,7 @@ import { type Edges, edgesOf, moved, type TimeRange, zoomed } from '../../model/
 import { clockTime } from '../../model/text/format.ts';
 import { usePanel, useTape, useView } from '../../store/panel-context.tsx';
 import type { TapeCursor } from '../../store/tape-cursor.ts';
+import { cutSpansIn } from './cut-spans.ts';
 import { markWords } from './mark-text.ts';
 import { paintStrips } from './paint-strips.ts';
 import {
@@ -45,6 +46,7 @@ export function Strips({ marks, isCompact }: { marks: readonly MarkFacts[]; isCo
     [nodes.size, size.width, isCompact],
   );
   const placed = useMemo(() => placeMarks(marks, edges, places.width), [marks, edges, places.width]);
+  const cuts = useMemo(() => cutSpansIn(outline?.marks ?? []), [outline]);
   const canvas = useCanvas(places, (brush, colour) =>
     paintStrips(brush, {
       places,
@@ -53,6 +55,7 @@ export function Strips({ marks, isCompact }: { marks: readonly MarkFacts[]; isCo
       end,
       nodes,
       gaps: outline?.gaps ?? [],
+      cuts,
       marks: placed,
       colour,
     }),

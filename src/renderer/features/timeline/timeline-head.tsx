@@ -196,7 +196,7 @@ function Filter({ marks }: { marks: Marks }) {
         aria-describedby={wordsId}
         aria-invalid={mistake !== null}
         placeholder="Search the timeline"
-        title="Example: term > 4 and role = leader. Kinds: election, process, fault, log, members, you. Fields: term, node, role. Operators: and, or, not."
+        title="Example: term > 4 and role = leader. Kinds: election, process, fault, log, members, you, finding. Fields: term, node, role. Operators: and, or, not."
         spellCheck={false}
         value={condition}
         onChange={(event) => marks.setCondition(event.target.value)}

@@ -4,7 +4,9 @@ import type { Judgement } from '../../../../engine/analysis/model/cluster-view.t
 import { Button } from '../../components/button.tsx';
 import { Hint } from '../../components/hint.tsx';
 import { count, shortCount } from '../../model/text/format.ts';
+import { useFindings, useIsThirdParty } from '../../store/findings.ts';
 import { useActions, useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import { showFinding } from '../../store/show-finding.ts';
 
 type Broken = NonNullable<Judgement['broken']>;
 
@@ -28,7 +30,7 @@ export function JudgementBadge() {
   if (judgement !== null)
     return <Linearizable operations={judgement.operations} whom="the console, the load and Kill leader" />;
   const clients = recording?.clients ?? null;
-  if (clients === null) return null;
+  if (clients === null || (recording?.isTest && clients.result === 'notSeen')) return null;
   if (clients.result === 'ok')
     return <Linearizable operations={clients.operations} whom="the clients of this recording" />;
   const way = clients.result === 'undecided' ? '. Run "quorumlab recording check" for details' : '';
@@ -90,10 +92,14 @@ function Lamp({
 const ROOM = 0.1;
 
 function Alarm({ broken }: { broken: Broken }) {
-  const { tape } = usePanel();
+  const { tape, ui } = usePanel();
+  const isThirdParty = useIsThirdParty();
+  const finding = useFindings().find(({ isHint }) => !isHint);
   const { notify, openEvidence } = useActions();
   const { from, to, message } = broken;
   const show = async () => {
+    if (isThirdParty && finding !== undefined && finding.rule !== 'linearizable')
+      return showFinding({ tape, ui }, finding);
     await openEvidence(broken);
     const first = { label: 'Show the earlier event', go: () => void tape.goTo(from) };
     const isThere = from !== to && from >= tape.edges().from;

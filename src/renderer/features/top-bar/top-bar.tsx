@@ -19,11 +19,13 @@ import { HealthSummary } from './health.tsx';
 import { JudgementBadge } from './judgement-badge.tsx';
 import { MoreMenu } from './more-menu.tsx';
 import { PaceLabel, SpeedControl } from './speed-control.tsx';
+import { TestSummary } from './test-summary.tsx';
 
 export function TopBar() {
   const { ui, actions } = usePanel();
   const isPresenting = useInterface((state) => state.isPresenting);
   const title = useTape(({ recording }) => recording?.title);
+  const test = useTape(({ recording }) => (recording?.isTest ? recording : null));
   const hasNodes = useView(({ nodes }) => nodes.length > 0);
   const canControl = useCan('processes');
   const isSandbox = useIsSandbox();
@@ -36,7 +38,13 @@ export function TopBar() {
     <header className="flex h-12 shrink-0 items-center gap-4 narrow:gap-3 border-b border-line bg-surface px-3">
       <div className="flex min-w-0 flex-1 items-center gap-4 narrow:gap-3">
         <Mark />
-        {hasNodes ? <HealthSummary /> : <p className="truncate font-semibold">{title}</p>}
+        {test !== null ? (
+          <TestSummary title={test.title} outcome={test.outcome} />
+        ) : hasNodes ? (
+          <HealthSummary />
+        ) : (
+          <p className="truncate font-semibold">{title}</p>
+        )}
       </div>
       {canControl ? (
         <div className="flex items-center gap-1.5">

@@ -1,8 +1,11 @@
 // Computes the metrics and the vote tally that a node's card shows.
 import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { otherLeaderOf } from '../../../../engine/analysis/model/disagreement.ts';
+import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import { membersOf } from '../../../../engine/analysis/model/membership.ts';
 import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
+import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
+import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import { currentLeader } from '../../model/cluster/health.ts';
 import { briefName, isDown } from '../../model/text/appearance.ts';
@@ -26,8 +29,12 @@ export interface CardContent {
   metrics: readonly [Metric, Metric, Metric];
   /** In step mode, the node's vote, commit index and last index, which replace the metrics. Otherwise null. */
   stepMetrics: readonly [Metric, Metric, Metric] | null;
+  /** The same for a third-party node, which reports no rates or timings. Otherwise null. */
+  stateMetrics: readonly [Metric, Metric, Metric] | null;
   tally: Tally | null;
   isStaleLeader: boolean;
+  /** A third-party node still acts as the leader of a term that has ended. */
+  isSuperseded: boolean;
   /** Set if the node follows no leader, or a leader other than the cluster's. */
   disagreement: string | null;
   /** Set if the node is not an ordinary voter. */
@@ -52,7 +59,11 @@ export function cardContent(view: ClusterView, node: NodeView): CardContent {
   // With a safety rule off, a sandbox can have two leaders in one term. Neither is stale.
   const isRival =
     view.step !== undefined && node.status?.raft.currentTerm === leader?.status?.raft.currentTerm;
-  const isStaleLeader = node.status?.raft.role === 'leader' && leader !== null && leader !== node && !isRival;
+  const isThirdParty = status !== null && profileOf(status).isPartial;
+  const isLeader = node.status?.raft.role === 'leader';
+  const isStaleLeader = isLeader && leader !== null && leader !== node && !isRival;
+  const term = node.status?.raft.currentTerm ?? 0;
+  const isSuperseded = isThirdParty && isLeader && term < (leaderOf(view)?.status?.raft.currentTerm ?? 0);
   return {
     metrics: [
       { label: 'Commit', value: commit === undefined ? UNKNOWN : fitted(commit) },
@@ -60,8 +71,10 @@ export function cardContent(view: ClusterView, node: NodeView): CardContent {
       isDown(node) ? { label: 'Cause', value: causeOf(node.process) } : syncTime(node),
     ],
     stepMetrics: view.step === undefined ? null : stepMetricsOf(node),
+    stateMetrics: isThirdParty ? stateMetricsOf(status) : null,
     tally: tallyOf(view, node),
-    isStaleLeader,
+    isStaleLeader: isStaleLeader || isSuperseded,
+    isSuperseded,
     disagreement:
       view.step !== undefined || other === null || other === nodeId
         ? null
@@ -81,6 +94,16 @@ function stepMetricsOf({ status, lastWords }: NodeView): [Metric, Metric, Metric
     { label: 'Voted for', value: vote },
     { label: 'Commit', value: raft === undefined ? UNKNOWN : fitted(raft.commitIndex) },
     { label: 'Last index', value: raft === undefined ? UNKNOWN : fitted(raft.lastIndex) },
+  ];
+}
+
+function stateMetricsOf(status: NodeStatus): [Metric, Metric, Metric] {
+  const { votedFor, commitIndex, lastIndex } = reportedFigures(status);
+  const indexText = (index: number | undefined) => (index === undefined ? UNKNOWN : fitted(index));
+  return [
+    { label: 'Commit', value: indexText(commitIndex) },
+    { label: 'Last', value: indexText(lastIndex) },
+    { label: 'Vote', value: votedFor === undefined ? UNKNOWN : briefName(votedFor) },
   ];
 }
 

@@ -17,12 +17,14 @@ import { currentLeader } from '../../model/cluster/health.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { atPace, count, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
+import { useIsThirdParty } from '../../store/findings.ts';
 import { quorumSentence } from './member-text.ts';
 
 export function ClusterFigures({ view }: { view: ClusterView }) {
   const { majority, up, spare, why, isJoint, holds } = quorumSentence(view);
   // Recordings of other implementations do not show which nodes reach each other.
   const knowsLinks = view.nodes.every(({ status }) => status === null || reports(status, 'links'));
+  const isThirdParty = useIsThirdParty();
   const gap = view.failovers.at(-1);
   const pace = gap === undefined || gap.pace === paceOf(view) ? '' : atPace({ pace: gap.pace ?? 1 });
   return (
@@ -32,7 +34,7 @@ export function ClusterFigures({ view }: { view: ClusterView }) {
       </p>
       {view.step ? (
         <ChangedRules rules={view.step.rules} />
-      ) : (
+      ) : isThirdParty && gap === undefined ? null : (
         <p title={gapTitle(gap)}>
           {gap?.gapMs === null ? 'Writes unavailable for' : `Last failover${pace}`}{' '}
           <b data-testid="failover-gap">{gap === undefined ? UNKNOWN : <GapDuration gap={gap} />}</b>

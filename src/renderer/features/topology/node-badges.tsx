@@ -2,6 +2,7 @@
 import { Play, X } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { isRecordedCut } from '../../../../engine/analysis/timeline/link-faults.ts';
 import { diskFaultName, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { useToldFaults } from '../../components/use-told-faults.ts';
@@ -26,7 +27,9 @@ export function NodeBadges({ node, content, walledPeers }: NodeBadgesProps) {
   const canResume = useCanOn(nodeId, 'processes') && state === 'paused';
   const recorded = useToldFaults().flatMap((fault) => (fault.nodeId === nodeId ? fault.text : []));
   const links = node.links.filter(({ peer, effect }) => effect.kind !== 'cut' || !walledPeers.includes(peer));
-  const names = [...recorded, ...node.disk.map(diskFaultName), ...links.map(linkFaultName)];
+  const linkNames =
+    links.length > 1 && links.every(isRecordedCut) ? [`${links.length} cut links`] : links.map(linkFaultName);
+  const names = [...recorded, ...node.disk.map(diskFaultName), ...linkNames];
   const details = [...recorded, ...node.disk.map(diskFaultWords), ...links.map(linkFaultWords)].join('; ');
   const remove = (): void => {
     for (const { id } of [...node.disk, ...links]) void actions.removeFault(nodeId, id);

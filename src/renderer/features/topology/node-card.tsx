@@ -64,6 +64,7 @@ export function NodeCard({ node, content, peers, walledPeers, center, card }: No
           data-last={status?.raft.lastIndex ?? ''}
           data-selected={selected}
           data-stale={content.isStaleLeader}
+          data-superseded={content.isSuperseded}
           data-density={card.density}
           data-membership={content.membership ?? 'voter'}
           style={{
@@ -71,7 +72,7 @@ export function NodeCard({ node, content, peers, walledPeers, center, card }: No
             height: card.height,
             left: Math.round(center.x - card.width / 2),
             top: Math.round(center.y - card.height / 2),
-            ['--role' as string]: colour,
+            ['--role' as string]: content.isSuperseded ? 'var(--paused)' : colour,
           }}
           onClick={selectByBody}
         >
@@ -111,7 +112,7 @@ export function NodeCard({ node, content, peers, walledPeers, center, card }: No
 }
 
 function Body({ node, content, density }: { node: NodeView; content: CardContent; density: Density }) {
-  const { catchUp, metrics, stepMetrics } = content;
+  const { catchUp, metrics, stepMetrics, stateMetrics } = content;
   const { state, exit } = node.process;
   if (state === 'unreachable' && exit !== null) {
     return (
@@ -137,7 +138,7 @@ function Body({ node, content, density }: { node: NodeView; content: CardContent
       ? [commit, lag]
       : [commit];
   const shown =
-    stepMetrics?.slice(0, STEP_METRIC_COUNTS[density]) ??
+    (stepMetrics ?? stateMetrics)?.slice(0, STEP_METRIC_COUNTS[density]) ??
     (density === 'full' ? metrics : density === 'tiny' ? [urgent ? third : lag] : brief);
   return (
     <dl className="node-figures" title={down ? exit?.reason : undefined}>

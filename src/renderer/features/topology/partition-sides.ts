@@ -29,6 +29,13 @@ export function partitionSides({ nodes }: Pick<ClusterView, 'nodes'>, links: rea
   return sides.sort((left, right) => left.length - right.length || (left[0] ?? 0) - (right[0] ?? 0));
 }
 
+/** Puts all isolated nodes on one side, so that a test that disconnects many nodes needs only one wall for them. */
+export function withIsolatedTogether(sides: Sides): Sides {
+  const isolated = sides.filter(({ length }) => length === 1).flat();
+  const groups = sides.filter(({ length }) => length > 1);
+  return isolated.length < 2 || groups.length === 0 ? sides : [isolated, ...groups];
+}
+
 function connectedGroups(ids: readonly NodeId[], isCut: (a: NodeId, b: NodeId) => boolean): NodeId[][] {
   let groups: NodeId[][] = [];
   for (const id of ids) {

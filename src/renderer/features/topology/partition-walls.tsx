@@ -23,10 +23,13 @@ export async function healCuts(actions: Actions, view: Pick<ClusterView, 'nodes'
 export function PartitionWalls({
   view,
   sides,
+  isolated,
   layout,
 }: {
   view: ClusterView;
   sides: Sides;
+  /** The nodes that reach no other node. Several of them may share a side. */
+  isolated: readonly number[];
   layout: TopologyLayout;
 }) {
   const actions = useActions();
@@ -35,14 +38,24 @@ export function PartitionWalls({
   return layout.columns.map((column, position) => {
     const side = sides[position] ?? [];
     const { name, up, voters, hasQuorum } = quorumOf(view, side);
+    const isApart = side.length > 1 && side.every((id) => isolated.includes(id));
     const next = layout.columns[position + 1];
     return (
       <div key={side.join()}>
-        <div className="partition-side" data-testid="partition-side" data-quorum={hasQuorum} style={column}>
-          <p>
-            <span className="partition-name">{name} · </span>
-            {up} of {voters} · {hasQuorum ? 'has a quorum' : 'no quorum'}
-          </p>
+        <div
+          className="partition-side"
+          data-testid="partition-side"
+          data-quorum={hasQuorum && !isApart}
+          style={column}
+        >
+          {isApart ? (
+            <p>Each node isolated</p>
+          ) : (
+            <p>
+              <span className="partition-name">{name} · </span>
+              {up} of {voters} · {hasQuorum ? 'has a quorum' : 'no quorum'}
+            </p>
+          )}
         </div>
         {next === undefined ? null : (
           <div

@@ -5,7 +5,9 @@ import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts
 import { Button } from '../../components/button.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { isEcho, sentenceOf } from '../../model/text/events.ts';
+import { findingWords } from '../../model/text/findings.ts';
 import { clockTime, milliseconds } from '../../model/text/format.ts';
+import { useSelectedFinding } from '../../store/findings.ts';
 import { useCluster, usePanel, useTape, useView } from '../../store/panel-context.tsx';
 
 /** What is older says nothing about the moment. */
@@ -19,9 +21,11 @@ export function PastHead() {
   const at = useCluster(({ pastAt }) => pastAt ?? 0);
   const news = useMemo(() => newestOf(feed), [feed]);
   const hasLive = useTape((state) => state.hasLive);
+  const selected = useSelectedFinding();
+  const finding = selected?.at === at ? selected : undefined;
   const ageMs = news === undefined ? Number.POSITIVE_INFINITY : Math.max(0, at - news.at);
   return (
-    <div className="experiment" data-testid="past">
+    <div className="experiment" data-testid="past" data-tone={finding?.isHint === false ? 'bad' : undefined}>
       {hasLive ? (
         <Button kind="primary" onClick={() => tape.live()}>
           <History size={14} /> Back to live
@@ -29,14 +33,20 @@ export function PastHead() {
       ) : null}
       <div className="experiment-words flex items-center justify-between gap-3">
         <p className="experiment-headline">
-          {news === undefined || ageMs > NEWS_MS ? `Replay, ${clockTime(at)}` : newsWords(news)}
+          {finding !== undefined
+            ? findingWords(finding)
+            : news === undefined || ageMs > NEWS_MS
+              ? `Replay, ${clockTime(at)}`
+              : newsWords(news)}
         </p>
-        <p className="shrink-0 text-dim">
-          {ageMs > NEWS_MS
-            ? 'No events in the previous 30 s'
-            : ageMs < 0.1
-              ? 'At this moment'
-              : `${milliseconds(ageMs)} earlier`}
+        <p className={finding === undefined ? 'shrink-0 text-dim' : 'sr-only'}>
+          {finding !== undefined
+            ? 'At this moment'
+            : ageMs > NEWS_MS
+              ? 'No events in the previous 30 s'
+              : ageMs < 0.1
+                ? 'At this moment'
+                : `${milliseconds(ageMs)} earlier`}
         </p>
       </div>
     </div>

@@ -3,8 +3,9 @@ import { useMemo, useRef } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { SaveImageButton } from '../../components/save-image.tsx';
 import { useSize } from '../../components/use-size.ts';
-import { linkStates } from '../../model/cluster/links.ts';
+import { linkStates, notableLinks } from '../../model/cluster/links.ts';
 import { layoutTopology } from '../../model/cluster/topology-layout.ts';
+import { useIsThirdParty } from '../../store/findings.ts';
 import { useCan, useCluster } from '../../store/panel-context.tsx';
 import { LabStrip } from '../step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
@@ -16,14 +17,15 @@ import { FlightLayer } from './flight-layer.tsx';
 import { HeldLabels } from './held-labels.tsx';
 import { Links } from './links.tsx';
 import { NodeCard } from './node-card.tsx';
-import { partitionSides } from './partition-sides.ts';
+import { partitionSides, withIsolatedTogether } from './partition-sides.ts';
 import { PartitionWalls } from './partition-walls.tsx';
 import { PastHead } from './past-head.tsx';
 import { PastMessages } from './past-messages.tsx';
 import { ResultStrip } from './result-strip.tsx';
 import { useStageView } from './use-stage-view.ts';
 
-export function Topology() {
+/** `hasHead` is false if the caller shows the strip above the nodes. */
+export function Topology({ hasHead }: { hasHead: boolean }) {
   const view = useStageView();
   const { step } = view;
   const isPast = useCluster(({ pastAt }) => pastAt !== null);
@@ -33,29 +35,43 @@ export function Topology() {
   const { ref, size } = useSize<HTMLDivElement>();
   const links = linkStates(view.nodes);
   const ids = useStable(view.nodes.map(({ process }) => process.nodeId));
-  const sides = useStable(partitionSides(view, links));
+  const isThirdParty = useIsThirdParty();
+  const allSides = partitionSides(view, links);
+  const sides = useStable(isThirdParty ? withIsolatedTogether(allSides) : allSides);
   const layout = useMemo(() => layoutTopology(ids, size, sides), [ids, size, sides]);
   const peers = useMemo(() => new Map(ids.map((id) => [id, ids.filter((other) => other !== id)])), [ids]);
-  const walledPeers = (id: NodeId) => sides.filter((side) => !side.includes(id)).flat();
+  const walledPeers = (id: NodeId) =>
+    (isThirdParty && layout.columns.length === 0 ? [] : allSides).filter((side) => !side.includes(id)).flat();
   return (
     <section ref={section} className="topology" aria-label="Topology" data-past={isPast}>
-      <div className="topology-head">
-        {isPast ? (
-          <PastHead />
-        ) : step ? (
-          <StepStrip step={step} />
-        ) : lab !== null ? (
-          <LabStrip command={lab.command} />
-        ) : canKill ? (
-          <ResultStrip view={view} sides={sides} />
-        ) : (
-          <AttachedHead />
-        )}
-      </div>
+      {hasHead ? (
+        <div className="topology-head">
+          {isPast ? (
+            <PastHead />
+          ) : step ? (
+            <StepStrip step={step} />
+          ) : lab !== null ? (
+            <LabStrip command={lab.command} />
+          ) : canKill ? (
+            <ResultStrip view={view} sides={sides} />
+          ) : (
+            <AttachedHead />
+          )}
+        </div>
+      ) : null}
       {step ? <ViolationStrip violations={step.violations} /> : null}
       <div ref={ref} className="topology-stage">
-        <PartitionWalls view={view} sides={sides} layout={layout} />
-        <Links view={view} states={links} layout={layout} />
+        <PartitionWalls
+          view={view}
+          sides={sides}
+          isolated={allSides.filter(({ length }) => length === 1).flat()}
+          layout={layout}
+        />
+        <Links
+          view={view}
+          states={isThirdParty ? notableLinks(view, links, layout) : links}
+          layout={layout}
+        />
         {step ? (
           <HeldLabels held={step.held} layout={layout} />
         ) : (

@@ -1,7 +1,9 @@
 // The right column: the charts, and below them the event log. A selection or a lesson takes the place of the event log.
 // A lesson always stays visible, so during a lesson a selection takes the place of the charts.
-// In step mode, the held messages take the place of the charts.
+// In step mode, the held messages take the place of the charts. So do findings and the outcome of a test.
+
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
+import { useFindings, useSelectedFinding } from '../../store/findings.ts';
 import {
   useCluster,
   useInterface,
@@ -12,6 +14,7 @@ import {
 } from '../../store/panel-context.tsx';
 import { SideCharts } from '../charts/side-charts.tsx';
 import { EventsPanel } from '../events/events-panel.tsx';
+import { FindingsPanel } from '../findings/findings-panel.tsx';
 import { Inspector } from '../inspector/inspector.tsx';
 import { LessonPanel } from '../lessons/lesson-panel.tsx';
 import { LessonReport } from '../lessons/lesson-report.tsx';
@@ -33,18 +36,33 @@ export function RightColumn() {
     : liveLesson && <LessonPanel lesson={liveLesson} />;
   const step = useView((view) => view.step);
   const isSandbox = useIsSandbox();
-  const resting = isSandbox ? (
-    <SandboxPanel events={<EventsPanel />} />
-  ) : isPresenting ? null : (
-    <EventsPanel />
-  );
+  const hasFindings = useFindings().length > 0;
+  const hasSelectedFinding = useSelectedFinding() !== undefined;
+  const isTest = useTape(({ recording }) => recording?.isTest === true);
+  const isExplaining = useInterface(({ why }) => why !== null) || hasDetails;
+  const hasReport = (hasFindings || isTest) && !lesson && !isSandbox;
+  const upperKind = !hasReport || step !== undefined ? 'other' : hasSelectedFinding ? 'finding' : 'outcome';
+  const upper =
+    step !== undefined ? <StepPanel step={step} /> : hasReport ? <FindingsPanel /> : <SideCharts />;
+  const resting =
+    hasReport && step !== undefined ? (
+      <FindingsPanel />
+    ) : isSandbox ? (
+      <SandboxPanel events={<EventsPanel />} />
+    ) : isPresenting ? null : (
+      <EventsPanel />
+    );
   const lower = isInspecting ? <Inspector /> : lesson ? null : resting;
   const lowerKind = lesson ? 'lesson' : isSandbox ? 'sandbox' : lower || hasDetails ? 'events' : 'none';
   return (
-    <div className="right-column" data-lower={lowerKind} data-stepping={step !== undefined}>
-      {lesson && (isInspecting || hasDetails) ? null : (
-        <div className="min-h-0">{step === undefined ? <SideCharts /> : <StepPanel step={step} />}</div>
-      )}
+    <div
+      className="right-column"
+      data-upper={upperKind}
+      data-explaining={isExplaining}
+      data-lower={lowerKind}
+      data-stepping={step !== undefined}
+    >
+      {lesson && (isInspecting || hasDetails) ? null : <div className="min-h-0">{upper}</div>}
       <div className="relative min-h-0 border-t border-line" hidden={lower === null && !hasDetails}>
         <div id={INSPECTOR_SLOT_ID} className="h-full" hidden={!hasDetails} />
         {hasDetails ? null : lower}

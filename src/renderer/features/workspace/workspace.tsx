@@ -7,11 +7,11 @@ import { MessagesPanel } from '../messages/messages-panel.tsx';
 import { Timeline } from '../timeline/timeline.tsx';
 import { JudgementBadge } from '../top-bar/judgement-badge.tsx';
 import { TopBar } from '../top-bar/top-bar.tsx';
-import { Topology } from '../topology/topology.tsx';
 import { ConnectionNotice } from './connection-states.tsx';
 import { Drawer } from './drawer.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
 import { RightColumn } from './right-column.tsx';
+import { Stage } from './stage.tsx';
 
 export function Workspace() {
   const isPresenting = useInterface((state) => state.isPresenting);
@@ -30,7 +30,7 @@ export function Workspace() {
             <Drawer>
               <div className="flex h-full flex-col">
                 <div className="min-h-0 flex-1">
-                  <Topology />
+                  <Stage />
                 </div>
                 <LogCells />
               </div>

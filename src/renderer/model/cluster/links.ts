@@ -52,6 +52,29 @@ export function linkStates(nodes: readonly NodeView[]): LinkState[] {
   );
 }
 
+/** With more nodes, a third-party cluster shows only the links of its leaders and candidates, and links with faults. */
+const THIRD_PARTY_NODES_WITH_ALL_LINKS_MAX = 5;
+
+/** Omits the links that would only clutter the stage of a third-party cluster. */
+export function notableLinks(
+  { nodes }: { nodes: readonly NodeView[] },
+  links: readonly LinkState[],
+  layout: { columns: readonly unknown[] },
+): readonly LinkState[] {
+  const isIsolated = (id: NodeId) =>
+    links.every((link) => (link.a !== id && link.b !== id) || linkCondition(link) === 'cut');
+  const isActive = (id: NodeId) =>
+    nodes.some(
+      ({ process, status }) => process.nodeId === id && status !== null && status.raft.role !== 'follower',
+    );
+  return links.filter((link) => {
+    // The heading of their side already describes the links between isolated nodes.
+    if (layout.columns.length > 0 && isIsolated(link.a) && isIsolated(link.b)) return false;
+    const isFew = nodes.length <= THIRD_PARTY_NODES_WITH_ALL_LINKS_MAX;
+    return isFew || link.faults.length > 0 || isActive(link.a) || isActive(link.b);
+  });
+}
+
 /** It leads, or its link to the other one has a fault. */
 function isTelling({ status, links }: NodeView, { process }: NodeView): boolean {
   return status?.raft.role === 'leader' || links.some(({ peer }) => peer === process.nodeId);

@@ -9,6 +9,7 @@ import {
 } from '../../../../engine/analysis/timeline/election-facts.ts';
 import { isUndoing } from '../../../../engine/analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import { isRecordedCut } from '../../../../engine/analysis/timeline/link-faults.ts';
 import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import { WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import type { Configuration, NodeId } from '../../../../engine/raft/types.ts';
@@ -42,6 +43,9 @@ function repeatedHeadline({ items }: Episode): Headline {
   const last = items.at(-1);
   if (last === undefined) return { text: '', tone: 'plain' };
   const { text, tone } = sentenceOf(last);
+  const nodes = items.flatMap(({ source, nodeId }) => (source === 'userAction' ? (nodeId ?? []) : []));
+  if (nodes.length > 0 && last.source === 'userAction' && last.isFault)
+    return { text: `${namesOf(nodes)}: ${text}`, tone };
   if (items.length === 1 || last.source !== 'node') return { text, tone };
   return { text: `${nodeName(last.nodeId)}: ${text}. Latest of ${items.length} similar events`, tone };
 }
@@ -247,6 +251,8 @@ function partitionWords(faults: Episode['faults']): string | null {
   const links = faults.flatMap(({ nodeId, links: own }) => own.map((link) => ({ ...link, nodeId })));
   const isCut = links.every(({ effect, direction }) => effect.kind === 'cut' && direction === 'both');
   if (!isCut || faults.some(({ disk }) => disk.length > 0)) return null;
+  const isolated = isolatedIn(faults);
+  if (isolated !== null) return isolated;
   const sides = sidesWords(links.map(({ nodeId, peer }) => [nodeId, peer]));
   if (sides !== null) return `Partition: ${sides}`;
   const peers = new Set(links.map(({ peer }) => peer));
@@ -254,6 +260,16 @@ function partitionWords(faults: Episode['faults']): string | null {
   return nodes.size === 1 && peers.size > 1
     ? `${namesOf([...nodes])} partitioned from ${namesOf([...peers])}`
     : null;
+}
+
+/** Names the nodes of a third-party recording whose links were cut, and the nodes that they could no longer reach. */
+function isolatedIn(faults: Episode['faults']): string | null {
+  if (!faults.every(({ links }) => links.every(isRecordedCut))) return null;
+  const nodes = faults.flatMap(({ nodeId, links }) => (links.length > 0 ? nodeId : []));
+  const peers = faults
+    .flatMap(({ links }) => links.map(({ peer }) => peer))
+    .filter((id) => !nodes.includes(id));
+  return `${namesOf(nodes)} partitioned${peers.length === 0 ? '' : ` from ${namesOf(peers)}`}`;
 }
 
 export interface MemberChange {

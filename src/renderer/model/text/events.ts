@@ -1,6 +1,7 @@
 // The feed in plain words: what happened, who says so, under which rule, and how much it matters.
 
 import type { FailoverGap, FeedEvent, FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import { isRecordedCut } from '../../../../engine/analysis/timeline/link-faults.ts';
 import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { HostEvent } from '../../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
@@ -258,6 +259,11 @@ function hostSentence(event: HostFeedEvent): Sentence {
     case 'alarmCleared':
       return { text: `Alarm cleared: ${ALARMS_OVER[event.alarm]}`, kind: 'fault', tone: 'good', rule: null };
     case 'faultsChanged': {
+      const { links } = event.faults;
+      if (links.length > 0 && links.every((link) => isRecordedCut(link) && link.direction === 'both')) {
+        const text = `Partitioned from ${listed(links.map(({ peer }) => nodeName(peer)))}`;
+        return { text, kind: 'fault', tone: 'warn', rule: null };
+      }
       const faults = [...event.faults.disk.map(diskFaultWords), ...event.faults.links.map(linkFaultWords)];
       const text = faults.length === 0 ? 'All faults removed' : `Active faults: ${faults.join('; ')}`;
       return { text, kind: 'fault', tone: faults.length === 0 ? 'good' : 'warn', rule: null };

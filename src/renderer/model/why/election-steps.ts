@@ -191,6 +191,8 @@ function whyAsked(name: string, reason: string): string {
 
 function answersWords(campaign: Campaign, counted: readonly NodeId[]): string {
   const { answers, preVote } = campaign;
+  if (answers.length === 0 && campaign.isForeign && campaign.unreachable.length > 0)
+    return `No response arrived. It was partitioned from ${listed(campaign.unreachable.map(nodeName))}.`;
   // Other programs need not record every message.
   if (answers.length === 0 && campaign.isForeign) return 'No response was recorded.';
   if (answers.length === 0 && counted.length === 1) return 'It is the only voter.';

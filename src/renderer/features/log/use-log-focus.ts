@@ -1,0 +1,16 @@
+// The log index that the log views center on.
+import { useIsThirdParty, useSelectedFinding } from '../../store/findings.ts';
+import { useTape } from '../../store/panel-context.tsx';
+import { firstConflict } from './log-focus.ts';
+import type { Logs } from './node-logs.ts';
+
+/** Returns the index of the finding while its evidence is shown, or else that of a conflict. Null follows the end. */
+export function useLogFocus(logs: Logs): number | null {
+  const isThirdParty = useIsThirdParty();
+  const finding = useSelectedFinding();
+  const isAtFinding = useTape(
+    ({ at }) =>
+      at !== null && finding !== undefined && (finding.witnesses[0] ?? finding).at <= at && at <= finding.at,
+  );
+  return (isAtFinding ? finding?.index : null) ?? (isThirdParty ? firstConflict(logs) : null);
+}

@@ -1,0 +1,8 @@
+// Describes a finding in one line.
+import type { FindingView } from '../../../../engine/analysis/model/finding-view.ts';
+import { nodeName } from './appearance.ts';
+
+/** `S3: A node granted a vote that it had not saved (Figure 2)` */
+export function findingWords({ nodeId, title, section }: FindingView): string {
+  return `${nodeId === null ? '' : `${nodeName(nodeId)}: `}${title}${section === null ? '' : ` (${section})`}`;
+}

@@ -1,0 +1,23 @@
+// The findings of the recording or the live cluster that is shown, and the selection among them.
+import type { FindingView } from '../../../engine/analysis/model/finding-view.ts';
+import { profilesIn } from '../../../engine/analysis/model/reported.ts';
+import { useCluster, useInterface, useTape, useView } from './panel-context.tsx';
+
+/** Violations first, then hints, each in order of time. The list does not depend on the moment that is shown. */
+export function useFindings(): readonly FindingView[] {
+  const recorded = useTape(({ recording }) => recording?.findings);
+  return useCluster(({ findings }) => recorded ?? findings);
+}
+
+/** Returns the finding that the user chose, or else the first violation. */
+export function useSelectedFinding(): FindingView | undefined {
+  const findings = useFindings();
+  const rule = useInterface((state) => state.selectedRule);
+  return findings.find((each) => each.rule === rule) ?? findings.find(({ isHint }) => !isHint);
+}
+
+/** Whether the nodes that are shown are those of another Raft implementation. */
+export function useIsThirdParty(): boolean {
+  const recorded = useTape(({ recording }) => recording?.isThirdParty);
+  return useView((view) => recorded ?? profilesIn(view).some(({ isPartial }) => isPartial));
+}
