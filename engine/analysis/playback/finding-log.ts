@@ -70,7 +70,7 @@ export class FindingLog {
       nodeId: this.#nodeId(finding.node),
       at: finding.at === undefined ? (last?.at ?? 0) : this.#reader.timeOf({ t: finding.at }),
       count,
-      index: 'index' in finding && typeof finding.index === 'number' ? finding.index : null,
+      index: finding.index ?? null,
       witnesses: [...witnesses.values()].sort((left, right) => left.at - right.at).slice(-WITNESSES_MAX),
     };
   }

@@ -49,11 +49,8 @@ export class TapeIndex {
   #waiting: ClusterItem[] = [];
   readonly #clients = new ClientLines();
   readonly #operations = new ChosenOperations();
-  #findingLog: FindingLog | null = null;
+  #checker: { judges: JudgesInOrder; log: FindingLog } | null = null;
   #findings: readonly FindingView[] = [];
-  readonly #judges = new JudgesInOrder((judges) => {
-    this.#findings = this.#findingLog?.views(judges) ?? [];
-  });
   readonly #recordedClients = new RecordedClients();
   /** Of a line that was not understood. It may name a node that only a later header lists. */
   #failure: TapeError | null = null;
@@ -141,12 +138,12 @@ export class TapeIndex {
 
   /** After the last row: the first rule that its nodes have broken. */
   judgeNodes(): Judgement['broken'] {
-    return this.#judges.end();
+    return this.#checker?.judges.end() ?? null;
   }
 
   /** After the last row: the violations and hints about its nodes. */
   findings(): readonly FindingView[] {
-    this.#judges.end();
+    this.#checker?.judges.end();
     return this.#findings;
   }
 
@@ -163,13 +160,17 @@ export class TapeIndex {
   #check(line: TapeLine, items: readonly ClusterItem[], at: number): void {
     this.outcome = line.outcome ?? this.outcome;
     this.hasAnswers ||= line.answer !== undefined && items.some(({ type }) => type === 'call');
-    this.#findingLog?.add({ number: this.#judges.nextNumber, line }, items);
-    this.#judges.add(line, at);
+    this.#checker?.log.add({ number: this.#checker.judges.nextNumber, line }, items);
+    this.#checker?.judges.add(line, at);
   }
 
   #begin(): TapeReader {
     this.#reader = new TapeReader(this.header());
-    this.#findingLog = new FindingLog(this.#reader);
+    const log = new FindingLog(this.#reader);
+    const judges = new JudgesInOrder(this.header(), (found) => {
+      this.#findings = log.views(found);
+    });
+    this.#checker = { judges, log };
     this.#view = this.#reader.begin();
     return this.#reader;
   }

@@ -1,11 +1,15 @@
-// What a recording of another program calls a fault at the moment that is shown.
+// What a recording or a live cluster of another program calls a fault at the moment that is shown.
 import { useShallow } from 'zustand/react/shallow';
 import { faultsInForce, type LastingFault } from '../model/cluster/active-faults.ts';
 import { useCluster, useTape } from '../store/panel-context.tsx';
 
 export function useToldFaults(): readonly LastingFault[] {
-  const marks = useTape(({ recording, outline }) => (recording === null ? undefined : outline?.marks));
+  const isLab = useCluster(({ info }) => Boolean(info?.lab));
+  const isRecording = useTape(({ recording }) => recording !== null);
+  const marks = useTape(({ outline }) => (isRecording || isLab ? outline?.marks : undefined));
   return useCluster(
-    useShallow(({ pastAt }) => (marks === undefined || pastAt === null ? [] : faultsInForce(marks, pastAt))),
+    useShallow(({ pastAt }) =>
+      marks === undefined ? [] : faultsInForce(marks, pastAt ?? Number.MAX_VALUE, !isRecording),
+    ),
   );
 }

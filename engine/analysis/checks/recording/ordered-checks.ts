@@ -1,7 +1,7 @@
 // Judges the lines of a tape that is read once, in order of time, though they may stand a little out of it: each is kept
 // until no earlier one can come any more.
 import type { Judgement } from '../../model/cluster-view.ts';
-import { CLOCKS_APART_MS, type TapeLine } from '../../model/recording-line.ts';
+import { CLOCKS_APART_MS, type TapeHeader, type TapeLine } from '../../model/recording-line.ts';
 import type { NumberedLine } from '../../recording/reader.ts';
 import { NodeJudges, partForJudges } from './check-recording.ts';
 
@@ -9,7 +9,7 @@ import { NodeJudges, partForJudges } from './check-recording.ts';
 const LINES_AT_ONCE = 10_000;
 
 export class JudgesInOrder {
-  readonly #judges = new NodeJudges();
+  readonly #judges: NodeJudges;
   readonly #onBatch: (judges: NodeJudges) => void;
   /** The time of each line, by its number. */
   readonly #times: number[] = [];
@@ -18,7 +18,8 @@ export class JudgesInOrder {
   #broken: Judgement['broken'] = null;
 
   /** `onBatch` is called after each batch of lines has been checked. */
-  constructor(onBatch: (judges: NodeJudges) => void) {
+  constructor({ continues = false }: TapeHeader, onBatch: (judges: NodeJudges) => void) {
+    this.#judges = new NodeJudges({ continues });
     this.#onBatch = onBatch;
   }
 

@@ -118,7 +118,7 @@ function Row(props: { call: Call; isCurrent: boolean; isWitness: boolean; onPick
       <th scope="row">
         {/* The click reaches the row. */}
         <button type="button" title="Show the moment at which the receiver handled this message">
-          <time>{clockTime(call.sentAt)}</time> <b>{routeOf(call)}</b>
+          <time>{clockTime(call.sentAt)}</time> <b className="font-semibold">{routeOf(call)}</b>
           <span className="block">
             {call.type}
             {call.isAccepted === false ? <span className="text-warn"> rejected</span> : null}

@@ -15,16 +15,20 @@ export interface LastingFault {
 
 const known = new WeakMap<readonly OutlineMark[], readonly LastingFault[]>();
 
-/** `marks`: of the whole tape, in order of time. */
-export function faultsInForce(marks: readonly OutlineMark[], at: number): readonly LastingFault[] {
+/** `marks`: of the whole tape, in order of time. While the recording `isGrowing`, a fault without an end is in effect. */
+export function faultsInForce(
+  marks: readonly OutlineMark[],
+  at: number,
+  isGrowing = false,
+): readonly LastingFault[] {
   const faults = known.get(marks) ?? lastingFaults(marks);
   known.set(marks, faults);
-  return faults.filter(({ from, to }) => from <= at && at < to);
+  return faults.filter(({ from, to }) => from <= at && at < to && (isGrowing || Number.isFinite(to)));
 }
 
 function lastingFaults(marks: readonly OutlineMark[]): LastingFault[] {
   const begun = new Map<string, Omit<LastingFault, 'to'>>();
-  return marks.flatMap((mark) => {
+  const ended = marks.flatMap((mark) => {
     if (mark.source !== 'userAction' || mark.kind !== 'fault') return [];
     const { at, nodeId, text, ends } = mark;
     const name = `${nodeId} ${ends ?? text}`;
@@ -33,4 +37,5 @@ function lastingFaults(marks: readonly OutlineMark[]): LastingFault[] {
     if (fault === undefined) begun.set(name, { nodeId, text, from: at });
     return [];
   });
+  return [...ended, ...[...begun.values()].map((fault) => ({ ...fault, to: Number.POSITIVE_INFINITY }))];
 }
