@@ -1,6 +1,6 @@
 // Places an arrow in the space-time diagram for each message.
 import type { MessageType, NodeId } from '../../raft/types.ts';
-import { beginOf, endOf, type TapeMessage } from '../timeline/messages.ts';
+import { beginOf, endOf, isLostOnWay, type TapeMessage } from '../timeline/messages.ts';
 import { cross, type Shape } from './drawing.ts';
 import {
   GUTTER_PX,
@@ -46,16 +46,16 @@ export function placeArrows(input: SpaceTimeInput, scale: Scale): { arrows: Arro
   const { inside, folds } = foldCutLinks(
     messages.filter((message) => {
       const isShown = nodes.includes(message.from) && nodes.includes(message.to);
-      const end = message.isLossUntimed ? beginOf(message) : endOf(message);
+      const end = isLostOnWay(message) ? beginOf(message) : endOf(message);
       return isShown && beginOf(message) <= to && end >= from;
     }),
   );
   const shown = inside.length <= ARROWS_MAX ? inside : mostTelling(inside);
-  const takesMs = typicalMs(inside);
+  const takesMs = typicalMs(inside.filter((message) => !isLostOnWay(message)));
   const untold = inside.reduce((sum, message) => sum + message.untold, 0);
   return {
     arrows: shown.map((message) =>
-      message.isLossUntimed
+      isLostOnWay(message)
         ? { ...stubOf(message, scale), folded: folds.get(message) }
         : arrowOf(message, { input, scale, takesMs }),
     ),
@@ -101,8 +101,8 @@ function mostTelling(messages: readonly TapeMessage[]): TapeMessage[] {
 
 /** How long a message usually takes on a sound link, for those of which only one end is known. */
 function typicalMs(messages: readonly TapeMessage[]): number {
-  const known = messages.flatMap(({ sentAt, receivedAt, delayMs, isLossUntimed }) =>
-    isLossUntimed || sentAt === null || receivedAt === null || delayMs > 0 ? [] : receivedAt - sentAt,
+  const known = messages.flatMap(({ sentAt, receivedAt, delayMs }) =>
+    sentAt === null || receivedAt === null || delayMs > 0 ? [] : receivedAt - sentAt,
   );
   return known.sort((left, right) => left - right)[known.length >> 1] ?? 0;
 }

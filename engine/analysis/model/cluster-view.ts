@@ -128,8 +128,8 @@ export interface ClientOperation {
 /** The links that a third-party recording has cut. */
 export interface RecordedCuts {
   links: readonly (readonly [from: NodeId, to: NodeId])[];
-  /** The nodes with the fault `disconnected`, which cuts all of their links. */
-  disconnected: readonly NodeId[];
+  /** The nodes with the fault `disconnected`, which cuts all of their links, each with the fault's start. */
+  disconnected: readonly (readonly [nodeId: NodeId, since: number])[];
 }
 
 export type ClusterItem =

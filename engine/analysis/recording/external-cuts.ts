@@ -6,6 +6,9 @@ import type { ClusterItem, ClusterView, RecordedCuts } from '../model/cluster-vi
 import type { TapeLine } from '../model/recording-line.ts';
 import { RECORDED_CUT_PREFIX } from '../timeline/link-faults.ts';
 
+/** A fault can take effect this long after its line. */
+const FAULT_DELAY_MS = 100;
+
 type Processes = ReadonlyMap<NodeId, ProcessView>;
 
 /** Whether the line begins or ends the fault that cuts all links of a node. */
@@ -32,8 +35,9 @@ export class ExternalCuts {
     { at, processes, idOf }: { at: number; processes: Processes; idOf: (name: string) => NodeId },
   ): ClusterItem[] {
     const before = this.#cuts;
-    const cuts = cutsAfter(before, line, idOf);
-    if (cuts === undefined) return items;
+    const recorded = cutsAfter(before, line, { at, idOf });
+    if (recorded === undefined) return items;
+    const cuts = withoutReconnected(recorded, items);
     this.#cuts = cuts;
     const all = items.map((item): ClusterItem => {
       if (item.type !== 'status') return item;
@@ -65,13 +69,29 @@ export class ExternalCuts {
 function cutsAfter(
   before: RecordedCuts | undefined,
   line: TapeLine,
-  idOf: (name: string) => NodeId,
+  { at, idOf }: { at: number; idOf: (name: string) => NodeId },
 ): RecordedCuts | undefined {
   if (line.cut === undefined && !isDisconnection(line)) return before;
   const links = line.cut?.map(([from, to]) => [idOf(from), idOf(to)] as const) ?? before?.links ?? [];
-  const disconnected = new Set(before?.disconnected);
-  if (isDisconnection(line)) disconnected[line.over === true ? 'delete' : 'add'](idOf(line.n ?? ''));
+  const disconnected = new Map(before?.disconnected);
+  if (isDisconnection(line) && line.over === true) disconnected.delete(idOf(line.n ?? ''));
+  else if (isDisconnection(line)) disconnected.set(idOf(line.n ?? ''), at);
   return { links, disconnected: [...disconnected] };
+}
+
+/** Ends the disconnection of a node if a message that was sent to or by it since then has arrived. */
+function withoutReconnected(cuts: RecordedCuts, items: readonly ClusterItem[]): RecordedCuts {
+  const [first] = items;
+  if (first?.type !== 'event' || first.event.event.type !== 'messages') return cuts;
+  const { nodeId, event } = first.event;
+  const [end] = event.messages;
+  // The response to a request that arrived before the fault can still be delivered.
+  if (end?.sentAt === undefined || end.lost || end.type.endsWith('Response')) return cuts;
+  const { peer, sentAt } = end;
+  const disconnected = cuts.disconnected.filter(
+    ([id, since]) => (id !== nodeId && id !== peer) || sentAt <= since + FAULT_DELAY_MS,
+  );
+  return disconnected.length === cuts.disconnected.length ? cuts : { ...cuts, disconnected };
 }
 
 /**
@@ -85,7 +105,7 @@ function faultsByNode(
   const cut = new Set(links.map((link) => link.join()));
   const directionOf = (nodeId: NodeId, peer: NodeId): LinkFault['direction'] | null => {
     const [outbound, inbound] = [cut.has(`${nodeId},${peer}`), cut.has(`${peer},${nodeId}`)];
-    if (disconnected.includes(nodeId) || (outbound && inbound)) return 'both';
+    if (disconnected.some(([id]) => id === nodeId) || (outbound && inbound)) return 'both';
     return outbound ? 'outbound' : inbound ? 'inbound' : null;
   };
   const faultsOf = (nodeId: NodeId) =>

@@ -10,6 +10,8 @@ import { callUpdate } from './call-lines.ts';
 const OPEN_MAX = 10_000;
 const UNDER_WAY_MAX = 500;
 
+const DEPARTURE = { direction: 'sent', lost: false, isLossUntimed: true } as const;
+
 type End = Omit<RecordedMessage, 'type' | 'term' | 'body'>;
 
 export class MessageLines {
@@ -34,7 +36,7 @@ export class MessageLines {
       const message = { ...messageOf(line), from: idOf(line.n), to: idOf(line.to), sentAt: at };
       this.#keep(line.send, message);
       return [
-        told(message.from, message, { at, direction: 'sent', peer: message.to, lost: false }),
+        told(message.from, message, { ...DEPARTURE, at, peer: message.to }),
         { type: 'call', call: callUpdate(line, message, at) },
       ];
     }
@@ -70,7 +72,7 @@ function endsOf(line: TapeLine, request: SentMessage, at: number): ClusterItem[]
   const requestEnd = (end: Partial<End>) => told(to, request, { ...arrival, peer: from, sentAt, ...end });
   if (line.recv !== undefined) return [requestEnd({})];
   if (line.answer !== undefined) {
-    const response = told(to, responseOf(line, request), { at, direction: 'sent', peer: from, lost: false });
+    const response = told(to, responseOf(line, request), { ...DEPARTURE, at, peer: from });
     return stage === undefined ? [requestEnd({}), response] : [response];
   }
   const loss = line.lost === undefined ? {} : ({ lost: true, isLossUntimed: true } as const);

@@ -19,7 +19,7 @@ export interface TapeMessage extends Pick<RecordedMessage, 'type' | 'term' | 'bo
   untold: number;
   /** For so long at least a fault of its link held it back. */
   delayMs: number;
-  /** With `isLossUntimed`, the start of the cut during which the message was sent. */
+  /** For a lost third-party message, the start of the cut during which it was sent. */
   cutSince?: number | undefined;
 }
 
@@ -51,13 +51,15 @@ export function messagesIn(
   // That its receiver does not tell of a message proves nothing: under load nodes leave some out.
   for (const message of messages) {
     const { sentAt, receivedAt, from, to } = message;
-    if (message.isLossUntimed && sentAt !== null)
-      message.cutSince = cutSince(troubles, { from, to, at: sentAt });
     if (sentAt === null || receivedAt !== null) continue;
     const isCut = [sentAt, endOf(message) + CLOCKS_APART_MS].every((at) =>
       wasCut(troubles, { from, to, at }),
     );
     message.lost ||= isCut || lives.wasOver(to, sentAt);
+  }
+  for (const message of messages) {
+    if (!isLostOnWay(message)) continue;
+    message.cutSince = cutSince(troubles, { from: message.from, to: message.to, at: beginOf(message) });
   }
   return messages.sort((left, right) => beginOf(left) - beginOf(right));
 }
@@ -70,6 +72,11 @@ export function beginOf({ sentAt, receivedAt, delayMs }: TapeMessage): number {
 /** When it arrived; where that is not told, the earliest that it can have. */
 export function endOf({ sentAt, receivedAt, delayMs }: TapeMessage): number {
   return receivedAt ?? (sentAt ?? 0) + delayMs;
+}
+
+/** Whether the message was lost at an unknown time. Its `receivedAt` is then at most the time of the report. */
+export function isLostOnWay({ lost, isLossUntimed }: TapeMessage): boolean {
+  return lost && isLossUntimed === true;
 }
 
 /**

@@ -36,7 +36,7 @@ export interface RecordedMessage {
   body: Readonly<Partial<Record<RecordedField, number | boolean>>>;
   /** Whether this node dropped the message because of an injected fault, a full queue or a missing connection. */
   lost: boolean;
-  /** Set if `at` is only the time at which a third-party recording reported the loss. */
+  /** Set for a third-party message that is or may be lost. Such a recording reports a loss at any later time. */
   isLossUntimed?: true;
   /** For a received message that has an ID, the `at` of the sender's record. */
   sentAt?: number | undefined;

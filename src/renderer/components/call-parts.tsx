@@ -24,7 +24,7 @@ export function Reply({ call }: { call: Call }) {
   const isLost = lostAt !== undefined && repliedAt === undefined;
   if (reply === undefined) {
     const arrived = isLost ? 'Delivered, not answered' : 'Delivered';
-    const text = receivedAt !== undefined ? arrived : isLost ? 'Request lost' : 'Not delivered';
+    const text = receivedAt !== undefined ? arrived : isLost ? 'Request lost' : 'No reply recorded';
     return <span className={isLost ? 'text-bad' : 'text-faint'}>{text}</span>;
   }
   return (

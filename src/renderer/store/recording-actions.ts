@@ -126,7 +126,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
 
 /** Selects the first violation and its node, and opens or closes the drawer accordingly. */
 function arrangeFor(ui: InterfaceStore, recording: Recording): void {
-  const violation = recording.findings.find(({ isHint }) => !isHint);
+  const violation = recording.findings?.find(({ isHint }) => !isHint);
   const isOfNodes = violation !== undefined && violation.rule !== 'linearizable';
   if (recording.verdict !== null && !isOfNodes) openTab(ui, 'messages');
   else if (recording.isTest) ui.setState({ drawer: 'closed' });

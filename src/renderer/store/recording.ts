@@ -39,7 +39,7 @@ export interface Recording extends TapeSource {
   /** The promise that was broken in it. */
   broken: Judgement['broken'];
   /** Violations first, then hints, each in order of time. */
-  findings: readonly FindingView[];
+  findings?: readonly FindingView[];
   /** Whether it is the recording of a test or of a run of `quorumlab lab`. */
   isTest: boolean;
   outcome: TestOutcome | undefined;

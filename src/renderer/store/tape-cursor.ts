@@ -180,7 +180,7 @@ export class TapeCursor {
     const incident = gap === undefined ? undefined : Math.max(from, beginOf(gap, spans) - BEFORE_INCIDENT_MS);
     const begin =
       failed?.at ??
-      recording.findings.find(({ isHint }) => !isHint)?.at ??
+      recording.findings?.find(({ isHint }) => !isHint)?.at ??
       recording.verdict?.shows?.to ??
       recording.broken?.to ??
       (recording.outcome !== undefined && recording.outcome.result !== 'passed' ? to : undefined) ??

@@ -57,11 +57,31 @@ test('the buttons of the timeline play, stand still and step, and Messages leads
   await expect(button('Play')).toBeVisible();
 });
 
-test('seven nodes have their whole names in the smallest window', async ({ page }, testInfo) => {
+test('seven nodes and a finding fit in the smallest window', async ({ page }, testInfo) => {
   const [tape, output] = [testInfo.outputPath('seven.jsonl'), testInfo.outputPath('page.html')];
   const nodes = ['1', '2', '3', '4', '5', '6', '7'];
   const lines = nodes.map((n) => ({ t: 0, n, term: 15, role: n === '1' ? 'leader' : 'follower' }));
-  await writeFile(tape, [{ tape: 1, nodes }, ...lines].map((line) => JSON.stringify(line)).join('\n'));
+  const vote = (id: number, from: string) => [
+    {
+      t: 10 * id,
+      n: from,
+      send: id,
+      to: '3',
+      type: 'RequestVote',
+      body: { term: 16 },
+      fields: { Ballot: 16 },
+    },
+    {
+      t: 10 * id + 1,
+      n: '3',
+      answer: id,
+      body: { term: 16, voteGranted: true },
+      fields: { Ok: '<b>yes</b>' },
+    },
+  ];
+  const end = { t: 90, outcome: { result: 'passed' } };
+  const rows = [{ tape: 1, title: 'TestVotes', nodes }, ...lines, ...vote(1, '2'), ...vote(2, '4'), end];
+  await writeFile(tape, rows.map((line) => JSON.stringify(line)).join('\n'));
   await promisify(execFile)(process.execPath, [CLI, 'tape', 'html', tape, '-o', output]);
   await page.setViewportSize({ width: 1100, height: 700 });
   await page.goto(pathToFileURL(output).href);
@@ -71,6 +91,19 @@ test('seven nodes have their whole names in the smallest window', async ({ page 
     (all) => all.filter((name) => name.scrollWidth > name.clientWidth).length,
   );
   expect(cut).toBe(0);
+
+  await expect(page.getByTestId('test')).toHaveText('TestVotes passed');
+  await expect(page.getByTestId('finding')).toContainText(/voted twice.*§5\.2.*n3 voted for n2 and for n4/);
+  await expect(page.getByTestId('node-3')).toHaveAttribute('data-selected', 'true');
+  await expect(page.getByTestId('moment')).toContainText('00:00:00.021');
+  const witnesses = page.getByTestId('witness');
+  await expect(witnesses).toHaveText([/n2 → n3 RequestVote.*Ballot 16.*Ok <b>yes<\/b>/, /n4 → n3/]);
+  await expect(witnesses.last()).toBeInViewport({ ratio: 1 });
+  await witnesses.first().click();
+  await expect(page.getByTestId('moment')).toContainText('00:00:00.011');
+  await page.getByRole('button', { name: 'Table' }).click();
+  await page.getByLabel('Filter by node').selectOption('n4');
+  await expect(page.getByTestId('calls').getByRole('rowheader')).toHaveText([/n4 → n3/]);
 });
 
 test('the page of a checked history opens at what no order explains', async ({ page }) => {

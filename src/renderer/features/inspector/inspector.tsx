@@ -3,7 +3,7 @@
 import { Radio, X } from 'lucide-react';
 import { useRef } from 'react';
 import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
+import { profileOf, reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { IconButton } from '../../components/button.tsx';
 import { EmptyState } from '../../components/empty-state.tsx';
@@ -128,12 +128,13 @@ function NodeDetails({ node }: { node: NodeView }) {
       </>
     );
   }
+  const { isPartial } = profileOf(status);
   const past = node.status === null;
   return (
     <>
       {isDown(node) ? <DownNote process={node.process} /> : null}
       <AlarmsSection node={node} />
-      <FaultsSection node={node} />
+      {isPartial ? null : <FaultsSection node={node} />}
       {status.etcd === undefined ? (
         <>
           <PersistentStateSection status={status} />
@@ -151,6 +152,7 @@ function NodeDetails({ node }: { node: NodeView }) {
       ) : (
         <EtcdSections status={status} etcd={status.etcd} process={node.process} />
       )}
+      {isPartial ? <FaultsSection node={node} /> : null}
       <ProcessSection process={node.process} status={node.status} />
     </>
   );

@@ -24,7 +24,11 @@ export function FaultsSection({ node }: { node: NodeView }) {
     <Section title="Active faults">
       <ul className="flex flex-wrap gap-1.5">
         {chips.map(({ id, words }) => (
-          <li key={id} className="chip h-auto max-w-full pr-0.5 whitespace-normal" data-tone="warn">
+          <li
+            key={id}
+            className={`chip h-auto max-w-full whitespace-normal ${canHeal ? 'pr-0.5' : ''}`}
+            data-tone="warn"
+          >
             <span>{words}</span>
             {canHeal ? (
               <button

@@ -2,6 +2,7 @@
 
 import { entriesBehind } from '../../../../engine/analysis/model/lag.ts';
 import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
+import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
 import type {
   FollowerProgress,
   NodeStatus,
@@ -31,7 +32,10 @@ export function PersistentStateSection({ status }: { status: NodeStatus }) {
   const { raft } = status;
   const { votedFor, lastIndex, lastLogTerm } = reportedFigures(status);
   return (
-    <Section title="Persistent state" aside={hardStateWords(raft.hardStateSynced)}>
+    <Section
+      title="Persistent state"
+      aside={profileOf(status).isPartial ? 'as recorded' : hardStateWords(raft.hardStateSynced)}
+    >
       <Facts
         facts={[
           ['Current term', count(raft.currentTerm)],

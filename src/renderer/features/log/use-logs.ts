@@ -32,7 +32,9 @@ function shownLogs(view: Pick<ClusterView, 'nodes' | 'step'> | null): ShownLogs 
   const logs = logsOf(view ?? { nodes: [] });
   // The text predicts which entries will be replaced, which holds only with all safety rules on.
   const isUnsafe = SAFETY_RULES.some((rule) => view?.step?.rules?.[rule] === false);
-  return { ...logs, unreplicated: view === null || isUnsafe ? '' : loneWords(view, logs).join(' · ') };
+  // Third-party nodes may break those rules, and their conflicts are too many to list.
+  const isSilent = view === null || isUnsafe || profilesIn(view).some(({ isPartial }) => isPartial);
+  return { ...logs, unreplicated: isSilent ? '' : loneWords(view, logs).join(' · ') };
 }
 
 function logSource(store: ClusterFeed['store']) {

@@ -63,7 +63,7 @@ export function CallTable() {
       <ScrollRegion
         ref={scroller}
         label="Message table"
-        className="min-h-0 flex-1 scroll-pt-7 overflow-y-auto"
+        className="relative min-h-0 flex-1 scroll-pt-7 overflow-y-auto"
       >
         {first > 0 ? more('before', 'Show earlier messages') : null}
         <table className="calls selectable">

@@ -51,8 +51,11 @@ export function paintStrips(brush: Brush, scene: Scene): void {
     brush.beginPath();
     brush.rect(GUTTER_PX, 0, places.width - GUTTER_PX - MARGIN_PX, places.height);
     brush.clip();
-    paintNode(brush, scene, spans, top);
-    for (const cut of scene.cuts) if (cut.nodeId === nodeId) paintCut(brush, scene, cut, top);
+    const terms = paintNode(brush, scene, spans, top);
+    const faded = scene.cuts.flatMap(
+      (cut) => (cut.nodeId === nodeId && paintCut(brush, scene, cut, top)) || [],
+    );
+    for (const { term, ...box } of terms) paintTerm(brush, scene, { term, faded }, box);
     brush.restore();
     top += places.pitch;
   }
@@ -63,9 +66,14 @@ export function paintStrips(brush: Brush, scene: Scene): void {
   if (!isCompact) paintMarks(brush, scene, taken);
 }
 
-/** Fades and hatches the strip of a node while the node is partitioned. */
-function paintCut(brush: Brush, { places, edges, end, colour }: Scene, cut: CutSpan, top: number): void {
-  if (cut.to < edges.from || cut.from > edges.to) return;
+/** Fades and hatches the strip of a node while the node is partitioned. Returns the part that it covers. */
+function paintCut(
+  brush: Brush,
+  { places, edges, end, colour }: Scene,
+  cut: CutSpan,
+  top: number,
+): Room | null {
+  if (cut.to < edges.from || cut.from > edges.to) return null;
   const left = xOf(Math.max(cut.from, edges.from), edges, places.width);
   const width = Math.max(1, xOf(Math.min(cut.to, end, edges.to), edges, places.width) - left);
   const { pitch } = places;
@@ -86,9 +94,17 @@ function paintCut(brush: Brush, { places, edges, end, colour }: Scene, cut: CutS
   }
   brush.stroke();
   brush.restore();
+  return { left, right: left + width };
 }
 
-function paintNode(brush: Brush, scene: Scene, spans: readonly OutlineSpan[], rowTop: number): void {
+/** Returns the bars of the terms in which the node was the leader. */
+function paintNode(
+  brush: Brush,
+  scene: Scene,
+  spans: readonly OutlineSpan[],
+  rowTop: number,
+): (Box & { term: number })[] {
+  const terms: (Box & { term: number })[] = [];
   const { edges, end, places } = scene;
   // A leader's bar may be taller than its row, because the bars next to it are narrow.
   const height = Math.round(Math.max(1, Math.min(13, places.pitch * (places.pitch < 12 ? 1.3 : 0.9))));
@@ -110,8 +126,9 @@ function paintNode(brush: Brush, scene: Scene, spans: readonly OutlineSpan[], ro
     brush.fillStyle = scene.colour(`--${ROLE_COLOURS[span.role]}`);
     const inset = span.role === 'leader' ? 0 : Math.max(0, Math.round((height - places.pitch * 0.75) / 2));
     paintRole(brush, span, { left, top: top + inset, width, height: height - 2 * inset });
-    if (span.role === 'leader') paintTerm(brush, scene, span.term, { left, top, width, height });
+    if (span.role === 'leader') terms.push({ term: span.term, left, top, width, height });
   }
+  return terms;
 }
 
 interface Box {
@@ -142,12 +159,19 @@ function paintRole(brush: Brush, { role }: OutlineSpan, { left, top, width, heig
   else dashes(3, 2, top, height);
 }
 
-function paintTerm(brush: Brush, scene: Scene, term: number, { left, top, width, height }: Box): void {
+function paintTerm(
+  brush: Brush,
+  scene: Scene,
+  { term, faded }: { term: number; faded: readonly Room[] },
+  { left, top, width, height }: Box,
+): void {
   if (height < 9) return;
   brush.font = `600 ${height < 12 ? 8.5 : 9.5}px ${CANVAS_FONT}`;
   const words = width > 52 ? `term ${term}` : String(term);
   if (brush.measureText(words).width + 8 > width) return;
-  brush.fillStyle = scene.colour('--surface');
+  const middle = left + 5 + brush.measureText(words).width / 2;
+  const isFaded = faded.some((room) => room.left <= middle && middle <= room.right);
+  brush.fillStyle = scene.colour(isFaded ? '--text' : '--surface');
   brush.fillText(words, left + 5, top + height / 2 + 0.5);
 }
 

@@ -1,5 +1,5 @@
 // Which messages are between two nodes at one moment of the past, and how far they have come.
-import { beginOf, endOf, type TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
+import { beginOf, endOf, isLostOnWay, type TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
 
 export interface MessageUnderWay {
   message: TapeMessage;
@@ -26,8 +26,8 @@ export function messagesUnderWay(
   const newest = new Map<string, MessageUnderWay>();
   for (const message of messages) {
     const begin = beginOf(message);
-    if (begin > at || HIDDEN.has(message.type)) continue;
-    const end = Math.max(endOf(message), begin + legibleMs);
+    if (begin > at || HIDDEN.has(message.type) || message.cutSince !== undefined) continue;
+    const end = Math.max(isLostOnWay(message) ? begin : endOf(message), begin + legibleMs);
     if (end < at) continue;
     const share = end === begin ? 1 : (at - begin) / (end - begin);
     const key = `${message.from} ${message.to}`;

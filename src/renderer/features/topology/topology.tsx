@@ -25,7 +25,7 @@ import { ResultStrip } from './result-strip.tsx';
 import { useStageView } from './use-stage-view.ts';
 
 /** `hasHead` is false if the caller shows the strip above the nodes. */
-export function Topology({ hasHead }: { hasHead: boolean }) {
+export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const view = useStageView();
   const { step } = view;
   const isPast = useCluster(({ pastAt }) => pastAt !== null);

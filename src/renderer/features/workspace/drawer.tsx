@@ -85,11 +85,12 @@ function useAvailableTabs(): typeof TABS {
   const hasLive = useTape((state) => state.hasLive);
   const isRecording = useTape(({ recording }) => recording !== null);
   const isLab = useLab() !== null;
+  const isTest = useTape(({ recording }) => recording?.isTest === true);
   const isAvailable: Partial<Record<Tab, boolean>> = {
     console: hasLive,
     keys: hasLive && !isLab,
     members: !isLab,
-    charts: !isLab,
+    charts: !isLab && !isTest,
     log: useHasLogs(),
     messages: useCan('messages') || isRecording,
   };

@@ -34,13 +34,15 @@ export function RightColumn() {
   const lesson = isRecording
     ? report && <LessonReport lesson={report} />
     : liveLesson && <LessonPanel lesson={liveLesson} />;
-  const step = useView((view) => view.step);
   const isSandbox = useIsSandbox();
   const hasFindings = useFindings().length > 0;
   const hasSelectedFinding = useSelectedFinding() !== undefined;
   const isTest = useTape(({ recording }) => recording?.isTest === true);
   const isExplaining = useInterface(({ why }) => why !== null) || hasDetails;
   const hasReport = (hasFindings || isTest) && !lesson && !isSandbox;
+  // Held messages cannot be released in the past, so the evidence keeps its place there.
+  const isPast = useCluster(({ pastAt }) => pastAt !== null);
+  const step = useView((view) => (hasReport && isPast ? undefined : view.step));
   const upperKind = !hasReport || step !== undefined ? 'other' : hasSelectedFinding ? 'finding' : 'outcome';
   const upper =
     step !== undefined ? <StepPanel step={step} /> : hasReport ? <FindingsPanel /> : <SideCharts />;

@@ -18,7 +18,7 @@ export function Stage() {
   const isThirdParty = useIsThirdParty();
   const isRecording = useTape(({ recording }) => recording !== null);
   const shown = useInterface((state) => state.stageView);
-  if (!isThirdParty) return <Topology hasHead />;
+  if (!isThirdParty) return <Topology />;
   return (
     <div className="flex h-full flex-col">
       <div className="stage-bar" data-tall={isRecording}>
