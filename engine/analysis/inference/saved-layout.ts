@@ -63,9 +63,22 @@ export function lastIndexOf(
 export function isLogReadable(test: TestSamples, { term, log }: SavedLayout): boolean {
   if (log === undefined || test.saves.length === 0) return false;
   const { appends, accepts, saves } = inSavedTerm(test, term);
+  // Without an offset, a log that a snapshot has emptied cannot be told from a new one.
+  const mayHideSnapshot =
+    log.indexField !== undefined && saves.some(({ saved }) => lengthIn(saved, log.list) === 0);
+  if (
+    mayHideSnapshot &&
+    saves.some(({ saved }) => (lastIndexOf(saved, log) ?? 0) > lengthIn(saved, log.list))
+  )
+    return false;
   const isShort = ({ saved, last = 0 }: Sample): boolean => (lastIndexOf(saved, log) ?? -1) < last;
   if (appends.some(isShort) && accepts.some(isShort)) return false;
   return !saves.some((save) => save.saved.get(term) === save.ledTerm && shrinks(save, log));
+}
+
+function lengthIn(saved: Leaves | undefined, path: string): number {
+  const list = saved?.get(path);
+  return isList(list) ? lengthOf(list) : 0;
 }
 
 function shrinks({ saved, previous }: TestSamples['saves'][number], end: LogEnd): boolean {
@@ -157,18 +170,14 @@ function learnLogEnd(
   const ends = [...lists].flatMap(([list, indexFields]) =>
     [
       {},
-      ...indexFields.map((indexField) => ({ indexField })),
       ...offsets.map((offset) => ({ offset })),
+      ...indexFields.map((indexField) => ({ indexField })),
     ].flatMap((source) => SHIFTS.map((shift): LogEnd => ({ list, ...source, shift }))),
   );
   const fits = (group: Sample[], end: LogEnd): number =>
     count(group, ({ saved, last }) => lastIndexOf(saved, end) === last);
   const campaigns = samples.campaigns.filter(({ last }) => last !== undefined);
   const requests = [...samples.appends, ...samples.accepts];
-  const lengthIn = (saved: Leaves | undefined, path: string): number => {
-    const list = saved?.get(path);
-    return isList(list) ? lengthOf(list) : 0;
-  };
   const paths = [...lists.keys()];
   const trims = samples.saves.filter(({ saved, previous }) =>
     paths.some((path) => lengthIn(saved, path) < lengthIn(previous, path)),

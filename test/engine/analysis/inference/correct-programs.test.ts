@@ -25,6 +25,9 @@ const withoutIndexes = (entries: Server['log']) =>
   compact(entries.map(({ Term, Command }) => ({ Term, Command })));
 
 const SAVING: Record<string, Dialect> = {
+  'entries with indexes and an offset': {
+    save: (s) => [s.term, s.vote, compact(s.log.slice(s.snapshot + 1)), s.snapshot],
+  },
   'entries with indexes': { save: (s) => [s.term, s.vote, compact(s.log.slice(s.snapshot))] },
   'an offset and a placeholder entry': {
     save: (s) => [
@@ -57,8 +60,11 @@ test.each(Object.entries(SAVING))('a program that saves %s is read exactly', (_n
   }
 });
 
-test('a log whose offset is not saved is inferred from messages', () => {
-  const save = (s: Server) => [s.term, s.vote, withoutIndexes(s.log.slice(s.snapshot))];
+test.each([
+  ['no indexes', (s: Server) => withoutIndexes(s.log.slice(s.snapshot))],
+  ['no placeholder entry', (s: Server) => compact(s.log.slice(s.snapshot + 1))],
+])('a log with %s and no saved offset is inferred from messages', (_name, logOf) => {
+  const save = (s: Server) => [s.term, s.vote, logOf(s)];
   const { tests, interpretation } = translateRun(SEEDS.map((seed) => runRaft(seed, STEPS, { save }).seen));
   expect(interpretation.notices).toEqual([expect.stringContaining('inferred from messages alone')]);
   for (const [at, lines] of tests.entries()) expectNoAccusation(lines, SEEDS[at]);
