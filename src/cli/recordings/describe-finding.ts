@@ -26,7 +26,7 @@ export function describeFinding(finding: Finding | Hint, lines: ReadonlyMap<numb
   return [
     `${rule}: ${title}${section === null ? '' : ` (${section})`}`,
     `  ${place}${count > 1 ? `; ${count} times in all` : ''}`,
-    `  ${message}.`,
+    `  ${message.replace(/^(?:the|two|entry|no|a) /, (word) => word.charAt(0).toUpperCase() + word.slice(1))}.`,
     ...details.map((sentence) => `  ${sentence}`),
     ...shown,
   ];

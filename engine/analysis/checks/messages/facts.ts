@@ -62,6 +62,8 @@ export class NodeFacts {
   /** The highest index in a snapshot that reached it, and the highest that it may know to be committed. */
   snapshotReached = 0;
   commitReached = 0;
+  /** The last request of a leader that reached it, and `commitReached` without that request. */
+  lastRequest: { call: Call; commitBefore: number } | null = null;
   /** Whether it was sent entries whose indexes or terms the recording lacks. */
   hasUnknownEntries = false;
   acknowledged: Acknowledgment | null = null;

@@ -124,8 +124,10 @@ export class FollowerRules implements MessageRules {
     // The node may have rejected the term, or a request that was overtaken.
     if (answer.term !== term || Math.max(to.termReached, to.shown?.term ?? term) > term) return;
     if (sent.order < acknowledged.call.sent.order || (endOf(call) ?? 0) < acknowledged.index) return;
-    // The previous entry may be inside a snapshot.
-    const committed = Math.max(to.commitReached, this.#formerLeaders.has(to) ? this.#facts.committable : 0);
+    // The previous entry may be inside a snapshot, which cannot result from the rejected request itself.
+    const isLast = to.lastRequest?.call === call && call.commit !== undefined;
+    const heard = (isLast ? to.lastRequest?.commitBefore : undefined) ?? to.commitReached;
+    const committed = Math.max(heard, this.#formerLeaders.has(to) ? this.#facts.committable : 0);
     if (index === undefined || index <= committed || index > acknowledged.index) return;
     if (indexTerm === undefined || indexTerm !== termAt(acknowledged.call, index)) return;
     reportLostEntry(this.#facts, acknowledged, {

@@ -69,9 +69,9 @@ export class LeaderLogRules implements MessageRules {
       node: call.from,
       index,
       witnesses: [known.at, call.sent],
-      message: `entry ${index} of term ${term} was sent with two different contents`,
+      message: `${call.from.label} sent entry ${index} of term ${term} with other contents than it had before`,
       details: [
-        `${known.sender} sent the first at ${secondsOf(known.at)}, and ${call.from.label} sent the second at ${secondsOf(call.sent)}.`,
+        `${known.sender} sent the entry at ${secondsOf(known.at)}, and ${call.from.label} sent the changed entry at ${secondsOf(call.sent)}.`,
       ],
     });
   }

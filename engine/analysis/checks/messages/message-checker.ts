@@ -130,6 +130,7 @@ export class MessageChecker {
       if (call.kind === 'snapshot')
         node.snapshotReached = Math.max(node.snapshotReached, call.index ?? UNKNOWN);
       const commit = call.kind === 'snapshot' ? node.snapshotReached : (call.commit ?? UNKNOWN);
+      node.lastRequest = { call, commitBefore: node.commitReached };
       node.commitReached = Math.max(node.commitReached, commit);
       node.leaderTermReached = Math.max(node.leaderTermReached, call.term);
     }

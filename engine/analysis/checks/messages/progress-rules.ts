@@ -70,7 +70,7 @@ export class ProgressRules implements MessageRules {
       node: from,
       index,
       witnesses: [known.first.sent, known.firstRejection, call.sent, reply.at],
-      message: `${from.label} sent ${to.label} a request whose previous entry is ${entryName(index, call.indexTerm)} ${known.rejections} times, and ${to.label} rejected it each time`,
+      message: `${from.label} sent ${to.label} ${known.rejections} requests in a row with the same previous entry (${entryName(index, call.indexTerm)}), and ${to.label} rejected each of them`,
       details: [
         `The rejections reached ${from.label} between ${secondsOf(known.firstRejection)} and ${secondsOf(reply.at)}, and none had a term above ${term}.`,
         `${from.label} sent neither another previous entry nor a snapshot in that time, so ${to.label} could not catch up.`,

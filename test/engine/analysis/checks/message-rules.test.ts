@@ -169,7 +169,7 @@ rule('commitWithoutMajority', 'A', replicated, {
 
 rule('acknowledgedEntryLost', 'B', replicated, {
   guilty: {
-    'it rejects the entry as the previous one': (s) => s.finish(s.append('A', 'B', 1, [3, 1]), false),
+    'it rejects the entry as the previous one': (s) => s.finish(s.append('A', 'B', 1, [3, 1], [], 3), false),
     'it asks for votes with a shorter log': (s) => s.ask('B', 'A', 2, [1, 1]) && s.ask('B', 'C', 2, [1, 1]),
     'it saves a shorter log for a late request': (s) => {
       const late = s.append('A', 'B', 1, [0, 0], [1]);
@@ -183,7 +183,13 @@ rule('acknowledgedEntryLost', 'B', replicated, {
     'it answers with its old term after a higher one arrived': (s) =>
       s.arrive(s.ask('C', 'B', 2)).finish(s.append('A', 'B', 1, [3, 1]), false),
     'the previous entry may be in its snapshot': (s) =>
-      s.finish(s.append('A', 'B', 1, [2, 1], [1], 3), false),
+      s.finish(s.append('A', 'B', 1, [3, 1], [], 3)).finish(s.append('A', 'B', 1, [2, 1], [1], 3), false),
+    'a concurrent request may have led to a snapshot': (s) => {
+      const call = s.append('A', 'B', 1, [2, 1], [1]);
+      s.arrive(call)
+        .arrive(s.append('A', 'B', 1, [3, 1], [], 3))
+        .answer(call, false);
+    },
     'the previous index is -1': (s) => s.finish(s.append('A', 'B', 1, [-1, -1]), false),
     'the handlers overlap': (s) => {
       const [entry, next] = [s.append('A', 'B', 1, [3, 1], [1]), s.append('A', 'B', 1, [4, 1])];
