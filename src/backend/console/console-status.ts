@@ -11,7 +11,7 @@ import {
   membersOf,
   votingSides,
 } from '../../../engine/analysis/model/membership.ts';
-import { reports } from '../../../engine/protocol/control/engine-profile.ts';
+import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 
 export function statusLines(view: ClusterView): ConsoleLine[] {
@@ -43,9 +43,9 @@ function statusLine({ process, status }: NodeView): ConsoleLine {
   const hasVote = !status.alarms.includes('refetching');
   const part = status.raft.configuration.learners.includes(process.nodeId) ? 'learner' : role;
   const shown = process.state === 'running' ? (hasVote ? part : 'no vote yet') : process.state;
-  const text =
-    `${name}  ${shown.padEnd(12)} term ${currentTerm}  ${last}commit ${commitIndex}  ` +
-    `applied ${lastApplied}  pid ${process.pid || '–'}  ${process.clientAddress}`;
+  const known = `${name}  ${shown.padEnd(12)} term ${currentTerm}  ${last}commit ${commitIndex}`;
+  if (profileOf(status).isPartial) return { tone: 'table', text: known };
+  const text = `${known}  applied ${lastApplied}  pid ${process.pid || '–'}  ${process.clientAddress}`;
   return { tone: 'table', text };
 }
 

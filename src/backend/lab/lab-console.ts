@@ -143,10 +143,9 @@ async function request(
       receipt: null,
     };
   }
-  const text = result.code === null ? result.text : `Error ${result.code}: ${result.text}`;
   const effect = result.type === 'fail' ? 'The operation had no effect.' : 'The outcome is unknown.';
   const lines: ConsoleLine[] = [
-    { tone: 'error', text },
+    { tone: 'error', text: result.text },
     { tone: 'note', text: effect },
   ];
   return { ok: false, lines, receipt: null };

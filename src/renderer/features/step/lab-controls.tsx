@@ -28,7 +28,7 @@ export function HoldStrip({ holds }: { holds: NonNullable<StepView['holds']> }) 
         <p className="text-dim">
           {holds.all
             ? 'Every message between nodes is held, but the nodes still time out and start elections.'
-            : 'Only the selected messages are held. The others flow, so a held message arrives late.'}
+            : 'Only the selected messages are held, and the others flow. Deliver a held message to make it arrive late.'}
         </p>
       </div>
     </div>

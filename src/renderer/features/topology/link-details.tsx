@@ -50,7 +50,7 @@ export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () =>
             </fieldset>
           ) : null,
         )}
-        <table className="link-rates">
+        <table className="link-rates" hidden={isLab}>
           <thead>
             <tr>
               <th>Direction</th>
