@@ -26,7 +26,6 @@ export interface Call {
   commit: number | undefined;
   arrival: Arrival | null;
   answer: Answer | null;
-  isLost: boolean;
 }
 
 /** What the receiver had shown before a request arrived. Only this is certain to precede the handler. */
@@ -60,6 +59,7 @@ const PRE_VOTE = /pre.?vote/i;
 /** Message types that carry neither votes nor entries. Maelstrom nodes forward the requests of clients. */
 const HARMLESS_TYPE = /^(?:read|write|cas|error)(?:_ok)?$|pre.?vote|heart.?beat|timeout.?now/i;
 const OPEN_CALLS_MAX = 100_000;
+const LOST_CALLS_MAX = 5000;
 
 function integerIn(body: unknown, name: string): number | undefined {
   const value = fieldOf(body, name);
@@ -96,7 +96,6 @@ export function callIn(line: TapeLine, sent: Moment, nodeNamed: (name: string) =
     commit: integerIn(body, 'leaderCommit'),
     arrival: null,
     answer: null,
-    isLost: false,
   };
 }
 
@@ -137,6 +136,9 @@ export function termAt(call: Call, index: number): number | undefined {
 export class OpenCalls {
   /** Null for a message that the rules do not read. */
   #calls = new Map<string | number, Call | null>();
+  /** The caller may stop waiting before the handler starts or returns, so recently lost calls are kept. */
+  #lost = new Map<string | number, Call>();
+  #lostEarlier = new Map<string | number, Call>();
   hasEvicted = false;
 
   /** Returns false if the ID is in use, so that later lines cannot be attributed to either call. */
@@ -152,7 +154,15 @@ export class OpenCalls {
   }
 
   get(id: string | number): Call | null | undefined {
-    return this.#calls.get(id);
+    return this.#calls.has(id) ? this.#calls.get(id) : (this.#lost.get(id) ?? this.#lostEarlier.get(id));
+  }
+
+  lose(id: string | number): void {
+    const call = this.#calls.get(id);
+    this.#calls.delete(id);
+    if (call?.answer !== null) return;
+    if (this.#lost.size >= LOST_CALLS_MAX) [this.#lostEarlier, this.#lost] = [this.#lost, new Map()];
+    this.#lost.set(id, call);
   }
 
   delete(id: string | number): void {

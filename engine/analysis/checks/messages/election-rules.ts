@@ -117,8 +117,7 @@ export class ElectionRules implements MessageRules {
     const campaign = term.campaigns.get(from.label);
     const others = [...((this.#facts.hasReplies ? campaign?.received.keys() : campaign?.granted) ?? [])];
     if (others.length + 1 >= majorityOf(voterCount)) return;
-    const stale =
-      campaign && last && last.call.term < number && last.at.order > campaign.at.order ? last : null;
+    const stale = last && last.call.term < number && last.at.order > (campaign?.at.order ?? 0) ? last : null;
     const details = [
       campaign === undefined
         ? `${from.label} had not asked for votes in term ${number}.`

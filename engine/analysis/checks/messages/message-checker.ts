@@ -69,7 +69,7 @@ export class MessageChecker {
     if (line.process !== undefined) return;
     const at = { line: number, order: ++this.#order, t: line.t };
     if (line.voters !== undefined) this.#facts.stateVoters(line.voters);
-    if (line.lost !== undefined) this.#lose(line.lost);
+    if (line.lost !== undefined) this.#calls.lose(line.lost);
     if (line.n === undefined) return;
     if (line.life !== undefined) this.#changeLife(this.#facts.node(line.n), line.life, at);
     const node = this.#facts.node(line.n);
@@ -169,7 +169,6 @@ export class MessageChecker {
     for (const rules of this.#rules) rules.answered?.(call, answer);
     node.handling.delete(call);
     if (call.to === node && call.arrival.incarnation === node.incarnation) this.#learnTerm(call, answer);
-    if (call.isLost) this.#calls.delete(id);
   }
 
   #learnTerm({ to, term }: Call, { at, isYes, term: answered }: Answer): void {
@@ -191,12 +190,5 @@ export class MessageChecker {
     this.#facts.hasReplies = true;
     node.termReached = Math.max(node.termReached, reply.term ?? -1);
     for (const rules of this.#rules) rules.replied?.(call, reply);
-  }
-
-  /** The caller may stop waiting while the handler still runs. */
-  #lose(id: string | number): void {
-    const call = this.#calls.get(id);
-    if (call?.arrival != null && call.answer === null) call.isLost = true;
-    else this.#calls.delete(id);
   }
 }

@@ -101,6 +101,10 @@ rule('leaderWithoutMajority', 'C', elected, {
 
 rule('voteForOlderLog', 'B', replicated, {
   guilty: {
+    'the caller stops waiting before the request arrives': (s) => {
+      const call = s.ask('C', 'B', 2);
+      s.add({ lost: call.id }).arrive(call).answer(call);
+    },
     'a shorter log': (s) => s.finish(s.ask('C', 'B', 2, [2, 1])),
     'an empty log, after a restart': (s) => s.restart('B').finish(s.ask('C', 'B', 2)),
   },
