@@ -11,7 +11,7 @@ import { type TestTrace, TraceReader } from './trace-reader.ts';
 
 const LINE_LENGTH_MAX = 16 * 1024 * 1024;
 /** Tests are translated together until their traces reach this size, which bounds the memory. */
-const BATCH_BYTES = 32 * 1024 * 1024;
+const BATCH_BYTES_MAX = 32 * 1024 * 1024;
 
 export interface CheckedTest extends Omit<ObservedTest, 'observations'> {
   name: string;
@@ -41,12 +41,13 @@ export async function* checkTrace(
   let batch: PendingTest[] = [];
   let bytes = 0;
   for await (const { name, isTruncated, events, bytes: size } of readTests(path)) {
+    if (batch.length > 0 && bytes + size > BATCH_BYTES_MAX) {
+      yield* checkBatch(batch, fields);
+      batch = [];
+      bytes = 0;
+    }
     batch.push({ name, isTruncated, ...observeTest(events) });
     bytes += size;
-    if (bytes < BATCH_BYTES) continue;
-    yield* checkBatch(batch, fields);
-    batch = [];
-    bytes = 0;
   }
   if (batch.length > 0) yield* checkBatch(batch, fields);
 }

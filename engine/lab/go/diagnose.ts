@@ -63,7 +63,9 @@ function whyNothingWasRecorded(facts: RunFacts): string {
   }
   if (output.hasCachedResults)
     return 'Nothing was recorded because Go used cached test results. The command must not replace GOFLAGS; extend it instead.';
-  if (output.results.length > 0)
+  if (output.progress > 0 && exit.code !== 0)
+    return 'Nothing was recorded because the tests failed before they created a labrpc network. See their output.';
+  if (output.results.length > 0 || (output.hasPackageResult && !output.hasNoMatchingTests))
     return (
       'Nothing was recorded because no test created a labrpc network with the recorder in it. ' +
       'Run the Raft tests with "go test" or "make", in a command that keeps the environment and GOFLAGS.'

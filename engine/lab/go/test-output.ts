@@ -13,6 +13,7 @@ const BUILD_ERRORS_MAX = 5;
 const START = /=== (RUN|CONT|NAME) +(Test[^\s/]*)(\/\S*)?$/;
 const RESULT = /--- (PASS|FAIL|SKIP): (Test[^\s/]*) \([\d.]+s\)$/;
 const PACKAGE_END = /^(?:exit status \d+|signal: .+|FAIL\t\S+.*|\*\*\* Test killed.*)$/;
+const PACKAGE_RESULT = /^(?:ok|FAIL)\s+\S+\s+[\d.]+s/;
 const TESTER_MESSAGE = /^(?: {4,}[\w.-]+\.go:\d+: |Fatal: )(.+)/;
 const CRASH = /^(?:panic|fatal error): .+/;
 const LOG_PREFIX = /^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(?:\.\d+)? /;
@@ -33,6 +34,9 @@ export class TestOutput {
   /** Increases when a test starts or ends. */
   progress = 0;
   hasCachedResults = false;
+  /** A test program ran to its end. */
+  hasPackageResult = false;
+  hasNoMatchingTests = false;
   hasDataRace = false;
   traceError: string | null = null;
   /** The last line that was not blank. */
@@ -77,6 +81,8 @@ export class TestOutput {
 
   #readOther(line: string): void {
     const text = line.slice(0, MESSAGE_LENGTH_MAX);
+    if (PACKAGE_RESULT.test(text)) this.hasPackageResult = true;
+    if (text.includes('no tests to run')) this.hasNoMatchingTests = true;
     if (line.startsWith(TRACE_ERROR)) this.traceError = text.slice(TRACE_ERROR.length);
     else if (line === 'WARNING: DATA RACE') this.hasDataRace = true;
     else if (/^ok\s.*\(cached\)/.test(text)) this.hasCachedResults = true;
