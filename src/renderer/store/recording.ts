@@ -43,6 +43,8 @@ export interface Recording extends TapeSource {
   /** Whether it is the recording of a test or of a run of `quorumlab lab`. */
   isTest: boolean;
   outcome: TestOutcome | undefined;
+  /** The Unix time in milliseconds from which its lines count. */
+  startedAt: number;
   /** Whether its nodes are those of another Raft implementation. */
   isThirdParty: boolean;
   commands: CommandLog;
@@ -168,6 +170,7 @@ function checkedParts(index: TapeIndex): Omit<Recording, keyof TapeSource | 'tit
     findings,
     isTest: index.outcome !== undefined || index.hasAnswers,
     outcome: index.outcome,
+    startedAt: header.startedAt,
     isThirdParty: end !== null && profilesIn(end).some(({ isPartial }) => isPartial),
     lesson: index.lesson,
     broken: end?.judgement?.broken ?? first ?? ofNodes,

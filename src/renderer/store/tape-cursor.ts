@@ -15,6 +15,7 @@ import { beginOf, failoversAt } from '../model/playback/failovers-at.ts';
 import { nodesAt } from '../model/playback/logs-at.ts';
 import { type Edges, edgesOf, LIVE_RANGE, revealing, type TimeRange } from '../model/playback/time-range.ts';
 import { nameNodes } from '../model/text/appearance.ts';
+import { setClockOrigin } from '../model/text/format.ts';
 import { AROUND_MS, type CachedChunk, ChunkCache, type TapeSource } from './chunk-cache.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 import type { Recording } from './recording.ts';
@@ -170,6 +171,7 @@ export class TapeCursor {
     this.pause();
     this.#shownAt = null;
     nameNodes(recording.names);
+    setClockOrigin(recording.isTest ? recording.startedAt : null);
     this.#chunks = new ChunkCache(recording, () => this.#feed.hostTime());
     const spanMs = Math.max(100, to - from);
     const whole = { spanMs, to: from + spanMs };
@@ -202,6 +204,7 @@ export class TapeCursor {
     this.#target = null;
     this.#shownAt = null;
     this.#chunks = this.#recorded;
+    setClockOrigin(null);
     this.pause();
     this.store.setState({ at: null, failure: null, range: this.#liveRange, recording: null });
     if (this.#outline !== null) this.#tell(this.#outline);

@@ -95,12 +95,12 @@ test('seven nodes and a finding fit in the smallest window', async ({ page }, te
   await expect(page.getByTestId('test')).toHaveText('TestVotes passed');
   await expect(page.getByTestId('finding')).toContainText(/voted twice.*§5\.2.*n3 voted for n2 and for n4/);
   await expect(page.getByTestId('node-3')).toHaveAttribute('data-selected', 'true');
-  await expect(page.getByTestId('moment')).toContainText('00:00:00.021');
+  await expect(page.getByTestId('moment')).toContainText('0.021 s');
   const witnesses = page.getByTestId('witness');
   await expect(witnesses).toHaveText([/n2 → n3 RequestVote.*Ballot 16.*Ok <b>yes<\/b>/, /n4 → n3/]);
   await expect(witnesses.last()).toBeInViewport({ ratio: 1 });
   await witnesses.first().click();
-  await expect(page.getByTestId('moment')).toContainText('00:00:00.011');
+  await expect(page.getByTestId('moment')).toContainText('0.011 s');
   await page.getByRole('button', { name: 'Table' }).click();
   await page.getByLabel('Filter by node').selectOption('n4');
   await expect(page.getByTestId('calls').getByRole('rowheader')).toHaveText([/n4 → n3/]);

@@ -84,7 +84,8 @@ function NodePicker({ selected }: { selected: NodeId }) {
   const signs = useView((view) =>
     view.nodes.map((node) => `${node.process.nodeId}:${appearanceOf(node)}`).join(' '),
   );
-  const many = signs.split(' ').length > 4;
+  const { length } = signs.split(' ');
+  const spacing = length > 6 ? 'gap-0.5 px-0.5' : length > 4 ? 'gap-1 px-1' : 'gap-1.5 px-2.5';
   return (
     <fieldset aria-label="Node to inspect" className="min-w-0">
       <div className="flex flex-wrap">
@@ -100,7 +101,7 @@ function NodePicker({ selected }: { selected: NodeId }) {
               aria-pressed={current}
               aria-label={`Inspect ${nodeName(nodeId)}, ${APPEARANCE_STYLES[appearance].word.toLowerCase()}`}
               title={nodeName(nodeId)}
-              className={`flex h-[35px] items-center border-b-2 font-medium whitespace-nowrap ${many ? 'gap-1 px-1' : 'gap-1.5 px-2.5'} ${current ? 'border-accent text-text' : 'border-transparent text-dim hover:text-text'}`}
+              className={`flex h-[35px] items-center border-b-2 font-medium whitespace-nowrap ${spacing} ${current ? 'border-accent text-text' : 'border-transparent text-dim hover:text-text'}`}
               onClick={() => ui.setState({ selectedNode: nodeId, why: null })}
             >
               <RoleGlyph appearance={appearance} size={14} />

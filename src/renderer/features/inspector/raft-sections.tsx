@@ -34,7 +34,7 @@ export function PersistentStateSection({ status }: { status: NodeStatus }) {
   return (
     <Section
       title="Persistent state"
-      aside={profileOf(status).isPartial ? 'as recorded' : hardStateWords(raft.hardStateSynced)}
+      aside={profileOf(status).isPartial ? 'reported or inferred' : hardStateWords(raft.hardStateSynced)}
     >
       <Facts
         facts={[

@@ -7,7 +7,7 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 import { CANVAS_FONT } from '../../components/use-canvas.ts';
 import { type Edges, ticksOf } from '../../model/playback/time-range.ts';
 import { briefName } from '../../model/text/appearance.ts';
-import { clockTime, milliseconds } from '../../model/text/format.ts';
+import { clockOrigin, clockTime, milliseconds } from '../../model/text/format.ts';
 import type { CutSpan } from './cut-spans.ts';
 import { type MarkStyle, markStyle, markWords } from './mark-text.ts';
 import { GUTTER_PX, MARGIN_PX, type PlacedMark, type Places, TOP_PX, xOf } from './strip-places.ts';
@@ -264,14 +264,18 @@ function paintGlyph(
 const TICK_PX = 96;
 
 function paintAxis(brush: Brush, { places, edges, colour }: Scene): void {
-  const { stepMs, ticks } = ticksOf(edges, Math.max(1, places.width / TICK_PX));
+  const origin = clockOrigin();
+  const shift = origin ?? 0;
+  const shifted = { from: edges.from - shift, to: edges.to - shift };
+  const { stepMs, ticks } = ticksOf(shifted, Math.max(1, places.width / TICK_PX));
   brush.font = `10px ${CANVAS_FONT}`;
   brush.textBaseline = 'middle';
   for (const at of ticks) {
-    const x = xOf(at, edges, places.width);
+    const x = xOf(at, shifted, places.width);
     brush.fillStyle = colour('--line');
     brush.fillRect(Math.round(x), 0, 1, places.height - 12);
-    const words = clockTime(at).slice(0, stepMs >= 60_000 ? 5 : stepMs >= 1000 ? 8 : 12);
+    const length = stepMs >= 60_000 ? 5 : stepMs >= 1000 ? 8 : 12;
+    const words = origin === null ? clockTime(at).slice(0, length) : `${at / 1000} s`;
     const half = brush.measureText(words).width / 2;
     if (x - half < GUTTER_PX - 12 || x + half > places.width) continue;
     brush.fillStyle = colour('--faint');

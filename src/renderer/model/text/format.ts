@@ -59,8 +59,20 @@ export function duration(valueMs: number): string {
   return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
-/** `14:03:27.512` in local time. */
+let origin: number | null = null;
+
+/** Makes `clockTime` count from the start of a recorded test, as the texts of findings do. Null restores local time. */
+export function setClockOrigin(at: number | null): void {
+  origin = at;
+}
+
+export function clockOrigin(): number | null {
+  return origin;
+}
+
+/** `14:03:27.512` in local time, or `12.412 s` while a recorded test is shown. */
 export function clockTime(at: number): string {
+  if (origin !== null) return `${((at - origin) / 1000).toFixed(3)} s`;
   const date = new Date(at);
   const two = (value: number) => String(value).padStart(2, '0');
   const millis = String(date.getMilliseconds()).padStart(3, '0');
