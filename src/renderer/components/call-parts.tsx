@@ -29,7 +29,7 @@ export function Reply({ call }: { call: Call }) {
   }
   return (
     <>
-      <Fields fields={reply} />
+      {reply.length === 0 ? <span className="text-faint">Answered</span> : <Fields fields={reply} />}
       {isLost ? <span className="whitespace-nowrap text-bad"> Reply lost</span> : null}
     </>
   );
