@@ -29,7 +29,7 @@ export interface Call {
 }
 
 /** What the receiver had shown before a request arrived. Only this is certain to precede the handler. */
-export interface Arrival {
+interface Arrival {
   at: Moment;
   incarnation: number;
   shown: NodeFacts['shown'];

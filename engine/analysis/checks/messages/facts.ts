@@ -18,6 +18,8 @@ export interface Acknowledgment {
   entryTerm: number | undefined;
   /** The last request that the node accepted afterwards although it ends before `index`. */
   shorter: Call | null;
+  /** The first rejection of an acknowledged entry that a snapshot could explain, and the last rejection of a lower one. */
+  excused?: { first: Call; lower: Call | null };
 }
 
 export interface Breach {

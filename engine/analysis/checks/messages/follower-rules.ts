@@ -75,6 +75,7 @@ export class FollowerRules implements MessageRules {
     if (call.arrival?.incarnation !== call.to.incarnation || !this.#facts.isComplete) return;
     if (call.kind === 'vote' && answer.isYes) this.#checkVote(call, answer);
     if (call.kind !== 'append' || answer.isYes === undefined) return;
+    if (answer.isYes) this.#checkExcuse(call, answer);
     if (!answer.isYes) this.#checkRejection(call, answer);
     else if (this.#hasPreviousEntry(call, answer)) this.#acknowledge(call, answer);
   }
@@ -128,12 +129,40 @@ export class FollowerRules implements MessageRules {
     const isLast = to.lastRequest?.call === call && call.commit !== undefined;
     const heard = (isLast ? to.lastRequest?.commitBefore : undefined) ?? to.commitReached;
     const committed = Math.max(heard, this.#formerLeaders.has(to) ? this.#facts.committable : 0);
-    if (index === undefined || index <= committed || index > acknowledged.index) return;
+    if (index === undefined || index < 1 || index > acknowledged.index) return;
+    const { excused } = acknowledged;
+    if (excused !== undefined && index < (excused.first.index ?? 0)) excused.lower = call;
     if (indexTerm === undefined || indexTerm !== termAt(acknowledged.call, index)) return;
+    if (index <= committed) {
+      acknowledged.excused ??= { first: call, lower: null };
+      return;
+    }
     reportLostEntry(this.#facts, acknowledged, {
       phrase: `rejected a request from the same leader whose previous entry is ${index}`,
       detail: `At ${secondsOf(answer.at)}, it rejected the request although it was still in term ${term}.`,
       witnesses: [sent, answer.at],
+    });
+  }
+
+  /** A snapshot covers a prefix of the log. It cannot explain rejections if the node then accepts a lower previous entry. */
+  #checkExcuse(call: Call, { at }: Answer): void {
+    const { to, index = 0, arrival } = call;
+    const { acknowledged } = to;
+    const { first, lower } = acknowledged?.excused ?? {};
+    if (first?.answer == null || lower?.answer == null || !this.#facts.isBinding(to, acknowledged)) return;
+    if (call.term !== first.term || (arrival?.at.order ?? 0) < lower.answer.at.order) return;
+    if (index < 1 || index >= (lower.index ?? 0) || to.snapshotReached > 0) return;
+    // Some programs accept a request that starts inside their snapshot, depending on where it ends.
+    const [end = 0, rejectedEnd = 0] = [endOf(call), endOf(lower)];
+    if (
+      end !== rejectedEnd &&
+      Math.min(end, rejectedEnd) <= Math.max(to.commitReached, this.#facts.committable)
+    )
+      return;
+    reportLostEntry(this.#facts, acknowledged, {
+      phrase: `rejected a request from the same leader whose previous entry is ${first.index}`,
+      detail: `From ${secondsOf(first.answer.at)} on, it rejected the previous entries ${first.index} and ${lower.index}. A snapshot does not explain this, because it then accepted the previous entry ${index}.`,
+      witnesses: [first.sent, first.answer.at, call.sent, at],
     });
   }
 

@@ -174,6 +174,10 @@ rule('commitWithoutMajority', 'A', replicated, {
 rule('acknowledgedEntryLost', 'B', replicated, {
   guilty: {
     'it rejects the entry as the previous one': (s) => s.finish(s.append('A', 'B', 1, [3, 1], [], 3), false),
+    'it rejects committed entries and then accepts an earlier one': (s) => {
+      s.finish(s.append('A', 'B', 1, [3, 1], [], 3)).finish(s.append('A', 'B', 1, [3, 1], [], 3), false);
+      s.finish(s.append('A', 'B', 1, [2, 1], [1], 3), false).finish(s.append('A', 'B', 1, [1, 1], [1, 1], 3));
+    },
     'it asks for votes with a shorter log': (s) => s.ask('B', 'A', 2, [1, 1]) && s.ask('B', 'C', 2, [1, 1]),
     'it saves a shorter log for a late request': (s) => {
       const late = s.append('A', 'B', 1, [0, 0], [1]);
@@ -182,6 +186,12 @@ rule('acknowledgedEntryLost', 'B', replicated, {
     },
   },
   innocent: {
+    'it accepts only requests that end beyond its snapshot': (s) => {
+      s.finish(s.append('A', 'B', 1, [3, 1], [], 3)).finish(s.append('A', 'B', 1, [3, 1], [], 3), false);
+      s.finish(s.append('A', 'B', 1, [2, 1], [1], 3), false).finish(
+        s.append('A', 'B', 1, [1, 1], [1, 1, 1], 3),
+      );
+    },
     'it rejects the term': (s) => s.finish(s.append('A', 'B', 1, [3, 1]), false, 2),
     'it rejects with term 0': (s) => s.finish(s.append('A', 'B', 1, [3, 1]), false, 0),
     'it answers with its old term after a higher one arrived': (s) =>

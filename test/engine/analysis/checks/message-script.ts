@@ -2,7 +2,7 @@
 import { judgeTape } from '../../../../engine/analysis/checks/recording/check-recording.ts';
 import { readTape } from '../../../../engine/analysis/recording/reader.ts';
 
-export interface Sent {
+interface Sent {
   id: number;
   from: string;
   to: string;
