@@ -19,7 +19,8 @@ func reportFile(t *testing.T) string {
 	return file
 }
 
-// TestLoad makes RAFTLAB_CALLS calls with one entry each, and sleeps RAFTLAB_PAUSE after each round of two calls.
+// TestLoad makes RAFTLAB_CALLS calls and sleeps RAFTLAB_PAUSE after each round of two.
+// Every fourth round has a new entry, which keeps 100,000 calls within the recorder's limit for one test.
 func TestLoad(t *testing.T) {
 	file := reportFile(t)
 	calls, err := strconv.Atoi(os.Getenv("RAFTLAB_CALLS"))
@@ -31,9 +32,11 @@ func TestLoad(t *testing.T) {
 	defer c.close()
 	c.elect(0, 1, 2)
 	for round := 1; round < calls/2; round++ {
-		c.propose(0, round)
+		if round%4 == 1 {
+			c.propose(0, round)
+		}
 		c.replicate(0, 1, 2)
-		if round%50 == 0 {
+		if round%200 == 0 {
 			for _, server := range c.servers {
 				server.compact()
 			}
