@@ -9,6 +9,9 @@ import type { TapeReader } from '../../../engine/analysis/recording/reader.ts';
 import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
 import { ClientHistories } from './client-histories.ts';
 
+const AFTER_DISK_LOSS =
+  'A node had lost its disk in an earlier restart. Raft does not tolerate that, so this may not be a bug.';
+
 export class LabChecker {
   readonly #publish: (judgement: Judgement) => void;
   readonly #nodes: NodeJudges;
@@ -16,6 +19,8 @@ export class LabChecker {
   readonly #log: FindingLog;
   #clientFinding: Finding | null = null;
   #lineNumber = 0;
+  /** The `t` of the first restart. */
+  #diskLostAt = Number.POSITIVE_INFINITY;
   #published: Judgement = { operations: 0, broken: null, findings: [] };
 
   constructor(header: TapeHeader, reader: TapeReader, publish: (judgement: Judgement) => void) {
@@ -32,6 +37,7 @@ export class LabChecker {
       if (this.#clientFinding === null) this.#clients.add(numbered);
       return;
     }
+    if (line.life === 'wiped') this.#diskLostAt = Math.min(this.#diskLostAt, line.t);
     this.#log.add(numbered, items);
     if (this.#nodes.check(numbered) !== null) this.#publishChanges();
   }
@@ -42,10 +48,15 @@ export class LabChecker {
     this.#publishChanges();
   }
 
+  #qualify(finding: Finding): Finding {
+    const { at = 0, details = [] } = finding;
+    return at < this.#diskLostAt ? finding : { ...finding, details: [...details, AFTER_DISK_LOSS] };
+  }
+
   #publishChanges(): void {
     const { findings, hints } = this.#nodes;
     const all = this.#clientFinding === null ? findings : [...findings, this.#clientFinding];
-    const views = this.#log.views({ findings: all, hints });
+    const views = this.#log.views({ findings: all.map((finding) => this.#qualify(finding)), hints });
     const first = views.find(({ isHint }) => !isHint);
     const broken = this.#published.broken ?? (first === undefined ? null : brokenOf(first));
     const judgement = { operations: this.#clients.verified, broken, findings: views };

@@ -26,6 +26,7 @@ it("controls a user's programs, reports their violations and records their past"
   const run = async (line) => (await host.call('console:execute', { line })).lines[0].text;
   const eventually = (read) => expect.poll(async () => read(await view()), { timeout: 20_000 });
 
+  await run('restart n2');
   await run('hold n1 n2');
   expect((await view()).step.holds.next).toEqual([{ from: 1, to: 2, type: 'AppendEntries' }]);
   expect(await run('at n1 set 0 3')).toBe('OK');
@@ -39,6 +40,8 @@ it("controls a user's programs, reports their violations and records their past"
   await eventually(({ judgement }) => judgement?.findings.map(({ rule }) => rule)).toEqual(
     expect.arrayContaining(['leaderWithoutMajority', 'linearizable']),
   );
+
+  expect((await view()).judgement.findings[0].sentences.at(-1)).toMatch(/lost its disk/);
 
   await run('partition n1');
   const partitioned = await view();
