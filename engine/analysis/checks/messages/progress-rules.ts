@@ -94,7 +94,7 @@ export class ProgressRules implements MessageRules {
       rule: 'leaderAfterHigherTerm',
       node: from,
       witnesses: [call.sent, reply.at, sent],
-      message: `${from.label} still sent requests as the leader of term ${term} ${Math.round(sent.t - reply.at.t)} ms after a reply with term ${reply.term} had reached it`,
+      message: `${from.label} was still sending as the leader of term ${term} when ${Math.round(sent.t - reply.at.t)} ms had passed since a reply with term ${reply.term} reached it`,
       details: [
         `The reply came from ${call.to.label} at ${secondsOf(reply.at)}. The recording does not show whether ${from.label} read it.`,
       ],
