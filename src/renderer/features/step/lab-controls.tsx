@@ -8,12 +8,11 @@ export function LabStrip({ command }: { command: string }) {
   return (
     <div className="experiment step-outcome" data-testid="lab-strip">
       <div className="experiment-words">
-        <p className="font-semibold" title={command}>
+        <div className="truncate font-semibold" title={command}>
           Each node runs <code>{command}</code>
-        </p>
+        </div>
         <p className="text-dim">
-          Roles, terms and logs are inferred from messages. Click a link to cut it or to hold a message. The
-          programs' timers cannot be stopped.
+          State is inferred from messages. The timers cannot be stopped. Click a link to hold a message.
         </p>
       </div>
     </div>
@@ -28,7 +27,7 @@ export function HoldStrip({ holds }: { holds: NonNullable<StepView['holds']> }) 
         <p className="text-dim">
           {holds.all
             ? 'Every message between nodes is held, but the nodes still time out and start elections.'
-            : 'Only the selected messages are held, and the others flow. Deliver a held message to make it arrive late.'}
+            : 'Only the selected messages are held. The others flow, so a held message arrives late.'}
         </p>
       </div>
     </div>
