@@ -23,6 +23,8 @@ const PROBLEM_KINDS: readonly Notice['kind'][] = ['stopped', 'unpairedReply', 'r
 interface Checked extends TapeVerdict {
   /** The type of the first message that might have elected a leader or changed a log in an unknown way. */
   unknownType: string | undefined;
+  /** The time of the first restart. */
+  wipedAt: number | undefined;
 }
 
 type Titled<Found> = Found & { title: string; section: string | null };
@@ -53,7 +55,13 @@ export interface MaelstromReport {
 export async function checkRun(cluster: MaelstromCluster, isInterrupted: boolean): Promise<MaelstromReport> {
   const { interpretation, counts, hasStarted } = cluster;
   const checked = await checkRecording(cluster.recordingPath);
-  const { findings = [], hints = [], notSeen = [], unknownType } = typeof checked === 'string' ? {} : checked;
+  const {
+    findings = [],
+    hints = [],
+    notSeen = [],
+    unknownType,
+    wipedAt,
+  } = typeof checked === 'string' ? {} : checked;
   const messages = (isProblem: boolean) =>
     cluster.notices
       .filter(({ kind }) => PROBLEM_KINDS.includes(kind) === isProblem)
@@ -66,6 +74,10 @@ export async function checkRun(cluster: MaelstromCluster, isInterrupted: boolean
   if (unknownType !== undefined && interpretation.raftCalls > 0)
     notices.push(
       `The nodes also sent "${unknownType}", whose effect on Raft is unknown. From then on, the rules that need every vote and acknowledgment were not checked. Forward client requests as read, write and cas to have them checked.`,
+    );
+  if (wipedAt !== undefined && findings.some(({ at = wipedAt }) => at >= wipedAt))
+    notices.push(
+      `A node lost its disk in a restart at ${(wipedAt / 1000).toFixed(3)} s. Raft does not tolerate that, so a later violation may not be a bug.`,
     );
   let verdict: MaelstromReport['verdict'] = 'ok';
   if (findings.length > 0) verdict = 'violation';
@@ -96,7 +108,8 @@ async function checkRecording(path: string): Promise<Checked | string> {
     const unknown = tape.lines.find(
       ({ line }) => line.send !== undefined && !RAFT_REQUESTS.includes(line.type ?? '') && !isHarmless(line),
     );
-    return { ...judgeTape(tape), unknownType: unknown?.line.type };
+    const wipedAt = tape.lines.find(({ line }) => line.life === 'wiped')?.line.t;
+    return { ...judgeTape(tape), unknownType: unknown?.line.type, wipedAt };
   } catch (error) {
     if (!(error instanceof TapeError) && (error as NodeJS.ErrnoException).code === undefined) throw error;
     return `The recording ${path} cannot be checked: ${(error as Error).message}`;

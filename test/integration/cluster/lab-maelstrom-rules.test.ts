@@ -165,3 +165,15 @@ test('a correct node violates nothing in any scenario, and every rule without sa
   expect(report).toMatchObject({ verdict: 'ok', findings: [], hints: [], notices: [], problems: [] });
   expect(report.notSeen.toSorted()).toEqual(['entriesNotSaved', 'statesDiffer', 'voteNotSaved']);
 });
+
+test('a violation after a restart names the lost disk as a possible cause', async () => {
+  const lab = new TestLab(raftNode(), { nodes: 2 });
+  await lab.cluster.start();
+  await electFirstNode(lab);
+  await Promise.all([1, 2].map((nodeId) => lab.cluster.restart(nodeId)));
+  await lab.trigger(2, 'campaign');
+  await lab.submit(2, 'read');
+  const { findings, notices } = await lab.report();
+  expect(findings.map(({ rule }) => rule)).toEqual(['linearizable']);
+  expect(notices).toEqual([expect.stringContaining('lost its disk in a restart')]);
+});
