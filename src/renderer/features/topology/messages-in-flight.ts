@@ -1,5 +1,10 @@
 // Which messages are between two nodes at one moment of the past, and how far they have come.
-import { beginOf, endOf, isLostOnWay, type TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
+import {
+  beginOf,
+  endOf,
+  isLostOnWay,
+  type TapeMessage,
+} from '../../../../engine/analysis/timeline/messages.ts';
 
 export interface MessageUnderWay {
   message: TapeMessage;
