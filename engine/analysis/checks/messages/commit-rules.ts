@@ -1,6 +1,13 @@
 // Compares the commit index that a leader announces with what followers have acknowledged: Raft §5.3 and §5.4.2.
-import { type Answer, type Call, endOf, termAt } from './calls.ts';
-import { type ClusterFacts, type Match, type MessageRules, majorityOf } from './facts.ts';
+import { endOf, termAt } from './calls.ts';
+import {
+  type Answer,
+  type Call,
+  type ClusterFacts,
+  type Match,
+  type MessageRules,
+  majorityOf,
+} from './facts.ts';
 import { listed } from './sentences.ts';
 
 export class CommitRules implements MessageRules {

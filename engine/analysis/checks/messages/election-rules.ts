@@ -1,7 +1,8 @@
 // Terms, votes and leaders as messages show them: Raft §5.1 and §5.2.
 import type { SavedState } from '../../model/recording-line.ts';
-import type { Answer, Call } from './calls.ts';
 import {
+  type Answer,
+  type Call,
   type ClusterFacts,
   type MessageRules,
   type Moment,

@@ -1,13 +1,54 @@
 // What the messages and saves of a recording prove about its nodes and terms. The rules share these facts.
 import type { SavedState, TapeLine } from '../../model/recording-line.ts';
 import { type HintId, nameOf, type Rule } from '../recording/rules.ts';
-import type { Answer, Call, EntryRun } from './calls.ts';
 
 /** A line of the recording. `order` counts lines as they are checked, because a caller may reuse numbers. */
 export interface Moment {
   line: number;
   order: number;
   t: number;
+}
+
+/** The entries from `from` to `end`, all of one term. */
+export interface EntryRun {
+  from: number;
+  end: number;
+  term: number;
+}
+
+/** A request between two nodes. A number is undefined if the recording does not have it. */
+export interface Call {
+  kind: 'vote' | 'append' | 'snapshot';
+  from: NodeFacts;
+  to: NodeFacts;
+  term: number;
+  sent: Moment;
+  /** The last entry of a candidate or of a snapshot, or the entry before those of an AppendEntries. */
+  index: number | undefined;
+  indexTerm: number | undefined;
+  /** The number of entries in an AppendEntries. */
+  count: number | undefined;
+  runs: readonly EntryRun[] | undefined;
+  commit: number | undefined;
+  arrival: Arrival | null;
+  answer: Answer | null;
+}
+
+/** What the receiver had shown before a request arrived. Only this is certain to precede the handler. */
+interface Arrival {
+  at: Moment;
+  incarnation: number;
+  shown: NodeFacts['shown'];
+  acknowledged: Acknowledgment | null;
+  /** The highest last index that the receiver had saved at the arrival or has saved since. */
+  savedLast: number;
+}
+
+export interface Answer {
+  at: Moment;
+  term: number | undefined;
+  /** `voteGranted` or `success`. */
+  isYes: boolean | undefined;
 }
 
 /** The last entry that a node accepted from the leader of `call.term`. */

@@ -1,6 +1,15 @@
 // Holds a node to the entries that it was sent and has acknowledged: Raft §5.3 and §5.4.1.
-import { type Answer, type Call, type EntryRun, endOf, termAt } from './calls.ts';
-import type { Acknowledgment, ClusterFacts, MessageRules, Moment, NodeFacts } from './facts.ts';
+import { endOf, termAt } from './calls.ts';
+import type {
+  Acknowledgment,
+  Answer,
+  Call,
+  ClusterFacts,
+  EntryRun,
+  MessageRules,
+  Moment,
+  NodeFacts,
+} from './facts.ts';
 import { acknowledgmentStory, entryName, secondsOf } from './sentences.ts';
 
 const RANGES_MAX = 32;

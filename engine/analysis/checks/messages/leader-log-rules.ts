@@ -1,8 +1,8 @@
 // Checks that the requests of one leader describe one log: Raft Figure 3, Leader Append-Only.
 import type { TapeLine } from '../../model/recording-line.ts';
 import { firstWhere } from '../recording/node-log.ts';
-import { type Call, type EntryRun, termAt } from './calls.ts';
-import type { ClusterFacts, MessageRules, Moment, TermFacts } from './facts.ts';
+import { termAt } from './calls.ts';
+import type { Call, ClusterFacts, EntryRun, MessageRules, Moment, TermFacts } from './facts.ts';
 import { secondsOf } from './sentences.ts';
 
 const HASHES_MAX = 100_000;

@@ -4,10 +4,18 @@ import { fieldOf } from '../../model/message-body.ts';
 import type { Life, SavedState, TapeLine } from '../../model/recording-line.ts';
 import type { NumberedLine } from '../../recording/reader.ts';
 import { nameOf, type Rule } from '../recording/rules.ts';
-import { type Answer, answerIn, type Call, callIn, isHarmless, OpenCalls } from './calls.ts';
+import { answerIn, callIn, isHarmless, OpenCalls } from './calls.ts';
 import { CommitRules } from './commit-rules.ts';
 import { ElectionRules } from './election-rules.ts';
-import { type Breach, ClusterFacts, type MessageRules, type Moment, type NodeFacts } from './facts.ts';
+import {
+  type Answer,
+  type Breach,
+  type Call,
+  ClusterFacts,
+  type MessageRules,
+  type Moment,
+  type NodeFacts,
+} from './facts.ts';
 import { FollowerRules } from './follower-rules.ts';
 import { LeaderLogRules } from './leader-log-rules.ts';
 import { ProgressRules } from './progress-rules.ts';

@@ -1,6 +1,5 @@
 // Checks how a leader reacts to rejections: Raft §5.3 for the previous entry, and §5.1 for a higher term.
-import type { Answer, Call } from './calls.ts';
-import type { ClusterFacts, MessageRules, Moment, NodeFacts } from './facts.ts';
+import type { Answer, Call, ClusterFacts, MessageRules, Moment, NodeFacts } from './facts.ts';
 import { entryName, secondsOf } from './sentences.ts';
 
 /** A leader may ignore some late replies, and a follower may be busy with a snapshot for a moment. */

@@ -1,8 +1,8 @@
 // Compares what a node promises in its answers with what it has saved: Raft Figure 2, persistent state.
 import type { SavedState } from '../../model/recording-line.ts';
 import { nameOf } from '../recording/rules.ts';
-import { type Answer, type Call, endOf } from './calls.ts';
-import type { ClusterFacts, MessageRules, Moment, NodeFacts } from './facts.ts';
+import { endOf } from './calls.ts';
+import type { Answer, Call, ClusterFacts, MessageRules, Moment, NodeFacts } from './facts.ts';
 import { reportLostEntry } from './follower-rules.ts';
 import { secondsOf } from './sentences.ts';
 

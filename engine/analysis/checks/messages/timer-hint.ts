@@ -1,6 +1,5 @@
 // Looks for an election timer that is restarted by rejected requests for votes: Raft §5.2 and Figure 2.
-import type { Answer, Call } from './calls.ts';
-import type { Breach, MessageRules, Moment, NodeFacts } from './facts.ts';
+import type { Answer, Breach, Call, MessageRules, Moment, NodeFacts } from './facts.ts';
 import { secondsOf } from './sentences.ts';
 
 const TIMEOUTS_MIN = 10;
