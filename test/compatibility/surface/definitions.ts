@@ -3,15 +3,12 @@ import type { Command } from 'commander';
 import { z } from 'zod';
 import { nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
 import { RESP_COMMANDS } from '../../../engine/replica/api/redis/command-table.ts';
-import { addAttach } from '../../../src/cli/panel/attach-command.ts';
-import { addPanel } from '../../../src/cli/panel/panel-command.ts';
-import { addRehearse } from '../../../src/cli/panel/rehearse-command.ts';
+import { PANEL_COMMANDS } from '../../../src/cli/panel-commands.ts';
 import { createProgram } from '../../../src/cli/program.ts';
-import { addTapePages } from '../../../src/cli/recordings/tape-page-command.ts';
 
 /** Includes hidden commands and flags, which `--help` omits. */
 export function cliEntries(): string[] {
-  return commandEntries(createProgram([addPanel, addAttach, addRehearse, addTapePages]), 'cli');
+  return commandEntries(createProgram(PANEL_COMMANDS), 'cli');
 }
 
 /** Lists the flags, arguments and subcommands under the command's name and under each alias. */

@@ -7,8 +7,11 @@ import { parseJsonLines, runCli } from '../user-files.ts';
 import { fieldPaths } from './field-paths.ts';
 import { withFirstLine } from './first-line.ts';
 
-/** `bench` takes minutes, `panel` uses the default node ports, and `member replace` prints what `member promote` does. */
-const NOT_RUN = ['bench', 'panel', 'member replace'];
+/**
+ * `bench` takes minutes, `panel` uses the default node ports, `lab` needs a user's program, and `member replace` prints
+ * what `member promote` does.
+ */
+const NOT_RUN = ['bench', 'panel', 'lab', 'member replace'];
 
 /** Run in this order. Commands with a negative outcome appear twice, because it has other fields. */
 const CLIENT_COMMANDS = [
