@@ -2,15 +2,20 @@
 //
 // On POSIX systems the command leads a new session and process group, so Ctrl-C does not reach it: the caller decides when
 // to stop it. A watchdog shell waits on a pipe from this process and kills the group when the pipe closes, which also
-// happens after SIGKILL. A descendant that starts its own session is out of reach. On Windows, taskkill ends the tree.
+// happens after SIGKILL. On Linux it also finds a descendant in another session, by a variable in its environment.
+// On Windows, taskkill ends the tree.
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import type { Readable, Writable } from 'node:stream';
 
 const IS_WINDOWS = process.platform === 'win32';
 /** How long the output may stay open after the command has exited. */
 const OUTPUT_GRACE_MS = 2000;
-/** The second command reaches descendants in another process group of the session, such as those of `timeout`. */
-const WATCHDOG = 'read line; kill -KILL "-$0"; pkill -KILL -s "$0"';
+/** The environment variable that descendants of the command inherit. */
+const MARKER = 'LAB_PROCESS_GROUP';
+/** Kills the group, the rest of its session (such as children of `timeout`), and every process with the marker. */
+const WATCHDOG = `read line; kill -KILL "-$0"; pkill -KILL -s "$0"
+kill -KILL $(grep -lsxz "${MARKER}=$1" /proc/[0-9]*/environ | cut -d/ -f3)`;
 
 export interface GroupExit {
   code: number | null;
@@ -46,10 +51,12 @@ export function startProcessGroup(
   [program = '', ...args]: readonly string[],
   options: { cwd?: string; env?: NodeJS.ProcessEnv } = {},
 ): ProcessGroup {
-  const child = spawn(program, args, { ...options, detached: !IS_WINDOWS, windowsHide: true });
+  const marker = randomUUID();
+  const env = { ...(options.env ?? process.env), [MARKER]: marker };
+  const child = spawn(program, args, { ...options, env, detached: !IS_WINDOWS, windowsHide: true });
   const { pid, stdin, stdout, stderr } = child;
   stdin.on('error', () => undefined);
-  const watchdog = pid === undefined || IS_WINDOWS ? null : startWatchdog(pid);
+  const watchdog = pid === undefined || IS_WINDOWS ? null : startWatchdog(pid, marker);
   let isOver = pid === undefined;
   const signal = (name: NodeJS.Signals): boolean => {
     if (isOver || pid === undefined || IS_WINDOWS) return false;
@@ -79,8 +86,8 @@ export function startProcessGroup(
   return group;
 }
 
-function startWatchdog(pid: number): { trigger(): void; finished: Promise<unknown> } {
-  const shell = spawn('/bin/sh', ['-c', WATCHDOG, String(pid)], {
+function startWatchdog(pid: number, marker: string): { trigger(): void; finished: Promise<unknown> } {
+  const shell = spawn('/bin/sh', ['-c', WATCHDOG, String(pid), marker], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   });

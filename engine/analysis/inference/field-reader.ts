@@ -22,6 +22,8 @@ export class FieldReader {
   readonly found = new Map<Meaning, readonly string[]>();
   /** For each meaning that a message lacked, the unassigned fields of a suitable type and some of their values. */
   readonly candidates = new Map<Meaning, Map<string, Set<unknown>>>();
+  /** A Boolean field of RequestVote that has no known meaning. It may mark a pre-vote, which is not a vote. */
+  unknownVoteFlag: string | undefined;
   readonly #overrides: ReadonlyMap<Meaning, FieldOverride>;
   /** The fields that were found in each kind of message, for its most recent shapes. */
   readonly #shapes = new Map<string, { example: Leaves; paths: Paths }[]>();
@@ -38,7 +40,10 @@ export class FieldReader {
   }
 
   requestPaths(kind: CallKind, leaves: Leaves): Paths {
-    return this.#paths(kind, REQUEST_MEANINGS[kind], leaves);
+    const paths = this.#paths(kind, REQUEST_MEANINGS[kind], leaves);
+    if (kind === 'RequestVote' && paths.preVote === undefined)
+      this.unknownVoteFlag ??= [...leaves.keys()].find((path) => typeof leaves.get(path) === 'boolean');
+    return paths;
   }
 
   replyPaths(kind: CallKind, leaves: Leaves): Paths {

@@ -1,5 +1,6 @@
 // Describes to the user how a program's messages and saved values were read.
 import { FLAGS, type Meaning, plainName } from './field-overrides.ts';
+import type { FieldReader } from './field-reader.ts';
 import type { MessageReader } from './message-reader.ts';
 import type { SavedLayout } from './saved-layout.ts';
 import { shortText } from './values.ts';
@@ -20,6 +21,8 @@ const LABELS: Readonly<Record<Meaning, string>> = {
   lastIncludedIndex: 'snapshot index',
   lastIncludedTerm: 'snapshot term',
 };
+
+const ELECTION_FIELDS: readonly Meaning[] = ['term', 'voteGranted', 'success'];
 
 export interface SavesSeen {
   count: number;
@@ -56,23 +59,38 @@ export function fieldNotices({ fields, methods }: MessageReader): string[] {
       `No call was recognized as part of Raft. The program called ${names}. Name the calls RequestVote, AppendEntries and InstallSnapshot, in any case and with or without underscores.`,
     );
   }
-  for (const [meaning, candidates] of fields.candidates) {
-    if (fields.found.has(meaning)) continue;
+  return [...notices, ...missingFields(fields, false)];
+}
+
+/** Lists the fields that the user must name before the check is complete. */
+export function fieldProblems({ fields }: MessageReader): string[] {
+  const problems = missingFields(fields, true);
+  if (fields.unknownVoteFlag === undefined) return problems;
+  const name = shortText(fields.unknownVoteFlag);
+  return [
+    ...problems,
+    `The field ${name} of RequestVote may mark a pre-vote, so elections were not checked. Add --field preVote=${name} if true marks a pre-vote, --field preVote=${name}:false if false does, or --field preVote=${name}:never if neither does.`,
+  ];
+}
+
+/** A program that only elects leaders has no log fields yet, so their absence alone is not a problem. */
+function missingFields(fields: FieldReader, isProblem: boolean): string[] {
+  return [...fields.candidates].flatMap(([meaning, candidates]) => {
+    if (fields.found.has(meaning)) return [];
+    const isNeeded = ELECTION_FIELDS.includes(meaning) || fields.found.has('entries');
+    if ((isNeeded && meaning !== 'replyTerm' && candidates.size > 0) !== isProblem) return [];
     const options = [...candidates].map(([path, values]) => optionFor(meaning, path, [...values]));
     const advice =
       options.length === 0
         ? 'The messages have no other field that could hold it.'
         : `Name it with ${options.length === 1 ? '' : 'one of: '}${options.join('; ')}.`;
-    notices.push(
-      `The field for "${LABELS[meaning]}" was not recognized, so the rules that need it were not checked. ${advice}`,
-    );
-  }
-  return notices;
+    return `The field for "${LABELS[meaning]}" was not recognized, so the rules that need it were not checked. ${advice}`;
+  });
 }
 
 function optionFor(meaning: Meaning, path: string, values: readonly unknown[]): string {
   const option = `--field ${meaning}=${shortText(path)}`;
-  if (!FLAGS.includes(meaning) || values.length === 0) return option;
+  if (!FLAGS.includes(meaning) || values.every((value) => typeof value === 'boolean')) return option;
   const seen = values.map((value) => shortText(String(value))).sort();
   return `${option}:VALUE, where VALUE means yes (seen: ${seen.join(', ')})`;
 }

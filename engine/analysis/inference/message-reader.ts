@@ -56,6 +56,7 @@ export class MessageReader {
     const kind = this.methods.get(method);
     if (kind === undefined) return undefined;
     const paths = this.fields.requestPaths(kind, leaves);
+    if (kind === 'RequestVote' && this.fields.unknownVoteFlag !== undefined) return undefined;
     const term = integerAt(leaves, paths.term);
     if (term === undefined || term < 0) return { kind, body: {} };
     if (kind === 'AppendEntries') return this.#readAppend(term, paths, leaves);

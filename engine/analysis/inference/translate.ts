@@ -1,7 +1,7 @@
 // Translates observations of a third-party Raft program into recording lines.
 import type { TapeLine } from '../model/recording-line.ts';
 import type { FieldOverride } from './field-overrides.ts';
-import { fieldNotices, type SavesSeen, saveNotices, summarize } from './interpretation.ts';
+import { fieldNotices, fieldProblems, type SavesSeen, saveNotices, summarize } from './interpretation.ts';
 import { LineWriter } from './line-writer.ts';
 import { MessageReader } from './message-reader.ts';
 import type { Observation } from './observation.ts';
@@ -18,6 +18,8 @@ export interface Interpretation {
   summary: string;
   /** Complete sentences about whatever was not recognized, with the `--field` option to use. Free of control characters. */
   notices: readonly string[];
+  /** The same for fields that the user must name. With any of them, the check is incomplete. */
+  problems: readonly string[];
 }
 
 export interface TranslatedRun {
@@ -51,7 +53,10 @@ export function translateRun(
     return lines;
   });
   const notices = [...fieldNotices(reader), ...saveNotices(seen)];
-  return { tests: translated, interpretation: { raftCalls, summary: summarize(reader, seen), notices } };
+  return {
+    tests: translated,
+    interpretation: { raftCalls, summary: summarize(reader, seen), notices, problems: fieldProblems(reader) },
+  };
 }
 
 function learnIndexes(tests: readonly (readonly Observation[])[], reader: MessageReader): void {
@@ -81,6 +86,11 @@ export class LiveTranslator {
 
   get interpretation(): Interpretation {
     const { raftCalls } = this.#writer;
-    return { raftCalls, summary: summarize(this.#reader), notices: fieldNotices(this.#reader) };
+    return {
+      raftCalls,
+      summary: summarize(this.#reader),
+      notices: fieldNotices(this.#reader),
+      problems: fieldProblems(this.#reader),
+    };
   }
 }

@@ -92,9 +92,10 @@ export class Summary {
     this.#hasHung = true;
   }
 
-  /** Keeps all notices, and the summary that rests on the most calls. */
+  /** Keeps all notices and problems, and the summary that rests on the most calls. */
   addInterpretation(interpretation: Interpretation): void {
     for (const notice of interpretation.notices) this.addNotice(notice);
+    for (const problem of interpretation.problems) this.addProblem(problem);
     if (interpretation.raftCalls > (this.#interpretation?.raftCalls ?? -1))
       this.#interpretation = interpretation;
   }

@@ -37,17 +37,18 @@ export function describeReport(report: LabReport, out: string): string[] {
   ]);
 }
 
-function describeTotals({ tests, runs, calls }: LabReport): string {
+function describeTotals({ tests, runs, calls, problems }: LabReport): string {
   const results = (['passed', 'failed', 'unfinished'] as const)
     .filter((result) => tests[result] > 0)
     .map((result) => `${tests[result].toLocaleString('en-US')} ${RESULTS[result]}`);
   const totals = `${counted(tests.total, 'test')}${runs > 1 ? ` in ${runs} runs` : ''}: ${results.join(', ')}.`;
   if (tests.checked === 0) return `${totals} None could be checked.`;
+  const gap = problems.length > 0 ? ', but the check is incomplete' : '';
   const unchecked = tests.total - tests.checked;
   const verdict =
     tests.violating > 0
       ? `${tests.violating} of them violated a rule of Raft.`
-      : `No violation was found in ${counted(calls, 'call')}.`;
+      : `No violation was found in ${counted(calls, 'call')}${gap}.`;
   return `${totals} ${verdict}${unchecked > 0 ? ` ${counted(unchecked, 'test')} could not be checked.` : ''}`;
 }
 

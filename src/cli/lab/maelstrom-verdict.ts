@@ -67,7 +67,7 @@ export async function checkRun(cluster: MaelstromCluster, isInterrupted: boolean
       .filter(({ kind }) => PROBLEM_KINDS.includes(kind) === isProblem)
       .map(({ message }) => message);
   const hasStopped = cluster.notices.some(({ kind }) => kind === 'stopped');
-  const problems = messages(true);
+  const problems = [...interpretation.problems, ...messages(true)];
   if (typeof checked === 'string') problems.push(checked);
   else if (hasStarted && !hasStopped && !isInterrupted) problems.push(...gapsOf(cluster, checked));
   const notices = [...interpretation.notices, ...messages(false)];

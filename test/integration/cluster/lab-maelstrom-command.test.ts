@@ -65,7 +65,9 @@ test.each([
   ['SIGKILL', null],
 ] as const)('no descendant outlives %s', async (signal, code) => {
   const cwd = temporaryDirectory();
-  const node = shellNode('trap "" INT TERM HUP; sleep 600 & echo $$ $! >&2; wait');
+  const node = shellNode(
+    `trap "" INT TERM HUP; ${process.platform === 'linux' ? 'setsid ' : ''}sleep 600 & echo $$ $! >&2; wait`,
+  );
   const lab = await start(['--nodes', '1', '--duration', '10m', '--', ...node], cwd);
   await waitUntil('the node has a child', () => fileOfRun(cwd, 1, 'n1.log').endsWith('\n'));
   const pids = fileOfRun(cwd, 1, 'n1.log').trim().split(' ');

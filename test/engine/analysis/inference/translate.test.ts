@@ -122,13 +122,27 @@ describe('names', () => {
     );
     const unnamed = translate(script);
     expect(unnamed.bodies[1]).toEqual({ term: 1 });
-    expect(unnamed.notices).toEqual([
+    expect(unnamed.problems).toEqual([
       expect.stringContaining('Name it with --field success=Err:VALUE, where VALUE means yes (seen: 1, 3).'),
     ]);
     const named = translate(script, 'success=err:1');
     expect([named.bodies[1], named.bodies[3]]).toMatchObject([{ success: true }, { success: false }]);
-    expect(named.notices).toEqual([]);
+    expect([named.notices, named.problems]).toEqual([[], []]);
     expect(translate(script, 'success=Typo').notices[0]).toContain('--field success=Typo had no effect');
+  });
+
+  test('an unknown flag in RequestVote is not read as a vote until --field explains it', () => {
+    const args = { Term: 1, LastLogIndex: 0, LastLogTerm: 0, Trial: true };
+    const script = [call('S0', 'S1', 'Raft.RequestVote', args, { Term: 0, VoteGranted: true })];
+    const voters = (...fields: string[]) =>
+      translate(script, ...fields).lines.flatMap(({ n, vote }) => (vote ? [n] : []));
+    expect(translate(script).problems).toEqual([expect.stringContaining('--field preVote=Trial if')]);
+    expect(translate(script, 'preVote=Trial').problems).toEqual([]);
+    expect([voters(), voters('preVote=Trial'), voters('preVote=Trial:never')]).toEqual([
+      [],
+      [],
+      ['S0', 'S1'],
+    ]);
   });
 
   test.each([
