@@ -1,9 +1,10 @@
 // The disk of a sandbox node. While `fsync-before-reply` is off, entries go to a file that is never synced, in place of
 // the log. Like the page cache, that file survives the end of the process but not a power cut. Terms and votes are
 // always synced.
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeDisk, NodeDiskOptions } from '../node/disk/node-disk.ts';
+import { renameWithRetry } from '../node/disk/retry-busy.ts';
 import type { Entry } from '../raft/types.ts';
 import type { LogBatch, LogStore, LogStoreStatus } from '../replica/storage/types.ts';
 import { enterSandbox, isRuleOn } from './switches.ts';
@@ -87,5 +88,5 @@ function writeEntries(path: string, entries: readonly Entry[]): void {
     return { index, term, kind, data: Buffer.from(data).toString('base64') };
   });
   writeFileSync(`${path}.new`, JSON.stringify(saved), { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  renameWithRetry(`${path}.new`, path);
 }

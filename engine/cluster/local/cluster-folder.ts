@@ -2,7 +2,7 @@
 // use, and only its owner can read it.
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { checkedText, parseChecked } from '../../node/disk/checked-json.ts';
@@ -10,6 +10,7 @@ import { makeEphemeralFolder, removeAbandonedFolders } from '../../node/disk/eph
 import { lockFolder } from '../../node/disk/folder-lock.ts';
 import { makeFolder } from '../../node/disk/make-folder.ts';
 import { type NodeOwner, readNodeOwner } from '../../node/disk/node-owner.ts';
+import { renameWithRetry } from '../../node/disk/retry-busy.ts';
 import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
 import type { FolderFate } from '../../protocol/control/process-view.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -303,7 +304,7 @@ function setAside(root: string, folder: string): string | null {
   const at = new Date().toISOString().replace(/[:.]/g, '-');
   const place = join(root, REMOVED_FOLDER, `${basename(folder)}-${at}`);
   mkdirSync(join(root, REMOVED_FOLDER), { recursive: true, mode: 0o700 });
-  renameSync(folder, place);
+  renameWithRetry(folder, place);
   return place;
 }
 
@@ -387,6 +388,6 @@ function writeClusterFile(root: string, facts: ClusterFacts): void {
   const text = checkedText({ version: 1, engine, clusterId, createdAt, members, nodes }, 2);
   for (const path of [join(root, CLUSTER_FILE), join(root, CLUSTER_COPY)]) {
     writeFileSync(`${path}.new`, text, { mode: 0o600, flush: true });
-    renameSync(`${path}.new`, path);
+    renameWithRetry(`${path}.new`, path);
   }
 }

@@ -1,6 +1,7 @@
 // Runs a local cluster as a sandbox. See docs/internals/sandbox.md.
-import { existsSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { renameWithRetry } from '../../node/disk/retry-busy.ts';
 import { SANDBOX_FILE } from '../../node/disk/sandbox-folder.ts';
 import { DEFAULT_RULES, type SandboxRules } from '../../protocol/control/stepping.ts';
 import { type ClusterFolder, openClusterFolder } from './cluster-folder.ts';
@@ -34,7 +35,7 @@ export function isSandboxFolder(folder: ClusterFolder): boolean {
 export function writeSandboxRules(folder: ClusterFolder, rules: SandboxRules): void {
   const path = join(folder.path, SANDBOX_FILE);
   writeFileSync(`${path}.new`, JSON.stringify(rules), { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  renameWithRetry(`${path}.new`, path);
 }
 
 /** Returns a launcher that starts sandbox nodes. */

@@ -12,6 +12,7 @@ import {
 } from '../../replica/storage/files/file-system.ts';
 import { lockFolder } from './folder-lock.ts';
 import { makeFolder } from './make-folder.ts';
+import { retryWhileBusy } from './retry-busy.ts';
 
 export interface NodeFileSystemOptions {
   /**
@@ -28,8 +29,8 @@ export function createNodeFileSystem(options: NodeFileSystemOptions = {}): FileS
   return {
     open: (path, mode, hints) =>
       openFile(path, mode, hints?.durableWrites === true ? durableWrite : 'fdatasync'),
-    rename: (from, to) => settle('rename', from, (done) => fs.rename(from, to, done)),
-    unlink: (path) => settle('unlink', path, (done) => fs.unlink(path, done)),
+    rename: (from, to) => retryWhileBusy(() => settle('rename', from, (done) => fs.rename(from, to, done))),
+    unlink: (path) => retryWhileBusy(() => settle('unlink', path, (done) => fs.unlink(path, done))),
     readdir: (folder) => valued('readdir', folder, (done) => fs.readdir(folder, done)),
     mkdir: (folder) =>
       makeFolder(folder).catch((error: NodeJS.ErrnoException) => {
@@ -98,7 +99,9 @@ async function openFile(
   mode: OpenMode,
   durableWrite: 'dsync' | 'fdatasync',
 ): Promise<FileHandle> {
-  const fd = await valued<number>('open', path, (done) => fs.open(path, FLAGS[mode], FILE_MODE, done));
+  const fd = await retryWhileBusy(() =>
+    valued<number>('open', path, (done) => fs.open(path, FLAGS[mode], FILE_MODE, done)),
+  );
   if (durableWrite === 'fdatasync') return new NodeFileHandle(path, fd, fd);
   // A second descriptor, so that writes that need not be durable do not wait for a sync.
   const flags = fs.constants.O_WRONLY | fs.constants.O_DSYNC;

@@ -1,7 +1,8 @@
 // A note in a node's folder: which node of which cluster has its log there, and with which nodes that cluster began.
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkedText, parseChecked } from './checked-json.ts';
+import { renameWithRetry } from './retry-busy.ts';
 
 export interface NodeOwner {
   clusterId: string;
@@ -57,5 +58,5 @@ export function readNodeOwner(folder: string): NodeOwner | null {
 export function writeNodeOwner(folder: string, owner: NodeOwner): void {
   const path = join(folder, FILE);
   writeFileSync(`${path}.new`, checkedText(owner), { mode: 0o600, flush: true });
-  renameSync(`${path}.new`, path);
+  renameWithRetry(`${path}.new`, path);
 }

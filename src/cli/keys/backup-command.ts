@@ -17,6 +17,7 @@ import {
 import type { Client } from '../../../engine/client/client.ts';
 import { ClientError, withoutWayOut } from '../../../engine/client/client-error.ts';
 import { type RestorePoint, type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
+import { retryWhileBusy } from '../../../engine/node/disk/retry-busy.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { counted } from '../../shared/console/counted.ts';
@@ -104,7 +105,7 @@ async function toFile(file: string, client: Client, show: (progress: BackupProgr
     const write = (pieces: AsyncIterable<string>) =>
       pipeline(pieces, createWriteStream(partial, { mode: 0o600, flush: true }));
     const done = await writeBackup(client, write, { onProgress: show });
-    await rename(partial, target);
+    await retryWhileBusy(() => rename(partial, target));
     return done;
   } catch (error) {
     if (error instanceof ClientError) throw error;
