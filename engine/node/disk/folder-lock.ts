@@ -1,30 +1,37 @@
-// Lets one process at a time use a folder: a file in it holds the pid and start time of the process that has the lock. The
-// lock of a dead process does not count, even if it was killed; nor, on Linux, where the start time is known, does one
-// whose pid belongs to another process by now. A process of another container is known by its socket, and one whose file
-// somebody has deleted by a name in the kernel. Disk faults are not injected here.
+// Lets one process at a time use a directory. A file in it identifies the process that holds the lock. The lock is stale if
+// that process has exited, even if another process has reused its pid (process-identity.ts). On Linux, a socket reveals a
+// holder in another container, and a name in the kernel reveals one whose file was deleted. Disk faults are not injected here.
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
-import { FileSystemError, type FolderLock, joinPath } from '../../replica/storage/files/file-system.ts';
+import { join } from 'node:path';
+import { FileSystemError, type FolderLock } from '../../replica/storage/files/file-system.ts';
 import { isListeningIn, listenIn, takeNameOf } from './lock-socket.ts';
+import { isIdentityPipeGone, openIdentityPipe, startTimeOf, ZOMBIE } from './process-identity.ts';
+import { retryWhileBusy, retryWhileBusySync } from './retry-busy.ts';
 
 const LOCK_NAME = 'lock';
 const CLAIM_NAME = 'lock.claim';
 /** When several processes find the lock of a dead one, it may take a few rounds until one of them has it. */
 const ATTEMPTS_MAX = 5;
-const ZOMBIE = 'zombie';
+/** The errors of `link` on a file system without hard links, such as FAT. Windows reports EISDIR. */
+const NO_HARD_LINKS = ['EPERM', 'ENOTSUP', 'ENOSYS', 'EISDIR'];
 
 interface Holder {
   pid: number;
-  /** See `startOf`; empty where the system does not tell. */
+  /** See `startTimeOf`; empty if unknown. */
   startedAt: string;
   /** Name of its socket in the folder; empty for none. */
   socket: string;
   /** Of the folder that it has locked: a copy of the folder, with this lock in it, is not its own. Empty when unknown. */
   inode: string;
+  /** Whether the holder listens on a Windows named pipe with the name of `socket`. */
+  hasPipe: boolean;
 }
 
 /** Folders that this process has locked, by real path. */
 const heldHere = new Set<string>();
+/** The socket names of the locks that this process holds or is acquiring. */
+const ownSockets = new Set<string>();
 
 /** Rejects with a FileSystemError, code ELOCKED, when a running process has the folder. */
 export async function lockFolder(folder: string): Promise<FolderLock> {
@@ -35,24 +42,31 @@ export async function lockFolder(folder: string): Promise<FolderLock> {
     );
   });
   const socket = `${LOCK_NAME}.${randomBytes(6).toString('hex')}`;
-  const self: Holder = {
+  const identity = {
     pid: process.pid,
-    startedAt: startOf(process.pid),
+    startedAt: startTimeOf(process.pid),
     socket,
     inode: inodeOf(realFolder),
   };
-  if (heldHere.has(realFolder)) throw inUse(folder, self);
-  // Before there is a lock that names it: whoever has a lock can be asked.
+  if (heldHere.has(realFolder)) throw inUse(folder, { ...identity, hasPipe: false });
+  // The socket and the pipe must exist before a lock file names them.
   const closeSocket = await listenIn(realFolder, socket);
-  try {
-    await take(folder, realFolder, self);
-  } catch (error) {
+  const closePipe = await openIdentityPipe(socket);
+  ownSockets.add(socket);
+  const close = (): void => {
+    ownSockets.delete(socket);
+    closePipe?.();
     closeSocket();
+  };
+  try {
+    await take(folder, realFolder, { ...identity, hasPipe: closePipe !== null });
+  } catch (error) {
+    close();
     throw error;
   }
   const giveUp = async (): Promise<void> => {
-    await fs.promises.rm(joinPath(realFolder, LOCK_NAME), { force: true });
-    closeSocket();
+    await retryWhileBusy(() => fs.promises.rm(join(realFolder, LOCK_NAME), { force: true }));
+    close();
   };
   const returnName = await takeNameOf(realFolder);
   if (returnName === null) {
@@ -70,7 +84,7 @@ export async function lockFolder(folder: string): Promise<FolderLock> {
 }
 
 async function take(folder: string, realFolder: string, self: Holder): Promise<void> {
-  const path = joinPath(realFolder, LOCK_NAME);
+  const path = join(realFolder, LOCK_NAME);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     if (createExclusively(path, self)) return;
     const text = readText(path);
@@ -83,12 +97,12 @@ async function take(folder: string, realFolder: string, self: Holder): Promise<v
       );
     }
     // The lock belongs to a dead process, or is gone by now. Only the process that creates the claim file may remove it.
-    const claim = joinPath(realFolder, CLAIM_NAME);
+    const claim = join(realFolder, CLAIM_NAME);
     if (createExclusively(claim, self)) {
       try {
         await removeDead(realFolder, path);
       } finally {
-        fs.rmSync(claim, { force: true });
+        remove(claim);
       }
     } else {
       await removeDead(realFolder, claim);
@@ -106,13 +120,16 @@ async function removeDead(realFolder: string, path: string): Promise<void> {
   const holder = holderIn(text);
   if (text === null || (holder !== null && (await isAlive(realFolder, holder)))) return;
   if (readText(path) !== text) return;
-  fs.rmSync(path, { force: true });
-  if (holder !== null && holder.socket !== '')
-    fs.rmSync(joinPath(realFolder, holder.socket), { force: true });
+  remove(path);
+  if (holder !== null && holder.socket !== '') remove(join(realFolder, holder.socket));
+}
+
+function remove(path: string): void {
+  retryWhileBusySync(() => fs.rmSync(path, { force: true }));
 }
 
 function inUse(folder: string, holder: Holder): FileSystemError {
-  const { pid, startedAt } = holder;
+  const { pid, startedAt, hasPipe } = holder;
   if (!isRunning(holder)) {
     return locked(
       folder,
@@ -121,7 +138,9 @@ function inUse(folder: string, holder: Holder): FileSystemError {
   }
   // Without its start time the process may be another program, which was given the pid of a dead holder.
   const doubt =
-    startedAt === '' ? `; if that process is not Quorumlab, remove ${joinPath(folder, LOCK_NAME)}` : '';
+    startedAt === '' && !hasPipe
+      ? `; if that process is not Quorumlab, remove ${join(folder, LOCK_NAME)}`
+      : '';
   return locked(
     folder,
     `in use by the running process ${pid}; stop it first, or choose another directory${doubt}`,
@@ -142,7 +161,7 @@ function createExclusively(path: string, holder: Holder): boolean {
       fs.linkSync(temporary, path);
     } catch (error) {
       // The file system has no hard links (FAT). Here a crash may leave an empty file, which counts as no lock.
-      if (!['EPERM', 'ENOTSUP', 'ENOSYS'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+      if (!NO_HARD_LINKS.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
       fs.writeFileSync(path, content, { mode: 0o600, flag: 'wx' });
     }
     return true;
@@ -151,14 +170,14 @@ function createExclusively(path: string, holder: Holder): boolean {
     if (code === 'EEXIST') return false;
     throw new FileSystemError({ operation: 'lock', code: code ?? 'UNKNOWN', path }, { cause: error });
   } finally {
-    fs.rmSync(temporary, { force: true });
+    remove(temporary);
   }
 }
 
 /** Null when there is no such file. */
 function readText(path: string): string | null {
   try {
-    return fs.readFileSync(path, 'utf8');
+    return retryWhileBusySync(() => fs.readFileSync(path, 'utf8'));
   } catch {
     return null;
   }
@@ -177,10 +196,16 @@ function holderIn(text: string | null): Holder | null {
   try {
     const parsed: unknown = JSON.parse(text ?? '');
     if (typeof parsed !== 'object' || parsed === null) return null;
-    const { pid, startedAt, socket, inode } = parsed as Partial<Record<keyof Holder, unknown>>;
+    const { pid, startedAt, socket, inode, hasPipe } = parsed as Partial<Record<keyof Holder, unknown>>;
     if (typeof pid !== 'number' || !Number.isInteger(pid) || pid <= 0) return null;
     const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
-    return { pid, startedAt: textOf(startedAt), socket: textOf(socket), inode: textOf(inode) };
+    return {
+      pid,
+      startedAt: textOf(startedAt),
+      socket: textOf(socket),
+      inode: textOf(inode),
+      hasPipe: hasPipe === true,
+    };
   } catch {
     return null;
   }
@@ -188,7 +213,8 @@ function holderIn(text: string | null): Holder | null {
 
 async function isAlive(realFolder: string, holder: Holder): Promise<boolean> {
   const isItsFolder = holder.inode === '' || holder.inode === inodeOf(realFolder);
-  return (isItsFolder && isRunning(holder)) || (await isListeningIn(realFolder, holder.socket));
+  if (isItsFolder && isRunning(holder)) return !holder.hasPipe || !(await isIdentityPipeGone(holder.socket));
+  return isListeningIn(realFolder, holder.socket);
 }
 
 function inodeOf(folder: string): string {
@@ -197,28 +223,15 @@ function inodeOf(folder: string): string {
 
 /** False, too, for a process of another container. */
 function isRunning(holder: Holder): boolean {
+  const hasOnlyPid = holder.startedAt === '' && !holder.hasPipe;
+  if (hasOnlyPid && holder.pid === process.pid) return ownSockets.has(holder.socket);
   try {
     process.kill(holder.pid, 0);
   } catch (error) {
     // EPERM: the process runs, but belongs to another user.
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false;
   }
-  const startedAt = startOf(holder.pid);
+  const startedAt = startTimeOf(holder.pid);
   if (startedAt === ZOMBIE) return false;
   return startedAt === '' || holder.startedAt === '' || startedAt === holder.startedAt;
-}
-
-/** When the process started: the boot's id, and clock ticks since then (field 22 of /proc/PID/stat). Empty if unknown. */
-function startOf(pid: number): string {
-  try {
-    const stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The second field is the command in parentheses and may hold spaces: count from its end.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    // Dead, but signals still reach it until its parent has taken its exit code.
-    if (fields[0] === 'Z' || fields[0] === 'X') return ZOMBIE;
-    const ticks = fields[19] ?? '';
-    return `${fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()}:${ticks}`;
-  } catch {
-    return '';
-  }
 }

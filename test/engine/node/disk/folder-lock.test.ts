@@ -2,12 +2,15 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import fs from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { lockFolder } from '../../../../engine/node/disk/folder-lock.ts';
+import { imitatePlatform } from '../../../support/imitate-platform.ts';
+import { temporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const LOCKING = fileURLToPath(new URL('./locking-process.ts', import.meta.url));
 
@@ -112,6 +115,53 @@ it.runIf(process.platform === 'linux')('is still held when somebody has deleted 
   child.kill('SIGKILL');
   await once(child, 'exit');
   await (await lockFolder(folder)).release();
+});
+
+it('is not held by an earlier process that had the pid of this one', async () => {
+  await writeFile(join(folder, 'lock'), JSON.stringify({ pid: process.pid, startedAt: '' }));
+  const lock = await lockFolder(folder);
+  expect(await readFile(join(folder, 'lock'), 'utf8')).toContain('"socket":"lock.');
+  await lock.release();
+});
+
+it.skipIf(process.platform === 'win32')('on macOS, the start time from ps reveals a reused pid', async () => {
+  const pid = await livingProcess();
+  imitatePlatform('darwin');
+  const lock = await lockFolder(folder);
+  const own = JSON.parse(await readFile(join(folder, 'lock'), 'utf8'));
+  expect(own.startedAt).toMatch(/^\w{3} \w{3} \d+ [\d:]{8} \d{4}$/);
+  await lock.release();
+  await writeFile(join(folder, 'lock'), JSON.stringify(own));
+  await expect(lockFolder(folder)).rejects.toThrow(`in use by the running process ${process.pid}`);
+  await writeFile(
+    join(folder, 'lock'),
+    JSON.stringify({ ...own, pid, startedAt: 'Mon Jan 1 00:00:00 2024' }),
+  );
+  await (await lockFolder(folder)).release();
+});
+
+it('on Windows, a running pid holds the lock only while the named pipe exists', async () => {
+  const pid = await livingProcess();
+  // On other systems, the pipe's address names a socket in the working directory.
+  const [cwd, sockets, other] = [process.cwd(), temporaryDirectory(), temporaryDirectory()];
+  process.chdir(sockets);
+  onTestFinished(() => process.chdir(cwd));
+  imitatePlatform('win32');
+  const lock = await lockFolder(other);
+  const { socket, hasPipe } = JSON.parse(await readFile(join(other, 'lock'), 'utf8'));
+  await writeFile(join(folder, 'lock'), JSON.stringify({ pid, startedAt: '', socket, hasPipe }));
+  await expect(lockFolder(folder)).rejects.toThrow(`in use by the running process ${pid}`);
+  await lock.release();
+  await (await lockFolder(folder)).release();
+});
+
+it('works on exFAT, where Windows rejects a hard link with EISDIR', async () => {
+  vi.spyOn(fs, 'linkSync').mockImplementation(() => {
+    throw Object.assign(new Error('illegal operation on a directory'), { code: 'EISDIR' });
+  });
+  const lock = await lockFolder(folder);
+  expect(JSON.parse(await readFile(join(folder, 'lock'), 'utf8')).pid).toBe(process.pid);
+  await lock.release();
 });
 
 it.each(['', '{"p', '{"pid":12', 'z"pid":1,"startedAt":""}', '\0'.repeat(90)])(
