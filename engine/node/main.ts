@@ -8,6 +8,7 @@ import { holdInParent } from './control/serve-steps.ts';
 import { corruptFolder } from './disk/corrupt-folder.ts';
 import { startNode } from './node.ts';
 import { installHostCodecs } from './process/host-codecs.ts';
+import { exitOnInternalError } from './process/internal-errors.ts';
 
 /** Events that tell of messages only. */
 const MESSAGES: ReadonlySet<string> = new Set(['messages', 'messageSent', 'messageReceived']);
@@ -58,10 +59,7 @@ async function main(): Promise<void> {
   });
 }
 
-process.on('uncaughtException', (error) => {
-  say('warn', { stack: error.stack }, `internal error: ${error.message}`);
-  process.exit(ExitCode.programmerError);
-});
+exitOnInternalError((fields, message) => say('warn', fields, message));
 
 main().catch((error: unknown) => {
   fail(ExitCode.badConfiguration, error instanceof Error ? error.message : String(error));

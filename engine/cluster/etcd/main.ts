@@ -3,6 +3,7 @@
 import { openControlChannel } from '../../node/control/control-channel.ts';
 import { fail, readConfig, say, serveNode } from '../../node/control/serve-parent.ts';
 import { installHostCodecs } from '../../node/process/host-codecs.ts';
+import { exitOnInternalError } from '../../node/process/internal-errors.ts';
 import { ExitCode } from '../../protocol/control/control.ts';
 import { parseNodeConfig } from '../../protocol/control/node-config.ts';
 import { EtcdNode } from './etcd-node.ts';
@@ -27,10 +28,7 @@ async function main(): Promise<void> {
   serveNode(node, channel, () => process.exit(ExitCode.stopped));
 }
 
-process.on('uncaughtException', (error) => {
-  say('warn', { stack: error.stack }, `stopped by an internal error: ${error.message}`);
-  process.exit(ExitCode.programmerError);
-});
+exitOnInternalError((fields, message) => say('warn', fields, message));
 
 main().catch((error: unknown) => {
   fail(ExitCode.badConfiguration, error instanceof Error ? error.message : String(error));

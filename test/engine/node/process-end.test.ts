@@ -51,9 +51,11 @@ async function configuration(more: object = {}): Promise<string> {
 
 async function startNode(
   more: object = {},
+  execArgv: string[] = [],
 ): Promise<{ child: ChildProcess; messages: NodeMessage[]; address: string }> {
   const child = fork(await program('engine-node.js'), ['--config', await configuration(more)], {
     stdio: 'ignore',
+    execArgv,
   });
   pids.push(child.pid ?? 0);
   const messages: NodeMessage[] = [];
@@ -77,6 +79,13 @@ test('told to stop, it says so and ends with code 0', async () => {
   child.send({ type: 'stop', requestId: 1 });
   expect(await once(child, 'exit')).toEqual([0, null]);
   expect(messages).toContainEqual({ type: 'done', requestId: 1 });
+});
+
+test('an unhandled rejection ends the node where the runtime only warns, as Electron 37 and later do', async () => {
+  const reject = `data:text/javascript,process.on('SIGUSR2', () => Promise.reject(new Error('assertion')))`;
+  const { child } = await startNode({}, ['--unhandled-rejections=warn', '--import', reject]);
+  child.kill('SIGUSR2');
+  expect(await once(child, 'exit')).toEqual([70, null]);
 });
 
 test('[W11] told to stop while a sync hangs, it ends all the same', async () => {
