@@ -8,7 +8,7 @@ const HOW_TO_GET_ETCD =
 /** Resolves to the version of the etcd that is installed, such as `3.4.23`. Rejects with a sentence when there is none. */
 export function findEtcd(): Promise<string> {
   return new Promise((resolve, reject) => {
-    execFile('etcd', ['--version'], { env: etcdEnvironment() }, (error, output) => {
+    execFile('etcd', ['--version'], { env: etcdEnvironment(), windowsHide: true }, (error, output) => {
       const version = /etcd Version: (\d+)\.(\d+)\.(\S+)/.exec(output);
       if (version === null) {
         const why =

@@ -50,8 +50,14 @@ export function startEtcd(options: EtcdProcessOptions): ChildProcess {
   const child = spawn(
     'etcd',
     Object.entries(settings).map(([flag, value]) => `--${flag}=${value}`),
-    // A group of its own: Ctrl-C must reach it through this process, which then knows that it was asked to stop.
-    { stdio: ['ignore', 'ignore', 'pipe'], env: etcdEnvironment(), detached: true },
+    {
+      stdio: ['ignore', 'ignore', 'pipe'],
+      env: etcdEnvironment(),
+      // Ctrl-C must reach etcd only through this process, so etcd gets its own process group or, on Windows, its own hidden
+      // console. Windows terminates a child with its parent unless the child is detached.
+      detached: process.platform !== 'win32',
+      windowsHide: true,
+    },
   );
   const guard = child.pid === undefined ? null : guardProcess(child.pid, 'KILL');
   createInterface({ input: child.stderr }).on('line', onLine);

@@ -10,8 +10,9 @@ export interface ProcessGuard {
   release(): void;
 }
 
-/** Not on Windows, which has no such signals. */
+/** Does nothing on Windows, which terminates a child that is not detached when its parent exits. */
 export function guardProcess(pid: number, signal: 'CONT' | 'KILL'): ProcessGuard {
+  if (process.platform === 'win32') return { release: () => {} };
   // Detached, so that a signal to the process group, such as Ctrl-C, does not end the shell too.
   const shell = spawn('/bin/sh', ['-c', `read line || kill -${signal} "$0"`, String(pid)], {
     detached: true,
