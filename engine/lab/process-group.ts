@@ -6,7 +6,8 @@
 // On Windows, taskkill ends the tree.
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import type { Readable, Writable } from 'node:stream';
+import { PassThrough, type Readable, type Writable } from 'node:stream';
+import { invocationOf } from './windows-command.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 /** How long the output may stay open after the command has exited. */
@@ -46,14 +47,27 @@ function killAll(): void {
   for (const group of running) group.kill();
 }
 
-/** Starts `command`, a program and its arguments, without a shell. A failure to start is reported by `exited`. */
+/** Starts `command`, a program and its arguments, without shell expansion. A failure to start is reported by `exited`. */
 export function startProcessGroup(
-  [program = '', ...args]: readonly string[],
+  command: readonly string[],
   options: { cwd?: string; env?: NodeJS.ProcessEnv } = {},
 ): ProcessGroup {
   const marker = randomUUID();
   const env = { ...(options.env ?? process.env), [MARKER]: marker };
-  const child = spawn(program, args, { ...options, env, detached: !IS_WINDOWS, windowsHide: true });
+  let child: ChildProcessWithoutNullStreams;
+  try {
+    const { program, args, isVerbatim } = invocationOf(command, { cwd: options.cwd, env });
+    child = spawn(program, args, {
+      ...options,
+      env,
+      detached: !IS_WINDOWS,
+      windowsHide: true,
+      windowsVerbatimArguments: isVerbatim,
+    });
+  } catch (error) {
+    // Node.js throws some errors instead of emitting them, for example for a script on Windows.
+    return failedGroup(error as NodeJS.ErrnoException);
+  }
   const { pid, stdin, stdout, stderr } = child;
   stdin.on('error', () => undefined);
   const watchdog = pid === undefined || IS_WINDOWS ? null : startWatchdog(pid, marker);
@@ -84,6 +98,18 @@ export function startProcessGroup(
   if (running.size === 0) process.on('exit', killAll);
   running.add(group);
   return group;
+}
+
+function failedGroup(error: NodeJS.ErrnoException): ProcessGroup {
+  return {
+    pid: undefined,
+    stdin: new PassThrough().resume(),
+    stdout: new PassThrough().end(),
+    stderr: new PassThrough().end(),
+    exited: Promise.resolve({ code: null, signal: null, error }),
+    signal: () => false,
+    kill: () => {},
+  };
 }
 
 function startWatchdog(pid: number, marker: string): { trigger(): void; finished: Promise<unknown> } {

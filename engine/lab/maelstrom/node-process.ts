@@ -246,5 +246,7 @@ function startProblem(program: string, { code, message }: NodeJS.ErrnoException)
     return `${start}: the program or its interpreter was not found. Install it or give its path, such as ./node, and pass each argument separately after "--".`;
   if (code === 'EACCES')
     return `${start}: it is not executable. Make it executable, or name its interpreter, as in "-- python3 raft.py".`;
+  if (code === 'ENOEXEC' || code === 'EFTYPE' || code === 'UNKNOWN')
+    return `${start}: this system cannot execute the file (${code}). If it is a script, name its interpreter, as in "-- python raft.py".`;
   return `${start}: ${excerpt(message)}. Check that the command runs in this terminal.`;
 }
