@@ -24,6 +24,7 @@ import { createSwitchableHost } from '../backend/switchable-backend.ts';
 import { forwardBatches, registerCalls } from './ipc-transport.ts';
 import { installMenu } from './menu.ts';
 import { filesAmong, OpenedFiles } from './opened-files.ts';
+import { extendSearchPath } from './search-path.ts';
 import { createUtilityLauncher } from './utility-launcher.ts';
 import {
   createWindow,
@@ -33,6 +34,8 @@ import {
   serveWindowFiles,
 } from './window.ts';
 import { rememberPlace } from './window-state.ts';
+
+extendSearchPath(process.env);
 
 const files = programFiles(import.meta.dirname);
 const ephemeral = process.argv.includes('--ephemeral');
@@ -63,6 +66,7 @@ opened.open(filesAmong(process.argv.slice(1), process.cwd()));
 app.on('open-file', (event, path) => {
   event.preventDefault();
   opened.open([path]);
+  raiseWindow();
 });
 
 let window: BrowserWindow | null = null;
@@ -81,8 +85,7 @@ if (unusable !== null) {
       return;
     }
     opened.open(filesAmong(args.slice(1), folder));
-    if (window?.isMinimized()) window.restore();
-    window?.focus();
+    raiseWindow();
   });
   app.on('window-all-closed', () => app.quit());
   app.on('before-quit', (event) => {
@@ -101,6 +104,12 @@ if (unusable !== null) {
       'Set QUORUMLAB_DATA_DIR=DIR to open another cluster, or pass --ephemeral for a temporary one.',
   );
   app.exit(0);
+}
+
+function raiseWindow(): void {
+  if (window === null || window.isDestroyed() || closing) return;
+  if (window.isMinimized()) window.restore();
+  window.focus();
 }
 
 function asked<Answer>(flag: (args: readonly string[]) => Answer): Answer {

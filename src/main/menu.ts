@@ -8,6 +8,8 @@ export function installMenu(): void {
   Menu.setApplicationMenu(
     Menu.buildFromTemplate([
       ...(process.platform === 'darwin' ? [{ role: 'appMenu' } as const] : []),
+      // Provides Close Window (Cmd+W) on macOS, and Quit on other systems.
+      { role: 'fileMenu' },
       { role: 'editMenu' },
       {
         label: 'View',

@@ -1,9 +1,10 @@
 // Creates the window of the desktop app, and restricts what its page can do: it runs in a sandbox, loads only the app's own
 // files, and cannot navigate, open windows or get permissions.
-import { app, BrowserWindow, nativeTheme, protocol, session } from 'electron';
+import { app, BrowserWindow, nativeTheme, protocol, screen, session } from 'electron';
 import { contentSecurityPolicy, staticFile } from '../backend/web/static-files.ts';
 import type { SavedFile } from '../shared/contract.ts';
 import type { OpenedFiles } from './opened-files.ts';
+import { showWhenLoaded, windowSizes } from './show-window.ts';
 import { rememberedPlace, rememberPlace } from './window-state.ts';
 
 const SCHEME = 'quorumlab';
@@ -59,9 +60,8 @@ export function createWindow(preloadPath: string, folder: string): BrowserWindow
   session.defaultSession.setPermissionCheckHandler((_contents, permission) => permission === PERMITTED);
   const window = new BrowserWindow({
     title: 'Quorumlab',
-    ...(place?.bounds ?? { width: 1440, height: 900 }),
-    minWidth: 1100,
-    minHeight: 700,
+    ...windowSizes(screen.getPrimaryDisplay().workAreaSize),
+    ...place?.bounds,
     show: false,
     autoHideMenuBar: true,
     // Shown until the page has been painted.
@@ -93,7 +93,7 @@ export function createWindow(preloadPath: string, folder: string): BrowserWindow
     loadedAt = performance.now();
     window.webContents.reload();
   });
-  window.once('ready-to-show', () => window.show());
+  showWhenLoaded(window);
   return window;
 }
 

@@ -1,0 +1,46 @@
+import { EventEmitter } from 'node:events';
+import { expect, test, vi } from 'vitest';
+import { extendSearchPath } from '../../../src/main/search-path.ts';
+import { showWhenLoaded, windowSizes } from '../../../src/main/show-window.ts';
+import { imitatePlatform } from '../../support/imitate-platform.ts';
+
+test.each(['ready-to-show', 'did-finish-load', 'did-fail-load'])(
+  '%s alone shows the window, once',
+  (event) => {
+    const webContents = new EventEmitter();
+    const window = Object.assign(new EventEmitter(), {
+      webContents,
+      show: vi.fn(),
+      isDestroyed: () => false,
+    });
+    showWhenLoaded(window as never);
+    expect(window.show).not.toHaveBeenCalled();
+    (event === 'ready-to-show' ? window : webContents).emit(event);
+    expect(window.show).toHaveBeenCalledOnce();
+    window.emit('ready-to-show');
+    webContents.emit('did-finish-load');
+    expect(window.show).toHaveBeenCalledOnce();
+  },
+);
+
+test('the window fits a scaled laptop display', () => {
+  const usual = { width: 1440, height: 900, minWidth: 1100, minHeight: 700 };
+  expect(windowSizes({ width: 1280, height: 672 })).toEqual({
+    width: 1280,
+    height: 672,
+    minWidth: 1100,
+    minHeight: 672,
+  });
+  expect(windowSizes({ width: 1920, height: 1200 })).toEqual(usual);
+  expect(windowSizes({ width: 0, height: 0 })).toEqual(usual);
+});
+
+test.each([
+  ['darwin', '/usr/local/bin:/usr/bin:/opt/homebrew/bin'],
+  ['linux', '/usr/local/bin:/usr/bin'],
+] as const)('the PATH on %s becomes %s', (platform, expected) => {
+  imitatePlatform(platform);
+  const env = { PATH: '/usr/local/bin:/usr/bin' };
+  extendSearchPath(env);
+  expect(env.PATH).toBe(expected);
+});
