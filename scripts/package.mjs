@@ -10,6 +10,7 @@ import { pathToFileURL } from 'node:url';
 import { resolveElectronRuntime } from './electron-runtime.mjs';
 import { isNpmRuntime } from './lib/electron-from-npm.mjs';
 import { withLock } from './lib/lock.mjs';
+import { signAdHoc } from './lib/mac-signature.mjs';
 import { cacheRoot, inProject } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { findProgram, run, runNpm } from './lib/processes.mjs';
@@ -111,13 +112,18 @@ async function buildFolder(work) {
   if (process.platform === 'linux') {
     await cp(inProject('scripts', 'desktop', 'README.txt'), join(folder, 'README.txt'));
   }
+  if (process.platform === 'darwin') await signAdHoc(folder);
   return { folder, name, version: app.version };
 }
 
 /** @param {{ folder: string, name: string, version: string }} built @returns {Promise<string>} the archive */
 async function buildArchive({ folder, version }) {
   const archive = `${folder}-${version}.tar.gz`;
-  const { code, output } = await run('tar', ['-czf', archive, '-C', dist, basename(folder)]);
+  // GNU tar takes a drive letter for a host name, and the tar of macOS would add ._ files to the signed bundle.
+  const { code, output } = await run('tar', ['-czf', basename(archive), basename(folder)], {
+    cwd: dist,
+    env: { ...process.env, COPYFILE_DISABLE: '1' },
+  });
   if (code !== 0) throw new PlainError(`tar failed: ${output.trim().slice(-600)}`);
   return archive;
 }
@@ -174,7 +180,7 @@ runMain(async () => {
     else say('  skipping the .deb, which needs dpkg-deb and fakeroot');
     for (const result of results) say(result);
   } finally {
-    await rm(work, { recursive: true, force: true });
+    await rm(work, { recursive: true, force: true, maxRetries: 5 });
   }
   return 0;
 });

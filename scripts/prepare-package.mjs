@@ -13,7 +13,7 @@ const gitUrl = env._PACOTE_NO_PREPARE_?.split('\n').at(-1);
 runMain(async () => {
   // That inner installation inherits --global. It links the clone into the global prefix, and npm then deletes the clone.
   if (gitUrl && isGlobal && env.npm_config_install_links !== 'true') {
-    const quotedUrl = `'${gitUrl.replaceAll("'", "'\\''")}'`;
+    const quotedUrl = process.platform === 'win32' ? `"${gitUrl}"` : `'${gitUrl.replaceAll("'", "'\\''")}'`;
     throw new PlainError(
       `npm cannot install Quorumlab globally from a git URL without --install-links: it would link to a temporary clone. Run:\n\n  npm install -g --install-links ${quotedUrl}\n`,
     );

@@ -1,6 +1,6 @@
-// `npm test [-- unit|cluster|desktop|browser|e2e ...] [--strict]`: sets everything up and runs every suite, or those named.
+// `npm test [-- unit|cluster|desktop|browser|e2e ...] [--strict] [--portable]`: sets up and runs every suite, or those named.
 // Ends with one line that counts all of them. A suite that cannot run here is skipped and says why; with --strict or
-// CI=true that is a failure.
+// CI=true that is a failure. --portable limits the unit suite to the tests that also run on Windows.
 import { prepare } from './lib/prepare.mjs';
 import { sum, tally } from './lib/reports.mjs';
 import { filesOf, runSuite, SUITES, strayFiles } from './lib/suites.mjs';
@@ -41,11 +41,12 @@ async function tallyOf(suite, preparation, strict) {
 runMain(async () => {
   const args = process.argv.slice(2);
   const strict = args.includes('--strict') || process.env.CI === 'true';
-  const suites = pickSuites(args.filter((arg) => arg !== '--strict'));
+  const suites = pickSuites(args.filter((arg) => arg !== '--strict' && arg !== '--portable'));
+  const options = { isStrict: strict, isPortable: args.includes('--portable') };
   await prepare();
   const tallies = [];
   // What the later suites need is fetched while the first one runs.
-  const preparations = suites.map((suite) => suite.prepare(suite.timeLimitMs, strict));
+  const preparations = suites.map((suite) => suite.prepare(suite.timeLimitMs, options));
   for (const preparation of preparations) preparation.catch(() => {});
   for (const [position, suite] of suites.entries()) {
     tallies.push(await tallyOf(suite, /** @type {Preparation} */ (preparations[position]), strict));

@@ -60,8 +60,11 @@ async function namesInThisRelease(/** @type {string[]} */ packages) {
  * @throws {PlainError} when this is not root on Debian, or the installation failed; the message says what to type
  */
 export async function installDebianPackages(what, packages) {
-  const mayInstall = existsSync('/usr/bin/apt-get') && process.getuid?.() === 0;
-  if (!mayInstall)
+  if (!existsSync('/usr/bin/apt-get'))
+    throw new PlainError(
+      `${what} needs this system's equivalents of these Debian packages: ${packages.join(', ')}`,
+    );
+  if (process.getuid?.() !== 0)
     throw new PlainError(`${what} needs system packages. As root: ${installCommand(packages)}`);
   const installation = lastInstallation.then(() =>
     step(`installing system packages for ${what} (apt-get)`, () => install(what, packages)),

@@ -1,5 +1,5 @@
 // Electron's official download, given up as soon as it stands still: many networks do not reach its host.
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { filesBelow } from './hashing.mjs';
@@ -7,58 +7,79 @@ import { cacheRoot, inProject } from './paths.mjs';
 import { run } from './processes.mjs';
 import { PlainError, step } from './terminal.mjs';
 
-const STANDSTILL_LIMIT_MS = 10_000;
+const FIRST_BYTE_LIMIT_MS = 10_000;
+/** Once data has arrived, a pause can be a slow network or a virus scanner. */
+const PAUSE_LIMIT_MS = 60_000;
 const TOTAL_LIMIT_MS = 600_000;
 const RETRY_AFTER_MS = 24 * 3_600_000;
 
-const electronFolder = inProject('node_modules', 'electron');
-const failureStamp = join(cacheRoot, 'electron-download-failed.txt');
+const FAILURE_STAMP = 'electron-download-failed.txt';
 
 /** Whether the download failed within the last day: then a runtime from elsewhere is used without trying again. */
 export async function downloadFailedLately() {
-  const stamp = await stat(failureStamp).catch(() => undefined);
+  const stamp = await stat(join(cacheRoot, FAILURE_STAMP)).catch(() => undefined);
   return stamp !== undefined && Date.now() - stamp.mtimeMs < RETRY_AFTER_MS;
 }
 
-/** @param {string[]} folders */
-function bytesIn(folders) {
-  let bytes = 0;
-  for (const file of folders.flatMap(filesBelow)) {
-    if (existsSync(file)) bytes += statSync(file).size;
+/** Returns undefined if a file was moved while it was being counted. @param {string[]} directories */
+function bytesIn(directories) {
+  try {
+    return directories.flatMap(filesBelow).reduce((bytes, file) => bytes + statSync(file).size, 0);
+  } catch {
+    return undefined;
   }
-  return bytes;
+}
+
+/**
+ * Returns a function that reports whether the directories have stopped changing.
+ * @param {string[]} directories
+ */
+export function watchForStall(directories) {
+  let bytes = bytesIn(directories);
+  let deadlineMs = Date.now() + FIRST_BYTE_LIMIT_MS;
+  return () => {
+    const current = bytesIn(directories);
+    if (current !== bytes) deadlineMs = Date.now() + PAUSE_LIMIT_MS;
+    bytes = current;
+    return Date.now() > deadlineMs;
+  };
 }
 
 /**
  * Lets the electron package fetch its own runtime into node_modules/electron.
+ * @param {{ electronPackage?: string, cache?: string }} [directories]
  * @throws {PlainError} with the reason when it did not arrive
  */
-export async function downloadOfficialRuntime() {
-  await mkdir(cacheRoot, { recursive: true });
-  // The download grows in a temporary folder, then in dist/: while either grows, it is not stuck.
-  const temporary = await mkdtemp(join(cacheRoot, 'electron-download-'));
-  const watched = [temporary, join(electronFolder, 'dist')];
-  let bytes = 0;
-  let grewAtMs = Date.now();
-  const isStuck = () => {
-    const now = bytesIn(watched);
-    if (now !== bytes) grewAtMs = Date.now();
-    bytes = now;
-    return Date.now() - grewAtMs > STANDSTILL_LIMIT_MS;
-  };
+export async function downloadOfficialRuntime({
+  electronPackage = inProject('node_modules', 'electron'),
+  cache = cacheRoot,
+} = {}) {
+  const failureStamp = join(cache, FAILURE_STAMP);
+  await mkdir(cache, { recursive: true });
+  // The download grows in a temporary directory, and is then extracted into dist/.
+  const temporary = await mkdtemp(join(cache, 'electron-download-'));
+  const isStuck = watchForStall([temporary, join(electronPackage, 'dist')]);
   try {
     await step("trying Electron's official download", async () => {
-      const env = { ...process.env, TMPDIR: temporary, ELECTRON_GET_NO_PROGRESS: '1' };
-      const script = join(electronFolder, 'install.js');
+      // Node.js reads TEMP and TMP on Windows, and TMPDIR elsewhere.
+      const env = {
+        ...process.env,
+        TMPDIR: temporary,
+        TEMP: temporary,
+        TMP: temporary,
+        ELECTRON_GET_NO_PROGRESS: '1',
+      };
+      const script = join(electronPackage, 'install.js');
       const result = await run(process.execPath, [script], { env, timeLimitMs: TOTAL_LIMIT_MS, isStuck });
       if (result.timedOut) throw new PlainError("Electron's official download stalled");
-      if (result.code !== 0) throw new PlainError("Electron's official download is unreachable");
+      const cause = /^\w*Error\b.*/m.exec(result.output)?.[0] ?? `exit code ${result.code}`;
+      if (result.code !== 0) throw new PlainError(`Electron's official download failed (${cause})`);
     });
     await rm(failureStamp, { force: true });
   } catch (error) {
     await writeFile(failureStamp, `${new Date().toISOString()}\n`);
     throw error;
   } finally {
-    await rm(temporary, { recursive: true, force: true });
+    await rm(temporary, { recursive: true, force: true, maxRetries: 5 });
   }
 }

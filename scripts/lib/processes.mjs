@@ -1,6 +1,8 @@
 // Starting other programs: with a time limit that ends the whole group, or in the foreground with signals passed on.
 import { spawn } from 'node:child_process';
+import { accessSync, constants as fileConstants, statSync } from 'node:fs';
 import { constants } from 'node:os';
+import { basename, delimiter, dirname, join, resolve as resolvePath } from 'node:path';
 
 const OUTPUT_CHARS_MAX = 200_000;
 
@@ -75,15 +77,29 @@ export function run(command, args, options = {}) {
 }
 
 /**
- * Runs the npm that started this script, or else the one on the PATH.
+ * Returns the command of the npm that started this script, or else of the installed one. On Windows, npm is a batch file,
+ * which Node.js does not start without a shell, so the command names the script behind that file.
+ * @returns {Promise<string[]>}
+ */
+export async function npmCommand() {
+  const script = process.env.npm_execpath;
+  // Yarn and pnpm set this variable to their own scripts.
+  if (script !== undefined && basename(script) === 'npm-cli.js') return [process.execPath, script];
+  if (process.platform !== 'win32') return ['npm'];
+  const scripts = [...searchPath(), dirname(process.execPath)].map((directory) =>
+    join(directory, 'node_modules', 'npm', 'bin', 'npm-cli.js'),
+  );
+  const found = scripts.find((file) => isFile(file, fileConstants.R_OK));
+  return found === undefined ? ['npm'] : [process.execPath, found];
+}
+
+/**
  * @param {string[]} args
  * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, timeLimitMs?: number }} options
  */
-export function runNpm(args, options) {
-  const script = process.env.npm_execpath;
-  return script?.endsWith('.js')
-    ? run(process.execPath, [script, ...args], options)
-    : run('npm', args, options);
+export async function runNpm(args, options) {
+  const [program = '', ...first] = await npmCommand();
+  return run(program, [...first, ...args], options);
 }
 
 /**
@@ -98,6 +114,8 @@ export function runInForeground(command, args, options) {
     const child = spawn(command, args, { ...options, stdio: 'inherit' });
     // Ctrl-C in a terminal reaches the child by itself; a signal sent to this process alone does not.
     const passOn = (/** @type {NodeJS.Signals} */ signal) => {
+      // On Windows, the console sends its events to the child too, and `kill` would terminate it without a shutdown.
+      if (process.platform === 'win32') return;
       if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal);
     };
     for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) process.on(signal, passOn);
@@ -106,15 +124,28 @@ export function runInForeground(command, args, options) {
   });
 }
 
+function searchPath() {
+  return (process.env.PATH ?? '').split(delimiter).filter(Boolean);
+}
+
+/** @param {string} path @param {number} access */
+function isFile(path, access) {
+  try {
+    accessSync(path, access);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
 /**
- * The first of these programs that is on the PATH.
- * @param {string[]} names
+ * Returns the first of these programs that is installed.
+ * @param {string[]} names absolute paths, or names to search for on the PATH, without `.exe`
  * @returns {Promise<string | undefined>}
  */
 export async function findProgram(names) {
-  for (const name of names) {
-    const { code, output } = await run('which', [name], { timeLimitMs: 5_000 });
-    if (code === 0) return output.trim();
-  }
-  return undefined;
+  const extension = process.platform === 'win32' ? '.exe' : '';
+  return names
+    .flatMap((name) => searchPath().map((directory) => resolvePath(directory, name + extension)))
+    .find((path) => isFile(path, fileConstants.X_OK));
 }

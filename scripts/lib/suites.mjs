@@ -1,6 +1,6 @@
 // The test suites: where each one's files are, what it needs, and how it is run. test.mjs decides which and adds up.
 import { mkdirSync, rmSync } from 'node:fs';
-import { relative, sep } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { missingLibraries, resolveElectronRuntime } from '../electron-runtime.mjs';
 import {
   BROWSER_PACKAGES,
@@ -11,6 +11,7 @@ import {
 } from './debian-packages.mjs';
 import { filesBelow } from './hashing.mjs';
 import { inProject, projectRoot } from './paths.mjs';
+import { PORTABLE_TESTS } from './portable-tests.mjs';
 import { findProgram, run } from './processes.mjs';
 import { readPlaywrightReport, readVitestReport, tally } from './reports.mjs';
 import { PlainError, say, yellow } from './terminal.mjs';
@@ -20,14 +21,23 @@ import { PlainError, say, yellow } from './terminal.mjs';
  * @property {string} name
  * @property {number} timeLimitMs for all of its tests together, on a machine that has much else to do: a suite that hangs ends then
  * @property {(file: string) => boolean} owns whether a test file, given relative to test/, is one of its own
- * @property {(timeLimitMs: number, isStrict: boolean) => Promise<Command>} prepare gets what it needs; a PlainError says
+ * @property {(timeLimitMs: number, options: SuiteOptions) => Promise<Command>} prepare gets what it needs; a PlainError says
  *   why it cannot run here
  * @property {(report: string) => import('./reports.mjs').Tally | undefined} readReport
  *
+ * @typedef {{ isStrict: boolean, isPortable: boolean }} SuiteOptions
  * @typedef {{ command: string, args: string[], env?: NodeJS.ProcessEnv }} Command
  */
 
 const MINUTE_MS = 60_000;
+const IS_WINDOWS = process.platform === 'win32';
+/** The installers of macOS and Windows do not put these browsers on the PATH. */
+const INSTALLED_BROWSERS = IS_WINDOWS
+  ? [
+      join(process.env.ProgramFiles ?? '', 'Google/Chrome/Application/chrome'),
+      join(process.env['ProgramFiles(x86)'] ?? '', 'Microsoft/Edge/Application/msedge'),
+    ]
+  : ['/Applications/Google Chrome.app/Contents/MacOS/Google Chrome'];
 const vitest = inProject('node_modules', 'vitest', 'vitest.mjs');
 const playwright = inProject('node_modules', '@playwright', 'test', 'cli.js');
 
@@ -72,7 +82,7 @@ async function prepareDesktop(timeLimitMs) {
 
 /** @param {number} timeLimitMs */
 async function prepareBrowser(timeLimitMs) {
-  const names = ['chromium', 'chromium-browser', 'google-chrome'];
+  const names = ['chromium', 'chromium-browser', 'google-chrome', ...INSTALLED_BROWSERS];
   const find = async () => process.env.QUORUMLAB_CHROMIUM || (await findProgram(names));
   if (!(await find())) await installDebianPackages('the browser suite', BROWSER_PACKAGES);
   const chromium = await find();
@@ -80,12 +90,21 @@ async function prepareBrowser(timeLimitMs) {
   return playwrightCommand('browser', timeLimitMs, { QUORUMLAB_CHROMIUM: chromium });
 }
 
+/** @param {number} _timeLimitMs @param {SuiteOptions} options */
+async function prepareUnit(_timeLimitMs, { isPortable }) {
+  const { command, args } = vitestCommand('unit', ['unit', 'renderer']);
+  if (!isPortable && !IS_WINDOWS) return { command, args };
+  say(yellow('The unit suite runs only its portable tests. The others assume a POSIX system.'));
+  return { command, args: [...args, ...PORTABLE_TESTS] };
+}
+
 /**
  * Installs Redis and Go if they are missing. If that fails, only their tests are skipped, or the suite fails in
  * strict mode.
- * @param {number} _timeLimitMs @param {boolean} isStrict
+ * @param {number} _timeLimitMs @param {SuiteOptions} options
  */
-async function prepareCluster(_timeLimitMs, isStrict) {
+async function prepareCluster(_timeLimitMs, { isStrict }) {
+  if (IS_WINDOWS) throw new PlainError('it needs POSIX signals, sh and ps. Run it in WSL.');
   try {
     const found = await Promise.all(['redis-server', 'redis-benchmark'].map((name) => findProgram([name])));
     const python = await run('/usr/bin/python3', ['-c', 'import redis'], { timeLimitMs: 20_000 });
@@ -117,7 +136,7 @@ export const SUITES = [
     name: 'unit',
     timeLimitMs: 20 * MINUTE_MS,
     owns: (file) => isTest(file) && !inFolders(file, ['integration', 'e2e']),
-    prepare: async () => vitestCommand('unit', ['unit', 'renderer']),
+    prepare: prepareUnit,
     readReport: readVitestReport,
   },
   {

@@ -7,6 +7,9 @@ import { closeDesktop, type Desktop, launchDesktop, test } from './fixtures.ts';
 import { livePids, processesOn } from './live-processes.ts';
 import { PanelPage } from './panel-page.ts';
 
+// biome-ignore lint/suspicious/noSkippedTests: these tests run on every other system.
+test.skip(process.platform === 'win32', 'These tests need ps and POSIX signals.');
+
 async function sizeOf({ app }: Desktop): Promise<number[] | undefined> {
   return await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.getSize());
 }

@@ -1,0 +1,91 @@
+// The scripts and the checkout on imitations of Windows and macOS.
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterEach, expect, test, vi } from 'vitest';
+import { downloadOfficialRuntime, watchForStall } from '../../scripts/lib/electron-download.mjs';
+import { signAdHoc } from '../../scripts/lib/mac-signature.mjs';
+import { PORTABLE_TESTS } from '../../scripts/lib/portable-tests.mjs';
+import { findProgram, npmCommand } from '../../scripts/lib/processes.mjs';
+import { imitatePlatform } from '../support/imitate-platform.ts';
+import { temporaryDirectory } from '../support/temporary-directory.ts';
+
+afterEach(() => void vi.unstubAllEnvs());
+
+function write(path: string, content = '') {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, content, { mode: 0o755 });
+  return path;
+}
+
+test("Electron's installer downloads into the watched directory on Windows too, and its error is reported", async () => {
+  const [electronPackage, cache] = [temporaryDirectory(), temporaryDirectory()];
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  write(
+    join(electronPackage, 'install.js'),
+    `const { TEMP, TMP, TMPDIR } = process.env;
+    require('node:fs').writeFileSync(__dirname + '/seen.json', JSON.stringify([TEMP, TMP, TMPDIR]));
+    console.error('TypeError: fetch failed');
+    process.exitCode = 1;`,
+  );
+  await expect(downloadOfficialRuntime({ electronPackage, cache })).rejects.toThrow(
+    'failed (TypeError: fetch failed)',
+  );
+  const seen: string[] = JSON.parse(readFileSync(join(electronPackage, 'seen.json'), 'utf8'));
+  expect(seen.map((path) => dirname(path))).toEqual([cache, cache, cache]);
+});
+
+test('a download stalls after 10 s without any data, or after a pause of 60 s', () => {
+  const now = vi.spyOn(Date, 'now').mockReturnValue(0);
+  const directory = temporaryDirectory();
+  const [silent, growing] = [watchForStall([temporaryDirectory()]), watchForStall([directory])];
+  const at = (ms: number) => now.mockReturnValue(ms) && [silent(), growing()];
+  write(join(directory, 'electron.zip'), 'data');
+  expect(at(9000)).toEqual([false, false]);
+  expect(at(11_000)).toEqual([true, false]);
+  expect(at(68_000)).toEqual([true, false]);
+  expect(at(70_000)).toEqual([true, true]);
+});
+
+test('on Windows, npm runs without its batch file, and programs are found without `which`', async () => {
+  const directory = temporaryDirectory();
+  const npm = write(join(directory, 'node_modules/npm/bin/npm-cli.js'));
+  const go = write(join(directory, 'go.exe'));
+  vi.stubEnv('PATH', directory).stubEnv('npm_execpath', join(directory, 'yarn.js'));
+  imitatePlatform('win32');
+  expect(await npmCommand()).toEqual([process.execPath, npm]);
+  expect(await findProgram(['missing', 'go'])).toBe(go);
+  expect(await findProgram(['missing'])).toBeUndefined();
+});
+
+test('the macOS app is signed ad hoc and verified, and a failure stops the packaging', async () => {
+  const directory = temporaryDirectory();
+  const [app, log] = [join(directory, 'quorumlab.app'), join(directory, 'log')];
+  mkdirSync(app);
+  write(join(directory, 'xattr'), '#!/bin/sh\n');
+  write(join(directory, 'codesign'), `#!/bin/sh\necho "$@" >> "${log}"\n`);
+  vi.stubEnv('PATH', directory);
+  await signAdHoc(directory);
+  expect(readFileSync(log, 'utf8')).toBe(`--force --deep --sign - ${app}\n--verify --deep --strict ${app}\n`);
+  write(join(directory, 'codesign'), '#!/bin/sh\necho unsealed contents; exit 1\n');
+  await expect(signAdHoc(directory)).rejects.toThrow('codesign failed: unsealed contents');
+});
+
+test('a checkout with core.autocrlf=true keeps LF', () => {
+  const cwd = temporaryDirectory();
+  // In a Git hook, GIT_DIR and similar variables name the real repository.
+  const env = { PATH: process.env.PATH };
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'core.autocrlf=true', ...args], { cwd, env, stdio: 'ignore' });
+  copyFileSync('.gitattributes', join(cwd, '.gitattributes'));
+  const file = write(join(cwd, 'source.ts'), 'a\nb\n');
+  git('init');
+  git('add', '.');
+  rmSync(file);
+  git('checkout-index', 'source.ts');
+  expect(readFileSync(file, 'utf8')).toBe('a\nb\n');
+});
+
+test('the portable tests exist', () => {
+  expect(PORTABLE_TESTS.filter((path) => !existsSync(path))).toEqual([]);
+});
