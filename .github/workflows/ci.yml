@@ -1,0 +1,78 @@
+# docs/operations/platforms.md describes what each job covers.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  linux:
+    name: Linux, all suites
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # As root on Debian, the scripts install the system packages that the suites need. --init reaps orphaned processes.
+    container:
+      image: node:20-bookworm
+      options: --init --shm-size=2g
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Let Git use a checkout that another user owns
+        run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run
+      - uses: actions/upload-artifact@v5
+        if: failure()
+        with:
+          name: test-results-linux
+          path: test-results
+          if-no-files-found: ignore
+
+  portable:
+    name: ${{ matrix.os }}, portable tests and lessons
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .nvmrc
+      - name: Install and build
+        run: npm run build
+      - name: Check formatting and line endings
+        run: npm run lint
+      - name: Run the portable unit tests
+        run: npm test -- unit --portable
+      - name: Run every lesson on real nodes
+        run: node out/main/cli.js rehearse lessons/*.lesson.yaml
+      - name: Download Electron and package the app
+        run: npm run package
+      # The desktop tests expect a larger display than these runners have, so a failure does not fail the job.
+      - name: Run the desktop app (advisory)
+        continue-on-error: true
+        timeout-minutes: 15
+        run: npx playwright test --project desktop --workers 1 test/e2e/cluster.spec.ts
+      - uses: actions/upload-artifact@v5
+        if: ${{ !cancelled() }}
+        with:
+          name: test-results-${{ matrix.os }}
+          path: test-results
+          if-no-files-found: ignore
