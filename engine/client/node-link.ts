@@ -91,12 +91,15 @@ export class NodeLink {
     this.state = 'connecting';
     const socket = dial(this.address, this.#options.route);
     this.#socket = socket;
-    socket.setKeepAlive(true, 5_000);
     socket.setEncoding('utf8');
     this.#connectTimer = startTimer(() => {
       this.abandon(`connection timed out after ${this.#options.connectTimeoutMs} ms`);
     }, this.#options.connectTimeoutMs);
-    socket.on('connect', () => this.#connected(socket));
+    socket.on('connect', () => {
+      // Under Wine, a socket fails to connect if keep-alive is enabled earlier.
+      socket.setKeepAlive(true, 5_000);
+      this.#connected(socket);
+    });
     socket.on('data', (chunk: string) => {
       if (socket === this.#socket) this.#received(chunk);
     });

@@ -228,9 +228,9 @@ export class WatchStream implements Watch {
     this.#missedIndex = 0;
     this.#toSkip = this.#eventsOfNext;
     socket.setEncoding('utf8');
-    socket.setKeepAlive(true, 5000);
     this.#expectWithin(this.#host.connectTimeoutMs, socket);
     socket.on('connect', () => {
+      socket.setKeepAlive(true, 5000);
       const { password } = this.#host;
       if (password !== null) socket.write(`${JSON.stringify({ command: 'auth', id: 'auth', password })}\n`);
       socket.write(`${JSON.stringify({ command: 'status', id: 'status' })}\n`);
