@@ -10,6 +10,7 @@ import { ManagedNode, type ManagedNodeListener } from './managed-node.ts';
 import type { NodeLauncher } from './node-launcher.ts';
 import { HOST, type NodePorts } from './node-ports.ts';
 import { addressesOf, settingsOf } from './node-settings.ts';
+import type { PauseMethod } from './process-pause.ts';
 
 const LEADER_MS_MAX = 60_000;
 const START_ATTEMPTS = 4;
@@ -22,6 +23,8 @@ export interface LocalClusterOptions {
   /** Called when another program has taken one of the `ports` before a node listened there. */
   choosePorts: () => Promise<readonly NodePorts[]>;
   launcher: NodeLauncher;
+  /** Default: `request` on Windows, and `signal` elsewhere. */
+  pauseMethod?: PauseMethod;
   /** Further settings of a node, such as `statusIntervalMs`. Asked for at each start. */
   settings?: (nodeId: NodeId) => object;
   /** Members that somebody has started by hand, of which the folder knows nothing. */
@@ -116,6 +119,7 @@ export class LocalCluster {
     const node = new ManagedNode({
       settings: { nodeId, dataDir: folder.nodeDir(nodeId), ...addressesOf({ client, peer }) },
       engine: folder.engine,
+      pauseMethod: this.#options.pauseMethod,
       logPath: folder.logPath(nodeId),
       launcher,
       listener: {

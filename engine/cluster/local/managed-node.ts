@@ -1,6 +1,7 @@
 // Starts, pauses, stops and kills one node's process, and talks to it. Its state is never guessed: it is `running` when the
 // process has said so, and `stopped` or `crashed` after the process's exit event.
 
+import { dirname, resolve as resolvePath } from 'node:path';
 import { movedTo } from '../../analysis/model/recording-line.ts';
 import type { NodeAction, NodeMessage, ParentMessage } from '../../protocol/control/control.ts';
 import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
@@ -14,7 +15,14 @@ import type { NodeId } from '../../raft/types.ts';
 import { type CorruptedRecord, corruptRecord } from './corrupt-record.ts';
 import { exitReason } from './exit-reason.ts';
 import type { NodeLauncher, NodeProcess, NodeSettings, ProcessEnd } from './node-launcher.ts';
-import { guardProcess, type ProcessGuard } from './process-guard.ts';
+import {
+  DEFAULT_PAUSE_METHOD,
+  type PauseMethod,
+  type ProcessPause,
+  pauseByRequest,
+  pauseBySignal,
+  sendSignal,
+} from './process-pause.ts';
 import { wallClockLeadMs, wallClockMs } from './wall-clock.ts';
 
 /** How long a node has to open its log and listen. */
@@ -46,6 +54,8 @@ export interface ManagedNodeOptions {
   settings: Pick<NodeSettings, 'nodeId' | 'dataDir' | 'client' | 'peer'>;
   /** Our own when absent. */
   engine?: ClusterEngine | undefined;
+  /** Default: `request` on Windows, and `signal` elsewhere. */
+  pauseMethod?: PauseMethod | undefined;
   logPath: string;
   launcher: NodeLauncher;
   listener: ManagedNodeListener;
@@ -70,10 +80,11 @@ interface Watcher extends Waiting {
 export class ManagedNode {
   readonly nodeId: NodeId;
   readonly name: string;
+  readonly pauseMethod: PauseMethod;
   readonly #options: ManagedNodeOptions;
   #view: ProcessView;
   #process: NodeProcess | null = null;
-  #pauseGuard: ProcessGuard | null = null;
+  #pause: ProcessPause | null = null;
   #status: NodeStatus | null = null;
   #faults: NodeFaults = NO_FAULTS;
   /** Set while a graceful stop is under way: then an end with code 0 was asked for. */
@@ -93,6 +104,7 @@ export class ManagedNode {
     this.#options = options;
     this.nodeId = settings.nodeId;
     this.name = `n${settings.nodeId}`;
+    this.pauseMethod = options.pauseMethod ?? DEFAULT_PAUSE_METHOD;
     this.#view = {
       nodeId: settings.nodeId,
       state: 'stopped',
@@ -169,31 +181,30 @@ export class ManagedNode {
     this.#mustBeAlive();
     this.#killed = { at: wallClockMs(), purpose };
     this.#ending = true;
-    signal(this.#view.pid, 'SIGKILL');
+    sendSignal(this.#view.pid, 'SIGKILL');
   }
 
-  /** Sends SIGSTOP. Throws on Windows, which does not have it. */
+  /** Pauses the process: its connections stay open, but it does not respond. See `untilPaused`. */
   pause(): void {
     this.#mustBeAlive();
     if (this.#view.state === 'paused') throw new Error(`${this.name} is already paused.`);
     if (this.#view.state === 'starting') throw new Error(`${this.name} is still starting.`);
     // Frozen while it exits, it may be taken for gone and never be woken.
     if (this.#struckAt !== null) throw new Error(`${this.name} is exiting.`);
-    if (process.platform === 'win32') {
-      throw new Error(
-        "Pausing a process is not supported on Windows. Cut the node's links instead, which has the same effect on its peers.",
-      );
-    }
-    this.#pauseGuard = guardProcess(this.#view.pid, 'CONT');
-    signal(this.#view.pid, 'SIGSTOP');
+    this.#pause = this.pauseMethod === 'signal' ? pauseBySignal(this.#view.pid) : this.#requestPause();
     this.#change('paused');
   }
 
-  /** Sends SIGCONT. */
+  /** Resolves when the pause has taken effect. A signal acts immediately, but the node has to read a request first. */
+  async untilPaused(): Promise<void> {
+    await this.#pause?.started;
+  }
+
   resume(): void {
     this.#mustBeAlive();
     if (this.#view.state !== 'paused') throw new Error(`${this.name} is not paused.`);
-    this.#unfreeze();
+    this.#pause?.resume();
+    this.#pause = null;
     this.#change('running');
   }
 
@@ -301,15 +312,21 @@ export class ManagedNode {
     if (this.#view.state === 'starting') throw new Error(`${this.name} is still starting.`);
   }
 
-  #unfreeze(): void {
-    this.#pauseGuard?.release();
-    this.#pauseGuard = null;
-    signal(this.#view.pid, 'SIGCONT');
+  #requestPause(): ProcessPause {
+    const { engine = 'quorumlab', logPath } = this.#options;
+    if (engine !== 'quorumlab') {
+      throw new Error(
+        `${this.name} cannot be paused: ${engine} needs SIGSTOP for that, which Windows does not have. Cut the node's links instead, which has the same effect on its peers.`,
+      );
+    }
+    return pauseByRequest(resolvePath(dirname(logPath)), (markerPath) =>
+      this.#request({ type: 'pause', markerPath, parentPid: process.pid }),
+    );
   }
 
   #spawned(pid: number): void {
     this.#change(this.#view.state, { pid });
-    if (this.#killed !== null) signal(pid, 'SIGKILL');
+    if (this.#killed !== null) sendSignal(pid, 'SIGKILL');
   }
 
   #received(message: NodeMessage): void {
@@ -352,8 +369,8 @@ export class ManagedNode {
   #ended(end: ProcessEnd): void {
     this.#process = null;
     this.#status = null;
-    this.#pauseGuard?.release();
-    this.#pauseGuard = null;
+    this.#pause?.release();
+    this.#pause = null;
     const hadFaults = [...this.#faults.disk, ...this.#faults.links].some(
       ({ id }) => !id.startsWith(PACE_FAULT),
     );
@@ -380,6 +397,7 @@ export class ManagedNode {
 
   /** As by `fg`, which sends SIGCONT to a whole process group. What it said just before its pause may still be on its way. */
   #isWokenFromOutside(saidAt: number): boolean {
+    if (this.pauseMethod !== 'signal') return false;
     return this.#view.state === 'paused' && Math.min(saidAt, wallClockMs()) > this.#view.at + 1000;
   }
 
@@ -435,15 +453,5 @@ export class ManagedNode {
       };
       this.#watchers.add(watcher);
     });
-  }
-}
-
-/** Does nothing when there is no pid yet, or when the process has just ended. */
-function signal(pid: number, name: NodeJS.Signals): void {
-  if (pid === 0) return;
-  try {
-    process.kill(pid, name);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
   }
 }

@@ -136,7 +136,10 @@ export class RunningTestCluster implements TestCluster {
   }
 
   pause(target: Target = 'leader'): Promise<number> {
-    return this.#do(target, async (node) => node.pause());
+    return this.#do(target, (node) => {
+      node.pause();
+      return node.untilPaused();
+    });
   }
 
   cutOff(target: Target = 'leader'): Promise<number> {

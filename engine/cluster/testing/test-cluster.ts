@@ -28,7 +28,7 @@ export interface TestCluster {
   client(options?: Omit<ClientOptions, 'addresses'>): Client;
   /** Kills the node's process with SIGKILL. */
   kill(node?: Target): Promise<number>;
-  /** Pauses the node's process with SIGSTOP. Its connections stay open, but it does not respond. */
+  /** Pauses the node's process. Its connections stay open, but it does not respond. */
   pause(node?: Target): Promise<number>;
   /** Partitions the node from the other nodes. Clients can still reach it. */
   cutOff(node?: Target): Promise<number>;

@@ -13,6 +13,7 @@ import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 import { ActionRefused } from '../../replica/driver/node-actions.ts';
 import type { StepMode } from '../../replica/driver/step-mode.ts';
+import { blockEventLoop } from './block-event-loop.ts';
 import type { ControlChannel } from './control-channel.ts';
 import { carryOutStep } from './serve-steps.ts';
 import { StatusTimer } from './status-timer.ts';
@@ -70,6 +71,8 @@ export function serveNode(node: ServedNode, channel: ControlChannel | null, end:
   };
   process.once('SIGTERM', stop);
   process.once('SIGINT', stop);
+  // Ctrl-Break, which exists only on Windows.
+  process.once('SIGBREAK', stop);
   // It reaches the parent too, which decides what it means.
   if (channel !== null) process.on('SIGHUP', () => {});
   return tellStatus;
@@ -82,7 +85,7 @@ function serveParent(node: ServedNode, channel: ControlChannel, end: () => void)
     return status;
   };
   const statusTimer = new StatusTimer(tellStatus);
-  const carryOut = async (message: ParentMessage): Promise<NodeMessage> => {
+  const carryOut = async (message: Exclude<ParentMessage, { type: 'pause' }>): Promise<NodeMessage> => {
     const { requestId } = message;
     if (message.type === 'readEntries') return { type: 'entries', requestId, ...node.readEntries(message) };
     if (message.type === 'step') {
@@ -100,6 +103,12 @@ function serveParent(node: ServedNode, channel: ControlChannel, end: () => void)
     return { type: 'done', requestId };
   };
   channel.onMessage((message) => {
+    if (message.type === 'pause') {
+      // Both steps are synchronous, so the node does no work after its reply.
+      channel.send({ type: 'done', requestId: message.requestId });
+      blockEventLoop(message);
+      return;
+    }
     carryOut(message).then(
       (answer) => {
         channel.send(answer);

@@ -26,6 +26,11 @@ export type ParentMessage =
   | { type: 'readEntries'; requestId: number; from: number; count: number }
   /** The reply is a `stepped` message. */
   | { type: 'step'; requestId: number; request: StepRequest }
+  /**
+   * Blocks the node's event loop while the file `markerPath` exists. The node replies before it blocks, and exits if the
+   * process `parentPid` exits during the pause.
+   */
+  | { type: 'pause'; requestId: number; markerPath: string; parentPid: number }
   /** Stops the node gracefully: it transfers leadership and closes its files. */
   | { type: 'stop'; requestId: number };
 

@@ -168,24 +168,24 @@ export class Supervisor {
     return node.gone().then(() => this.#quiesce());
   }
 
-  pause(nodeId: NodeId): void {
+  pause(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
     this.#options.listener.onDisruption(nodeId);
     node.pause();
-    this.#tell(`Paused ${node.name} (SIGSTOP)`, nodeId);
+    this.#tell(`Paused ${node.name}${node.pauseMethod === 'signal' ? ' (SIGSTOP)' : ''}`, nodeId);
+    return node.untilPaused();
   }
 
   resume(nodeId: NodeId): void {
     const node = this.#node(nodeId);
     node.resume();
-    this.#tell(`Resumed ${node.name} (SIGCONT)`, nodeId);
+    this.#tell(`Resumed ${node.name}${node.pauseMethod === 'signal' ? ' (SIGCONT)' : ''}`, nodeId);
   }
 
   async stop(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
     this.#tell(`Stopping ${node.name}`, nodeId);
-    await node.stop();
-    await this.#quiesce();
+    await node.stop().then(() => this.#quiesce());
   }
 
   /** A running node is stopped gracefully first. Resolves once the new process serves. */

@@ -166,7 +166,7 @@ export class ClusterCommands {
         await supervisor.kill(nodeId);
         return done(`SIGKILL sent to n${nodeId}; the process has exited`);
       case 'pause':
-        supervisor.pause(nodeId);
+        await supervisor.pause(nodeId);
         return done(`n${nodeId} is paused. Run "resume n${nodeId}" to continue`);
       case 'resume':
         supervisor.resume(nodeId);

@@ -113,7 +113,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'nodes',
     arguments: [target],
-    summary: 'Pause the process of a node (SIGSTOP). Its connections stay open, but it does not respond.',
+    summary: 'Pause the process of a node. Its connections stay open, but it does not respond.',
     examples: ['pause leader'],
   },
   {
@@ -121,7 +121,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'nodes',
     arguments: [target],
-    summary: 'Resume a paused node (SIGCONT).',
+    summary: 'Resume a paused node.',
     examples: ['resume n1'],
   },
   {

@@ -105,21 +105,27 @@ test('[W11] told to stop while a sync hangs, it ends all the same', async () => 
   client.close();
 });
 
-/** A parent that starts a node, says its pid, and waits to be killed. */
+/** A parent that starts a node, prints its pid, pauses it if it is given a marker file, and waits to be killed. */
 const PARENT = `
   const { fork } = require('node:child_process');
-  const [main, config] = process.argv.slice(1);
+  const [main, config, markerPath] = process.argv.slice(1);
   const child = fork(main, ['--config', config], { stdio: 'ignore' });
   process.stdout.write(child.pid + '\\n');
-  child.on('message', ({ type }) => type === 'ready' && process.stdout.write('ready\\n'));
+  child.on('message', ({ type }) => {
+    if (type === 'ready' || type === 'done') process.stdout.write(type + '\\n');
+    if (type === 'ready' && markerPath) child.send({ type: 'pause', requestId: 1, markerPath, parentPid: process.pid });
+  });
 `;
 
 test.each([
   ['as soon as it is ready', 'ready'],
   ['before it has started', '\n'],
+  ['while its event loop is blocked', 'done'],
 ])('its parent is killed %s: nothing is left behind', async (_when, sign) => {
   const main = await program('engine-node.js');
-  const parent = spawn(process.execPath, ['-e', PARENT, main, await configuration()], {
+  // Any path that keeps existing serves as the marker.
+  const marker = sign === 'done' ? [folder] : [];
+  const parent = spawn(process.execPath, ['-e', PARENT, main, await configuration(), ...marker], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let said = '';
