@@ -10,6 +10,7 @@ import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { run } from './lib/processes.mjs';
 import { dim, elapsed, green, PlainError, red, runMain, say } from './lib/terminal.mjs';
+import { missingForWine } from './lib/wine.mjs';
 
 /**
  * @typedef {object} Part
@@ -17,6 +18,7 @@ import { dim, elapsed, green, PlainError, red, runMain, say } from './lib/termin
  * @property {string} what
  * @property {(seed: number) => { args: string[], env?: NodeJS.ProcessEnv }[]} commands for Node.js, one after the other
  * @property {string[]} [needs] programs without which it is skipped
+ * @property {() => string | undefined} [skipReason] what else is missing, and how to get it
  * @property {number} [busyLoops] so many threads keep a processor busy meanwhile
  * @property {(seed: number) => string} replay
  */
@@ -194,6 +196,13 @@ const PARTS = [
     replay: () => 'npm run explore -- install',
   },
   {
+    name: 'windows',
+    what: 'the command line, the test cluster, a chaos test and every lesson on Windows Node.js under Wine',
+    commands: (seed) => [{ args: [inProject('scripts', 'try-windows.mjs'), '--seed', String(seed)] }],
+    skipReason: missingForWine,
+    replay: (seed) => `npm run explore -- windows --seed ${seed}`,
+  },
+  {
     name: 'busy',
     what: 'every test that starts processes, while two busy loops compete for the CPUs',
     commands: () => [
@@ -301,9 +310,10 @@ async function explore(part, seed) {
   return find;
 }
 
-/** The first program that a part needs and that is not installed. @param {Part} part */
-function missing({ needs = [] }) {
-  return needs.find((program) => spawnSync(program, ['--help']).error !== undefined);
+/** Returns why a part cannot run, or undefined if it can. @param {Part} part */
+function missing({ needs = [], skipReason }) {
+  const absent = needs.find((program) => spawnSync(program, ['--help']).error !== undefined);
+  return absent === undefined ? skipReason?.() : `${absent} is not installed`;
 }
 
 runMain(async () => {
@@ -337,7 +347,7 @@ runMain(async () => {
   }
   for (const { part, missing, rounds: done, ms, finds } of results) {
     if (missing !== undefined) {
-      process.stdout.write(`${part.name.padEnd(14)}SKIPPED: ${missing} is not installed\n`);
+      process.stdout.write(`${part.name.padEnd(14)}SKIPPED: ${missing}\n`);
       continue;
     }
     const verdict = finds.length === 0 ? 'passed' : `${finds.length} FAILED`;
