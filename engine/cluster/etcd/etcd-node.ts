@@ -121,7 +121,7 @@ export class EtcdNode implements ServedNode {
         return await EtcdNode.#startOnFreePorts(config, host);
       } catch (error) {
         // Another process can take a free port before etcd does.
-        const lostItsPort = /etcd ended at once.*address already in use/s.test(String(error));
+        const lostItsPort = /etcd exited during startup.*address already in use/s.test(String(error));
         if (attempt === START_ATTEMPTS || !lostItsPort) throw error;
       }
     }
