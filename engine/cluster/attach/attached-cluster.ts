@@ -10,6 +10,8 @@ export interface AttachedListener extends MemberListener {
   onGone(nodeId: NodeId): void;
 }
 
+type ExplainFailure = (address: string, error: Error) => Promise<string>;
+
 export class AttachedCluster {
   readonly #source: MemberSource;
   readonly #members = new Map<NodeId, AskedMember>();
@@ -23,9 +25,13 @@ export class AttachedCluster {
 
   /**
    * Resolves when every member has answered, or has not in time. Rejects with a sentence when none of `addresses` answers.
-   * Closes `source` at the end.
+   * Closes `source` at the end. `explain` returns the message for each address if none of them responds.
    */
-  static async open(source: MemberSource, addresses: readonly string[]): Promise<AttachedCluster> {
+  static async open(
+    source: MemberSource,
+    addresses: readonly string[],
+    explain: ExplainFailure = async (_address, { message }) => message,
+  ): Promise<AttachedCluster> {
     const cluster = new AttachedCluster(source);
     const answers = await Promise.allSettled(addresses.map((address) => source.read(address)));
     const refusals = answers.flatMap((answer) => (answer.status === 'rejected' ? [answer.reason] : []));
@@ -42,7 +48,8 @@ export class AttachedCluster {
     for (const { status, address } of heard) cluster.#meet(status.nodeId, address).heard(status);
     if (cluster.#members.size === 0) {
       source.close();
-      throw new Error(`${refusals.map(({ message }) => message).join('. ')}.`);
+      const messages = await Promise.all(addresses.map((address, at) => explain(address, refusals[at])));
+      throw new Error(`${messages.join('. ')}.`);
     }
     const others = [...cluster.#members.values()].filter(({ status }) => status === null);
     await Promise.all(others.map((member) => member.ask()));

@@ -16,6 +16,8 @@ const NO_USER = 'user name is empty';
 const NO_PERMISSION = 'permission denied';
 /** Errors of plain HTTP on a port that speaks TLS, in different versions of etcd. */
 const CLOSED_BY_TLS = /socket hang up|HTTP request to an HTTPS server/;
+/** The gateway connects to its own member over gRPC, with the server certificate as its client certificate. */
+const GATEWAY_REJECTED = /remote error: tls: |error reading server preface/;
 const IS_LEARNER = 'not supported for learner';
 const HAS_NO_USERS = 'authentication is not enabled';
 /** etcd forgets a login that was not used for five minutes. */
@@ -86,7 +88,14 @@ export class EtcdSource implements MemberSource {
       if (error instanceof OtherCluster) throw error;
       const { message } = error as Error;
       if (this.#scheme === 'http:' && CLOSED_BY_TLS.test(message)) {
-        throw new Error(`${address}: the member closed the connection. If it uses TLS, use https://`);
+        throw new Error(`${address}: the member closed the connection. If it uses TLS, use https://`, {
+          cause: error,
+        });
+      }
+      if (this.#scheme === 'https:' && GATEWAY_REJECTED.test(message)) {
+        throw new Error(
+          `${address}: etcd's JSON gateway cannot connect to its own member (${message}); the certificate in etcd's --cert-file must also allow client authentication`,
+        );
       }
       if (message.includes(NO_COMMON_NAME)) {
         throw new Error(
@@ -99,7 +108,7 @@ export class EtcdSource implements MemberSource {
           `${address}: permission denied; reading the status requires a user with the root role`,
         );
       }
-      throw new Error(message.startsWith(address) ? message : `${address}: ${message}`);
+      throw new Error(message.startsWith(address) ? message : `${address}: ${message}`, { cause: error });
     }
   }
 

@@ -5,8 +5,10 @@ import { type Client, createClient } from '../../client/client.ts';
 import { listedAddresses, splitAddress } from '../../client/dial.ts';
 import type { Route } from '../../client/route.ts';
 import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
-import { addressIn } from '../etcd/gateway.ts';
+import type { TlsCredentials } from '../etcd/connection-errors.ts';
+import { addressIn, EtcdError } from '../etcd/gateway.ts';
 import { AttachedCluster } from './attached-cluster.ts';
+import { diagnoseAddress } from './diagnose-address.ts';
 import { EtcdSource } from './etcd-source.ts';
 import { NodeSource } from './node-source.ts';
 import { type ReadText, readTlsFiles } from './tls-files.ts';
@@ -35,6 +37,7 @@ export interface Attached {
 const DEADLINE_MS = 10_000;
 const ONE_MEMBER_DEADLINE_MS = 3_000;
 const URL_BEGIN = /^https?:\/\//;
+const NOT_A_NODE = /not a Quorumlab node|connection reset/;
 
 /** Rejects with a sentence when the target cannot be understood, or when none of its addresses answers. */
 export async function openAttached(
@@ -51,22 +54,30 @@ export async function openAttached(
 }
 
 async function openNodes(addresses: readonly string[], password: string | undefined): Promise<Attached> {
+  if (addresses.some((address) => address.includes('://')))
+    throw new Error(
+      'Unsupported scheme. Use https:// or http:// for etcd, and host:port for a Quorumlab node.',
+    );
   for (const address of addresses) splitAddress(address);
   const source = new NodeSource(password ?? null, addresses);
-  const cluster = await AttachedCluster.open(source, addresses).catch(({ message }: Error) => {
-    const isOther = /not a Quorumlab node|connection reset/.test(message);
-    throw new Error(
-      isOther ? `${message} For etcd, use https://host:port, or http://host:port without TLS.` : message,
-    );
-  });
+  const cluster = await AttachedCluster.open(source, addresses, explainNodeFailure);
   return attached('quorumlab', cluster, {
     password,
     route: (address) => address,
   });
 }
 
+async function explainNodeFailure(address: string, { message }: Error): Promise<string> {
+  if (!NOT_A_NODE.test(message)) return message;
+  const reason = await diagnoseAddress(address, null);
+  if (reason !== null) return `${address}: ${reason}`;
+  return `${message}. For etcd, use https://host:port, or http://host:port without TLS`;
+}
+
 async function openEtcd(urls: readonly string[], asked: AttachTarget, readText: ReadText): Promise<Attached> {
   const [first = ''] = urls;
+  if (!urls.every((url) => URL.canParse(url)))
+    throw new Error('Invalid etcd URL. Use https://host:port or http://host:port.');
   const { protocol } = new URL(first);
   if (urls.some((url) => new URL(url).username !== '')) {
     throw new Error(
@@ -74,13 +85,34 @@ async function openEtcd(urls: readonly string[], asked: AttachTarget, readText: 
     );
   }
   const { user, password } = asked;
-  const { ca, certificate, key } = await readTlsFiles(asked, readText);
-  const source = new EtcdSource(protocol, { user, password, ca, certificate, key });
-  const cluster = await AttachedCluster.open(source, urls.map(addressIn));
+  const credentials = await readTlsFiles(asked, readText);
+  const source = new EtcdSource(protocol, { user, password, ...credentials });
+  const addresses = urls.map(addressIn);
+  const cluster = await AttachedCluster.open(source, addresses, async (address, error) => {
+    const url = new URL(urls[addresses.indexOf(address)] ?? first);
+    if (url.protocol === protocol) return explainEtcdFailure(url, error, credentials);
+    return `${address}: all addresses must use the same scheme, and the first uses ${protocol}//`;
+  });
   return attached('etcd', cluster, {
     password: source.password,
     route: (address) => source.localPortOf(address),
   });
+}
+
+async function explainEtcdFailure(
+  url: URL,
+  { message, cause }: Error,
+  credentials: TlsCredentials,
+): Promise<string> {
+  if (!(cause instanceof EtcdError)) return message;
+  const address = addressIn(url.href);
+  const scheme = url.protocol === 'https:' ? 'https:' : 'http:';
+  const reason = cause.isProtocolMismatch ? await diagnoseAddress(address, scheme, credentials) : null;
+  if (reason !== null) return `${address}: ${reason}`;
+  if (cause.code !== null) return message;
+  // A peer port often has its own CA, and then no probe can identify it.
+  if (url.port === '2380') return `${message}. Port 2380 is etcd's default peer port; clients use 2379`;
+  return url.port === '' ? `${message}. The URL may lack its port, which is 2379 by default` : message;
 }
 
 interface Reach {

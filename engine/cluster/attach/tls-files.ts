@@ -1,5 +1,5 @@
 // Reads and checks the PEM files for a TLS connection to etcd. Every error names its file.
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { printable } from '../../protocol/bytes/printable.ts';
 
@@ -11,6 +11,13 @@ export interface TlsFiles {
 }
 
 export type ReadText = (path: string) => Promise<string>;
+
+const READ_FAILURES: Readonly<Record<string, string>> = {
+  ENOENT: 'no such file. Check the path',
+  EACCES: 'permission denied. Use a copy that your user can read',
+  EPERM: 'permission denied. Use a copy that your user can read',
+  EISDIR: 'it is a directory. Specify a PEM file',
+};
 
 export class TlsFileError extends Error {
   override readonly name = 'TlsFileError';
@@ -27,16 +34,19 @@ export async function readTlsFiles(paths: TlsFiles, readText: ReadText): Promise
       path === undefined ? undefined : readPem(path, readText),
     ),
   );
-  checkCertificate(paths.ca, ca);
-  checkCertificate(paths.certificate, certificate);
+  if (ca !== undefined) parseCertificate(paths.ca, ca);
+  const parsed = certificate === undefined ? null : parseCertificate(paths.certificate, certificate);
+  const privateKey = key === undefined ? null : parseKey(paths.key, key);
+  // OpenSSL accepts a key of another type than the certificate's, and then sends no certificate.
+  if (parsed !== null && privateKey !== null && !parsed.checkPrivateKey(privateKey)) {
+    throw new TlsFileError(
+      `The key in ${paths.key} does not match the certificate in ${paths.certificate}. Specify the key for which that certificate was issued.`,
+    );
+  }
   try {
     createSecureContext({ ca, cert: certificate, key });
   } catch (error) {
-    if (/BEGIN ENCRYPTED |Proc-Type: 4,ENCRYPTED/.test(key ?? ''))
-      throw new TlsFileError(
-        `${paths.key} is protected by a passphrase, which is not supported. Write a decrypted copy with "openssl pkey -in KEY -out COPY".`,
-      );
-    const why = (error as Error).message.split('::').at(-1);
+    const why = (error as Error).message.split(':').at(-1);
     const files = [paths.certificate, paths.key].filter((path) => path !== undefined).join(' and ');
     throw new TlsFileError(`Cannot use the certificate with this key: ${why}. Check ${files}.`);
   }
@@ -45,18 +55,31 @@ export async function readTlsFiles(paths: TlsFiles, readText: ReadText): Promise
 
 async function readPem(path: string, readText: ReadText): Promise<string> {
   const content = await readText(path).catch((error: NodeJS.ErrnoException) => {
-    throw new TlsFileError(
-      `Cannot read ${path}: ${error.code === 'ENOENT' ? 'no such file' : error.message}.`,
-    );
+    throw new TlsFileError(`Cannot read ${path}: ${READ_FAILURES[error.code ?? ''] ?? error.message}.`);
   });
   if (!content.includes('-----BEGIN ')) throw new TlsFileError(`${path} is not a PEM certificate or key.`);
   // OpenSSL skips indented blocks, such as those copied from YAML.
   return content.replaceAll(/^[ \t]+/gm, '');
 }
 
-function checkCertificate(path: string | undefined, content: string | undefined): void {
+function parseKey(path: string | undefined, content: string): KeyObject {
+  if (/BEGIN ENCRYPTED |Proc-Type: 4,ENCRYPTED/.test(content)) {
+    throw new TlsFileError(
+      `${path} is protected by a passphrase, which is not supported. Write a decrypted copy with "openssl pkey -in KEY -out COPY".`,
+    );
+  }
   try {
-    if (content !== undefined) new X509Certificate(content);
+    return createPrivateKey(content);
+  } catch {
+    throw new TlsFileError(
+      `${path} contains no valid private key. It needs a complete "PRIVATE KEY" block with its line breaks.`,
+    );
+  }
+}
+
+function parseCertificate(path: string | undefined, content: string): X509Certificate {
+  try {
+    return new X509Certificate(content);
   } catch {
     throw new TlsFileError(
       `${path} contains no valid certificate. It needs a complete "BEGIN CERTIFICATE" block with its line breaks.`,

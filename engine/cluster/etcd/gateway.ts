@@ -13,22 +13,23 @@ import {
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { StringDecoder } from 'node:string_decoder';
 import { lookup } from '../../client/dns-lookup.ts';
-import { CLOSED_EARLY, tlsWords } from './tls-words.ts';
+import { classifyFailure, type TlsCredentials } from './connection-errors.ts';
 
-export interface EtcdEndpoint {
+export interface EtcdEndpoint extends TlsCredentials {
   /** `http://127.0.0.1:2379` or `https://…`; what follows the port is ignored. */
   url: string;
-  /** Whom to trust, instead of the authorities that Node.js knows: PEM. */
-  ca?: string | undefined;
-  /** This client's certificate and its key, if the member asks for one: PEM. */
-  certificate?: string | undefined;
-  key?: string | undefined;
 }
 
 /** `host:port` */
 export function addressIn(url: string): string {
   const { protocol, hostname, port } = new URL(url);
   return `${hostname}:${port || (protocol === 'https:' ? 443 : 80)}`;
+}
+
+interface EtcdErrorDetails {
+  code?: number | null;
+  wasSent: boolean;
+  isProtocolMismatch?: boolean;
 }
 
 /** `message` is a sentence without its full stop, and names the endpoint when that could not be reached. */
@@ -38,11 +39,14 @@ export class EtcdError extends Error {
   readonly code: number | null;
   /** False: the request has not reached the member, so it did nothing. */
   readonly wasSent: boolean;
+  /** True if the server accepted the connection but did not reply like a JSON gateway. */
+  readonly isProtocolMismatch: boolean;
 
-  constructor(message: string, { code = null, wasSent }: { code?: number | null; wasSent: boolean }) {
+  constructor(message: string, { code = null, wasSent, isProtocolMismatch = false }: EtcdErrorDetails) {
     super(message);
     this.code = code;
     this.wasSent = wasSent;
+    this.isProtocolMismatch = isProtocolMismatch;
   }
 }
 
@@ -254,20 +258,16 @@ export class EtcdGateway {
   }
 
   #failure(error: NodeJS.ErrnoException): EtcdError {
-    const unsent = UNSENT[error.code ?? ''];
-    if (unsent !== undefined) return new EtcdError(`${this.#address}: ${unsent}`, { wasSent: false });
-    const isOfTls =
-      /CERT|SIGNATURE|ISSUER|SSL|TLS|EPROTO/.test(error.code ?? '') || error.message.includes(CLOSED_EARLY);
-    if (this.#url.protocol === 'https:' && isOfTls) {
-      return new EtcdError(`${this.#address}: ${tlsWords(error)}`, { wasSent: false });
-    }
-    return this.#lost(error.message);
+    const { kind, reason, wasSent } = classifyFailure(error, this.endpoint);
+    return new EtcdError(`${this.#address}: ${reason}`, { wasSent, isProtocolMismatch: kind === 'protocol' });
   }
 
   #noGateway(status: number | undefined, text: string): EtcdError {
     const said = text.trim().slice(0, ERROR_CHARS_MAX);
-    return this.#lost(
-      `not an etcd JSON gateway (3.4 or later): the server replied ${status} ${JSON.stringify(said)}`,
+    const hint = status === 404 ? '. If it is etcd, check the port and the setting enable-grpc-gateway' : '';
+    return new EtcdError(
+      `${this.#address}: not an etcd JSON gateway (3.4 or later): the server replied ${status} ${JSON.stringify(said)}${hint}`,
+      { wasSent: true, isProtocolMismatch: true },
     );
   }
 }
@@ -280,14 +280,6 @@ interface Sent {
   /** More may follow. */
   isOpen?: boolean;
 }
-
-/** Errors before a request could be sent. */
-const UNSENT: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'connection refused',
-  ENOTFOUND: 'host not found',
-  EHOSTUNREACH: 'host unreachable',
-  ENETUNREACH: 'host unreachable',
-};
 
 interface Line {
   result?: unknown;

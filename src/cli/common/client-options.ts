@@ -1,11 +1,13 @@
 // The options of all commands that talk to a cluster, such as --endpoints, --deadline and --json.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type Client, createClient } from '../../../engine/client/client.ts';
+import { ClientError } from '../../../engine/client/client-error.ts';
 import { listedAddresses, splitAddress } from '../../../engine/client/dial.ts';
 import type { WriteOptions } from '../../../engine/client/options.ts';
 import { isUuid } from '../../../engine/protocol/json-lines/client-id.ts';
 import { parseSessionName } from '../../../engine/protocol/operations/session-name.ts';
 import { UsageError } from '../../shared/usage-error.ts';
+import { explainClientError, warnOfIgnoredSkipVerify, withSettingHints } from './etcd-errors.ts';
 import { UnavailableError } from './exit-code.ts';
 import { printsReplies } from './terminal.ts';
 
@@ -33,6 +35,10 @@ export function parseEndpoints(text: string): string[] {
   if (endpoints.length === 0)
     throw new InvalidArgumentError('Expected a comma-separated list of host:port addresses.');
   for (const endpoint of endpoints) {
+    if (endpoint.includes('://'))
+      throw new InvalidArgumentError(
+        'Unsupported scheme. Use https:// or http:// for etcd, and host:port for a Quorumlab node.',
+      );
     try {
       splitAddress(endpoint);
     } catch (error) {
@@ -108,6 +114,9 @@ export async function withClient<T>(flags: CommonFlags, use: (client: Client) =>
   });
   try {
     return await use(client);
+  } catch (error) {
+    client.close();
+    throw error instanceof ClientError ? await explainClientError(error, flags.endpoints) : error;
   } finally {
     client.close();
   }
@@ -118,10 +127,11 @@ async function withEtcd<T>(
   { endpoints, deadline: deadlineMs }: CommonFlags,
   use: (client: Client) => Promise<T>,
 ): Promise<T> {
+  warnOfIgnoredSkipVerify(endpoints);
   const { attachTo } = await import('../../backend/cluster/attach-to.ts');
   const attached = await attachTo({ target: endpoints.join(','), ...etcdAccess() }).catch((error: Error) => {
     if (error instanceof UsageError) throw error;
-    throw new UnavailableError(error.message.replace(/\.$/, ''));
+    throw new UnavailableError(withSettingHints(error.message, { hasFlags: false }).replace(/\.$/, ''));
   });
   // Its members are asked on, so that requests find the next leader.
   const ignore = () => {};

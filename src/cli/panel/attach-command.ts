@@ -3,11 +3,13 @@ import type { Command } from 'commander';
 import type { NodeView } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { followedLeader } from '../../../engine/analysis/model/membership.ts';
+import { listedAddresses } from '../../../engine/client/dial.ts';
 import { programFiles } from '../../backend/app-paths.ts';
 import { attachTo } from '../../backend/cluster/attach-to.ts';
 import type { AttachRequest } from '../../shared/contract.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { etcdAccess, integer, isUrl } from '../common/client-options.ts';
+import { warnOfIgnoredSkipVerify, withSettingHints } from '../common/etcd-errors.ts';
 import { CliExitCode, EXIT_CODES_HELP, UnavailableError } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';
 import { membersJson, membersTable } from './members-table.ts';
@@ -73,10 +75,17 @@ ${EXIT_CODES_HELP}`,
         // None is told to the wrong cluster.
         password: isUrl(target) ? (known.password ?? own) : own,
       };
-      if (flags.print) return print(request, flags);
-      const { serveAttached } = await import('./serve.ts');
-      await serveAttached(flags, request, files);
+      warnOfIgnoredSkipVerify(listedAddresses(target));
+      await (flags.print ? print(request, flags) : serve(request, flags)).catch((error: unknown) => {
+        if (!(error instanceof UnavailableError)) throw error;
+        throw new UnavailableError(withSettingHints(error.message, { hasFlags: true }));
+      });
     });
+}
+
+async function serve(request: AttachRequest, flags: AttachFlags): Promise<void> {
+  const { serveAttached } = await import('./serve.ts');
+  await serveAttached(flags, request, files);
 }
 
 async function print(request: AttachRequest, { json }: AttachFlags): Promise<void> {

@@ -122,12 +122,12 @@ describe('attached to etcd', () => {
       'nowhere.pem: no such file',
     );
     await expect(openAttached({ target, ca, certificate, key: certificate })).rejects.toThrow(
-      'Cannot use the certificate with this key',
+      'contains no valid private key',
     );
     const named = target.replace('//', '//root:secret@');
     await expect(openAttached({ target: named, ca })).rejects.toThrow('separately from the address');
     const plain = target.replace('https:', 'http:');
-    await expect(openAttached({ target: plain })).rejects.toThrow('If it uses TLS, use https://');
+    await expect(openAttached({ target: plain })).rejects.toThrow(`the server uses TLS; use ${target}`);
   });
 
   test('where etcd has users, one is asked for', async () => {

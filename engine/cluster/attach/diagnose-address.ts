@@ -1,0 +1,50 @@
+// Explains why an address that the user entered did not work, and which address or setting to use instead.
+import { GRPC_ONLY, type TlsCredentials } from '../etcd/connection-errors.ts';
+import { probePort, type Scheme, type Service } from './port-probe.ts';
+
+/**
+ * Probes `host:port` and returns the cause and remedy, or null if the probes find no explanation. `given` is the scheme
+ * that the user entered, or null for an address without one. Call this only after a request to the address has failed.
+ */
+export async function diagnoseAddress(
+  address: string,
+  given: Scheme | null,
+  credentials: TlsCredentials = {},
+): Promise<string | null> {
+  const service = await probePort(address, given ?? 'http:', credentials);
+  if (service === null) return null;
+  if (service.kind === 'quorumlab')
+    return given === null ? null : `this is a Quorumlab node, not etcd; use ${address} without ${given}//`;
+  const problem = problemOf(service);
+  if (given === service.scheme) return problem;
+  const url = `${service.scheme}//${address}`;
+  const tls = service.scheme === 'https:' ? 'uses TLS' : 'does not use TLS';
+  if (service.kind === 'peerPort' || service.kind === 'grpcOnly')
+    return `${problem}, including its scheme (this port ${tls})`;
+  if (given !== null) return also(`the server ${tls}; use ${url}`, problem);
+  if (service.kind !== 'tlsFailure')
+    return also(`this is etcd, but an address without a scheme means a Quorumlab node; use ${url}`, problem);
+  // The probe may have lacked the user's certificates, so its TLS error is not reported.
+  return `the server uses TLS, so it is not a Quorumlab node; for etcd, use ${url}`;
+}
+
+function also(first: string, second: string | null): string {
+  return second === null ? first : `${first}. In addition, ${second}`;
+}
+
+function problemOf(service: Service): string | null {
+  switch (service.kind) {
+    case 'gatewayDisabled':
+      return 'etcd\'s JSON gateway is disabled; restart etcd with --enable-grpc-gateway=true, or with "enable-grpc-gateway: true" in its configuration file';
+    case 'grpcOnly':
+      return GRPC_ONLY;
+    case 'peerPort':
+      return "this is etcd's peer port; use the member's client URL from --advertise-client-urls (port 2379 by default)";
+    case 'oldEtcd':
+      return `etcd ${service.version} is not supported; upgrade it to 3.4 or later`;
+    case 'tlsFailure':
+      return service.reason;
+    default:
+      return null;
+  }
+}
