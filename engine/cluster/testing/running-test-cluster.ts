@@ -51,7 +51,7 @@ export class RunningTestCluster implements TestCluster {
     });
     sentinel = await SentinelServer.listen({
       ...{ host: HOST, port: 0, masterName: 'mymaster' },
-      look: () => cluster.directory,
+      cluster,
     }).catch(async (error: Error) => {
       await cluster.close();
       throw error;

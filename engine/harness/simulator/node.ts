@@ -65,6 +65,7 @@ const SEGMENT_BYTES = 8 * 1024;
 const NOTHING_SAVED: HardState = { currentTerm: 0, votedFor: 0, commitIndex: 0 };
 const FACTS: ProcessFacts = {
   ...{ pid: 1, platform: 'simulated', nodeVersion: '', allowsDebug: false },
+  block: () => {},
   residentBytes: () => 0,
   memory: () => ({ heapUsedBytes: 0, heapTotalBytes: 0, outsideBytes: 0 }),
   cpuSeconds: () => ({ user: 0, system: 0 }),

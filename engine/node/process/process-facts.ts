@@ -9,6 +9,7 @@ export const PROCESS_FACTS: ProcessFacts = {
   get allowsDebug() {
     return process.env.QUORUMLAB_DEBUG === '1';
   },
+  block: (ms) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms),
   residentBytes: () => residentBytes(performance.now()),
   memory() {
     const { heapUsed, heapTotal, arrayBuffers } = process.memoryUsage();

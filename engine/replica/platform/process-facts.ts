@@ -7,6 +7,8 @@ export interface ProcessFacts {
   readonly nodeVersion: string;
   /** The Redis command DEBUG is allowed: only in tests. */
   readonly allowsDebug: boolean;
+  /** Blocks the event loop, for DEBUG SLEEP. Called only if `allowsDebug` is true. */
+  block(ms: number): void;
   /** At most a second old. */
   residentBytes(): number;
   memory(): { heapUsedBytes: number; heapTotalBytes: number; outsideBytes: number };

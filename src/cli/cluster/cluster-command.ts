@@ -272,8 +272,7 @@ async function startSentinel(
   cluster: LocalCluster,
   { sentinelPort: port = SENTINEL_PORT, masterName }: ClusterFlags,
 ): Promise<SentinelServer> {
-  const look = () => cluster.directory;
-  return SentinelServer.listen({ host: HOST, port, masterName, look }).catch((error: Error) => {
+  return SentinelServer.listen({ host: HOST, port, masterName, cluster }).catch((error: Error) => {
     throw new UsageError(`${error.message}: choose another --sentinel-port`);
   });
 }

@@ -215,6 +215,11 @@ export class TestCluster {
     return node;
   }
 
+  /** The underlying cluster, for a Sentinel to monitor. */
+  get local(): LocalCluster {
+    return this.#cluster;
+  }
+
   get folder(): string {
     return this.#cluster.folder.path;
   }

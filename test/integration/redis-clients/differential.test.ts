@@ -24,7 +24,8 @@ function comparable(argv: readonly string[], reply: string): string {
   }
   // Who answers, and since when, differs.
   if (name === 'hello' && /^[*%]/.test(reply)) return reply.slice(0, 4);
-  return reply;
+  // Quorumlab adds the reason to Redis's text.
+  return reply.replace(/(-ERR DB index is out of range):[^\r]*/g, '$1');
 }
 
 /** `apartMs`: at most so much later than the other has one of them carried out a command. */

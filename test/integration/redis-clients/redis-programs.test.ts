@@ -1,6 +1,7 @@
 // redis-cli, redis-benchmark and redis-py as Debian ships them, unchanged, against a cluster, also while it fails over
 // (redis-benchmark ends at the first error that it is told, whatever it is).
 import { execFile, spawn } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -125,6 +126,20 @@ describe.skipIf(!isInstalled(PYTHON, '-c', 'import redis'))('redis-py', () => {
     const node = where === 'the leader' ? await cluster.leader() : (await cluster.followers())[0];
     const script = join(import.meta.dirname, 'redis-py-examples.py');
     expect(await run(PYTHON, [script, String(node?.port)])).toBe('all right\n');
+  });
+
+  test('the documented lock excludes other clients, expires, and is released only by its holder', async () => {
+    const page = await readFile('docs/reference/redis.md', 'utf8');
+    const lock = /```python\n([\s\S]*?)```/.exec(page)?.[1];
+    const ports = cluster.nodes.map(({ port }) => port);
+    const script = `${lock}
+a, b = redis.Redis(port=${ports[0]}), redis.Redis(port=${ports[1]})
+token = acquire(a, "lock", 60000)
+print(acquire(b, "lock", 60000), release(b, "lock", b"other"), release(a, "lock", token))
+expired = acquire(a, "lock", 20)
+while (token := acquire(b, "lock", 60000)) is None: pass
+print(expired is not None, release(a, "lock", expired), release(b, "lock", token))`;
+    expect(await run(PYTHON, ['-c', script])).toBe('None False True\nTrue False True\n');
   });
 
   test('a failover in the middle: no acknowledged write is lost, and counting is exact', async () => {

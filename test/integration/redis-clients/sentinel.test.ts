@@ -1,46 +1,42 @@
 // Redis clients in their Sentinel modes: they ask who leads, and find the next one by themselves.
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { createSentinel } from 'redis';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { SentinelServer } from '../../../engine/cluster/sentinel/sentinel-server.ts';
 import { eventually, TestCluster } from '../cluster/harness.ts';
 import { RawRespClient } from './raw-client.ts';
-import { isInstalled } from './redis-server.ts';
+import { hasRedis7, isInstalled } from './redis-server.ts';
+import { askOnce, masterOf, replicasOf, runScenario, runScenarioOnRedis } from './sentinel-scenario.ts';
 
 const PYTHON = '/usr/bin/python3';
+/** A Python with redis-py 5 or later. Debian 12 has version 4.3, which lacks RESP3. */
+const RESP3_PYTHON = process.env.QUORUMLAB_PYTHON;
 const HOST = '127.0.0.1';
 let cluster: TestCluster;
 let sentinel: SentinelServer;
-let looking: NodeJS.Timeout;
 
 beforeAll(async () => {
+  vi.stubEnv('QUORUMLAB_DEBUG', '1');
   // So patient that the machine's other work moves no leadership.
   cluster = await TestCluster.start({
     config: { electionTimeoutMs: [1000, 2000], heartbeatIntervalMs: 100 },
   });
-  const leaderId = (): number => {
-    const leading = cluster.nodes.filter(({ status }) => status?.raft.role === 'leader');
-    return (
-      leading.sort((a, b) => (b.status?.raft.currentTerm ?? 0) - (a.status?.raft.currentTerm ?? 0))[0]?.id ??
-      0
-    );
-  };
   sentinel = await SentinelServer.listen({
-    ...{ host: HOST, port: 0, masterName: 'mymaster' },
-    look: () => ({
-      leaderId: leaderId(),
-      nodes: cluster.nodes.map(({ id, port, running }) => ({ id, host: HOST, port, isUp: running })),
-    }),
+    host: HOST,
+    port: 0,
+    masterName: 'mymaster',
+    cluster: cluster.local,
   });
-  looking = setInterval(() => sentinel.look(), 20);
 });
 
 afterAll(async () => {
-  clearInterval(looking);
+  vi.unstubAllEnvs();
   sentinel?.close();
   await cluster?.stop();
 });
@@ -72,8 +68,9 @@ async function whole(): Promise<void> {
   }
   await cluster.converged();
   await eventually('the sentinel has seen the leader', async () => {
-    sentinel.look();
-    return (await cluster.leader()).id > 0;
+    const { port, flags } = await masterOf(sentinel.port);
+    const links = (await replicasOf(sentinel.port)).map((replica) => replica['master-link-status']);
+    return flags === 'master' && Number(port) === (await cluster.leader()).port && !links.includes('err');
   });
 }
 
@@ -161,3 +158,56 @@ describe.skipIf(!isInstalled('redis-cli'))('redis-py', () => {
     },
   );
 });
+
+test.skipIf(!hasRedis7())('replies, flags and failover events are those of Redis Sentinel 7.0', async () => {
+  const onQuorumlab = async () => {
+    await whole();
+    return await runScenario({
+      sentinelPort: sentinel.port,
+      inject: (fault, port) => cluster.nodes.find((node) => node.port === port)?.[fault](),
+    });
+  };
+  const [actual, expected] = await Promise.all([onQuorumlab(), runScenarioOnRedis()]);
+  expect(actual).toEqual(expected);
+  expect(actual.events).toContain(`+switch-master mymaster ${HOST} OLD ${HOST} NEW`);
+  expect(actual.failover.at(-1)).toMatch(/^-NOGOODSLAVE/);
+});
+
+test('DEBUG SLEEP stalls the whole leader, which causes a failover', async () => {
+  await whole();
+  const leader = await cluster.leader();
+  const sentAt = performance.now();
+  expect(await askOnce(leader.port, 'DEBUG', 'SLEEP', '0.05')).toBe('+OK\r\n');
+  expect(performance.now() - sentAt).toBeGreaterThan(45);
+  const sleeper = new RawRespClient(leader.port);
+  sleeper.sendBytes('DEBUG SLEEP 60\r\n');
+  const stalled = await eventually('the old leader is a replica that is down', async () =>
+    (await replicasOf(sentinel.port)).find(
+      ({ port, flags }) => Number(port) === leader.port && flags !== 'slave',
+    ),
+  );
+  expect(stalled).toMatchObject({ flags: 's_down,slave', 'master-link-status': 'err' });
+  const ping = askOnce(leader.port, 'PING').catch(() => 'no reply');
+  const master = await cluster.leader((node) => node !== leader);
+  const follower = cluster.nodes.find((node) => node !== leader && node !== master)?.port ?? 0;
+  const link = async () =>
+    `${/link_status:(\w+)/.exec(await askOnce(follower, 'INFO'))?.[1]} ${/connect\w*/.exec(await askOnce(follower, 'ROLE'))}`;
+  await expect.poll(link).toBe('up connected');
+  await master.kill();
+  await expect.poll(link).toBe('down connect');
+  expect((await masterOf(sentinel.port)).flags).toBe('s_down,o_down,master,disconnected');
+  await leader.kill();
+  expect(await ping).toBe('no reply');
+});
+
+test.skipIf(RESP3_PYTHON === undefined)(
+  'redis-py with RESP3 (set QUORUMLAB_PYTHON) runs the documented example and follows SENTINEL FAILOVER',
+  async () => {
+    await whole();
+    const page = await readFile('docs/guides/testing.md', 'utf8');
+    const example = /^Sentinel\(.*/m.exec(page)?.[0].replace('26379', String(sentinel.port)) ?? '';
+    const args = [join(import.meta.dirname, 'redis-py-resp3.py'), String(sentinel.port), example];
+    const { stdout } = await promisify(execFile)(RESP3_PYTHON as string, args, { timeout: 150_000 });
+    expect(stdout.trim()).toBe('all right');
+  },
+);

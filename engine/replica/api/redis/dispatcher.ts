@@ -5,6 +5,7 @@ import { refusalOfWrite } from '../../../protocol/operations/write-limits.ts';
 import type { CommandIndex } from './command-index.ts';
 import { arityError, arityFits, subcommandError } from './command-table.ts';
 import { abort, failWatch } from './commands/transactions.ts';
+import { unsupportedReason } from './errors.ts';
 import type { RespSink } from './handler.ts';
 import { sizeRefusal } from './key-command.ts';
 import type { RespArgs } from './parser.ts';
@@ -221,6 +222,8 @@ function quoted(text: ByteString, bytesMax: number): string {
 }
 
 function unknownCommand(argv: readonly ByteString[]): ByteString {
+  const reason = unsupportedReason(argv[0] as string);
+  if (reason !== null) return error(`ERR unknown command '${argv[0]}': ${reason}`);
   let words = '';
   for (let at = 1; at < argv.length && words.length < 128; at++) {
     words += `'${quoted(argv[at] as string, 128 - words.length)}' `;

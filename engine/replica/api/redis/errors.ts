@@ -11,6 +11,9 @@ export const NOT_INTEGER = error('ERR value is not an integer or out of range');
 export const NOT_FLOAT = error('ERR value is not a valid float');
 /** For a command whose reply comes later: EXEC needs all its replies at once. */
 export const NOT_IN_MULTI = error('ERR Command not allowed inside a transaction');
+const ONLY_DATABASE_0 = 'databases other than 0 are unsupported; use database 0 with a key prefix';
+/** Starts with Redis's text, which clients match. */
+export const NO_SUCH_DATABASE = error(`ERR DB index is out of range: ${ONLY_DATABASE_0}`);
 const TOO_LONG = error('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
 
 const FAILURES: Readonly<Record<string, ByteString>> = {
@@ -23,6 +26,15 @@ const FAILURES: Readonly<Record<string, ByteString>> = {
   tooLong: TOO_LONG,
   noSuchKey: error('ERR no such key'),
 } satisfies Record<FailureReason, ByteString>;
+
+/** Returns the reason and an alternative for a command of an unsupported feature, or null for any other name. */
+export function unsupportedReason(command: ByteString): string | null {
+  const alternative =
+    'are unsupported; use WATCH and MULTI for atomic updates, and SET with NX and PX for locks';
+  if (/^(eval(sha)?(_ro)?|script)$/i.test(command)) return `Lua scripts ${alternative}`;
+  if (/^(fcall(_ro)?|function)$/i.test(command)) return `functions ${alternative}`;
+  return /^(move|swapdb)$/i.test(command) ? ONLY_DATABASE_0 : null;
+}
 
 export function failureReply(result: FailedResult): ByteString {
   return FAILURES[result.reason ?? ''] ?? error(`ERR ${result.message}`);

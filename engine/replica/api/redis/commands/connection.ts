@@ -1,7 +1,7 @@
 // Commands about the connection itself: PING to CLIENT.
 import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
 import { samePassword } from '../../../requests/password.ts';
-import { NOT_IN_MULTI, NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
+import { NO_SUCH_DATABASE, NOT_IN_MULTI, NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
 import { parseInt64, parseWhole } from '../numbers.ts';
 import * as resp from '../reply.ts';
 import type { LocalCommand, RespSession } from '../session.ts';
@@ -194,7 +194,7 @@ export const CONNECTION_COMMANDS: Readonly<Record<string, LocalCommand>> = {
   select: local(([, database = '']) => {
     const index = parseInt64(database);
     if (index === null) return NOT_INTEGER;
-    return index === 0n ? resp.OK : resp.error('ERR DB index is out of range');
+    return index === 0n ? resp.OK : NO_SUCH_DATABASE;
   }),
   quit: local((_argv, session) => {
     session.answer(resp.OK);

@@ -3,6 +3,7 @@ import { byteStringFromText } from '../../../../protocol/bytes/byte-string.ts';
 import { printable } from '../../../../protocol/bytes/printable.ts';
 import { VERSION } from '../../../../protocol/control/version.ts';
 import type { RespNode } from '../node.ts';
+import { connectedFollowers, isLeaderLinkUp } from '../replication.ts';
 import type { RespSession } from '../session.ts';
 import { REDIS_VERSION } from '../settings.ts';
 
@@ -100,26 +101,30 @@ const SECTIONS: Readonly<
     };
   },
   Replication(node) {
-    const status = node.raft.status();
-    const fields: Fields = { role: status.role === 'leader' ? 'master' : 'slave' };
-    if (status.role === 'leader') {
-      fields.connected_slaves = status.progress.length;
-      for (const [at, { id, matchIndex, recentActive }] of status.progress.entries()) {
+    const status = node.status();
+    const { raft } = status;
+    const fields: Fields = { role: raft.role === 'leader' ? 'master' : 'slave' };
+    if (raft.role === 'leader') {
+      const followers = connectedFollowers(status);
+      fields.connected_slaves = followers.length;
+      for (const [at, { id, state, matchIndex, lagMs }] of followers.entries()) {
         const [, host = '', port = ''] = /^(.*):(\d+)$/.exec(node.clientAddressOf(id) ?? '') ?? [];
         fields[`slave${at}`] =
-          `ip=${host},port=${port},state=${recentActive ? 'online' : 'offline'},offset=${matchIndex},lag=0`;
+          `ip=${host},port=${port},state=${state === 'snapshot' ? 'send_bulk' : 'online'},offset=${matchIndex},lag=${Math.floor(lagMs / 1000)}`;
       }
     } else {
-      const [, host = '', port = ''] = /^(.*):(\d+)$/.exec(node.clientAddressOf(status.leaderId) ?? '') ?? [];
+      const [, host = '', port = '0'] = /^(.*):(\d+)$/.exec(node.clientAddressOf(raft.leaderId) ?? '') ?? [];
+      const isUp = isLeaderLinkUp(status, node.config.electionTimeoutMs[1]);
       fields.master_host = host;
       fields.master_port = port;
-      fields.master_link_status = status.leaderId === 0 ? 'down' : 'up';
-      fields.slave_repl_offset = status.lastApplied;
+      fields.master_link_status = isUp ? 'up' : 'down';
+      fields.master_last_io_seconds_ago = isUp ? Math.floor(raft.electionElapsedMs / 1000) : -1;
+      fields.slave_repl_offset = raft.lastApplied;
       fields.slave_read_only = 1;
       fields.connected_slaves = 0;
     }
     fields.master_replid = node.runId;
-    fields.master_repl_offset = status.commitIndex;
+    fields.master_repl_offset = raft.commitIndex;
     return fields;
   },
   CPU(node) {

@@ -4,7 +4,7 @@ import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
 import { Glob } from '../../../../protocol/bytes/glob.ts';
 import type { OperationResult } from '../../../../protocol/operations/command.ts';
 import type { Keyspace } from '../../../kv/keyspace.ts';
-import { NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
+import { NO_SUCH_DATABASE, NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
 import { unexpected } from '../key-command.ts';
 import { parseInt64 } from '../numbers.ts';
 import * as resp from '../reply.ts';
@@ -74,7 +74,7 @@ function copyOperation(argv: Argv): ReturnType<WriteCommand['operation']> {
     } else if (option === 'DB' && at + 1 < argv.length) {
       const database = parseInt64(argv[++at] as string);
       if (database === null) return NOT_INTEGER;
-      if (database !== 0n) return resp.error('ERR DB index is out of range');
+      if (database !== 0n) return NO_SUCH_DATABASE;
     } else {
       return SYNTAX_ERROR;
     }

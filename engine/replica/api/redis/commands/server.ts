@@ -4,6 +4,7 @@ import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
 import { addressParts } from '../../../../protocol/control/node-config.ts';
 import { NOT_IN_MULTI, NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
 import { parseWhole } from '../numbers.ts';
+import { connectedFollowers, isLeaderLinkUp } from '../replication.ts';
 import * as resp from '../reply.ts';
 import type { LocalCommand, RespSession } from '../session.ts';
 import { infoText } from './info.ts';
@@ -44,25 +45,25 @@ const slowlog = withSubcommands('slowlog', {
   },
 });
 
-/** The leader is a master with its followers and how far they are; a follower is a replica of it. */
+/** Reports the leader as a master with its connected followers, and any other node as a replica. */
 function role({ node }: RespSession): ByteString {
-  const { raft, keyspace } = node;
-  const status = raft.status();
-  if (status.role === 'leader') {
-    const followers = status.progress.map(({ id, matchIndex }) => {
+  const status = node.status();
+  const { raft } = status;
+  if (raft.role === 'leader') {
+    const followers = connectedFollowers(status).map(({ id, matchIndex }) => {
       const { host, port } = addressParts(node.clientAddressOf(id) ?? ':0');
       return resp.bulks([host, String(port), String(matchIndex)]);
     });
-    return resp.array([resp.bulk('master'), resp.integer(status.commitIndex), resp.array(followers)]);
+    return resp.array([resp.bulk('master'), resp.integer(raft.commitIndex), resp.array(followers)]);
   }
-  const leader = status.leaderId === 0 ? null : node.clientAddressOf(status.leaderId);
+  const leader = raft.leaderId === 0 ? null : node.clientAddressOf(raft.leaderId);
   const { host, port } = addressParts(leader ?? ':0');
   return resp.array([
     resp.bulk('slave'),
     resp.bulk(host),
     resp.integer(port),
-    resp.bulk(leader === null ? 'connect' : 'connected'),
-    resp.integer(keyspace.lastApplied),
+    resp.bulk(isLeaderLinkUp(status, node.config.electionTimeoutMs[1]) ? 'connected' : 'connect'),
+    resp.integer(node.keyspace.lastApplied),
   ]);
 }
 
@@ -72,8 +73,11 @@ function time({ node }: RespSession): ByteString {
   return resp.bulks([String(seconds), String(Math.floor((now - seconds * 1000) * 1000))]);
 }
 
-/** DEBUG SLEEP, with which tests imitate a slow command. Blocks this connection only; Redis would block the server. */
-function debug(argv: readonly ByteString[], session: RespSession): ByteString | null {
+/** Bounded because a blocked node cannot notice that its parent process has exited. */
+const SLEEP_MS_MAX = 60_000;
+
+/** Executes DEBUG SLEEP, which stalls the whole node as it does in Redis. */
+function debug(argv: readonly ByteString[], session: RespSession): ByteString {
   if (!session.node.process.allowsDebug) {
     return resp.error(
       'ERR DEBUG command not allowed. To enable it for testing, start the node with QUORUMLAB_DEBUG=1',
@@ -82,10 +86,8 @@ function debug(argv: readonly ByteString[], session: RespSession): ByteString | 
   if (session.isExecuting) return NOT_IN_MULTI;
   const seconds = Number(argv[2]);
   if (argv[1]?.toLowerCase() !== 'sleep' || !(seconds >= 0) || argv.length !== 3) return SYNTAX_ERROR;
-  const slot = session.reserve(0);
-  session.pauseUntilReplied(slot);
-  session.node.clock.after(Math.min(seconds * 1000, 60_000), () => session.reply(slot, resp.OK));
-  return null;
+  session.node.process.block(Math.min(seconds * 1000, SLEEP_MS_MAX));
+  return resp.OK;
 }
 
 export const SERVER_COMMANDS: Readonly<Record<string, LocalCommand>> = {

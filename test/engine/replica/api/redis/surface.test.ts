@@ -289,12 +289,18 @@ describe('three nodes', () => {
     expect(await leader.ask('RAFT', 'STATUS')).toContain(`leader_id\r\n:${cluster.leader().id}\r\n`);
   });
 
-  test('DEBUG SLEEP: the connection waits, the node does not', async () => {
-    const sleeper = connectTo(cluster.leader());
-    sleeper.send(['DEBUG', 'SLEEP', '0.3'], ['PING']);
-    expect(await leader.ask('PING')).toBe('+PONG\r\n');
-    expect(sleeper.received).toBe(0);
-    expect(await sleeper.take(2)).toEqual(['+OK\r\n', '+PONG\r\n']);
+  test('the errors for scripts, functions and other databases name the unsupported feature', async () => {
+    const scripts = /^-ERR unknown command '\w+': Lua scripts are unsupported; use WATCH and MULTI/;
+    for (const name of ['EVAL', 'evalsha', 'EVAL_RO', 'EVALSHA_RO', 'SCRIPT'])
+      expect(await leader.ask(name, 'return 1', '0')).toMatch(scripts);
+    for (const name of ['FCALL', 'FCALL_RO', 'FUNCTION'])
+      expect(await follower.ask(name, 'f', '0')).toContain(`'${name}': functions are unsupported`);
+    for (const command of ['SELECT 1', 'COPY a b DB 1', 'MOVE a 1', 'SWAPDB 0 1'])
+      expect(await leader.ask(...command.split(' '))).toMatch(
+        /^-ERR .*databases other than 0 are unsupported/,
+      );
+    const replies = await leader.pipeline([['MULTI'], ['EVAL', 'return 1', '0'], ['EXEC']]);
+    expect(replies[2]).toMatch(/^-EXECABORT/);
   });
 
   test('what is too large is refused by name, and the connection goes on', async () => {

@@ -1,0 +1,175 @@
+// One client connection of the Sentinel: its protocol version, name and subscriptions.
+import type { Socket } from 'node:net';
+import type { ByteString } from '../../protocol/bytes/byte-string.ts';
+import { Glob } from '../../protocol/bytes/glob.ts';
+import { RespParser } from '../../replica/api/redis/parser.ts';
+import * as resp from '../../replica/api/redis/reply.ts';
+import { REDIS_VERSION } from '../../replica/api/redis/settings.ts';
+import type { ClusterMonitor } from './cluster-monitor.ts';
+import { sentinelInfo, sentinelReply, wrongArity } from './sentinel-replies.ts';
+
+const LIMITS = { elementsMax: 100, requestBytesMax: 64 * 1024 };
+const SUBSCRIPTIONS_MAX = 100;
+const UNREAD_BYTES_MAX = 1024 * 1024;
+
+export class SentinelConnection {
+  readonly #id: number;
+  readonly #socket: Socket;
+  readonly #monitor: ClusterMonitor;
+  readonly #parser = new RespParser(LIMITS);
+  readonly #channels = new Set<ByteString>();
+  readonly #patterns = new Map<ByteString, Glob>();
+  #version: resp.RespVersion = 2;
+  #name: ByteString = '';
+
+  constructor(id: number, socket: Socket, monitor: ClusterMonitor) {
+    this.#id = id;
+    this.#socket = socket.setNoDelay();
+    this.#monitor = monitor;
+    socket.on('error', () => socket.destroy());
+    socket.on('data', (bytes) => {
+      if (!socket.writable) return;
+      this.#parser.feed(bytes);
+      monitor.refresh();
+      while (socket.writable && this.#parser.next()) {
+        const argv = Array.from({ length: this.#parser.argc }, (_, at) => this.#parser.text(at));
+        if (argv[0]?.toLowerCase() === 'quit') socket.end(resp.OK);
+        else this.#send(this.#execute(argv));
+      }
+      if (socket.writable && this.#parser.error !== null)
+        socket.end(resp.error(`ERR ${this.#parser.error}`), 'latin1');
+    });
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  /** Sends an event if the client has subscribed to its channel. */
+  publish(channel: string, message: string): void {
+    const [name, text] = [resp.bulk(channel), resp.bulk(message)];
+    if (this.#channels.has(channel)) this.#send(resp.push([resp.bulk('message'), name, text], this.#version));
+    for (const [pattern, glob] of this.#patterns) {
+      if (!glob.matches(channel)) continue;
+      this.#send(resp.push([resp.bulk('pmessage'), resp.bulk(pattern), name, text], this.#version));
+    }
+  }
+
+  #send(reply: ByteString): void {
+    if (this.#socket.writableLength > UNREAD_BYTES_MAX) this.#socket.destroy();
+    else if (this.#socket.writable) this.#socket.write(reply, 'latin1');
+  }
+
+  #execute([given = '', ...args]: readonly ByteString[]): ByteString {
+    const name = given.toLowerCase();
+    switch (name) {
+      case 'sentinel':
+        return sentinelReply(this.#monitor, args, this.#version);
+      case 'subscribe':
+      case 'psubscribe':
+        return args.length === 0 ? wrongArity(name) : this.#subscribe(name, args);
+      case 'unsubscribe':
+      case 'punsubscribe':
+        return this.#subscribe(name, args);
+      case 'hello':
+        return this.#hello(args);
+      case 'ping':
+        if (args.length > 1) return wrongArity(name);
+        if (this.#version === 2 && this.#subscriptions > 0) return resp.bulks(['pong', args[0] ?? '']);
+        return args[0] === undefined ? resp.PONG : resp.bulk(args[0]);
+      case 'role':
+        return resp.array([resp.bulk('sentinel'), resp.bulks([this.#monitor.masterName])]);
+      case 'info':
+        // Unlike a Redis server, a Sentinel returns a bulk string also in RESP3.
+        return resp.bulk(sentinelInfo(this.#monitor, args));
+      case 'client':
+        return this.#client(args);
+      case 'auth':
+      case 'select':
+        return resp.OK;
+      case 'command':
+        return resp.EMPTY_ARRAY;
+      default:
+        return resp.error(
+          `ERR unknown command '${given}': this is a Sentinel port; send data commands to the master`,
+        );
+    }
+  }
+
+  get #subscriptions(): number {
+    return this.#channels.size + this.#patterns.size;
+  }
+
+  /** Executes one of the four subscription commands. Returns one reply for each name. */
+  #subscribe(command: string, names: readonly ByteString[]): ByteString {
+    const isPattern = command.startsWith('p');
+    const isRemoval = command.includes('unsub');
+    if (this.#subscriptions + names.length > SUBSCRIPTIONS_MAX && !isRemoval) {
+      return resp.error(`ERR subscription limit of ${SUBSCRIPTIONS_MAX} per connection reached`);
+    }
+    const known = [...(isPattern ? this.#patterns.keys() : this.#channels)];
+    const wanted: readonly (ByteString | null)[] =
+      names.length > 0 ? names : known.length > 0 ? known : [null];
+    const replies = wanted.map((name) => {
+      if (name !== null && isPattern) {
+        if (isRemoval) this.#patterns.delete(name);
+        else this.#patterns.set(name, new Glob(name));
+      } else if (name !== null) {
+        if (isRemoval) this.#channels.delete(name);
+        else this.#channels.add(name);
+      }
+      return resp.push(
+        [resp.bulk(command), resp.bulkOrNull(name, this.#version), resp.integer(this.#subscriptions)],
+        this.#version,
+      );
+    });
+    return replies.join('');
+  }
+
+  /** Accepts the subcommands that have no meaning here, such as SETINFO, because libraries send them on connecting. */
+  #client([subcommand, name]: readonly ByteString[]): ByteString {
+    switch (subcommand?.toLowerCase()) {
+      case undefined:
+        return wrongArity('client');
+      case 'id':
+        return resp.integer(this.#id);
+      case 'getname':
+        return resp.bulkOrNull(this.#name === '' ? null : this.#name, this.#version);
+      case 'setname':
+        if (name === undefined) return wrongArity('client|setname');
+        this.#name = name;
+        return resp.OK;
+      default:
+        return resp.OK;
+    }
+  }
+
+  /** The Sentinel has no password, so it accepts any credentials. */
+  #hello([version, ...options]: readonly ByteString[]): ByteString {
+    if (version !== undefined && version !== '2' && version !== '3') {
+      return /^-?\d{1,18}$/.test(version)
+        ? resp.error('NOPROTO unsupported protocol version')
+        : resp.error('ERR Protocol version is not an integer or out of range');
+    }
+    let name = this.#name;
+    for (let at = 0; at < options.length; at++) {
+      const option = options[at]?.toLowerCase();
+      if (option === 'auth' && at + 2 < options.length) at += 2;
+      else if (option === 'setname' && at + 1 < options.length) name = options[++at] ?? '';
+      else return resp.error(`ERR Syntax error in HELLO option '${options[at]}'`);
+    }
+    this.#name = name;
+    if (version !== undefined) this.#version = version === '3' ? 3 : 2;
+    return resp.map(
+      [
+        [resp.bulk('server'), resp.bulk('redis')],
+        [resp.bulk('version'), resp.bulk(REDIS_VERSION)],
+        [resp.bulk('proto'), resp.integer(this.#version)],
+        [resp.bulk('id'), resp.integer(this.#id)],
+        [resp.bulk('mode'), resp.bulk('sentinel')],
+        [resp.bulk('modules'), resp.EMPTY_ARRAY],
+      ],
+      this.#version,
+    );
+  }
+}
