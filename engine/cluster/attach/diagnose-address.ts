@@ -1,6 +1,6 @@
 // Explains why an address that the user entered did not work, and which address or setting to use instead.
 import { GRPC_ONLY, type TlsCredentials } from '../etcd/connection-errors.ts';
-import { probePort, type Scheme, type Service } from './port-probe.ts';
+import { probeGreeting, probePort, type Scheme, type Service } from './port-probe.ts';
 
 /**
  * Probes `host:port` and returns the cause and remedy, or null if the probes find no explanation. `given` is the scheme
@@ -11,7 +11,15 @@ export async function diagnoseAddress(
   given: Scheme | null,
   credentials: TlsCredentials = {},
 ): Promise<string | null> {
-  const service = await probePort(address, given ?? 'http:', credentials);
+  return explain(await probePort(address, given ?? 'http:', credentials), address, given);
+}
+
+/** Like `diagnoseAddress`, for an address without a scheme that did not respond. A gRPC port waits after a short request. */
+export async function diagnoseSilentAddress(address: string): Promise<string | null> {
+  return explain(await probeGreeting(address), address, null);
+}
+
+function explain(service: Service | null, address: string, given: Scheme | null): string | null {
   if (service === null) return null;
   if (service.kind === 'quorumlab')
     return given === null ? null : `this is a Quorumlab node, not etcd; use ${address} without ${given}//`;

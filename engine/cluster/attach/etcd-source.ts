@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { EtcdMember, StatusAnswer } from '../etcd/answers.ts';
-import { type EtcdEndpoint, EtcdGateway } from '../etcd/gateway.ts';
+import { type EtcdEndpoint, EtcdError, EtcdGateway } from '../etcd/gateway.ts';
 import { type LocalPort, openLocalPort } from '../etcd/local-port.ts';
 import { hexadecimal, type ListMembers, listMembersOf, MemberReader } from '../etcd/member-reader.ts';
 import { type Leader, type MemberSource, OtherCluster } from './member-source.ts';
@@ -16,8 +16,7 @@ const NO_USER = 'user name is empty';
 const NO_PERMISSION = 'permission denied';
 /** Errors of plain HTTP on a port that speaks TLS, in different versions of etcd. */
 const CLOSED_BY_TLS = /socket hang up|HTTP request to an HTTPS server/;
-/** The gateway connects to its own member over gRPC, with the server certificate as its client certificate. */
-const GATEWAY_REJECTED = /remote error: tls: |error reading server preface/;
+const GRPC_UNAVAILABLE = 14;
 const IS_LEARNER = 'not supported for learner';
 const HAS_NO_USERS = 'authentication is not enabled';
 /** etcd forgets a login that was not used for five minutes. */
@@ -92,9 +91,9 @@ export class EtcdSource implements MemberSource {
           cause: error,
         });
       }
-      if (this.#scheme === 'https:' && GATEWAY_REJECTED.test(message)) {
+      if (this.#scheme === 'https:' && isGatewayDisconnected(error)) {
         throw new Error(
-          `${address}: etcd's JSON gateway cannot connect to its own member (${message}); the certificate in etcd's --cert-file must also allow client authentication`,
+          `${address}: etcd's JSON gateway cannot connect to its own member (${message}); if this persists, check that the certificate in etcd's --cert-file also allows client authentication`,
         );
       }
       if (message.includes(NO_COMMON_NAME)) {
@@ -247,6 +246,16 @@ export class EtcdSource implements MemberSource {
       connecting.then(({ gateway }) => this.#logIn(gateway)).catch(() => {});
     }
   }
+}
+
+/**
+ * The gateway connects to its own member over gRPC, with the server certificate as its client certificate. If the member
+ * rejects it, the gateway returns one of several transport errors, which lack the prefix of the member's errors.
+ */
+function isGatewayDisconnected(error: unknown): boolean {
+  return (
+    error instanceof EtcdError && error.code === GRPC_UNAVAILABLE && !error.message.includes('etcdserver:')
+  );
 }
 
 /** Our client looks for a member that leads. Any voter that hears the leader does as well, and that one may be out of reach from here. */

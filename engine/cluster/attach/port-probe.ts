@@ -32,6 +32,8 @@ interface HttpReply {
 
 /** The time limit for all probes of one address. */
 const PROBE_MS_MAX = 3_000;
+/** The address usually belongs to a paused node, whose error must not be delayed for long. */
+const GREETING_MS_MAX = 500;
 const REPLY_CHARS_MAX = 64 * 1024;
 
 /** Returns the service at `host:port`, or null if it is unknown. Tries `first`, then the other scheme. Never rejects. */
@@ -55,6 +57,12 @@ export async function probePort(
     if (service !== null) return service;
   }
   return null;
+}
+
+/** Returns the service at `host:port` if it is a gRPC port without TLS, and otherwise null. Never rejects. */
+export function probeGreeting(address: string): Promise<Service | null> {
+  const signal = AbortSignal.timeout(GREETING_MS_MAX);
+  return probeHttp2({ address, scheme: 'http:', credentials: {}, signal }).catch(() => null);
 }
 
 function serviceOfError(error: Error, { scheme, credentials }: Target): Service | null {

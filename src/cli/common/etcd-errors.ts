@@ -17,19 +17,25 @@ const SETTINGS = [
 ] as const;
 
 /**
- * Probes those `endpoints` that replied unlike a Quorumlab node. Returns an error that names the cause, such as an etcd
+ * Probes those `endpoints` that accepted a connection but did not reply like a Quorumlab node. Returns an error that names the cause, such as an etcd
  * address without a scheme, or `error` itself if the probes find none.
  */
 export async function explainClientError(
   error: ClientError,
   endpoints: readonly string[],
 ): Promise<ClientError> {
-  const suspects = endpoints.filter((address) =>
-    FOREIGN_REPLIES.some((reply) => error.message.includes(`${address}: ${reply}`)),
-  );
+  const reported = (address: string, reply: string) => error.message.includes(`${address}: ${reply}`);
+  const isForeign = (address: string) => FOREIGN_REPLIES.some((reply) => reported(address, reply));
+  const suspects = endpoints.filter((address) => isForeign(address) || reported(address, 'no response'));
   if (suspects.length === 0) return error;
-  const { diagnoseAddress } = await import('../../../engine/cluster/attach/diagnose-address.ts');
-  const reasons = await Promise.all(suspects.map((address) => diagnoseAddress(address, null)));
+  const { diagnoseAddress, diagnoseSilentAddress } = await import(
+    '../../../engine/cluster/attach/diagnose-address.ts'
+  );
+  const reasons = await Promise.all(
+    suspects.map((address) =>
+      isForeign(address) ? diagnoseAddress(address, null) : diagnoseSilentAddress(address),
+    ),
+  );
   const causes = reasons.flatMap((reason, at) => (reason === null ? [] : `${suspects[at]}: ${reason}`));
   if (causes.length === 0) return error;
   const isOnlyCause = causes.length === endpoints.length && error.outcome === 'definite';

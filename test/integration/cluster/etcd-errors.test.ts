@@ -92,6 +92,13 @@ test('a gRPC-only port is recognized, even if it closes connections without ALPN
     expect(await dialogError(target, { ca: files.ca }), target).toContain('--listen-client-http-urls');
 });
 
+test('a key command recognizes a gRPC-only port that waits for more input', async () => {
+  const address = await listen(createServer((socket) => socket.resume().write(SETTINGS_FRAME)));
+  await expect
+    .poll(() => runHere(['get', 'k', '-e', address, '-d', '200']))
+    .toMatchObject({ code: 3, stderr: expect.stringContaining('--listen-client-http-urls') });
+});
+
 test('a missing or wrong scheme is corrected', async () => {
   const [plain, secure] = [await etcd(CLIENT_PORT), await etcd(CLIENT_PORT, identity(files.valid))];
   expect(await dialogError(plain)).toBe(
@@ -132,6 +139,16 @@ test.each([
   const address = await etcd(CLIENT_PORT, identity(files[name]));
   expect(await dialogError(`https://${address}`, { ca: files.ca })).toContain(
     `the server certificate ${reason}`,
+  );
+});
+
+test('a gateway that its own member rejects is recognized by the gRPC code', async () => {
+  const server = createHttpsServer(identity(files.serverOnly), (request, response) => {
+    request.resume();
+    response.writeHead(503).end('{"error":"use of closed network connection","code":14}');
+  });
+  expect(await dialogError(`https://${await listen(server)}`, { ca: files.ca })).toContain(
+    '--cert-file also allows client authentication',
   );
 });
 

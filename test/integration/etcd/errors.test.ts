@@ -86,7 +86,7 @@ const CASES: [target: string, expected: string, env?: Record<string, string>][] 
   ['https://tls', 'a different CA signed it', { ETCDCTL_CACERT: files.otherCa }],
   ['https://misnamed', 'listed in the certificate (etcd.example)'],
   ['https://expired', 'the server certificate has expired'],
-  ['https://server-only', '--cert-file must also allow client authentication'],
+  ['https://server-only', '--cert-file also allows client authentication'],
   ['https://tls', 'a client certificate is required', { ETCDCTL_CERT: '', ETCDCTL_KEY: '' }],
   ['https://tls', 'together with its key', { ETCDCTL_KEY: '' }],
   ['https://tls', '--trusted-ca-file', { ETCDCTL_CERT: files.fromOtherCa }],
