@@ -39,6 +39,8 @@ const DEADLINE_MS = 8_000;
 const STATUS_DEADLINE_MS = 2_000;
 const STOP_MS_MAX = 2_000;
 const START_ATTEMPTS = 3;
+/** The Finder and Windows Explorer leave these files in a directory that a user has emptied. */
+const FILE_MANAGER_FILES = new Set(['.DS_Store', 'Thumbs.db', 'desktop.ini']);
 const NO_REDIS =
   '-ERR this is an etcd member: the port supports JSON lines and gRPC, but not the Redis protocol\r\n';
 
@@ -110,7 +112,9 @@ export class EtcdNode implements ServedNode {
 
   /** Rejects when a port is taken, or when the folder cannot be used. */
   static async start(config: NodeConfig, host: EtcdNodeHost): Promise<EtcdNode> {
-    const isEmpty = !existsSync(config.dataDir) || readdirSync(config.dataDir).length === 0;
+    const isEmpty =
+      !existsSync(config.dataDir) ||
+      readdirSync(config.dataDir).every((name) => FILE_MANAGER_FILES.has(name));
     if (config.wasMember && isEmpty) {
       throw new Error(
         'the data directory is empty, and an etcd member cannot rejoin after losing its data; reset the cluster',
