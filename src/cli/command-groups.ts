@@ -20,7 +20,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'persist',
   ],
   'Transactions and retries:': ['cas', 'txn', 'bulk-set', 'session'],
-  'Back up and repair:': ['backup', 'restore', 'wal', 'snapshot'],
+  'Back up and repair:': ['backup', 'restore', 'recover', 'wal', 'snapshot'],
   'Test your software:': ['lab', 'testbed', 'check'],
 };
 const OTHER = 'Other:';

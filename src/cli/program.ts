@@ -5,6 +5,7 @@ import { UsageError } from '../shared/usage-error.ts';
 import { addBench } from './cluster/bench-command.ts';
 import { addCluster } from './cluster/cluster-command.ts';
 import { addMember } from './cluster/member-command.ts';
+import { addRecover } from './cluster/recover-command.ts';
 import { addServe } from './cluster/serve-command.ts';
 import { addStatus } from './cluster/status-command.ts';
 import { addTestbed } from './cluster/testbed-command.ts';
@@ -66,6 +67,7 @@ ${EXIT_CODES_HELP}`,
   addTape(program);
   addTestbed(program);
   addBench(program);
+  addRecover(program);
   addWal(program);
   addSnapshot(program);
   for (const add of more) add(program);

@@ -18,6 +18,19 @@ const ORIGIN_UNKNOWN = 0;
 /** What a founder tells until its cluster has one. */
 const ORIGIN_TO_COME = 1;
 
+/**
+ * Draws the ID and the UID of a recovered cluster. The UID alone would not exclude the old members, because a node without
+ * a UID accepts any. Every release compares the ID. [W15]
+ */
+export function drawRecoveredIdentity(): { clusterId: string; origin: number } {
+  const origin = randomInt(ORIGIN_TO_COME + 1, 2 ** 48);
+  return { clusterId: `recovered-${origin.toString(16).padStart(12, '0')}`, origin };
+}
+
+export function isRecoveredClusterId(clusterId: string): boolean {
+  return /^recovered-[0-9a-f]{12}$/.test(clusterId);
+}
+
 /** Throws an error that says what to do when the snapshot `name` in a node's folder has another origin than that node. */
 export function refuseForeignSnapshot(folder: string, name: string, origin = ORIGIN_UNKNOWN): void {
   const own = readNodeOwner(folder)?.origin;

@@ -235,3 +235,22 @@ function isRunning(holder: Holder): boolean {
   if (startedAt === ZOMBIE) return false;
   return startedAt === '' || holder.startedAt === '' || startedAt === holder.startedAt;
 }
+
+/**
+ * Like `lockFolder`, but writes nothing, so it works on a read-only file system. It excludes a process that starts later
+ * only on Linux. Elsewhere the caller must check that the files did not change.
+ */
+export async function lockFolderForReading(folder: string): Promise<FolderLock> {
+  const holder = holderIn(readText(join(folder, LOCK_NAME)));
+  if (holder !== null && (await isAlive(folder, holder))) {
+    // A write-protected socket rejects every connection, and so resembles that of a living process.
+    const isProtected = await fs.promises.access(join(folder, holder.socket), fs.constants.W_OK).then(
+      () => false,
+      ({ code }: NodeJS.ErrnoException) => code === 'EACCES',
+    );
+    if (!isProtected || isRunning(holder)) throw inUse(folder, holder);
+  }
+  const returnName = await takeNameOf(folder);
+  if (returnName === null) throw locked(folder, 'in use by a running process; stop that process first');
+  return { release: async () => returnName() };
+}

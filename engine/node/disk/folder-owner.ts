@@ -1,11 +1,14 @@
 // Whose log a node's folder holds. A log of another cluster would pass for this one's where terms agree, and acknowledged
 // writes would be missing on one node.
+import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import { members } from '../../raft/quorum.ts';
 import type { Configuration, NodeId } from '../../raft/types.ts';
 import type { Logger } from '../../replica/platform/log.ts';
 import type { ClockNote } from '../../replica/requests/cluster-time.ts';
+import { hasLegacyMarker } from '../../replica/storage/log/legacy-log.ts';
+import { isRecoveredClusterId } from './cluster-origin.ts';
 import { readNodeOwner, writeNodeOwner } from './node-owner.ts';
 
 /**
@@ -57,6 +60,12 @@ export function claimFolder(config: NodeConfig, configuration: Configuration | n
   const { clusterId, dataDir, join: joins, nodeId, peers, wasMember } = config;
   const owner = readNodeOwner(dataDir);
   if (owner === null) {
+    // Release d06619e stored no cluster ID, and no member of a recovered cluster has a log of that release. [W15]
+    if (isRecoveredClusterId(clusterId) && hasLegacyMarker(readdirSync(dataDir))) {
+      throw new Error(
+        `${dataDir} holds data from before cluster ${clusterId} was recovered. Join with an empty data directory`,
+      );
+    }
     writeNodeOwner(dataDir, {
       clusterId,
       nodeId,

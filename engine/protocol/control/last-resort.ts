@@ -1,3 +1,8 @@
-/** What is left to do when no majority has its memory. Of all nodes: old copies beside a newer folder make it diverge. [L12] */
+// Recovery advice for a cluster whose majority has lost its data. [W15]
+
+/** Completes a sentence such as "Otherwise, …". */
 export const LAST_RESORT =
-  'restore the data directories of all nodes from copies made at the same time, which loses all later writes';
+  'stop all nodes and create a new cluster from the remaining data with "quorumlab recover" (only after a permanent loss)';
+
+export const PERMANENT_LOSS = `Restart or reconnect the missing nodes if you can. Only if a majority is permanently lost, stop a surviving node and
+create a new cluster from its data, which can lose recent writes: quorumlab recover DIR --to NEW_DIR`;

@@ -3,7 +3,7 @@ import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import { entryBytes } from '../../raft/log.ts';
 import type { RaftOptions } from '../../raft/options.ts';
 import { Raft } from '../../raft/raft.ts';
-import type { Entry } from '../../raft/types.ts';
+import type { Configuration, Entry } from '../../raft/types.ts';
 import type { ChangeHistory } from '../kv/change-history.ts';
 import type { Keyspace } from '../kv/keyspace.ts';
 import type { Clock } from '../platform/clock.ts';
@@ -23,11 +23,22 @@ export function createCore({ config, clock, recovered, keyspace, bounds }: CoreP
   const options = { ...raftOptionsOf(config, clock, recovered.hasLostMemory), ...bounds };
   const raft = new Raft(options, {
     ...recovered,
+    configuration: withOwnAddress(recovered.configuration, config),
     refetchIndex: recovered.lastDurableIndexKnown,
   });
   const { history } = keyspace;
   if (history !== null) beginHistory(history, recovered.entries, raft.commitIndex);
   return raft;
+}
+
+/** The snapshot of a recovered node has no address. The first membership change must log it for the others. [M10] [W15] */
+function withOwnAddress(
+  configuration: Configuration | null,
+  { nodeId, peers }: NodeConfig,
+): Configuration | null {
+  if (configuration === null || configuration.addresses?.length) return configuration;
+  if (String(configuration.voters) !== String(nodeId)) return configuration;
+  return { ...configuration, addresses: peers.filter(({ id }) => id === nodeId) };
 }
 
 /**

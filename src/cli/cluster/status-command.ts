@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import type { Client, StatusFields } from '../../../engine/client/client.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
-import { LAST_RESORT } from '../../../engine/protocol/control/last-resort.ts';
+import { LAST_RESORT, PERMANENT_LOSS } from '../../../engine/protocol/control/last-resort.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { type CommonFlags, isUrl, withClient, withClientOptions } from '../common/client-options.ts';
 import { pc } from '../common/colours.ts';
@@ -157,11 +157,7 @@ function hasAlarm({ status }: NodeRow, alarm: string): boolean {
 
 const NO_MEMORY = `Nodes with the refetching alarm cannot vote, and the remaining nodes are not a majority.
 Stop one of those nodes and run: quorumlab wal repair DIR
-Otherwise, ${LAST_RESORT}.
-First copy the data directory of an intact node and export its keys: quorumlab scan --stale --all --lines -e ADDRESS
-If that node crashed or was partitioned during writes, the export can lack the latest acknowledged writes, because the
-node does not know that they are committed. To list them, run: quorumlab wal dump DIR
-Import the exported lines with bulk-set, 10,000 at a time.`;
+Otherwise, ${LAST_RESORT}.`;
 
 function summary(asked: readonly NodeRow[], leader: StatusFields | null): string {
   const members = leader === null ? [] : memberIds(leader);
@@ -188,12 +184,16 @@ function summary(asked: readonly NodeRow[], leader: StatusFields | null): string
     return pc.red(
       `No leader (${share}): too many disks are full or stalled, so nodes cannot persist their votes. Free disk space or fix the disks`,
     );
+  // The endpoints may be only the survivors.
+  const advice = rows.some((row) => hasAlarm(row, 'noQuorum')) ? `.\n${PERMANENT_LOSS}` : '';
   if (leader === null && up * 2 > rows.length)
     return pc.yellow(
-      `No leader among the responding nodes (${share}): an election is in progress, or the leader is unreachable`,
+      `No leader among the responding nodes (${share}): an election is in progress, or the leader is unreachable${advice}`,
     );
   if (leader === null)
-    return pc.yellow(`No leader (${share}): only --stale reads are available until a majority is up`);
+    return pc.yellow(
+      `No leader (${share}): only --stale reads are available until a majority is up.\n${PERMANENT_LOSS}`,
+    );
   const unasked = members.filter((id) => !rows.some(({ status }) => status?.node_id === id));
   // An endpoint that does not answer may be any of them.
   const more = unasked.length > rows.length - up ? `; no status from: n${unasked.join(', n')}` : '';

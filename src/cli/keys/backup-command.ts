@@ -19,6 +19,7 @@ import { ClientError, withoutWayOut } from '../../../engine/client/client-error.
 import { type RestorePoint, type RestoreProgress, restoreItems } from '../../../engine/client/restore.ts';
 import { retryWhileBusy } from '../../../engine/node/disk/retry-busy.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
+import { PERMANENT_LOSS } from '../../../engine/protocol/control/last-resort.ts';
 import { readLines } from '../../backend/read-lines.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { rejectForeignBytes, rejectForeignLines } from '../../shared/text/foreign-file.ts';
@@ -68,6 +69,9 @@ async function backUp(name: string | undefined, flags: CommonFlags): Promise<voi
       return await (file === undefined
         ? toStandardOutput(takeBackup(client, show))
         : toFile(file, client, show));
+    } catch (error) {
+      if (!(error instanceof ClientError) || !(await lacksQuorum(client, flags.endpoints))) throw error;
+      throw new ClientError(`${error.message}\nA backup requires a quorum. ${PERMANENT_LOSS}`, error);
     } finally {
       progress.end();
     }
@@ -76,6 +80,18 @@ async function backUp(name: string | undefined, flags: CommonFlags): Promise<voi
   const { keys, revision } = done;
   if (flags.json) printJson({ file, keys, revision });
   else remark(`backed up ${counted(keys, 'key')} at revision ${revision}`);
+}
+
+const STATUS_DEADLINE_MS = 1000;
+
+/** Returns true if some node responds, and none that responds knows a leader. */
+async function lacksQuorum(client: Client, endpoints: readonly string[]): Promise<boolean> {
+  const replies = await Promise.all(
+    endpoints.map((address) => client.status({ address, deadlineMs: STATUS_DEADLINE_MS }).catch(() => null)),
+  );
+  const statuses = replies.flatMap((reply) => (reply === null ? [] : [reply.status]));
+  const isLed = statuses.some(({ role, leader }) => role === 'leader' || typeof leader === 'string');
+  return statuses.length > 0 && !isLed;
 }
 
 type Backup = ReturnType<typeof takeBackup>;

@@ -36,6 +36,22 @@ export async function migrateLegacyEntries(
   if (boundary === null) return entries;
   // An earlier open may have been killed before the marker was durable.
   if (isFirstOpen) await fs.syncFolder(folder);
+  return markLegacy(entries, boundary);
+}
+
+/** Returns the same entries as `migrateLegacyEntries`, without writing to the directory. */
+export function readLegacyEntries(names: readonly string[], log: RecoveredLog): Entry[] {
+  const isFirstOpen = !names.some((name) => LATER_FILES.includes(name));
+  const boundary = findBoundary(names) ?? (isFirstOpen ? firstBoundary(log) : null);
+  return boundary === null ? log.entries : markLegacy(log.entries, boundary);
+}
+
+/** Returns true if release d06619e wrote the log in a directory that has since been opened. */
+export function hasLegacyMarker(names: readonly string[]): boolean {
+  return findBoundary(names) !== null;
+}
+
+function markLegacy(entries: readonly Entry[], boundary: Boundary): Entry[] {
   return entries.map((entry) => {
     const { index, term, kind } = entry;
     // A leader of a later release can replace an uncommitted entry, but only with an entry of a higher term.
@@ -54,15 +70,19 @@ function findBoundary(names: readonly string[]): Boundary | null {
 }
 
 /** Returns null if the log is empty, or if its entries show that LATER_FILES were only deleted. */
-async function createBoundary(fs: FileSystem, folder: string, log: RecoveredLog): Promise<Boundary | null> {
-  const { entries, lastIndex, lastTerm } = log;
+function firstBoundary({ entries, lastIndex, lastTerm }: RecoveredLog): Boundary | null {
   const isLater = entries.some(({ kind, data }) => kind === EntryKind.command && isLaterThanLegacy(data));
-  if (lastIndex === 0 || isLater) return null;
-  const handle = await fs.open(joinPath(folder, `legacy-log-${lastIndex}-${lastTerm}`), 'create');
+  return lastIndex === 0 || isLater ? null : { index: lastIndex, term: lastTerm };
+}
+
+async function createBoundary(fs: FileSystem, folder: string, log: RecoveredLog): Promise<Boundary | null> {
+  const boundary = firstBoundary(log);
+  if (boundary === null) return null;
+  const handle = await fs.open(joinPath(folder, `legacy-log-${boundary.index}-${boundary.term}`), 'create');
   try {
     await handle.sync();
   } finally {
     await handle.close();
   }
-  return { index: lastIndex, term: lastTerm };
+  return boundary;
 }

@@ -5,11 +5,13 @@ import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts'
 import { Button } from '../../components/button.tsx';
 import { milliseconds } from '../../model/text/format.ts';
 import { useActions, useAttached, useView } from '../../store/panel-context.tsx';
+import { recoveryHint } from './experiment-text.ts';
 
 export function AttachedHead() {
   const actions = useActions();
   const attached = useAttached();
   const gapMs = useView((view) => view.failovers.at(-1)?.gapMs ?? null);
+  const recovery = useView(recoveryHint);
   if (attached === null) return <div className="flex-1" />;
   const { engine, target, canDetach } = attached;
   return (
@@ -24,9 +26,11 @@ export function AttachedHead() {
           Attached to {target} {engine === 'quorumlab' ? '' : `(${PROFILES[engine].label})`}
         </p>
         <p className="text-dim">
-          {gapMs === null
-            ? 'Read-only. Any change to the cluster needs your confirmation.'
-            : `The leader changed. Writes were unavailable for ${milliseconds(gapMs)}.`}
+          {recovery !== null
+            ? `No quorum: restart or reconnect the missing nodes. ${recovery}`
+            : gapMs === null
+              ? 'Read-only. Any change to the cluster needs your confirmation.'
+              : `The leader changed. Writes were unavailable for ${milliseconds(gapMs)}.`}
         </p>
       </div>
     </div>

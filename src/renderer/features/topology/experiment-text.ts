@@ -1,6 +1,8 @@
 // Describes the state of the cluster and the next step, for the result strip and the Kill leader button.
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { canWrite, followedLeader, hasMajority } from '../../../../engine/analysis/model/membership.ts';
+import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
+import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
 import { LAST_RESORT } from '../../../../engine/protocol/control/last-resort.ts';
 import { type FailoverStep, nextFailoverStep } from '../../../shared/failover-experiment.ts';
 import { currentLeader, memoryLoss } from '../../model/cluster/health.ts';
@@ -29,7 +31,21 @@ export function adviceFor(view: ClusterView): Advice {
     return { headline: 'The cluster has no quorum.', detail, step, isUrgent: true };
   }
   const isDown = step.kind === 'start' || step.kind === 'resume';
-  return { ...stepText(step, view), step, isUrgent: standstill !== null && isDown };
+  const { headline, detail } = stepText(step, view);
+  const recovery = recoveryHint(view);
+  const isUrgent = standstill !== null && isDown;
+  return { headline, detail: recovery === null ? detail : `${detail} ${recovery}`, step, isUrgent };
+}
+
+/** Points to `quorumlab recover` while a Quorumlab cluster has no quorum because nodes are down. Otherwise returns null. */
+export function recoveryHint(view: ClusterView): string | null {
+  const profiles = profilesIn(view);
+  const isQuorumlab = profiles.length > 0 && profiles.every((profile) => profile === PROFILES.quorumlab);
+  const states = view.nodes.map(({ process }) => process.state);
+  if (!isQuorumlab || states.includes('paused') || !states.includes('running')) return null;
+  return standstillOf(view)?.cause === 'down'
+    ? 'Only if the loss is permanent, use "quorumlab recover".'
+    : null;
 }
 
 function lossText({ names, isFinal }: { names: string; isFinal: boolean }): AdviceText {

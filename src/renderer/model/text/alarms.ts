@@ -63,6 +63,6 @@ export function alarmAdvice(alarm: Alarm): string {
     case 'diverged':
       return 'The node’s committed entries differ from the leader’s. Raft prevents this unless a disk loses fsynced data or files are restored from another time or cluster. The node has stopped replicating and serving clients, and it may hold the last copy of acknowledged writes. Once the other nodes are working without it, wipe it so that it fetches the leader’s log.';
     case 'noQuorum':
-      return 'There are three possible causes. The node cannot reach a majority: start or reconnect another node. The nodes that it reaches deny their votes, because they have a leader or a more up-to-date log. Or slow links or disks delay the votes past the election timeout.';
+      return 'There are three possible causes. The node cannot reach a majority: start or reconnect another node. The nodes that it reaches deny their votes, because they have a leader or a more up-to-date log. Or slow links or disks delay the votes past the election timeout. Only if a majority of a Quorumlab cluster is permanently lost, quorumlab recover creates a new cluster from a survivor’s data.';
   }
 }

@@ -1,0 +1,60 @@
+// recover: creates a new one-node cluster from the data directory of a node that survived the loss of a majority.
+import type { Command } from 'commander';
+import { integer } from '../common/client-options.ts';
+import { parsePeers } from './peers-option.ts';
+import type { RecoverFlags } from './recover-plan.ts';
+
+/** Exceeds the number of entries that a cluster commits in a day at 10,000 writes per second. */
+const REVISION_BUMP = 1_000_000_000;
+
+export function addRecover(program: Command): void {
+  program
+    .command('recover')
+    .description('create a new cluster after the permanent loss of a majority')
+    .argument('<source>', 'data directory of a stopped node, of "quorumlab cluster" or of the app')
+    .option('--to <dir>', 'data directory to create; required except with --dry-run')
+    .option('--dry-run', 'show what would be kept and lost, and write nothing')
+    .option('-y, --yes', 'do not ask for confirmation; required without a terminal')
+    .option('--committed-only', 'discard the entries whose outcome is unknown instead of keeping them')
+    .option('--id <n>', "ID of the new node (default: the survivor's ID)", integer(1, 65_535))
+    .option(
+      '--peers <list>',
+      'addresses to use in the printed commands: id=host:peerPort/host:clientPort,…',
+      parsePeers,
+    )
+    .option(
+      '--bump-revision <n>',
+      'number of revisions to skip; must exceed the number of lost entries',
+      integer(1, 1_000_000_000_000),
+      REVISION_BUMP,
+    )
+    .option('--json', 'print the report as one line of JSON; requires --yes or --dry-run')
+    .addHelpText(
+      'after',
+      `
+Use this command only if a majority of the voters can never return with their data. Writes that did not reach the
+survivor are lost. If the old majority does return, it continues as a separate cluster.
+
+The command reads the source without changing it, shows what is kept and lost, and asks for confirmation. It then
+writes a one-node cluster with a new cluster ID, and prints the commands that start it and add members. Keys, TTLs,
+revisions and sessions are preserved. Given the directory of "quorumlab cluster" or of the app, it uses the node with
+the most complete log and writes a directory that they can open.
+See docs/operations/backup-and-recovery.md for the procedure.
+
+Examples:
+  quorumlab recover n3 --dry-run
+  quorumlab recover n3 --to n3-recovered
+  quorumlab recover quorumlab-data --to recovered-data --yes --json
+
+Exit codes:
+  0  the new directory was written, or the dry run succeeded
+  1  the confirmation was declined
+  2  the source or the target is unusable, or --yes is missing
+  3  a disk read or write failed`,
+    )
+    .action(async (source: string, flags: RecoverFlags) => {
+      // Imported only here, because it loads the state machine and other commands start faster without it.
+      const { recover } = await import('./recover.ts');
+      await recover(source, flags);
+    });
+}

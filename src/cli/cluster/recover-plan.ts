@@ -1,0 +1,182 @@
+// Decides what `quorumlab recover` keeps, and describes that decision as text and as JSON.
+import { basename } from 'node:path';
+import type { Survivor } from '../../../engine/node/disk/survivor.ts';
+import { DecodeError } from '../../../engine/protocol/bytes/decode-error.ts';
+import { decodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
+import { describeCommand } from '../../../engine/protocol/operations/command-text.ts';
+import { type Entry, EntryKind, type NodeId } from '../../../engine/raft/types.ts';
+import { counted } from '../../shared/console/counted.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import type { PeerFlag } from './peers-option.ts';
+import { type Source, shownPath } from './recover-source.ts';
+
+export interface RecoverFlags {
+  to?: string;
+  dryRun?: true;
+  yes?: true;
+  committedOnly?: true;
+  id?: number;
+  peers?: PeerFlag[];
+  bumpRevision: number;
+  json?: true;
+}
+
+export interface Plan {
+  source: Source;
+  flags: RecoverFlags;
+  /** Null if the directory does not reveal it. */
+  survivorId: NodeId | null;
+  /** The ID of the new node. */
+  nodeId: NodeId;
+  /** The last entry whose effect the new cluster has. */
+  keptIndex: number;
+  /** The revision at which the new cluster begins. */
+  revision: number;
+}
+
+const LISTED_IN_TEXT_MAX = 10;
+const LISTED_IN_JSON_MAX = 1000;
+/** Leaves half of the 48-bit range for new entries. */
+const REVISION_MAX = 2 ** 47;
+
+export function planRecovery(source: Source, flags: RecoverFlags): Plan {
+  const { owner, folder, committedIndex, lastIndex } = source.survivor;
+  const named = /(?:^|-)n([1-9]\d{0,3})$/.exec(basename(folder))?.[1];
+  const survivorId = owner?.nodeId ?? (named === undefined ? null : Number(named));
+  if (source.isCluster && (flags.id !== undefined || flags.peers !== undefined))
+    throw new UsageError(
+      '--id and --peers apply only to the directory of one node. Omit them, or specify a node',
+    );
+  const nodeId = source.isCluster ? 1 : (flags.id ?? survivorId ?? 1);
+  if (flags.peers?.some(({ id }) => id === nodeId) === false)
+    throw new UsageError(
+      `--peers does not list the new node, n${nodeId}. Add it, or choose its ID with --id`,
+    );
+  const revision = Math.max(...source.nodes.map(({ highestIndex }) => highestIndex)) + flags.bumpRevision;
+  if (revision > REVISION_MAX)
+    throw new UsageError(`the new revision ${revision} is too large. Pass a smaller --bump-revision`);
+  const keptIndex = flags.committedOnly ? committedIndex : lastIndex;
+  if (keptIndex === 0)
+    throw new UsageError(
+      'no entry is known to be committed, so the new cluster would be empty. Omit --committed-only',
+    );
+  return { source, flags, survivorId, nodeId, keptIndex, revision };
+}
+
+export function planReport({ source, flags, survivorId, nodeId, revision }: Plan): object {
+  const { survivor } = source;
+  const { committedIndex, lastIndex, lastTerm, highestIndex, damage, owner } = survivor;
+  const entries = listUnknown(survivor, LISTED_IN_JSON_MAX);
+  const unknown = { from: committedIndex + 1, to: lastIndex, kept: !flags.committedOnly, entries };
+  return {
+    source: shownPath(source, survivor),
+    sourceNodeId: survivorId,
+    sourceClusterId: owner?.clusterId ?? null,
+    committedIndex,
+    lastIndex,
+    lastTerm,
+    unknown: lastIndex > committedIndex ? unknown : null,
+    missing: highestIndex > lastIndex ? { from: lastIndex + 1, to: highestIndex } : null,
+    damage,
+    layout: source.isCluster ? 'cluster' : 'node',
+    nodeId,
+    revision,
+  };
+}
+
+export function planLines(
+  plan: Plan,
+  counts: { keys: number; keysWithTtl: number; sessions: number },
+): string[] {
+  const { source, nodeId, revision } = plan;
+  const { committedIndex, lastIndex, highestIndex, damage } = source.survivor;
+  const missing =
+    highestIndex > lastIndex
+      ? [`${range(lastIndex + 1, highestIndex)}: missing from this node, possibly acknowledged`]
+      : [];
+  return [
+    ...section('Source', sourceLines(plan)),
+    ...section('Committed', [
+      committedIndex === 0 ? 'no entry is known to be committed' : `${range(1, committedIndex)}: kept`,
+    ]),
+    ...section('Unknown', unknownLines(plan)),
+    ...section('Lost', [
+      ...missing,
+      `every write after entry ${lastIndex} that the other members committed; their number is unknown`,
+    ]),
+    ...section('Damage', damage.length === 0 ? ['none found'] : damage.map(({ message }) => message)),
+    ...section('Result', [
+      `a new cluster with the single voter n${nodeId}, which rejects all old members`,
+      `${counted(counts.keys, 'key')} (${counts.keysWithTtl} with a TTL) and ${counted(counts.sessions, 'session')}`,
+      `keys keep their revisions; new revisions start after ${revision}, and older watches cannot resume`,
+    ]),
+    '',
+    'Recover only if the majority is permanently lost. If it returns, it runs as a second cluster with different data.',
+    ...(source.isCluster
+      ? []
+      : ['If several nodes survive, use the one with the highest last term, then the highest last entry.']),
+  ];
+}
+
+function sourceLines({ source, survivorId }: Plan): string[] {
+  const { survivor, nodes } = source;
+  const end = ({ lastIndex, lastTerm }: Survivor): string => `last entry ${lastIndex}, last term ${lastTerm}`;
+  const cluster = survivor.owner === null ? '' : ` of cluster ${survivor.owner.clusterId}`;
+  const name = survivorId === null ? 'a node' : `n${survivorId}`;
+  const { voters = [], votersOutgoing = [], learners = [] } = survivor.configuration ?? {};
+  const isVoter = voters.length === 0 || [...voters, ...votersOutgoing].includes(survivorId ?? 0);
+  const role = learners.includes(survivorId ?? 0) ? 'was a learner' : 'was not a member at its last entry';
+  return [
+    `${shownPath(source, survivor)}: ${name}${cluster}, ${end(survivor)}`,
+    ...nodes.flatMap((node) =>
+      node === survivor ? [] : `not used: ${shownPath(source, node)}, ${end(node)}`,
+    ),
+    ...(isVoter || survivorId === null ? [] : [`${name} ${role}, so it can be far behind the voters`]),
+    ...(votersOutgoing.length > 0
+      ? ['a membership change was in progress; the new membership replaces it']
+      : []),
+  ];
+}
+
+function unknownLines({ source: { survivor }, flags }: Plan): string[] {
+  const { committedIndex, lastIndex } = survivor;
+  if (lastIndex === committedIndex) return ['none'];
+  const listed = listUnknown(survivor, LISTED_IN_TEXT_MAX);
+  const more = lastIndex - committedIndex - listed.length;
+  return [
+    `${range(committedIndex + 1, lastIndex)}: ${flags.committedOnly ? 'DISCARDED' : 'kept'}; clients may or may not have received an acknowledgment`,
+    ...listed.map(({ index, description }) => `  ${index}  ${description}`),
+    ...(more > 0 ? [`  and ${more} more; "quorumlab wal dump" lists them`] : []),
+    flags.committedOnly
+      ? 'omit --committed-only to keep them'
+      : '--committed-only discards them, which can lose acknowledged writes',
+  ];
+}
+
+function listUnknown(
+  { entries, committedIndex }: Survivor,
+  countMax: number,
+): { index: number; term: number; description: string }[] {
+  return entries
+    .filter(({ index }) => index > committedIndex && index <= committedIndex + countMax)
+    .map((entry) => ({ index: entry.index, term: entry.term, description: describeEntry(entry) }));
+}
+
+function describeEntry({ kind, data }: Entry): string {
+  if (kind !== EntryKind.command)
+    return kind === EntryKind.configuration ? 'membership change' : 'no-op entry';
+  try {
+    return describeCommand(decodeProposal(data).command);
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+    return 'a command that this version cannot decode';
+  }
+}
+
+function range(from: number, to: number): string {
+  return from === to ? `entry ${from}` : `entries ${from} to ${to}`;
+}
+
+function section(heading: string, lines: readonly string[]): string[] {
+  return lines.map((line, at) => `${(at === 0 ? heading : '').padEnd(11)}${line}`);
+}

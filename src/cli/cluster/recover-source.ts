@@ -1,0 +1,131 @@
+// Opens the source of `quorumlab recover`: the data directory of one node, of a local cluster or of the app. Writes nothing.
+import { existsSync } from 'node:fs';
+import { readdir, realpath, stat } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import { findClusterIn } from '../../../engine/cluster/local/cluster-folder.ts';
+import { lockFolderForReading } from '../../../engine/node/disk/folder-lock.ts';
+import { refuseSandboxFolder } from '../../../engine/node/disk/sandbox-folder.ts';
+import { mostCompleteSurvivor, readSurvivor, type Survivor } from '../../../engine/node/disk/survivor.ts';
+import {
+  type FileSystem,
+  FileSystemError,
+  type FolderLock,
+} from '../../../engine/replica/storage/files/file-system.ts';
+import { FILES_OF_A_NODE } from '../../../engine/replica/storage/log/memory-mark.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { UnavailableError } from '../common/exit-code.ts';
+
+export interface Source {
+  /** The path as the user typed it. */
+  shown: string;
+  /** The real path. */
+  path: string;
+  /** True for the directory of a local cluster or of the app. */
+  isCluster: boolean;
+  /** All nodes that have files in the source. */
+  nodes: readonly Survivor[];
+  /** The node to recover from. */
+  survivor: Survivor;
+  /** Rejects if a node's files have changed since they were read. */
+  requireUnchanged(): Promise<void>;
+  release(): Promise<void>;
+}
+
+const EXPECTED = 'Specify the data directory of a stopped node';
+
+/** Rejects with a UsageError if the source is unusable or in use, and with an UnavailableError if the disk fails. */
+export async function openSource(fs: FileSystem, shown: string): Promise<Source> {
+  const locks: FolderLock[] = [];
+  const release = async (): Promise<void> => {
+    for (const lock of locks.splice(0)) await lock.release();
+  };
+  try {
+    if (!(await stat(shown)).isDirectory()) throw new UsageError(`${shown} is a file. ${EXPECTED}`);
+    const path = await realpath(shown);
+    const isCluster = !(await hasNodeFiles(path));
+    const root = isCluster ? (findClusterIn(path, 'quorumlab') ?? path) : path;
+    const folders = isCluster ? await nodeFoldersIn(root) : [path];
+    if (folders.length === 0) throw noNodeError(shown, path);
+    for (const folder of folders) refuseSandboxFolder(folder);
+    for (const folder of new Set([root, ...folders])) locks.push(await lockFolderForReading(folder));
+    const before = await fingerprint(folders);
+    const nodes: Survivor[] = [];
+    for (const folder of folders) nodes.push(await readSurvivor(fs, folder));
+    const requireUnchanged = async (): Promise<void> => {
+      if ((await fingerprint(folders).catch(() => null)) !== before)
+        throw new UsageError(`${shown} has changed since it was read. Stop its node and try again`);
+    };
+    await requireUnchanged();
+    return { shown, path, isCluster, nodes, survivor: choose(shown, nodes), requireUnchanged, release };
+  } catch (error) {
+    await release();
+    throw sourceError(shown, error);
+  }
+}
+
+export function shownPath({ shown, path }: Source, { folder }: Survivor): string {
+  return join(shown, relative(path, folder));
+}
+
+function choose(shown: string, nodes: readonly Survivor[]): Survivor {
+  const clusterIds = new Set(nodes.flatMap(({ owner }) => owner?.clusterId ?? []));
+  const origins = new Set(nodes.flatMap(({ owner }) => owner?.origin ?? []));
+  if (clusterIds.size > 1 || origins.size > 1)
+    throw new UsageError(`${shown} contains nodes of different clusters. Specify the directory of one node`);
+  const survivor = mostCompleteSurvivor(nodes);
+  if (survivor !== undefined && survivor.lastIndex > 0) return survivor;
+  const damage = nodes.flatMap((node) => node.damage.map(({ message }) => `\n  ${message}`)).join('');
+  throw new UsageError(
+    `${shown} contains no usable snapshot or log entry. Recover from another node, or restore a backup${damage}`,
+  );
+}
+
+async function hasNodeFiles(folder: string): Promise<boolean> {
+  return (await readdir(folder)).some((name) => FILES_OF_A_NODE.test(name));
+}
+
+async function nodeFoldersIn(root: string): Promise<string[]> {
+  const folders: string[] = [];
+  for (const name of (await readdir(root)).filter((each) => /^n\d+$/.test(each)).sort()) {
+    const folder = join(root, name);
+    const isDirectory = existsSync(folder) && (await stat(folder)).isDirectory();
+    if (isDirectory && (await hasNodeFiles(folder))) folders.push(folder);
+  }
+  return folders;
+}
+
+function noNodeError(shown: string, path: string): UsageError {
+  if (existsSync(join(path, 'member', 'wal')) || findClusterIn(path, 'etcd') !== null)
+    return new UsageError(`${shown} contains etcd data. Recover it with etcd's --force-new-cluster option`);
+  return new UsageError(`${shown} contains no log or snapshot. ${EXPECTED}`);
+}
+
+/** Returns the name, size and modification time of every node file. */
+async function fingerprint(folders: readonly string[]): Promise<string> {
+  const files: string[] = [];
+  for (const folder of folders) {
+    for (const name of (await readdir(folder)).filter((each) => FILES_OF_A_NODE.test(each)).sort()) {
+      const { size, mtimeMs } = await stat(join(folder, name));
+      files.push(`${name} ${size} ${mtimeMs}`);
+    }
+  }
+  return files.join('\n');
+}
+
+/** Converts a failure to read the source into an error for the user. */
+export function sourceError(shown: string, error: unknown): Error {
+  if (error instanceof UsageError) return error;
+  const { code, message, path } = error as NodeJS.ErrnoException;
+  if (error instanceof FileSystemError && code === 'ELOCKED') {
+    const detail = error.detail.replace(', or choose another directory', '');
+    return new UsageError(`${shown} is ${detail}`);
+  }
+  if (path === shown && (code === 'ENOENT' || code === 'ENOTDIR'))
+    return new UsageError(`${shown} does not exist. ${EXPECTED}`);
+  if (code === 'EACCES' || code === 'EPERM')
+    return new UsageError(
+      `cannot read ${path}: permission denied. Run the command as the owner of the files`,
+    );
+  if (code === undefined || code === 'EVERSION') return new UsageError(`cannot recover ${shown}: ${message}`);
+  return new UnavailableError(`cannot read ${shown}: ${message}. Copy it to a healthy disk and try again`);
+}

@@ -1,0 +1,222 @@
+// `quorumlab recover` on the data directories of earlier releases, intact and damaged. No node process runs.
+import { createHash } from 'node:crypto';
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { openClusterFolder } from '../../../engine/cluster/local/cluster-folder.ts';
+import { claimFolder } from '../../../engine/node/disk/folder-owner.ts';
+import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system.ts';
+import { readSurvivor, replaySurvivor } from '../../../engine/node/disk/survivor.ts';
+import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
+import { encodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
+import { openFileLog } from '../../../engine/replica/storage/log/file-log-store.ts';
+import {
+  ARCHIVE_SUFFIX,
+  FIXTURES,
+  findFixtures,
+  readExpected,
+  unpack,
+} from '../../compatibility/fixture-files.ts';
+import { runHere } from './run-here.ts';
+
+const disk = createNodeFileSystem();
+let root = '';
+const at = (...names) => join(root, ...names);
+
+beforeEach(() => {
+  root = fs.mkdtempSync(join(tmpdir(), 'quorumlab-recover-'));
+  fs.mkdirSync(at('old'));
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  fs.rmSync(root, { recursive: true, force: true });
+});
+
+async function recover(source, ...flags) {
+  const { code, stdout } = await runHere(['recover', at(source), '--to', at('new'), '--json', ...flags]);
+  return { code, ...JSON.parse(stdout) };
+}
+
+async function keyspaceIn(folder) {
+  const node = await readSurvivor(disk, at(folder));
+  return replaySurvivor(disk, node, node.lastIndex);
+}
+
+function digestOf(folder) {
+  const hash = (name) =>
+    createHash('md5')
+      .update(fs.readFileSync(at(folder, name)))
+      .digest('hex');
+  const files = fs.readdirSync(at(folder)).map((name) => `${name} ${hash(name)}`);
+  return { files, modifiedAt: fs.statSync(at(folder)).mtimeMs };
+}
+
+/** Writes five entries, each in its own batch, of which three are known to be committed. Returns the segment's path. */
+async function writeLog() {
+  const options = {
+    fs: disk,
+    folder: at('old'),
+    clock: PROCESS_CLOCK,
+    segmentBytes: 65_536,
+    onFatal: () => {},
+  };
+  const { store } = await openFileLog(options);
+  for (let index = 1; index <= 5; index++) {
+    const command = { type: 'set', key: `key${index}`, value: `value${index}`, kind: 0 };
+    const entries = [{ index, term: 1, kind: 1, data: encodeProposal({ command, session: null }).data }];
+    const hardState = { currentTerm: 2, votedFor: 0, commitIndex: Math.min(index - 1, 3) };
+    await new Promise((resolve) => store.append({ hardState, entries }, resolve));
+  }
+  await store.close();
+  return at('old', 'segment-000000000001.log');
+}
+
+function damage(path, text, { isTorn = false } = {}) {
+  const bytes = fs.readFileSync(path);
+  const offset = bytes.indexOf(text);
+  bytes.fill(0, offset, isTorn ? bytes.length : offset + 1);
+  fs.writeFileSync(path, bytes);
+  if (isTorn) fs.rmSync(at('old', 'closing-mark'), { force: true });
+}
+
+const fixtures = findFixtures(ARCHIVE_SUFFIX).filter(({ name }) => name !== 'large-values');
+
+test.each(fixtures)(
+  '$name of $release keeps every value, revision and TTL',
+  async ({ release, name, path }) => {
+    const { members, contents } = readExpected(release, name);
+    unpack(path, at('old'));
+    for (const id of members) {
+      const before = digestOf(`old/n${id}`);
+      expect(await recover(`old/n${id}`, '--yes')).toMatchObject({ code: 0, nodeId: id, damage: [] });
+      expect(digestOf(`old/n${id}`)).toEqual(before);
+      const keyspace = await keyspaceIn('new');
+      expect(keyspace.status().keys).toBe(Object.keys(contents).length);
+      for (const [key, { revision, expires_at, value, encoding }] of Object.entries(contents)) {
+        const bytes = key.startsWith('base64:') ? Buffer.from(key.slice(7), 'base64') : Buffer.from(key);
+        const record = keyspace.get(bytes.toString('latin1'));
+        expect([record.revision, record.expiresAt], key).toEqual([revision, expires_at]);
+        const text = Buffer.from(record.value, 'latin1').toString(encoding);
+        if (value !== undefined) expect(record.kind === 1 ? JSON.parse(text) : text, key).toEqual(value);
+      }
+      fs.rmSync(at('new'), { recursive: true });
+    }
+  },
+);
+
+test.each([
+  { flags: [], keys: 5, kept: true },
+  { flags: ['--committed-only'], keys: 3, kept: false },
+])('entries with an unknown outcome: $flags', async ({ flags, keys, kept }) => {
+  await writeLog();
+  const report = await recover('old', '--yes', ...flags);
+  expect(report).toMatchObject({
+    committedIndex: 3,
+    unknown: { from: 4, to: 5, kept },
+    revision: 1_000_000_005,
+  });
+  expect(report.unknown.entries[0].description).toBe('set "key4" = "value4"');
+  expect((await keyspaceIn('new')).status()).toMatchObject({ keys, revision: 1_000_000_005 });
+});
+
+test('a torn write is ignored', async () => {
+  damage(await writeLog(), 'value5', { isTorn: true });
+  expect(await recover('old', '--yes')).toMatchObject({
+    keys: 4,
+    missing: null,
+    damage: [{ kind: 'tornTail' }],
+  });
+});
+
+test('corruption ends the log, and the commit index no longer vouches for older terms', async () => {
+  damage(await writeLog(), 'value3');
+  expect(await recover('old', '--yes')).toMatchObject({
+    keys: 2,
+    committedIndex: 0,
+    missing: { from: 3, to: 5 },
+    damage: [{ kind: 'corruption' }],
+  });
+});
+
+test('a corrupt snapshot is replaced by the log, and stays in place', async () => {
+  unpack(join(FIXTURES, '1de9600c', `values-and-ttls${ARCHIVE_SUFFIX}`), at('old'));
+  const intact = await recover('old/n2', '--dry-run');
+  damage(
+    at(
+      'old/n2',
+      fs.readdirSync(at('old/n2')).findLast((name) => name.endsWith('.snap')),
+    ),
+    'QLKEYS',
+  );
+  const before = digestOf('old/n2');
+  expect(await recover('old/n2', '--yes')).toMatchObject({
+    keys: intact.keys,
+    damage: [{ kind: 'snapshotCorrupt' }],
+  });
+  expect(digestOf('old/n2')).toEqual(before);
+});
+
+test('the directory of the app yields a local cluster from its most complete node', async () => {
+  const app = await openClusterFolder({ path: at('old/cluster'), wayOut: '' });
+  unpack(join(FIXTURES, '1de9600c', `values-and-ttls${ARCHIVE_SUFFIX}`), at('old/cluster'));
+  fs.rmSync(at('old/cluster/n2'), { recursive: true });
+  damage(at('old/cluster/n1/segment-000000000001.log'), 'after-snapshot');
+  expect((await recover('old', '--yes')).error.message).toContain('in use');
+  await app.close();
+  const report = await recover('old', '--yes');
+  expect(report).toMatchObject({ source: at('old/cluster/n3'), layout: 'cluster', nodeId: 1 });
+  const folder = await openClusterFolder({ path: at('new'), wayOut: '' });
+  await folder.close();
+  expect(folder).toMatchObject({ clusterId: report.clusterId, nodes: [{ nodeId: 1 }] });
+});
+
+test('a directory of d06619e, which names no cluster, cannot be started with the new cluster ID', async () => {
+  await writeLog();
+  const { clusterId } = await recover('old', '--yes');
+  fs.writeFileSync(at('old/legacy-log-5-1'), '');
+  const config = { clusterId, nodeId: 2, dataDir: at('old'), peers: [] };
+  expect(() => claimFolder(config, null)).toThrow('holds data from before');
+});
+
+test('unusable sources and targets, a dry run and a missing --yes write nothing', async () => {
+  const rejects = async (args, message) => {
+    const { code, stderr } = await runHere(['recover', ...args]);
+    expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(message) });
+  };
+  await rejects([at('absent'), '--dry-run'], 'does not exist');
+  await rejects([at('old'), '--dry-run'], 'contains no log or snapshot');
+  const segment = await writeLog();
+  const before = digestOf('old');
+  fs.symlinkSync(at('old'), at('link'), 'junction');
+  await rejects([segment, '--dry-run'], 'is a file');
+  await rejects([at('old'), '--yes'], 'Pass --to');
+  await rejects([at('old'), '--to', at('new')], 'Pass --yes');
+  await rejects([at('old'), '--to', root, '--yes'], 'already exists');
+  await rejects([at('old'), '--to', at('old'), '--yes'], 'inside the source');
+  await rejects([at('old'), '--to', at('link/deep/new'), '--yes'], 'inside the source');
+  expect(await recover('old', '--dry-run', '--yes')).toMatchObject({ code: 0, written: false, keys: 5 });
+  expect(fs.readdirSync(root).sort()).toEqual(['link', 'old']);
+  expect(digestOf('old')).toEqual(before);
+});
+
+test('a disk that fills at any write leaves no directory', async () => {
+  await writeLog();
+  const write = fs.write;
+  let failures = 0;
+  for (; ; failures++) {
+    let left = failures;
+    vi.spyOn(fs, 'write').mockImplementation((...args) =>
+      left-- > 0 ? write(...args) : args.at(-1)(Object.assign(new Error('full'), { code: 'ENOSPC' })),
+    );
+    const { code, error } = await recover('old', '--yes');
+    vi.restoreAllMocks();
+    if (code === 0) break;
+    expect({ code, message: error.message }).toEqual({
+      code: 3,
+      message: expect.stringContaining('disk is full'),
+    });
+    expect(fs.readdirSync(root)).toEqual(['old']);
+  }
+  expect(failures).toBeGreaterThan(3);
+});
