@@ -60,12 +60,7 @@ export function claimFolder(config: NodeConfig, configuration: Configuration | n
   const { clusterId, dataDir, join: joins, nodeId, peers, wasMember } = config;
   const owner = readNodeOwner(dataDir);
   if (owner === null) {
-    // Release d06619e stored no cluster ID, and no member of a recovered cluster has a log of that release. [W15]
-    if (isRecoveredClusterId(clusterId) && hasLegacyMarker(readdirSync(dataDir))) {
-      throw new Error(
-        `${dataDir} holds data from before cluster ${clusterId} was recovered. Join with an empty data directory`,
-      );
-    }
+    requireSameSideOfRecovery(config);
     writeNodeOwner(dataDir, {
       clusterId,
       nodeId,
@@ -95,6 +90,20 @@ export function claimFolder(config: NodeConfig, configuration: Configuration | n
   throw new Error(
     `${dataDir} belongs to a cluster whose initial members are ${names(founders)}. List those in --peers, and add other nodes with "quorumlab member add". If the membership changed while this node was down, list the current members and add --join. For a new cluster, choose another data directory`,
   );
+}
+
+/** Keeps a recovered cluster apart from its predecessor when a directory has no node.json. [W15] */
+function requireSameSideOfRecovery({ clusterId, dataDir }: NodeConfig): void {
+  const files = readdirSync(dataDir);
+  const marked = files.find(isRecoveredClusterId) ?? clusterId;
+  if (marked !== clusterId)
+    throw new Error(`${dataDir} belongs to cluster ${marked}, not to ${clusterId}. Pass --cluster-id ${marked}`);
+  // Release d06619e stored no cluster ID, and no member of a recovered cluster has a log of that release.
+  if (isRecoveredClusterId(clusterId) && hasLegacyMarker(files)) {
+    throw new Error(
+      `${dataDir} holds data from before cluster ${clusterId} was recovered. Join with an empty data directory`,
+    );
+  }
 }
 
 /**

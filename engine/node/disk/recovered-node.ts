@@ -49,6 +49,8 @@ export async function writeRecoveredNode(
     promiseMs: 0,
     clockAheadMs,
   });
+  // This empty marker identifies the cluster if node.json is ever lost.
+  await (await fs.open(joinPath(folder, clusterId), 'create')).close();
   await writeSnapshot(fs, folder, node, origin);
   await writeEmptyLog(fs, folder, node);
   await fs.syncFolder(folder);
