@@ -97,7 +97,9 @@ function requireSameSideOfRecovery({ clusterId, dataDir }: NodeConfig): void {
   const files = readdirSync(dataDir);
   const marked = files.find(isRecoveredClusterId) ?? clusterId;
   if (marked !== clusterId)
-    throw new Error(`${dataDir} belongs to cluster ${marked}, not to ${clusterId}. Pass --cluster-id ${marked}`);
+    throw new Error(
+      `${dataDir} belongs to cluster ${marked}, not to ${clusterId}. Pass --cluster-id ${marked}`,
+    );
   // Release d06619e stored no cluster ID, and no member of a recovered cluster has a log of that release.
   if (isRecoveredClusterId(clusterId) && hasLegacyMarker(files)) {
     throw new Error(

@@ -6,6 +6,7 @@ import { LAST_RESORT, PERMANENT_LOSS } from '../../../engine/protocol/control/la
 import { UsageError } from '../../shared/usage-error.ts';
 import { type CommonFlags, isUrl, withClient, withClientOptions } from '../common/client-options.ts';
 import { pc } from '../common/colours.ts';
+import { explainClientError } from '../common/etcd-errors.ts';
 import { CliExitCode, EXIT_CODES_HELP } from '../common/exit-code.ts';
 import { type Cell, plainTable } from '../common/plain-table.ts';
 import { printJson, printLine } from '../common/terminal.ts';
@@ -64,7 +65,7 @@ async function ask(client: Client, endpoint: string): Promise<NodeRow> {
     return { endpoint, status, error: null, elapsedMs: receipt.elapsedMs };
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
-    const message = error.message.replace(`${endpoint}: `, '');
+    const message = (await explainClientError(error, [endpoint])).message.replace(`${endpoint}: `, '');
     return { endpoint, status: null, error: message, elapsedMs: error.elapsedMs };
   }
 }
@@ -170,6 +171,8 @@ function summary(asked: readonly NodeRow[], leader: StatusFields | null): string
   const up = rows.filter((row) => row.status !== null).length;
   if (up === 0 && rows.some(({ error }) => error?.includes('password')))
     return pc.red('Authentication failed: the password is missing or wrong. Set QUORUMLAB_PASSWORD');
+  if (up === 0 && rows.some(({ error }) => error?.includes('etcd')))
+    return pc.red('No Quorumlab node responded. For etcd, run: quorumlab attach URL --print');
   if (up === 0)
     return pc.red('No node responded. To start a local cluster, run: quorumlab cluster --ephemeral');
   const share =

@@ -88,7 +88,7 @@ test.each(fixtures)(
     const { members, contents } = readExpected(release, name);
     unpack(path, at('old'));
     // This scenario stops n3 before most of its writes.
-  for (const id of members.filter((each) => name !== 'conditional-transactions' || each !== 3)) {
+    for (const id of members.filter((each) => name !== 'conditional-transactions' || each !== 3)) {
       const before = digestOf(`old/n${id}`);
       expect(await recover(`old/n${id}`, '--yes')).toMatchObject({ code: 0, nodeId: id, damage: [] });
       expect(digestOf(`old/n${id}`)).toEqual(before);
@@ -180,7 +180,9 @@ test('old and new directories without node.json cannot be started in the other c
   expect(() => claimFolder(config, null)).toThrow('holds data from before');
   fs.rmSync(at('new/node.json'));
   const recovered = { ...config, dataDir: at('new') };
-  expect(() => claimFolder({ ...recovered, clusterId: 'quorumlab' }, null)).toThrow(`belongs to cluster ${clusterId}`);
+  expect(() => claimFolder({ ...recovered, clusterId: 'quorumlab' }, null)).toThrow(
+    `belongs to cluster ${clusterId}`,
+  );
   expect(() => claimFolder(recovered, null)).not.toThrow();
 });
 

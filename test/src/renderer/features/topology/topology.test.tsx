@@ -125,6 +125,7 @@ test('without a majority, the strip offers to bring a node back', async () => {
   const { bridge, happen } = await openPanel(<Stage />);
   happen({ type: 'process', process: killed(2) }, { type: 'process', process: killed(3) });
   expect(strip()).toContain('n2 and n3 are down.Writes are unavailable');
+  expect(strip()).toContain('Only if the loss is permanent, use "quorumlab recover".');
   await press('Start n2');
   expect(bridge.asked('node:restart')).toEqual([{ nodeId: 2 }]);
 });
