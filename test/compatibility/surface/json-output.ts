@@ -104,6 +104,7 @@ export async function jsonOutputEntries(
 
   for (const line of ['wal dump', 'wal verify', 'wal repair', 'snapshot inspect'])
     await run(line, join(directory, 'n1'));
+  await run('recover', join(directory, 'n1'), '--to', join(directory, 'recovered'), '--yes');
   await run('check', file('history.jsonl', HISTORY));
   for (const line of ['recording check', 'recording judge', 'tape check', 'tape judge'])
     await run(line, file('recording.tape.jsonl', RECORDING));
