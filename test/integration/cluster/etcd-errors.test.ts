@@ -196,6 +196,14 @@ test.each(['get k', 'set k v', 'scan', 'watch k', 'backup', 'member list'])(
   },
 );
 
+test('status names the cause in the row of the address', async () => {
+  const address = await etcd(CLIENT_PORT);
+  const { code, stdout } = await runHere(['status', '-e', address]);
+  expect(code).toBe(3);
+  expect(stdout).toContain(`use http://${address}`);
+  expect(stdout).toContain('quorumlab attach URL --print');
+});
+
 test('commands name their own settings, and warn that verification is not skipped', async () => {
   const url = `https://${await etcd(CLIENT_PORT, identity(files.valid))}`;
   const env = { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: 'true' };
