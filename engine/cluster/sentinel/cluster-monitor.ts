@@ -212,9 +212,7 @@ export class ClusterMonitor {
     if (available.length * 2 <= voters.length) return undefined;
     return available
       .filter(({ id, linkDownSince, status }) => {
-        const isHealthy = (status?.alarms ?? []).every(
-          (alarm) => alarm === 'storeFull' || alarm === 'noQuorum',
-        );
+        const isHealthy = (status?.alarms ?? []).every((alarm) => alarm === 'storeFull');
         return id !== master.id && isHealthy && (linkDownSince === null || master.downSince !== null);
       })
       .sort((left, right) => right.offset - left.offset)[0];

@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { ClusterMonitor, type Instance } from '../../../../engine/cluster/sentinel/cluster-monitor.ts';
 import { sentinelReply } from '../../../../engine/cluster/sentinel/sentinel-replies.ts';
-import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
+import type { Alarm, NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import { sampleStatus } from '../../../src/backend/sample-values.ts';
 
 const IDS = [1, 2, 3];
@@ -10,6 +10,7 @@ const IDS = [1, 2, 3];
 /** n1 leads. The members that are not in `managed` run elsewhere. */
 function setUp(managed = IDS) {
   const state = { now: 0, leaderId: 1, silent: [] as number[], partitioned: [] as number[] };
+  const alarms: Alarm[] = [];
   const act = vi.fn(async () => {});
   const view = { state: 'running' as const };
   const nodes = managed.map((nodeId) => ({ nodeId, view, act, status: null as NodeStatus | null }));
@@ -35,7 +36,7 @@ function setUp(managed = IDS) {
       for (const node of nodes.filter(({ nodeId }) => !state.silent.includes(nodeId))) {
         const role = node.nodeId === state.leaderId ? 'leader' : 'follower';
         const changes = { role, leaderId: state.leaderId, progress: progress as never } as const;
-        node.status = { ...sampleStatus(node.nodeId, changes), members };
+        node.status = { ...sampleStatus(node.nodeId, changes), members, alarms };
       }
       monitor.refresh();
     }
@@ -46,7 +47,7 @@ function setUp(managed = IDS) {
       ...sentinelReply(monitor, [subcommand, 'm'], 2).matchAll(new RegExp(`\n${field}\r\n.*\r\n(.*)`, 'g')),
     ].map(([, value]) => value);
   const failOver = () => monitor.startFailover(monitor.master as Instance);
-  return { state, act, events, monitor, advance, values, failOver };
+  return { state, alarms, act, events, monitor, advance, values, failOver };
 }
 
 test('a silent leader is down after a second, and remains down as a replica', () => {
@@ -105,6 +106,14 @@ test('a partitioned replica is up, has no link and is not promoted', () => {
   expect(values('replicas', 'master-link-status')).toEqual(['err', 'ok']);
   expect(failOver()).toBeNull();
   expect(act.mock.calls).toEqual([[{ kind: 'stepDown', target: 3 }]]);
+});
+
+test('a failover is rejected while the nodes respond but cannot elect a leader', () => {
+  const { state, alarms, advance, failOver } = setUp();
+  state.leaderId = 0;
+  alarms.push('noQuorum');
+  advance(1500);
+  expect(failOver()).toMatch(/^NOGOODSLAVE/);
 });
 
 test('a failover that does not complete is retried and then aborted', () => {
