@@ -9,14 +9,14 @@ let wasHungUp = false;
 
 /**
  * The signals on which to stop. A hang-up is one only for a program with a terminal, and is ignored from now on by any other:
- * `nohup` asks for that, but Node.js forgets it when it starts.
+ * `nohup` asks for that, but Node.js forgets it when it starts. SIGBREAK is Ctrl-Break, and occurs only on Windows.
  */
 export function stopSignals(): NodeJS.Signals[] {
-  if ([0, 1, 2].some((descriptor) => isatty(descriptor))) return ['SIGINT', 'SIGTERM', 'SIGHUP'];
+  if ([0, 1, 2].some((descriptor) => isatty(descriptor))) return ['SIGINT', 'SIGTERM', 'SIGBREAK', 'SIGHUP'];
   process.on('SIGHUP', () => {
     wasHungUp = true;
   });
-  return ['SIGINT', 'SIGTERM'];
+  return ['SIGINT', 'SIGTERM', 'SIGBREAK'];
 }
 
 /** Calls `stop` at the first of those signals, and `insist` at a later one: by default that ends the process at once. */
@@ -32,7 +32,9 @@ export function whenAskedToStop(stop: (signal: NodeJS.Signals) => void, insist =
 }
 
 function endBy(signal: NodeJS.Signals): void {
-  process.removeAllListeners(signal).kill(process.pid, signal);
+  // A process can receive SIGBREAK but cannot send it.
+  const sent = signal === 'SIGBREAK' ? 'SIGTERM' : signal;
+  process.removeAllListeners(sent).kill(process.pid, sent);
 }
 
 /**

@@ -21,3 +21,11 @@ test('a Ctrl-C that npm passes on too is one, and a later one insists', () => {
   };
   expect([0, 20, 2000].map(callsAt)).toEqual(['stop', 'stop', 'stop,insist']);
 });
+
+test('Ctrl-Break requests a stop', () => {
+  const on = vi.spyOn(process, 'on').mockReturnThis();
+  const stop = vi.fn();
+  whenAskedToStop(stop);
+  on.mock.calls.find(([signal]) => signal === 'SIGBREAK')?.[1]('SIGBREAK');
+  expect(stop).toHaveBeenCalledWith('SIGBREAK');
+});
