@@ -1,6 +1,6 @@
 // Deletes a command's temporary files when it ends, also when it is interrupted.
 import { rmSync } from 'node:fs';
-import { stopSignals } from './stop-signals.ts';
+import { raise, stopSignals } from './stop-signals.ts';
 
 export function removeAtEnd(path: string): void {
   const remove = () => rmSync(path, { recursive: true, force: true });
@@ -9,7 +9,7 @@ export function removeAtEnd(path: string): void {
     process.once(signal, () => {
       remove();
       // There is no listener any more, so this time the signal ends the process.
-      process.kill(process.pid, signal);
+      raise(signal);
     });
   }
 }

@@ -32,9 +32,13 @@ export function whenAskedToStop(stop: (signal: NodeJS.Signals) => void, insist =
 }
 
 function endBy(signal: NodeJS.Signals): void {
-  // A process can receive SIGBREAK but cannot send it.
-  const sent = signal === 'SIGBREAK' ? 'SIGTERM' : signal;
-  process.removeAllListeners(sent).kill(process.pid, sent);
+  process.removeAllListeners(signal);
+  raise(signal);
+}
+
+/** Sends a signal to this process. Node.js cannot send SIGBREAK, so SIGTERM replaces it. */
+export function raise(signal: NodeJS.Signals): void {
+  process.kill(process.pid, signal === 'SIGBREAK' ? 'SIGTERM' : signal);
 }
 
 /**
