@@ -50,10 +50,8 @@ function isFile(path: string): boolean {
 
 function quote(argument: string): string {
   if (/^[\w./:\\-]+$/.test(argument)) return argument;
-  if (/[\r\n]/.test(argument)) throw new Error('an argument of a batch file cannot contain a line break');
-  const escaped = argument
-    .replace(/(\\*)("|$)/g, '$1$1$2$2')
-    // cmd.exe has no escape for % inside quotes. An empty substring of %cd% after it prevents the expansion of a variable.
-    .replaceAll('%', '%%cd:~,%');
-  return `"${escaped}"`;
+  // cmd.exe expands variables even inside quotes, and ends the command at a line break.
+  if (/[%\r\n]/.test(argument))
+    throw new Error('a batch file cannot receive % or a line break; run the program that it starts instead');
+  return `"${argument.replace(/(\\*)("|$)/g, '$1$1$2$2')}"`;
 }

@@ -16,12 +16,11 @@ function windowsWith(...files: string[]) {
 
 test('a batch file on the PATH runs through cmd.exe, and its arguments stay text', () => {
   const { tools, options } = windowsWith('npm', 'npm.cmd');
-  const { args, isVerbatim } = invocationOf(['npm', 'run', 'a & b', '%OS%', 'say "x"', 'a b\\', ''], options);
+  const { args, isVerbatim } = invocationOf(['npm', 'run', 'a & b', 'say "x"', 'a b\\', ''], options);
   expect(isVerbatim).toBe(true);
-  expect(args.at(-1)).toBe(
-    `"${join(tools, 'npm.cmd')} run "a & b" "%%cd:~,%OS%%cd:~,%" "say ""x""" "a b\\\\" """`,
-  );
-  expect(() => invocationOf(['npm', 'a\nb'], options)).toThrow('line break');
+  expect(args.at(-1)).toBe(`"${join(tools, 'npm.cmd')} run "a & b" "say ""x""" "a b\\\\" """`);
+  for (const argument of ['a\nb', '%OS%'])
+    expect(() => invocationOf(['npm', argument], options)).toThrow('cannot receive % or a line break');
 });
 
 test('an executable takes precedence over a batch file and needs no shell', () => {
