@@ -62,10 +62,14 @@ jobs:
       - name: Run the portable unit tests
         run: npm test -- unit --portable
       - name: Run every lesson on real nodes
-        run: node out/main/cli.js rehearse lessons/*.lesson.yaml
+        if: runner.os == 'macOS'
+        run: node out/main/cli.js lesson --all
+      - name: Run the command line, the test cluster and every lesson
+        if: runner.os == 'Windows'
+        run: node scripts/windows/checks.mjs
       - name: Download Electron and package the app
         run: npm run package
-      # The desktop tests expect a larger display than these runners have, so a failure does not fail the job.
+      # The desktop tests have run only on Linux and need a large display, so a failure does not fail the job.
       - name: Run the desktop app (advisory)
         continue-on-error: true
         timeout-minutes: 15
