@@ -1,8 +1,10 @@
 // The desktop app as a program: it keeps its data, leaves nothing behind, and stays in its box.
 import { mkdir } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { lockFolder } from '../../engine/node/disk/folder-lock.ts';
+import { listen } from '../../engine/node/peers/listen.ts';
 import { closeDesktop, type Desktop, launchDesktop, test } from './fixtures.ts';
 import { livePids, processesOn } from './live-processes.ts';
 import { PanelPage } from './panel-page.ts';
@@ -96,9 +98,14 @@ async function refusesNonsense({ window }: Desktop): Promise<void> {
 }
 
 async function staysInItsBox({ app, window }: Desktop): Promise<void> {
-  const inside = await window.evaluate(async () => {
+  // This server would accept the request, so only the window's own policy can block it.
+  const server = createServer((_request, response) =>
+    response.setHeader('Access-Control-Allow-Origin', '*').end(),
+  ).unref();
+  const site = `http://${(await listen(server, { host: '127.0.0.1', port: 0 })).address}/`;
+  const inside = await window.evaluate(async (site) => {
     const page = globalThis as unknown as Record<string, unknown> & Window;
-    const remote = await fetch('https://example.com/').then(
+    const remote = await fetch(site).then(
       () => 'reached',
       () => 'blocked',
     );
@@ -109,9 +116,9 @@ async function staysInItsBox({ app, window }: Desktop): Promise<void> {
       node: [typeof page.require, typeof page.process, typeof page.module],
       remote,
       inlineRan: page.inlineRan === true,
-      opened: page.open('https://example.com/') !== null,
+      opened: page.open(site) !== null,
     };
-  });
+  }, site);
   expect(inside).toEqual({
     node: ['undefined', 'undefined', 'undefined'],
     remote: 'blocked',
@@ -119,15 +126,19 @@ async function staysInItsBox({ app, window }: Desktop): Promise<void> {
     opened: false,
   });
   // From the main process: Playwright's own page would wait for a navigation that never comes.
-  const after = await app.evaluate(async ({ BrowserWindow }) => {
-    const [panel] = BrowserWindow.getAllWindows();
-    await panel?.webContents.executeJavaScript("location.href = 'https://example.com/'; 0");
-    await panel?.webContents.executeJavaScript("location.href = 'file:///etc/passwd'; 0");
-    const health = await panel?.webContents.executeJavaScript(
-      "document.querySelector('[data-testid=health]')?.textContent",
-    );
-    return { windows: BrowserWindow.getAllWindows().length, url: panel?.webContents.getURL(), health };
-  });
+  const after = await app.evaluate(
+    async ({ BrowserWindow }, targets) => {
+      const [panel] = BrowserWindow.getAllWindows();
+      for (const target of targets)
+        await panel?.webContents.executeJavaScript(`location.href = ${JSON.stringify(target)}; 0`);
+      const health = await panel?.webContents.executeJavaScript(
+        "document.querySelector('[data-testid=health]')?.textContent",
+      );
+      return { windows: BrowserWindow.getAllWindows().length, url: panel?.webContents.getURL(), health };
+    },
+    [site, import.meta.url],
+  );
+  server.close();
   expect(after).toEqual({
     windows: 1,
     url: 'quorumlab://panel/index.html',
