@@ -25,7 +25,7 @@ export function addRecover(program: Command): void {
     .option(
       '--bump-revision <n>',
       'number of revisions to skip; must exceed the number of lost entries',
-      integer(1, 1_000_000_000_000),
+      integer(1, 100_000_000_000),
       REVISION_BUMP,
     )
     .option('--json', 'print the report as one line of JSON; requires --yes or --dry-run')

@@ -36,8 +36,8 @@ export interface Plan {
 
 const LISTED_IN_TEXT_MAX = 10;
 const LISTED_IN_JSON_MAX = 1000;
-/** Leaves half of the 48-bit range for new entries. */
-const REVISION_MAX = 2 ** 47;
+/** The name of a snapshot holds an index of 12 digits. Half of that range is left for new entries. */
+const REVISION_MAX = 500_000_000_000;
 
 export function planRecovery(source: Source, flags: RecoverFlags): Plan {
   const { owner, folder, committedIndex, lastIndex } = source.survivor;

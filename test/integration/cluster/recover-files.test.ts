@@ -10,6 +10,7 @@ import { createNodeFileSystem } from '../../../engine/node/disk/node-file-system
 import { readSurvivor, replaySurvivor } from '../../../engine/node/disk/survivor.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { encodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
+import { encodeConfiguration } from '../../../engine/protocol/operations/configuration-codec.ts';
 import { openFileLog } from '../../../engine/replica/storage/log/file-log-store.ts';
 import {
   ARCHIVE_SUFFIX,
@@ -52,16 +53,19 @@ function digestOf(folder) {
   return { files, modifiedAt: fs.statSync(at(folder)).mtimeMs };
 }
 
-/** Writes five entries, each in its own batch, of which three are known to be committed. Returns the segment's path. */
-async function writeLog() {
-  const options = {
+function openLog() {
+  return openFileLog({
     fs: disk,
     folder: at('old'),
     clock: PROCESS_CLOCK,
     segmentBytes: 65_536,
     onFatal: () => {},
-  };
-  const { store } = await openFileLog(options);
+  });
+}
+
+/** Writes five entries, each in its own batch, of which three are known to be committed. Returns the segment's path. */
+async function writeLog() {
+  const { store } = await openLog();
   for (let index = 1; index <= 5; index++) {
     const command = { type: 'set', key: `key${index}`, value: `value${index}`, kind: 0 };
     const entries = [{ index, term: 1, kind: 1, data: encodeProposal({ command, session: null }).data }];
@@ -119,6 +123,29 @@ test.each([
   });
   expect(report.unknown.entries[0].description).toBe('set "key4" = "value4"');
   expect((await keyspaceIn('new')).status()).toMatchObject({ keys, revision: 1_000_000_005 });
+});
+
+test('an uncommitted joint configuration is replaced by the single voter', async () => {
+  const { store } = await openLog();
+  const data = encodeConfiguration({
+    voters: [2, 3, 4],
+    votersOutgoing: [1, 2, 3],
+    learners: [5],
+    former: [6],
+  });
+  const batch = {
+    hardState: { currentTerm: 1, votedFor: 0, commitIndex: 0 },
+    entries: [{ index: 1, term: 1, kind: 3, data }],
+  };
+  await new Promise((resolve) => store.append(batch, resolve));
+  await store.close();
+  const { stdout } = await runHere(['recover', at('old'), '--to', at('new'), '--id', '5', '--yes']);
+  expect(stdout).toContain('a membership change was in progress');
+  expect((await readSurvivor(disk, at('new'))).configuration).toEqual({
+    voters: [5],
+    votersOutgoing: [],
+    learners: [],
+  });
 });
 
 test('a torn write is ignored', async () => {

@@ -50,6 +50,8 @@ test('a survivor of two lost nodes grows back to three, with its keys and withou
     join(directory, 'new'),
     '--peers',
     peers,
+    // The largest gap also exercises indexes beyond 32 bits.
+    '--bump-revision=100000000000',
     '--yes',
     '--json',
   ];

@@ -15,11 +15,13 @@ export function shortCount(value: number): string {
   if (value < 1000)
     return value < 10 && value > 0 && value % 1 !== 0 ? value.toFixed(1) : WHOLE.format(value);
   if (value < 1_000_000) return `${threeFigures(value / 1000)}k`;
-  return `${threeFigures(value / 1_000_000)}M`;
+  if (value < 1_000_000_000) return `${threeFigures(value / 1_000_000)}M`;
+  return `${threeFigures(value / 1_000_000_000)}B`;
 }
 
 /** `75k`, `2.5k`, `800`: for axes, where round numbers stand. */
 export function axisCount(value: number): string {
+  if (value >= 1_000_000_000) return `${Number((value / 1_000_000_000).toFixed(2))}B`;
   if (value >= 1_000_000) return `${Number((value / 1_000_000).toFixed(2))}M`;
   return value >= 1000 ? `${Number((value / 1000).toFixed(2))}k` : String(Number(value.toFixed(2)));
 }
