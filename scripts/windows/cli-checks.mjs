@@ -1,5 +1,8 @@
 // Checks of the command line. Each runs in its own empty working directory.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { get as httpGet } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { isAlive } from '../lib/lock.mjs';
 import { CLI, freeBasePort, quorumlab, startNodeJs, startService, waitFor } from './support.mjs';
 
@@ -91,9 +94,58 @@ async function walAndRestart() {
   assert.equal(await get('durable', second.endpoints), VALUE);
 }
 
+/** Recovers from the directory of one node, which `serve` opens, and from that of a whole cluster. */
+async function recover() {
+  const lost = await startCluster('--data-dir', 'data');
+  await quorumlab(['set', 'text', VALUE, ...lost.endpoints]);
+  const survivor = lost.nodes[0]?.client ?? '';
+  await waitFor('n1 to apply the write', async () => {
+    const { output, exited } = startNodeJs([CLI, 'get', 'text', '--stale', '--json', '-e', survivor]);
+    return (await exited) === 0 && JSON.parse(output.stdout).value === VALUE;
+  });
+  await lost.kill();
+  const { clusterId } = JSON.parse(
+    await quorumlab(['recover', 'data/n1', '--to', 'node', '--yes', '--json']),
+  );
+  const port = await freeBasePort();
+  const ports = ['--client-port', port, '--peer-port', port + 100];
+  await startService([
+    'serve',
+    '--id',
+    1,
+    '--data-dir',
+    'node',
+    '--cluster-id',
+    clusterId,
+    ...ports,
+    '--json',
+  ]);
+  assert.equal(await get('text', ['-e', port, '-d', 20_000]), VALUE);
+  await quorumlab(['recover', 'data', '--to', 'cluster', '--yes']);
+  const recovered = await startCluster('--data-dir', 'cluster');
+  assert.equal(recovered.nodes.length, 1);
+  assert.equal(await get('text', recovered.endpoints), VALUE);
+}
+
+async function panel() {
+  const args = ['panel', '--data-dir', 'data', '--port', 0, '--no-open', '--json'];
+  const { info } = await startService(args, { QUORUMLAB_PORTS: 'any' });
+  /** @param {string | URL} url */
+  const download = async (url) => {
+    const [response] = await once(httpGet(url, { agent: false }), 'response');
+    assert.equal(response.statusCode, 200, `GET ${url} returned ${response.statusCode}`);
+    return text(response);
+  };
+  const script = /<script[^>]* src="([^"]+)"/.exec(await download(info.url))?.[1];
+  assert.ok(script, 'the page has no script');
+  assert.notEqual(await download(new URL(script, info.url)), '');
+}
+
 export const CLI_CHECKS = {
   keys,
   'failover-and-recording': failoverAndRecording,
   'backup-and-restore': backupAndRestore,
   'wal-and-restart': walAndRestart,
+  recover,
+  panel,
 };

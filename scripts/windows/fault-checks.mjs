@@ -1,7 +1,7 @@
 // Checks of fault injection: the test cluster, the testbed and the console commands.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -26,6 +26,9 @@ steps:
   - do: stop n2
   - do: restart n2
     expect: [all level within 30s, nothing lost]
+  - do: fault n3 sync-hangs
+  - do: set color blue
+  - do: stop n3
 `;
 
 async function testCluster() {
@@ -82,6 +85,9 @@ async function pauseAndStop() {
   writeFileSync('pause.yaml', PAUSE_LESSON.replaceAll('\n', '\r\n'));
   await quorumlab(['lesson', 'pause.yaml', '--recording', 'pause.tape.jsonl']);
   await quorumlab(['recording', 'check', 'pause.tape.jsonl']);
+  const recording = readFileSync('pause.tape.jsonl', 'utf8');
+  assert.match(recording, /Paused n2/);
+  assert.doesNotMatch(recording, /did not stop within|exited with code/);
 }
 
 export const FAULT_CHECKS = { 'test-cluster': testCluster, testbed, 'pause-and-stop': pauseAndStop };

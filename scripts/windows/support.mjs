@@ -76,9 +76,13 @@ export async function quorumlab(args, { code = 0, input = '' } = {}) {
   return output.stdout;
 }
 
-/** Starts a command that keeps running, and parses the first line that it prints. @param {(string | number)[]} args */
-export async function startService(args) {
-  const started = startNodeJs([CLI, ...args]);
+/**
+ * Starts a command that keeps running, and parses the first line that it prints.
+ * @param {(string | number)[]} args
+ * @param {NodeJS.ProcessEnv} [env]
+ */
+export async function startService(args, env) {
+  const started = startNodeJs([CLI, ...args], env);
   const { child, output } = started;
   await waitFor(`quorumlab ${args[0]} to start`, () => {
     assert.equal(child.exitCode, null, `quorumlab ${args.join(' ')} exited:\n${output.all}`);

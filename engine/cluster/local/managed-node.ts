@@ -376,8 +376,10 @@ export class ManagedNode {
     );
     this.#faults = NO_FAULTS;
     const asked = this.#stopping && end.code === 0;
-    // On Windows, Electron tells only an exit code, even after SIGKILL.
-    const signal = end.signal ?? (this.#killed !== null && end.code !== 0 ? 'SIGKILL' : null);
+    // Windows reports a kill as an exit code. That code is 1 when a stopping node kills itself because its disk hangs.
+    const killedItself = process.platform === 'win32' && this.#stopping && end.code === 1;
+    const signal =
+      end.signal ?? (killedItself || (this.#killed !== null && end.code !== 0) ? 'SIGKILL' : null);
     const purpose = this.#killed?.purpose;
     const reason = purpose === undefined ? exitReason({ ...end, signal }) : `killed ${purpose}`;
     // Its peers notice before the system tells its parent.
