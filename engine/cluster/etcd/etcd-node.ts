@@ -5,6 +5,7 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { ServedNode } from '../../node/control/serve-parent.ts';
+import { FILE_MANAGER_FILES } from '../../node/disk/file-manager-files.ts';
 import { listen } from '../../node/peers/listen.ts';
 import { PROCESS_CLOCK } from '../../node/process/process-clock.ts';
 import { type ClientServer, openClientServer } from '../../node/server/client-server.ts';
@@ -39,8 +40,6 @@ const DEADLINE_MS = 8_000;
 const STATUS_DEADLINE_MS = 2_000;
 const STOP_MS_MAX = 2_000;
 const START_ATTEMPTS = 3;
-/** The Finder and Windows Explorer leave these files in a directory that a user has emptied. */
-const FILE_MANAGER_FILES = new Set(['.DS_Store', 'Thumbs.db', 'desktop.ini']);
 const NO_REDIS =
   '-ERR this is an etcd member: the port supports JSON lines and gRPC, but not the Redis protocol\r\n';
 

@@ -7,6 +7,7 @@ import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { checkedText, parseChecked } from '../../node/disk/checked-json.ts';
 import { makeEphemeralFolder, removeAbandonedFolders } from '../../node/disk/ephemeral-folder.ts';
+import { FILE_MANAGER_FILES } from '../../node/disk/file-manager-files.ts';
 import { lockFolder } from '../../node/disk/folder-lock.ts';
 import { makeFolder } from '../../node/disk/make-folder.ts';
 import { type NodeOwner, readNodeOwner } from '../../node/disk/node-owner.ts';
@@ -262,7 +263,7 @@ function restartedCluster(root: string, facts: ClusterFacts, count: number): Clu
 /** What cannot be looked into is not empty: its node will say what is wrong with it, and the others start. */
 function isEmptyFolder(path: string): boolean {
   try {
-    return readdirSync(path).length === 0;
+    return readdirSync(path).every((name) => FILE_MANAGER_FILES.has(name));
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ENOENT';
   }

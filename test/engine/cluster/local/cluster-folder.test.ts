@@ -117,3 +117,15 @@ test.each([false, true])(
     expect([second.clusterId === first.clusterId, second.isMember(1)]).toEqual([!told, false]);
   },
 );
+
+test('a node directory that holds only the files of a file manager has lost its data', async () => {
+  const folder = await openClusterFolder({ path, wayOut: 'elsewhere' });
+  for (const id of [1, 2]) {
+    folder.noteMember(id);
+    mkdirSync(folder.nodeDir(id), { recursive: true });
+    writeFileSync(join(folder.nodeDir(id), '.DS_Store'), '');
+  }
+  note(2, folder.clusterId, [1, 2, 3]);
+  expect([folder.hasMemory(1), folder.hasMemory(2)]).toEqual([false, true]);
+  await folder.close();
+});
