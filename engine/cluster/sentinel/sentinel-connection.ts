@@ -167,6 +167,8 @@ export class SentinelConnection {
         [resp.bulk('proto'), resp.integer(this.#version)],
         [resp.bulk('id'), resp.integer(this.#id)],
         [resp.bulk('mode'), resp.bulk('sentinel')],
+        // Redis omits this field. It stays because earlier releases sent it.
+        [resp.bulk('role'), resp.bulk('sentinel')],
         [resp.bulk('modules'), resp.EMPTY_ARRAY],
       ],
       this.#version,
