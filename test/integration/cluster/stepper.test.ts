@@ -84,7 +84,7 @@ test('an election advances message by message, and a message outlives its sender
   await expect(stepper.drop({ from: 2, to: 1 })).rejects.toThrow('No message from n2 to n1 is held');
   await expect(stepper.duplicate(9)).rejects.toThrow('No message with ID 9 is held');
   await expect(stepper.timeout(9)).rejects.toThrow('There is no n9');
-  supervisor.pause(3);
+  await supervisor.pause(3);
   await expect(stepper.deliver({ id: 2 })).rejects.toThrow('n3 is paused');
   supervisor.resume(3);
   expect(held()).toEqual(['1 1>2 PreVote', '2 1>3 PreVote']);

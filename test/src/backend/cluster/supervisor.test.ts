@@ -188,7 +188,7 @@ describe('a node', () => {
 describe.skipIf(process.platform === 'win32')('pausing', () => {
   it('stops the process, refuses orders meanwhile, and wakes it', async () => {
     await supervisor.startAll();
-    supervisor.pause(1);
+    await supervisor.pause(1);
     expect(view(1).state).toBe('paused');
     await waitUntil('n1 is stopped', () => processState(view(1).pid) === 'T');
     await expect(supervisor.act(1, { kind: 'snapshot' })).rejects.toThrow(/paused\. Run "resume n1" first/);
@@ -202,8 +202,8 @@ describe.skipIf(process.platform === 'win32')('pausing', () => {
 
   it('a paused node can be killed and stopped', async () => {
     await supervisor.startAll();
-    supervisor.pause(1);
-    supervisor.pause(2);
+    await supervisor.pause(1);
+    await supervisor.pause(2);
     void supervisor.kill(1);
     await waitUntil('n1 is dead', () => view(1).state === 'crashed');
     await supervisor.stop(2);
@@ -313,7 +313,7 @@ describe('faults', () => {
   it('heal removes faults, wakes the paused and starts the dead', async () => {
     await supervisor.startAll();
     await supervisor.applyDisk(1, slow('a'));
-    supervisor.pause(2);
+    await supervisor.pause(2);
     void supervisor.kill(3);
     await waitUntil('n3 is dead', () => view(3).state === 'crashed');
     await supervisor.heal();
