@@ -83,7 +83,7 @@ describe('cluster', () => {
       return second.exited();
     });
     await eventually('it says why nobody leads', () =>
-      /n1, n2 lost log entries.*of all nodes/.test(second.stderr),
+      /n1, n2 lost log entries.*quorumlab recover/.test(second.stderr),
     );
   });
 
