@@ -44,6 +44,7 @@ async function main(): Promise<void> {
       // After an election, a conflict or a snapshot, figures of a tenth of a second ago would contradict what has happened.
       if (events.some(({ event }) => !MESSAGES.has(event.type))) tellStatus();
     },
+    onActive: () => tellStatus(),
     fatal: fail,
     hold: isStepping && channel !== null ? holdInParent(channel) : undefined,
     log: {

@@ -36,6 +36,8 @@ export interface NodeHost {
   /** The node has failed and closed its ports. The process should end with this exit code. */
   fatal(exitCode: number, message: string): void;
   log: Logger;
+  /** Called when the node stops being idle. */
+  onActive?(): void;
   /** If present, the node starts in step mode and hands its peer messages to this function. */
   hold?: HoldMessages | undefined;
 }
@@ -132,6 +134,7 @@ export class RunningNode {
         }
         if (!this.#hasFailed) host.events(events);
       },
+      onActive: () => host.onActive?.(),
       powerCut: (seed) => this.#powerCut(seed),
     });
     if (host.hold !== undefined) this.steps.enter(host.hold);
@@ -205,6 +208,10 @@ export class RunningNode {
   /** Its power was cut or its disk has failed. It tells nothing more, though its process needs a moment to end. */
   get hasFailed(): boolean {
     return this.#hasFailed;
+  }
+
+  get isIdle(): boolean {
+    return this.#replica.idle.isIdle;
   }
 
   get steps(): StepMode {

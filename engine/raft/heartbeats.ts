@@ -4,6 +4,20 @@ import type { Core } from './core.ts';
 import { noteHeartbeatRound } from './lease.ts';
 import type { Progress } from './progress.ts';
 
+/** A heartbeat is overdue when it is this many ticks late. */
+const HEARTBEAT_LATE_TICKS = 2;
+
+/**
+ * Returns the ticks until a leader's next heartbeat, or until a follower's heartbeat is overdue or its election timer
+ * expires. The host may deliver that many ticks together. It is at most 0 without a leader.
+ */
+export function idleTicks(core: Core): number {
+  const { heartbeatTicks } = core.options;
+  if (core.role === 'leader') return heartbeatTicks - core.heartbeatElapsedTicks;
+  if (core.leaderId === 0) return 0;
+  return Math.min(heartbeatTicks + HEARTBEAT_LATE_TICKS, core.campaignAfterTicks) - core.electionElapsedTicks;
+}
+
 /** Sends a heartbeat to every other member, including those being removed. */
 export function sendHeartbeats(core: Core): void {
   core.heartbeatElapsedTicks = 0;

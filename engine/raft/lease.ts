@@ -9,8 +9,8 @@ import type { Heartbeat, HeartbeatResponse, NodeId } from './types.ts';
 /** A follower's clock may run faster than the leader's by this share, so that its promise ends sooner. */
 const DRIFT_SHARE_MAX = 0.2;
 /**
- * A follower may count so many ticks right after its promise for time that passed before it: a host that is late delivers
- * two ticks at once, and the next may be due just after them.
+ * A follower may count this many ticks after its promise for time that passed before it. The current host catches up
+ * before it handles a heartbeat and loses less than one tick; a host of an earlier release can lose three.
  */
 const PROMISE_TICKS_LOST = 3;
 

@@ -12,7 +12,7 @@ import {
   startPreVote,
   tickElection,
 } from './elections.ts';
-import { sendHeartbeats } from './heartbeats.ts';
+import { idleTicks, sendHeartbeats } from './heartbeats.ts';
 import type { LogView } from './log.ts';
 import { bytesOf } from './log.ts';
 import {
@@ -98,6 +98,11 @@ export class Raft {
     const core = this.#core;
     core.isLeaseSuspended = isSuspended;
     if (isSuspended) core.lease.end();
+  }
+
+  /** The number of ticks that the host may deliver together. */
+  get idleTicks(): number {
+    return idleTicks(this.#core);
   }
 
   /** Time that the host does not make up for. It has passed for the followers, so it counts towards the next heartbeat. */

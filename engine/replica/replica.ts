@@ -18,6 +18,7 @@ import { EventRecorder } from './driver/event-recorder.ts';
 import { FollowerLag } from './driver/follower-lag.ts';
 import { HistoryCheck } from './driver/history-check.ts';
 import { HostLoop, type TurnLimits } from './driver/host-loop.ts';
+import { IdleDetector } from './driver/idle-detector.ts';
 import { carryOutAction } from './driver/node-actions.ts';
 import { NodeMembers } from './driver/node-members.ts';
 import { NodeSnapshots, type SnapshotSizes } from './driver/node-snapshots.ts';
@@ -65,6 +66,8 @@ export interface ReplicaParts {
   /** See ClientPortOptions. */
   serveHttp(stream: ByteStream): void;
   events(events: readonly NodeEvent[]): void;
+  /** Called when the node stops being idle. */
+  onActive?(): void;
   /** Loses what is not synced, and ends the process. */
   powerCut(seed: number): Promise<void>;
 }
@@ -86,6 +89,7 @@ export class Replica {
   readonly peerListener: PeerTransportListener;
   readonly members: NodeMembers;
   readonly steps: StepMode;
+  readonly idle: IdleDetector;
   readonly #parts: ReplicaParts;
   readonly #events: EventRecorder;
   readonly #alarms: Alarms;
@@ -120,7 +124,18 @@ export class Replica {
     });
     this.#alarms = new Alarms(this.#events);
     this.#entryTimes = new EntryTimes(clock, raft);
-    this.#ticker = new Ticker(clock, tickIntervalMsOf(config), (...ticks) => this.#tick(...ticks));
+    this.#ticker = new Ticker({
+      clock,
+      intervalMs: tickIntervalMsOf(config),
+      idleTicks: () => raft.idleTicks,
+      tick: (count, missed) => this.#tick(count, missed),
+    });
+    this.idle = new IdleDetector({
+      raft,
+      counters: this.#counters,
+      events: this.#events,
+      onActive: parts.onActive,
+    });
     const wake = (): void => this.#loop.wake();
     this.#watchdog = new Watchdog({
       ...{ config, raft, store, keyspace, alarms: this.#alarms },
@@ -147,6 +162,7 @@ export class Replica {
     this.clients = this.#createClients();
     this.#loop = new HostLoop(
       {
+        ticker: this.#ticker,
         ...{ clock, raft, store, queue: this.#queue, json: this.#json, resp: this.#resp },
         ...{ clients: this.clients, history: new HistoryCheck(raft, keyspace) },
         ...{ time: this.#time, entryTimes: this.#entryTimes, events: this.#events },
@@ -251,16 +267,19 @@ export class Replica {
     return {
       onMessages: (messages) => (steps.isOn ? steps.hold(messages) : this.#loop.receive(messages)),
       onBytesMoved: (peer) => {
+        this.#ticker.catchUp();
         if (!steps.isOn) raft.peerBytesMoved(peer);
       },
       onLost: (message) => this.#events.recordLost(message),
       onConnected: (peer) => {
+        this.#ticker.catchUp();
         this.record({ type: 'peerConnected', peer });
         if (!steps.isOn) raft.peerConnected(peer);
         this.#loop.wake();
       },
       onUnknownNode: (peer) => this.members.unknownNodeRefused(peer),
       onDisconnected: (peer, reason, broken) => {
+        this.#ticker.catchUp();
         this.record({ type: 'peerDisconnected', peer, reason });
         if (broken && !this.#isSilent && !steps.isOn) raft.peerLost(peer);
         this.#loop.wake();
@@ -268,7 +287,7 @@ export class Replica {
     };
   }
 
-  /** Runs a hundred times a second or more, so it does as little as possible while nothing happens. */
+  /** Runs up to a hundred times a second or more, so it does as little as possible. */
   #tick(count: number, missed: number): void {
     const { raft, config } = this.#parts;
     if (!this.steps.isOn) {
@@ -294,6 +313,7 @@ export class Replica {
     this.#housekeepingAt = now;
     this.#ticksSinceHousekeeping = 0;
     this.#events.tellMessages(this.#entryTimes);
+    this.idle.observe(now);
   }
 
   status(): NodeStatus {
@@ -340,6 +360,7 @@ export class Replica {
   /** Rejects with ActionRefused, saying why, when the node cannot do it now. */
   act(action: NodeAction): Promise<void> {
     const { config, raft, powerCut } = this.#parts;
+    this.#ticker.catchUp();
     return carryOutAction(action, {
       ...{ nodeId: config.nodeId, raft, powerCut },
       wake: () => this.#loop.wake(),

@@ -27,6 +27,8 @@ export interface ServedNode {
   readonly peerAddress: string;
   /** It counts as dead already. */
   readonly hasFailed?: boolean;
+  /** True while only heartbeats change the status. */
+  readonly isIdle?: boolean;
   /** Absent when the node has no step mode. */
   readonly steps?: StepMode;
   /** Null while there is nothing new to say. */
@@ -39,6 +41,7 @@ export interface ServedNode {
 
 /** Time for the last messages to reach the parent before the process exits. */
 const EXIT_GRACE_MS = 20;
+const FAST_HEARTBEAT_MS_MAX = 50;
 
 /** The settings, not checked yet. */
 export function readConfig(): unknown {
@@ -84,7 +87,11 @@ function serveParent(node: ServedNode, channel: ControlChannel, end: () => void)
     if (status !== null) channel.send({ type: 'status', status });
     return status;
   };
-  const statusTimer = new StatusTimer(tellStatus);
+  const statusTimer = new StatusTimer(
+    tellStatus,
+    // In slow mode, the window draws each heartbeat from the status.
+    () => node.isIdle === true && node.config.heartbeatIntervalMs <= FAST_HEARTBEAT_MS_MAX,
+  );
   const carryOut = async (message: Exclude<ParentMessage, { type: 'pause' }>): Promise<NodeMessage> => {
     const { requestId } = message;
     if (message.type === 'readEntries') return { type: 'entries', requestId, ...node.readEntries(message) };
@@ -124,7 +131,5 @@ function serveParent(node: ServedNode, channel: ControlChannel, end: () => void)
   const { pid = process.pid, clientAddress, peerAddress } = node;
   const { nodeId } = node.config;
   channel.send({ type: 'ready', version: CONTROL_VERSION, nodeId, pid, clientAddress, peerAddress });
-  return () => {
-    if (statusTimer.isRunning) tellStatus();
-  };
+  return () => statusTimer.reportNow();
 }

@@ -1,5 +1,6 @@
 // When a node reports its status: whenever the time is a multiple of the interval, so that all nodes do at the same moments and
 // their figures can be compared. Under heavy load less often, since each report takes the time of dozens of writes.
+// An idle node also reports less often.
 import { profileOf } from '../../protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 
@@ -8,40 +9,56 @@ const INTERVAL_MS_MIN = 20;
 const BUSY_PER_SECOND = 2000;
 /** Still twice for each point of the charts. */
 const BUSY_INTERVAL_MS = 250;
+/** An idle node's interval is this many times as long, but it reports at least once for each point of the charts. */
+const IDLE_FACTOR = 5;
+const IDLE_INTERVAL_MS_MAX = 500;
 
 export class StatusTimer {
-  readonly #tell: () => NodeStatus | null;
-  #timer: NodeJS.Timeout | null = null;
+  readonly #report: () => NodeStatus | null;
+  readonly #isIdle: () => boolean;
+  #timer: NodeJS.Timeout | undefined;
+  /** 0 while reports are off. */
+  #intervalMs = 0;
+  #wasIdle = false;
+  #previous: NodeStatus | null = null;
 
-  /** `tell` reports the status and returns it; null when there was nothing new. */
-  constructor(tell: () => NodeStatus | null) {
-    this.#tell = tell;
-  }
-
-  get isRunning(): boolean {
-    return this.#timer !== null;
+  /** `report` sends the status and returns it, or null if there was nothing new. */
+  constructor(report: () => NodeStatus | null, isIdle: () => boolean) {
+    this.#report = report;
+    this.#isIdle = isIdle;
   }
 
   /** 0: no reports. */
   set(intervalMs: number): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
-    if (intervalMs === 0) return;
-    const calmMs = Math.max(INTERVAL_MS_MIN, intervalMs);
-    let before: NodeStatus | null = null;
-    const tell = (): void => {
-      const status = this.#tell();
-      this.#atNext(isBusy(before, status) ? Math.max(calmMs, BUSY_INTERVAL_MS) : calmMs, tell);
-      before = status;
-    };
-    this.#atNext(calmMs, tell);
+    clearTimeout(this.#timer);
+    this.#intervalMs = intervalMs === 0 ? 0 : Math.max(INTERVAL_MS_MIN, intervalMs);
+    this.#wasIdle = false;
+    this.#previous = null;
+    if (intervalMs !== 0) this.#schedule(this.#intervalMs);
   }
 
-  #atNext(intervalMs: number, run: () => void): void {
-    const now = Date.now();
-    // Timers may be a little early, and half an interval is no new one.
-    this.#timer = setTimeout(run, Math.round(now / intervalMs + 1) * intervalMs - now);
+  /** Reports immediately, unless reports are off, and ends the longer interval of an idle node. */
+  reportNow(): void {
+    if (this.#intervalMs === 0) return;
+    this.#report();
+    if (this.#wasIdle) this.set(this.#intervalMs);
   }
+
+  #schedule(slowedMs: number): void {
+    const intervalMs = Math.max(this.#intervalMs, slowedMs);
+    const now = Date.now();
+    // A timer may fire a little early, and must not then report twice for one multiple.
+    const nextAt = Math.floor((now + this.#intervalMs / 2) / intervalMs + 1) * intervalMs;
+    this.#timer = setTimeout(this.#fire, nextAt - now);
+  }
+
+  readonly #fire = (): void => {
+    const status = this.#report();
+    this.#wasIdle = this.#isIdle();
+    if (this.#wasIdle) this.#schedule(Math.min(IDLE_INTERVAL_MS_MAX, IDLE_FACTOR * this.#intervalMs));
+    else this.#schedule(isBusy(this.#previous, status) ? BUSY_INTERVAL_MS : 0);
+    this.#previous = status;
+  };
 }
 
 function isBusy(before: NodeStatus | null, status: NodeStatus | null): boolean {

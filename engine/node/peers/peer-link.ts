@@ -43,6 +43,8 @@ const PROBE_TERM = 0;
  * have taken it, and its heartbeats wait behind it.
  */
 const STILL_ARRIVING = 0;
+/** The interval between probes on a link without faults whose round trip is steady. Each probe wakes both nodes. */
+const STEADY_PROBE_INTERVAL_MS = 900;
 
 export class PeerLink {
   readonly address: PeerAddress;
@@ -56,6 +58,7 @@ export class PeerLink {
   #up = false;
   /** The last bytes since the last probe were part of a message. */
   #isInMessage = false;
+  #lastProbe = { atMs: 0, origin: 0 };
   #failedDials = 0;
   #lastFailure = '';
   #redialTimer: NodeJS.Timeout | null = null;
@@ -142,8 +145,12 @@ export class PeerLink {
     if (!this.#up) return;
     if (this.#isInMessage) this.#answerProbe(STILL_ARRIVING);
     this.#isInMessage = false;
-    const readRound = this.#roundTrip.nextProbe(nowMs);
     const { nodeId, origin } = this.#context.identity;
+    const isClear = this.#outboundFilter.clear && this.#inboundFilter.clear;
+    const isSteady = isClear && this.#roundTrip.isSteady && origin.told === this.#lastProbe.origin;
+    if (isSteady && nowMs - this.#lastProbe.atMs < STEADY_PROBE_INTERVAL_MS) return;
+    this.#lastProbe = { atMs: nowMs, origin: origin.told };
+    const readRound = this.#roundTrip.nextProbe(nowMs);
     this.send({
       type: 'Heartbeat',
       from: nodeId,

@@ -20,12 +20,14 @@ import type { EventRecorder } from './event-recorder.ts';
 import type { HistoryCheck } from './history-check.ts';
 import type { NodeMembers } from './node-members.ts';
 import type { NodeSnapshots } from './node-snapshots.ts';
+import type { Ticker } from './ticker.ts';
 
 /** What the loop needs of the parts of a replica. */
 export interface HostLoopParts {
   clock: Clock;
   raft: Raft;
   store: LogStore;
+  ticker: Pick<Ticker, 'catchUp' | 'plan'>;
   queue: Pick<RequestQueue, 'submit' | 'proposed' | 'apply' | 'confirmReads' | 'turnEnds'>;
   json: Pick<JsonRequests, 'goOn'> & { watches: Pick<Watches, 'applied'> };
   resp: Pick<RespServer, 'turnEnds'>;
@@ -115,7 +117,8 @@ export class HostLoop {
   /** Hands messages of other nodes to the core, which answers them in the next turn. */
   readonly receive = (messages: readonly Message[]): void => {
     if (this.#stopped) return;
-    const { raft, time, history, events, snapshots } = this.#parts;
+    const { raft, ticker, time, history, events, snapshots } = this.#parts;
+    ticker.catchUp();
     events.recordReceived(messages);
     for (const message of messages) {
       time.heard(message);
@@ -128,6 +131,8 @@ export class HostLoop {
   };
 
   #runTurn(): void {
+    // This comes first, because this turn also handles whatever the ticks cause.
+    this.#parts.ticker.catchUp();
     this.#turnScheduled = false;
     if (this.#stopped) return;
     const { clock, raft, queue, json, resp, clients, time, entryTimes } = this.#parts;
@@ -146,6 +151,7 @@ export class HostLoop {
     resp.turnEnds(startedAt);
     clients.flush();
     entryTimes.note();
+    this.#parts.ticker.plan();
   }
 
   #carryOut(ready: Ready): void {

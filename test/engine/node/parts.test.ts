@@ -1,5 +1,5 @@
 // The small parts of a node: time, latencies, lag, configuration.
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { withinOpenFiles } from '../../../engine/node/process/open-files.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { inTime } from '../../../engine/node/process/with-timeout.ts';
@@ -14,7 +14,6 @@ import type { CoreStatus } from '../../../engine/raft/status.ts';
 import { FollowerLag } from '../../../engine/replica/driver/follower-lag.ts';
 import { createLeaseClock } from '../../../engine/replica/driver/lease-clock.ts';
 import { raftOptionsOf, tickIntervalMsOf } from '../../../engine/replica/driver/raft-options.ts';
-import { Ticker } from '../../../engine/replica/driver/ticker.ts';
 import { LatencyWindow } from '../../../engine/replica/requests/latency-window.ts';
 import { SingleNode } from '../raft/single-node.ts';
 import { RecordingLog } from './peers/peer-fixture.ts';
@@ -55,41 +54,6 @@ describe('the clock of leases', () => {
     // A second sleep counts, wherever the wall clock stood before.
     clocks.wallMs += 60_000;
     expect(now() - before).toBeGreaterThanOrEqual(60_009);
-  });
-});
-
-describe('the ticker', () => {
-  beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] }));
-  afterEach(() => void vi.useRealTimers());
-
-  test('ticks at its pace, and not after a stop', () => {
-    const ticks: number[] = [];
-    const ticker = new Ticker(PROCESS_CLOCK, 10, (count) => ticks.push(count));
-    ticker.start();
-    vi.advanceTimersByTime(50);
-    expect(ticks).toEqual([1, 1, 1, 1, 1]);
-    ticker.stop();
-    vi.advanceTimersByTime(1000);
-    expect(ticks).toHaveLength(5);
-  });
-
-  test('a process that was stopped for long is given two ticks, and goes on from there', () => {
-    vi.useRealTimers();
-    const ticks: number[] = [];
-    let now = 0;
-    const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
-    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-    const ticker = new Ticker(PROCESS_CLOCK, 10, (count) => ticks.push(count));
-    ticker.start();
-    const wakeAt = (at: number): void => {
-      now = at;
-      vi.advanceTimersByTime(10);
-    };
-    for (const at of [10, 19, 31, 52, 60, 5000, 5009, 5010]) wakeAt(at);
-    //                      1   0   2   2   1    2 (not 494)   0     1
-    expect(ticks).toEqual([1, 2, 2, 1, 2, 1]);
-    ticker.stop();
-    clock.mockRestore();
   });
 });
 

@@ -12,18 +12,21 @@ function timesOfReports(
   doneBy: (now: number) => { applied?: number; reads?: number },
 ): number[] {
   const times: number[] = [];
-  const timer = new StatusTimer((): NodeStatus => {
-    const now = Date.now();
-    const { applied = 0, reads = 0 } = doneBy(now);
-    const { raft, clients, process, ...rest } = sampleStatus(1);
-    times.push(now);
-    return {
-      ...rest,
-      raft: { ...raft, lastApplied: applied },
-      clients: { ...clients, readsTotal: reads },
-      process: { ...process, uptimeMs: now },
-    };
-  });
+  const timer = new StatusTimer(
+    (): NodeStatus => {
+      const now = Date.now();
+      const { applied = 0, reads = 0 } = doneBy(now);
+      const { raft, clients, process, ...rest } = sampleStatus(1);
+      times.push(now);
+      return {
+        ...rest,
+        raft: { ...raft, lastApplied: applied },
+        clients: { ...clients, readsTotal: reads },
+        process: { ...process, uptimeMs: now },
+      };
+    },
+    () => false,
+  );
   timer.set(intervalMs);
   vi.advanceTimersByTime(1170);
   timer.set(0);
@@ -45,4 +48,24 @@ test.each(['applied', 'reads'])('with more (%s) four times a second, until the l
 
 test('load does not shorten a long interval', () => {
   expect(timesOfReports(300, (now) => ({ applied: 9 * now }))).toEqual([300, 600, 900, 1200]);
+});
+
+test('an idle node reports twice a second, and returns to its interval when it reports activity', () => {
+  const times: number[] = [];
+  let isIdle = true;
+  const timer = new StatusTimer(
+    () => {
+      times.push(Date.now());
+      return null;
+    },
+    () => isIdle,
+  );
+  timer.set(100);
+  vi.advanceTimersByTime(1200);
+  isIdle = false;
+  timer.reportNow();
+  vi.advanceTimersByTime(200);
+  timer.set(0);
+  timer.reportNow();
+  expect(times).toEqual([100, 500, 1000, 1230, 1300, 1400]);
 });

@@ -46,6 +46,7 @@ function hosted(
         notes.push(`reads ${reads.map(({ token, index }) => `${token}@${index}`).join(' ')}`),
       turnEnds: () => {},
     },
+    ticker: { catchUp: () => {}, plan: () => {} },
     json: { goOn: () => {}, watches: { applied: () => true } },
     resp: { turnEnds: () => {} },
     clients: { flush: () => {} },

@@ -1,0 +1,43 @@
+// Detects when a node's status stops changing, so that the node can report it less often.
+import type { Raft } from '../../raft/raft.ts';
+import type { ClientCounters } from '../requests/client-counters.ts';
+import type { EventRecorder } from './event-recorder.ts';
+
+export interface IdleDetectorOptions {
+  raft: Raft;
+  counters: ClientCounters;
+  events: Pick<EventRecorder, 'sequence'>;
+  /** Called when the node stops being idle. */
+  onActive: (() => void) | undefined;
+}
+
+const IDLE_AFTER_MS = 1000;
+
+export class IdleDetector {
+  readonly #options: IdleDetectorOptions;
+  /** A sum of counters that changes with every entry, request and event. */
+  #activity = -1;
+  #activeAt = 0;
+  #isIdle = false;
+
+  constructor(options: IdleDetectorOptions) {
+    this.#options = options;
+  }
+
+  get isIdle(): boolean {
+    return this.#isIdle;
+  }
+
+  /** Call this about twenty times a second. A node whose election timer is running down is not idle. */
+  observe(now: number): void {
+    const { raft, counters, events, onActive } = this.#options;
+    const requests = counters.readsTotal + counters.errorsTotal + counters.redirectsTotal;
+    const activity = raft.log.lastIndex + raft.lastApplied + requests + events.sequence;
+    const isHeartbeatOverdue = raft.role !== 'leader' && raft.idleTicks <= 0;
+    if (activity !== this.#activity || isHeartbeatOverdue) this.#activeAt = now;
+    this.#activity = activity;
+    const wasIdle = this.#isIdle;
+    this.#isIdle = now - this.#activeAt >= IDLE_AFTER_MS;
+    if (wasIdle && !this.#isIdle) onActive?.();
+  }
+}
