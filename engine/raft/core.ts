@@ -115,6 +115,8 @@ export class Core {
   /** Terms in which this node has voted since it last knew a leader. [E2] */
   votesWithoutLeader = 0;
   heartbeatElapsedTicks = 0;
+  /** Set by the host while it has no requests, entries or events. */
+  isIdle = false;
 
   /** The target of the leadership transfer in progress, or 0. [E10] */
   leadTransferee: NodeId = 0;

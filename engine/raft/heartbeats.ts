@@ -7,15 +7,27 @@ import type { Progress } from './progress.ts';
 /** A heartbeat is overdue when it is this many ticks late. */
 const HEARTBEAT_LATE_TICKS = 2;
 
+/** Leader: returns the heartbeat interval. The idle interval applies only while every follower is caught up and responds. */
+export function heartbeatIntervalTicks(core: Core): number {
+  const { heartbeatTicks, idleHeartbeatTicks } = core.options;
+  if (!core.isIdle || idleHeartbeatTicks <= heartbeatTicks) return heartbeatTicks;
+  for (const { matchIndex, heardAtTick } of core.progress.values()) {
+    const isSilent = core.tickCount - heardAtTick > idleHeartbeatTicks + heartbeatTicks;
+    if (isSilent || matchIndex < core.log.lastIndex) return heartbeatTicks;
+  }
+  return idleHeartbeatTicks;
+}
+
 /**
  * Returns the ticks until a leader's next heartbeat, or until a follower's heartbeat is overdue or its election timer
- * expires. The host may deliver that many ticks together. It is at most 0 without a leader.
+ * expires. It is at most 0 without a leader.
  */
 export function idleTicks(core: Core): number {
-  const { heartbeatTicks } = core.options;
-  if (core.role === 'leader') return heartbeatTicks - core.heartbeatElapsedTicks;
+  if (core.role === 'leader') return heartbeatIntervalTicks(core) - core.heartbeatElapsedTicks;
   if (core.leaderId === 0) return 0;
-  return Math.min(heartbeatTicks + HEARTBEAT_LATE_TICKS, core.campaignAfterTicks) - core.electionElapsedTicks;
+  const overdueTicks =
+    Math.max(core.options.heartbeatTicks, core.options.idleHeartbeatTicks) + HEARTBEAT_LATE_TICKS;
+  return Math.min(overdueTicks, core.campaignAfterTicks) - core.electionElapsedTicks;
 }
 
 /** Sends a heartbeat to every other member, including those being removed. */

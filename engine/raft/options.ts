@@ -17,6 +17,8 @@ export interface RaftOptions {
    */
   leaderPatienceTicks: number;
   heartbeatTicks: number;
+  /** The heartbeat interval of an idle leader. It has no effect unless it exceeds `heartbeatTicks`. */
+  idleHeartbeatTicks: number;
   /**
    * The interval at which voters campaign, in ID order, after the connection to the leader closes. It avoids split
    * votes. [E9]
@@ -46,6 +48,7 @@ export const DEFAULT_RAFT_OPTIONS = {
   electionTimeoutTicks: [15, 30],
   leaderPatienceTicks: 0,
   heartbeatTicks: 5,
+  idleHeartbeatTicks: 0,
   leaderLostStaggerTicks: 3,
   messageBytesMax: 1024 * 1024,
   inflightMessagesMax: 256,

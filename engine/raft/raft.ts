@@ -12,7 +12,7 @@ import {
   startPreVote,
   tickElection,
 } from './elections.ts';
-import { idleTicks, sendHeartbeats } from './heartbeats.ts';
+import { heartbeatIntervalTicks, idleTicks, sendHeartbeats } from './heartbeats.ts';
 import type { LogView } from './log.ts';
 import { bytesOf } from './log.ts';
 import {
@@ -69,7 +69,7 @@ export class Raft {
       core.catchUpIndexNext = core.log.commitIndex;
     }
     dismissDeparted(core);
-    if (core.heartbeatElapsedTicks < core.options.heartbeatTicks) return;
+    if (core.heartbeatElapsedTicks < heartbeatIntervalTicks(core)) return;
     // Each round has its own number, so that an answer tells which heartbeat it promises to. [R5]
     if (core.options.leaseClock !== null) core.readRound += 1;
     sendHeartbeats(core);
@@ -103,6 +103,11 @@ export class Raft {
   /** The number of ticks that the host may deliver together. */
   get idleTicks(): number {
     return idleTicks(this.#core);
+  }
+
+  /** While the host is idle, a leader may use `idleHeartbeatTicks`. */
+  setIdle(isIdle: boolean): void {
+    this.#core.isIdle = isIdle;
   }
 
   /** Time that the host does not make up for. It has passed for the followers, so it counts towards the next heartbeat. */

@@ -79,6 +79,9 @@ export interface Addresses {
 }
 
 const HOUSEKEEPING_MS = 50;
+/** The longest sleep of a node that has work, and of an idle one. The first exceeds the default heartbeat interval. */
+const ACTIVE_SLEEP_TICKS_MAX = 7;
+const IDLE_SLEEP_TICKS_MAX = 25;
 const POLL_MS = 5;
 const NO_ADDRESSES: Addresses = { client: '', peer: '' };
 
@@ -127,7 +130,7 @@ export class Replica {
     this.#ticker = new Ticker({
       clock,
       intervalMs: tickIntervalMsOf(config),
-      idleTicks: () => raft.idleTicks,
+      idleTicks: () => this.#planSleep(),
       tick: (count, missed) => this.#tick(count, missed),
     });
     this.idle = new IdleDetector({
@@ -301,6 +304,16 @@ export class Replica {
     if (isDue || raft.hasReady()) this.#loop.wake();
   }
 
+  /** Updates whether the node is idle, and returns the ticks for which it may sleep. */
+  #planSleep(): number {
+    const { clock, raft, keyspace } = this.#parts;
+    this.idle.observe(clock.now());
+    const isIdle = this.idle.isIdle && !this.steps.isOn;
+    raft.setIdle(isIdle);
+    const needsHousekeeping = !isIdle || keyspace.nextEnd !== null;
+    return Math.min(raft.idleTicks, needsHousekeeping ? ACTIVE_SLEEP_TICKS_MAX : IDLE_SLEEP_TICKS_MAX);
+  }
+
   /** Timeouts and checks that need not run at every tick. */
   #runHousekeeping(): void {
     const now = this.#parts.clock.now();
@@ -313,7 +326,6 @@ export class Replica {
     this.#housekeepingAt = now;
     this.#ticksSinceHousekeeping = 0;
     this.#events.tellMessages(this.#entryTimes);
-    this.idle.observe(now);
   }
 
   status(): NodeStatus {

@@ -462,6 +462,7 @@ function configOf(plan: SimulationPlan, nodeId: NodeId): NodeConfig {
     electionTimeoutMs: [Math.max(2 * HEARTBEAT_MS, minTicks * 10), maxTicks * 10],
     heartbeatIntervalMs: HEARTBEAT_MS,
     leaderPatienceMs: plan.raft.leaderPatienceTicks * 10,
+    idleHeartbeatIntervalMs: 200,
     leaseReads: plan.hasLeases,
     requestTimeoutMs: plan.limits.requestTimeoutMs,
   });

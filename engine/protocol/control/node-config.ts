@@ -98,6 +98,8 @@ const settingsSchema = z.strictObject({
   /** Drawn from [min, max): Raft paper §9.3. */
   electionTimeoutMs: z.tuple([count(20, 60_000), count(21, 120_000)]).default([150, 300]),
   heartbeatIntervalMs: count(5, 10_000).default(50),
+  /** The heartbeat interval of an idle leader, if it is longer than the usual one. */
+  idleHeartbeatIntervalMs: count(0, 10_000).default(0),
   /**
    * Added to the election timeout while the connection to a silent leader stands, and to the time that a sync may take:
    * busy machines and disks are slow at times, while the connections of a dead process break at once. So after a

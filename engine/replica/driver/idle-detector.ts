@@ -1,4 +1,4 @@
-// Detects when a node's status stops changing, so that the node can report it less often.
+// Detects when a node's status stops changing, so that the node can wake and report less often.
 import type { Raft } from '../../raft/raft.ts';
 import type { ClientCounters } from '../requests/client-counters.ts';
 import type { EventRecorder } from './event-recorder.ts';
@@ -28,7 +28,7 @@ export class IdleDetector {
     return this.#isIdle;
   }
 
-  /** Call this about twenty times a second. A node whose election timer is running down is not idle. */
+  /** Call this whenever the node has done work. A node whose election timer is running down is not idle. */
   observe(now: number): void {
     const { raft, counters, events, onActive } = this.#options;
     const requests = counters.readsTotal + counters.errorsTotal + counters.redirectsTotal;

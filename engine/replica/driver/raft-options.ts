@@ -7,6 +7,9 @@ import type { Configuration, NodeId } from '../../raft/types.ts';
 import type { Clock } from '../platform/clock.ts';
 import { createLeaseClock } from './lease-clock.ts';
 
+/** At least this many heartbeats of an idle leader fit in the time for which a follower tolerates silence. */
+const IDLE_HEARTBEATS_MIN = 5;
+
 /** From 1 to 10 ms: short enough that election timeouts seldom coincide, long enough that ticks cost little. */
 export function tickIntervalMsOf(config: NodeConfig): number {
   return Math.max(1, Math.min(10, Math.floor(config.heartbeatIntervalMs / 5)));
@@ -18,6 +21,7 @@ export function raftOptionsOf(config: NodeConfig, clock: Clock, hasLostMemory = 
   const ticks = (milliseconds: number): number => Math.max(1, Math.round(milliseconds / tickIntervalMs));
   const [minMs, maxMs] = config.electionTimeoutMs;
   const minTicks = ticks(minMs);
+  const silenceMs = minMs + config.leaderPatienceMs;
   return {
     ...DEFAULT_RAFT_OPTIONS,
     nodeId: config.nodeId,
@@ -30,6 +34,9 @@ export function raftOptionsOf(config: NodeConfig, clock: Clock, hasLostMemory = 
     electionTimeoutTicks: [minTicks, Math.max(minTicks + 1, ticks(maxMs))],
     leaderPatienceTicks: Math.round(config.leaderPatienceMs / tickIntervalMs),
     heartbeatTicks: Math.min(ticks(config.heartbeatIntervalMs), Math.max(1, Math.floor(minTicks / 2))),
+    idleHeartbeatTicks: Math.floor(
+      Math.min(config.idleHeartbeatIntervalMs, silenceMs / IDLE_HEARTBEATS_MIN) / tickIntervalMs,
+    ),
     leaderLostStaggerTicks: ticks(30),
     uncommittedBytesMax: config.limits.uncommittedBytesMax,
     leaseClock: config.leaseReads ? leaseClockOf(clock, tickIntervalMs) : null,

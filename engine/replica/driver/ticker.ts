@@ -6,13 +6,10 @@ import type { Clock } from '../platform/clock.ts';
 export interface TickerOptions {
   clock: Clock;
   intervalMs: number;
-  /** Returns the number of ticks that may pass without a wake-up. */
+  /** Returns the number of ticks that may pass without a wake-up. It is called whenever the core may have changed. */
   idleTicks(): number;
   tick(count: number, missed: number): void;
 }
-
-/** The longest sleep. It exceeds the default heartbeat interval, so heartbeats alone wake a follower. */
-const IDLE_TICKS_MAX = 7;
 
 export class Ticker {
   readonly #options: TickerOptions;
@@ -52,7 +49,7 @@ export class Ticker {
   /** Moves the timer to the next tick that can have an effect. Call it after the core has changed. */
   plan(): void {
     if (this.#cancel === null) return;
-    const ticks = Math.max(1, Math.min(IDLE_TICKS_MAX, this.#options.idleTicks()));
+    const ticks = Math.max(1, this.#options.idleTicks());
     if (ticks !== this.#plannedTicks) this.#setTimer(ticks);
   }
 

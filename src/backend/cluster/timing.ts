@@ -22,6 +22,8 @@ const MESSAGE_MS = 20;
 /** An election and the write that waited for it take at most so many messages in a row. */
 const MESSAGES_MAX = 16;
 const DELAY_MS_MAX = 60_000;
+/** Heartbeats are most of the CPU time that an idle cluster uses. */
+const IDLE_HEARTBEAT_MS = 200;
 
 export function timingSettings({ pace, timeouts }: Timing, nodeId: NodeId): Partial<NodeConfigInput> {
   const usual = nodeConfigSchema.shape;
@@ -31,6 +33,8 @@ export function timingSettings({ pace, timeouts }: Timing, nodeId: NodeId): Part
   return {
     electionTimeoutMs: [times(min), times(max)],
     heartbeatIntervalMs: times(usual.heartbeatIntervalMs.parse(undefined)),
+    // In slow mode, the heartbeats are there to be watched.
+    idleHeartbeatIntervalMs: pace === 1 ? IDLE_HEARTBEAT_MS : 0,
     leaderPatienceMs: times(usual.leaderPatienceMs.parse(undefined)),
     requestTimeoutMs: times(usual.requestTimeoutMs.parse(undefined)),
   };
