@@ -1,7 +1,7 @@
 // Starts nodes as Node.js child processes. The desktop app uses src/main/utility-launcher.ts instead.
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { nodeArguments } from '../../protocol/control/node-arguments.ts';
+import { nodeArguments, tieringArguments } from '../../protocol/control/node-arguments.ts';
 import type { NodeLauncher } from './node-launcher.ts';
 import { isNodeMessage, programOf } from './node-launcher.ts';
 import { finishTask } from './node-task.ts';
@@ -29,7 +29,11 @@ export function createChildProcessLauncher({
     launch(launch) {
       const { settings, logPath, listener } = launch;
       const child = fork(programOf(entryPath, launch), ['--config', JSON.stringify(settings)], {
-        execArgv: [...nodeArguments(availableParallelism()), ...more],
+        execArgv: [
+          ...nodeArguments(availableParallelism()),
+          ...tieringArguments(process.versions.v8),
+          ...more,
+        ],
         // Copies messages as Electron's port does, which is faster than JSON.
         serialization: 'advanced',
         stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

@@ -12,3 +12,9 @@ export function nodeArguments(cores: number): string[] {
   if (cores < CORES_FOR_PARALLEL_SCAVENGES) argv.push('--no-parallel-scavenge');
   return argv;
 }
+
+/** Returns the flags that make V8 optimize a node's code sooner. Only V8 11.3 (Node.js 20) has and needs them. */
+export function tieringArguments(v8Version: string): string[] {
+  // By default, code that runs once per batch of writes stays unoptimized for tens of seconds of full load.
+  return v8Version.startsWith('11.3.') ? ['--interrupt-budget=8000'] : [];
+}
