@@ -227,6 +227,7 @@ function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: bool
   const clocks = hasClocks ? { clocks: { time: reader.u48(), wall: reader.u48() } } : null;
   const message = decodePlain(prefix, code, (flags & 1) === 1, reader);
   reader.finish();
+  if (clocks === null && condition === 0) return message;
   return Object.assign(
     message,
     clocks,

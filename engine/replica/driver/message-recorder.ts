@@ -85,10 +85,38 @@ export class MessageRecorder {
     rows[row + KIND] = (CODES.get(message.type) as number) * CODE + flags;
     rows[row + PEER] = peer;
     rows[row + TERM] = message.term;
-    const fields = RECORDED_FIELDS[message.type];
-    for (let at = 0; at < fields.length; at++) {
-      rows[row + FIELDS + at] = numberOf(message, fields[at] as RecordedField);
+    // Every write causes the first two types, and a lookup by field name is slow.
+    if (message.type === 'AppendEntries') {
+      this.#setFields(
+        row,
+        message.prevLogIndex,
+        message.prevLogTerm,
+        message.entries.length,
+        message.leaderCommit,
+      );
+    } else if (message.type === 'AppendEntriesResponse') {
+      this.#setFields(
+        row,
+        message.success ? 1 : 0,
+        message.matchIndex,
+        message.prevLogIndex,
+        message.conflictIndex,
+      );
+    } else {
+      const fields = RECORDED_FIELDS[message.type];
+      for (let at = 0; at < fields.length; at++) {
+        rows[row + FIELDS + at] = numberOf(message, fields[at] as RecordedField);
+      }
     }
+  }
+
+  /** Stores the fields of a message, in the order of RECORDED_FIELDS. */
+  #setFields(row: number, first: number, second: number, third: number, fourth: number): void {
+    const rows = this.#rows;
+    rows[row + FIELDS] = first;
+    rows[row + FIELDS + 1] = second;
+    rows[row + FIELDS + 2] = third;
+    rows[row + FIELDS + 3] = fourth;
   }
 
   /** `take` reports the messages from TOLD_BEFORE_MS before now until TOLD_AFTER_MS after. */

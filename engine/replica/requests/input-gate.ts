@@ -63,6 +63,7 @@ export class InputGate {
    * soon as it may.
    */
   admits(connection: GatedConnection): boolean {
+    if (this.#isIdle && this.#hasRoom && connection.bufferedBytes <= SHORT_BYTES) return true;
     if (this.#waiting.has(connection)) return false;
     this.#keepTurn(connection);
     if (connection.bufferedBytes > SHORT_BYTES) {
@@ -94,6 +95,7 @@ export class InputGate {
 
   /** The connection is closed, or has no request under way. */
   forget(connection: GatedConnection): void {
+    if (this.#isIdle) return;
     const had = this.#longRequests.delete(connection);
     this.#waiting.delete(connection);
     this.#line.delete(connection);
@@ -120,6 +122,11 @@ export class InputGate {
     }
     this.#longRequests.delete(connection);
     this.#line.delete(connection);
+  }
+
+  /** Whether no connection is waiting or sending a long request, which is the usual case. */
+  get #isIdle(): boolean {
+    return this.#waiting.size + this.#line.size + this.#longRequests.size + this.#spare.size === 0;
   }
 
   get #hasRoom(): boolean {

@@ -49,16 +49,35 @@ export interface WriteBatch {
 
 export function newWrites(arrivedAt: number): WriteBatch {
   return {
-    ...{ arrivedAt, firstIndex: 0, term: 0, passedOnAt: 0, bytes: 0, applied: 0 },
-    ...{ entries: [], clients: [], slots: [], replies: [], contexts: [], reads: null },
-    ...{ isStamped: true, isBehindReads: false, readsFirst: 0 },
+    arrivedAt,
+    firstIndex: 0,
+    term: 0,
+    passedOnAt: 0,
+    bytes: 0,
+    applied: 0,
+    entries: [],
+    clients: [],
+    slots: [],
+    replies: [],
+    contexts: [],
+    reads: null,
+    isStamped: true,
+    isBehindReads: false,
+    readsFirst: 0,
   };
 }
 
 export function newReads(arrivedAt: number): ReadBatch {
   return {
-    ...{ arrivedAt, token: 0, index: 0, indexMin: 0, done: false },
-    ...{ clients: [], slots: [], serves: [], contexts: [] },
+    arrivedAt,
+    token: 0,
+    index: 0,
+    indexMin: 0,
+    done: false,
+    clients: [],
+    slots: [],
+    serves: [],
+    contexts: [],
   };
 }
 

@@ -210,7 +210,7 @@ export class RespSession implements Requester {
 
   reply(slot: number, reply: ByteString): void {
     this.owed.answered();
-    this.connection.reply(slot, this.#unwanted.delete(slot) ? '' : reply);
+    this.connection.reply(slot, this.#unwanted.size > 0 && this.#unwanted.delete(slot) ? '' : reply);
     if (slot === this.#pausedUntil) {
       this.#pausedUntil = null;
       // Not at once, because this is called while a turn's replies are being made.
