@@ -74,6 +74,8 @@ export class Progress {
   sentAtTick = 0;
   /** Whether a probe is in flight. */
   probeSent = false;
+  /** Whether new entries wait for the next pacing interval; only in `replicate`. [L13] */
+  isDeferred = false;
   /** Index of the snapshot being installed; only in `snapshot`. */
   pendingSnapshotIndex = 0;
   /** Newest read round that the follower has confirmed. [R2] */
@@ -133,6 +135,7 @@ export class Progress {
 
   #reset(state: Progress['state']): void {
     this.state = state;
+    this.isDeferred = false;
     this.probeSent = false;
     this.pendingSnapshotIndex = 0;
     this.inflights.clear();

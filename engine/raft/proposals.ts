@@ -72,6 +72,8 @@ export function handlePropose(core: Core, { from, requestId, entries }: Propose)
   progress.proposals.set(life, place);
   if (isTaken) {
     progress.placed = place;
+    // Its clients are waiting for these entries. [L13]
+    progress.isDeferred = false;
     progress.proposedIndex = core.log.lastIndex + entries.length;
     appendAsLeader(core, entries);
   } else {

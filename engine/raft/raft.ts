@@ -24,6 +24,7 @@ import {
   refusalOfMajority,
 } from './membership.ts';
 import { checkOptions, type RaftOptions } from './options.ts';
+import { startPacingInterval, stopPacing } from './pacing.ts';
 import type { Progress } from './progress.ts';
 import { type ProposeResult, passOn, refusalOf, tickPassedOn } from './proposals.ts';
 import { canStartReadRound, readIndex, repeatForwardedReads, startReadRound } from './reads.ts';
@@ -128,6 +129,16 @@ export class Raft {
     const firstIndex = core.log.lastIndex + 1;
     appendAsLeader(core, entries);
     return { accepted: true, firstIndex, term: core.currentTerm };
+  }
+
+  /** Leader: sends deferred entries and starts an interval, which the driver must end within milliseconds. [L13] */
+  startPacingInterval(previousIndex: number): void {
+    startPacingInterval(this.#core, previousIndex);
+  }
+
+  /** Leader: sends deferred entries, and defers none until the next interval. [L13] */
+  stopPacing(): void {
+    stopPacing(this.#core);
   }
 
   /** Until it is, this node's messages wait for its disk. [E1] */

@@ -49,7 +49,16 @@ export function appendNoop(core: Core): void {
 }
 
 export function broadcastAppend(core: Core): void {
-  for (const progress of core.progress.values()) sendEntries(core, progress);
+  for (const progress of core.progress.values()) {
+    if (!progress.isDeferred) sendEntries(core, progress);
+  }
+}
+
+/** Sends a deferred follower its entries, and sends it further ones immediately for the rest of the interval. [L13] */
+export function resumeFollower(core: Core, progress: Progress): void {
+  if (!progress.isDeferred) return;
+  progress.isDeferred = false;
+  sendEntries(core, progress);
 }
 
 /** Sends the entries that the follower is missing, as far as its window allows. */
@@ -227,9 +236,12 @@ export function handleAppendEntriesResponse(core: Core, message: AppendEntriesRe
   else if (progress.matchIndex >= progress.pendingSnapshotIndex) progress.becomeProbe();
   if (hasRisen) {
     progress.matchedAtTick = core.tickCount;
+    const { commitIndex } = core.log;
     advanceCommit(core);
+    // The quorum needed this follower, so another member is slow. [L13]
+    if (core.log.commitIndex > commitIndex) progress.isDeferred = false;
   }
-  sendEntries(core, progress);
+  if (!progress.isDeferred) sendEntries(core, progress);
   tellProposer(core, progress);
 }
 

@@ -240,6 +240,7 @@ export class Replica {
       ...{ config, clock, process, raft, keyspace },
       ...{ counters: this.#counters, queue: this.#queue, time: this.#time },
       replyBytesOwedMax: this.#limits.replyBytesOwedMax,
+      wake: () => this.#loop.wake(),
       status: () => this.status(),
       clientStatus: () => this.clients.status(),
       act: (action) => this.act(action),

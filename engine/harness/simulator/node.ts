@@ -288,7 +288,7 @@ export class SimulatedNode implements NodeView {
       }
     };
     return {
-      ...{ address: '', send, flush: () => {}, setLinkFaults: () => {} },
+      ...{ address: '', send, sendNow: send, flush: () => {}, setLinkFaults: () => {} },
       ...{ status: () => [], addPeer: () => {}, removePeer: () => {}, close: async () => {} },
       counters: () => ({ handshakesRefusedTotal: 0, malformedTotal: 0, unaddressedTotal: 0 }),
     };

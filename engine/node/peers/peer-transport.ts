@@ -63,6 +63,7 @@ class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
   #listening: Listening | null = null;
   #probeTimer: NodeJS.Timeout | null = null;
   #toFlush: PeerLink[] = [];
+  #isFlushExpected = false;
   #closed = false;
   #handshakesRefusedTotal = 0;
   #malformedTotal = 0;
@@ -109,8 +110,15 @@ class TcpPeerTransport implements PeerTransport, PeerLinkContext, IncomingGate {
     }
   }
 
+  sendNow(messages: readonly Message[]): void {
+    this.#isFlushExpected = true;
+    this.send(messages);
+    this.#isFlushExpected = false;
+    this.flush();
+  }
+
   needsFlush(link: PeerLink): void {
-    if (this.#toFlush.length === 0) process.nextTick(() => this.flush());
+    if (this.#toFlush.length === 0 && !this.#isFlushExpected) process.nextTick(() => this.flush());
     if (!this.#toFlush.includes(link)) this.#toFlush.push(link);
   }
 

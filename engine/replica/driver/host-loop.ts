@@ -20,6 +20,7 @@ import type { EventRecorder } from './event-recorder.ts';
 import type { HistoryCheck } from './history-check.ts';
 import type { NodeMembers } from './node-members.ts';
 import type { NodeSnapshots } from './node-snapshots.ts';
+import { Pacer } from './pacer.ts';
 import type { Ticker } from './ticker.ts';
 
 /** What the loop needs of the parts of a replica. */
@@ -28,10 +29,13 @@ export interface HostLoopParts {
   raft: Raft;
   store: LogStore;
   ticker: Pick<Ticker, 'catchUp' | 'plan'>;
-  queue: Pick<RequestQueue, 'submit' | 'proposed' | 'apply' | 'confirmReads' | 'turnEnds'>;
+  queue: Pick<
+    RequestQueue,
+    'submit' | 'proposed' | 'apply' | 'confirmReads' | 'turnEnds' | 'hasPendingWrites'
+  >;
   json: Pick<JsonRequests, 'goOn'> & { watches: Pick<Watches, 'applied'> };
   resp: Pick<RespServer, 'turnEnds'>;
-  clients: Pick<ClientPort, 'flush'>;
+  clients: Pick<ClientPort, 'expectFlush' | 'flush' | 'isAccepting'>;
   time: Pick<ClusterTime, 'turnBegins' | 'tell' | 'heard' | 'admit'>;
   history: Pick<HistoryCheck, 'tell' | 'heard' | 'compare'>;
   entryTimes: Pick<EntryTimes, 'note' | 'happened'>;
@@ -58,8 +62,9 @@ const APPLIED_AT_ONCE_MAX = 64;
 
 export class HostLoop {
   readonly #parts: HostLoopParts;
-  #peers: Pick<PeerTransport, 'send' | 'flush'> | null = null;
+  #peers: Pick<PeerTransport, 'sendNow'> | null = null;
   #diverted: ((messages: readonly Message[]) => void) | null = null;
+  readonly #pacer: Pacer;
   readonly #turnMsMax: number;
   readonly #appliedAtOnceMax: number;
   /** Handed to the disk and not durable yet, or waiting for one that is. Oldest first. */
@@ -70,6 +75,7 @@ export class HostLoop {
 
   constructor(parts: HostLoopParts, limits: TurnLimits = {}) {
     this.#parts = parts;
+    this.#pacer = new Pacer(parts.clock, parts.raft, () => this.wake());
     this.#turnMsMax = limits.turnMsMax ?? TURN_MS_MAX;
     this.#appliedAtOnceMax = limits.appliedAtOnceMax ?? APPLIED_AT_ONCE_MAX;
   }
@@ -82,7 +88,7 @@ export class HostLoop {
   }
 
   /** The ports are open. Whatever has come before is dealt with now. */
-  start(peers: Pick<PeerTransport, 'send' | 'flush'>): void {
+  start(peers: Pick<PeerTransport, 'sendNow'>): void {
     this.#peers = peers;
     this.wake();
   }
@@ -100,6 +106,7 @@ export class HostLoop {
   /** Outgoing messages go to `take` instead of the peers; null ends that. */
   divert(take: ((messages: readonly Message[]) => void) | null): void {
     this.#diverted = take;
+    this.#parts.raft.stopPacing();
   }
 
   send(messages: readonly Message[]): void {
@@ -107,10 +114,9 @@ export class HostLoop {
     const sentAt = clock.now();
     time.tell(messages);
     history.tell(messages);
-    if (this.#diverted === null) this.#peers?.send(messages);
+    // Before this node writes its own log: followers need longer, because the network adds to their disk time.
+    if (this.#diverted === null) this.#peers?.sendNow(messages);
     else if (!this.#stopped) this.#diverted(messages);
-    // At once, before this node writes its own log: followers need longer, for the network comes on top of their disks.
-    this.#peers?.flush();
     events.recordSent(messages, sentAt);
   }
 
@@ -137,10 +143,16 @@ export class HostLoop {
     if (this.#stopped) return;
     const { clock, raft, queue, json, resp, clients, time, entryTimes } = this.#parts;
     const startedAt = clock.now();
+    if (clients.isAccepting(startedAt)) {
+      this.wake();
+      return;
+    }
+    clients.expectFlush();
     entryTimes.note();
     time.turnBegins();
     json.goOn();
     queue.submit();
+    if (this.#diverted === null) this.#pacer.pace(startedAt);
     while (raft.hasReady() && !this.#stopped) {
       this.#carryOut(raft.ready(this.#appliedAtOnceMax));
       if (clock.now() - startedAt < this.#turnMsMax) continue;
@@ -214,7 +226,10 @@ export class HostLoop {
       passed++;
     }
     this.#outstanding.splice(0, passed);
-    this.wake();
+    const { raft, entryTimes, queue } = this.#parts;
+    // Most writes of entries end with nothing else to do, and an empty iteration is not free.
+    if (raft.hasReady() || queue.hasPendingWrites) this.wake();
+    else entryTimes.note();
   };
 
   #settle(ready: Ready): void {

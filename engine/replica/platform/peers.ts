@@ -34,6 +34,8 @@ export interface PeerTransport {
    * counted, when there is no connection or the queue is full.
    */
   send(messages: readonly Message[]): void;
+  /** Like `send` followed by `flush`. */
+  sendNow(messages: readonly Message[]): void;
   setLinkFaults(faults: readonly LinkFault[]): void;
   status(): readonly LinkStatus[];
   counters(): PeerTransportCounters;

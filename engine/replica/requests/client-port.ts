@@ -41,6 +41,8 @@ export interface ClientPortStatus {
 const WATCH_INTERVAL_MS = 1000;
 /** When the port closes, clients have so long to read the last replies. */
 const CLOSE_MS_MAX = 500;
+/** The longest time for which new connections postpone the driver's work. */
+const ACCEPTING_MS_MAX = 10;
 const HTTP_UNAVAILABLE = 'HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n';
 
 export class ClientPort implements ConnectionHost {
@@ -55,6 +57,10 @@ export class ClientPort implements ConnectionHost {
   readonly #stopWatch: () => void;
   #toFlush: ClientConnection[] = [];
   #flushScheduled = false;
+  #isFlushExpected = false;
+  /** Whether a connection was accepted since the last call of `isAccepting`. */
+  #hasAccepted = false;
+  #acceptingUntil: number | null = null;
   #nextId = 1;
   #heldBytes = 0;
   #acceptedTotal = 0;
@@ -102,12 +108,24 @@ export class ClientPort implements ConnectionHost {
       return;
     }
     this.#acceptedTotal++;
+    this.#hasAccepted = true;
     this.#connections.add(new ClientConnection(this, stream, this.#nextId++));
+  }
+
+  /**
+   * Returns whether the driver should postpone its work to the next event-loop iteration, because more connections may
+   * be waiting. Node.js accepts one per iteration, so under load the last of 200 would otherwise wait for 200 long ones.
+   */
+  isAccepting(now: number): boolean {
+    this.#acceptingUntil = this.#hasAccepted ? (this.#acceptingUntil ?? now + ACCEPTING_MS_MAX) : null;
+    this.#hasAccepted = false;
+    if (this.#acceptingUntil !== null && now >= this.#acceptingUntil) this.#acceptingUntil = null;
+    return this.#acceptingUntil !== null;
   }
 
   needsFlush(connection: ClientConnection): void {
     this.#toFlush.push(connection);
-    if (this.#flushScheduled) return;
+    if (this.#flushScheduled || this.#isFlushExpected) return;
     this.#flushScheduled = true;
     this.clock.nextTurn(() => {
       this.#flushScheduled = false;
@@ -115,8 +133,14 @@ export class ClientPort implements ConnectionHost {
     });
   }
 
+  /** Suspends the scheduling of flushes, because the caller will call `flush` before it returns to the event loop. */
+  expectFlush(): void {
+    this.#isFlushExpected = true;
+  }
+
   /** Writes all replies that are ready. Runs by itself in the next turn; call it to write them earlier. */
   flush(): void {
+    this.#isFlushExpected = false;
     if (this.#toFlush.length === 0) return;
     const connections = this.#toFlush;
     this.#toFlush = [];

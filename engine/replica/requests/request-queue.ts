@@ -82,6 +82,11 @@ export class RequestQueue {
     this.#rounds = new ReadRounds(options, this.reads);
   }
 
+  /** Whether any write is waiting to be proposed or forwarded. */
+  get hasPendingWrites(): boolean {
+    return this.#pending.length > 0;
+  }
+
   /** Takes an encoded write, whose reply goes into the slot. The caller must not use the entry again. */
   write<Client extends Requester, Context>(
     client: Client,

@@ -30,6 +30,8 @@ export interface RespNodeOptions {
   counters: ClientCounters;
   time: ClusterTime;
   replyBytesOwedMax: number;
+  /** Requests an iteration of the driver loop. */
+  wake(): void;
   status(): NodeStatus;
   clientStatus(): ClientPortStatus;
   act(action: NodeAction): Promise<void>;
@@ -84,7 +86,7 @@ export class RespNode {
     this.password = config.password === undefined ? null : byteStringFromText(config.password);
     this.settings = new RespSettings(config);
     this.slowLog = new SlowLog(this.settings, clock);
-    this.waits = new RespWaits(raft, clock);
+    this.waits = new RespWaits(raft, clock, options.wake);
     const { requestTimeoutMs } = config;
     this.failures = failureReplies(requestTimeoutMs);
     this.queue = options.queue;

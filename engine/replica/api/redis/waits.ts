@@ -35,9 +35,12 @@ const ENDED_MS_MAX = 1000;
 export class RespWaits {
   readonly #raft: Raft;
   readonly #clock: Clock;
+  readonly #wake: () => void;
   #waiting: Waiting[] = [];
 
-  constructor(raft: Raft, clock: Clock) {
+  /** `wake` requests an iteration of the driver loop. */
+  constructor(raft: Raft, clock: Clock, wake: () => void) {
+    this.#wake = wake;
     this.#raft = raft;
     this.#clock = clock;
   }
@@ -66,6 +69,11 @@ export class RespWaits {
     const slot = session.reserve(0);
     this.#waiting.push({ session, slot, wanted, until });
     session.pauseUntilReplied(slot);
+    // The client waits for more than a quorum, so no follower may be deferred. [L13]
+    if (wanted * 2 > this.#raft.configuration.voters.length) {
+      this.#raft.stopPacing();
+      this.#wake();
+    }
     return null;
   }
 

@@ -21,13 +21,12 @@ function hosted(
   const notes: string[] = [];
   const sent: Message[] = [];
   const peers = {
-    send: (messages: readonly Message[]) => {
+    sendNow: (messages: readonly Message[]) => {
       for (const message of messages) {
         sent.push(message);
         notes.push(noted(message, store));
       }
     },
-    flush: () => {},
   };
   const parts: HostLoopParts = {
     ...{ clock: PROCESS_CLOCK, raft, store },
@@ -45,11 +44,12 @@ function hosted(
       confirmReads: (reads) =>
         notes.push(`reads ${reads.map(({ token, index }) => `${token}@${index}`).join(' ')}`),
       turnEnds: () => {},
+      hasPendingWrites: false,
     },
     ticker: { catchUp: () => {}, plan: () => {} },
     json: { goOn: () => {}, watches: { applied: () => true } },
     resp: { turnEnds: () => {} },
-    clients: { flush: () => {} },
+    clients: { isAccepting: () => false, expectFlush: () => {}, flush: () => {} },
     time: { turnBegins: () => {}, tell: () => {}, heard: () => {}, admit: (entries) => [...entries] },
     history: { tell: () => {}, heard: () => {}, compare: () => {} },
     entryTimes: { note: () => {}, happened: () => {} },
@@ -67,6 +67,7 @@ function hosted(
   };
   const loop = new HostLoop(parts);
   return {
+    parts,
     ...{ single, raft, store, loop, notes, sent, start: () => loop.start(peers) },
     /** The disk finishes the write in flight. */
     sync: () => completions.shift()?.(),
@@ -155,6 +156,19 @@ describe('the disk', () => {
 });
 
 describe('turns', () => {
+  test('are postponed while clients are connecting', async () => {
+    const { parts, raft, start, said, turn } = hosted();
+    let connections = 2;
+    parts.clients.isAccepting = () => connections-- > 0;
+    raft.step({ type: 'Heartbeat', from: 2, to: 1, term: 1, leaderCommit: 0, readRound: 0 });
+    start();
+    await turn();
+    await turn();
+    expect(said()).toEqual([]);
+    await turn();
+    expect(said()).toEqual(['does not lead']);
+  });
+
   test('what comes before the host is complete waits for the start', async () => {
     const { raft, loop, start, said, turn } = hosted();
     raft.step({ type: 'Heartbeat', from: 2, to: 1, term: 1, leaderCommit: 0, readRound: 0 });

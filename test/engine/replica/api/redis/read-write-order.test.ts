@@ -30,6 +30,7 @@ function openLeader(now = () => 0) {
     ...{ config, raft, keyspace, clock, counters, time, queue, process: PROCESS_FACTS },
     ...{ status: unused, clientStatus: unused, act: unused, clientAddressOf: () => null },
     replyBytesOwedMax: 1024 * 1024,
+    wake: unused,
   });
   const confirm = (readRound: number) =>
     hosted.hear({ type: 'HeartbeatResponse', from: 2, term: 1, readRound });
