@@ -64,7 +64,13 @@ export type Theme = (typeof THEMES)[number];
 
 type CoreOptions = Omit<
   RaftOptions,
-  'nodeId' | 'configuration' | 'configurationCodec' | 'tickIntervalMs' | 'leaseClock' | 'random'
+  | 'nodeId'
+  | 'configuration'
+  | 'configurationCodec'
+  | 'tickIntervalMs'
+  | 'idleHeartbeatTicks'
+  | 'leaseClock'
+  | 'random'
 >;
 
 export interface SimulationPlan {
