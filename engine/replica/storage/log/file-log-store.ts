@@ -114,10 +114,12 @@ async function openLocked(
   };
   const { clock } = options;
   const retryMs = options.retryMs ?? RETRY_MS;
+  const groupBytesMax = options.groupBytesMax ?? GROUP_BYTES_MAX;
   const pool = new SegmentPool({
     fs,
     folder,
     segmentBytes: options.segmentBytes ?? SEGMENT_BYTES_DEFAULT,
+    largeBatchBytes: groupBytesMax / 8,
     firstSequence: sequence,
     written: active.segment,
     onNoSpace: (noSpace) => store.setPoolFull(noSpace),
@@ -132,7 +134,7 @@ async function openLocked(
     lock,
     pool,
     onFatal: options.onFatal,
-    groupBytesMax: options.groupBytesMax ?? GROUP_BYTES_MAX,
+    groupBytesMax,
     idleMarkMs: options.idleMarkMs ?? IDLE_MARK_MS,
     retryMs,
     now: clock.now,

@@ -320,7 +320,7 @@ export class LogWriter implements LogStore {
     older.push({ name, sequence, sizeBytes, maxIndex });
     active.handle.close().catch((error: unknown) => this.die(error));
     this.#log.active = { ...segment, positionBytes: 0, maxIndex: 0 };
-    this.#options.pool.prepare();
+    this.#options.pool.prepare({ batches: this.#syncsTotal, bytes: this.#bytesSyncedTotal });
     this.#write(group, SEGMENT_HEADER_BYTES, {
       logId,
       sequence: segment.sequence,

@@ -1,5 +1,6 @@
-// Prepares the next segment while the current one is written: fills it with zeros and syncs it. A full disk is thus noticed
-// while there is still room in the current segment.
+// Prepares the next segment while the current one is written: fills it with zeros and syncs it. An fsync of the log then changes
+// no file metadata, and a full disk is noticed while there is still room in the current segment. A segment for large batches is
+// a sparse file instead, because writing every byte twice would cost more than the metadata. Both kinds read as zeros.
 import { type FileHandle, type FileSystem, FileSystemError, joinPath } from '../files/file-system.ts';
 import { type NotedSegment, noteNewest } from './newest-segments.ts';
 import { segmentName } from './segment-format.ts';
@@ -15,6 +16,8 @@ export interface SegmentPoolOptions {
   fs: FileSystem;
   folder: string;
   segmentBytes: number;
+  /** The average batch size above which segments are sparse. */
+  largeBatchBytes: number;
   firstSequence: number;
   /** The segment that is written now. */
   written: NotedSegment;
@@ -50,6 +53,8 @@ export class SegmentPool {
   #closed = false;
   /** The log waits for the next segment. */
   #isAwaited = false;
+  /** The amount that the log had written when it began its active segment. */
+  #totals = { batches: 0, bytes: 0 };
 
   constructor(options: SegmentPoolOptions) {
     this.#options = options;
@@ -57,10 +62,16 @@ export class SegmentPool {
     this.#written = options.written;
   }
 
-  /** Begins to prepare a segment, unless one is ready or being prepared. */
-  prepare(): void {
+  /**
+   * Begins to prepare a segment, unless one is ready or being prepared. The segment is sparse if the batches that the log has
+   * written since the previous `totals` were large.
+   */
+  prepare(totals = this.#totals): void {
+    const batches = totals.batches - this.#totals.batches;
+    const isSparse = totals.bytes - this.#totals.bytes > batches * this.#options.largeBatchBytes;
+    this.#totals = totals;
     if (this.#ready !== null || this.#preparing !== null || this.#closed) return;
-    const preparing = this.#prepareUntilDone(this.#nextSequence++);
+    const preparing = this.#prepareUntilDone(this.#nextSequence++, isSparse);
     this.#preparing = preparing;
     preparing.then(
       (segment) => {
@@ -118,7 +129,7 @@ export class SegmentPool {
     this.#ready = null;
   }
 
-  async #prepareUntilDone(sequence: number): Promise<PreparedSegment> {
+  async #prepareUntilDone(sequence: number, isSparse: boolean): Promise<PreparedSegment> {
     const { fs, folder, segmentBytes } = this.#options;
     const name = segmentName(sequence);
     const path = joinPath(folder, name);
@@ -127,7 +138,9 @@ export class SegmentPool {
     );
     const segment = { name, sequence, handle, sizeBytes: 0 };
     try {
-      await this.#untilRoom(() => this.#fill(segment, segmentBytes));
+      await this.#untilRoom(() =>
+        isSparse ? this.#extend(segment, segmentBytes) : this.#fill(segment, segmentBytes),
+      );
       await this.#untilRoom(() => fs.syncFolder(folder));
       if (!(await this.#begun)) throw closedError(folder);
       await this.#untilRoom(() => noteNewest(fs, folder, { written: this.#written, next: segment }));
@@ -136,6 +149,14 @@ export class SegmentPool {
       await handle.close();
       throw error;
     }
+  }
+
+  /** Sets the size without allocating blocks. If the disk fills up later, the log retries its own write. [W12] */
+  async #extend(segment: PreparedSegment, sizeBytes: number): Promise<void> {
+    await segment.handle.truncate(sizeBytes);
+    await segment.handle.sync();
+    this.#options.onFilled();
+    segment.sizeBytes = sizeBytes;
   }
 
   async #fill(segment: PreparedSegment, sizeBytes: number): Promise<void> {

@@ -23,7 +23,7 @@ const FOLDER = '/log';
 const CRASHES_PER_STEP = 12;
 const RECOVERIES_MIN = 8_000 * VOLUME;
 /** So many places change the disk on the way through a log's life; more recoveries reach no others. */
-const CALL_SITES = 17;
+const CALL_SITES = 19;
 
 const callSites = new CallSites();
 

@@ -67,6 +67,43 @@ it('[W5] old segments that somebody else has deleted are no trouble', async () =
   await store.close();
 });
 
+describe('sparse segments', () => {
+  const SEGMENT_BYTES = 1024 * 1024;
+  const LARGE_BYTES = 300_000;
+
+  it.each([
+    [LARGE_BYTES, true],
+    [30_000, false],
+  ])(
+    'after batches of %d bytes, the next segment is prepared without writes: %s',
+    async (bytes, isSparse) => {
+      const { store } = await open(SEGMENT_BYTES);
+      fs.setFaults([fault({ kind: 'error', code: 'ENOSPC' }, ['write'], { pathContains: segmentName(3) })]);
+      for (let index = 1; store.status().segments < 2; index++)
+        await appended(store, batchOf([entry(index, 1, bytes)]));
+      const sizeOfNext = async () => (await memory.stat(`${FOLDER}/${segmentName(3)}`))?.sizeBytes;
+      if (isSparse) await expect.poll(sizeOfNext).toBe(SEGMENT_BYTES);
+      await expect.poll(() => store.status().noSpace).toBe(!isSparse);
+      await store.close();
+    },
+  );
+
+  it('[W12] a write that finds the disk full waits for space, and nothing is lost', async () => {
+    const { store } = await open(SEGMENT_BYTES);
+    for (let index = 1; index <= 7; index++) await appended(store, batchOf([entry(index, 1, LARGE_BYTES)]));
+    fs.setFaults([fault({ kind: 'error', code: 'ENOSPC' }, ['write'], { pathContains: segmentName(3) })]);
+    const pending = appended(store, batchOf([entry(8, 1, LARGE_BYTES)]));
+    await expect.poll(() => store.status().noSpace).toBe(true);
+    expect(store.status().syncedIndex).toBe(7);
+    fs.setFaults([]);
+    await pending;
+    await store.close();
+    const again = await open(SEGMENT_BYTES);
+    expect([again.recovered.entries.length, again.recovered.verdicts, fatal]).toEqual([8, [], []]);
+    await again.store.close();
+  });
+});
+
 describe('a disk that fails', () => {
   for (const operation of ['write', 'sync'] as const) {
     it(`[W10] a failed ${operation} kills the log at once, once, and for good`, async () => {
