@@ -65,8 +65,12 @@ export class InputGate {
   admits(connection: GatedConnection): boolean {
     if (this.#isIdle && this.#hasRoom && connection.bufferedBytes <= SHORT_BYTES) return true;
     if (this.#waiting.has(connection)) return false;
+    const overtakes = this.#overtakes(connection);
     this.#keepTurn(connection);
-    if (connection.bufferedBytes > SHORT_BYTES) {
+    if (overtakes) {
+      this.#countSpare(connection, connection.bufferedBytes > SHORT_BYTES ? connection.bufferedBytes : 0);
+      this.#resumeSoon();
+    } else if (connection.bufferedBytes > SHORT_BYTES) {
       if (this.#longRequests.has(connection)) return true;
       if (this.#longRequests.size < LONG_REQUESTS_MAX && this.#hasRoom) {
         this.#longRequests.set(connection, Number.NEGATIVE_INFINITY);
@@ -85,11 +89,17 @@ export class InputGate {
     return false;
   }
 
+  /** Whether reading the rest of the connection's request now would pass over connections that have waited for longer. */
+  #overtakes(connection: GatedConnection): boolean {
+    if (this.#waiting.size === 0 || connection.bufferedBytes === 0) return false;
+    return !this.#line.has(connection) && !this.#longRequests.has(connection);
+  }
+
   #keepTurn(connection: GatedConnection): void {
     const before = this.#line.get(connection);
     if (before === undefined) return;
     const { bufferedBytes } = connection;
-    if (bufferedBytes > SHORT_BYTES && bufferedBytes >= before) this.#line.set(connection, bufferedBytes);
+    if (bufferedBytes > 0 && bufferedBytes >= before) this.#line.set(connection, bufferedBytes);
     else this.#line.delete(connection);
   }
 

@@ -131,3 +131,17 @@ test('[L7] a long request that is read in several goes keeps its turn, and the n
   expect(round(10 * KIB)).toEqual(['old', 'young']);
   expect(round(10 * KIB)).toEqual(['young', 'old']);
 });
+
+test.each([10 * KIB, 100 * KIB])(
+  '[L7] a new request of %d bytes does not overtake those that wait',
+  (bytes) => {
+    const { gate, connection, turn } = openGate(100, 500 * KIB);
+    const [old, young] = [connection('old', bytes), connection('young', bytes)];
+    gate.requestBytesChanged(100);
+    expect(gate.admits(old)).toBe(false);
+    gate.requestBytesChanged(-100);
+    expect(gate.admits(young)).toBe(false);
+    expect(turn()).toEqual(['old', 'young']);
+    expect([gate.admits(old), gate.admits(young)]).toEqual([true, true]);
+  },
+);
