@@ -41,6 +41,7 @@ type Type = (typeof Type)[keyof typeof Type];
 
 const PAGE_BYTES_MIN = 4 * 1024;
 const PAGE_BYTES_MAX = 256 * 1024;
+const REUSED_BYTES_MAX = 2 * 1024 * 1024;
 /** Memory for the offset of a change in its page. */
 const PLACE_BYTES = 8;
 /** `trim` is called between entries, unless a watch is still being sent the oldest. Then changes are forgotten at this multiple of `bytesMax`. */
@@ -66,6 +67,8 @@ export class ChangeHistory implements ChangeListener {
   #bytes = 0;
   #addedBytes = 0;
   #lowestRevision = 1;
+  /** The memory of the page that was evicted last, until it is reused. */
+  #evicted: Uint8Array | null = null;
   readonly #fields = emptyFields();
 
   constructor(bytesMax: number) {
@@ -223,7 +226,7 @@ export class ChangeHistory implements ChangeListener {
         length,
         Math.min(PAGE_BYTES_MAX, 2 * (page?.bytes.length ?? PAGE_BYTES_MIN / 2)),
       );
-      page = { bytes: new Uint8Array(bytes), used: 0, first: this.#end, offsets: [] };
+      page = { bytes: this.#allocate(bytes), used: 0, first: this.#end, offsets: [] };
       this.#pages.push(page);
     }
     page.offsets.push(page.used);
@@ -248,9 +251,21 @@ export class ChangeHistory implements ChangeListener {
       forgotten = current;
       const isLast = at + 1 === page.offsets.length;
       this.#bytes -= (isLast ? page.used : (page.offsets[at + 1] as number)) - offset + PLACE_BYTES;
-      if (isLast) this.#pages.shift();
+      if (isLast) this.#evictPage();
     }
     if (forgotten !== 0) this.#lowestRevision = forgotten + 1;
+  }
+
+  #evictPage(): void {
+    const { bytes } = this.#pages.shift() as Page;
+    if (bytes.length <= REUSED_BYTES_MAX) this.#evicted = bytes;
+  }
+
+  /** Returns memory for a page, with arbitrary content. Reuse spares the page faults and collections of new memory. */
+  #allocate(length: number): Uint8Array {
+    const evicted = this.#evicted;
+    this.#evicted = null;
+    return evicted?.length === length ? evicted : new Uint8Array(length);
   }
 
   #pageOf(position: number): Page {

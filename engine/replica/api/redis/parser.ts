@@ -38,6 +38,8 @@ const RESTRICTED_ELEMENTS_MAX = 10;
 const RESTRICTED_BULK_BYTES_MAX = 16_384;
 const OFFSETS_INITIAL = 16;
 const OFFSETS_KEPT_MAX = 2048;
+/** The buffer grows ahead to the announced end of a value, but by at most this factor, because the value may never arrive. */
+const ANNOUNCED_FACTOR_MAX = 16;
 const NOTHING = new Uint8Array(0);
 
 const NEWLINE = 0x0a;
@@ -300,7 +302,9 @@ export class RespParser implements RespArgs {
     if (this.#owned && this.#end + bytes <= this.#buffer.length) return;
     const needed = held + bytes;
     // Doubling, so that a large value that comes in small pieces is not copied over and over.
-    const capacity = this.#owned ? Math.max(needed, held * 2) : Math.max(needed, 64);
+    const doubled = this.#owned ? held * 2 : 64;
+    const announced = this.#bulkBytes < 0 ? 0 : this.#at - start + this.#bulkBytes + 2;
+    const capacity = Math.max(needed, doubled, Math.min(announced, needed * ANNOUNCED_FACTOR_MAX));
     const buffer = new Uint8Array(capacity);
     buffer.set(this.#buffer.subarray(start, this.#end));
     this.#buffer = buffer;
