@@ -35,11 +35,16 @@ export interface Store {
   drive(shape: LoadShape, durationMs: number, onRefused?: OnRefused): Promise<LoadResult | null>;
   /** Null for a store without elections, or that is not asked. */
   term(): Promise<number | null>;
+  /** Resolves when the background work of the last load has ended, so that it does not slow the next store. */
+  settle?(): Promise<void>;
   stop(): Promise<void>;
 }
 
 const HOST = '127.0.0.1';
 const READY_MS = 20_000;
+const SETTLE_MS = 120_000;
+/** etcd keeps every revision, and would reject writes at its default quota of 2 GiB. This is its recommended maximum. */
+const ETCD_QUOTA_BYTES = 8 * 1024 ** 3;
 const POLL_MS = 50;
 const STOP_GRACE_MS = 3_000;
 
@@ -101,6 +106,12 @@ async function startOurs(name: 'ours' | 'ours-json', entry: string): Promise<Sto
     description: `Quorumlab, 3 nodes, ${byJson ? 'JSON Lines' : 'RESP'}`,
     drive: socketDriver(address, byJson ? JSON_LINES : RESP),
     term: async () => (await cluster.untilLeader()).raft.currentTerm,
+    settle: () =>
+      cluster.until(
+        'the end of all snapshots',
+        () => cluster.nodes.every(({ status }) => (status?.disk.snapshotWrittenBytes ?? null) === null),
+        SETTLE_MS,
+      ),
     stop: () => cluster.close(),
   };
 }
@@ -188,6 +199,7 @@ async function startEtcdStore(): Promise<Store | null> {
       ...['--listen-client-urls', client(position), '--advertise-client-urls', client(position)],
       ...['--listen-peer-urls', peer(position), '--initial-advertise-peer-urls', peer(position)],
       ...['--initial-cluster', cluster, '--initial-cluster-state', 'new'],
+      `--quota-backend-bytes=${ETCD_QUOTA_BYTES}`,
     ]),
   );
   let leader = '';

@@ -80,7 +80,7 @@ export function addBench(program: Command): void {
 Each store runs in a temporary directory and fsyncs every write before acknowledging it. Quorumlab ("ours") and etcd
 run as three processes and commit on a majority. Redis runs both standalone and with two replicas (WAIT 1). All stores
 use the same load generator, and a store that is not installed is skipped. The warm-up uses 64 clients and is split
-equally between writes and reads.
+equally between writes and reads. For volume, it uses 200 clients and is repeated for each value size.
 
   writes, reads, mixed   throughput and latency by number of clients
   failover               gap between acknowledged writes when the leader is killed, for Quorumlab and etcd
@@ -173,7 +173,16 @@ async function measure(topic: Topic, flags: BenchFlags): Promise<BenchFigures> {
   }
   if (topic === 'volume') {
     const { busy: busyLoops, values: valuesKib } = flags;
-    figures.volume = await measureVolume({ entry, stores, valuesKib, durationMs, busyLoops, onStep: remark });
+    figures.volume = await measureVolume({
+      entry,
+      stores,
+      valuesKib,
+      rounds,
+      durationMs,
+      warmUpMs,
+      busyLoops,
+      onStep: remark,
+    });
   }
   if (topic === 'profile') figures.profile = await measureProfile({ entry, durationMs, onStep: remark });
   if (topic === 'lab') {

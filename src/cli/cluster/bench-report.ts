@@ -40,9 +40,7 @@ function printProfile({ shape, perSecond, leader, follower }: ProfileRow): void 
 
 function printComparison({ stores, skipped, warmUpMs, rows }: Comparison): void {
   const names = stores.map((store) => store.name);
-  const others = names.filter((name) => !name.startsWith('ours'));
-  const ours = names.find((name) => name === 'ours') ?? names.find((name) => name === 'ours-json');
-  const ratios = ours === undefined ? [] : others.map((other) => ({ ours, other }));
+  const ratios = pairsOf(names);
   const head = ['ops/s', ...names, ...ratios.map(({ other }) => `÷ ${other}`)];
   printLine(
     plainTable(
@@ -71,11 +69,12 @@ function printComparison({ stores, skipped, warmUpMs, rows }: Comparison): void 
   for (const name of skipped) remark(`${name}: skipped, not installed`);
 }
 
-function printVolume({ stores, skipped, busyLoops, rows }: VolumeResult): void {
+function printVolume({ stores, skipped, busyLoops, rounds, warmUpMs, rows }: VolumeResult): void {
   const names = stores.map((store) => store.name);
+  const ratios = pairsOf(names);
   printLine(
     plainTable(
-      ['terms · rejected · MB/s · p99 ms', ...names],
+      ['terms · rejected · MB/s · p99 ms', ...names, ...ratios.map(({ other }) => `÷ ${other}: MB/s · p99`)],
       rows.map(({ valueBytes, clients, figures }): Cell[] => [
         `${valueBytes / 1024} KiB, ${clients} clients`,
         ...names.map((name): Cell => {
@@ -84,11 +83,17 @@ function printVolume({ stores, skipped, busyLoops, rows }: VolumeResult): void {
           const { terms, refused, bytesPerSecond, p99Ms } = found;
           return `${terms ?? '-'} · ${refused} · ${(bytesPerSecond / 1e6).toFixed(1)} · ${p99Ms.toFixed(0)}`;
         }),
+        ...ratios.map((pair): Cell => {
+          const [ours, other] = [figures[pair.ours], figures[pair.other]];
+          if (ours === undefined || other === undefined) return '';
+          return `${(ours.bytesPerSecond / other.bytesPerSecond).toFixed(2)} · ${(ours.p99Ms / other.p99Ms).toFixed(2)}`;
+        }),
       ]),
     ),
   );
   printLine('');
   for (const { name, description } of stores) remark(`${name}: ${description}`);
+  remark(`rounds: ${rounds}; warm-up: ${warmUpMs / 1000} s per store and value size`);
   remark(`competing busy loops: ${busyLoops}`);
   for (const name of skipped) remark(`${name}: skipped, not installed`);
 }
@@ -120,6 +125,13 @@ function printLab({ go, recording, checking }: LabResult): void {
   );
   printLine('');
   remark(go);
+}
+
+/** Returns the pairs of stores whose ratios are printed: Quorumlab and each other store. */
+function pairsOf(names: readonly StoreName[]): { ours: StoreName; other: StoreName }[] {
+  const others = names.filter((name) => !name.startsWith('ours'));
+  const ours = names.find((name) => name === 'ours') ?? names.find((name) => name === 'ours-json');
+  return ours === undefined ? [] : others.map((other) => ({ ours, other }));
 }
 
 function ratioOf({ figures }: ComparisonRow, pair: { ours: StoreName; other: StoreName }): string {
