@@ -57,6 +57,7 @@ export interface ReplicaParts {
   startedAt: number;
   snapshotSizes?: SnapshotSizes;
   turnLimits?: TurnLimits;
+  idleAfterMs?: number;
   clockNote?: ClockNote;
   /** See node/disk/cluster-origin.ts. */
   origin?: { readonly value: number; readonly status: OriginStatus };
@@ -137,6 +138,7 @@ export class Replica {
       raft,
       counters: this.#counters,
       events: this.#events,
+      idleAfterMs: parts.idleAfterMs,
       onActive: parts.onActive,
     });
     const wake = (): void => this.#loop.wake();

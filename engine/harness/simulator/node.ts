@@ -224,6 +224,8 @@ export class SimulatedNode implements NodeView {
       log: { ...SILENT_LOG, warn: (_facts, message) => this.#world.count(message) },
       ...{ keyspace, raft, store, snapshots, recovered, snapshotSizes: plan.snapshots },
       turnLimits: plan.limits.turns,
+      // Simulated clients never pause for a whole second.
+      idleAfterMs: 40,
       forgetLoss: () => void forgetLoss(files, FOLDER),
       dial: (address) => this.#hold(this.#world.dial(address, this)),
       serveHttp: (stream) => stream.destroy(),

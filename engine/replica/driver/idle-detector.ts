@@ -7,6 +7,8 @@ export interface IdleDetectorOptions {
   raft: Raft;
   counters: ClientCounters;
   events: Pick<EventRecorder, 'sequence'>;
+  /** The time without activity after which the node is idle. The default is one second. */
+  idleAfterMs?: number | undefined;
   /** Called when the node stops being idle. */
   onActive: (() => void) | undefined;
 }
@@ -30,14 +32,14 @@ export class IdleDetector {
 
   /** Call this whenever the node has done work. A node whose election timer is running down is not idle. */
   observe(now: number): void {
-    const { raft, counters, events, onActive } = this.#options;
+    const { raft, counters, events, onActive, idleAfterMs = IDLE_AFTER_MS } = this.#options;
     const requests = counters.readsTotal + counters.errorsTotal + counters.redirectsTotal;
     const activity = raft.log.lastIndex + raft.lastApplied + requests + events.sequence;
     const isHeartbeatOverdue = raft.role !== 'leader' && raft.idleTicks <= 0;
     if (activity !== this.#activity || isHeartbeatOverdue) this.#activeAt = now;
     this.#activity = activity;
     const wasIdle = this.#isIdle;
-    this.#isIdle = now - this.#activeAt >= IDLE_AFTER_MS;
+    this.#isIdle = now - this.#activeAt >= idleAfterMs;
     if (wasIdle && !this.#isIdle) onActive?.();
   }
 }

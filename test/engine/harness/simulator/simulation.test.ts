@@ -48,7 +48,7 @@ describe('one seed', () => {
       const traces: string[][] = [[], []];
       for (const lines of traces) {
         const trace = (line: string): void => void lines.push(line);
-        await simulate(drawPlan(seed, { steps: 2500 }), { trace, tracesMessages: true });
+        await simulate(drawPlan(seed, { steps: 4000 }), { trace, tracesMessages: true });
       }
       expect(traces[0]?.length).toBeGreaterThan(300);
       expect(traces[0]).toEqual(traces[1]);
