@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import tailwindcss from '@tailwindcss/vite';
 import react from '@vitejs/plugin-react';
 import { defineConfig, type UserConfig } from 'electron-vite';
+import { build } from 'esbuild';
 import type { Plugin } from 'vite';
 import { buildSandboxNode } from './scripts/lib/sandbox-bundle.ts';
 
@@ -38,6 +39,24 @@ function sandboxNode(): Plugin {
     name: 'quorumlab:sandbox-node',
     async writeBundle({ dir }) {
       if (dir) await buildSandboxNode(resolve(root, 'engine'), dir);
+    },
+  };
+}
+
+/** A saved page cannot load chunks, so it inlines a copy of the window's script that contains them. */
+function pageScript(): Plugin {
+  return {
+    name: 'quorumlab:page-script',
+    async writeBundle({ dir = '' }, bundle) {
+      const entries = Object.values(bundle).filter((file) => file.type === 'chunk' && file.isEntry);
+      await build({
+        entryPoints: entries.map(({ fileName }) => join(dir, fileName)),
+        outfile: join(dir, 'page.js'),
+        bundle: true,
+        format: 'esm',
+        minify: true,
+        logLevel: 'error',
+      });
     },
   };
 }
@@ -80,13 +99,15 @@ const preload: UserConfig['preload'] = {
 
 const renderer: UserConfig['renderer'] = {
   root: resolve(root, 'src/renderer'),
-  plugins: [react(), tailwindcss()],
+  plugins: [react(), tailwindcss(), pageScript()],
   server: { host: '127.0.0.1' },
   build: {
     target: 'chrome130',
     outDir: resolve(root, 'out/renderer'),
     emptyOutDir: true,
     minify: true,
+    // The preloader would look for the chunks in a saved page.
+    modulePreload: false,
     // A saved page inlines the style sheet, so the fonts must be inside it.
     assetsInlineLimit: (file) => file.endsWith('.woff2'),
     chunkSizeWarningLimit: 2000,

@@ -3,18 +3,20 @@ import { useEffect } from 'react';
 import { Toaster } from 'sonner';
 import { DrawingGuard } from './components/drawing-guard.tsx';
 import { useTheme } from './components/theme.ts';
-import { AttachDialog } from './features/attach/attach-dialog.tsx';
 import { PermissionDialog } from './features/attach/permission-dialog.tsx';
-import { LessonList } from './features/lessons/lesson-list.tsx';
 import { DropArea } from './features/recordings/drop-area.tsx';
-import { CommandPalette } from './features/top-bar/command-palette.tsx';
 import { ResetDialog, ShortcutsDialog } from './features/top-bar/dialogs.tsx';
 import { useShortcuts } from './features/top-bar/shortcuts.ts';
 import { Connecting, Opening } from './features/workspace/connection-states.tsx';
+import { deferred, useDeferredLoading } from './features/workspace/deferred.tsx';
 import { Workspace } from './features/workspace/workspace.tsx';
 import { closeInspector } from './store/interface-store.ts';
 import { useCluster, useInterface, usePanel, useTape } from './store/panel-context.tsx';
 import { followWatches } from './store/watch-lines.ts';
+
+const AttachDialog = deferred('AttachDialog');
+const LessonList = deferred('LessonList');
+const CommandPalette = deferred('CommandPalette');
 
 export function App() {
   const theme = useTheme();
@@ -22,6 +24,7 @@ export function App() {
   // A page that carries its recording: there is nothing else to show.
   const isOpening = useTape(({ hasLive, recording }) => !hasLive && recording === null);
   useShortcuts();
+  useDeferredLoading();
   const { cluster, ui, tape } = usePanel();
   useEffect(() => followWatches(cluster, ui), [cluster, ui]);
   // An answer is about what was shown when it was asked for.

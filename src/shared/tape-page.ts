@@ -4,6 +4,9 @@
 /** Of the compressed tape: browsers do not accept longer data URLs. */
 export const PAGE_TAPE_BYTES_MAX = 256 * 1024 * 1024;
 
+/** The window's script and all of its chunks in one file, which the build writes next to index.html. */
+const PAGE_SCRIPT = 'page.js';
+
 /** `read`: a text file of the built window. `title`: the name of the tape; `href`: the address of the tape, compressed. */
 export async function tapePage(
   read: (name: string) => Promise<string>,
@@ -15,18 +18,18 @@ export async function tapePage(
     .replace('width=device-width, initial-scale=1', 'width=1100')
     .replace('</head>', () => `${link}\n</head>`);
   const tags = [
-    { tag: /<script [^>]*src="\.\/([^"]+)"[^>]*><\/script>/, inline: scriptOf },
+    { tag: /<script [^>]*src="\.\/([^"]+)"[^>]*><\/script>/, inline: scriptOf, file: PAGE_SCRIPT },
     {
       tag: /<link rel="stylesheet"[^>]*href="\.\/([^"]+)"[^>]*>/,
       inline: (text: string) => `<style>${text}</style>`,
     },
     { tag: /<link rel="icon"[^>]*href="\.\/([^"]+)"[^>]*>/, inline: iconOf },
   ];
-  for (const { tag, inline } of tags) {
+  for (const { tag, inline, file } of tags) {
     const found = tag.exec(page);
     if (found?.[1] === undefined)
       throw new Error(`the page template has no ${tag}; rebuild or reinstall Quorumlab`);
-    const text = inline(await read(found[1]));
+    const text = inline(await read(file ?? found[1]));
     page = page.replace(tag, () => text);
   }
   return page;

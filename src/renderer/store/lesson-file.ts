@@ -1,5 +1,4 @@
 // Reads a lesson file that the user opens in the window.
-import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';
 import type { Notify } from './notify.ts';
 import { readFileText } from './read-file.ts';
 
@@ -9,7 +8,7 @@ const WARNINGS_SHOWN_MAX = 5;
 export async function readLessonFile(file: File, notify: Notify): Promise<string | null> {
   try {
     const text = await readFileText(file, 'document');
-    const warnings = warningsOf(text);
+    const warnings = await warningsOf(text);
     const shown = warnings.slice(0, WARNINGS_SHOWN_MAX);
     if (warnings.length > shown.length) shown.push(`${warnings.length - shown.length} more`);
     if (shown.length > 0) notify(`Warning in ${file.name}`, `${shown.join('; ')}.`);
@@ -20,7 +19,8 @@ export async function readLessonFile(file: File, notify: Notify): Promise<string
   }
 }
 
-function warningsOf(text: string): string[] {
+async function warningsOf(text: string): Promise<string[]> {
+  const { LessonError, parseLesson } = await import('../../shared/lessons/parse-lesson.ts');
   const warnings: string[] = [];
   try {
     parseLesson(text, (warning) => warnings.push(warning));

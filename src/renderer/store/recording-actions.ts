@@ -7,7 +7,7 @@ import { clockTime } from '../model/text/format.ts';
 import { dataUrl, saveFile } from './files.ts';
 import { type InterfaceStore, openTab } from './interface-store.ts';
 import type { Notify } from './notify.ts';
-import { copyOf, openRecording, outOfPage, type Recording, unpacked } from './recording.ts';
+import type { Recording } from './recording.ts';
 import { fetchShipped, type Shipped } from './shipped-recordings.ts';
 import { showsOwnCluster, type TapeCursor } from './tape-cursor.ts';
 
@@ -19,6 +19,9 @@ const FORGOTTEN_MS_MIN = 1000;
 
 /** A longer recording is saved compressed, to a tenth or less. */
 const PLAIN_BYTES_MAX = 32 * 1024 * 1024;
+
+/** The reader and its checkers are not part of the window's first chunk. */
+const loadReader = () => import('./recording.ts');
 
 export interface RecordingActionsOptions {
   bridge: Bridge;
@@ -60,6 +63,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
   };
   const open = (name: string, load: () => Promise<Blob>): Promise<void> =>
     shown(`Reading ${name}`, `${name} cannot be played`, async (goOn) => {
+      const { openRecording, outOfPage } = await loadReader();
       const recording = await openRecording(await outOfPage(await load()), name, goOn);
       if (recording === null) return;
       arrangeFor(ui, recording);
@@ -72,7 +76,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
     });
   return {
     /** Shows what is in the file in place of the live cluster, or says why it cannot be shown. */
-    openRecording: (file: File) => open(file.name, () => copyOf(file)),
+    openRecording: (file: File) => open(file.name, async () => (await loadReader()).copyOf(file)),
     /** Opens a built-in recording. */
     openShipped: (shipped: Shipped) => open(shipped.title, () => fetchShipped(shipped)),
     /** Shows how a promise was broken as a recording, if the tape does not reach back to it any more. */
@@ -113,6 +117,7 @@ export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions)
         }
         const day = new Date(to - new Date(to).getTimezoneOffset() * 60_000).toISOString();
         const name = `quorumlab-${day.slice(0, 19).replaceAll(':', '-')}`;
+        const { unpacked } = await loadReader();
         const [suffix, content] =
           as === 'page'
             ? ['html', await pageOf(name, packed)]

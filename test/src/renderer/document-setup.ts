@@ -1,6 +1,7 @@
 // Each test with components begins with a clean document. Files share one, and the modules that were loaded into it.
 import { configure } from '@testing-library/react';
 import { afterEach, beforeEach } from 'vitest';
+import { loadDeferred } from '../../../src/renderer/features/workspace/deferred.tsx';
 import { closePanels } from './open-panel.tsx';
 
 // jsdom has no layout, and so neither of these.
@@ -20,6 +21,8 @@ globalThis.getComputedStyle = (element) => (element as HTMLElement).style;
 
 // What merely waits for a busy machine must come through.
 configure({ asyncUtilTimeout: 60_000 });
+
+await loadDeferred();
 
 beforeEach(() => localStorage.clear());
 afterEach(closePanels);

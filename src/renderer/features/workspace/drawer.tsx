@@ -1,23 +1,25 @@
 // The drawer below the stage. Closed, it is one line with the console prompt and the tabs.
 import { ChevronDown, ChevronUp, Maximize2, Minimize2 } from 'lucide-react';
 import { Tabs } from 'radix-ui';
-import type { ReactNode } from 'react';
+import type { ComponentType, ReactNode } from 'react';
 import { Group, Panel, Separator } from 'react-resizable-panels';
 import { IconButton } from '../../components/button.tsx';
 import { openTab, type Tab } from '../../store/interface-store.ts';
 import { useCan, useInterface, usePanel, useTape } from '../../store/panel-context.tsx';
-import { ChartsPanel } from '../charts/charts-panel.tsx';
-import { ConsolePanel } from '../console/console-panel.tsx';
 import { ConsolePrompt } from '../console/console-prompt.tsx';
-import { KeysPanel } from '../keys/keys-panel.tsx';
-import { LogPanel } from '../log/log-panel.tsx';
 import { useHasLogs } from '../log/use-logs.ts';
-import { MembersPanel } from '../members/members-panel.tsx';
-import { MessagesPanel } from '../messages/messages-panel.tsx';
 import { useLab } from '../step/use-lab.ts';
+import { deferred } from './deferred.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
 
-const TABS: readonly { id: Tab; label: string; body: () => ReactNode }[] = [
+const ChartsPanel = deferred('ChartsPanel');
+const ConsolePanel = deferred('ConsolePanel');
+const KeysPanel = deferred('KeysPanel');
+const LogPanel = deferred('LogPanel');
+const MembersPanel = deferred('MembersPanel');
+const MessagesPanel = deferred('MessagesPanel');
+
+const TABS: readonly { id: Tab; label: string; body: ComponentType }[] = [
   { id: 'console', label: 'Console', body: ConsolePanel },
   { id: 'keys', label: 'Keys', body: KeysPanel },
   { id: 'log', label: 'Log', body: LogPanel },

@@ -12,14 +12,16 @@ import {
   useTape,
   useView,
 } from '../../store/panel-context.tsx';
-import { SideCharts } from '../charts/side-charts.tsx';
-import { EventsPanel } from '../events/events-panel.tsx';
-import { FindingsPanel } from '../findings/findings-panel.tsx';
-import { Inspector } from '../inspector/inspector.tsx';
-import { LessonPanel } from '../lessons/lesson-panel.tsx';
-import { LessonReport } from '../lessons/lesson-report.tsx';
-import { SandboxPanel } from '../step/sandbox-panel.tsx';
-import { StepPanel } from '../step/step-panel.tsx';
+import { deferred } from './deferred.tsx';
+
+const SideCharts = deferred('SideCharts');
+const EventsPanel = deferred('EventsPanel');
+const FindingsPanel = deferred('FindingsPanel');
+const Inspector = deferred('Inspector');
+const LessonPanel = deferred('LessonPanel');
+const LessonReport = deferred('LessonReport');
+const SandboxPanel = deferred('SandboxPanel');
+const StepPanel = deferred('StepPanel');
 
 export function RightColumn() {
   const { cluster } = usePanel();

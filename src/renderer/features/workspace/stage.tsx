@@ -2,10 +2,12 @@
 import { useIsThirdParty } from '../../store/findings.ts';
 import type { StageView } from '../../store/interface-store.ts';
 import { useInterface, usePanel, useTape } from '../../store/panel-context.tsx';
-import { CallTable } from '../messages/call-table.tsx';
-import { MessagesPanel } from '../messages/messages-panel.tsx';
 import { PastHead } from '../topology/past-head.tsx';
 import { Topology } from '../topology/topology.tsx';
+import { deferred } from './deferred.tsx';
+
+const CallTable = deferred('CallTable');
+const MessagesPanel = deferred('MessagesPanel');
 
 const VIEWS: readonly { id: StageView; label: string }[] = [
   { id: 'nodes', label: 'Nodes' },

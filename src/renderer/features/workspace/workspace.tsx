@@ -3,15 +3,17 @@ import { Group, Panel, Separator } from 'react-resizable-panels';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useInterface, useTape } from '../../store/panel-context.tsx';
 import { LogCells } from '../log/log-cells.tsx';
-import { MessagesPanel } from '../messages/messages-panel.tsx';
 import { Timeline } from '../timeline/timeline.tsx';
 import { JudgementBadge } from '../top-bar/judgement-badge.tsx';
 import { TopBar } from '../top-bar/top-bar.tsx';
 import { ConnectionNotice } from './connection-states.tsx';
+import { deferred } from './deferred.tsx';
 import { Drawer } from './drawer.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
 import { RightColumn } from './right-column.tsx';
 import { Stage } from './stage.tsx';
+
+const MessagesPanel = deferred('MessagesPanel');
 
 export function Workspace() {
   const isPresenting = useInterface((state) => state.isPresenting);

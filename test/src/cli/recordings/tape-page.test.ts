@@ -17,7 +17,12 @@ let file: string;
 beforeEach(async () => {
   rendererDir = await mkdtemp(join(tmpdir(), 'quorumlab-page-'));
   await mkdir(join(rendererDir, 'recordings'));
-  for (const [name, text] of Object.entries({ 'index.html': WINDOW, 'a.js': '', 'a.css': '', 'a.svg': '' })) {
+  for (const [name, text] of Object.entries({
+    'index.html': WINDOW,
+    'page.js': '',
+    'a.css': '',
+    'a.svg': '',
+  })) {
     await writeFile(join(rendererDir, name), text);
   }
   file = join(rendererDir, 'my.tape.jsonl');

@@ -1,0 +1,40 @@
+// The components that load after the first paint, as one chunk. None of them determines the layout. See deferred.tsx.
+import { AttachDialog } from '../attach/attach-dialog.tsx';
+import { ChartsPanel } from '../charts/charts-panel.tsx';
+import { SideCharts } from '../charts/side-charts.tsx';
+import { ConsolePanel } from '../console/console-panel.tsx';
+import { EventsPanel } from '../events/events-panel.tsx';
+import { FindingsPanel } from '../findings/findings-panel.tsx';
+import { Inspector } from '../inspector/inspector.tsx';
+import { KeysPanel } from '../keys/keys-panel.tsx';
+import { LessonList } from '../lessons/lesson-list.tsx';
+import { LessonPanel } from '../lessons/lesson-panel.tsx';
+import { LessonReport } from '../lessons/lesson-report.tsx';
+import { LogPanel } from '../log/log-panel.tsx';
+import { MembersPanel } from '../members/members-panel.tsx';
+import { CallTable } from '../messages/call-table.tsx';
+import { MessagesPanel } from '../messages/messages-panel.tsx';
+import { SandboxPanel } from '../step/sandbox-panel.tsx';
+import { StepPanel } from '../step/step-panel.tsx';
+import { CommandPalette } from '../top-bar/command-palette.tsx';
+
+export const PARTS = {
+  AttachDialog,
+  CallTable,
+  ChartsPanel,
+  CommandPalette,
+  ConsolePanel,
+  EventsPanel,
+  FindingsPanel,
+  Inspector,
+  KeysPanel,
+  LessonList,
+  LessonPanel,
+  LessonReport,
+  LogPanel,
+  MembersPanel,
+  MessagesPanel,
+  SandboxPanel,
+  SideCharts,
+  StepPanel,
+};
