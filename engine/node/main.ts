@@ -1,11 +1,10 @@
 // The program of a node's process. It runs a node with the given settings, and carries out the messages of its parent process.
 // With --corrupt-record JSON it only damages a record in a node's folder and exits.
 import { ExitCode } from '../protocol/control/control.ts';
-import { parseNodeConfig } from '../protocol/control/node-config.ts';
+import type { NodeConfig } from '../protocol/control/node-config.ts';
 import { openControlChannel } from './control/control-channel.ts';
 import { fail, readConfig, say, serveNode } from './control/serve-parent.ts';
 import { holdInParent } from './control/serve-steps.ts';
-import { corruptFolder } from './disk/corrupt-folder.ts';
 import { startNode } from './node.ts';
 import { installHostCodecs } from './process/host-codecs.ts';
 import { exitOnInternalError } from './process/internal-errors.ts';
@@ -15,6 +14,7 @@ const MESSAGES: ReadonlySet<string> = new Set(['messages', 'messageSent', 'messa
 
 /** Writes what was damaged to standard output, as one line of JSON. */
 async function damage(request: string): Promise<void> {
+  const { corruptFolder } = await import('./disk/corrupt-folder.ts');
   const record = await corruptFolder(request);
   process.stdout.write(`${JSON.stringify(record)}\n`, () => process.exit(ExitCode.stopped));
 }
@@ -27,6 +27,14 @@ function splitStepping(input: unknown): { settings: unknown; isStepping: boolean
   return { settings, isStepping: stepping === true };
 }
 
+/** Uses the result of the parent's validation if there is one, because loading the schema delays the start. */
+async function configFrom(settings: unknown): Promise<NodeConfig> {
+  const flag = process.argv.indexOf('--validated-config');
+  if (flag !== -1) return JSON.parse(process.argv[flag + 1] ?? '') as NodeConfig;
+  const { parseNodeConfig } = await import('../protocol/control/node-config.ts');
+  return parseNodeConfig(settings);
+}
+
 async function main(): Promise<void> {
   const damageFlag = process.argv.indexOf('--corrupt-record');
   if (damageFlag !== -1) return damage(process.argv[damageFlag + 1] ?? '');
@@ -35,7 +43,7 @@ async function main(): Promise<void> {
   // that was acknowledged is on disk.
   channel?.onGone(() => process.kill(process.pid, 'SIGKILL'));
   const { settings, isStepping } = splitStepping(readConfig());
-  const config = parseNodeConfig(settings);
+  const config = await configFrom(settings);
   installHostCodecs(config);
   let tellStatus = (): void => {};
   const node = await startNode(config, {

@@ -7,7 +7,8 @@ import type { NodeAction } from '../protocol/control/control.ts';
 import { ExitCode } from '../protocol/control/control.ts';
 import type { EntriesRead } from '../protocol/control/entry-view.ts';
 import { diskOperationName, type NodeFaults } from '../protocol/control/faults.ts';
-import { addressParts, type NodeConfig, obsoleteSettingWarnings } from '../protocol/control/node-config.ts';
+import { addressParts } from '../protocol/control/member-address.ts';
+import type { NodeConfig } from '../protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus } from '../protocol/control/node-status.ts';
 import type { Raft } from '../raft/raft.ts';
 import { EntryKind } from '../raft/types.ts';
@@ -46,10 +47,12 @@ export interface NodeHost {
 const DISK_CLOSE_MS_MAX = 1500;
 const MEMBERS_LOOK_MS = 200;
 const ORIGIN_LOOK_MS = 20;
+const OBSOLETE_SETTING_WARNING =
+  'warning: the setting snapshotTrailingEntries is ignored. Use snapshotTrailingBytes to limit the log that is kept after a snapshot';
 
 /** Opens the folder and the ports. When one of them cannot be opened, closes the others and rejects. */
 export async function startNode(settings: NodeConfig, host: NodeHost): Promise<RunningNode> {
-  for (const warning of obsoleteSettingWarnings(settings)) host.log.warn({}, warning);
+  if (settings.snapshotTrailingEntries !== undefined) host.log.warn({}, OBSOLETE_SETTING_WARNING);
   const config = withMemoryShare(withinOpenFiles(settings, host.log));
   const startedAt = PROCESS_CLOCK.now();
   const { watchHistoryBytesMax, keyspaceBytesMax } = config.limits;

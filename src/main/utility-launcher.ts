@@ -1,12 +1,10 @@
 // Starts nodes as Electron utility processes, for the desktop app. All others use
 // engine/cluster/local/child-process-launcher.ts.
-import { availableParallelism } from 'node:os';
 import { utilityProcess } from 'electron';
 import type { NodeLauncher, ProcessEnd } from '../../engine/cluster/local/node-launcher.ts';
-import { isNodeMessage, programOf } from '../../engine/cluster/local/node-launcher.ts';
+import { argumentsOf, isNodeMessage, programOf } from '../../engine/cluster/local/node-launcher.ts';
 import { finishTask } from '../../engine/cluster/local/node-task.ts';
 import { logProcess } from '../../engine/cluster/local/process-log.ts';
-import { nodeArguments } from '../../engine/protocol/control/node-arguments.ts';
 
 export function createUtilityLauncher({ entryPath }: { entryPath: string }): NodeLauncher {
   return {
@@ -19,15 +17,11 @@ export function createUtilityLauncher({ entryPath }: { entryPath: string }): Nod
     },
     launch(launch) {
       const { settings, logPath, listener } = launch;
-      const child = utilityProcess.fork(
-        programOf(entryPath, launch),
-        ['--config', JSON.stringify(settings)],
-        {
-          serviceName: `quorumlab n${settings.nodeId}`,
-          execArgv: nodeArguments(availableParallelism()),
-          stdio: ['ignore', 'pipe', 'pipe'],
-        },
-      );
+      // The V8 flags of nodeArguments() are left out, because they trade memory for peak throughput.
+      const child = utilityProcess.fork(programOf(entryPath, launch), argumentsOf(settings), {
+        serviceName: `quorumlab n${settings.nodeId}`,
+        stdio: ['ignore', 'pipe', 'pipe'],
+      });
       const log = logProcess(logPath, { out: child.stdout, error: child.stderr }, listener.onLine);
       let ended = false;
       child.on('spawn', () => listener.onSpawned(child.pid ?? 0));

@@ -12,7 +12,8 @@ import { type ClientServer, openClientServer } from '../../node/server/client-se
 import type { NodeAction } from '../../protocol/control/control.ts';
 import { ETCD_PROFILE, linkRefusal } from '../../protocol/control/engine-profile.ts';
 import { NO_FAULTS, type NodeFaults } from '../../protocol/control/faults.ts';
-import { addressParts, type NodeConfig, nodeConfigSchema } from '../../protocol/control/node-config.ts';
+import { addressParts } from '../../protocol/control/member-address.ts';
+import { type NodeConfig, nodeConfigSchema } from '../../protocol/control/node-config.ts';
 import type { NodeEvent, NodeStatus } from '../../protocol/control/node-status.ts';
 import { DEFAULT_JSON_LIMITS } from '../../protocol/json-lines/line.ts';
 import { JsonLinesHandler } from '../../replica/api/json-lines/handler.ts';

@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { nodeArguments, tieringArguments } from '../../protocol/control/node-arguments.ts';
 import type { NodeLauncher } from './node-launcher.ts';
-import { isNodeMessage, programOf } from './node-launcher.ts';
+import { argumentsOf, isNodeMessage, programOf } from './node-launcher.ts';
 import { finishTask } from './node-task.ts';
 import { logProcess } from './process-log.ts';
 
@@ -28,7 +28,7 @@ export function createChildProcessLauncher({
     },
     launch(launch) {
       const { settings, logPath, listener } = launch;
-      const child = fork(programOf(entryPath, launch), ['--config', JSON.stringify(settings)], {
+      const child = fork(programOf(entryPath, launch), argumentsOf(settings), {
         execArgv: [
           ...nodeArguments(availableParallelism()),
           ...tieringArguments(process.versions.v8),

@@ -4,6 +4,7 @@
 import { dirname, join } from 'node:path';
 import type { NodeMessage, ParentMessage } from '../../protocol/control/control.ts';
 import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
+import { nodeConfigSchema } from '../../protocol/control/node-config.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { ENGINES } from '../engines.ts';
 
@@ -78,6 +79,17 @@ export function programOf(entryPath: string, { engine = 'quorumlab', isSandbox }
   if (isSandbox) return join(dirname(entryPath), 'sandbox-node.js');
   const { adapter } = ENGINES[engine];
   return adapter === undefined ? entryPath : join(dirname(entryPath), adapter);
+}
+
+/**
+ * Returns the arguments of a node's program. Valid settings are also passed with their defaults filled in, so that the node
+ * need not load the schema. The node reports invalid settings itself.
+ */
+export function argumentsOf(settings: NodeSettings): string[] {
+  const { stepping: _, ...config } = settings;
+  const { data } = nodeConfigSchema.safeParse(config);
+  const validated = data === undefined ? [] : ['--validated-config', JSON.stringify(data)];
+  return ['--config', JSON.stringify(settings), ...validated];
 }
 
 /** Only checks that there is a `type`: the node is trusted with the rest. */

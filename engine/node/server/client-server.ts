@@ -49,6 +49,11 @@ export function serveHttp(server: HttpServer): (stream: ByteStream) => void {
   };
 }
 
+/** Creates the HTTP server when the first HTTP client connects. */
 export function servePages(pages: HttpPages): (stream: ByteStream) => void {
-  return serveHttp(createPagesServer(pages));
+  let serve: ((stream: ByteStream) => void) | undefined;
+  return (stream) => {
+    serve ??= serveHttp(createPagesServer(pages));
+    serve(stream);
+  };
 }

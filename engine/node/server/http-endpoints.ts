@@ -2,7 +2,7 @@
 //
 // They are for tools, and no web page may read them: there is no CORS header, and /metrics and /status need the password. If
 // the node has none, the request's Host must be localhost or an IP address, which no web page can have.
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { isIP, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
@@ -39,6 +39,8 @@ const SOCKET_TIMEOUT_MS = 30_000;
  * a connection after half a minute without traffic, and hangs up on a client that does not wait for its answers.
  */
 export function createPagesServer(pages: HttpPages): Server {
+  // An import would load the module at every start of a node.
+  const { createServer } = process.getBuiltinModule('node:http');
   const waiting = new WeakSet<Socket>();
   let last = Promise.resolve();
   const server = createServer({ keepAliveTimeout: 5000, maxHeaderSize: 8 * 1024 }, (request, response) => {

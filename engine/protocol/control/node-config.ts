@@ -1,21 +1,17 @@
 // The configuration that a node is started with: its schema, defaults and errors.
 import { z } from 'zod';
+import { ADDRESS_FORMAT, addressParts, NODE_ID_MAX, PORT_MAX, STORABLE_ADDRESS } from './member-address.ts';
 
-const port = z.number().int().min(0).max(65_535);
-const nodeId = z.number().int().min(1).max(65_535);
-/** `host:port`; an IPv6 host stands in brackets. */
+const port = z.number().int().min(0).max(PORT_MAX);
+const nodeId = z.number().int().min(1).max(NODE_ID_MAX);
 const address = z
   .string('must be host:port')
-  .regex(/^(\[[0-9a-fA-F:.]+\]|[^\s:[\]]+):\d{1,5}$/, 'must be host:port')
-  // What the log can hold: operations/configuration-codec.ts.
+  .regex(ADDRESS_FORMAT, 'must be host:port')
   .regex(
-    /^[!-~]{0,300}$/,
+    STORABLE_ADDRESS,
     'must be at most 300 ASCII characters (write an internationalized name in its xn-- form)',
   )
-  .refine(
-    (text) => Number(text.slice(text.lastIndexOf(':') + 1)) <= 65_535,
-    'must have a port of at most 65535',
-  );
+  .refine((text) => addressParts(text).port <= PORT_MAX, `must have a port of at most ${PORT_MAX}`);
 const count = (min: number, max: number) => z.number().int().min(min).max(max);
 const MIB = 1024 * 1024;
 
@@ -203,24 +199,4 @@ function configError({ issues }: z.ZodError): ConfigError {
     .map((issue) => `${issue.path.join('.') || 'config'}: ${issue.message}`);
   if (issues.length > faults.length) faults.push(`and ${issues.length - faults.length} more`);
   return new ConfigError(`invalid configuration: ${faults.join('; ')}`);
-}
-
-/** Returns a warning for each setting that is accepted but has no effect. */
-export function obsoleteSettingWarnings(config: NodeConfig): string[] {
-  if (config.snapshotTrailingEntries === undefined) return [];
-  return [
-    'warning: the setting snapshotTrailingEntries is ignored. Use snapshotTrailingBytes to limit the log that is kept after a snapshot',
-  ];
-}
-
-/** `host:port` in its parts; an IPv6 host comes without its brackets. */
-export function addressParts(text: string): { host: string; port: number } {
-  const colon = text.lastIndexOf(':');
-  return { host: text.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(text.slice(colon + 1)) };
-}
-
-/** Null when `value` is no such object. Its other fields are ignored. */
-export function parseMemberAddress(value: unknown): z.output<typeof memberSchema> | null {
-  const { id, peer, client } = (value ?? {}) as Record<string, unknown>;
-  return memberSchema.safeParse({ id, peer, client }).data ?? null;
 }

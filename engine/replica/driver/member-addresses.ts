@@ -1,7 +1,8 @@
 // The addresses of the members, from this node's own settings, the log and what other nodes tell; and to whom this node
 // is connected accordingly. [M10]
 
-import { addressParts, type NodeConfig } from '../../protocol/control/node-config.ts';
+import { addressParts } from '../../protocol/control/member-address.ts';
+import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { MemberStatus } from '../../protocol/control/node-status.ts';
 import { isVoter, members } from '../../raft/quorum.ts';
 import type { Configuration, MemberAddress, NodeId } from '../../raft/types.ts';

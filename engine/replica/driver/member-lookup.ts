@@ -2,7 +2,7 @@
 // new members came: it may then not know the leader, and would refuse its connections. [M9] [M10]
 
 import { JsonLineSplitter } from '../../protocol/bytes/json-line-splitter.ts';
-import { parseMemberAddress } from '../../protocol/control/node-config.ts';
+import { parseMemberAddress } from '../../protocol/control/member-address.ts';
 import { parseReply } from '../../protocol/json-lines/client.ts';
 import type { MemberAddress } from '../../raft/types.ts';
 import type { Dial } from '../platform/byte-stream.ts';

@@ -1,7 +1,7 @@
 // Builds the commands that start a recovered cluster and add its members.
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { addressParts } from '../../../engine/protocol/control/node-config.ts';
+import { addressParts } from '../../../engine/protocol/control/member-address.ts';
 import type { MemberAddress, NodeId } from '../../../engine/raft/types.ts';
 import type { Plan } from './recover-plan.ts';
 

@@ -4,7 +4,8 @@ import { connect } from 'node:net';
 import { z } from 'zod';
 import { lookup } from '../../../engine/client/dns-lookup.ts';
 import { JsonLineSplitter } from '../../../engine/protocol/bytes/json-line-splitter.ts';
-import { addressParts, type NodeConfig } from '../../../engine/protocol/control/node-config.ts';
+import { addressParts } from '../../../engine/protocol/control/member-address.ts';
+import type { NodeConfig } from '../../../engine/protocol/control/node-config.ts';
 import type { MemberAddress } from '../../../engine/raft/types.ts';
 
 const REPLY_MS_MAX = 2000;

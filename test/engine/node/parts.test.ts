@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { withinOpenFiles } from '../../../engine/node/process/open-files.ts';
 import { PROCESS_CLOCK } from '../../../engine/node/process/process-clock.ts';
 import { inTime } from '../../../engine/node/process/with-timeout.ts';
+import { addressParts } from '../../../engine/protocol/control/member-address.ts';
 import {
-  addressParts,
   ConfigError,
   type NodeConfig,
   parseNodeConfig,

@@ -1,7 +1,7 @@
 // Commands about the node: INFO, CONFIG, SLOWLOG, TIME, WAIT, ROLE and DEBUG.
 
 import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
-import { addressParts } from '../../../../protocol/control/node-config.ts';
+import { addressParts } from '../../../../protocol/control/member-address.ts';
 import { NOT_IN_MULTI, NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
 import { parseWhole } from '../numbers.ts';
 import { connectedFollowers, isLeaderLinkUp } from '../replication.ts';
