@@ -1,7 +1,7 @@
 // Our own nodes on other machines: what they say on their page /status, and the command RAFT TRANSFER, both on their client
 // ports.
 
-import { Agent, get as httpGet, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import { splitAddress } from '../../client/dial.ts';
 import { lookup } from '../../client/dns-lookup.ts';
@@ -20,7 +20,9 @@ const SAID_CHARS_MAX = 80;
 export class NodeSource implements MemberSource {
   readonly engine = 'quorumlab';
   readonly #password: string | null;
-  readonly #agent = new Agent({ keepAlive: true, lookup });
+  /** Not imported, because the app loads this file at startup and rarely creates a source. */
+  readonly #http = process.getBuiltinModule('node:http');
+  readonly #agent = new this.#http.Agent({ keepAlive: true, lookup });
   readonly #named: ReadonlySet<string>;
   #clusterId: string | null;
   /** When a member of this cluster has answered last, by `performance.now()`. */
@@ -92,7 +94,7 @@ export class NodeSource implements MemberSource {
         request.destroy();
         reject(new Error(`${address}: ${why}`));
       };
-      const request = httpGet(
+      const request = this.#http.get(
         { ...splitAddress(address), path: '/status', agent: this.#agent, headers },
         (response: IncomingMessage) => {
           const chunks: Buffer[] = [];

@@ -1,6 +1,6 @@
 // Puts load on etcd by its gRPC calls Put and Range, which its own client uses too. The two messages are encoded by hand,
 // which costs less processor time than a gRPC library.
-import { type ClientHttp2Session, connect } from 'node:http2';
+import type { ClientHttp2Session } from 'node:http2';
 import { createHistogram } from 'node:perf_hooks';
 import { isWrite, type LoadResult, type LoadShape, loadKey, type OnRefused } from './load.ts';
 
@@ -65,7 +65,8 @@ export async function runEtcdLoad(options: EtcdLoadOptions): Promise<LoadResult>
 
 function openSession(url: string): Promise<ClientHttp2Session> {
   return new Promise((resolve, reject) => {
-    const session = connect(url);
+    // An import would load HTTP/2 and TLS for every command of the CLI.
+    const session = process.getBuiltinModule('node:http2').connect(url);
     session.once('connect', () => resolve(session));
     session.once('error', reject);
   });

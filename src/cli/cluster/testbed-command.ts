@@ -1,6 +1,5 @@
 // testbed: offers clusters over HTTP, for the tests of other programs.
 import type { Command } from 'commander';
-import { TestbedServer } from '../../../engine/cluster/testing/http-server.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { integer } from '../common/client-options.ts';
 import { whenNpmEnds } from '../common/stop-signals.ts';
@@ -26,6 +25,7 @@ testbed also exits when the pipe closes, for example when the test process dies.
 Requests must have the header content-type: application/json. See docs/guides/testing.md.`,
     )
     .action(async ({ port }: { port: number }) => {
+      const { TestbedServer } = await import('../../../engine/cluster/testing/http-server.ts');
       let stop = (): void => {};
       const stopped = new Promise<void>((resolve) => {
         stop = resolve;

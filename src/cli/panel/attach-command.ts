@@ -5,7 +5,6 @@ import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { followedLeader } from '../../../engine/analysis/model/membership.ts';
 import { listedAddresses } from '../../../engine/client/dial.ts';
 import { programFiles } from '../../backend/app-paths.ts';
-import { attachTo } from '../../backend/cluster/attach-to.ts';
 import type { AttachRequest } from '../../shared/contract.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { etcdAccess, integer, isUrl } from '../common/client-options.ts';
@@ -89,6 +88,7 @@ async function serve(request: AttachRequest, flags: AttachFlags): Promise<void> 
 }
 
 async function print(request: AttachRequest, { json }: AttachFlags): Promise<void> {
+  const { attachTo } = await import('../../backend/cluster/attach-to.ts');
   const attached = await attachTo(request).catch((error: Error) => {
     throw error instanceof UsageError ? error : new UnavailableError(error.message);
   });
