@@ -17,7 +17,6 @@ import {
   readVersion,
   wantedPorts,
 } from '../backend/app-paths.ts';
-import { createAttachedHost } from '../backend/attached-backend.ts';
 import type { WindowHost } from '../backend/backend.ts';
 import { createPanelHost } from '../backend/local-backend.ts';
 import { createSwitchableHost } from '../backend/switchable-backend.ts';
@@ -122,15 +121,12 @@ function asked<Answer>(flag: (args: readonly string[]) => Answer): Answer {
 }
 
 async function start(): Promise<void> {
-  installMenu();
-  serveWindowFiles(files.rendererDir, opened);
-  // The nodes elect a leader while the window loads.
   const program = {
     host: 'desktop' as const,
     version: readVersion(files.packageFile),
     runtime: `Electron ${process.versions.electron}`,
   };
-  const starting = createPanelHost({
+  const own = await createPanelHost({
     launcher: createUtilityLauncher({ entryPath: files.nodeEntry }),
     dataDir: ephemeral ? null : clusterDirIn(dataDir, engine),
     // Whoever opens a recording needs no cluster of their own.
@@ -139,20 +135,21 @@ async function start(): Promise<void> {
     engine,
     ports: wantedPorts(),
     lessonsDir: files.lessonsDir,
-  }).then((own) =>
-    createSwitchableHost({
-      own,
-      attach: (request) => createAttachedHost({ request, program, canDetach: true }),
-    }),
-  );
-  // An error is handled where `starting` is awaited below. Without this, Node.js would report it as unhandled before.
-  starting.catch(() => undefined);
+  });
+  host = createSwitchableHost({
+    own,
+    async attach(request) {
+      const { createAttachedHost } = await import('../backend/attached-backend.ts');
+      return createAttachedHost({ request, program, canDetach: true });
+    },
+  });
+  // The nodes were launched first, because creating the window blocks this process. They elect a leader while it loads.
+  installMenu();
+  serveWindowFiles(files.rendererDir, opened);
   window = createWindow(files.preload, windowDir);
-  registerCalls(window, starting);
-  const loading = loadWindow(window);
-  host = await starting;
+  registerCalls(window, host);
   forwardBatches(window, host);
-  await loading;
+  await loadWindow(window);
   opened.showIn(window);
 }
 

@@ -7,14 +7,13 @@ import { isWindowUrl } from './window.ts';
 
 type Answer = { ok: true; result: unknown } | { ok: false; message: string };
 
-/** Calls wait until the host has started. If it cannot start, they reject with the reason. */
-export function registerCalls(window: BrowserWindow, host: Promise<WindowHost>): void {
+export function registerCalls(window: BrowserWindow, host: WindowHost): void {
   for (const channel of CALL_CHANNELS) {
     ipcMain.handle(channel, async (event, argument: unknown): Promise<Answer> => {
       try {
         if (!isFromPanel(event, window))
           throw new Error(`${channel} was rejected because it did not come from the app's window.`);
-        return { ok: true, result: await (await host).call(channel, argument) };
+        return { ok: true, result: await host.call(channel, argument) };
       } catch (error) {
         return { ok: false, message: error instanceof Error ? error.message : String(error) };
       }

@@ -84,8 +84,8 @@ export interface ClusterFolder {
   readonly engine: ClusterEngine;
   /** In the order of their ids, with those that have left. */
   readonly nodes: readonly NodeRecord[];
-  /** Adds the record, or replaces the one with the same id. */
-  recordNode(record: NodeRecord): void;
+  /** Adds the records, or replaces those with the same IDs, in one write. */
+  recordNode(...records: NodeRecord[]): void;
   /** Records that the node has left. It must not be running. Returns where its folder is now; null when it was deleted. */
   retire(nodeId: NodeId, fate: FolderFate): string | null;
   nodeDir(nodeId: NodeId): string;
@@ -196,9 +196,9 @@ export async function openClusterFolder({
       // Not before: when writing fails, the next status of the node leads to another try.
       facts = changed;
     };
-    const record = (node: NodeRecord) => {
-      const others = facts.nodes.filter(({ nodeId }) => nodeId !== node.nodeId);
-      return [...others, node].sort((left, right) => left.nodeId - right.nodeId);
+    const record = (...nodes: NodeRecord[]) => {
+      const others = facts.nodes.filter(({ nodeId }) => nodes.every((node) => node.nodeId !== nodeId));
+      return [...others, ...nodes].sort((left, right) => left.nodeId - right.nodeId);
     };
     return {
       path: root,
@@ -218,7 +218,7 @@ export async function openClusterFolder({
       get nodes() {
         return facts.nodes;
       },
-      recordNode: (node) => change({ nodes: record(node) }),
+      recordNode: (...nodes) => change({ nodes: record(...nodes) }),
       retire(nodeId, fate) {
         const known = facts.nodes.find((node) => node.nodeId === nodeId);
         const place = fate === 'setAside' ? setAside(root, nodeDir(nodeId)) : null;

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeStatus } from '../../protocol/control/node-status.ts';
 import type { MemberAddress, NodeId } from '../../raft/types.ts';
 import { ENGINES } from '../engines.ts';
-import type { ClusterFolder } from './cluster-folder.ts';
+import type { ClusterFolder, NodeRecord } from './cluster-folder.ts';
 import { ManagedNode, type ManagedNodeListener } from './managed-node.ts';
 import type { NodeLauncher } from './node-launcher.ts';
 import { HOST, type NodePorts } from './node-ports.ts';
@@ -47,7 +47,7 @@ export class LocalCluster {
     const ignore = () => {};
     const silent = { onProcess: ignore, onStatus: ignore, onEvents: ignore, onRemark: ignore };
     this.#listener = { ...silent, ...options.listener };
-    for (const ports of options.ports) this.add(ports);
+    this.#addAll(options.ports);
   }
 
   get folder(): ClusterFolder {
@@ -111,11 +111,24 @@ export class LocalCluster {
   }
 
   /** Adds a node without starting it. */
-  add({ nodeId, client, peer }: NodePorts): ManagedNode {
+  add(ports: NodePorts): ManagedNode {
+    this.folder.recordNode(this.#recordOf(ports));
+    return this.#manage(ports);
+  }
+
+  #addAll(ports: readonly NodePorts[]): void {
+    this.folder.recordNode(...ports.map((each) => this.#recordOf(each)));
+    for (const each of ports) this.#manage(each);
+  }
+
+  #recordOf({ nodeId, client, peer }: NodePorts): NodeRecord {
+    const { joined = false, told = false } = this.folder.nodes.find((known) => known.nodeId === nodeId) ?? {};
+    return { nodeId, client, peer, joined, told, present: true };
+  }
+
+  #manage({ nodeId, client, peer }: NodePorts): ManagedNode {
     const { folder, launcher } = this.#options;
     const listener = this.#listener;
-    const { joined = false, told = false } = folder.nodes.find((known) => known.nodeId === nodeId) ?? {};
-    folder.recordNode({ nodeId, client, peer, joined, told, present: true });
     const node = new ManagedNode({
       settings: { nodeId, dataDir: folder.nodeDir(nodeId), ...addressesOf({ client, peer }) },
       engine: folder.engine,
@@ -179,7 +192,7 @@ export class LocalCluster {
     if (this.#isStopping || this.#nodes.some(({ alive }) => alive))
       throw new Error('the cluster was stopped during startup');
     this.#nodes = [];
-    for (const each of ports) this.add(each);
+    this.#addAll(ports);
   }
 
   /**

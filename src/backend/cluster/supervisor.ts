@@ -27,16 +27,9 @@ import { throwFailures } from './error-text.ts';
 import { WholeVoters } from './intact-voters.ts';
 import { atOtherEnd, cutLink, cutsBetween, fromRunningEnd, mustHaveOwnEnd } from './link-faults.ts';
 import { NodeChanges } from './node-changes.ts';
+import { panelSettings } from './panel-settings.ts';
 import { othersMustRemember, refusalToStep } from './refusals.ts';
-import {
-  paced,
-  type Timing,
-  timingSettings,
-  timingWords,
-  USUAL_TIMING,
-  withoutPace,
-  withPace,
-} from './timing.ts';
+import { paced, type Timing, timingWords, USUAL_TIMING, withoutPace, withPace } from './timing.ts';
 
 export interface SupervisorOptions extends Omit<LocalClusterOptions, 'settings'> {
   /** Like Math.random: for the bits and bytes that faults hit. */
@@ -69,10 +62,7 @@ export class Supervisor {
       refusal: () => refusalToStep(options.folder.engine, this.outsiders),
       onRemark: (text) => this.#tell(text, null),
     });
-    const settings = (nodeId: NodeId) => ({
-      ...timingSettings(this.#timing, nodeId),
-      ...this.stepper.nodeSettings,
-    });
+    const settings = (nodeId: NodeId) => panelSettings(nodeId, this.#timing, this.stepper);
     const onProcess = (process: ProcessView): void => {
       if (process.state === 'starting') this.#wholeVoters.starting(process.nodeId);
       this.stepper.processChanged(process);

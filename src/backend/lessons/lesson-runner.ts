@@ -12,7 +12,6 @@ import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/e
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CallArgument, LessonBrief } from '../../shared/contract.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
-import { parseLesson } from '../../shared/lessons/parse-lesson.ts';
 import {
   isStepping,
   type LessonEvent,
@@ -81,7 +80,7 @@ export class LessonRunner {
     const names = await lessonNames(folder);
     return Promise.all(
       names.map(async (name) => {
-        const lesson = parseLesson(await readLesson(folder, name));
+        const lesson = await loadLesson(await readLesson(folder, name));
         const { title, about, nodes, steps } = lesson;
         const refusal = lessonRefusal(engine, lesson);
         return { name, group: lessonGroup(name), title, about, nodes, steps: steps.length, refusal };
@@ -92,7 +91,7 @@ export class LessonRunner {
   /** Rejects if the lesson is invalid, and with NeedsNewCluster if it does not fit the cluster's members. */
   async start({ pace, ...which }: CallArgument<'lesson:start'>): Promise<void> {
     const text = 'text' in which ? which.text : await readLesson(this.#options.folder, which.name);
-    const lesson = parseLesson(text);
+    const lesson = await loadLesson(text);
     if (this.#run?.isUnderWay) throw new Error(ANOTHER_LESSON);
     this.#mustMakeSense(lesson);
     // The last one may have added nodes.
@@ -381,4 +380,10 @@ function isWhole(view: ClusterView): boolean {
 
 function nodeIdsOf({ nodes }: ClusterView): readonly NodeId[] {
   return nodes.map(({ process }) => process.nodeId);
+}
+
+/** Loads the parser on first use, because the YAML library delays the start of the app. */
+async function loadLesson(text: string): Promise<Lesson> {
+  const { parseLesson } = await import('../../shared/lessons/parse-lesson.ts');
+  return parseLesson(text);
 }

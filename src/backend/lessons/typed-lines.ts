@@ -6,7 +6,7 @@ import { readTape } from '../../../engine/analysis/recording/reader.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
-import { draftLesson, type TypedLine } from '../../shared/lessons/draft-lesson.ts';
+import type { TypedLine } from '../../shared/lessons/draft-lesson.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import type { PanelConsole } from '../console/console.ts';
 import type { TapeRing } from '../recorder/recording-ring.ts';
@@ -50,6 +50,7 @@ export class TypedLines {
     const { tape, engine } = this.#options;
     const texts = await excerptOf((at) => tape.chunk(at), { from: lately[0]?.from ?? now, to: now });
     const playback = new Playback(readTape(texts.join('')));
+    const { draftLesson } = await import('../../shared/lessons/draft-lesson.ts');
     return draftLesson(lately, {
       ...{ viewAt: (at) => playback.viewAt(at), now },
       canSetTimeouts: PROFILES[engine].unsupported.timeouts === undefined,
