@@ -3,6 +3,7 @@
 
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { DiskSnapshot, HostEvent } from '../../protocol/control/node-status.ts';
+import { snapshotLogBytesMaxOf } from '../../protocol/control/snapshot-settings.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { InstallSnapshot, InstallSnapshotResponse, Message, NodeId } from '../../raft/types.ts';
 import type { Keyspace } from '../kv/keyspace.ts';
@@ -63,6 +64,7 @@ export class NodeSnapshots {
       keyspace,
       origin: options.origin,
       logBytes: config.snapshotLogBytes,
+      logBytesMax: snapshotLogBytesMaxOf(config),
       trailingBytes: config.snapshotTrailingBytes,
       stateBlockBytes: options.sizes?.stateBlockBytes,
       onTaken: (taken) => record({ type: 'snapshotTaken', ...taken, rule: 'S1' }),

@@ -20,6 +20,8 @@ export interface SnapshotTakerOptions {
   origin?: { readonly value: number } | undefined;
   /** A snapshot is due when the log has grown by so many bytes since the last one. 0: only on demand. */
   logBytes: number;
+  /** Beyond `logBytes`, the log may grow by the size of the newest snapshot, up to this many bytes. */
+  logBytesMax: number;
   /** So many bytes of entries stay in memory, so that a follower that is a little behind needs no snapshot. */
   trailingBytes: number;
   /** Size of the parts in which the state is written. */
@@ -65,7 +67,14 @@ export class SnapshotTaker {
     const workBytes = keyspace.workBytes - this.#workAtLast;
     // Unless the snapshot would be more work than it saves.
     const isCostly = workBytes >= WORK_BYTES_MAX && workBytes >= keyspace.status().bytes;
-    if (isCostly || raft.logBytes - this.#bytesAtLast >= logBytes) void this.take();
+    if (isCostly || this.#isDue(raft.logBytes - this.#bytesAtLast)) void this.take();
+  }
+
+  /** Rewriting a large data set for a smaller amount of log would multiply the cost of each write. [S10] */
+  #isDue(grownBytes: number): boolean {
+    const { logBytes, logBytesMax, snapshots } = this.#options;
+    if (grownBytes < logBytes) return false;
+    return grownBytes >= Math.min(logBytesMax, snapshots.snapshots[0]?.sizeBytes ?? 0);
   }
 
   /**

@@ -1,6 +1,7 @@
 // What stays of the log in memory when a snapshot has been taken?
 import { expect, test, vi } from 'vitest';
 import { PROCESS_CLOCK } from '../../../../engine/node/process/process-clock.ts';
+import { snapshotLogBytesMaxOf } from '../../../../engine/protocol/control/snapshot-settings.ts';
 import { encodeProposal } from '../../../../engine/protocol/operations/command-codec.ts';
 import {
   SnapshotTaker,
@@ -88,3 +89,29 @@ test.each([
     expect(writer.hurry.mock.calls.length > 0).toBe(hurries);
   },
 );
+
+test.each([
+  [{ snapshotLogBytes: 64 }, 10, 64],
+  [{ snapshotLogBytes: 64 }, 100, 100],
+  [{ snapshotLogBytes: 64 }, 1000, 256],
+  [{ snapshotLogBytes: 8 }, 1000, 8],
+  [{ snapshotLogBytes: 64, snapshotLogBytesMax: 0 }, 1000, 64],
+  [{ snapshotLogBytes: 8, snapshotLogBytesMax: 500 }, 1000, 500],
+])('[S10] with %o and a snapshot of %d MiB, the next is due after %d MiB of log', (settings, size, due) => {
+  const MIB = 1024 * 1024;
+  const config = Object.fromEntries(Object.entries(settings).map(([name, mib]) => [name, mib * MIB]));
+  const raft = { logBytes: due * MIB - 1, appliedPoint: vi.fn(() => ({ index: 0 })) };
+  const taker = new SnapshotTaker({
+    clock: PROCESS_CLOCK,
+    raft,
+    keyspace: new Keyspace(),
+    snapshots: { snapshots: [{ sizeBytes: size * MIB }] },
+    logBytes: config.snapshotLogBytes,
+    logBytesMax: snapshotLogBytesMaxOf(config as never),
+  } as unknown as SnapshotTakerOptions);
+  taker.watch();
+  expect(raft.appliedPoint).not.toHaveBeenCalled();
+  raft.logBytes++;
+  taker.watch();
+  expect(raft.appliedPoint).toHaveBeenCalledOnce();
+});
