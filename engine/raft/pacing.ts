@@ -3,6 +3,7 @@
 // safety does not depend on it. [L13]
 import type { Core } from './core.ts';
 import { resumeFollower } from './replication.ts';
+import type { NodeId } from './types.ts';
 
 /**
  * Leader: sends all deferred entries, and chooses the followers to defer in the next interval. A member keeps up if it
@@ -26,4 +27,10 @@ export function startPacingInterval(core: Core, previousIndex: number): void {
 /** Leader: sends all deferred entries, and defers no follower until the next interval. */
 export function stopPacing(core: Core): void {
   for (const progress of core.progress.values()) resumeFollower(core, progress);
+}
+
+/** Leader: sends the deferred entries of a follower that has a read, which it serves only with every committed entry. */
+export function resumeReader(core: Core, follower: NodeId): void {
+  const progress = core.progress.get(follower);
+  if (progress !== undefined) resumeFollower(core, progress);
 }

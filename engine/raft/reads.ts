@@ -5,7 +5,6 @@ import { sendHeartbeats } from './heartbeats.ts';
 import { leaseHolds } from './lease.ts';
 import { quorumValue } from './quorum.ts';
 import { takeGoal } from './rejoin.ts';
-import { resumeFollower } from './replication.ts';
 import type { HeartbeatResponse, ReadIndex, ReadIndexResponse } from './types.ts';
 
 /** Reads that wait for a new leader's first commit. Further ones fail at once. */
@@ -95,9 +94,6 @@ export function handleReadIndex(core: Core, message: ReadIndex): void {
     core.send({ type: 'ReadIndexResponse', to: message.from, requestId: message.requestId, readIndex: 0 });
     return;
   }
-  // The follower serves the read only when it has every committed entry. [L13]
-  const progress = core.progress.get(message.from);
-  if (progress !== undefined) resumeFollower(core, progress);
   take(core, { from: message.from, requestId: message.requestId });
 }
 

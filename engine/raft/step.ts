@@ -11,6 +11,7 @@ import {
 } from './elections.ts';
 import { isPromised, takePromise } from './lease.ts';
 import { continueChange, dismissDeparted } from './membership.ts';
+import { resumeReader } from './pacing.ts';
 import { handlePropose } from './proposals.ts';
 import { confirmReadRound, handleReadIndex, handleReadIndexResponse } from './reads.ts';
 import { stepRejoin, tellMembers } from './rejoin.ts';
@@ -122,6 +123,7 @@ function dispatch(core: Core, message: Message): void {
       if (message.from === core.leaderId) handleTimeoutNow(core);
       return;
     case 'ReadIndex':
+      resumeReader(core, message.from);
       handleReadIndex(core, message);
       return;
     case 'ReadIndexResponse':
