@@ -44,7 +44,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'the same, seen only by what comes of it',
-    seed: 122,
+    seed: 29,
     rule: 'C3',
     withoutCheckers: ['own-term commit'],
     theme: 'churn',
@@ -58,7 +58,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'votes again after a restart',
-    seed: 5,
+    seed: 39,
     rule: 'E3',
     edits: [{ file: 'raft/core.ts', from: 'this.votedFor = hardState.votedFor;', to: 'this.votedFor = 0;' }],
   },
@@ -86,7 +86,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'votes without comparing logs',
-    seed: 52,
+    seed: 15,
     rule: 'E5',
     edits: [
       {
@@ -110,7 +110,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'cuts the log where entries match',
-    seed: 2,
+    seed: 39,
     rule: 'L3',
     edits: [
       {
@@ -122,7 +122,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'lets a committed suffix be cut',
-    seed: 2,
+    seed: 19,
     rule: 'L4',
     edits: [
       {
@@ -173,7 +173,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'confirms a read by an answer to an older round',
-    seed: 861,
+    seed: 109_875,
     rule: 'R2',
     theme: 'stale',
     edits: [
@@ -197,7 +197,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a follower believes the whole commit index',
-    seed: 2,
+    seed: 15,
     rule: 'C5',
     theme: 'churn',
     edits: [
@@ -305,7 +305,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'does not count the replies in a snapshot',
-    seed: 138,
+    seed: 43,
     rule: 'X3',
     edits: [
       {
@@ -329,7 +329,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a snapshot that is behind takes the place of the log',
-    seed: 5,
+    seed: 23,
     rule: 'S8',
     theme: 'lag',
     edits: [
@@ -419,7 +419,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'begins a change while another is under way',
-    seed: 6,
+    seed: 7,
     rule: 'M3',
     theme: 'members',
     edits: [
@@ -432,7 +432,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'without memory, waits for members that have left',
-    seed: 774,
+    seed: 338,
     rule: 'E14',
     theme: 'members',
     edits: [
@@ -451,7 +451,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'the time goes back with a slower clock',
-    seed: 59,
     rule: 'K7',
     edits: [{ file: 'replica/kv/keyspace.ts', from: 'if (time > store.time) {', to: '{' }],
   },
@@ -485,7 +484,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'takes a folder without its log for a whole one',
-    seed: 84,
+    seed: 15,
     rule: 'E14',
     theme: 'lag',
     edits: [
@@ -515,7 +514,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a write may overtake the read before it',
-    seed: 50,
+    seed: 10,
     rule: 'R8',
     edits: [
       {
@@ -527,7 +526,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'takes twice what was passed on twice',
-    seed: 11,
+    seed: 441,
     rule: 'L11',
     edits: [
       {
@@ -551,7 +550,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'asks for the commit index under a new id every time',
-    seed: 408,
+    seed: 108,
     rule: 'E14',
     edits: [
       {
@@ -563,7 +562,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a deposed leader still sends a snapshot',
-    seed: 285,
+    seed: 2550,
     rule: 'E4',
     theme: 'lag',
     edits: [{ file: 'raft/roles.ts', from: 'core.snapshotsWanted = [];', to: '' }],
@@ -622,7 +621,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'sends a damaged snapshot for ever',
-    seed: 22,
+    seed: 111,
     rule: 'S3',
     theme: 'lag',
     edits: [
