@@ -68,9 +68,10 @@ async function measureWindow(app, page, seconds) {
   await app.evaluate(({ BrowserWindow }, { width, height }) => {
     BrowserWindow.getAllWindows()[0]?.setContentSize(width, height);
   }, SIZE);
-  // Earlier releases show their charts in a tab.
-  if ((await page.getByTestId('chart-throughput').count()) === 0)
-    await page.getByRole('tab', { name: 'Charts' }).click();
+  // Earlier releases show their charts in a tab. Later ones load them after the leader appears.
+  const tab = page.getByRole('tab', { name: 'Charts' });
+  await tab.or(page.getByTestId('chart-throughput')).first().waitFor();
+  if ((await tab.count()) > 0) await tab.click();
   await call(page, 'workload:stop');
   await sleep(SETTLE_MS);
   for (const [kind, percent] of await cpuPercent(app, seconds))
