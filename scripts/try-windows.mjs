@@ -1,4 +1,4 @@
-// `npm run explore -- windows`: runs scripts/windows/checks.mjs on Windows Node.js under Wine. Arguments are passed on to
+// `npm run explore -- windows`: runs scripts/windows/checks.mjs on Windows Node.js under Wine. Arguments are forwarded to
 // that script. Wine exercises the Windows code paths of Node.js and Quorumlab, but not NTFS or the Windows kernel.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -68,11 +68,11 @@ const settingsSchema = z.strictObject({
   /** Folder for this node's files and nothing else. Created when missing. */
   dataDir: z.string().min(1),
   /**
-   * Whoever starts the node knows that it took part in the cluster before. If its folder is empty all the same, its
-   * files were lost, and it has no vote before it has caught up. [E14]
+   * Declares that the node was a member before. An empty data directory then means that its data was lost, and the
+   * node does not vote until it has caught up. [E14]
    */
   wasMember: z.boolean().default(false),
-  /** The voters with which the cluster's log begins, for whoever names further nodes in `peers`. */
+  /** The initial voters of the cluster, if `peers` also lists other nodes. */
   founders: z.array(nodeId).min(1).optional(),
   client: listenerSchema,
   peer: listenerSchema,
@@ -98,9 +98,9 @@ const settingsSchema = z.strictObject({
   /** The heartbeat interval of an idle leader, if it is longer than the usual one. */
   idleHeartbeatIntervalMs: count(0, 10_000).default(0),
   /**
-   * Added to the election timeout while the connection to a silent leader stands, and to the time that a sync may take:
-   * busy machines and disks are slow at times, while the connections of a dead process break at once. So after a
-   * paused leader or a hung disk, this and an election pass before writes go on. [E2] [W11]
+   * A grace period added to the election timeout while a silent leader's connection is open, and to the time that an
+   * fsync may take. It tolerates a busy machine; the connections of a dead process close immediately. After a paused
+   * leader or a hung disk, writes resume after this period and an election. [E2] [W11]
    */
   leaderPatienceMs: count(0, 60_000).default(850),
   /**

@@ -1,4 +1,4 @@
-// The election countdown between two statuses. A node reports ten times a second how long its timer has run; this computes the
+// The election countdown between two statuses. An active node reports ten times a second how long its timer has run; this computes the
 // time in between. While heartbeats keep resetting the timer, the last value stays.
 import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 
