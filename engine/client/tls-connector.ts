@@ -3,6 +3,7 @@ import { isIP, type Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
 import { splitAddress } from './dial.ts';
 import { lookup } from './dns-lookup.ts';
+import { checkServerIdentity } from './tls/server-identity.ts';
 import { libraryReason, TLS_VERSION_MIN } from './tls/tls-failure.ts';
 import type { TlsOptions } from './tls/tls-options.ts';
 
@@ -21,7 +22,7 @@ export function createTlsConnector(options: TlsOptions): TlsConnector {
       secureContext,
       // Server Name Indication does not allow IP addresses.
       servername: isIP(name) === 0 ? name : '',
-      checkServerIdentity: (_host, certificate) => tls.checkServerIdentity(name, certificate),
+      checkServerIdentity: (_host, certificate) => checkServerIdentity(name, certificate),
       // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED cannot turn verification off.
       rejectUnauthorized: true,
     });

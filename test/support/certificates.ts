@@ -29,6 +29,7 @@ const FOR_LOCALHOST = extension(
   '551d11',
   sequence(der(0x87, '7f000001'), der(0x82, Buffer.from('localhost'))),
 );
+const FOR_IPV6_LOOPBACK = extension('551d11', sequence(der(0x87, '1'.padStart(32, '0'))));
 const FOR_ANOTHER_HOST = extension('551d11', sequence(der(0x82, Buffer.from('etcd.example'))));
 const ONLY_FOR_SERVERS = extension('551d25', sequence(der(0x06, '2b06010505070301')));
 
@@ -72,6 +73,7 @@ export function writeCertificates(directory: string) {
     renewed: write('renewed', issue(holder, ca, [FOR_LOCALHOST], [-1, 30])),
     expired: write('expired', issue(holder, ca, [FOR_LOOPBACK], [-2, -1])),
     future: write('future', issue(holder, ca, [FOR_LOOPBACK], [1, 2])),
+    ipv6: write('ipv6', issue(holder, ca, [FOR_IPV6_LOOPBACK])),
     otherHost: write('other-host', issue(holder, ca, [FOR_ANOTHER_HOST])),
     fromOtherCa: write('from-other-ca', issue(holder, otherCa, [FOR_LOOPBACK])),
     serverOnly: write('server-only', issue(holder, ca, [FOR_LOOPBACK, ONLY_FOR_SERVERS])),

@@ -2,8 +2,8 @@
 
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { isIP } from 'node:net';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
+import { checkServerIdentity } from '../../client/tls/server-identity.ts';
 import { TLS_VERSION_MIN } from '../../client/tls/tls-failure.ts';
 import { certificatesIn, readTlsFiles } from '../../client/tls/tls-files.ts';
 import { addressParts } from '../../protocol/control/member-address.ts';
@@ -97,7 +97,5 @@ export function defectsOf(
 
 /** Applies the rule by which a TLS client verifies the name of a server. */
 export function isIssuedFor(certificate: X509Certificate, host: string): boolean {
-  if (isIP(host) !== 0) return certificate.checkIP(host) !== undefined;
-  const { checkServerIdentity } = process.getBuiltinModule('node:tls');
   return checkServerIdentity(host, certificate.toLegacyObject()) === undefined;
 }

@@ -3,6 +3,7 @@ import { isIP, type Socket } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import { lookup } from '../../client/dns-lookup.ts';
+import { checkServerIdentity } from '../../client/tls/server-identity.ts';
 import { type TlsFailure, wrongName } from '../../client/tls/tls-failure.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { Logger } from '../../replica/platform/log.ts';
@@ -101,6 +102,7 @@ export class NodeTls implements TlsAcceptorContext {
       port,
       lookup,
       secureContext: this.#credentials.context,
+      checkServerIdentity,
       // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED cannot turn verification off.
       rejectUnauthorized: true,
       ...(isIP(host) === 0 ? { servername: host } : {}),

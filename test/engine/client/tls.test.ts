@@ -57,6 +57,13 @@ test('a client uses TLS for the addresses that it learns, and for watches', asyn
   expect((await client.status({ address: `tls://${follower.address}` })).status.node_id).toBe(2);
 });
 
+test('a client matches the IPv6 address in a certificate', async () => {
+  const { address } = await tlsNode(undefined, 'ipv6');
+  const setAs = (servername) => clientOf([`tls://${address}`], { tls: { ca, servername } }).set('k', 'v');
+  expect((await setAs('::1')).receipt.node).toBe(address);
+  await expect(setAs('::2')).rejects.toMatchObject(failure('does not match this address'));
+});
+
 test.each([
   ['expired', 'has expired'],
   ['future', 'not valid yet'],
