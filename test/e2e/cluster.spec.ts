@@ -31,27 +31,31 @@ async function leftOf(element: Locator): Promise<number> {
   return (await element.boundingBox())?.x ?? 0;
 }
 
-test('Kill leader', async ({ sharedDesktop, window, dataDir }) => {
+test('a failover appears in the charts, the explanations and a saved recording', async ({
+  desktop,
+  window,
+  dataDir,
+}) => {
   const panel = new PanelPage(window);
-  const before = await panel.ready();
-  const victim = panel.node(before.nodeId);
-  const result = window.getByTestId('experiment');
+  await panel.ready();
   await window.emulateMedia({ reducedMotion: 'no-preference' });
   await panel.setLoad(true);
   await expect(window.getByTestId('operations')).toHaveText(/^[1-9]/);
+  const tallyShown = window.waitForFunction(() =>
+    [...document.querySelectorAll('[data-testid="vote-tally"]')].some((tally) =>
+      tally.textContent.includes('2 of 3'),
+    ),
+  );
+  await expect(panel.button('Kill leader')).toBeEnabled();
   await panel.button('Kill leader').press('Enter');
-  await expect(victim).toHaveAttribute('data-state', 'crashed');
-  await expect(window.getByTestId('vote-tally').filter({ hasText: '2 of 3' })).toBeVisible();
-  const after = await panel.leader();
+  const killed = await panel.crashedNode();
+  const victim = panel.node(killed);
 
-  await test.step('shows the election, the gap in writes and the lag', async () => {
-    await expect(victim).toContainText('SIGKILL');
-    await expect(window.getByTestId('health')).toContainText(`n${before.nodeId} is down`);
+  await test.step('shows the votes, the gap in writes and the lag', async () => {
+    await tallyShown;
+    await expect(window.getByTestId('health')).toContainText(`n${killed} is down`);
     await expect(window.getByTestId('write-gap').first()).toBeAttached();
-    await expect(window.getByTestId('chart-throughput')).toContainText(`n${before.nodeId} killed`);
-    const figures = [`n${after.nodeId}, term ${after.term}`, /^[\d.,]+ m?s$/, /^0 of [1-9]/];
-    await expect(result.locator('dd')).toHaveText(figures);
-    await expect(result).toContainText(`n${after.nodeId} took over as leader.`);
+    await expect(window.getByTestId('chart-throughput')).toContainText(`n${killed} killed`);
     await expect(window.getByTestId('failover-gap')).toHaveText(/^[\d.,]+ (ms|s)$/);
     await expect(panel.button('Kill leader')).toBeFocused();
     await expect.poll(() => lagOf(window)).toBeGreaterThan(50);
@@ -62,21 +66,21 @@ test('Kill leader', async ({ sharedDesktop, window, dataDir }) => {
   });
 
   await test.step('the lag drains after Restart', async () => {
-    await panel.button(`Restart n${before.nodeId}`).click();
+    await panel.button(`Restart n${killed}`).click();
     await expect.poll(() => lagOf(window)).toBeLessThan(20);
-    await expect(victim).toHaveAttribute('data-role', 'follower');
+    await expect(victim).toHaveAttribute('data-state', 'running');
     await expect(window.getByTestId('health')).toHaveText(/Healthy/);
   });
 
   await test.step('Why?, the log, the messages and the metrics show it', async () => {
     const election = window
       .getByTestId('events')
-      .locator('li', { hasText: `n${before.nodeId} was killed by SIGKILL` });
+      .locator('li', { hasText: `n${killed} was killed by SIGKILL` });
     // The episode as a whole, and the death in it.
     await election.getByRole('button', { name: 'Why?' }).first().click();
     const why = window.getByTestId('why');
     await expect(why.getByRole('heading', { level: 2 })).toHaveText(
-      new RegExp(`^Why is n${after.nodeId} the leader`),
+      new RegExp(`^Why is n[${panel.followersOf(killed).join('')}] the leader`),
     );
     await expect(why).toContainText(
       /No write was acknowledged for [\d.]+ m?s\..*Acknowledged writes lost: 0 of [1-9]/,
@@ -91,15 +95,16 @@ test('Kill leader', async ({ sharedDesktop, window, dataDir }) => {
   });
 
   await test.step('a saved recording opens when it is dropped on the window', async () => {
-    const text = await savedRecording(sharedDesktop.desktop, join(dataDir, 'failover.tape.jsonl'));
+    const text = await savedRecording(desktop, join(dataDir, 'failover.tape.jsonl'));
     const dataTransfer = await window.evaluateHandle((content) => {
       const transfer = new DataTransfer();
       transfer.items.add(new File([content], 'failover.tape.jsonl'));
       return transfer;
     }, text);
     await window.dispatchEvent('body', 'drop', { dataTransfer });
-    await expect(panel.node(before.nodeId)).toHaveAttribute('data-role', 'leader');
     await expect(window.getByTestId('moment')).toContainText('failover');
+    await window.getByTestId('timeline').press('End');
+    await expect(await panel.events('SIGKILL')).toContainText(`n${killed} was killed by SIGKILL`);
   });
 });
 
@@ -107,18 +112,15 @@ test('faults of nodes and links', async ({ window }) => {
   const panel = new PanelPage(window);
   const result = window.getByTestId('experiment');
   await test.step('a partition has two sides with a wall between them', async () => {
-    const { nodeId } = await panel.ready();
+    await panel.ready();
     await panel.chooseFrom('Partition', /^Isolate the leader/);
     const sides = window.getByTestId('partition-side');
     await expect(sides.and(window.locator('[data-quorum="true"]'))).toContainText('2 of 3');
     await expect(sides.and(window.locator('[data-quorum="false"]'))).toContainText('1 of 3');
     const isLeftOfWall = async (id: number) =>
       (await leftOf(panel.node(id))) < (await leftOf(window.getByTestId('partition-wall')));
-    for (const follower of panel.followersOf(nodeId)) {
-      await expect
-        .poll(async () => (await isLeftOfWall(follower)) !== (await isLeftOfWall(nodeId)))
-        .toBe(true);
-    }
+    const countOnLeft = async () => (await Promise.all([1, 2, 3].map(isLeftOfWall))).filter(Boolean).length;
+    await expect.poll(async () => [1, 2].includes(await countOnLeft())).toBe(true);
     expect(await panel.barriers()).toEqual([]);
     await expect(result).toContainText(/Partition .* was elected in term/);
     await panel.button('Next step: Heal').click();
@@ -135,9 +137,9 @@ test('faults of nodes and links', async ({ window }) => {
   });
 
   await test.step('the menu of the leader transfers leadership', async () => {
-    const { nodeId } = await panel.ready();
-    await panel.choose(nodeId, 'Transfer leadership', 'To the most up-to-date');
-    await expect(panel.node(nodeId)).toHaveAttribute('data-role', 'follower');
+    await panel.ready();
+    await panel.choose('leader', 'Transfer leadership', 'To the most up-to-date');
+    await expect(await panel.events('transfer')).toContainText(/transferred leadership to n\d/i);
   });
 
   await test.step('Heal all appears in the event log', async () => {

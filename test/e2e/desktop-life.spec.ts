@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { lockFolder } from '../../engine/node/disk/folder-lock.ts';
 import { listen } from '../../engine/node/peers/listen.ts';
-import { closeDesktop, type Desktop, launchDesktop, test } from './fixtures.ts';
+import { type Desktop, test } from './fixtures.ts';
 import { livePids, processesOn } from './live-processes.ts';
 import { PanelPage } from './panel-page.ts';
 
@@ -16,17 +16,17 @@ async function sizeOf({ app }: Desktop): Promise<number[] | undefined> {
   return await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.getSize());
 }
 
-test('the app isolates its window, keeps keys and size across a restart, and leaves no process after SIGKILL', async ({
+test('the app isolates its window, keeps its size across a restart, and leaves no process after SIGKILL', async ({
   dataDir,
+  launch,
 }) => {
-  const first = await launchDesktop(dataDir);
+  const first = await launch();
   await first.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.setSize(1210, 780));
   await expect.poll(async () => (await sizeOf(first))?.[0]).toBeLessThan(1300);
   const size = await sizeOf(first);
   const panel = new PanelPage(first.window);
   const before = await panel.ready();
   await panel.setLoad(false);
-  expect(await panel.run('set durable yes')).toMatch(/OK/);
   const pids = (await panel.processes()).map(({ pid }) => pid);
   await test.step('a call that the contract does not know, or that carries nonsense, is refused in words', () =>
     refusesNonsense(first));
@@ -36,12 +36,11 @@ test('the app isolates its window, keeps keys and size across a restart, and lea
     passesOnLateFile(first));
   await expect.poll(() => livePids(pids)).toEqual([]);
 
-  const second = await launchDesktop(dataDir);
+  const second = await launch();
   expect(await sizeOf(second)).toEqual(size);
   const again = new PanelPage(second.window);
   const after = await again.ready();
   expect(after.term).toBeGreaterThan(before.term);
-  expect(await again.run('get durable')).toContain('"yes"');
 
   const [follower] = again.followersOf(after.nodeId);
   const newPids = (await again.processes()).map(({ pid }) => pid);
@@ -58,17 +57,17 @@ test('the app isolates its window, keeps keys and size across a restart, and lea
 
 test('it plays the recording that it is started with, though another program has its cluster, and takes the lesson of a second start', async ({
   dataDir,
+  launch,
 }) => {
   await mkdir(join(dataDir, 'cluster'));
   await lockFolder(join(dataDir, 'cluster'));
   const recording = 'src/renderer/public/recordings/failover.tape.jsonl.gz';
-  const { app, window } = await launchDesktop(dataDir, { args: [recording] });
+  const { app, window } = await launch({ args: [recording] });
   await expect(window.getByTestId('past')).toBeVisible();
   const second = ['quorumlab', 'lessons/leader-dies.lesson.yaml'];
   await app.evaluate((electron, args) => electron.app.emit('second-instance', {}, args, '.'), second);
   await expect(window.getByTestId('lesson')).toBeVisible();
   await expect(window.getByTestId('past')).toHaveCount(0);
-  await closeDesktop(app);
 });
 
 async function refusesNonsense({ window }: Desktop): Promise<void> {

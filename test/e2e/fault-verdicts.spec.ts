@@ -69,16 +69,19 @@ for (const role of ['leader', 'follower'] as const) {
     await panel.setLoad(true);
     for (const { item, headline, during, replacesLeader, remedy, after } of CASES) {
       await test.step(item, async () => {
-        const leader = (await panel.ready()).nodeId;
+        const { nodeId: leader, term } = await panel.ready();
         const target = role === 'leader' ? leader : panel.followersOf(leader)[0];
         const named = (text: string) => text.replaceAll('n#', `n${target}`);
         const place = await panel.node(target).boundingBox();
         await panel.chooseFrom(`Disk fault on n${target}`, new RegExp(`^${item}`));
         await expect(strip.getByRole('status')).toHaveText(
-          new RegExp(`${headline.source} ${role === 'leader' ? 'leader ' : ''}n${target}$`),
+          new RegExp(`${headline.source} (leader )?n${target}$`),
         );
+        // The node may have had the other role only if an election has intervened.
+        const hitLeader = (await strip.getByRole('status').innerText()).includes('leader');
+        if (hitLeader !== (role === 'leader')) expect((await panel.leader()).term).toBeGreaterThan(term);
         await expect(story).toHaveAttribute('title', new RegExp(named(during)));
-        if (role === 'leader' && replacesLeader)
+        if (hitLeader && replacesLeader)
           await expect(story).toHaveAttribute('title', /was elected in term|transferred leadership/);
         if (item === 'Corrupt record') await expect(panel.node(target)).toContainText(/entry [\d,]+ corrupt/);
         await expect(health).not.toContainText(/Healthy|more fault/);

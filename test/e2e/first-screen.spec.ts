@@ -3,7 +3,7 @@ import { expect, type Locator } from '@playwright/test';
 import { type Desktop, test } from './fixtures.ts';
 import { PanelPage } from './panel-page.ts';
 
-/** The last size is the default, which the other tests use. */
+/** The last size is the default. */
 const SIZES = [
   [1100, 700],
   [1920, 1080],
@@ -33,21 +33,24 @@ async function box(element: Locator) {
   return (await element.boundingBox()) ?? { x: 0, y: 0, width: 0, height: 0 };
 }
 
-test('the first screen', async ({ window, sharedDesktop }) => {
+test('the first screen', async ({ window, desktop }) => {
   const panel = new PanelPage(window);
-  const { nodeId, term } = await panel.ready();
+  const { nodeId } = await panel.ready();
 
   await test.step('shows the leader and its term', async () => {
     await expect(window.getByTestId('health')).toHaveText(/Healthy/);
-    await expect(window.getByTestId('leader')).toHaveText(`n${nodeId}, term ${term}`);
-    for (const id of [1, 2, 3]) await expect(panel.node(id)).toHaveAttribute('data-term', String(term));
+    await expect(async () => {
+      const leader = await panel.leader();
+      expect(await window.getByTestId('leader').textContent()).toBe(`n${leader.nodeId}, term ${leader.term}`);
+      expect((await panel.cards()).map(({ term }) => term)).toEqual(Array(3).fill(leader.term));
+    }).toPass({ timeout: 30_000 });
   });
 
   await test.step('shows the stage, both charts, the events and the fault buttons at every size', async () => {
     await panel.setLoad(true);
     await expect(window.getByTestId('operations')).toHaveText(/^[1-9]/);
     for (const [width, height] of SIZES) {
-      await resize(sharedDesktop.desktop, width, height);
+      await resize(desktop, width, height);
       const nodeButtons = [1, 2, 3].flatMap((id) => [`Kill n${id}`, `Disk fault on n${id}`]);
       const buttons = [...nodeButtons, 'Kill leader', 'Partition', 'Heal all', 'More actions'];
       await Promise.all([
@@ -69,7 +72,7 @@ test('the first screen', async ({ window, sharedDesktop }) => {
     const normal = await box(panel.node(nodeId));
     await panel.button('Present').click();
     await expect.poll(async () => (await box(panel.node(nodeId))).width).toBeGreaterThan(normal.width * 1.15);
-    await expect(panel.node(nodeId)).toContainText('Leader');
+    await expect(window.locator('.topology')).toContainText('Leader');
     for (const id of ['log', 'chart-throughput', 'chart-lag', 'console-input'])
       await expectOnScreen(window.getByTestId(id));
     for (const id of ['timeline', 'events']) await expect(window.getByTestId(id)).toHaveCount(0);
@@ -85,7 +88,7 @@ test('the first screen', async ({ window, sharedDesktop }) => {
     await expect(window.getByTestId('console-input')).toHaveValue('status');
     await expect(drawer).toHaveAttribute('data-state', 'closed');
     await window.keyboard.press('Enter');
-    await expect(window.getByTestId('console-output')).toContainText('leader');
+    await expect(window.getByTestId('console-output')).toContainText(/leader|follower|candidate/i);
     await panel.button('Maximize the drawer').click();
     await window.reload();
     await expect(drawer).toHaveAttribute('data-state', 'maximized');

@@ -1,5 +1,5 @@
-// The real programs for end-to-end tests: `window` is that of an Electron app which is shared by
-// the tests of a worker, with a new, idle cluster for each, and `panelUrl` the browser host. Nothing of them outlives the run.
+// The fixtures of the end-to-end tests. Each test gets its own app or browser host, data directory and ports, so no test
+// can depend on another.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -15,6 +15,7 @@ import {
 } from '@playwright/test';
 import { resolveElectronRuntime } from '../../scripts/electron-runtime.mjs';
 import { freeFirstPort } from '../support/free-ports.ts';
+import { PanelPage } from './panel-page.ts';
 
 const projectRoot = resolve(import.meta.dirname, '../..');
 const SERVE_LINE = /Quorumlab panel: (http:\/\/127\.0\.0\.1:\d+\/\S*)/;
@@ -28,7 +29,7 @@ export interface Desktop {
   window: Page;
 }
 
-export interface LaunchOptions {
+interface LaunchOptions {
   /** Goes to the app after its path, as `npm start -- ARGS` does. */
   args?: string[];
   env?: Record<string, string>;
@@ -50,7 +51,7 @@ async function environment(
 }
 
 /** Starts the built app on a data folder, which may hold what an earlier launch left. */
-export async function launchDesktop(dataDir: string, options: LaunchOptions = {}): Promise<Desktop> {
+async function launchDesktop(dataDir: string, options: LaunchOptions = {}): Promise<Desktop> {
   const runtime = await resolveElectronRuntime();
   // Playwright asks the electron package for the executable, which honours this; so its own loader is used, and no
   // event of the app is missed.
@@ -127,60 +128,43 @@ async function stopBrowserHost(host: ChildProcess): Promise<void> {
   clearTimeout(timer);
 }
 
-/** An empty cluster, and the window as it was opened. */
-async function beginAnew({ window }: Desktop): Promise<void> {
-  await window.evaluate(async () => {
-    const { quorumlab } = globalThis as unknown as { quorumlab: { call(channel: string): Promise<unknown> } };
-    await quorumlab.call('cluster:reset');
-    localStorage.clear();
-    sessionStorage.clear();
-  });
-  await window.emulateMedia(DEFAULT_MEDIA);
-  await window.reload();
-}
-
-/** Switches off the demo load, which a new cluster starts with. */
-async function stopDemoLoad({ window }: Desktop): Promise<void> {
-  await window.getByTestId('health').waitFor();
-  await window.evaluate(async () => {
-    const { quorumlab } = globalThis as unknown as { quorumlab: { call(channel: string): Promise<unknown> } };
-    await quorumlab.call('workload:stop');
-  });
-}
-
 interface TestFixtures {
   dataDir: string;
+  /** Launches the app on `dataDir`. An app that is still open at the end of the test is closed. */
+  launch: (options?: LaunchOptions) => Promise<Desktop>;
+  /** A newly launched app whose demo load is off. */
+  desktop: Desktop;
   window: Page;
   panelUrl: string;
 }
 
-export const test = base.extend<TestFixtures, { sharedDesktop: { desktop: Desktop; isUsed: boolean } }>({
-  sharedDesktop: [
-    // biome-ignore lint/correctness/noEmptyPattern: as below.
-    async ({}, use) => {
-      const dataDir = await mkdtemp(join(tmpdir(), 'quorumlab-e2e-'));
-      const desktop = await launchDesktop(dataDir);
-      await use({ desktop, isUsed: false });
-      await closeDesktop(desktop.app);
-      await rm(dataDir, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 });
-    },
-    { scope: 'worker' },
-  ],
+export const test = base.extend<TestFixtures>({
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the fixtures a function needs from its pattern.
   dataDir: async ({}, use) => {
     const dataDir = await mkdtemp(join(tmpdir(), 'quorumlab-e2e-'));
     await use(dataDir);
     await rm(dataDir, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 });
   },
-  window: async ({ sharedDesktop }, use, testInfo) => {
-    const { desktop, isUsed } = sharedDesktop;
-    if (isUsed) await beginAnew(desktop);
-    sharedDesktop.isUsed = true;
-    await stopDemoLoad(desktop);
-    await startTrace(desktop);
-    await use(desktop.window);
-    await keepEvidence(desktop, testInfo);
+  launch: async ({ dataDir }, use, testInfo) => {
+    const open = new Set<Desktop>();
+    await use(async (options) => {
+      const desktop = await launchDesktop(dataDir, options);
+      open.add(desktop);
+      desktop.app.once('close', () => open.delete(desktop));
+      await startTrace(desktop);
+      return desktop;
+    });
+    for (const desktop of open) {
+      await keepEvidence(desktop, testInfo);
+      if (open.has(desktop)) await closeDesktop(desktop.app);
+    }
   },
+  desktop: async ({ launch }, use) => {
+    const desktop = await launch();
+    await new PanelPage(desktop.window).setLoad(false);
+    await use(desktop);
+  },
+  window: ({ desktop }, use) => use(desktop.window),
   panelUrl: async ({ dataDir }, use) => {
     const { host, url } = await startBrowserHost(dataDir);
     await use(url);

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { expect, type Page } from '@playwright/test';
 import type { Bridge } from '../../src/shared/contract.ts';
 import { test } from './fixtures.ts';
+import { isAlive } from './live-processes.ts';
 import { PanelPage } from './panel-page.ts';
 
 const call: (page: Page) => Bridge['call'] = (page) => (channel, argument) =>
@@ -23,14 +24,6 @@ async function openLesson(panel: PanelPage, text: string): Promise<void> {
 
 async function isLoadRunning(page: Page): Promise<boolean> {
   return (await call(page)('cluster:view', undefined)).workload.running;
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
 }
 
 test('a reader answers, goes back, leaves the script and solves a challenge', async ({ window }) => {

@@ -1,5 +1,6 @@
 // Which processes live, asked of the operating system and of nobody else.
 import { execFileSync } from 'node:child_process';
+import type { ElectronApplication } from '@playwright/test';
 
 interface LiveProcess {
   pid: number;
@@ -25,4 +26,19 @@ export function processesOn(folder: string): string[] {
   return liveProcesses()
     .filter(({ args }) => args.includes(folder))
     .map(({ args }) => args);
+}
+
+/** Works on every system, unlike `livePids`, but counts a process as alive until its parent has reaped it. */
+export function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
+/** Returns the IDs of the app's utility processes, as Electron reports them. */
+export async function utilityPids(app: ElectronApplication): Promise<number[]> {
+  const metrics = await app.evaluate((electron) => electron.app.getAppMetrics());
+  return metrics.filter(({ type }) => type === 'Utility').map(({ pid }) => pid);
 }

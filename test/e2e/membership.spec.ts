@@ -63,10 +63,11 @@ test('members', async ({ window }) => {
   });
 
   await test.step('the leader can be removed, and hands over first', async () => {
-    const { nodeId: old } = await panel.leader();
-    await panel.choose(old, 'Remove from cluster…');
+    await panel.choose('leader', 'Remove from cluster…');
     await expect(window.getByRole('alertdialog')).toContainText(/transfers leadership first/);
-    await panel.button(`Remove n${old}`).click();
+    const remove = window.getByRole('button', { name: /^Remove n\d$/ });
+    const old = Number((await remove.innerText()).at(-1));
+    await remove.click();
     await expect(panel.node(old)).toHaveCount(0, { timeout: CHANGE_MS });
     expect((await panel.leader()).nodeId).not.toBe(old);
     await expect(window.getByTestId('quorum')).toContainText('2 of 3 votes');

@@ -8,6 +8,19 @@ import type { ProcessView } from '../../engine/protocol/control/process-view.ts'
 
 const AXE_SCRIPT = createRequire(import.meta.resolve('@axe-core/playwright')).resolve('axe-core/axe.min.js');
 
+const CARDS = '[data-testid^="node-"][data-role]';
+
+interface Card {
+  nodeId: number;
+  role: string;
+  state: string;
+  term: number;
+}
+
+function withRole(cards: Card[], role: string): Card[] {
+  return cards.filter((card) => card.state === 'running' && card.role === role);
+}
+
 export class PanelPage {
   readonly page: Page;
 
@@ -24,19 +37,21 @@ export class PanelPage {
     return this.page.getByRole('button', { name, exact: true });
   }
 
-  /** Through the menu of a node. A menu closes when its window is left, as it is when windows stand side by side. */
-  choose(nodeId: number, ...path: (string | RegExp)[]): Promise<void> {
-    return this.chooseFrom(`More for n${nodeId}`, ...path);
+  /** Follows `path` through the menu of a node, or of whichever node leads when the menu opens. */
+  choose(node: number | 'leader', ...path: (string | RegExp)[]): Promise<void> {
+    const card = node === 'leader' ? this.page.locator(`${CARDS}[data-role="leader"]`) : this.node(node);
+    return this.chooseFrom(card.getByRole('button', { name: /^More for/ }), ...path);
   }
 
-  /** Opens the menu of the named button and follows `path` through its submenus. */
-  async chooseFrom(button: string, ...path: (string | RegExp)[]): Promise<void> {
+  /** Opens the menu of a button and follows `path`. The menu closes if the window of another test takes the focus. */
+  async chooseFrom(button: string | Locator, ...path: (string | RegExp)[]): Promise<void> {
+    const opener = typeof button === 'string' ? this.button(button) : button;
     const menu = this.page.getByRole('menu');
     // Each try is twice as patient as the last: on a busy machine one click takes seconds.
     let timeout = 1_000;
     await expect(async () => {
       timeout *= 2;
-      if ((await menu.count()) === 0) await this.button(button).click({ timeout });
+      if ((await menu.count()) === 0) await opener.click({ timeout });
       for (const [depth, name] of path.entries()) {
         const item = menu.nth(depth).getByRole('menuitem', { name, disabled: false });
         // A click has several steps, and on a busy machine a submenu has closed between them six times in a row.
@@ -64,23 +79,73 @@ export class PanelPage {
     return this.page.getByTestId('events');
   }
 
-  /** Waits until one node leads and the others follow it in its term; resolves to who and in which term. */
-  async leader(): Promise<{ nodeId: number; term: number }> {
-    const leader = this.page.locator('[data-testid^="node-"][data-role="leader"][data-state="running"]');
-    await expect(leader).toHaveCount(1);
-    const id = await leader.getAttribute('data-testid');
-    return {
-      nodeId: Number(id?.slice('node-'.length)),
-      term: Number(await leader.getAttribute('data-term')),
-    };
+  /** Reads all cards at one instant, so that an election cannot mix two states. */
+  cards(): Promise<Card[]> {
+    return this.page.locator(CARDS).evaluateAll((cards) =>
+      cards.map(({ dataset: { testid = '', role = '', state = '', term } }) => ({
+        nodeId: Number(testid.slice('node-'.length)),
+        role,
+        state,
+        term: Number(term),
+      })),
+    );
   }
 
-  /** Waits until all three run and one leads. */
-  async ready(): Promise<{ nodeId: number; term: number }> {
-    for (const nodeId of [1, 2, 3]) await expect(this.node(nodeId)).toHaveAttribute('data-state', 'running');
-    const leader = await this.leader();
-    await expect(this.page.locator('[data-testid^="node-"][data-role="follower"]')).toHaveCount(2);
-    return leader;
+  /** Waits until `select` returns exactly one card. */
+  async #onlyCard(select: (cards: Card[]) => Card[]): Promise<Card> {
+    let selected: Card[] = [];
+    const read = async () => {
+      selected = select(await this.cards());
+      return selected;
+    };
+    await expect.poll(read, { intervals: [100] }).toHaveLength(1);
+    return selected[0] as Card;
+  }
+
+  /** Waits for a single leader. On a busy machine, another election can replace it at any time. */
+  leader(): Promise<Card> {
+    return this.#onlyCard((cards) => withRole(cards, 'leader'));
+  }
+
+  /** Waits for a leader with two followers, and returns the leader. */
+  ready(): Promise<Card> {
+    return this.#onlyCard((cards) =>
+      withRole(cards, 'follower').length === 2 ? withRole(cards, 'leader') : [],
+    );
+  }
+
+  /** Waits until exactly one node has crashed, and returns its ID. */
+  async crashedNode(): Promise<number> {
+    return (await this.#onlyCard((cards) => cards.filter(({ state }) => state === 'crashed'))).nodeId;
+  }
+
+  /** Clicks Kill leader, and returns the ID of the node that was killed. */
+  async killLeader(): Promise<number> {
+    await this.button('Kill leader').first().click();
+    return await this.crashedNode();
+  }
+
+  /** Records in the page every role that a card shows from now on, however briefly. Returns a reader of the list. */
+  async recordRoles(within = this.page.locator('body')): Promise<() => Promise<string[]>> {
+    const seen = await within.evaluateHandle((root, cards) => {
+      const roles: string[] = [];
+      new MutationObserver((changes) => {
+        for (const { target } of changes)
+          if (target instanceof HTMLElement && target.matches(cards)) roles.push(target.dataset.role ?? '');
+      }).observe(root, { subtree: true, attributeFilter: ['data-role'] });
+      return roles;
+    }, CARDS);
+    return () => seen.jsonValue();
+  }
+
+  /** Returns the height in pixels of a chart's tallest curve, or 0 if its curves are flat or missing. */
+  curveHeight(chart: 'chart-throughput' | 'chart-lag'): Promise<number> {
+    return this.page
+      .getByTestId(chart)
+      .locator('path.recharts-curve')
+      .evaluateAll((curves: SVGPathElement[]) =>
+        Math.max(0, ...curves.map((curve) => curve.getBBox().height)),
+      );
   }
 
   /** Switches the demo load on or off. While it runs, the window redraws continuously. */
@@ -104,7 +169,7 @@ export class PanelPage {
     if (!(await output.isVisible())) await this.page.getByRole('tab', { name: 'Console' }).click();
     await expect(output).toBeVisible();
     const before = await answers.count();
-    await this.page.getByTestId('console-input').fill(line);
+    await this.page.getByTestId('console-input').pressSequentially(line);
     await this.page.getByTestId('console-input').press('Enter');
     const answer = answers.nth(before);
     await expect(answer).toHaveAttribute('data-ok', /true|false/);

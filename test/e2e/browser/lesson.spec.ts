@@ -7,7 +7,7 @@ test('a lesson on real nodes is answered, presented and replayed', async ({ page
   await page.setViewportSize({ width: 1366, height: 768 });
   await page.goto(panelUrl);
   const panel = new PanelPage(page);
-  const { nodeId } = await panel.ready();
+  await panel.ready();
   await panel.button('Lessons').click();
   await page.getByTestId('lessons').getByText('The leader dies').click();
   const lesson = page.getByTestId('lesson');
@@ -21,14 +21,14 @@ test('a lesson on real nodes is answered, presented and replayed', async ({ page
   await goOn();
   await lesson.getByRole('button', { name: 'It survives' }).click();
   await expect(lesson).toContainText('Correct');
-  await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'crashed');
+  const nodeId = await panel.crashedNode();
 
   // A presentation has no timeline, so the lesson leads to the past.
   await panel.button('Present').click();
   await page.keyboard.press('ArrowLeft');
   await expect(page.getByTestId('past')).toBeInViewport({ ratio: 0.99 });
   expect((await boxOf('[data-testid="past"]')).width).toBeGreaterThan(400);
-  await expect(panel.node(nodeId)).toHaveAttribute('data-role', 'leader');
+  await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'running');
   await page.keyboard.press('Escape');
   await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'crashed');
   await goOn();

@@ -14,14 +14,6 @@ import { PanelPage } from '../panel-page.ts';
 const CLI = resolve(import.meta.dirname, '../../../out/main/cli.js');
 const MARKUP = '</script><!--<script>$&<b>';
 
-function nodeStates(page: Page): Promise<string[]> {
-  return page
-    .locator('[data-testid^="node-"][data-role]')
-    .evaluateAll((nodes) =>
-      nodes.map(({ dataset }) => `${dataset.testid} ${dataset.state} ${dataset.role} ${dataset.term}`).sort(),
-    );
-}
-
 test('one file runs a failover and Figure 8, and its links restore a sandbox', async ({
   page,
   browser,
@@ -47,7 +39,7 @@ test('one file runs a failover and Figure 8, and its links restore a sandbox', a
   await page.goto(fileUrl);
   const panel = new PanelPage(page);
   const first = await panel.leader();
-  await panel.button('Kill leader').first().click();
+  await panel.killLeader();
   await expect.poll(async () => (await panel.leader()).term).toBeGreaterThan(first.term);
 
   await panel.button('Lessons').click();
@@ -94,7 +86,7 @@ test('one file runs a failover and Figure 8, and its links restore a sandbox', a
     const opened = await teacher.newPage();
     observe(opened);
     await opened.goto(link);
-    await expect.poll(() => nodeStates(opened)).toEqual(await nodeStates(page));
+    await expect.poll(() => new PanelPage(opened).cards()).toEqual(await panel.cards());
     expect(requests.map((url) => url.split('#')[0])).toEqual([fileUrl, hosted, hosted]);
     expect(errors).toEqual([]);
   } finally {

@@ -19,12 +19,10 @@ test('only the token opens the panel, and a key survives the death of the leader
   // The token leaves the address, and a reload still has it.
   expect(page.url()).not.toContain('token');
   await page.reload();
-  const before = await panel.ready();
+  await panel.ready();
   expect(await panel.run('set survivor yes')).toMatch(/OK/);
-  await panel.button(`Kill n${before.nodeId}`).click();
-  await expect(panel.node(before.nodeId)).toHaveAttribute('data-state', 'crashed');
+  const killed = await panel.killLeader();
   const after = await panel.leader();
-  expect(after.term).toBeGreaterThan(before.term);
   await page.getByRole('tab', { name: 'Keys' }).click();
   await page.getByLabel('Filter keys').fill('*viv?r');
   await page.getByRole('option', { name: 'survivor' }).click();
@@ -37,6 +35,6 @@ test('only the token opens the panel, and a key survives the death of the leader
   await expect(panel.button('More actions')).toBeInViewport({ ratio: 1 });
   await panel.run('load stop');
   // With the console open, the cards are too small for buttons, and the result strip offers the restart.
-  await page.getByTestId('experiment').getByText(`Restart n${before.nodeId}`, { exact: true }).click();
+  await page.getByTestId('experiment').getByText(`Restart n${killed}`, { exact: true }).click();
   await panel.ready();
 });

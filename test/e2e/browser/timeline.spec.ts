@@ -1,20 +1,9 @@
 // A teacher kills the leader and shows it again.
 import { appendFile, copyFile, readFile, utimes, writeFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
-import { expect, type Locator } from '@playwright/test';
+import { expect } from '@playwright/test';
 import { test } from '../fixtures.ts';
 import { PanelPage } from '../panel-page.ts';
-
-/** What a card shows one after the other, however busy the machine is. */
-async function rolesFromNow(card: Locator): Promise<() => Promise<string[]>> {
-  const seen = await card.evaluateHandle((element) => {
-    const roles: string[] = [];
-    const read = () => roles.push(element.getAttribute('data-role') ?? '');
-    new MutationObserver(read).observe(element, { attributeFilter: ['data-role'] });
-    return roles;
-  });
-  return () => seen.jsonValue();
-}
 
 test('kill the leader, drag back to when it led, see its death slowly, and return', async ({
   page,
@@ -22,11 +11,9 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
 }) => {
   await page.goto(panelUrl);
   const panel = new PanelPage(page);
-  const { nodeId } = await panel.ready();
-  const victim = panel.node(nodeId);
-  await panel.button('Kill leader').click();
-  await expect(page.getByTestId('experiment')).toContainText('took over');
-  const after = await panel.leader();
+  await panel.ready();
+  const victim = panel.node(await panel.killLeader());
+  await expect(page.getByTestId('experiment')).toContainText('Acknowledged writes lost');
   await panel.setLoad(false);
 
   const strips = page.getByTestId('timeline');
@@ -46,9 +33,9 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
 
   await page.keyboard.press('Escape');
   await expect(strips).toHaveAttribute('aria-valuetext', 'Live');
-  expect(await panel.leader()).toEqual(after);
+  await expect(victim).toHaveAttribute('data-state', 'crashed');
 
-  const rolesOfVictim = await rolesFromNow(victim);
+  const rolesOfVictim = await panel.recordRoles(victim);
   await page.getByRole('button', { name: 'Replay the last failover' }).click();
   await expect(page.getByRole('button', { name: /^Speed: 0\.\d+ ×/ })).toBeVisible();
   await expect.poll(() => rolesOfVictim()).toEqual(['leader', 'crashed']);
@@ -102,7 +89,7 @@ test('a saved recording, a growing file and a saved page open in place of the li
   await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'crashed');
   await open(saved);
   await page.getByTestId('timeline').press('End');
-  await expect(panel.node(nodeId)).toHaveAttribute('data-role', 'leader');
+  await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'running');
   await page.getByTestId('past').getByRole('button', { name: 'Back to live' }).click();
   await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'crashed');
 
@@ -122,5 +109,5 @@ test('a saved recording, a growing file and a saved page open in place of the li
   await copyFile(savedPage, copy);
   await page.goto(pathToFileURL(copy).href);
   await page.getByTestId('timeline').press('End');
-  await expect(panel.node(nodeId)).toHaveAttribute('data-role', 'leader');
+  await expect(panel.node(nodeId)).toHaveAttribute('data-state', 'running');
 });
