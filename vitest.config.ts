@@ -23,6 +23,8 @@ const SHARED = {
     ...['--max-semi-space-size=64', '--initial-old-space-size=512', '--no-parallel-scavenge'],
     // Node.js 20 optimises much that a test is done with by then. Later versions have no such option.
     ...(process.version.startsWith('v20.') ? ['--interrupt-budget=1000000'] : []),
+    // From Node.js 25 on, a built-in localStorage would hide that of jsdom.
+    ...('localStorage' in globalThis ? ['--no-experimental-webstorage'] : []),
   ],
 };
 

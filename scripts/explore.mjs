@@ -218,13 +218,14 @@ const PARTS = [
   },
   {
     name: 'busy',
-    what: 'the tests that run nodes or processes, while two busy loops compete for the CPUs',
-    commands: () => [
+    what: 'the tests that run nodes or processes, while two busy loops compete for the CPUs; Playwright in a random order',
+    commands: (seed) => [
       { args: [VITEST, 'run', ...IN_REAL_TIME] },
-      { args: [inProject('scripts', 'test.mjs'), 'cluster', 'e2e', '--strict'] },
+      { args: [inProject('scripts', 'test.mjs'), 'cluster', '--strict'] },
+      { args: [inProject('scripts', 'test.mjs'), 'e2e', '--strict'], env: { QUORUMLAB_SEED: String(seed) } },
     ],
     busyLoops: 2,
-    replay: () => 'npm run explore -- busy --rounds 20',
+    replay: (seed) => `npm run explore -- busy --seed ${seed}`,
   },
   {
     name: 'chaos',

@@ -8,6 +8,9 @@ import { bold, elapsed, PlainError, runMain, say, yellow } from './lib/terminal.
 
 /** @typedef {import('./lib/suites.mjs').Suite} Suite */
 
+const LEFT_TO_EXPLORE =
+  'Left to `npm run explore`: installation from git, most upgrade checks, other test runners, real etcd, Wine and new seeds.';
+
 /** @param {string[]} names @returns {Suite[]} */
 function pickSuites(names) {
   const wanted = names.flatMap((name) => (name === 'e2e' ? ['desktop', 'browser'] : [name]));
@@ -60,6 +63,7 @@ runMain(async () => {
   }
   const strays = strayFiles().map((file) => `test/${file} belongs to no suite and was not run`);
   for (const stray of strays) say(yellow(stray));
+  say(LEFT_TO_EXPLORE);
   const total = sum([...tallies, tally({ failed: strays.length })]);
   process.stdout.write(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped\n`);
   return total.failed > 0 ? 1 : 0;

@@ -16,12 +16,16 @@ concurrency:
 
 jobs:
   linux:
-    name: Linux, all suites
+    name: Linux, Node.js ${{ matrix.node }}, all suites
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 22, 24, 26]
     # As root on Debian, the scripts install the system packages that the suites need. --init reaps orphaned processes.
     container:
-      image: node:20-bookworm
+      image: node:${{ matrix.node }}-bookworm
       options: --init --shm-size=2g
     steps:
       - uses: actions/checkout@v5
@@ -33,7 +37,7 @@ jobs:
       - uses: actions/upload-artifact@v5
         if: failure()
         with:
-          name: test-results-linux
+          name: test-results-linux-${{ matrix.node }}
           path: test-results
           if-no-files-found: ignore
 
@@ -73,7 +77,7 @@ jobs:
       - name: Run the desktop app (advisory)
         continue-on-error: true
         timeout-minutes: 15
-        run: npx playwright test --project desktop --workers 1 test/e2e/cluster.spec.ts
+        run: npx playwright test --project desktop --workers 1 test/e2e/main-job.spec.ts
       - uses: actions/upload-artifact@v5
         if: ${{ !cancelled() }}
         with:

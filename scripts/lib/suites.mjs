@@ -55,10 +55,20 @@ function vitestCommand(suite, projects) {
 
 /** @param {string} project @param {number} timeLimitMs @param {NodeJS.ProcessEnv} env @returns {Command} */
 function playwrightCommand(project, timeLimitMs, env) {
+  const seed = process.env.QUORUMLAB_SEED;
+  const order = seed === undefined ? [] : ['--shuffle', seed];
   return {
     command: process.execPath,
     // It gives up a little earlier than we do, and so still writes its report.
-    args: [playwright, 'test', '--project', project, '--global-timeout', String(timeLimitMs - 15_000)],
+    args: [
+      playwright,
+      'test',
+      '--project',
+      project,
+      '--global-timeout',
+      String(timeLimitMs - 15_000),
+      ...order,
+    ],
     env: { ...process.env, ...env, QUORUMLAB_E2E_REPORT: reportOf(project) },
   };
 }

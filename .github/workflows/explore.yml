@@ -1,0 +1,38 @@
+# Runs what `npm test` leaves out. docs/operations/platforms.md describes the job.
+name: Explore
+
+on:
+  schedule:
+    - cron: '17 3 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  explore:
+    name: Installation, upgrades, etcd and new seeds
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    container:
+      image: node:20-bookworm
+      options: --init --shm-size=2g
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          # Installation from git clones this checkout.
+          fetch-depth: 0
+      - name: Let Git use and clone a checkout that another user owns
+        run: git config --system --add safe.directory '*'
+      - name: Install the programs that the tests run
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends chromium etcd-client etcd-server golang-go python3-redis redis-server
+      - run: npm run explore
+      - uses: actions/upload-artifact@v5
+        if: failure()
+        with:
+          name: test-results-explore
+          path: test-results
+          if-no-files-found: ignore
