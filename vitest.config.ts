@@ -43,7 +43,6 @@ class LongestFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
-    passWithNoTests: true,
     // Many tests wait for processes, disks and clocks: with one worker a processor a third of the time goes unused.
     // Each may need a band of ports, of which test/support/free-ports.ts has a few more.
     maxWorkers: Math.min(16, 2 * availableParallelism()),

@@ -320,7 +320,7 @@ async function explore(part, seed) {
     say(`${green('✓')} ${part.name} ${took}`);
     return null;
   }
-  const find = `replay: ${part.replay(failingSeed(output) ?? seed)}   output: ${relative(projectRoot, file)}`;
+  const find = `replay: ${part.replay(part.busyLoops ? seed : (failingSeed(output) ?? seed))}   output: ${relative(projectRoot, file)}`;
   say(`${red(`✗ ${part.name}`)} ${took}\n  ${find}`);
   return find;
 }

@@ -11,11 +11,15 @@ permissions:
 
 jobs:
   explore:
-    name: Installation, upgrades, etcd and new seeds
+    name: Node.js ${{ matrix.node }}, installation, upgrades, etcd and new seeds
     runs-on: ubuntu-24.04
     timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 26]
     container:
-      image: node:20-bookworm
+      image: node:${{ matrix.node }}-bookworm
       options: --init --shm-size=2g
     steps:
       - uses: actions/checkout@v5
@@ -31,8 +35,8 @@ jobs:
           apt-get install --yes --no-install-recommends chromium etcd-client etcd-server golang-go python3-redis redis-server
       - run: npm run explore
       - uses: actions/upload-artifact@v5
-        if: failure()
+        if: ${{ !cancelled() }}
         with:
-          name: test-results-explore
+          name: test-results-explore-${{ matrix.node }}
           path: test-results
           if-no-files-found: ignore

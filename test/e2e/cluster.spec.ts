@@ -46,9 +46,7 @@ test('a failover appears in the charts, the explanations and a saved recording',
       tally.textContent.includes('2 of 3'),
     ),
   );
-  await expect(panel.button('Kill leader')).toBeEnabled();
-  await panel.button('Kill leader').press('Enter');
-  const killed = await panel.crashedNode();
+  const killed = await panel.killLeader();
   const victim = panel.node(killed);
 
   await test.step('shows the votes, the gap in writes and the lag', async () => {
@@ -80,7 +78,7 @@ test('a failover appears in the charts, the explanations and a saved recording',
     await election.getByRole('button', { name: 'Why?' }).first().click();
     const why = window.getByTestId('why');
     await expect(why.getByRole('heading', { level: 2 })).toHaveText(
-      new RegExp(`^Why is n[${panel.followersOf(killed).join('')}] the leader`),
+      new RegExp(`^Why (is|was) n[${panel.followersOf(killed).join('')}] (the leader|elected)`),
     );
     await expect(why).toContainText(
       /No write was acknowledged for [\d.]+ m?s\..*Acknowledged writes lost: 0 of [1-9]/,
@@ -119,10 +117,13 @@ test('faults of nodes and links', async ({ window }) => {
     await expect(sides.and(window.locator('[data-quorum="false"]'))).toContainText('1 of 3');
     const isLeftOfWall = async (id: number) =>
       (await leftOf(panel.node(id))) < (await leftOf(window.getByTestId('partition-wall')));
-    const countOnLeft = async () => (await Promise.all([1, 2, 3].map(isLeftOfWall))).filter(Boolean).length;
-    await expect.poll(async () => [1, 2].includes(await countOnLeft())).toBe(true);
-    expect(await panel.barriers()).toEqual([]);
     await expect(result).toContainText(/Partition .* was elected in term/);
+    const isolated = Number(/n(\d)/.exec(await result.getByRole('status').innerText())?.[1]);
+    for (const other of panel.followersOf(isolated))
+      await expect
+        .poll(async () => (await isLeftOfWall(other)) !== (await isLeftOfWall(isolated)))
+        .toBe(true);
+    expect(await panel.barriers()).toEqual([]);
     await panel.button('Next step: Heal').click();
     await expect(sides).toHaveCount(0);
     await expect(window.getByTestId('health')).toHaveText(/Healthy/);

@@ -5,7 +5,7 @@ import { closeDesktop, test } from './fixtures.ts';
 import { isAlive, utilityPids } from './live-processes.ts';
 import { PanelPage } from './panel-page.ts';
 
-test('a key survives the death of the leader, a disk fault and a restart of the app', async ({ launch }) => {
+test('a key survives a leader crash, a disk fault and a restart of the app', async ({ launch }) => {
   const { app, window } = await launch();
   const panel = new PanelPage(window);
   const health = window.getByTestId('health');
@@ -31,10 +31,11 @@ test('a key survives the death of the leader, a disk fault and a restart of the 
     await expect.poll(() => panel.curveHeight('chart-throughput')).toBeGreaterThan(0);
   });
 
-  const victim = await test.step('Kill leader ends the process of one node', async () => {
+  const victim = await test.step('Kill leader ends the process of the leader', async () => {
     const killed = await panel.killLeader();
     await expect(panel.node(killed)).toContainText('SIGKILL');
     await expect.poll(() => nodes.filter(({ pid }) => !isAlive(pid))).toMatchObject([{ nodeId: killed }]);
+    expect((await panel.view()).failovers).toContainEqual(expect.objectContaining({ fromLeader: killed }));
     return killed;
   });
 
@@ -89,6 +90,8 @@ test('Slow stretches an election on real nodes, and Step holds each of its messa
     await expect(window.getByTestId('pace')).toHaveText('20× slower');
     await expect.poll(async () => (await rolesShown()).join()).toMatch(/candidate.*leader/);
     await expect(health).toHaveText('Healthy');
+    for (const { status } of (await panel.view()).nodes)
+      expect(status?.raft.electionTimeoutMs).toBeGreaterThanOrEqual(20 * 150);
   });
 
   await test.step('Step holds a write until its messages are delivered', async () => {
@@ -105,7 +108,7 @@ test('Slow stretches an election on real nodes, and Step holds each of its messa
     await expect(request).toHaveText('x←1: OK');
   });
 
-  await test.step('the write is there in real time', async () => {
+  await test.step('the key is readable after the return to real time', async () => {
     await panel.button('Real time').click();
     await panel.button('Restart nodes').click();
     await expect(window.getByTestId('pace')).toHaveCount(0);

@@ -64,9 +64,14 @@ test('members', async ({ window }) => {
 
   await test.step('the leader can be removed, and hands over first', async () => {
     await panel.choose('leader', 'Remove from cluster…');
-    await expect(window.getByRole('alertdialog')).toContainText(/transfers leadership first/);
     const remove = window.getByRole('button', { name: /^Remove n\d$/ });
     const old = Number((await remove.innerText()).at(-1));
+    await expect(async () => {
+      const isAnnounced = /transfers leadership first/.test(
+        await window.getByRole('alertdialog').innerText(),
+      );
+      expect(isAnnounced).toBe((await panel.leader()).nodeId === old);
+    }).toPass({ timeout: CHANGE_MS });
     await remove.click();
     await expect(panel.node(old)).toHaveCount(0, { timeout: CHANGE_MS });
     expect((await panel.leader()).nodeId).not.toBe(old);

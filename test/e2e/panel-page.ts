@@ -56,7 +56,7 @@ export class PanelPage {
         const item = menu.nth(depth).getByRole('menuitem', { name, disabled: false });
         // A click has several steps, and on a busy machine a submenu has closed between them six times in a row.
         if (timeout <= 4_000) await item.click({ timeout });
-        else await item.dispatchEvent('click', {}, { timeout });
+        else await item.press('Enter', { timeout });
       }
     }).toPass({ timeout: 120_000 });
     await expect(menu).toHaveCount(0);
@@ -126,8 +126,8 @@ export class PanelPage {
   }
 
   /** Records in the page every role that a card shows from now on, however briefly. Returns a reader of the list. */
-  async recordRoles(within = this.page.locator('body')): Promise<() => Promise<string[]>> {
-    const seen = await within.evaluateHandle((root, cards) => {
+  async recordRoles(): Promise<() => Promise<string[]>> {
+    const seen = await this.page.locator('body').evaluateHandle((root, cards) => {
       const roles: string[] = [];
       new MutationObserver((changes) => {
         for (const { target } of changes)
@@ -189,13 +189,12 @@ export class PanelPage {
       .map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join(' | ')}`);
   }
 
-  /** The processes of the nodes, as the desktop app knows them. */
-  processes(): Promise<ProcessView[]> {
-    return this.page.evaluate(async () => {
-      const { quorumlab } = globalThis as unknown as {
-        quorumlab: { call(channel: string): Promise<ClusterView> };
-      };
-      return (await quorumlab.call('cluster:view')).nodes.map(({ process }) => process);
-    });
+  /** Returns the cluster view of the desktop app's backend. */
+  view(): Promise<ClusterView> {
+    return this.page.evaluate("quorumlab.call('cluster:view')");
+  }
+
+  async processes(): Promise<ProcessView[]> {
+    return (await this.view()).nodes.map(({ process }) => process);
   }
 }
