@@ -9,6 +9,7 @@ import type { Contents } from './release-cluster.ts';
 
 export const FIXTURES = fileURLToPath(new URL('fixtures', import.meta.url));
 export const ARCHIVE_SUFFIX = '.tar.br';
+export const LINK_SUFFIX = '.link';
 
 /** A data directory as the release that wrote it read it back. */
 export interface ExpectedData {
@@ -18,6 +19,8 @@ export interface ExpectedData {
   /** Writes that were applied under a session, with their replies. A client may retry them after an upgrade. */
   retries: { request: Json; reply: Json }[];
   contents: Contents;
+  /** A vote that the node stored only in its `term-and-vote` file. */
+  vote?: { nodeId: number; currentTerm: number; votedFor: number } | undefined;
 }
 
 /** Lists the fixtures of all releases whose file names end in `suffix`. */

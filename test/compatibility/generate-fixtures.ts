@@ -24,11 +24,15 @@ import {
   type ExpectedData,
   expectedPath,
   FIXTURES,
+  LINK_SUFFIX,
   pack,
   unpack,
 } from './fixture-files.ts';
+import { LINK_SCENARIOS, type LinkScenario } from './link-scenarios.ts';
+import { createLink, type ExpectedLink, openLink, transcribeLink } from './link-summary.ts';
 import { clockInThePast } from './past-clock.ts';
 import { ReleaseCluster, readContents } from './release-cluster.ts';
+import { backendOf } from './release-sandbox.ts';
 import { analysisOf, summarizeReplay } from './replay-summary.ts';
 import { SCENARIOS, type Scenario, Workload } from './scenarios.ts';
 import { checkRecording, restoreBackup, runCli, runLesson } from './user-files.ts';
@@ -78,10 +82,12 @@ async function writeDataDirectories(name: string, directory: string): Promise<Ex
     pack(directory, names, join(target, name + ARCHIVE_SUFFIX));
 
     // The release itself must read the same contents on every node after a restart.
+    const { vote } = load;
+    if (vote !== undefined) assert.deepEqual(await cluster.readVote(vote.nodeId), vote);
     await cluster.start(load.members);
     await cluster.converge();
     for (const node of cluster.running) assert.deepEqual(await readContents(node), contents);
-    return { members: load.members, snapshots, retries: load.retries, contents };
+    return { members: load.members, snapshots, retries: load.retries, contents, vote };
   } finally {
     await cluster.stop('SIGKILL');
   }
@@ -140,6 +146,13 @@ async function recordLab(directory: string): Promise<string> {
   return join(out, 'run-1', `${test}.tape.jsonl`);
 }
 
+async function writeLink(name: string, scenario: LinkScenario): Promise<ExpectedLink> {
+  const backend = await backendOf(checkout);
+  const link = await createLink(scenario, backend);
+  writeFileSync(join(target, name + LINK_SUFFIX), `${link}\n`);
+  return { scenario, state: await openLink(link, backend), transcript: await transcribeLink(link, backend) };
+}
+
 mkdirSync(target, { recursive: true });
 // A node whose clock is behind its log reports shifted expiry times, so data written at the present time would fail the
 // tests on any machine with an earlier clock.
@@ -165,4 +178,9 @@ if (descendsFrom('46856717')) {
   await generateReplay('recording-lab', recordLab);
   const faults = join(FIXTURES, '../faults.lesson.yaml');
   await generateReplay('recording-faults', (directory) => recordLesson(faults, directory));
+}
+if (descendsFrom('c6bcb8ed')) {
+  for (const [name, scenario] of Object.entries(LINK_SCENARIOS)) {
+    await generate(`link-${name}`, () => writeLink(`link-${name}`, scenario));
+  }
 }

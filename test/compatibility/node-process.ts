@@ -72,12 +72,28 @@ export class NodeProcess {
     await closed;
   }
 
-  async snapshot(): Promise<void> {
+  snapshot(): Promise<void> {
+    return this.#control('takes a snapshot', { type: 'act', action: { kind: 'snapshot' } });
+  }
+
+  /** Makes log writes fail with ENOSPC. Preallocated files remain writable, as on a full disk. */
+  fillDisk(): Promise<void> {
+    const fault = {
+      id: 'disk-full',
+      operations: ['write'],
+      pathContains: 'segment-',
+      effect: { kind: 'error', code: 'ENOSPC' },
+    };
+    return this.#control('injects a disk fault', { type: 'setFaults', faults: { disk: [fault], links: [] } });
+  }
+
+  async #control(what: string, request: Json): Promise<void> {
     const requestId = ++this.#requestId;
     const reply = () => this.#messages.find((message) => message.requestId === requestId);
-    this.#child?.send({ type: 'act', requestId, action: { kind: 'snapshot' } });
-    await this.waitFor('takes a snapshot', () => reply() !== undefined);
-    if (reply()?.type !== 'done') throw new Error(`n${this.id} took no snapshot: ${reply()?.message}`);
+    this.#child?.send({ ...request, requestId });
+    await this.waitFor(what, () => reply() !== undefined);
+    if (reply()?.type !== 'done')
+      throw new Error(`n${this.id} rejected ${JSON.stringify(request)}: ${reply()?.message}`);
   }
 
   async request(request: Json): Promise<Json> {

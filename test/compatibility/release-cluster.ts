@@ -103,6 +103,15 @@ export class ReleaseCluster {
     throw new Error(`No leader accepted ${request.command}. Last reply: ${JSON.stringify(reply)}`);
   }
 
+  /** Returns the term and vote that a node recovers from its directory. No node may be running. */
+  async readVote(nodeId: number): Promise<Json> {
+    const node = this.node(nodeId);
+    await node.start();
+    const { currentTerm, votedFor } = node.status?.raft ?? {};
+    await node.stop('SIGKILL');
+    return { nodeId, currentTerm, votedFor };
+  }
+
   /** Waits until every running node has applied all committed entries, and returns the index of the last. */
   async converge(): Promise<number> {
     const index = (await this.request({ command: 'get', key: 'absent' })).index as number;

@@ -12,6 +12,7 @@ export class Workload {
   readonly cluster: ReleaseCluster;
   readonly retries: ExpectedData['retries'] = [];
   members = [1, 2, 3];
+  vote: ExpectedData['vote'];
   #sessionCount = 0;
 
   constructor(cluster: ReleaseCluster) {
@@ -216,6 +217,25 @@ async function upgradedWithClientIds(load: Workload): Promise<void> {
   await (await increment(2))();
 }
 
+/** A follower whose disk is full votes for a new leader and is killed, so its log lacks that term and vote. */
+async function voteOnFullDisk(load: Workload): Promise<void> {
+  const { cluster } = load;
+  await load.set('before-full-disk', true);
+  await cluster.converge();
+  const leader = await cluster.leader();
+  const [voter, successor] = cluster.running.filter((node) => node !== leader);
+  assert.ok(voter && successor);
+  await voter.fillDisk();
+  // This entry blocks the voter's log and changes no key.
+  await load.write({ command: 'delete', key: 'absent' });
+  await leader.stop('SIGKILL');
+  await voter.waitFor('follows the new leader', () => voter.status?.raft.leaderId === successor.id);
+  assert.ok(voter.status);
+  load.vote = { nodeId: voter.id, currentTerm: voter.status.raft.currentTerm, votedFor: successor.id };
+  await voter.stop('SIGKILL');
+  await leader.start();
+}
+
 export interface Scenario {
   run(load: Workload): Promise<void>;
   signal?: 'SIGKILL';
@@ -236,4 +256,5 @@ export const SCENARIOS: Record<string, Scenario> = {
     startsFrom: 'd06619e4/conditional-transactions',
     since: '46856717',
   },
+  'vote-on-full-disk': { run: voteOnFullDisk, since: 'c6bcb8ed' },
 };

@@ -1,0 +1,56 @@
+// Opens a sandbox of the current source or of a release. The pinned links reach the backend only through this file.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
+import { lessonFiles } from '../../src/backend/lessons/lesson-files.ts';
+import { createMemoryBackend } from '../../src/backend/memory-backend.ts';
+
+export type CreateBackend = typeof createMemoryBackend;
+
+export interface ReleaseSandbox {
+  /** Executes a console line. Returns the error message, or null if the command succeeded. */
+  execute(line: string): Promise<string | null>;
+  openLink(link: string): Promise<void>;
+  createLink(): Promise<string>;
+  view(): Promise<Pick<ClusterView, 'nodes' | 'step'>>;
+}
+
+/** Loads the backend from the sources of a release. */
+export async function backendOf(checkout: string): Promise<CreateBackend> {
+  const url = pathToFileURL(join(checkout, 'src/backend/memory-backend.ts'));
+  const { createMemoryBackend: create } = await import(url.href);
+  assert.ok(create, `${url} does not export createMemoryBackend.`);
+  return create;
+}
+
+/** Calls `use` with a new sandbox, and then closes the sandbox. */
+export async function withSandbox<Result>(
+  nodes: number,
+  use: (sandbox: ReleaseSandbox) => Promise<Result>,
+  createBackend = createMemoryBackend,
+): Promise<Result> {
+  const backend = await createBackend({
+    lessons: lessonFiles('lessons'),
+    system: 'test',
+    host: 'browser',
+    version: '0.0.0',
+    runtime: 'test',
+    nodes,
+    sandbox: true,
+  });
+  try {
+    await backend.started;
+    return await use({
+      execute: async (line) => {
+        const { ok, lines } = await backend.call('console:execute', { line });
+        return ok ? null : lines.map(({ text }) => text).join(' ');
+      },
+      openLink: (link) => backend.call('sandbox:load', { link }),
+      createLink: async () => (await backend.call('link:create', undefined)).replace('sandbox=', ''),
+      view: () => backend.call('cluster:view', undefined),
+    });
+  } finally {
+    await backend.close();
+  }
+}
