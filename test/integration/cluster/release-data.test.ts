@@ -54,7 +54,7 @@ async function expectOnEveryNode(
 }
 
 describe.each(findFixtures(ARCHIVE_SUFFIX))('$name of $release', ({ release, name, path }) => {
-  const { members, retries, contents } = readExpected<ExpectedData>(release, name);
+  const { members, retries, contents, vote } = readExpected<ExpectedData>(release, name);
   // Only a process can crash. `npm test` starts processes for one directory of the oldest release.
   const hasProcesses = IS_EXPLORING || (release === 'd06619e4' && name === 'values-and-ttls');
 
@@ -78,6 +78,13 @@ describe.each(findFixtures(ARCHIVE_SUFFIX))('$name of $release', ({ release, nam
     await cluster.start(members);
     await expectOnEveryNode(cluster, members, upgraded, 'after a restart from a new snapshot');
   });
+
+  if (vote !== undefined) {
+    test('a vote that was cast while the disk was full is recovered', async () => {
+      const cluster = await unpackCluster(path, members, false);
+      expect(await cluster.readVote(vote.nodeId)).toEqual(vote);
+    });
+  }
 
   if (retries.length === 0) return;
   test('a write that is retried after the upgrade is not applied again', async () => {

@@ -47,7 +47,10 @@ test.each(lessons)(
       steps: Math.max(...readExpected<{ step: number }[]>(release, name).map(({ step }) => step)),
       sandbox: name.startsWith('sandbox-'),
       // In this lesson, the position of an answer is also the text of another option.
-      warnings: name === 'sandbox-log-replication' ? [expect.stringContaining('selects option 1')] : [],
+      warnings:
+        release === '46856717' && name === 'sandbox-log-replication'
+          ? [expect.stringContaining('selects option 1')]
+          : [],
     });
   },
 );
