@@ -41,7 +41,6 @@ const BROWSER_SPECS = /[\\/]test[\\/]e2e[\\/]browser[\\/].*\.spec\.ts$/;
 
 export default defineConfig({
   testDir: 'test/e2e',
-  outputDir: 'test-results/playwright',
   // Each test has an app, a folder and ports of its own. With two workers, the cores are idle while tests wait for timers.
   workers: 3,
   fullyParallel: true,
@@ -54,9 +53,15 @@ export default defineConfig({
     ['json', { outputFile: process.env.QUORUMLAB_E2E_REPORT ?? 'test-results/reports/e2e.json' }],
   ],
   projects: [
-    { name: 'desktop', testMatch: '**/*.spec.ts', testIgnore: BROWSER_SPECS },
+    {
+      name: 'desktop',
+      outputDir: 'test-results/desktop',
+      testMatch: '**/*.spec.ts',
+      testIgnore: BROWSER_SPECS,
+    },
     {
       name: 'browser',
+      outputDir: 'test-results/browser',
       testMatch: BROWSER_SPECS,
       use: {
         browserName: 'chromium',

@@ -66,7 +66,15 @@ async function launchDesktop(dataDir: string, options: LaunchOptions = {}): Prom
   });
   const window = await app.firstWindow({ timeout: START_LIMIT_MS });
   await window.emulateMedia(DEFAULT_MEDIA);
+  await window.addInitScript(ignoreWindowBlur);
+  await window.waitForURL(/^quorumlab:/);
+  await window.evaluate(ignoreWindowBlur);
   return { app, window };
+}
+
+/** The apps of parallel tests share a display. A new window takes the focus, which would close this window's menus. */
+function ignoreWindowBlur(): void {
+  addEventListener('blur', (event) => event.target === window && event.stopImmediatePropagation(), true);
 }
 
 /** Closes the app as a person would, and kills it when it does not go. */

@@ -43,30 +43,20 @@ export class PanelPage {
     return this.chooseFrom(card.getByRole('button', { name: /^More for/ }), ...path);
   }
 
-  /** Opens the menu of a button and follows `path`. The menu closes if the window of another test takes the focus. */
+  /** Opens the menu of a button and follows `path`. */
   async chooseFrom(button: string | Locator, ...path: (string | RegExp)[]): Promise<void> {
-    const opener = typeof button === 'string' ? this.button(button) : button;
-    const menu = this.page.getByRole('menu');
-    // Each try is twice as patient as the last: on a busy machine one click takes seconds.
-    let timeout = 1_000;
-    await expect(async () => {
-      timeout *= 2;
-      if ((await menu.count()) === 0) await opener.click({ timeout });
-      for (const [depth, name] of path.entries()) {
-        const item = menu.nth(depth).getByRole('menuitem', { name, disabled: false });
-        // A click has several steps, and on a busy machine a submenu has closed between them six times in a row.
-        if (timeout <= 4_000) await item.click({ timeout });
-        else await item.press('Enter', { timeout });
-      }
-    }).toPass({ timeout: 120_000 });
-    await expect(menu).toHaveCount(0);
+    const menus = this.page.getByRole('menu');
+    await (typeof button === 'string' ? this.button(button) : button).click();
+    for (const [depth, name] of path.entries()) {
+      const item = menus.nth(depth).getByRole('menuitem', { name, disabled: false });
+      // A submenu closes when the pointer jumps into it, so a longer path is followed with the keyboard.
+      await (path.length === 1 ? item.click() : item.press('Enter'));
+    }
+    await expect(menus).toHaveCount(0);
   }
 
-  /** Through the menu of recordings, by keys: a mouse that jumps into a menu beside another closes it. */
-  async recordings(...path: string[]): Promise<void> {
-    await this.button('Recordings').click();
-    for (const [depth, name] of path.entries())
-      await this.page.getByRole('menu').nth(depth).getByRole('menuitem', { name }).press('Enter');
+  recordings(...path: string[]): Promise<void> {
+    return this.chooseFrom('Recordings', ...path);
   }
 
   /** Filters the event log, which first has to replace an open inspector. Returns the list. */
