@@ -135,7 +135,7 @@ test('a waiting node names a TLS mismatch with its peer, and the cluster forms o
   second.signal('SIGTERM');
   await second.exited();
   const corrected = await serve(2, [1, 2], flags);
-  const set = lines({ command: 'set', key: 'k', value: 'v' });
+  const set = lines({ command: 'set', key: 'k', value: 'v', forward: true });
   await until(async () => expect(await exchange(secure(port(1), files.ca), set)).toContain('"ok"'));
 
   corrected.signal('SIGKILL');
