@@ -67,7 +67,9 @@ export function loadBundle(path: string, directory: string | null): LoadedBundle
 
 /** V8 rejects the data of another version or of other flags. Separate files keep such runtimes from replacing each other's. */
 function runtimeIdentity(): string {
-  return JSON.stringify([process.execPath, process.arch, process.versions, process.execArgv]);
+  // Electron can abort on data from another of its process types.
+  const type = 'type' in process ? process.type : null;
+  return JSON.stringify([process.execPath, process.arch, process.versions, process.execArgv, type]);
 }
 
 function hex(checksum: number): string {
