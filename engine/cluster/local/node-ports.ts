@@ -1,5 +1,6 @@
 // Chooses the ports of all nodes: the usual ones if they are free, others if not. Nodes keep them when they are restarted.
 
+import { createSocket } from 'node:dgram';
 import getPort, { clearLockedPorts } from 'get-port';
 import type { NodeId } from '../../raft/types.ts';
 import { ENGINES } from '../engines.ts';
@@ -38,6 +39,37 @@ function somePorts(): number[] {
   return Array.from({ length: 20 }, () => 26_200 + Math.floor(Math.random() * 6_300));
 }
 
+/**
+ * Keeps other clusters from choosing a port at random, until the returned function is called or the process exits.
+ * The reservation is a UDP socket with the same number, so the TCP port still refuses connections while its node is down.
+ * Resolves to null if the port is already reserved. Where UDP is unavailable, the reservation has no effect.
+ */
+export function reservePort(port: number): Promise<(() => void) | null> {
+  return new Promise((resolve) => {
+    const socket = createSocket('udp4').unref();
+    const release = (): void => void socket.close();
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => {
+      if (code === 'EADDRINUSE') socket.close(() => resolve(null));
+      else resolve(release);
+    });
+    socket.bind({ address: HOST, port, exclusive: true }, () => resolve(release));
+  });
+}
+
+/** Returns `wanted` if it is free, and otherwise a free port that is not reserved. */
+async function freePort(wanted: number | null, taken: readonly number[]): Promise<number> {
+  const exclude = [...taken];
+  for (;;) {
+    const wishes = wanted === null ? somePorts() : [wanted, ...somePorts()];
+    const port = await getPort({ host: HOST, exclude, port: wishes });
+    if (port === wanted) return port;
+    const release = await reservePort(port);
+    release?.();
+    if (release !== null) return port;
+    exclude.push(port);
+  }
+}
+
 /** Usually n1 has 7001 for clients and 7101 for peers, n2 has 7002 and 7102, and so on. */
 export async function chooseNodePorts(
   nodeIds: readonly NodeId[],
@@ -51,8 +83,7 @@ export async function chooseNodePorts(
   const taken = reserved.flatMap(({ client, peer }) => [client, peer]);
   const choose = async (had: number | undefined, usual: number, purpose: string) => {
     const wanted = had || (anyPorts ? null : usual);
-    const wishes = wanted === null ? somePorts() : [wanted, ...somePorts()];
-    const port = await getPort({ host: HOST, exclude: [...taken], port: wishes });
+    const port = await freePort(wanted, taken);
     taken.push(port);
     if (wanted !== null && port !== wanted) {
       replaced.push(wanted);

@@ -14,7 +14,7 @@ import type { LocalTlsSettings } from '../local/cluster-tls.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import type { ManagedNode } from '../local/managed-node.ts';
 import { findNodeEntry } from '../local/node-entry.ts';
-import { HOST } from '../local/node-ports.ts';
+import { HOST, reservePort } from '../local/node-ports.ts';
 import { startLocalCluster } from '../local/start-local-cluster.ts';
 import { SentinelServer } from '../sentinel/sentinel-server.ts';
 import { clientTlsOf, nodeTlsOf } from './running-tls.ts';
@@ -31,6 +31,7 @@ export class RunningTestCluster implements TestCluster {
   readonly #sentinel: SentinelServer;
   readonly #tls: LocalTlsSettings | undefined;
   readonly #clients: Client[] = [];
+  readonly #portReleases: (() => void)[] = [];
   #stopped: Promise<void> | null = null;
   /** Ends with the last call. Calls run one after the other, because each depends on what the others have done to the nodes. */
   #lastCall: Promise<unknown> = Promise.resolve();
@@ -66,7 +67,17 @@ export class RunningTestCluster implements TestCluster {
       await cluster.close();
       throw error;
     });
-    return new RunningTestCluster(cluster, sentinel, tls);
+    const running = new RunningTestCluster(cluster, sentinel, tls);
+    await running.#reservePorts();
+    return running;
+  }
+
+  async #reservePorts(): Promise<void> {
+    for (const port of this.#cluster.folder.nodes.flatMap(({ client, peer }) => [client, peer])) {
+      const release = await reservePort(port);
+      if (this.#stopped !== null) release?.();
+      else if (release !== null) this.#portReleases.push(release);
+    }
   }
 
   get addresses(): readonly string[] {
@@ -194,12 +205,28 @@ export class RunningTestCluster implements TestCluster {
 
   heal(): Promise<void> {
     return this.#inTurn(async () => {
+      const results = await Promise.allSettled(this.#cluster.nodes.map((node) => this.#mend(node)));
+      const failure = results.find((result) => result.status === 'rejected');
+      if (failure !== undefined) {
+        if (!String(failure.reason).includes('EADDRINUSE')) throw failure.reason;
+        await this.#replaceTakenPorts();
+      }
       const { nodes } = this.#cluster;
-      await Promise.all(nodes.map((node) => this.#mend(node)));
       // Only new statuses count: older ones may not know of the last writes.
       const old = new Set(nodes.map(({ status }) => status));
       await this.#cluster.untilWhole(DEADLINE_MS, () => nodes.every(({ status }) => !old.has(status)));
     });
+  }
+
+  /** Restarts all nodes, because a node receives the addresses of its peers at startup. */
+  async #replaceTakenPorts(): Promise<void> {
+    await this.#cluster.kill();
+    this.#mustNotBeStopped();
+    await this.#cluster.startAll();
+    await this.#reservePorts();
+    process.emitWarning(
+      `Another program took a port of a node that was down, so heal() restarted all nodes. Their addresses are ${this.addresses.join(', ')}.`,
+    );
   }
 
   async #mend(node: ManagedNode): Promise<void> {
@@ -220,6 +247,7 @@ export class RunningTestCluster implements TestCluster {
   async #end(): Promise<void> {
     for (const client of this.#clients) client.close();
     this.#sentinel.close();
+    for (const release of this.#portReleases) release();
     await this.#cluster.close();
   }
 }

@@ -1,11 +1,14 @@
 // Clusters for the tests of others: in one line of TypeScript, and over HTTP.
 import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../engine/client/client.ts';
+import { HOST, reservePort } from '../../../engine/cluster/local/node-ports.ts';
 import { startCluster, type TestCluster } from '../../../engine/cluster/testing/testing.ts';
 import { isInstalled } from '../redis-clients/redis-server.ts';
 import { exploreTest } from './explore-only.ts';
@@ -28,6 +31,21 @@ async function start(nodes?: number): Promise<TestCluster> {
 }
 
 describe('startCluster', () => {
+  test('the port of a killed node is reserved, and heal replaces it if another program takes it', async () => {
+    const cluster = await start();
+    const client = cluster.client();
+    await client.set('a', 1);
+    const address = cluster.addressOf(await cluster.kill());
+    const port = Number(address.split(':')[1]);
+    expect(await reservePort(port)).toBeNull();
+    const other = createServer((socket) => socket.destroy()).listen(port, HOST);
+    onTestFinished(() => void other.close());
+    await once(other, 'listening');
+    await cluster.heal();
+    expect(cluster.addresses).not.toContain(address);
+    expect((await client.get('a')).value).toBe(1);
+  });
+
   test('each trouble moves leadership and loses nothing, and heal waits until all nodes have caught up', async () => {
     const cluster = await start();
     const client = cluster.client();

@@ -1,8 +1,13 @@
 // A new cluster beside one that runs, and has a dead node.
 import { once } from 'node:events';
-import { createServer } from 'node:net';
-import { expect, onTestFinished, test } from 'vitest';
-import { choosePorts, HOST } from '../../../../engine/cluster/local/node-ports.ts';
+import { connect, createServer } from 'node:net';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import {
+  chooseNodePorts,
+  choosePorts,
+  HOST,
+  reservePort,
+} from '../../../../engine/cluster/local/node-ports.ts';
 import { freeBlock } from '../../../support/free-ports.ts';
 
 test('the ports of the dead node are left to its cluster', async () => {
@@ -17,4 +22,15 @@ test('the ports of the dead node are left to its cluster', async () => {
   const { ports, notes } = await choosePorts({ nodes, engine: 'quorumlab' }, { firstPort });
   expect(ports.filter(({ client }) => client === firstPort || client === firstPort + 2)).toEqual([]);
   expect(notes).toEqual([expect.stringContaining('possibly by another cluster')]);
+});
+
+test('a reserved port refuses connections and is not chosen', async () => {
+  const random = vi.spyOn(Math, 'random').mockReturnValue(0.5);
+  onTestFinished(() => random.mockRestore());
+  const choose = async () => (await chooseNodePorts([1], { anyPorts: true })).ports[0]?.client ?? 0;
+  const port = await choose();
+  const release = await reservePort(port);
+  onTestFinished(() => release?.());
+  await expect(once(connect(port, HOST), 'connect')).rejects.toThrow('ECONNREFUSED');
+  expect(await choose()).not.toBe(port);
 });
