@@ -101,8 +101,16 @@ function describeFirstLine(
     return command === 'restore' ? undefined : 'a Quorumlab backup. Load it with `quorumlab restore`';
   if ('process' in fields && fields.type === 'invoke') return HISTORY;
   if (!('key' in fields)) return 'tape' in fields || ('t' in fields && 'n' in fields) ? RECORDING : undefined;
-  const isEtcdKey = 'mod_revision' in fields && !('key_encoding' in fields) && isBase64OfText(fields.key);
-  return isEtcdKey ? ETCD_DUMP : undefined;
+  return isEtcdItem(fields) ? ETCD_DUMP : undefined;
+}
+
+/** Throws a UsageError if `json`, which may span lines, is one key of an etcd dump. */
+export function rejectEtcdItem(json: string): void {
+  if (isEtcdItem(fieldsOf(json))) reject(ETCD_DUMP);
+}
+
+function isEtcdItem(fields: Record<string, unknown>): boolean {
+  return 'mod_revision' in fields && !('key_encoding' in fields) && isBase64OfText(fields.key);
 }
 
 function isBase64OfText(key: unknown): boolean {

@@ -15,21 +15,40 @@ export interface CsvOptions extends CsvLayout {
   delimiter: string;
   /** Whether the first row is a header. By default, it is one if it names the columns `key` and `value`. */
   header: boolean | undefined;
+  /** Whether the values are JSON. */
+  parse: boolean | undefined;
 }
 
 export function readCsv(lines: readonly string[], list: ItemList, options: CsvOptions): void {
-  const { delimiter, header, start, titleLine } = options;
+  const { delimiter, header, parse, start, titleLine } = options;
   if (titleLine !== undefined)
     list.notice(titleLine, `the text above the header on line ${start + 1} was skipped`);
   let columns: readonly string[] | undefined;
-  new CsvRows(lines, delimiter, list).forEach(start, (row, line) => {
+  let comments = 0;
+  const keepsQuotes = (column: number, text: string): boolean => {
+    if (columns === undefined && header !== false && COLUMNS.includes(text.toLowerCase())) return false;
+    const name = (columns ?? PLAIN_COLUMNS)[column] ?? '';
+    // The quotes are those of a JSON string, unless the text has the doubled quotes of CSV.
+    if (parse && name === 'value') return !/(?<!\\)"/.test(text);
+    return delimiter === '\t' && PLAIN_COLUMNS.includes(name);
+  };
+  new CsvRows(lines, delimiter, list, keepsQuotes).forEach(start, (row, line) => {
     if (row.length === 1 && COMMENT.test(row[0] ?? '')) {
+      comments++;
       list.notice(line, 'a comment was skipped');
       return;
     }
-    if (columns === undefined) {
+    if (columns === undefined && header && comments === 1 && !mayBeHeader(row) && isItem(row, list)) {
+      columns = PLAIN_COLUMNS;
+      list.notice(
+        line,
+        `--header skipped the comment above, so ${quoted(row[0] ?? '')} was read as a key. If this row is the header, remove the comment`,
+      );
+    } else if (columns === undefined) {
       const named = header === false ? null : readHeader(row, line, header === true, list);
       columns = named ?? PLAIN_COLUMNS;
+      if (header && (comments > 0 || start > 0))
+        list.notice(line, `the row ${quoted(row.join(delimiter))} was read as the header and not stored`);
       if (named !== null) return;
     } else if (header !== false && isHeader(row)) {
       if (header === undefined) failBelowTop(line);
@@ -40,6 +59,14 @@ export function readCsv(lines: readonly string[], list: ItemList, options: CsvOp
     }
     addRow(row, line, columns, list);
   });
+}
+
+function isItem([key, value, ...others]: readonly string[], list: ItemList): boolean {
+  return key !== '' && value !== undefined && others.join('').trim() === '' && list.acceptsText(value);
+}
+
+function mayBeHeader(row: readonly string[]): boolean {
+  return isHeader(row) || /^\s*keys?\s*$/i.test(row[0] ?? '') || /^\s*val(ues?)?\s*$/i.test(row[1] ?? '');
 }
 
 /** Returns the column names, or null if the row is an item. */
@@ -61,7 +88,7 @@ function readHeader(
     if (mayBeTitle) list.notice(line, `${first} was skipped as the header. If it is a title, remove it`);
     return PLAIN_COLUMNS;
   }
-  if (/^keys?$/.test(names[0] ?? '') || /^val(ues?)?$/.test(names[1] ?? ''))
+  if (mayBeHeader(names))
     failAt(line, 'this row may be a header. Pass --header to skip it, or --no-header to store it');
   const advice = mayBeTitle ? 'a title, remove it' : 'a header, pass --header';
   list.notice(line, `${first} was read as a key. If this row is ${advice}`);

@@ -18,44 +18,64 @@ interface Field extends Position {
   text: string;
 }
 
+/** Whether a field that has spaces outside its quotes keeps both. `text` is the part between the quotes. */
+type KeepsQuotes = (column: number, text: string) => boolean;
+
 export class CsvRows {
   readonly #lines: readonly string[];
   readonly #delimiter: string;
   readonly #list: ItemList;
+  readonly #keepsQuotes: KeepsQuotes;
 
-  constructor(lines: readonly string[], delimiter: string, list: ItemList) {
+  constructor(lines: readonly string[], delimiter: string, list: ItemList, keepsQuotes: KeepsQuotes) {
     this.#lines = lines;
     this.#delimiter = delimiter;
     this.#list = list;
+    this.#keepsQuotes = keepsQuotes;
   }
 
   /** Calls `visit` with every row from `lines[start]` on that is not blank, and the number of its first line. */
   forEach(start: number, visit: (row: string[], line: number) => void): void {
     for (let at = start; at < this.#lines.length; at++) {
       const [row, line]: [string[], number] = [[], at + 1];
-      for (let offset = 0; offset <= (this.#lines[at] ?? '').length; offset++) {
-        const field = this.#field(at, offset);
+      for (let offset = 0; offset <= this.#line(at).length; offset++) {
+        const field = this.#field(at, offset, row.length);
         ({ at, offset } = field);
         if (row.length < FIELDS_MAX || (row.length === FIELDS_MAX && field.text.trim() !== ''))
           row.push(field.text);
       }
+      if (this.#lines[at]?.endsWith('\r'))
+        this.#list.notice(
+          at + 1,
+          'CR CR LF was read as a line end. If Python wrote the file, open it with newline=""',
+        );
       if (row.some((text) => text.trim() !== '')) visit(row, line);
     }
   }
 
-  /** Returns the field that starts here, with the position of the delimiter or line end after it. */
-  #field(at: number, offset: number): Field {
+  /** Returns a line without the additional CR that Python's csv module writes to a text file on Windows. */
+  #line(at: number): string {
     const line = this.#lines[at] ?? '';
+    return line.endsWith('\r') ? line.slice(0, -1) : line;
+  }
+
+  /** Returns the field that starts here, with the position of the delimiter or line end after it. */
+  #field(at: number, offset: number, column: number): Field {
+    const line = this.#line(at);
     const opening = this.#skipSpaces(line, offset);
-    const field = line[opening] === '"' ? this.#quotedField(at, offset, opening) : null;
+    const field = line[opening] === '"' ? this.#quotedField({ at, offset }, opening, column) : null;
     if (field !== null) return field;
-    const delimiter = line.indexOf(this.#delimiter, offset);
-    const end = delimiter < 0 ? line.length : delimiter;
+    const end = this.#fieldEnd(line, offset);
     return { text: line.slice(offset, end), at, offset: end };
   }
 
+  #fieldEnd(line: string, from: number): number {
+    const delimiter = line.indexOf(this.#delimiter, from);
+    return delimiter < 0 ? line.length : delimiter;
+  }
+
   /** Returns null if the quote is part of an unquoted field. */
-  #quotedField(at: number, offset: number, opening: number): Field | null {
+  #quotedField({ at, offset }: Position, opening: number, column: number): Field | null {
     const isIndented = opening > offset;
     const field = this.#upToClosingQuote(
       { at, offset: opening + 1 },
@@ -63,11 +83,20 @@ export class CsvRows {
     );
     if (field === null)
       return isIndented ? null : failAt(at + 1, `a field has no closing quote. ${QUOTING_ADVICE}`);
-    const line = this.#lines[field.at] ?? '';
+    const line = this.#line(field.at);
     const end = this.#skipSpaces(line, field.offset);
     if (end === line.length || line[end] === this.#delimiter) {
-      if (isIndented || end > field.offset)
-        this.#list.notice(at + 1, 'spaces outside the quotes were removed');
+      if (isIndented || end > field.offset) {
+        const needsQuotes = field.at > at || (isIndented && field.text.includes(this.#delimiter));
+        if (!needsQuotes && this.#keepsQuotes(column, field.text)) {
+          this.#list.notice(
+            at + 1,
+            'spaces are outside the quotes, so the quotes were read as part of the field',
+          );
+          return { text: line.slice(offset, end), at, offset: end };
+        }
+        this.#list.notice(at + 1, 'the quotes of a field and the spaces outside them were removed');
+      }
       if (field.at > at)
         this.#list.notice(
           at + 1,
@@ -76,10 +105,17 @@ export class CsvRows {
       return { text: field.text, at: field.at, offset: end };
     }
     if (isIndented) return null;
-    // Many programs write TSV without any quoting.
-    if (this.#delimiter === '\t' && field.at === at) {
-      this.#list.notice(at + 1, 'text follows a closing quote, so the quotes were stored as text');
-      return null;
+    if (field.at === at) {
+      // Many programs write TSV without any quoting, so its quotes need not be paired, and the first tab ends the key.
+      const isTsv = this.#delimiter === '\t';
+      const textEnd = this.#fieldEnd(line, isTsv && column === 0 ? offset : end);
+      const text = isTsv
+        ? line.slice(offset, textEnd)
+        : `"${field.text}"${line.slice(field.offset, textEnd)}`;
+      if (isTsv || hasPairedQuotes(line.slice(offset, textEnd))) {
+        this.#list.notice(at + 1, 'text follows a closing quote, so the quotes were stored as text');
+        return { text, at, offset: textEnd };
+      }
     }
     const where = field.at === at ? '' : ` on line ${field.at + 1}`;
     return failAt(
@@ -111,4 +147,10 @@ export class CsvRows {
     while (line[offset] === ' ' && this.#delimiter !== ' ') offset++;
     return offset;
   }
+}
+
+function hasPairedQuotes(text: string): boolean {
+  let isPaired = true;
+  for (let at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) isPaired = !isPaired;
+  return isPaired;
 }

@@ -53,6 +53,17 @@ export class ItemList {
     this.#flags = flags;
   }
 
+  /** Whether `text` is a valid value for `addText`. */
+  acceptsText(text: string): boolean {
+    if (this.#flags.parse && refusalOfJson(text) !== null) return false;
+    try {
+      parseValue(text, this.#flags);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
   /** Adds a value that is text, or JSON with `--parse`. */
   addText(line: number, key: string, text: string, expiry?: BulkItem[2]): void {
     const refusal = this.#flags.parse ? refusalOfJson(text) : null;

@@ -1,10 +1,13 @@
 // Reads JSON items, each on one line or indented over several, or one object whose fields are the keys.
 import { readItem } from '../../../../engine/client/backup-file.ts';
 import { counted } from '../../../shared/console/counted.ts';
+import { rejectEtcdItem } from '../../../shared/text/foreign-file.ts';
 import { TEXT_FORMATS } from '../../../shared/text/formats.ts';
+import { describeJsonMistake, lineAt } from '../../common/json-document.ts';
 import { failAt, type ItemList, quoted, refusalOfJson } from './item-list.ts';
 
 const CHARACTERS_MAX = TEXT_FORMATS.rows.lineCharactersMax;
+const INVALID_JSON = 'invalid JSON: ';
 const ITEM_FORM = 'Write each item as {"key":"a","value":1} or ["a",1]';
 const FROM_PANDAS = 'If pandas wrote the file, use to_json(orient="records")';
 
@@ -13,6 +16,7 @@ type FieldSource = [name: string, value: string];
 
 export class JsonItems {
   readonly #list: ItemList;
+  readonly #isArray: boolean;
   /** The lines of the value that is being read. */
   #pending: string[] = [];
   #pendingCharacters = 0;
@@ -24,7 +28,13 @@ export class JsonItems {
 
   constructor(list: ItemList, isArray: boolean) {
     this.#list = list;
+    this.#isArray = isArray;
     this.#mayBeKeys = !isArray;
+  }
+
+  /** Whether the next line continues a value. */
+  get isInValue(): boolean {
+    return this.#pending.length > 0;
   }
 
   push(text: string, line: number): void {
@@ -52,12 +62,13 @@ export class JsonItems {
   #readPending(): void {
     const [json, line, mayBeKeys] = [this.#pending.join('\n'), this.#line, this.#mayBeKeys];
     [this.#pending, this.#pendingCharacters, this.#depth, this.#mayBeKeys] = [[], 0, 0, false];
+    if (this.#list.items.length === 0 && refusalOfJson(json) === null) rejectEtcdItem(json);
     const item = readItem(json);
     if (typeof item !== 'string') {
       this.#list.add(line, item);
       return;
     }
-    const fields = fieldSources(json) ?? failAt(line, item);
+    const fields = fieldSources(json) ?? failAt(line, this.#locateMistake(json, line, item));
     const has = (name: RegExp): boolean => fields.some(([each]) => name.test(each));
     if (has(/^"key"$/i)) this.#readCapitalized(fields, line);
     else if (!mayBeKeys || has(/^"value"$/i)) failAt(line, `${item}. ${ITEM_FORM}`);
@@ -71,6 +82,15 @@ export class JsonItems {
         );
       this.#keys = { line, fields, reason: item };
     }
+  }
+
+  /** Returns `reason`, with the cause and the line if it is a syntax error. */
+  #locateMistake(json: string, line: number, reason: string): string {
+    if (!reason.startsWith(INVALID_JSON)) return reason;
+    // The lines of an array's element arrive joined, so only its first line is known.
+    const isJoined = this.#isArray && !json.includes('\n');
+    const placeOf = (at: number): string => (isJoined ? 'the item' : `line ${line + lineAt(json, at) - 1}`);
+    return INVALID_JSON + describeJsonMistake(json, reason.slice(INVALID_JSON.length), placeOf);
   }
 
   /** Reads an item with "Key" and "Value", as PowerShell and .NET write them. */

@@ -56,7 +56,7 @@ export async function readItems(source: Chunks, file: string, flags: InputFlags)
     const isBlank = line.trim() === '';
     if (!isBlank) isJson ??= startsJson(line, name);
     if (isJson) {
-      if (isBlank) continue;
+      if (isBlank && !json?.isInValue) continue;
       json ??= new JsonItems(list, firstCharacter === '[');
       json.push(line, number);
       continue;
@@ -74,7 +74,7 @@ export async function readItems(source: Chunks, file: string, flags: InputFlags)
 function readRows(
   lines: readonly string[],
   name: string,
-  { format, header }: InputFlags,
+  { format, header, parse }: InputFlags,
   list: ItemList,
 ): void {
   const isCsv = format === undefined ? /\.(csv|tsv)$/.test(name) : format !== 'env';
@@ -89,7 +89,7 @@ function readRows(
   if (chosen === 'env') readEnv(lines, list);
   else if (chosen !== 'json') {
     const delimiter = (isDeclared ? layout.delimiter : undefined) ?? DELIMITERS[chosen];
-    readCsv(lines, list, { ...layout, delimiter, header });
+    readCsv(lines, list, { ...layout, delimiter, header, parse });
   }
 }
 

@@ -98,6 +98,23 @@ test.each([
   expect((await read(input)).notices()).toEqual([expect.stringContaining(notice)]);
 });
 
+test.each<[string, InputFlags, unknown, string]>([
+  ['# Title\na,1', { header: true }, '1', '"a" was read as a key'],
+  ['# Title\nname,value\na,1', { header: true }, '1', '"name,value" was read as the header'],
+  ['# Title\nname,size\na,1', { header: true, parse: true }, new JsonText('1'), 'read as the header'],
+  ['# One\n# Two\nb,2\na,1', { header: true }, '1', '"b,2" was read as the header'],
+  ['"key", "value"\na, "12"', { parse: true }, new JsonText(' "12"'), 'part of the field'],
+  ['a, "[""x""]"', { parse: true }, new JsonText('["x"]'), 'were removed'],
+  ['a\t "x"', {}, ' "x"', 'part of the field'],
+  ['a\t"x" ', {}, '"x" ', 'part of the field'],
+  ['a,"x, y" z', {}, '"x, y" z', 'text follows a closing quote'],
+  ['key,value\r\r\na,1\r\r\n', {}, '1', 'CR CR LF'],
+  ['a,"x,\r\r\ny"\r\r\n', {}, 'x,\r\ny', 'CR CR LF'],
+])('reads the ambiguous input %j with %j and reports how', async (input, flags, value, notice) => {
+  expect(await pairs(input, flags)).toEqual([['a', value]]);
+  expect((await read(input, flags)).notices()).toContainEqual(expect.stringContaining(notice));
+});
+
 test('flags and file names resolve ambiguity', async () => {
   expect(await pairs('a;1,5', { format: 'csv-semicolon' })).toEqual([['a', '1,5']]);
   expect(await pairs('a=1,5', {}, 'app/.env.local')).toEqual([['a', '1,5']]);
@@ -123,7 +140,11 @@ test.each<[Input, string]>([
   ['key,value,ttl_ms\na,1,60.000', 'must be an integer'],
   ['a,"1\nb,2\nc,"3"', 'line 1: a quote is not closed properly'],
   ['a\t"1\nb\t"3"', 'line 1: a quote is not closed properly'],
-  ['a,"x \\"y\\""', 'line 1: a quote is not closed properly'],
+  ['a,"x,"y"', 'line 1: a quote is not closed properly'],
+  ['\n{\n"a": 1,\n\n"b": 2,\n}', 'line 5 has a comma before a closing bracket'],
+  ['["a",1]\n[\n"b"\n2]', 'in line 4'],
+  ['[\n{"key":"a",\n"value":1,\n}]', 'line 2: invalid JSON: the item has a comma'],
+  ['{\n"key": "YQ==",\n"mod_revision": 2,\n"value": "MQ=="\n}', 'etcdctl'],
   ['a=1 \\\n  2', 'line 1: a backslash at the end'],
   ['a=1\nb="2";', 'Remove the semicolon'],
   ['{"k":"a","v":1}\n{"k":"b","v":2}', 'line 1: '],
