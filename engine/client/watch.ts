@@ -9,6 +9,7 @@ import { type Connection, type Dial, dialRouted } from './dial.ts';
 import type { Route } from './route.ts';
 import { startTimer, type Timer } from './timer.ts';
 import { describeIfAllRejected } from './tls/tls-rejections.ts';
+import { WatchOverlap } from './watch-overlap.ts';
 
 export interface WatchEvent {
   /** The kind of change. `flush` means that all keys were deleted. */
@@ -93,9 +94,9 @@ export class WatchStream implements Watch {
   #begun: (revision: number) => void = () => {};
   #neverBegun: (error: ClientError) => void = () => {};
   #next: number | null;
-  /** How many events of the revision `#next` have arrived. After a reconnect, so many are skipped: they come again. */
-  #eventsOfNext = 0;
-  #toSkip = 0;
+  readonly #overlap = new WatchOverlap();
+  /** True from a request for revisions before `#next` until the watch advances. */
+  #isOverlapping = false;
   #socket: Connection | null = null;
   #partial: string[] = [];
   #partialChars = 0;
@@ -247,7 +248,6 @@ export class WatchStream implements Watch {
     this.#socket = socket;
     this.#doubtfulLines = 0;
     this.#missedIndex = 0;
-    this.#toSkip = this.#eventsOfNext;
     this.#expectWithin(this.#host.connectTimeoutMs, socket);
   }
 
@@ -264,7 +264,9 @@ export class WatchStream implements Watch {
     if (password !== null) socket.write(`${JSON.stringify({ command: 'auth', id: 'auth', password })}\n`);
     socket.write(`${JSON.stringify({ command: 'status', id: 'status' })}\n`);
     const { prefix, key } = this.#options;
-    const request = { command: 'watch', id: 'watch', prefix, key, from_revision: this.#next ?? undefined };
+    const from = this.#overlap.begin(this.#next);
+    this.#isOverlapping = from !== this.#next;
+    const request = { command: 'watch', id: 'watch', prefix, key, from_revision: from ?? undefined };
     socket.write(`${JSON.stringify(request)}\n`);
   }
 
@@ -320,7 +322,8 @@ export class WatchStream implements Watch {
         this.#progress(fields);
         return;
       case 'end':
-        if (fields.code === 'TOO_LARGE') this.#finish(refusedLocally(fields.code, String(fields.message)));
+        if (fields.code === 'TOO_LARGE' && !this.#isOverlapping)
+          this.#finish(refusedLocally(fields.code, String(fields.message)));
         else this.#isForgotten(fields.message);
         return;
       default:
@@ -335,6 +338,7 @@ export class WatchStream implements Watch {
       if (id !== 'watch' || typeof revision !== 'number') return;
       if (this.#missedIndex === 0) this.#attempts = 0;
       this.#isConnected = true;
+      if (this.#next === null) this.#overlap.begin(revision);
       this.#next ??= revision;
       this.#begun(this.#next);
       return;
@@ -382,34 +386,45 @@ export class WatchStream implements Watch {
 
   /** Tries the other nodes, which may remember more: a node that was sent a snapshot has forgotten all changes before it. */
   #isForgotten(message: unknown): void {
+    this.#overlap.discardBefore(this.#next);
+    if (this.#isOverlapping) {
+      // The node may still have every change that the watch has not received.
+      this.#hangUp();
+      this.#dial();
+      return;
+    }
     this.#forgotten ??= { error: refusedLocally('COMPACTED', String(message)), asked: new Set() };
     this.#again();
   }
 
   #event(type: WatchEvent['type'], fields: Fields, line: string): void {
-    this.#isServed();
     const revision = Number(fields.revision);
+    const verdict = this.#overlap.accept(revision, line, this.#next ?? revision);
+    if (verdict === 'conflict') this.#failOnConflict();
+    if (verdict !== 'new') return;
     const more = fields.more === true;
-    if (this.#next !== null && revision === this.#next && this.#toSkip > 0) {
-      this.#toSkip--;
-    } else {
-      const event = {
-        type,
-        key: replyKey(fields) ?? '',
-        value: replyValue(fields, () => memberSource(line, 'value'), this.#host.json),
-        revision,
-        expiresAt: typeof fields.expires_at === 'number' ? fields.expires_at : null,
-        expired: fields.expired === true,
-        more,
-      };
-      this.#hand(event, line.length);
-      this.#eventsOfNext = revision === this.#next ? this.#eventsOfNext + 1 : 1;
-      this.#next = revision;
-    }
-    if (more) return;
-    this.#next = revision + 1;
-    this.#eventsOfNext = 0;
-    this.#toSkip = 0;
+    const event = {
+      type,
+      key: replyKey(fields) ?? '',
+      value: replyValue(fields, () => memberSource(line, 'value'), this.#host.json),
+      revision,
+      expiresAt: typeof fields.expires_at === 'number' ? fields.expires_at : null,
+      expired: fields.expired === true,
+      more,
+    };
+    this.#hand(event, line.length);
+    this.#advanceTo(more ? revision : revision + 1);
+  }
+
+  #advanceTo(revision: number): void {
+    this.#next = revision;
+    this.#isOverlapping = false;
+    this.#isServed();
+  }
+
+  #failOnConflict(): void {
+    const message = `the history on ${this.#address} differs from the changes that this watch received, as after a rollback; read the keys again and start a new watch`;
+    this.#finish(refusedLocally('COMPACTED', message));
   }
 
   #hand(event: WatchEvent, chars: number): void {
@@ -424,9 +439,8 @@ export class WatchStream implements Watch {
 
   #progress({ revision, node_id: nodeId, leader_id: leaderId }: Fields): void {
     if (typeof revision === 'number' && this.#next !== null && revision >= this.#next) {
-      this.#next = revision + 1;
-      this.#eventsOfNext = 0;
-      this.#isServed();
+      if (this.#overlap.isPending) this.#failOnConflict();
+      else this.#advanceTo(revision + 1);
     }
     // Only a leader knows that nothing happens. A follower may hear it and get no entries, as when its disk is full.
     const isSure = leaderId === nodeId || (leaderId !== null && this.#host.addresses().length === 1);

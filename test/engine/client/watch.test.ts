@@ -147,7 +147,7 @@ test.each([
       if (lastIndex === 100) later(connection, put(100));
       return { id: 'watch', status: 'ok', watch: 1, revision: request.from_revision ?? 100 };
     }
-    later(connection, put(101));
+    later(connection, put(100), put(101));
     return { id: request.id, status: 'ok', index };
   });
   const watch = await watchAt(node);
@@ -187,10 +187,13 @@ test('ends with COMPACTED when each node takes the watch before it says that it 
 });
 
 /** `one` is all that the client is told of; it names `two`, which remembers everything. */
-async function namedAndLearned(one: Script): Promise<{ one: ScriptedNode; two: ScriptedNode }> {
+async function namedAndLearned(
+  one: Script,
+  earlierEvents: object[] = [],
+): Promise<{ one: ScriptedNode; two: ScriptedNode }> {
   const two = new ScriptedNode(({ command, from_revision: from }, connection) => {
     if (command === 'status') return leaderStatus(2);
-    later(connection, { watch: 1, event: 'put', key: 'b', value: 2, revision: 8 });
+    later(connection, ...earlierEvents, { watch: 1, event: 'put', key: 'b', value: 2, revision: 8 });
     return { id: 'watch', status: 'ok', watch: 1, revision: from ?? 8 };
   });
   const nodes = { one: new ScriptedNode(one), two };
@@ -204,14 +207,17 @@ async function namedAndLearned(one: Script): Promise<{ one: ScriptedNode; two: S
 test('a client that does nothing but watch learns of the other nodes, and goes on there', async () => {
   let isAsked = false;
   const watching: ScriptedConnection[] = [];
-  const { one, two } = await namedAndLearned(({ command }, connection) => {
-    if (command === 'status') {
-      isAsked = true;
-      return followerStatus(1, 1, two.address);
-    }
-    watching.push(connection);
-    return { id: 'watch', status: 'ok', watch: 1, revision: 7 };
-  });
+  const { one, two } = await namedAndLearned(
+    ({ command }, connection) => {
+      if (command === 'status') {
+        isAsked = true;
+        return followerStatus(1, 1, two.address);
+      }
+      watching.push(connection);
+      return { id: 'watch', status: 'ok', watch: 1, revision: 7 };
+    },
+    [putOf('a', 7)],
+  );
   const client = createClient({ addresses: [one.address] });
   open.push(() => client.close());
   const watch = client.watch();
@@ -316,4 +322,38 @@ test('comes back to the only node that remembers, after it has left it for a new
   await eventually('the leader has refused', () => leader.requests.length > 0, 5000);
   term = 2;
   expect((await watch.next()).value).toMatchObject({ revision: 9 });
+});
+
+const putOf = (key: string, revision: number) => ({ watch: 1, event: 'put', key, value: 1, revision });
+const progressTo = (revision: number) => ({
+  watch: 1,
+  event: 'progress',
+  revision,
+  node_id: 1,
+  leader_id: 1,
+});
+const CONFLICT = { code: 'COMPACTED', message: expect.stringContaining('differs from the changes') };
+const RESUMED = { value: { key: 'next' } };
+
+test.each([
+  ['is unchanged', 1, [putOf('a', 100), putOf('next', 120)], RESUMED],
+  ['is compacted up to its position', 111, [putOf('next', 120)], RESUMED],
+  ['has a different last event', 1, [putOf('b', 100), putOf('next', 120)], CONFLICT],
+  ['lacks the last event', 1, [putOf('next', 120)], CONFLICT],
+  ['has no events', 1, [progressTo(120)], CONFLICT],
+  ['has an additional event', 1, [putOf('a', 100), putOf('b', 105), putOf('next', 120)], CONFLICT],
+])('a watch reconnects to a history that %s', async (_name, lowest, history, expected) => {
+  const node = new ScriptedNode((request, connection) => {
+    if (request.command === 'status') return { ...leaderStatus(1), id: request.id, lastIndex: 120 };
+    const from = Number(request.from_revision ?? 100);
+    if (request.from_revision === undefined) later(connection, putOf('a', 100), progressTo(110));
+    else if (from < lowest) return forgotten(lowest)();
+    else later(connection, ...history.filter(({ revision }) => revision >= from));
+    return { id: 'watch', status: 'ok', watch: 1, revision: from };
+  });
+  const watch = await watchAt(node);
+  await expect.poll(() => watch.nextRevision, { timeout: 10_000 }).toBe(111);
+  await node.kill();
+  await node.start(node.port);
+  expect(await watch.next().catch((error: unknown) => error)).toMatchObject(expected);
 });
