@@ -55,6 +55,8 @@ export class Progress {
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
   /** Highest index known to be durable on the follower. Falls only when the follower lost entries. [L10] */
   matchIndex = 0;
+  /** Replaced whenever `matchIndex` falls, with its previous value. Used only for reporting. [L10] */
+  lastLoss: { acknowledgedIndex: number } | null = null;
   /** The core's tick at which `matchIndex` last rose. */
   matchedAtTick = 0;
   /** Next index to send. matchIndex < nextIndex. */
@@ -173,7 +175,10 @@ export class Progress {
     }
     if (this.nextIndex - 1 !== prevLogIndex) return false;
     // It has lost entries that it had acknowledged. What is committed stays committed. [L10]
-    if (prevLogIndex <= this.matchIndex) this.matchIndex = Math.max(0, Math.min(prevLogIndex - 1, hintIndex));
+    if (prevLogIndex <= this.matchIndex) {
+      if (this.matchIndex > 0) this.lastLoss = { acknowledgedIndex: this.matchIndex };
+      this.matchIndex = Math.max(0, Math.min(prevLogIndex - 1, hintIndex));
+    }
     this.nextIndex = Math.max(Math.min(prevLogIndex, hintIndex + 1), this.matchIndex + 1);
     this.probeSent = false;
     return true;

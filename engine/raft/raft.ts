@@ -247,7 +247,9 @@ export class Raft {
 
   /** The leader's records of the other members; empty on any other node. */
   get followers(): Iterable<
-    Readonly<Pick<Progress, 'id' | 'state' | 'matchIndex' | 'nextIndex' | 'pendingSnapshotIndex'>>
+    Readonly<
+      Pick<Progress, 'id' | 'state' | 'matchIndex' | 'nextIndex' | 'pendingSnapshotIndex' | 'lastLoss'>
+    >
   > {
     return this.#core.leader.progress.values();
   }

@@ -146,6 +146,7 @@ export class Replica {
     const wake = (): void => this.#loop.wake();
     this.#watchdog = new Watchdog({
       ...{ config, raft, store, keyspace, alarms: this.#alarms },
+      log: parts.log,
       onMemoryRestored: recovered.hasLostMemory ? parts.forgetLoss : null,
     });
     this.members = new NodeMembers({ clock, dial, config, raft, wake });

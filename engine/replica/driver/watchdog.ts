@@ -4,6 +4,7 @@ import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import { isOnlyVoter, members } from '../../raft/quorum.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { Keyspace } from '../kv/keyspace.ts';
+import type { Logger } from '../platform/log.ts';
 import { KEYSPACE_FULL } from '../requests/requester.ts';
 import type { LogStore } from '../storage/types.ts';
 import type { Alarms } from './alarms.ts';
@@ -16,6 +17,7 @@ export interface WatchdogOptions {
   /** Called when a member that had lost its folder has caught up; null for any other. [E14] */
   onMemoryRestored: (() => void) | null;
   alarms: Alarms;
+  log: Logger;
 }
 
 /** A disk gets more patience than a silent leader, because its syncs wait for those of other processes. */
@@ -30,10 +32,11 @@ const SLOW_MEMORY_MS = 10_000;
 const FULL_MEMORY_MS = 1000;
 
 const DIVERGED =
-  'the data of this node has diverged from that of the leader: files were lost, or restored from an older copy or another cluster. The node has stopped serving requests. If the other nodes have a quorum without it, back up its data directory, then empty the directory';
+  'the data of this node has diverged from that of the leader: files were lost, or restored from an older copy or another cluster. The node has stopped serving requests. If the other nodes have a quorum without it, stop it, back up its data directory, then empty the directory. Never start a member from that backup';
 
 export class Watchdog {
   readonly #options: WatchdogOptions;
+  readonly #reportedLosses = new WeakSet<object>();
   #leaderlessMs = 0;
   #fullAgoMs = FULL_MEMORY_MS;
   /** For how long the disk has not moved, without the time in which this process was paused itself. */
@@ -50,10 +53,24 @@ export class Watchdog {
     const passedMs = Math.min(elapsedMs, PASSED_MS_MAX);
     this.#leaderlessMs = this.#options.raft.leaderId === 0 ? this.#leaderlessMs + passedMs : 0;
     this.#watchQuorum();
+    this.#reportLostEntries();
     this.#watchDisk(passedMs);
     this.#fullAgoMs = this.#options.keyspace.isFull ? 0 : this.#fullAgoMs + passedMs;
     this.#options.alarms.set('storeFull', this.#fullAgoMs < FULL_MEMORY_MS, () => KEYSPACE_FULL);
     this.#options.alarms.set('diverged', this.#options.raft.hasDiverged, () => DIVERGED);
+  }
+
+  /** Logs a warning when a follower rejects an entry that it acknowledged to this leader. [L10] */
+  #reportLostEntries(): void {
+    const { raft, log } = this.#options;
+    for (const { id, lastLoss } of raft.followers) {
+      if (lastLoss === null || this.#reportedLosses.has(lastLoss)) continue;
+      this.#reportedLosses.add(lastLoss);
+      log.warn(
+        { peer: id },
+        `n${id} acknowledged the log up to index ${lastLoss.acknowledgedIndex}, but now reports missing entries; the leader is sending them again. Unless its data directory was emptied, check its disk and whether it was started from an old copy, which can lose acknowledged writes`,
+      );
+    }
   }
 
   #watchQuorum(): void {

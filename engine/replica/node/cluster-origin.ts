@@ -45,7 +45,7 @@ export function refuseForeignSnapshot(
   const own = markers.readOwner()?.origin;
   if (origin === ORIGIN_UNKNOWN || own === undefined || own === origin) return;
   throw new Error(
-    `${path} is a snapshot of another cluster. Remove it from this data directory. To restore a copy, replace the entire directory. To move keys between clusters, use quorumlab backup and quorumlab restore`,
+    `${path} is a snapshot of another cluster. Remove it from this data directory. Never start a member from an old copy; quorumlab recover creates a new cluster from one. To move keys between clusters, use quorumlab backup and quorumlab restore`,
   );
 }
 
@@ -88,7 +88,7 @@ export class ClusterOrigin implements Origin {
   objection(peer: NodeId, theirs: number): string | null {
     const { nodeId } = this.#options;
     if (theirs === ORIGIN_TO_COME && this.#met.has(peer))
-      return `node ${peer} is bootstrapping a new cluster, but it is already a member of the cluster of node ${nodeId}. If node ${peer} lost its data, empty its data directory and restart it with --was-member. Reset node ${nodeId} as well only if you want to discard all existing data`;
+      return `node ${peer} is bootstrapping a new cluster, but it is already a member of the cluster of node ${nodeId}. If node ${peer} lost its data, stop it, empty its data directory and restart it with --was-member. Reset node ${nodeId} as well only if you want to discard all existing data`;
     if (theirs <= ORIGIN_TO_COME || this.value === ORIGIN_UNKNOWN || theirs === this.value) return null;
     return `the data directories of node ${peer} and node ${nodeId} belong to different clusters with the same name. Restart the node that has the earlier cluster's data with the correct directory or an empty one`;
   }

@@ -183,7 +183,7 @@ export class RunningNode {
       if (this.#isStopping || voters === null) return;
       void this.#closePorts();
       const names = voters.map((id) => `n${id}`).join(', ');
-      const way = 'Empty its data directory, and list exactly those members in --peers';
+      const way = 'Stop its service, empty its data directory, and list exactly those members in --peers';
       this.#host.fatal(
         ExitCode.badConfiguration,
         `the cluster's members are ${names}, but this node was started with a different list. ${way}`,
@@ -216,7 +216,7 @@ export class RunningNode {
       otherMembers: () => members(this.#raft.configuration).filter((id) => id !== nodeId),
       onChanged: (isRemoved) => {
         const message = isRemoved
-          ? `n${nodeId} was removed from the cluster and no longer takes part in elections. Stop it and delete its data directory, ${dataDir}. To add this machine again, use --join with a new ID`
+          ? `n${nodeId} was removed from the cluster and no longer takes part in elections. Stop it and delete its data directory, ${dataDir}. If it runs as a service, disable the service first. To add this machine again, use --join with a new ID`
           : `a member accepts n${nodeId} again, so the node resumes taking part in elections`;
         this.#host.log.warn({}, message);
         this.#raft.setReportedRemoved(isRemoved);
@@ -310,7 +310,7 @@ export class RunningNode {
     this.#fail();
     this.#host.fatal(
       ExitCode.dataLost,
-      `${message}. If the data directory was only moved, move it back. Otherwise, empty it and recover the node as a member that lost its data`,
+      `${message}. If the data directory was moved, move it back only if the node has not run since, for example by an automatic restart: an outdated directory can lose acknowledged writes. If the node has run, keep its new directory. If files were lost, set the rest aside and recover the node as a member that lost its data`,
     );
   }
 

@@ -78,7 +78,7 @@ async function takeLock(
     if (error.code === 'EROFS') return { release: () => Promise.resolve() };
     if (error.code === 'ENOSPC') {
       throw new UnavailableError(
-        `cannot lock ${shown}: the disk is full. Free some space, or use a copy of the directory`,
+        `cannot lock ${shown}: the disk is full. Free some space, or inspect a copy of the directory`,
       );
     }
     if (error.code !== 'ELOCKED') throw error;

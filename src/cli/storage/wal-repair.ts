@@ -41,7 +41,7 @@ export function addWalRepair(wal: Command): void {
 Most damage needs no repair: when you start a damaged node, it fetches the lost entries from the leader and then votes
 again. Accept a loss only if no other node has the entries. Without --accept-loss-of, this command only truncates a torn
 tail; if acknowledged entries are missing, it prints their range and changes nothing.
-Copy the data directory before you accept a loss.
+Copy the data directory before you accept a loss. Do not put that copy back after the node has run again.
 
 Examples:
   quorumlab wal repair data/n1

@@ -33,7 +33,7 @@ export class FileSystemError extends Error {
 
 const ADVICE: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full. Free some space and restart the node',
-  EIO: 'the disk is failing. Do not delete any files: copy the entire data directory to a healthy disk, or replace this member',
+  EIO: 'the disk is failing. Do not delete any files: copy the entire data directory to a healthy disk, or replace this member. Stop any service that restarts the node first: a copy is safe only if the node has not run since',
   EROFS: 'the file system is read-only. Choose a writable directory',
   EACCES: 'permission denied. Change the owner of the directory, or choose another one',
   EPERM: 'permission denied. Change the owner of the directory, or choose another one',

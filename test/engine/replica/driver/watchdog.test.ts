@@ -49,15 +49,17 @@ function watch(single: SingleNode, disk: { noSpace: boolean; syncInFlightMs: num
   });
   const alarms = new Alarms(new EventRecorder(1, new FakeClock(), () => {}));
   const keyspace = { isFull: false };
+  const warnings: string[] = [];
   const watchdog = new Watchdog({
     config,
     raft: single.raft,
     store: sick,
     keyspace,
     alarms,
+    log: { info: () => {}, warn: (_fields, message) => warnings.push(message) },
     onMemoryRestored: null,
   });
-  return { watchdog, alarms, keyspace };
+  return { watchdog, alarms, keyspace, warnings };
 }
 
 const starts = (single: SingleNode) => {
@@ -207,4 +209,21 @@ test('keys that come and go at their limit raise one alarm, which ends a second 
   }
   watchFor(watchdog, 500);
   expect(alarms.list).toEqual([]);
+});
+
+test('[L10] the leader warns once about missing entries, and only if they were acknowledged', () => {
+  const { single, watchdog, warnings, answer } = leaderOn({ noSpace: false, syncInFlightMs: 0 });
+  const reject = (prevLogIndex: number) => {
+    const rejection = { success: false, matchIndex: 0, prevLogIndex, conflictIndex: 0, conflictTerm: 0 };
+    single.raft.step({ type: 'AppendEntriesResponse', from: 3, to: 1, term: 1, ...rejection });
+  };
+  single.raft.propose([entry(0, 0)]);
+  single.take();
+  reject(2);
+  watchFor(watchdog, 100);
+  expect(warnings).toEqual([]);
+  reject(1);
+  answer(2);
+  watchFor(watchdog, 100);
+  expect(warnings).toEqual([expect.stringContaining('n3 acknowledged the log up to index 1')]);
 });
