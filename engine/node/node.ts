@@ -51,6 +51,7 @@ async function openTls(config: NodeConfig, log: Logger): Promise<NodeTls | null>
 function processPlatform(config: NodeConfig, log: Logger, tls: NodeTls | null): NodePlatform {
   const { nodeId, clusterId, dataDir } = config;
   const tlsFailures = new TlsFailureCounts();
+  let plainClientsTotal = 0;
   return {
     clock: PROCESS_CLOCK,
     foregroundTimers: FOREGROUND_CLOCK,
@@ -87,7 +88,12 @@ function processPlatform(config: NodeConfig, log: Logger, tls: NodeTls | null): 
       const server = await openClientServer(config.client, {
         clients,
         log,
-        secure: tls && { tls, config, onFailure: (cause) => tlsFailures.add('client', cause) },
+        secure: tls && {
+          tls,
+          config,
+          onFailure: (cause) => tlsFailures.add('client', cause),
+          onPlainClient: () => plainClientsTotal++,
+        },
       });
       const close = (): Promise<void> => {
         tls?.close();
@@ -95,6 +101,13 @@ function processPlatform(config: NodeConfig, log: Logger, tls: NodeTls | null): 
       };
       return { address: server.listening.address, close };
     },
-    serveHttp: (sources) => servePages(createPages(config, sources, tls && { tls, failures: tlsFailures })),
+    serveHttp: (sources) =>
+      servePages(
+        createPages(
+          config,
+          sources,
+          tls && { tls, failures: tlsFailures, plainClientsTotal: () => plainClientsTotal },
+        ),
+      ),
   };
 }

@@ -21,6 +21,8 @@ export interface ClientTls {
   tls: NodeTls;
   config: Pick<NodeConfig, 'tlsClientAuth' | 'limits'>;
   onFailure?(cause: TlsCause): void;
+  /** Called for each connection that a transitional mode admits without TLS. */
+  onPlainClient?(): void;
 }
 
 interface AcceptOptions {
@@ -43,13 +45,16 @@ export function acceptClients(server: Server, { secure, log, serve }: AcceptOpti
     });
     return () => {};
   }
-  const { tls, config, onFailure } = secure;
+  const { tls, config, onFailure, onPlainClient } = secure;
   const { connectionsMax } = config.limits;
   const acceptor = tls.acceptor({
     clientAuth: config.tlsClientAuth ?? 'none',
     handshakeMsMax: HANDSHAKE_MS_MAX,
     pendingMax: Math.min(PENDING_MAX, connectionsMax),
-    onAccepted: serve,
+    onAccepted: (socket) => {
+      if (!('encrypted' in socket)) onPlainClient?.();
+      serve(socket);
+    },
     onRejected: ({ failure, source, socket }) => {
       onFailure?.(failure.cause);
       warn(failure, source);

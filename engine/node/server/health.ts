@@ -46,11 +46,22 @@ function healthChecks(status: NodeStatus, facts: RaftFacts): Health {
     passed: status.snapshots?.isReceiving !== true,
     message: 'the node is receiving a snapshot',
   };
-  return { live: [{ name: 'loop', passed: true }], ready: [leader, disk, applied, vote, snapshot, quorum] };
+  const link = checkOf('link', reasonForNoLeaderLink(status));
+  return {
+    live: [{ name: 'loop', passed: true }],
+    ready: [leader, disk, applied, vote, snapshot, quorum, link],
+  };
 }
 
 function checkOf(name: string, failure: string | null): HealthCheck {
   return failure === null ? { name, passed: true } : { name, passed: false, message: failure };
+}
+
+/** Returns why the node cannot reply to a known leader, or null. Heartbeats arrive on a separate connection. */
+function reasonForNoLeaderLink({ nodeId, raft: { leaderId }, links }: NodeStatus): string | null {
+  if (leaderId === 0 || leaderId === nodeId) return null;
+  if (links.some(({ peer, connected }) => peer === leaderId && connected)) return null;
+  return `the node has no outgoing connection to the leader, n${leaderId}`;
 }
 
 /** Returns the evidence that the cluster cannot commit entries, or null if this node has none. */
@@ -88,6 +99,8 @@ export function createPages(
     ready: () => healthChecks(status(), raft).ready,
     status,
     isPassword:
-      password === undefined ? null : (given) => acceptsPassword(given, password, alternatePassword ?? null),
+      password === undefined
+        ? null
+        : (given) => acceptsPassword(given, password, alternatePassword ?? null, counters()),
   };
 }

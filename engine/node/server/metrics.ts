@@ -9,6 +9,7 @@ import type { TlsFailureCounts } from './tls-failure-counts.ts';
 export interface TlsSources {
   tls: NodeTls;
   failures: TlsFailureCounts;
+  plainClientsTotal(): number;
 }
 
 export interface Metrics {
@@ -80,9 +81,7 @@ export function createMetrics(
     (now) => now.disk.syncP99Ms / 1000,
   );
   gauge('client_connections', 'Open client connections', (now) => now.clients.connections);
-  counter('client_reads_total', 'Reads served', () => counters.readsTotal);
-  counter('client_writes_total', 'Writes acknowledged', () => counters.writesTotal);
-  counter('client_errors_total', 'Requests that returned an error', () => counters.errorsTotal);
+  addClientTotals(counter, counters, secure);
   gauge(
     'client_write_duration_seconds_p99',
     'p99 latency of recent writes',
@@ -94,12 +93,33 @@ export function createMetrics(
   addSnapshots(counter, status);
   addAlarms(registry, status);
   addMembers(registry, status);
-  addRoundTrips(registry, status);
+  addLinks(registry, status);
   if (secure !== null) addTls(registry, gauge, secure);
 
   return {
     read: async () => ({ contentType: registry.contentType, body: await registry.metrics() }),
   };
+}
+
+function addClientTotals(
+  counter: (name: string, help: string, total: () => number) => void,
+  counters: ClientCounters,
+  secure: TlsSources | null,
+): void {
+  counter('client_reads_total', 'Reads served', () => counters.readsTotal);
+  counter('client_writes_total', 'Writes acknowledged', () => counters.writesTotal);
+  counter('client_errors_total', 'Requests that returned an error', () => counters.errorsTotal);
+  counter(
+    'client_alternate_password_logins_total',
+    'Authentications with the alternate password',
+    () => counters.alternatePasswordLoginsTotal,
+  );
+  if (secure !== null)
+    counter(
+      'tls_plain_client_connections_total',
+      'Client connections accepted without TLS',
+      secure.plainClientsTotal,
+    );
 }
 
 function addSnapshots(
@@ -123,7 +143,7 @@ function addTls(
 ): void {
   gauge(
     'tls_certificate_expiry_timestamp_seconds',
-    'Unix time at which the certificate in use expires',
+    'Unix time at which the certificate in use or one of its issuers first expires',
     () => tls.expiresAtMs / 1000,
   );
   gauge('tls_reload_failed', '1 while the TLS files on disk are unusable, else 0', () =>
@@ -169,7 +189,17 @@ function addMembers(registry: Registry, status: () => NodeStatus): void {
   });
 }
 
-function addRoundTrips(registry: Registry, status: () => NodeStatus): void {
+function addLinks(registry: Registry, status: () => NodeStatus): void {
+  new Gauge({
+    name: 'quorumlab_network_peer_connected',
+    help: '1 while the outgoing connection to a peer is open, else 0',
+    labelNames: ['to'],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const { peer, connected } of status().links) this.set({ to: String(peer) }, Number(connected));
+    },
+  });
   new Gauge({
     name: 'quorumlab_network_peer_round_trip_time_seconds',
     help: 'Smoothed round-trip time to a peer',

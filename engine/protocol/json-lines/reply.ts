@@ -170,6 +170,8 @@ export interface StatusPeer {
   /** Peer address, `host:port`. */
   address: string;
   connected: boolean;
+  /** Why the last handshake with the peer failed. Absent if the peer is merely unreachable, and after a success. */
+  handshake_error?: string | undefined;
   /** The last index replicated to the peer. Null unless this node is the leader. */
   matchIndex: number | null;
 }

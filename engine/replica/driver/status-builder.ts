@@ -141,6 +141,7 @@ export function statusReplyOf(id: RequestId, status: NodeStatus, origin?: Origin
       id: link.peer,
       address: members.find((member) => member.id === link.peer)?.peer ?? '',
       connected: link.connected,
+      handshake_error: link.handshakeError,
       matchIndex: raft.progress.find((follower) => follower.id === link.peer)?.matchIndex ?? null,
     })),
   });

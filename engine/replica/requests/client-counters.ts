@@ -6,6 +6,7 @@ export class ClientCounters {
   writesTotal = 0;
   errorsTotal = 0;
   redirectsTotal = 0;
+  alternatePasswordLoginsTotal = 0;
   proposalsTotal = 0;
   proposalsFailedTotal = 0;
   entriesAppliedTotal = 0;

@@ -1,7 +1,16 @@
-/** Returns true if `given` is the password, or the alternate one that a node also accepts during a rotation. */
-export function acceptsPassword(given: string, password: string, alternate: string | null): boolean {
+import type { ClientCounters } from './client-counters.ts';
+
+/** Returns true if `given` is the password, or the alternate one of a rotation, whose uses it counts. */
+export function acceptsPassword(
+  given: string,
+  password: string,
+  alternate: string | null,
+  counters: ClientCounters | null,
+): boolean {
   const isAlternate = alternate !== null && samePassword(given, alternate);
-  return samePassword(given, password) || isAlternate;
+  if (samePassword(given, password)) return true;
+  if (isAlternate && counters !== null) counters.alternatePasswordLoginsTotal++;
+  return isAlternate;
 }
 
 /** Compares all characters even after a difference, so that the time it takes does not tell where the first one is. */

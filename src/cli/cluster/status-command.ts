@@ -8,6 +8,7 @@ import {
   groupByCluster,
 } from '../../../engine/client/cluster-groups.ts';
 import { areTlsAddresses, TLS_SCHEME, withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
+import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { LAST_RESORT, PERMANENT_LOSS } from '../../../engine/protocol/control/last-resort.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import {
@@ -195,7 +196,27 @@ function findings(rows: readonly NodeRow[], leader: StatusFields | null): string
   // A removed node has no information about the present state of the cluster.
   const others = rows.filter(({ status }) => status?.removed !== true);
   if (removals.length > 0 && others.every(({ status }) => status === null)) return removals;
-  return [(leader === null ? bootstrapSummary(others) : null) ?? summary(others, leader), ...removals];
+  return [
+    (leader === null ? bootstrapSummary(others) : null) ?? summary(others, leader),
+    ...removals,
+    ...linksDown(others, memberIds(leader)),
+  ];
+}
+
+/** Returns a line for each outgoing peer connection that a member reports as closed. */
+function linksDown(rows: readonly NodeRow[], members: readonly number[]): string[] {
+  const isMember = (id: number): boolean => members.length === 0 || members.includes(id);
+  const lines = rows.flatMap(({ status }) => {
+    if (status === null || !Array.isArray(status.peers) || status.waiting_for !== undefined) return [];
+    const from = count(status, 'node_id');
+    return (status.peers as StatusFields[]).flatMap((peer) => {
+      const to = count(peer, 'id');
+      if (peer.connected !== false || !isMember(from) || !isMember(to)) return [];
+      const cause = typeof peer.handshake_error === 'string' ? `: ${printable(peer.handshake_error)}` : '';
+      return pc.yellow(`Link down from n${from} to n${to}${cause}`);
+    });
+  });
+  return [...new Set(lines)];
 }
 
 /** Returns null unless every responding node is waiting to form a new cluster. */

@@ -4,6 +4,7 @@
 import type { RequestId } from '../../../protocol/json-lines/line.ts';
 import { authReply, errorReply, PASSWORD_MISSING } from '../../../protocol/json-lines/reply.ts';
 import type { ParsedRequest } from '../../../protocol/json-lines/request.ts';
+import type { ClientCounters } from '../../requests/client-counters.ts';
 import { acceptsPassword } from '../../requests/password.ts';
 
 interface Connection {
@@ -13,10 +14,16 @@ interface Connection {
 export class ClientAuth {
   readonly #password: string | null;
   readonly #alternate: string | null;
+  readonly #counters: ClientCounters | null;
   readonly #authenticated = new WeakSet<Connection>();
 
   /** `password` null: none is asked for. */
-  constructor(password: string | null, alternate: string | null = null) {
+  constructor(
+    password: string | null,
+    alternate: string | null = null,
+    counters: ClientCounters | null = null,
+  ) {
+    this.#counters = counters;
     this.#alternate = alternate;
     this.#password = password;
   }
@@ -43,7 +50,7 @@ export class ClientAuth {
 
   #answer(id: RequestId, given: string, connection: Connection): string {
     if (this.#password === null) return authReply(id);
-    if (!acceptsPassword(given, this.#password, this.#alternate)) {
+    if (!acceptsPassword(given, this.#password, this.#alternate, this.#counters)) {
       this.#authenticated.delete(connection);
       return errorReply(id, 'UNAUTHENTICATED', 'incorrect password');
     }

@@ -93,7 +93,7 @@ export class JsonRequests {
   constructor(options: JsonRequestsOptions) {
     const { raft, keyspace, time, requestTimeoutMs, watchesPerConnectionMax } = options;
     this.#options = options;
-    this.#auth = new ClientAuth(options.password, options.alternatePassword);
+    this.#auth = new ClientAuth(options.password, options.alternatePassword, options.counters);
     this.#backups = new Backups(keyspace, options.clock.random);
     this.#refusals = refusalsOf(requestTimeoutMs);
     this.watches = new Watches({

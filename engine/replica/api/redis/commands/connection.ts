@@ -22,9 +22,10 @@ const PRINTABLE = /^[!-~]*$/;
 const NAME_BYTES_MAX = 1024;
 
 function authenticate(session: RespSession, user: ByteString, password: ByteString): ByteString | null {
-  const { password: wanted, alternatePassword } = session.node;
+  const { password: wanted, alternatePassword, counters } = session.node;
   if (user !== 'default') return WRONG_PASSWORD;
-  if (wanted !== null && !acceptsPassword(password, wanted, alternatePassword)) return WRONG_PASSWORD;
+  if (wanted !== null && !acceptsPassword(password, wanted, alternatePassword, counters))
+    return WRONG_PASSWORD;
   session.authenticate();
   return null;
 }
