@@ -3,8 +3,9 @@ import { isIP, type Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
 import { splitAddress } from './dial.ts';
 import { lookup } from './dns-lookup.ts';
+import { contextDefaults } from './tls/context-defaults.ts';
 import { checkServerIdentity } from './tls/server-identity.ts';
-import { libraryReason, TLS_VERSION_MIN } from './tls/tls-failure.ts';
+import { libraryReason } from './tls/tls-failure.ts';
 import type { TlsOptions } from './tls/tls-options.ts';
 
 /** Connects to `address` and verifies the certificate for `nodeAddress`, which differs if `address` is a tunnel. */
@@ -48,7 +49,7 @@ function secureContextOf(options: TlsOptions): SecureContext {
       );
   }
   return attempt('cannot use the tls option', () =>
-    process.getBuiltinModule('node:tls').createSecureContext({ ca, cert, key, minVersion: TLS_VERSION_MIN }),
+    process.getBuiltinModule('node:tls').createSecureContext({ ...contextDefaults(), ca, cert, key }),
   );
 }
 

@@ -32,6 +32,7 @@ const FOR_LOCALHOST = extension(
 const FOR_IPV6_LOOPBACK = extension('551d11', sequence(der(0x87, '1'.padStart(32, '0'))));
 const FOR_ANOTHER_HOST = extension('551d11', sequence(der(0x82, Buffer.from('etcd.example'))));
 const ONLY_FOR_SERVERS = extension('551d25', sequence(der(0x06, '2b06010505070301')));
+const ONLY_FOR_CLIENTS = extension('551d25', sequence(der(0x06, '2b06010505070302')));
 
 interface Party {
   name: string;
@@ -65,8 +66,19 @@ export function writeCertificates(directory: string) {
     writeFileSync(path, content);
     return path;
   };
+  const issuer = party('issuer');
+  const leaf = issue(holder, issuer, [FOR_LOOPBACK], [-1, 30]);
+  const intermediate = issue(issuer, ca, [IS_CA], [-1, 10]);
   return {
-    ca: write('ca', issue(ca, ca, [IS_CA])),
+    ca: write('ca', issue(ca, ca, [IS_CA], [-1, 365])),
+    expiredCa: write('expired-ca', issue(ca, ca, [IS_CA], [-2, -1])),
+    intermediate: write('intermediate', intermediate),
+    /** A leaf for 30 days, followed by its intermediate for 10 days. */
+    chain: write('chain', leaf + intermediate),
+    wrongIssuer: write('wrong-issuer', leaf + issue(party('previous'), ca, [IS_CA])),
+    expiredIssuer: write('expired-issuer', leaf + issue(issuer, ca, [IS_CA], [-2, -1])),
+    serverOnlyIssuer: write('server-only-issuer', leaf + issue(issuer, ca, [IS_CA, ONLY_FOR_SERVERS])),
+    clientOnly: write('client-only', issue(holder, ca, [FOR_LOOPBACK, ONLY_FOR_CLIENTS])),
     otherCa: write('other-ca', issue(otherCa, otherCa, [IS_CA])),
     valid: write('valid', issue(holder, ca, [FOR_LOOPBACK])),
     /** Valid for 30 days instead of one, and also for the name localhost. */

@@ -39,8 +39,6 @@ export interface TlsError {
   cert?: { subjectaltname?: string | undefined } | undefined;
 }
 
-export const TLS_VERSION_MIN = 'TLSv1.2';
-
 const CAUSES_BY_CODE: readonly [RegExp, TlsCause][] = [
   [/^CERT_HAS_EXPIRED$/, 'expired'],
   [/^CERT_NOT_YET_VALID$/, 'notYetValid'],

@@ -96,9 +96,11 @@ export class IncomingConnection {
   /** Returns why the certificate does not belong to a member at `host`, or null. A plain connection has none to check. */
   objectionToCertificate(peer: NodeId, host: string): string | null {
     if (!this.usesTls) return null;
-    const failure = this.#identity.tls?.checkClientName(this.#socket as TLSSocket, host) ?? null;
+    const failure = this.#identity.tls?.checkPeerCertificate(this.#socket as TLSSocket, host) ?? null;
     if (failure === null) return null;
     this.#gate.onTlsFailure(failure.cause);
+    if (failure.cause === 'wrongPurpose')
+      return `the certificate of node ${peer} is only for clients; reissue it with the extended key usages serverAuth and clientAuth`;
     const names = failure.detail === undefined ? '' : ` (it lists ${failure.detail})`;
     return `the certificate of node ${peer} is not valid for its peer host ${host}${names}; reissue it with that host as a subject alternative name`;
   }

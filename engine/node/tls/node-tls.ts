@@ -8,6 +8,7 @@ import { type TlsFailure, wrongName } from '../../client/tls/tls-failure.ts';
 import type { NodeConfig } from '../../protocol/control/node-config.ts';
 import type { Logger } from '../../replica/platform/log.ts';
 import {
+  allowsUsage,
   type CredentialPaths,
   type Credentials,
   type Defect,
@@ -52,6 +53,8 @@ export class NodeTls implements TlsAcceptorContext {
   readonly #pollTimer: NodeJS.Timeout;
   #contents: FileContents;
   #credentials: Credentials;
+  /** The files that were last rejected for a defect, so that a poll need not verify them again. */
+  #rejected: { contents: FileContents; credentials: Credentials } | null = null;
   #lastReload: Promise<void> = Promise.resolve();
   #reloadsUnderWay = 0;
   #reloadFailure: string | null = null;
@@ -80,7 +83,7 @@ export class NodeTls implements TlsAcceptorContext {
     return this.#credentials.options;
   }
 
-  /** When the certificate in use expires, in milliseconds since 1970. */
+  /** When the certificate in use or one of its issuers first expires, in milliseconds since 1970. */
   get expiresAtMs(): number {
     return this.#credentials.expiresAtMs;
   }
@@ -110,10 +113,11 @@ export class NodeTls implements TlsAcceptorContext {
     return socket.setNoDelay(true);
   }
 
-  /** Returns null if the verified client certificate of an accepted connection is valid for `host`. */
-  checkClientName(socket: TLSSocket, host: string): TlsFailure | null {
+  /** Returns null if the verified client certificate of an accepted connection can belong to a node at `host`. */
+  checkPeerCertificate(socket: TLSSocket, host: string): TlsFailure | null {
     const certificate = socket.getPeerX509Certificate();
     if (certificate === undefined) return { cause: 'certificateMissing' };
+    if (!allowsUsage(certificate, 'serverAuth')) return { cause: 'wrongPurpose' };
     return isIssuedFor(certificate, host) ? null : wrongName(certificate.subjectAltName);
   }
 
@@ -139,19 +143,29 @@ export class NodeTls implements TlsAcceptorContext {
 
   /** Returns why the files were not adopted, or null. */
   async #adoptFiles(): Promise<string | null> {
-    const { paths, hosts, log } = this.#options;
+    const { paths, log } = this.#options;
     const contents = await readContents(paths);
     if (isDeepStrictEqual(contents, this.#contents)) return null;
+    if (this.#rejected !== null && isDeepStrictEqual(contents, this.#rejected.contents)) {
+      const remaining = this.#addedDefect(this.#rejected.credentials);
+      if (remaining !== undefined) return remaining.text;
+    }
     const credentials = await parseCredentials(paths, contents);
-    // A defect that the certificate in use has too must not prevent its renewal.
-    const present = defectsOf(this.#credentials, paths, hosts).map(({ kind }) => kind);
-    const defect = defectsOf(credentials, paths, hosts).find(({ kind }) => !present.includes(kind));
+    const defect = this.#addedDefect(credentials);
+    this.#rejected = defect === undefined ? null : { contents, credentials };
     if (defect !== undefined) return defect.text;
     this.#contents = contents;
     this.#credentials = credentials;
     const expiresAt = new Date(credentials.expiresAtMs).toISOString();
     log.info({ expiresAt }, `reloaded the TLS files; the certificate expires at ${expiresAt}`);
     return null;
+  }
+
+  /** Ignores the kinds of defect that the certificate in use has too, because they must not prevent its renewal. */
+  #addedDefect(candidate: Credentials): Defect | undefined {
+    const { paths, hosts } = this.#options;
+    const present = defectsOf(this.#credentials, paths, hosts).map(({ kind }) => kind);
+    return defectsOf(candidate, paths, hosts).find(({ kind }) => !present.includes(kind));
   }
 
   #logNewDefects(): void {

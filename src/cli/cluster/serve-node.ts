@@ -37,7 +37,11 @@ export async function serveNode(
   flags: { json: boolean; isNewCluster: boolean },
 ): Promise<void> {
   const settings = checked(input);
-  if (settings.tlsCert !== undefined) await (await import('./serve-tls.ts')).checkOwnCertificate(settings);
+  if (settings.tlsCert !== undefined)
+    await (await import('./serve-tls.ts')).checkOwnCertificate(
+      settings,
+      filesOfNode(settings.dataDir)?.length !== 0,
+    );
   const config = { ...settings, wasMember: hasLostFiles(settings, flags.isNewCluster) };
   const isFirstStart = !config.wasMember && filesOfNode(config.dataDir)?.length === 0;
   if (isFirstStart && config.join) await beforeStart(config, refuseVoter);

@@ -149,9 +149,45 @@ test('a waiting node names a TLS mismatch with its peer, and the cluster forms o
   expect(alone.stderr).toContain('n1 belongs to an existing cluster');
 });
 
+test('a single node starts without clientAuth, and counts plain clients and alternate passwords', async () => {
+  const { cwd, port, serve } = await serveFixture();
+  const { serverOnly, key, ca } = writeCertificates(cwd);
+  const flags = [...tlsFlags(serverOnly, key, ca), '--tls-mode', 'prefer', '--new-cluster'];
+  await serve(1, [1], flags, { QUORUMLAB_PASSWORD: 'new', QUORUMLAB_ALTERNATE_PASSWORD: 'old' });
+  for (const password of ['new', 'old', 'wrong'])
+    await exchange(secure(port(1), ca), lines({ command: 'auth', password }));
+  await exchange(connect(port(1), host), 'AUTH old\r\n');
+  const scraper = secure(port(1), ca);
+  scraper.write('GET /metrics HTTP/1.0\r\nAuthorization: Bearer old\r\n\r\n');
+  const metrics = await text(scraper);
+  expect(metrics).toContain('client_alternate_password_logins_total{node_id="1"} 3\n');
+  expect(metrics).toContain('tls_plain_client_connections_total{node_id="1"} 1\n');
+});
+
+test('/readyz, /metrics and status report a follower that cannot send to its peers', async () => {
+  const { cwd, client, serve } = await serveFixture();
+  const { valid, serverOnly, key, ca } = writeCertificates(cwd);
+  const ids = [1, 2, 3];
+  const start = (id: number, cert: string) =>
+    serve(id, ids, [...tlsFlags(cert, key, ca), '--tls-mode', 'prefer']);
+  const get = async (path: string, id = 1) => (await fetch(`http://${client(id)}${path}`)).text();
+  const [first] = await Promise.all(ids.map((id) => start(id, valid)));
+  for (const id of ids) await until(async () => expect(await get('/readyz', id)).toBe('ok\n'));
+  first.signal('SIGTERM');
+  await first.exited();
+  await start(1, serverOnly);
+  await until(async () => expect(await get('/readyz')).toContain('[-]link failed'));
+  expect(await get('/metrics')).toContain('network_peer_connected{to="2",node_id="1"} 0');
+  await until(async () =>
+    expect((await runHere(['status', '-e', client(1)])).stdout).toMatch(
+      /Link down from n1 to n2: .*clientAuth/,
+    ),
+  );
+});
+
 test('serve exits with 2 and names the defect of its TLS settings', async () => {
   const { cwd, client, peer } = await serveFixture();
-  const { ca, key, valid, otherKey, expired, future, otherHost } = writeCertificates(cwd);
+  const { ca, key, valid, otherKey, expired, future, otherHost, serverOnly } = writeCertificates(cwd);
   const byName = ['--peers', `1=${peer(1)}/${client(1).replace(host, 'localhost')}`];
   for (const [flags, message] of [
     [['--tls-cert', valid], 'Add --tls-key (tlsKey) and --tls-ca (tlsCa)'],
@@ -159,6 +195,10 @@ test('serve exits with 2 and names the defect of its TLS settings', async () => 
     [tlsFlags(join(cwd, 'none.pem'), key, ca), 'none.pem: no such file'],
     [tlsFlags(valid, otherKey, ca), 'does not match the certificate'],
     [tlsFlags(expired, key, ca), 'expired on'],
+    [
+      [...tlsFlags(serverOnly, key, ca), '--peers', `1=${peer(1)}/${client(1)},2=${peer(2)}/${client(2)}`],
+      'cannot connect to its peers',
+    ],
     [tlsFlags(future, key, ca), 'is not valid until'],
     [tlsFlags(otherHost, key, ca), "does not list 127.0.0.1, the host of this node's peer address"],
     [

@@ -55,6 +55,7 @@ describe('mutual TLS between peers', () => {
     ['expired', 'client certificate has expired'],
     ['future', 'client certificate is not valid yet'],
     ['fromOtherCa', 'unknown authority'],
+    ['clientOnly', 'is only for clients'],
     ['serverOnly', 'does not allow client authentication'],
     ['otherHost', 'not valid for its peer host 127.0.0.1 (it lists etcd.example)'],
     [null, 'node 1 requires TLS, but node 2 connected without it'],

@@ -19,10 +19,23 @@ describe('certificate reload', () => {
     ['an expired certificate', (paths) => copyFileSync(files.expired, paths.tlsCert), 'expired on'],
     ['a future certificate', (paths) => copyFileSync(files.future, paths.tlsCert), 'not valid until'],
     ['another CA', (paths) => copyFileSync(files.fromOtherCa, paths.tlsCert), 'not signed by a CA'],
+    ['a wrong intermediate', (paths) => copyFileSync(files.wrongIssuer, paths.tlsCert), 'issuer "O=issuer"'],
+    [
+      'an expired intermediate',
+      (paths) => copyFileSync(files.expiredIssuer, paths.tlsCert),
+      '"O=issuer", which expired',
+    ],
+    [
+      'a server-only intermediate',
+      (paths) => copyFileSync(files.serverOnlyIssuer, paths.tlsCert),
+      'INVALID_PURPOSE',
+    ],
+    ['an expired root', (paths) => copyFileSync(files.expiredCa, paths.tlsCa), '"O=ca", which expired'],
+    ['a CA file without the root', (paths) => copyFileSync(files.intermediate, paths.tlsCa), 'issuer "O=ca"'],
     ['another name', (paths) => copyFileSync(files.otherHost, paths.tlsCert), 'does not list 127.0.0.1'],
     ['a server-only certificate', (paths) => copyFileSync(files.serverOnly, paths.tlsCert), 'clientAuth'],
   ])('keeps the old files after %s, and logs the cause once', async (_name, damage, cause) => {
-    const { tls, paths, log } = await openTls();
+    const { tls, paths, log } = await openTls('chain');
     const before = tls.contextOptions;
     damage(paths);
     await tls.reload();
@@ -30,6 +43,23 @@ describe('certificate reload', () => {
     expect(tls.contextOptions).toBe(before);
     expect(log.lines).toEqual([expect.stringContaining(cause)]);
     expect(tls.reloadFailure).toContain(cause);
+  });
+
+  test('reports the earliest expiry on the path, and ignores an expired copy of the root', async () => {
+    const { tls, paths } = await openTls();
+    copyFileSync(files.chain, paths.tlsCert);
+    copyFileSync(files.expiredCa, paths.tlsCa);
+    appendFileSync(paths.tlsCa, readFileSync(files.ca));
+    await tls.reload();
+    expect(Math.round((tls.expiresAtMs - Date.now()) / 86_400_000)).toBe(10);
+  });
+
+  test('starts with a warning if the path is broken, and allows a renewal with the same defect', async () => {
+    const { tls, paths, log } = await openTls('wrongIssuer');
+    expect(log.lines).toEqual([expect.stringContaining('the path breaks')]);
+    copyFileSync(files.fromOtherCa, paths.tlsCert);
+    await tls.reload();
+    expect(tls.contextOptions.cert).toBe(readFileSync(files.fromOtherCa, 'utf8'));
   });
 
   test('checks the host of the client address too', async () => {
