@@ -7,6 +7,11 @@ export class WatchOverlap {
   /** The number of events received at that revision. */
   #eventCount = 0;
   #lastLine = '';
+  /**
+   * True if those events include a deletion. etcd can omit the deletions of the revision at which it compacted, without
+   * an error. The request then starts one revision earlier, so that etcd reports the compaction.
+   */
+  #startsEarlier = false;
   /** The number of those events that the current connection has not repeated yet. */
   #pendingCount = 0;
 
@@ -18,17 +23,23 @@ export class WatchOverlap {
   begin(nextRevision: number | null): number | null {
     this.#revision ??= nextRevision;
     this.#pendingCount = this.#eventCount;
-    return this.#revision;
+    return this.#startsEarlier && this.#revision !== null ? Math.max(1, this.#revision - 1) : this.#revision;
   }
 
   /** Classifies an event, and records it if it is new. */
-  accept(revision: number, line: string, nextRevision: number): 'new' | 'repeated' | 'conflict' {
+  accept(
+    { revision, isDeletion }: { revision: number; isDeletion: boolean },
+    line: string,
+    nextRevision: number,
+  ): 'new' | 'repeated' | 'conflict' {
     if (this.isPending) {
+      if (this.#startsEarlier && revision + 1 === this.#revision) return 'repeated';
       if (revision !== this.#revision) return 'conflict';
       this.#pendingCount--;
       return this.isPending || changeOf(line) === changeOf(this.#lastLine) ? 'repeated' : 'conflict';
     }
     if (revision < nextRevision) return 'conflict';
+    this.#startsEarlier = isDeletion || (this.#startsEarlier && revision === this.#revision);
     this.#eventCount = revision === this.#revision ? this.#eventCount + 1 : 1;
     this.#revision = revision;
     this.#lastLine = line;
@@ -37,6 +48,7 @@ export class WatchOverlap {
 
   /** Excludes the revisions before `nextRevision` from later requests. */
   discardBefore(nextRevision: number | null): void {
+    this.#startsEarlier = false;
     if (nextRevision === this.#revision) return;
     this.#revision = nextRevision;
     this.#eventCount = 0;

@@ -399,7 +399,11 @@ export class WatchStream implements Watch {
 
   #event(type: WatchEvent['type'], fields: Fields, line: string): void {
     const revision = Number(fields.revision);
-    const verdict = this.#overlap.accept(revision, line, this.#next ?? revision);
+    const verdict = this.#overlap.accept(
+      { revision, isDeletion: type === 'delete' },
+      line,
+      this.#next ?? revision,
+    );
     if (verdict === 'conflict') this.#failOnConflict();
     if (verdict !== 'new') return;
     const more = fields.more === true;

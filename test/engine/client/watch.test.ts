@@ -357,3 +357,20 @@ test.each([
   await node.start(node.port);
   expect(await watch.next().catch((error: unknown) => error)).toMatchObject(expected);
 });
+
+test.each([1, 100])('a watch resumes after a deletion if etcd compacted at revision %i', async (lowest) => {
+  const deletion = { watch: 1, event: 'delete', key: 'a', revision: 100 };
+  const history = [putOf('a', 99), ...(lowest < 100 ? [deletion] : []), putOf('next', 101)];
+  const node = new ScriptedNode((request, connection) => {
+    if (request.command === 'status') return { ...leaderStatus(1), id: request.id, lastIndex: 101 };
+    const from = Number(request.from_revision ?? 100);
+    if (request.from_revision === undefined) later(connection, deletion);
+    else if (from < lowest) later(connection, { watch: 1, event: 'end', code: 'COMPACTED' });
+    else later(connection, ...history.filter(({ revision }) => revision >= from));
+    return { id: 'watch', status: 'ok', watch: 1, revision: from };
+  });
+  const watch = await watchAt(node);
+  await node.kill();
+  await node.start(node.port);
+  expect(await watch.next()).toMatchObject(RESUMED);
+});
