@@ -57,7 +57,7 @@ function issue(subject: Party, issuer: Party, extensions: Buffer[], [from, to] =
   return new X509Certificate(sequence(content, ECDSA_WITH_SHA256, signature)).toString();
 }
 
-/** Writes PEM files and returns their paths. `key` belongs to every certificate except those of the CAs. */
+/** Writes PEM files and returns their paths. `key` belongs to every certificate except `ed25519` and those of the CAs. */
 export function writeCertificates(directory: string) {
   const [ca, otherCa, holder] = [party('ca'), party('other ca'), party('etcd')];
   const pem = (key: KeyObject) => key.export({ type: 'pkcs8', format: 'pem' });
@@ -66,6 +66,7 @@ export function writeCertificates(directory: string) {
     writeFileSync(path, content);
     return path;
   };
+  const ed25519 = { name: 'ed25519', ...generateKeyPairSync('ed25519') };
   const issuer = party('issuer');
   const leaf = issue(holder, issuer, [FOR_LOOPBACK], [-1, 30]);
   const intermediate = issue(issuer, ca, [IS_CA], [-1, 10]);
@@ -91,6 +92,8 @@ export function writeCertificates(directory: string) {
     serverOnly: write('server-only', issue(holder, ca, [FOR_LOOPBACK, ONLY_FOR_SERVERS])),
     key: write('key', pem(holder.privateKey)),
     otherKey: write('other-key', pem(otherCa.privateKey)),
-    otherTypeOfKey: write('ed25519-key', pem(generateKeyPairSync('ed25519').privateKey)),
+    /** The certificate of `otherTypeOfKey`. */
+    ed25519: write('ed25519', issue(ed25519, ca, [FOR_LOOPBACK])),
+    otherTypeOfKey: write('ed25519-key', pem(ed25519.privateKey)),
   };
 }

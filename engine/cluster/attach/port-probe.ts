@@ -6,6 +6,7 @@ import { isIP, connect as netConnect } from 'node:net';
 import { connect as tlsConnect } from 'node:tls';
 import { splitAddress } from '../../client/dial.ts';
 import { lookup } from '../../client/dns-lookup.ts';
+import { contextDefaults } from '../../client/tls/context-defaults.ts';
 import { classifyFailure, isHttp2Preface, type TlsCredentials } from '../etcd/connection-errors.ts';
 
 export type Scheme = 'http:' | 'https:';
@@ -143,5 +144,14 @@ function probeHttp2(target: Target): Promise<Service | null> {
 function connectOptions({ address, credentials: { ca, certificate, key } }: Target) {
   const { host, port } = splitAddress(address);
   // Without a server name, HTTPS would verify the name in the Host header.
-  return { host, port, servername: isIP(host) === 0 ? host : '', lookup, ca, cert: certificate, key };
+  return {
+    ...contextDefaults(),
+    host,
+    port,
+    servername: isIP(host) === 0 ? host : '',
+    lookup,
+    ca,
+    cert: certificate,
+    key,
+  };
 }

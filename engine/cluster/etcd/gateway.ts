@@ -13,6 +13,7 @@ import {
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { StringDecoder } from 'node:string_decoder';
 import { lookup } from '../../client/dns-lookup.ts';
+import { contextDefaults } from '../../client/tls/context-defaults.ts';
 import { classifyFailure, type TlsCredentials } from './connection-errors.ts';
 
 export interface EtcdEndpoint extends TlsCredentials {
@@ -105,7 +106,7 @@ export class EtcdGateway {
     const isSecure = this.#url.protocol === 'https:';
     const agent = (connections: AgentOptions) =>
       isSecure
-        ? new HttpsAgent({ ...connections, lookup, ca, cert, key })
+        ? new HttpsAgent({ ...contextDefaults(), ...connections, lookup, ca, cert, key })
         : new HttpAgent({ ...connections, lookup });
     this.#agent = agent({ keepAlive: true, maxSockets: CONNECTIONS_MAX });
     this.#streamAgent = agent({});

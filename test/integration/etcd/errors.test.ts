@@ -29,7 +29,7 @@ async function start(name: string, certificate: string | null, flags: string[] =
   const [client, peer] = [await url(''), await url('-peer')];
   const tls = [
     `cert-file=${certificate}`,
-    `key-file=${files.key}`,
+    `key-file=${certificate === files.ed25519 ? files.otherTypeOfKey : files.key}`,
     `trusted-ca-file=${files.ca}`,
     'client-cert-auth',
   ];
@@ -62,6 +62,7 @@ beforeAll(async () => {
     start('plain', null),
     start('disabled', null, ['enable-grpc-gateway=false']),
     start('tls', files.valid),
+    start('ed25519', files.ed25519),
     start('expired', files.expired),
     start('misnamed', files.otherHost),
     start('server-only', files.serverOnly),
@@ -76,6 +77,8 @@ afterAll(() => {
 
 const CASES: [target: string, expected: string, env?: Record<string, string>][] = [
   ['https://tls', '(nil)'],
+  ['https://ed25519', '(nil)'],
+  ['https://ed25519-peer', 'peer port'],
   ['plain', 'without a scheme means a Quorumlab node; use http://'],
   ['tls', 'for etcd, use https://'],
   ['https://plain', 'does not use TLS; use http://127'],
