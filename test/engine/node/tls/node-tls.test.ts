@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { appendFileSync, copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -60,6 +61,20 @@ describe('certificate reload', () => {
     copyFileSync(files.fromOtherCa, paths.tlsCert);
     await tls.reload();
     expect(tls.contextOptions.cert).toBe(readFileSync(files.fromOtherCa, 'utf8'));
+  });
+
+  test.each(['renewed', 'wrongIssuer'])('verifies unchanged files only once (%s)', async (name) => {
+    const { tls, paths } = await openTls();
+    const checkIssued = vi.spyOn(X509Certificate.prototype, 'checkIssued');
+    const verify = vi.spyOn(X509Certificate.prototype, 'verify');
+    onTestFinished(() => void vi.restoreAllMocks());
+    const checkCount = () => checkIssued.mock.calls.length + verify.mock.calls.length;
+    copyFileSync(files[name], paths.tlsCert);
+    await tls.reload();
+    const before = checkCount();
+    expect(before).toBeGreaterThan(0);
+    await tls.reload();
+    expect(checkCount()).toBe(before);
   });
 
   test('checks the host of the client address too', async () => {
