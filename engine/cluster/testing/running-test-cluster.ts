@@ -52,7 +52,7 @@ export class RunningTestCluster implements TestCluster {
     if (!Number.isInteger(nodes) || nodes < 1 || nodes > NODES_MAX) {
       throw new RangeError(`"nodes" must be an integer from 1 to ${NODES_MAX}, not ${nodes}`);
     }
-    const tls = files === undefined ? undefined : await nodeTlsOf(files);
+    const tls = files === undefined ? undefined : await nodeTlsOf(files, nodes);
     let sentinel: SentinelServer | null = null;
     const cluster = await startLocalCluster({
       ...{ nodes, launcher: createChildProcessLauncher({ entryPath: findNodeEntry() }) },

@@ -5,7 +5,7 @@ import type { LocalTlsSettings } from '../local/cluster-tls.ts';
 import type { TestClusterTls } from './test-cluster.ts';
 
 /** Rejects with a RangeError for an invalid option, and with a TlsFileError for an unusable file. */
-export async function nodeTlsOf(tls: TestClusterTls): Promise<LocalTlsSettings> {
+export async function nodeTlsOf(tls: TestClusterTls, nodeCount: number): Promise<LocalTlsSettings> {
   if (typeof tls !== 'object' || tls === null)
     throw new RangeError('"tls" must be an object with the paths "cert", "key" and "ca"');
   const { cert, key, ca, clientAuth = 'none', ...others } = tls;
@@ -20,7 +20,10 @@ export async function nodeTlsOf(tls: TestClusterTls): Promise<LocalTlsSettings> 
   if (!['none', 'optional', 'require'].includes(clientAuth))
     throw new RangeError(`"tls.clientAuth" must be "none", "optional" or "require", not "${clientAuth}"`);
   const { checkClusterTls } = await import('../local/cluster-tls.ts');
-  return checkClusterTls({ tlsCert: cert, tlsKey: key, tlsCa: ca, tlsClientAuth: clientAuth });
+  return checkClusterTls(
+    { tlsCert: cert, tlsKey: key, tlsCa: ca, tlsClientAuth: clientAuth },
+    nodeCount === 1,
+  );
 }
 
 /** Returns client options that trust the cluster's CA, and present the nodes' certificate if one is required. */

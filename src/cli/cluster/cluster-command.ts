@@ -122,7 +122,9 @@ async function runCluster(flags: ClusterFlags): Promise<void> {
   goOnWithoutOutput();
   // First of all, so that Ctrl-C during the start stops the nodes that are running already.
   const stop = stopRequest();
-  const tls = await clusterTlsOf(flags);
+  // Without --nodes, the size of an existing cluster is known only when its directory is open.
+  const mayBeSingleNode = flags.nodes === undefined ? !flags.ephemeral : flags.nodes === 1;
+  const tls = await clusterTlsOf(flags, mayBeSingleNode);
   const launcher = createChildProcessLauncher({ entryPath: findNodeEntry() });
   const folder = await openFolder(flags);
   try {
@@ -133,6 +135,8 @@ async function runCluster(flags: ClusterFlags): Promise<void> {
       throw new UsageError(
         `--tls-cert is not supported for a local ${folder.engine} cluster. Omit the TLS options`,
       );
+    if (mayBeSingleNode && folder.nodes.filter((node) => node.present).length > 1)
+      await clusterTlsOf(flags, false);
     await checkInstalled().catch(unavailable);
     const ports = await portsFor(folder, flags);
     if (!stop.isWanted()) await superviseUntilStopped(flags, { folder, ports, launcher, stop, tls });

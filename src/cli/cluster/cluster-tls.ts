@@ -19,15 +19,19 @@ export function addClusterTlsOptions(command: Command): void {
 }
 
 /** Returns the checked settings, or undefined without TLS options. Rejects with a UsageError. */
-export async function clusterTlsOf(flags: ClusterTlsFlags): Promise<LocalTlsSettings | undefined> {
+export async function clusterTlsOf(
+  flags: ClusterTlsFlags,
+  mayBeSingleNode: boolean,
+): Promise<LocalTlsSettings | undefined> {
   const { tlsCert, tlsKey, tlsCa, tlsClientAuth } = flags;
   if ((tlsCert ?? tlsKey ?? tlsCa ?? tlsClientAuth) === undefined) return undefined;
   if (!tlsCert || !tlsKey || !tlsCa)
     throw new UsageError('TLS requires all of --tls-cert, --tls-key and --tls-ca');
   const { checkClusterTls } = await import('../../../engine/cluster/local/cluster-tls.ts');
-  return checkClusterTls({ tlsCert, tlsKey, tlsCa, tlsClientAuth: tlsClientAuth ?? 'none' }).catch(
-    (error: Error) => {
-      throw new UsageError(error.message);
-    },
-  );
+  return checkClusterTls(
+    { tlsCert, tlsKey, tlsCa, tlsClientAuth: tlsClientAuth ?? 'none' },
+    mayBeSingleNode,
+  ).catch((error: Error) => {
+    throw new UsageError(error.message);
+  });
 }

@@ -29,7 +29,7 @@ With --tls-cert, the nodes and the Sentinel of every cluster require TLS. The AP
 Requests must have the header content-type: application/json. See docs/guides/testing.md.`,
     )
     .action(async ({ port, ...flags }: { port: number } & ClusterTlsFlags) => {
-      const settings = await clusterTlsOf(flags);
+      const settings = await clusterTlsOf(flags, true);
       const tls = settings && {
         cert: settings.tlsCert,
         key: settings.tlsKey,
