@@ -8,7 +8,7 @@ import type { StepView } from '../../protocol/control/stepping.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { CallUpdate } from './call.ts';
 import type { ConsoleLine } from './console-line.ts';
-import type { FaultResult } from './fault-result.ts';
+import type { DataLoss, FaultResult, Outage } from './fault-result.ts';
 import type { FindingView } from './finding-view.ts';
 import type { LessonView } from './lesson-view.ts';
 
@@ -146,6 +146,9 @@ export type ClusterItem =
   | { type: 'experiment'; experiment: FailoverExperiment }
   /** Null: there is no incident to show. */
   | { type: 'faultResult'; faultResult: FaultResult | null }
+  | { type: 'outages'; outages: readonly Outage[] }
+  /** Null: the user has dismissed the loss. */
+  | { type: 'dataLoss'; dataLoss: DataLoss | null }
   | { type: 'judgement'; judgement: Judgement }
   /** What the panel's own clients asked for; not part of the ClusterView. */
   | { type: 'operations'; operations: readonly ClientOperation[] }
@@ -234,6 +237,9 @@ export interface ClusterView {
   experiment: FailoverExperiment | null;
   /** The current or last incident. Absent before the first fault, and in older recordings. */
   faultResult?: FaultResult | undefined;
+  /** Oldest first. Absent where only failovers are measured, so read it with `outagesOf`. */
+  outages?: readonly Outage[] | undefined;
+  dataLoss?: DataLoss | undefined;
   /** The lesson that is running, or the last one. */
   lesson: LessonView | null;
   /** Absent before the first, and on tapes without judgements. */
@@ -275,6 +281,14 @@ export interface FailoverFindings {
   lost: number;
   /** Writes without an answer, and how many of them were applied. Either is allowed. */
   unknown: { count: number; written: number };
+}
+
+/** Returns the write outages. Attached clusters and older recordings have only their failover gaps. */
+export function outagesOf({
+  outages,
+  failovers,
+}: Pick<ClusterView, 'outages' | 'failovers'>): readonly Outage[] {
+  return outages ?? failovers.map((gap) => ({ from: gap.lastAcknowledgedAt, to: gap.firstAcknowledgedAt }));
 }
 
 /** So many times slower than it is was the cluster started. Undefined: at its own pace. */

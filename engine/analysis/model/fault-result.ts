@@ -81,9 +81,28 @@ export interface DamagedEntry {
   state: 'undetected' | 'repairing';
 }
 
+/** A period in which the app's clients attempted writes and the cluster could not commit. */
+export interface Outage {
+  from: number;
+  /** Null while the outage lasts. */
+  to: number | null;
+}
+
+/** Acknowledged writes or committed entries are gone. It stays in the view until the user dismisses it. */
+export interface DataLoss {
+  /** When the loss was detected. */
+  at: number;
+  /** The count for the app's own clients. Null if none of their writes was found missing. */
+  writes: { lost: number; acknowledged: number } | null;
+  /** The checker's report of a lost committed entry, which any client may have written. */
+  finding: string | null;
+}
+
 export interface FaultVerdict {
   availability: WriteAvailability;
   loss: WriteLoss;
+  /** A committed entry was lost during the incident, whichever client wrote it. */
+  hasLostEntries?: true;
 }
 
 /** Measured by the app's own clients. Without writes, the failover stopwatch measures a leader's loss with reads. */

@@ -203,6 +203,8 @@ const PLAIN_ITEMS = Object.entries({
   failover: 'failover',
   experiment: 'experiment',
   faultResult: 'faultResult',
+  outages: 'outages',
+  dataLoss: 'dataLoss',
   lesson: 'lesson',
   judgement: 'judgement',
   step: 'step',

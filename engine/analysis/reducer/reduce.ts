@@ -11,7 +11,6 @@ import type {
   ClusterView,
   FailoverGap,
   FeedItem,
-  MemberChangeView,
   NodeView,
   WorkloadStatus,
 } from '../model/cluster-view.ts';
@@ -62,19 +61,10 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
   const last = batch.items.at(-1);
   if (last?.type === 'view') return { ...last.view, sequence: batch.sequence };
   const draft: Draft = {
-    clusterId: view.clusterId,
+    ...view,
     nodes: new NodeList(view.nodes),
-    changes: view.changes,
-    workload: view.workload,
     samples: new BoundedList(view.samples, SAMPLES_MAX),
-    failovers: view.failovers,
-    experiment: view.experiment,
-    faultResult: view.faultResult,
-    judgement: view.judgement,
-    step: view.step,
-    cuts: view.cuts,
     feed: new BoundedList(view.feed, FEED_MAX, trimFeed),
-    lesson: view.lesson,
   };
   for (const item of batch.items) applyItem(draft, item);
   return {
@@ -90,6 +80,8 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     experiment: draft.experiment,
     lesson: draft.lesson,
     ...(draft.faultResult !== undefined && { faultResult: draft.faultResult }),
+    ...(draft.outages !== undefined && { outages: draft.outages }),
+    ...(draft.dataLoss !== undefined && { dataLoss: draft.dataLoss }),
     ...(draft.judgement !== undefined && { judgement: draft.judgement }),
     ...(draft.step !== undefined && { step: draft.step }),
     ...(draft.cuts !== undefined && { cuts: draft.cuts }),
@@ -102,19 +94,9 @@ export function follows(view: ClusterView, batch: ClusterBatch): boolean {
   return batch.sequence <= view.sequence + 1;
 }
 
-interface Draft {
-  clusterId: string;
+interface Draft extends Omit<ClusterView, 'nodes' | 'samples' | 'feed'> {
   nodes: NodeList;
-  changes: readonly MemberChangeView[];
-  workload: WorkloadStatus;
   samples: BoundedList<ClusterView['samples'][number]>;
-  failovers: readonly FailoverGap[];
-  experiment: ClusterView['experiment'];
-  faultResult: ClusterView['faultResult'];
-  lesson: ClusterView['lesson'];
-  judgement: ClusterView['judgement'];
-  step: ClusterView['step'];
-  cuts: ClusterView['cuts'];
   feed: BoundedList<FeedItem>;
 }
 
@@ -222,6 +204,12 @@ function applyItem(draft: Draft, item: ClusterItem): void {
     case 'faultResult':
       draft.faultResult = item.faultResult ?? undefined;
       break;
+    case 'outages':
+      draft.outages = item.outages;
+      break;
+    case 'dataLoss':
+      draft.dataLoss = item.dataLoss ?? undefined;
+      break;
     case 'lesson':
       draft.lesson = item.lesson;
       break;
@@ -267,6 +255,8 @@ function applyNewCluster(draft: Draft, clusterId: string): void {
   draft.failovers = [];
   draft.experiment = null;
   draft.faultResult = undefined;
+  draft.outages = undefined;
+  draft.dataLoss = undefined;
   draft.lesson = null;
   draft.judgement = undefined;
   draft.samples.clear();
