@@ -7,6 +7,25 @@ import type { NodeId } from '../../raft/types.ts';
  */
 export type ProcessState = 'starting' | 'running' | 'paused' | 'crashed' | 'stopped' | 'unreachable';
 
+/**
+ * The causes of damage to a node's files:
+ * - `corruption`: a log record was corrupted on request.
+ * - `bitFlip`: a disk fault flipped a bit of a write.
+ * - `unsynced`: an fsync succeeded without writing, so a power cut would lose acknowledged data.
+ * - `wipe`: the data directory was emptied on request.
+ * - `unknown`: the node reports missing entries, and none of these causes was observed.
+ * - `diverged`: the node reports that its log contradicts the leader's.
+ */
+export const DAMAGE_CAUSES = ['corruption', 'bitFlip', 'unsynced', 'wipe', 'unknown', 'diverged'] as const;
+
+export interface NodeDamage {
+  cause: (typeof DAMAGE_CAUSES)[number];
+  /** Whether the node has found the damage, and so does not vote. Until then, a running node works normally. */
+  isDetected: boolean;
+  /** The corrupted entry, if it is known. */
+  index?: number | undefined;
+}
+
 export interface ProcessView {
   nodeId: NodeId;
   /** The node's name in its own cluster. The default has the form `n1`. */
@@ -23,6 +42,8 @@ export interface ProcessView {
   isSimulated?: true;
   /** The slowdown factor with which the node was started. The default is 1. */
   pace?: number;
+  /** Present until the node has repaired its files, also while it is down. Only set for nodes that the app manages. */
+  damage?: NodeDamage;
   /** The number of restarts in this session. */
   restarts: number;
   /** How the last process exited, such as "killed by SIGKILL"; null if none has exited. */
