@@ -4,6 +4,7 @@
 import type { ClusterView, FailoverFindings } from '../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../engine/analysis/model/leader.ts';
 import { followedLeader, isCut, membersOf, votingSides } from '../../engine/analysis/model/membership.ts';
+import { type Obstacle, quorumState } from '../../engine/analysis/model/quorum.ts';
 import type { Alarm } from '../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 
@@ -65,6 +66,33 @@ export function nextFailoverStep(view: Pick<ClusterView, 'nodes'>): FailoverStep
   const missed = away.find(({ state }) => state === 'unreachable');
   if (missed !== undefined) return { kind: 'elsewhere', nodeId: missed.nodeId };
   return away.length > 0 ? { kind: 'wait' } : { kind: 'add', voters: members.voters.length };
+}
+
+/** Returns why Kill leader cannot show a failover now and what to do first, or null if it can. */
+export function killLeaderRefusal(view: Pick<ClusterView, 'nodes'>): string | null {
+  const leader = (leaderOf(view) ?? followedLeader(view))?.process;
+  if (leader?.isElsewhere)
+    return `n${leader.nodeId} is the leader, and Quorumlab did not start it. Kill its process yourself to watch the election.`;
+  const { obstacle } = quorumState(view, leader === undefined ? [] : [leader.nodeId]);
+  if (leader === undefined)
+    return obstacle === null
+      ? 'The cluster has no leader yet. Wait for the election.'
+      : 'The cluster has no quorum. Heal the cluster first.';
+  if (obstacle === null) return null;
+  const step = stepAgainst(obstacle, view, leader.nodeId);
+  return `The cluster would have no quorum without n${leader.nodeId}. Before you kill the leader, ${step}.`;
+}
+
+function stepAgainst(obstacle: Obstacle, { nodes }: Pick<ClusterView, 'nodes'>, leaderId: NodeId): string {
+  if (obstacle.kind === 'links') return 'heal the network';
+  const nodeId = obstacle.nodeIds.find((id) => id !== leaderId);
+  if (nodeId === undefined) return 'add nodes until there are three voters';
+  if (obstacle.kind === 'disks') return `remove the disk fault from n${nodeId}`;
+  if (obstacle.kind === 'diverged') return `repair n${nodeId} with Heal all`;
+  if (obstacle.kind === 'lostEntries') return `wait until n${nodeId} has repaired its log`;
+  const state = nodes.find(({ process }) => process.nodeId === nodeId)?.process.state;
+  if (state === 'starting') return `wait until n${nodeId} has started`;
+  return `${state === 'paused' ? 'resume' : state === 'running' ? 'reconnect' : 'restart'} n${nodeId}`;
 }
 
 /** Describes the result: the outcome, and the figures behind it. */

@@ -1,8 +1,10 @@
 // The result of the faults that the user has injected: what was injected, what was observed afterwards, and the measured
 // verdict. It holds typed values only. All times are Unix times in milliseconds.
+
 import type { DiskFault, LinkFault } from '../../protocol/control/faults.ts';
 import type { Alarm } from '../../protocol/control/node-status.ts';
 import type { NodeId } from '../../raft/types.ts';
+import type { ExitCause } from './exit-cause.ts';
 
 /**
  * One incident. It begins with a fault, and further faults join it until it has ended. The backend does not report
@@ -46,9 +48,6 @@ export type InjectedFault = FaultAction & {
   /** When the fault was removed or used up, or the node ran again, or the entry was repaired; null until then. */
   endedAt: number | null;
 };
-
-/** `diskError`: a write or fsync failed. `unusableData`: the node refused to start with its data directory or port. */
-export type ExitCause = 'killed' | 'stopped' | 'powerCut' | 'diskError' | 'unusableData' | 'other';
 
 export type FaultObservation = { at: number; nodeId: NodeId } & (
   | { kind: 'exited'; cause: ExitCause; code: number | null }

@@ -6,9 +6,9 @@ import {
   type NodeView,
   paceOf,
 } from '../../../engine/analysis/model/cluster-view.ts';
+import { exitCause } from '../../../engine/analysis/model/exit-cause.ts';
 import {
   type DamagedEntry,
-  type ExitCause,
   type FaultAction,
   type FaultObservation,
   type FaultResult,
@@ -18,7 +18,6 @@ import {
 import { entriesBehind } from '../../../engine/analysis/model/lag.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { PowerCutLoss } from '../../../engine/cluster/local/power-cut-report.ts';
-import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -29,13 +28,6 @@ const LAG_UPDATE_MS = 1000;
 /** The rules of recovery events: a torn write at the end of the log, and damage to durable data. */
 const TORN_RULE = 'W7';
 const DAMAGE_RULES: readonly string[] = ['W8', 'S3'];
-const EXIT_CAUSES: Readonly<Record<number, ExitCause>> = {
-  0: 'stopped',
-  2: 'unusableData',
-  66: 'unusableData',
-  74: 'diskError',
-  [ExitCode.powerCut]: 'powerCut',
-};
 
 type View = Pick<ClusterView, 'nodes' | 'workload'>;
 type Observed<Kind> = Extract<FaultObservation, { kind: Kind }>;
@@ -206,7 +198,7 @@ export class Incident {
     delete recovery.startIndex;
     delete recovery.isExiting;
     recovery.hadIndex = Math.max(recovery.hadIndex, lastIndexOf(nodeIn(view, nodeId)));
-    const cause = exit.signal === 'SIGKILL' ? 'killed' : (EXIT_CAUSES[exit.code ?? -1] ?? 'other');
+    const cause = exitCause(exit);
     this.#observe({ kind: 'exited', nodeId, at: exit.at, cause, code: exit.code });
   }
 

@@ -1,6 +1,6 @@
 // Takes what the nodes of the panel's cluster say, whoever has started them, to the recorder and the stopwatch.
 
-import { nodesWithoutMajority } from '../../../engine/analysis/model/membership.ts';
+import { quorumState } from '../../../engine/analysis/model/quorum.ts';
 import type { AttachedListener } from '../../../engine/cluster/attach/attached-cluster.ts';
 import type { FailoverStopwatch } from '../../../engine/cluster/failover/failover-stopwatch.ts';
 import type { PanelClients } from '../clients/panel-clients.ts';
@@ -17,7 +17,7 @@ export function pictureListener({
   clients: PanelClients;
 }): AttachedListener {
   const tellMajority = () => {
-    stopwatch.withoutMajority(nodesWithoutMajority(recorder.view()));
+    stopwatch.withoutMajority(quorumState(recorder.view()).withoutMajority);
   };
   return {
     onProcess(process) {
