@@ -1,5 +1,6 @@
 // The host of a window that shows a cluster which somebody else has started. It only reads. What changes the cluster is carried
 // out when a person has permitted it, and nothing here can break a node.
+
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { leaderOf } from '../../engine/analysis/model/leader.ts';
@@ -12,7 +13,7 @@ import { measureWriteGap } from '../../engine/cluster/failover/write-gap.ts';
 import { wallClockMs } from '../../engine/cluster/local/wall-clock.ts';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
-import { readsOnly } from '../shared/console/command.ts';
+import { readsOnly } from '../shared/console/command-table.ts';
 import { parseConsoleLine } from '../shared/console/grammar.ts';
 import type {
   AppInfo,

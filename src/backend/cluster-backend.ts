@@ -94,6 +94,7 @@ function appInfo(
     ...(isStandIn && { isStandIn }),
     ...(sandbox && { isSandbox: true }),
     ...(isInMemory && { isInMemory }),
+    engine: folder.engine,
     can: abilitiesOf(PROFILES[folder.engine]).filter((ability) => !sandbox || ability !== 'members'),
     attached: null,
   };

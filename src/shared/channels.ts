@@ -39,6 +39,7 @@ const CALLS: Record<CallChannel, true> = {
   'sandbox:play': true,
   'sandbox:load': true,
   'link:create': true,
+  command: true,
   'console:execute': true,
   'keys:list': true,
   'keys:read': true,

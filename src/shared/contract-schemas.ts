@@ -1,15 +1,16 @@
 // Checks the arguments of all calls from the window, before the host uses them.
+
 import { z } from 'zod';
 import { ENTRIES_READ_MAX } from '../../engine/protocol/control/entry-view.ts';
 import { diskFault, faultId, linkFault } from '../../engine/protocol/control/fault-schemas.ts';
 import { PACE_MAX } from '../../engine/protocol/control/pace.ts';
 import { HOLDABLE_TYPES } from '../../engine/protocol/control/stepping.ts';
+import { commandSchema, nodeId } from './console/command-schema.ts';
 import { SANDBOX_NODES, SANDBOX_RULES } from './console/step-commands.ts';
 import type { CallArgument, CallChannel } from './contract.ts';
 import { KEYS_PAGE_MAX } from './key-view.ts';
 import { LINK_CHARACTERS_MAX } from './link-format.ts';
 
-const nodeId = z.int().min(1).max(1_000_000);
 const seed = z.int().min(0).max(0xffff_ffff);
 /** Milliseconds since 1970. */
 const moment = z.number().min(0);
@@ -118,6 +119,7 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'sandbox:play': nothing,
   'sandbox:load': z.strictObject({ link: z.string().max(LINK_CHARACTERS_MAX) }),
   'link:create': nothing,
+  command: z.strictObject({ command: commandSchema, permitted }),
   'console:execute': z.strictObject({ line: z.string().max(CONSOLE_LINE_CHARACTERS_MAX), permitted }),
   'keys:list': z.strictObject({ ...keysBatch, limit: z.int().min(1).max(KEYS_PAGE_MAX) }),
   'keys:read': z.strictObject({ key: byteString, nodeId: nodeId.nullable() }),

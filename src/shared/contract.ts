@@ -13,10 +13,13 @@ import type { FolderFate } from '../../engine/protocol/control/process-view.ts';
 import type { PlayedMove, StepCommand } from '../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 import type { Ability } from './abilities.ts';
+import type { ConsoleCommand } from './console/command.ts';
 import type { KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
 
 export interface ConsoleReply {
   ok: boolean;
+  /** Set on failure: the code of a `Refusal` or a `ClientError`, `SYNTAX` for an invalid line, or else `FAILED`. */
+  code?: string;
   lines: readonly ConsoleLine[];
   /** For `watch`, and for a pending read or write: further lines come as `watch` items of batches with this id. */
   watchId?: number;
@@ -57,6 +60,8 @@ export interface AppInfo {
   isInMemory?: true;
   /** Set if the nodes are the user's own programs. `command` is for display: no call accepts a command. */
   lab?: { command: string; ratePerSecond: number };
+  /** The engine of a local cluster. The default is `quorumlab`. */
+  engine?: ClusterEngine;
   /** What can be done to the nodes of its cluster. */
   can: readonly Ability[];
   /** Null: the panel has started the cluster itself. */
@@ -210,6 +215,9 @@ export interface Calls {
   'sandbox:load': [{ link: string }, undefined];
   /** The fragment of a link to the open built-in lesson and its stop, or else to the moves of the sandbox. */
   'link:create': [undefined, string];
+  /** Performs a command. A rejected command resolves to a failed reply. */
+  command: [{ command: ConsoleCommand } & Permitted, ConsoleReply];
+  /** Parses the line and performs it like `command`. */
   'console:execute': [{ line: string } & Permitted, ConsoleReply];
   /**
    * In the order of keys. `filter`: how keys begin, or a pattern (see PATTERN_CHARACTERS). `after`: the last key of the page

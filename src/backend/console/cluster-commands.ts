@@ -115,6 +115,7 @@ export class ClusterCommands {
         return done(`n${nodeId} is transferring leadership`);
       }
       default:
+        if (!('target' in command)) throw new Error(`Unknown command ${command.type}.`);
         return this.#node(command.type, this.#nodeOf(command.target));
     }
   }

@@ -10,12 +10,8 @@ import { ClientError } from '../../../engine/client/client-error.ts';
 import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import {
-  type ConsoleCommand,
-  isSteppingCommand,
-  type NodeTarget,
-  type SteppingCommand,
-} from '../../shared/console/command.ts';
+import type { ConsoleCommand, NodeTarget, SteppingCommand } from '../../shared/console/command.ts';
+import { isSteppingCommand } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { helpLines } from '../../shared/console/help.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
@@ -67,7 +63,10 @@ export class PanelConsole {
     const parsed = parseConsoleLine(line);
     if (!parsed.ok) return { ok: false, lines: [{ tone: 'error', text: parsed.message }], receipt: null };
     if (parsed.command === null) return { ok: true, lines: [], receipt: null };
-    const { command } = parsed;
+    return this.perform(parsed.command, line);
+  }
+
+  async perform(command: ConsoleCommand, line = ''): Promise<ConsoleReply> {
     const runUsually = () => this.#run(command);
     try {
       return await (this.#options.runner?.(command, line, runUsually) ?? runUsually());

@@ -121,6 +121,7 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
       hasLessonWriter() && isStepOn(line)
         ? { ok: false, lines: [{ tone: 'error', text: LESSON_WRITES }], receipt: null }
         : parts.typed.execute(line),
+    command: ({ command }) => parts.panelConsole.perform(command),
     ...parts.keys.handlers(),
     ...parts.transfers.handlers(),
     'experiment:start': () => nothing(experiment.start()),

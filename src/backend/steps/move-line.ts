@@ -74,23 +74,7 @@ export function moveLine(command: ConsoleCommand, typed: string, view: ClusterVi
       return words('fault', name(command.target), 'clear', command.faultId ?? null);
     case 'retry':
       return words('retry', command.target && name(command.target));
-    case 'step':
-    case 'hold':
-    case 'messages':
-    case 'ruleList':
-    case 'sandboxOpen':
-    case 'sandboxClose':
-    case 'undo':
-    case 'redo':
-    case 'play':
-    case 'watch':
-    case 'unwatch':
-    case 'status':
-    case 'help':
-    case 'memberList':
-    case 'load':
-    case 'loadStop':
-    case 'pace':
+    default:
       return null;
   }
 }

@@ -4,12 +4,8 @@ import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import type { HeldMessage, StepOutcome, StepView } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import {
-  type ConsoleCommand,
-  isSteppingCommand,
-  readsOnly,
-  type SteppingCommand,
-} from '../../shared/console/command.ts';
+import type { ConsoleCommand, SteppingCommand } from '../../shared/console/command.ts';
+import { isSteppingCommand, readsOnly } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import {

@@ -3,7 +3,8 @@
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { type NodeTarget, readsOnly } from '../../shared/console/command.ts';
+import type { NodeTarget } from '../../shared/console/command.ts';
+import { readsOnly } from '../../shared/console/command-table.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { keyReply, nodeOf } from '../console/console.ts';
 import type { KeyClient, KeyCommand } from '../console/console-keys.ts';

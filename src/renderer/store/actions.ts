@@ -10,7 +10,7 @@ import {
 import type { FolderFate } from '../../../engine/protocol/control/process-view.ts';
 import type { StepCommand } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { isSteppingCommand, readsOnly } from '../../shared/console/command.ts';
+import { isSteppingCommand, readsOnly } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import type {
   AttachRequest,

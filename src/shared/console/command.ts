@@ -1,4 +1,7 @@
 // Parsed console commands, and the type of the table that describes them.
+
+import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { DiskFault, LinkEffect } from '../../../engine/protocol/control/faults.ts';
 import type { FolderFate } from '../../../engine/protocol/control/process-view.ts';
 import type { NextMessage, StepCommand } from '../../../engine/protocol/control/stepping.ts';
@@ -6,11 +9,12 @@ import type {
   TransactionOperation,
   TransactionRequest,
 } from '../../../engine/protocol/json-lines/client-operation.ts';
-import { isRead } from '../../../engine/protocol/operations/command.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
 /** One node, or the leader or a follower at the moment in which the command is carried out. */
 export type NodeTarget = { kind: 'node'; nodeId: NodeId } | { kind: 'leader' | 'follower' };
+
+type Flag = boolean | undefined;
 
 /** A command of step mode or the sandbox. */
 export type SteppingCommand =
@@ -47,101 +51,40 @@ export type ConsoleCommand =
   | { type: 'memberRemove'; target: NodeTarget; folder: FolderFate }
   /** Replaces the voter `target` with the learner `by`. */
   | { type: 'memberReplace'; target: NodeTarget; by: NodeId }
-  | {
-      type: 'kill' | 'pause' | 'resume' | 'restart' | 'stop' | 'campaign' | 'snapshot' | 'wipe';
-      target: NodeTarget;
-    }
-  /** `target` null: all nodes at once. `seed` null: any. */
-  | { type: 'powerCut'; target: NodeTarget | null; seed: number | null }
+  | { type: 'kill' | 'pause' | 'resume' | 'stop' | 'campaign' | 'snapshot' | 'wipe'; target: NodeTarget }
+  /** `ifDown` leaves a running node alone. Lessons and links ignore it. */
+  | { type: 'restart'; target: NodeTarget; ifDown?: Flag }
+  /** `target` null: all nodes. `seed` null: any. `discard` loses all unsynced data instead of tearing it. */
+  | { type: 'powerCut'; target: NodeTarget | null; seed: number | null; discard?: Flag }
   /** `index` null: any entry. */
   | { type: 'corrupt'; target: NodeTarget; index: number | null }
   | { type: 'stepDown'; target: NodeTarget; successor: NodeId | null }
   /** Nodes of different groups cannot talk. One group alone is cut off from all the others. */
-  | { type: 'partition'; groups: readonly (readonly NodeTarget[])[] }
+  | { type: 'partition'; groups: readonly (readonly NodeTarget[])[]; replace?: Flag }
   | { type: 'link'; from: NodeTarget; to: NodeTarget; direction: 'outbound' | 'both'; effect: LinkEffect }
   | { type: 'fault'; target: NodeTarget; fault: DiskFault }
   /** Without `faultId`, all faults of the node. */
-  | { type: 'faultClear'; target: NodeTarget; faultId?: string }
-  | { type: 'heal' }
+  | { type: 'faultClear'; target: NodeTarget; faultId?: string | undefined; diskOnly?: Flag }
+  | { type: 'heal'; repair?: Flag }
+  /** Removes every link fault, every cut, or the faults of the link between two nodes. */
+  | { type: 'healLinks'; links: 'all' | 'cuts' | readonly [NodeTarget, NodeTarget] }
+  | { type: 'killLeader' | 'killLeaderStop' | 'dismiss' | 'repair' }
   | { type: 'load'; ratePerSecond: number; clients: number; valueBytes: number; writeRatio: number }
-  | { type: 'loadStop' }
+  | { type: 'loadStop' | 'loadDemo' }
   /** Carries out a command on keys by a client that uses only this node. */
   | { type: 'at'; target: NodeTarget; command: ConsoleCommand }
   /** So many times slower than usual; 1: as usual. */
   | { type: 'pace'; factor: number }
-  | { type: 'reset' };
+  /** `keep` saves a copy of the old data directories. */
+  | { type: 'reset'; keep?: Flag };
 
-const STEPPING_TYPES: Record<SteppingCommand['type'], true> = {
-  step: true,
-  messages: true,
-  deliver: true,
-  drop: true,
-  duplicate: true,
-  hold: true,
-  settle: true,
-  timeout: true,
-  rule: true,
-  ruleList: true,
-  sandboxOpen: true,
-  sandboxReset: true,
-  sandboxClose: true,
-  retry: true,
-  undo: true,
-  redo: true,
-  play: true,
-};
-
-export function isSteppingCommand(command: ConsoleCommand): command is SteppingCommand {
-  return command.type in STEPPING_TYPES;
-}
-
-/** Whether it leaves the cluster and its keys as they are. */
-export function readsOnly(command: ConsoleCommand): boolean {
-  // An attached cluster rejects these commands, so there is nothing to confirm.
-  if (isSteppingCommand(command)) return true;
-  switch (command.type) {
-    case 'operations':
-      return command.operations.every((operation) => isRead(operation.command));
-    case 'txn':
-      return [...(command.request.success ?? []), ...(command.request.failure ?? [])].every((operation) =>
-        isRead(operation.command),
-      );
-    case 'at':
-      return readsOnly(command.command);
-    case 'scan':
-    case 'watch':
-    case 'unwatch':
-    case 'status':
-    case 'ping':
-    case 'help':
-    case 'memberList':
-      return true;
-    case 'memberAdd':
-    case 'memberPromote':
-    case 'memberRemove':
-    case 'memberReplace':
-    case 'kill':
-    case 'pause':
-    case 'resume':
-    case 'restart':
-    case 'stop':
-    case 'campaign':
-    case 'snapshot':
-    case 'wipe':
-    case 'powerCut':
-    case 'corrupt':
-    case 'stepDown':
-    case 'partition':
-    case 'link':
-    case 'fault':
-    case 'faultClear':
-    case 'heal':
-    case 'load':
-    case 'loadStop':
-    case 'pace':
-    case 'reset':
-      return false;
-  }
+/** Returns the node that the target means now. Among followers, a managed node is preferred. */
+export function findTarget(view: Pick<ClusterView, 'nodes'>, target: NodeTarget): NodeView | undefined {
+  if (target.kind === 'node') return view.nodes.find(({ process }) => process.nodeId === target.nodeId);
+  const leader = leaderOf(view) ?? undefined;
+  if (target.kind === 'leader') return leader;
+  const followers = view.nodes.filter((node) => node !== leader && node.process.state === 'running');
+  return followers.find(({ process }) => !process.isElsewhere) ?? followers[0];
 }
 
 export interface ArgumentHelp {

@@ -1,7 +1,7 @@
 // What a lesson shows of a command's reply.
 
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
-import { readsOnly } from '../console/command.ts';
+import { isSteppingCommand, readsOnly } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 
 const LINES_MAX = 20;
@@ -25,7 +25,10 @@ export function repliedLines({
   const command = parsed.ok ? parsed.command : null;
   // The dozens of deliveries of `settle` or `play` would bury the lesson's text.
   const isRead =
-    !ok || (command !== null && !['settle', 'play'].includes(command.type) && readsOnly(command));
+    !ok ||
+    (command !== null &&
+      !['settle', 'play'].includes(command.type) &&
+      (isSteppingCommand(command) || readsOnly(command)));
   const all = (isRead ? lines : lines.filter(({ tone }) => tone === 'value')).map(({ tone, text }) => ({
     ...{ tone, text: text.length > LINE_CHARS_MAX ? `${text.slice(0, LINE_CHARS_MAX)} …` : text },
   }));

@@ -1,0 +1,67 @@
+// Validates the commands that the window's controls send. Key commands and queries arrive only as console lines.
+import { z } from 'zod';
+import { diskFault, faultId, linkFault } from '../../../engine/protocol/control/fault-schemas.ts';
+import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
+import { HOLDABLE_TYPES } from '../../../engine/protocol/control/stepping.ts';
+import type { ConsoleCommand } from './command.ts';
+import { MOVES_MAX, SANDBOX_NODES, SANDBOX_RULES } from './step-commands.ts';
+
+export const nodeId = z.int().min(1).max(1_000_000);
+const positive = z.int().min(1);
+const flag = z.boolean().optional();
+const target = z.discriminatedUnion('kind', [
+  z.strictObject({ kind: z.literal('node'), nodeId }),
+  z.strictObject({ kind: z.enum(['leader', 'follower']) }),
+]);
+const messages = z.union([
+  z.strictObject({ id: positive }),
+  z.strictObject({ from: nodeId, to: nodeId }),
+  z.literal('all'),
+]);
+
+function of<const Type extends string, Fields extends z.ZodRawShape>(types: Type[], fields: Fields) {
+  return z.strictObject({ type: z.literal(types), ...fields });
+}
+
+export const commandSchema: z.ZodType<ConsoleCommand> = z.discriminatedUnion('type', [
+  of(['killLeader', 'killLeaderStop', 'dismiss', 'repair', 'loadDemo', 'loadStop'], {}),
+  of(['settle', 'sandboxReset', 'sandboxClose', 'undo', 'redo'], {}),
+  of(['kill', 'pause', 'resume', 'stop', 'campaign', 'snapshot', 'wipe', 'timeout'], { target }),
+  of(['restart'], { target, ifDown: flag }),
+  of(['stepDown'], { target, successor: nodeId.nullable() }),
+  of(['powerCut'], { target: target.nullable(), seed: z.uint32().nullable(), discard: flag }),
+  of(['corrupt'], { target, index: positive.nullable() }),
+  of(['fault'], { target, fault: diskFault }),
+  of(['faultClear'], { target, faultId: faultId.optional(), diskOnly: flag }),
+  of(['partition'], { groups: z.array(z.array(target).min(1).max(100)).min(1).max(100), replace: flag }),
+  of(['link'], {
+    from: target,
+    to: target,
+    direction: z.enum(['outbound', 'both']),
+    effect: linkFault.shape.effect,
+  }),
+  of(['healLinks'], { links: z.union([z.enum(['all', 'cuts']), z.tuple([target, target])]) }),
+  of(['heal'], { repair: flag }),
+  of(['reset'], { keep: flag }),
+  of(['pace'], { factor: positive.max(PACE_MAX) }),
+  of(['load'], {
+    ratePerSecond: z.number().min(0).max(1_000_000),
+    valueBytes: z.int().min(0).max(1_048_576),
+    clients: positive.max(1000),
+    writeRatio: z.number().min(0).max(1),
+  }),
+  of(['memberAdd'], { nodeId: nodeId.nullable() }),
+  of(['memberPromote'], { nodeId }),
+  of(['memberRemove'], { target, folder: z.enum(['setAside', 'delete']) }),
+  of(['memberReplace'], { target, by: nodeId }),
+  of(['step'], { isOn: z.boolean() }),
+  of(['deliver', 'drop'], { messages }),
+  of(['duplicate'], { id: positive }),
+  of(['hold'], {
+    next: z.strictObject({ from: target, to: target, type: z.enum(HOLDABLE_TYPES) }).nullable(),
+  }),
+  of(['rule'], { rule: z.enum(SANDBOX_RULES), isOn: z.boolean() }),
+  of(['retry'], { target: target.nullable() }),
+  of(['play'], { moves: positive.max(MOVES_MAX) }),
+  of(['sandboxOpen'], { nodes: z.int().min(SANDBOX_NODES.min).max(SANDBOX_NODES.max) }),
+]);

@@ -1,0 +1,129 @@
+// What each command requires and does. Every classification of commands reads this table.
+import type { Capability } from '../../../engine/protocol/control/engine-profile.ts';
+import { isRead } from '../../../engine/protocol/operations/command.ts';
+import { LAB_LIMITS } from '../lab.ts';
+import type { ConsoleCommand, SteppingCommand } from './command.ts';
+
+interface CommandTraits {
+  /** The command needs only a client connection, so it works on an attached cluster. */
+  isClient?: true;
+  needs?: Capability;
+  /** Set if Raft time must pass, unless the command is a move in a sandbox. The text is the subject of the error. */
+  needsTime?: string;
+  needsStepMode?: true;
+  /** Set if the command works only in a sandbox. The text is the error elsewhere. */
+  needsSandbox?: string;
+  /** The process states of the target node in which the command works. `alive` includes paused and starting. */
+  needsNode?: 'running' | 'alive' | 'paused' | 'any';
+  /** True if the command works on the programs of `quorumlab lab`. Otherwise, the specific reason if there is one. */
+  lab?: true | string;
+  /** A sandbox records the command, and can undo it and put it in a link. */
+  isMove?: true;
+  isStepping?: true;
+  readsOnly?: true;
+  /** A lesson that is drafted from the console omits the command. */
+  isUndrafted?: true;
+}
+
+const OPEN_ONE = 'Run "sandbox" to open one.';
+const KEYS = { isClient: true, isMove: true, lab: LAB_LIMITS.keys } as const;
+const QUERY = { isClient: true, readsOnly: true, isUndrafted: true } as const;
+const NETWORK = { isMove: true, lab: true } as const;
+const DISK = { isMove: true, needs: 'disks', lab: LAB_LIMITS.disks } as const;
+const MEMBERS = {
+  isMove: true,
+  needs: 'members',
+  needsTime: 'A membership change',
+  lab: LAB_LIMITS.members,
+} as const;
+const STEP = { isStepping: true, needs: 'steps', lab: true } as const;
+const MESSAGES = { ...STEP, isMove: true, needsStepMode: true } as const;
+const SANDBOX = { isStepping: true, lab: LAB_LIMITS.sandbox } as const;
+const RULES = { ...SANDBOX, needsSandbox: `Rules can be changed only in a sandbox. ${OPEN_ONE}` } as const;
+const HISTORY = {
+  ...SANDBOX,
+  isUndrafted: true,
+  needsSandbox: `Undo, redo and play work only in a sandbox. ${OPEN_ONE}`,
+} as const;
+
+export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTraits>> = {
+  operations: { ...KEYS, lab: true },
+  at: { ...KEYS, lab: true },
+  txn: KEYS,
+  scan: { ...KEYS, readsOnly: true },
+  ping: { ...KEYS, ...QUERY },
+  watch: { ...QUERY, needsTime: 'A new watch', lab: LAB_LIMITS.keys },
+  unwatch: { ...QUERY, lab: LAB_LIMITS.keys },
+  status: { ...QUERY, lab: true },
+  help: { ...QUERY, lab: true },
+  memberList: { ...QUERY, lab: LAB_LIMITS.members },
+  memberAdd: MEMBERS,
+  memberPromote: MEMBERS,
+  memberRemove: MEMBERS,
+  memberReplace: {
+    ...MEMBERS,
+    needsSandbox:
+      '"member replace" works only in a sandbox. Here, run "member add" and then "member remove".',
+  },
+  kill: { isMove: true, needsNode: 'alive', lab: true },
+  pause: { isMove: true, needsNode: 'running', lab: true },
+  resume: { isMove: true, needsNode: 'paused', lab: true },
+  restart: { isMove: true, needsNode: 'any', lab: true },
+  stop: { isMove: true, needsNode: 'alive' },
+  stepDown: { isMove: true, needsNode: 'running' },
+  campaign: { isMove: true, needsNode: 'running', needs: 'elections' },
+  snapshot: { isMove: true, needsNode: 'running', needs: 'snapshots' },
+  killLeader: { needsTime: 'The failover test', lab: true },
+  killLeaderStop: {},
+  dismiss: { isUndrafted: true },
+  wipe: { ...DISK, needsNode: 'any', needs: 'wipe' },
+  corrupt: { ...DISK, needsNode: 'any' },
+  powerCut: { ...DISK, needsNode: 'running' },
+  fault: { ...DISK, needsNode: 'running' },
+  faultClear: { isMove: true, needsNode: 'running', lab: true },
+  partition: NETWORK,
+  link: NETWORK,
+  healLinks: NETWORK,
+  heal: NETWORK,
+  repair: { needs: 'disks', needsTime: 'Repair', lab: LAB_LIMITS.disks },
+  reset: { isMove: true, isUndrafted: true, lab: LAB_LIMITS.reset },
+  load: { needsTime: 'Load', lab: true },
+  loadDemo: { needsTime: 'Load', isUndrafted: true, lab: true },
+  loadStop: { lab: true },
+  pace: { needsTime: 'Changing the speed', lab: LAB_LIMITS.pace },
+  step: STEP,
+  hold: STEP,
+  messages: { ...STEP, needsStepMode: true, readsOnly: true, isUndrafted: true },
+  deliver: MESSAGES,
+  drop: MESSAGES,
+  duplicate: MESSAGES,
+  settle: { ...MESSAGES, lab: LAB_LIMITS.settle },
+  timeout: { ...MESSAGES, needsNode: 'running', lab: LAB_LIMITS.timeout },
+  rule: { ...RULES, isMove: true },
+  ruleList: { ...RULES, readsOnly: true, isUndrafted: true },
+  retry: {
+    ...SANDBOX,
+    isMove: true,
+    needsNode: 'running',
+    needsSandbox: `"retry" works only in a sandbox. ${OPEN_ONE}`,
+  },
+  sandboxOpen: { ...SANDBOX, isUndrafted: true },
+  sandboxReset: { ...SANDBOX, isMove: true, needsSandbox: `No sandbox is open. ${OPEN_ONE}` },
+  sandboxClose: { ...SANDBOX, isUndrafted: true, needsSandbox: 'No sandbox is open.' },
+  undo: HISTORY,
+  redo: HISTORY,
+  play: HISTORY,
+};
+
+export function isSteppingCommand(command: ConsoleCommand): command is SteppingCommand {
+  return COMMAND_TABLE[command.type].isStepping === true;
+}
+
+/** Returns whether the command leaves the cluster and its keys unchanged. */
+export function readsOnly(command: ConsoleCommand): boolean {
+  if (command.type === 'at') return readsOnly(command.command);
+  if (command.type === 'operations') return command.operations.every((each) => isRead(each.command));
+  if (command.type !== 'txn') return COMMAND_TABLE[command.type].readsOnly === true;
+  const { success = [], failure = [] } = command.request;
+  return [...success, ...failure].every((each) => isRead(each.command));
+}

@@ -1,0 +1,70 @@
+// Decides whether a command can run, for the backend and the window alike.
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import {
+  type ClusterEngine,
+  linkRefusal,
+  PROFILES,
+} from '../../../engine/protocol/control/engine-profile.ts';
+import { LAB_LIMITS } from '../lab.ts';
+import type { Mode } from '../mode.ts';
+import type { ConsoleCommand } from './command.ts';
+import { COMMAND_TABLE } from './command-table.ts';
+import { stateObstacle } from './state-obstacle.ts';
+
+export interface Refusal {
+  /** `UNSUPPORTED`: the command never works on this cluster, so its control is absent. Other codes disable it. */
+  code: 'UNSUPPORTED' | 'REPLAY' | 'STEP_MODE' | 'WRONG_STATE';
+  reason: string;
+}
+
+export const NOT_WHEN_ATTACHED = 'This action is not available on an attached cluster.';
+
+/** Returns null if the backend accepts the command in the state that `view` shows. */
+export function refusalOf(command: ConsoleCommand, mode: Mode, view: ClusterView): Refusal | null {
+  const refusal = modeRefusalOf(command, mode);
+  const reason = refusal === null ? stateObstacle(command, mode, view) : null;
+  return reason === null ? refusal : { code: 'WRONG_STATE', reason };
+}
+
+/** The part of `refusalOf` that a backend applies. It leaves the state to the nodes, because the view can lag. */
+export function modeRefusalOf(command: ConsoleCommand, mode: Mode): Refusal | null {
+  const reason = unsupportedReason(command, mode);
+  if (reason !== null) return { code: 'UNSUPPORTED', reason };
+  if (mode.time === 'past')
+    return { code: 'REPLAY', reason: 'The window shows a replay. Press Esc to return to the live cluster.' };
+  if (mode.cluster !== 'own') return null;
+  const { needsTime, needsStepMode } = COMMAND_TABLE[command.type];
+  if (needsTime && mode.time === 'stepping')
+    return { code: 'STEP_MODE', reason: needsTimeText(needsTime, mode) };
+  if (!needsStepMode || mode.time === 'stepping') return null;
+  return {
+    code: 'STEP_MODE',
+    reason: 'Step mode is off. Run "step on" first, or "sandbox" to open a sandbox.',
+  };
+}
+
+export function needsTimeText(subject: string, { cluster }: Mode): string {
+  const wayOut = cluster === 'sandbox' ? 'sandbox close' : 'step off';
+  return `${subject} is not available in step mode. Run "${wayOut}" first.`;
+}
+
+/** Returns why the engine does not support the command, without a full stop. */
+export function engineRefusal(engine: ClusterEngine, command: ConsoleCommand): string | null {
+  if (command.type === 'link') return linkRefusal(PROFILES[engine], command.effect);
+  const { needs } = COMMAND_TABLE[command.type];
+  return (needs && PROFILES[engine].unsupported[needs]) ?? null;
+}
+
+function unsupportedReason(command: ConsoleCommand, mode: Mode): string | null {
+  const { isClient, isMove, needsSandbox, needsTime, lab = LAB_LIMITS.other } = COMMAND_TABLE[command.type];
+  if (mode.cluster === 'recording') return 'A recording cannot be changed.';
+  if (mode.cluster === 'lab') return lab === true ? null : lab;
+  if (mode.cluster === 'attached')
+    return isClient || (command.type === 'sandboxOpen' && mode.hasOwnCluster) ? null : NOT_WHEN_ATTACHED;
+  if (command.type === 'hold')
+    return 'Holding a single message is available only for the programs of "quorumlab lab". Run "step on" to hold all messages.';
+  if (mode.cluster === 'own') return engineRefusal(mode.engine, command) ?? needsSandbox ?? null;
+  if (command.type === 'step' && !command.isOn)
+    return 'A sandbox is always in step mode. Run "sandbox close" to return to your cluster.';
+  return needsTime && !isMove ? needsTimeText(needsTime, mode) : null;
+}

@@ -1,0 +1,46 @@
+// The mode of the window: which kind of cluster it shows, how time passes there, and where the window runs.
+import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
+import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
+import type { AppInfo } from './contract.ts';
+
+export interface Mode {
+  cluster: 'own' | 'sandbox' | 'lab' | 'attached' | 'recording';
+  /** A recording is always `past`. A lab is never `stepping`, because its timers run while messages are held. */
+  time: 'running' | 'stepping' | 'past';
+  host: AppInfo['host'];
+  engine: ClusterEngine;
+  /** False if the app was started only to attach to a cluster. */
+  hasOwnCluster: boolean;
+}
+
+/** The position on the timeline. `at` is null in the present. */
+interface Cursor {
+  at: number | null;
+  recording: object | null;
+  hasLive: boolean;
+}
+
+const LIVE: Cursor = { at: null, recording: null, hasLive: true };
+
+export function modeOf(
+  info: AppInfo | null,
+  view: Pick<ClusterView, 'step'> | null,
+  cursor: Cursor = LIVE,
+): Mode {
+  const cluster = cursor.hasLive && cursor.recording === null ? clusterOf(info) : 'recording';
+  const isStepping = cluster === 'sandbox' || (cluster === 'own' && view?.step !== undefined);
+  const present = isStepping ? 'stepping' : 'running';
+  return {
+    cluster,
+    time: cluster === 'recording' || cursor.at !== null ? 'past' : present,
+    host: info?.host ?? 'page',
+    engine: info?.attached?.engine ?? info?.engine ?? 'quorumlab',
+    hasOwnCluster: info?.attached?.canDetach !== false,
+  };
+}
+
+function clusterOf(info: AppInfo | null): Mode['cluster'] {
+  if (info?.attached) return 'attached';
+  if (info?.lab) return 'lab';
+  return info?.isSandbox ? 'sandbox' : 'own';
+}
