@@ -8,7 +8,7 @@ import type { ExitCause } from './exit-cause.ts';
 
 /**
  * One incident. It begins with a fault, and further faults join it until it has ended. The backend does not report
- * incidents for the failover test, lessons, step mode, sandboxes, etcd or attached clusters.
+ * incidents for lessons, step mode, sandboxes or attached clusters.
  */
 export interface FaultResult {
   /** Increases by one with each incident. */
@@ -80,6 +80,9 @@ export interface DamagedEntry {
   state: 'undetected' | 'repairing';
 }
 
+/** Writes have stalled if none is acknowledged for this long. Shorter waits are normal on a busy machine. */
+export const STALL_MS_MIN = 250;
+
 /** A period in which the app's clients attempted writes and the cluster could not commit. */
 export interface Outage {
   from: number;
@@ -93,7 +96,7 @@ export interface DataLoss {
   at: number;
   /** The count for the app's own clients. Null if none of their writes was found missing. */
   writes: { lost: number; acknowledged: number } | null;
-  /** The checker's report of a lost committed entry, which any client may have written. */
+  /** A description of a lost committed entry, which any client may have written. */
   finding: string | null;
 }
 
@@ -106,11 +109,11 @@ export interface FaultVerdict {
 
 /** Measured by the app's own clients. Without writes, the failover stopwatch measures a leader's loss with reads. */
 export type WriteAvailability =
-  /** No client wrote during the incident, so nothing was measured. */
+  /** No client wrote during the incident, or during its failovers, so nothing was measured. */
   | { kind: 'noWrites' }
   /** Writes were acknowledged throughout. `longestMs` is the longest time that a write waited while none was acknowledged. */
   | { kind: 'noGap'; longestMs: number }
-  /** No write has been acknowledged since `since`, although a client is trying. */
+  /** The cluster has been unable to commit since `since`. */
   | { kind: 'unavailable'; since: number }
   /** Writes were unavailable `count` times, for `totalMs` in total. */
   | { kind: 'gap'; totalMs: number; count: number };

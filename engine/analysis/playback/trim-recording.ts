@@ -116,6 +116,9 @@ function toldAfter(tape: Tape, { to, startedAt }: { to: number; startedAt: numbe
     if (item?.type === 'judgement')
       return (item.judgement.broken?.to ?? to + 1) <= to ? [{ ...line, t }] : [];
     if (item?.type === 'experiment') return isTrying ? [{ ...line, t }] : [];
+    if (item?.type === 'faultResult')
+      return isTrying && item.faultResult?.faults.every(({ at }) => at <= to) ? [{ ...line, t }] : [];
+    if (item?.type === 'outages') return item.outages.every(({ from }) => from <= to) ? [{ ...line, t }] : [];
     if (item?.type !== 'operations') return [];
     const operations = item.operations.filter(({ from }) => from <= to);
     return operations.length === 0 ? [] : [{ t, operations: { operations } }];

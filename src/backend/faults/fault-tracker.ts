@@ -1,11 +1,19 @@
-// Produces the `faultResult` of the cluster view. It follows each incident and reads the acknowledged writes back after
-// each phase. It never writes to the cluster, and it runs no timer unless a read-back is due.
+// Produces `faultResult`, `outages` and `dataLoss` of the cluster view. It follows each incident and reads the acknowledged
+// writes back after each phase. It never writes to the cluster, and it runs no timer unless a read-back is due.
 import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { FaultAction, FaultResult, WriteLoss } from '../../../engine/analysis/model/fault-result.ts';
+import type {
+  DataLoss,
+  FaultAction,
+  FaultResult,
+  WriteLoss,
+} from '../../../engine/analysis/model/fault-result.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { hasMajority } from '../../../engine/analysis/model/membership.ts';
+import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
+import type { WriteStage } from '../recorder/observed-client.ts';
+import { CommitMark } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
-import { type EntryReader, type LogPosition, WriteLedger } from './write-ledger.ts';
+import type { AcknowledgedWrite, EntryReader, LossCheck, LossCount } from './write-ledger.ts';
 import { WriteStalls } from './write-stalls.ts';
 
 /** The delay of a read-back after a phase, so that one read-back covers the events that belong together. */
@@ -17,7 +25,7 @@ const RECHECK_MS = 2000;
 const LINGER_MS = 2000;
 
 export interface FaultTrackerOptions {
-  /** False for a sandbox, and for an engine whose log cannot be read. */
+  /** False for a sandbox. */
   isEnabled: boolean;
   view: () => ClusterView;
   now: () => number;
@@ -25,42 +33,70 @@ export interface FaultTrackerOptions {
   confirmLeader: () => Promise<EntryReader>;
   /** Reads from the logs of all nodes. */
   readAll: EntryReader;
-  onChange: (result: FaultResult | null) => void;
+  createLedger: () => LossCheck;
+  record: (item: ClusterItem) => void;
 }
 
 interface Current {
   id: number;
   incident: Incident;
-  stalls: WriteStalls;
   loss: WriteLoss;
+  hasLostEntries?: true;
+  /** The last count that showed a loss. */
+  worst: LossCount;
   /** The phase that `loss` describes. */
   checkedPhase: number;
   /** The phase in which the last read-back failed, or null if it succeeded. */
   failedPhase: number | null;
-  isChecking: boolean;
+  checking: Promise<void> | null;
   /** Whether the incident has ended and has its verdict. */
   isComplete: boolean;
 }
 
 export class FaultTracker {
   readonly #options: FaultTrackerOptions;
-  readonly #ledger = new WriteLedger();
+  #ledger: LossCheck;
+  #stalls = new WriteStalls();
+  #commits = new CommitMark();
   /** Null while no incident is being followed. */
   #current: Current | null = null;
   #incidents = 0;
   #items: ClusterItem[] = [];
-  /** The last result that was reported, as JSON. */
-  #shown = 'null';
   #timer: { handle: ReturnType<typeof setTimeout>; delayMs: number } | null = null;
 
   constructor(options: FaultTrackerOptions) {
     this.#options = options;
+    this.#ledger = options.createLedger();
   }
 
   /** Call this for each write that was acknowledged to one of the app's clients. */
-  acknowledged(write: LogPosition & { startedAt: number; at: number }): void {
+  acknowledged(write: AcknowledgedWrite): void {
     this.#ledger.add(write);
-    this.#current?.stalls.acknowledged(write);
+  }
+
+  /** Call this when one of the app's clients sends a write, and when the write ends. */
+  attempted(stage: WriteStage): void {
+    this.#stalls.take(stage, this.#options.now());
+    if (stage === 'failed' && this.#stalls.outages.at(-1)?.to !== null) this.#update();
+  }
+
+  /** Reads back now, and returns the incident's count. `keys` is the result of a writer that has read its own keys. */
+  async verify(keys: LossCount): Promise<LossCount> {
+    const current = this.#current;
+    if (current === null) return keys;
+    await current.checking;
+    if (keys.lost > 0) this.#count(current, keys);
+    await this.#check(current);
+    const { acknowledged, lost } = current.loss.kind === 'checked' ? current.loss : keys;
+    return { acknowledged, lost };
+  }
+
+  /** Removes the data loss from the view, and the result of an incident that has ended. */
+  dismiss(): void {
+    this.#update();
+    if (this.#options.view().dataLoss) this.#options.record({ type: 'dataLoss', dataLoss: null });
+    if (this.#current?.isComplete) this.close();
+    if (this.#current === null) this.#show(null);
   }
 
   /** Call this as the fault is being injected. If `outcome` rejects, the fault was refused and is not reported. */
@@ -86,7 +122,7 @@ export class FaultTracker {
   }
 
   take({ items }: ClusterBatch): void {
-    if (this.#current === null && this.#shown === 'null') return;
+    if (!this.#options.isEnabled) return;
     this.#items.push(...items);
     // A result that is added while the recorder delivers a batch could overtake that batch.
     queueMicrotask(() => this.#update());
@@ -95,21 +131,25 @@ export class FaultTracker {
   /** Call this before the cluster is reset. */
   forget(): void {
     this.close();
-    this.#ledger.forget();
     this.#show(null);
+    this.#items = [];
+    this.#ledger = this.#options.createLedger();
+    this.#stalls = new WriteStalls();
+    this.#commits = new CommitMark();
   }
 
   #open(): Current {
     const [view, now] = [this.#options.view(), this.#options.now()];
-    this.#ledger.open();
+    this.#ledger.open?.();
+    this.#stalls.longestMs = null;
     this.#current = {
       id: ++this.#incidents,
       incident: new Incident(view, now),
-      stalls: new WriteStalls(view, now),
+      worst: { acknowledged: 0, lost: 0 },
       loss: { kind: 'pending', reason: 'checking' },
       checkedPhase: -1,
       failedPhase: null,
-      isChecking: false,
+      checking: null,
       isComplete: false,
     };
     return this.#current;
@@ -124,28 +164,42 @@ export class FaultTracker {
   }
 
   #update(): void {
+    if (!this.#options.isEnabled) return;
     const [view, now] = [this.#options.view(), this.#options.now()];
-    const items = this.#items.splice(0);
-    const hasTest = items.some(({ type }) => type === 'experiment');
-    if (isScripted(view) || (hasTest && this.#current?.isComplete)) this.close();
-    const current = this.#current;
-    if (current === null) {
-      if (isScripted(view) || hasTest) this.#show(null);
-      return;
+    for (const item of this.#items.splice(0)) this.#takeItem(item, view);
+    this.#stalls.update(view, now);
+    if (isScripted(view)) {
+      this.close();
+      this.#show(null);
+    } else if (this.#current !== null) this.#follow(this.#current, view, now);
+    const { outages } = this.#stalls;
+    if (!sameJson(outages, view.outages)) this.#options.record({ type: 'outages', outages });
+  }
+
+  #takeItem(item: ClusterItem, view: ClusterView): void {
+    this.#current?.incident.take(item, view);
+    const finding = this.#commits.take(item);
+    if (finding !== null) {
+      if (this.#current !== null) this.#current.hasLostEntries = true;
+      this.#reportLoss({ finding });
     }
-    const { id, incident, stalls } = current;
-    for (const item of items) {
-      incident.take(item, view);
-      if (item.type !== 'event' || item.event.event.type !== 'leaderElected') continue;
-      const { term, firstIndex } = item.event.event;
-      if (firstIndex !== undefined) this.#ledger.elected({ term, firstIndex, at: item.event.at });
-    }
+    if (item.type !== 'event' || item.event.event.type !== 'leaderElected') return;
+    const { term, firstIndex } = item.event.event;
+    if (firstIndex !== undefined) this.#ledger.elected?.({ term, firstIndex, at: item.event.at });
+  }
+
+  #follow(current: Current, view: ClusterView, now: number): void {
+    const { id, incident, hasLostEntries } = current;
     incident.update(view, now);
-    const availability = stalls.measure(view, now);
+    const availability = this.#stalls.measure(view, incident.startedAt);
     const loss = this.#lossOf(current, view);
     const described = incident.describe(view);
     if (described.faults.length === 0) return;
-    this.#show({ id, ...described, verdict: { availability, loss } });
+    this.#show({
+      id,
+      ...described,
+      verdict: { availability, loss, ...(hasLostEntries && { hasLostEntries }) },
+    });
     const isChecked = this.#ledger.isEmpty || current.checkedPhase === incident.phase;
     current.isComplete = incident.endedAt !== null && isChecked && availability.kind !== 'unavailable';
     if (current.isComplete) {
@@ -165,39 +219,68 @@ export class FaultTracker {
   }
 
   #checkIn(current: Current, delayMs: number): void {
-    if (current.isChecking || (this.#timer !== null && this.#timer.delayMs <= delayMs)) return;
+    if (current.checking !== null || (this.#timer !== null && this.#timer.delayMs <= delayMs)) return;
     const view = this.#options.view();
     if (!canRead(view) && !isStranded(view)) return;
     clearTimeout(this.#timer?.handle);
     this.#timer = { delayMs, handle: setTimeout(() => void this.#check(current), delayMs) };
   }
 
-  async #check(current: Current): Promise<void> {
+  #check(current: Current): Promise<void> {
+    clearTimeout(this.#timer?.handle);
     this.#timer = null;
-    current.isChecking = true;
+    current.checking ??= this.#readBack(current).then(() => {
+      current.checking = null;
+      if (this.#current === current) this.#update();
+    });
+    return current.checking;
+  }
+
+  async #readBack(current: Current): Promise<void> {
     const { phase } = current.incident;
     const { view, readAll, confirmLeader } = this.#options;
     const hasNoLeader = isStranded(view());
+    if (!hasNoLeader && !canRead(view())) return;
     const counts = await this.#ledger
       .readBack(hasNoLeader ? async () => readAll : confirmLeader)
       .catch(() => null);
-    current.isChecking = false;
     if (this.#current !== current) return;
     const isCounted = counts !== null && counts.acknowledged > 0;
     current.failedPhase = counts === null ? phase : null;
     current.checkedPhase = counts === null ? -1 : phase;
     // A write that no log holds is lost, but only a leader can show that a write has survived.
     if (hasNoLeader && counts?.lost === 0) current.loss = { kind: 'pending', reason: 'noQuorum' };
-    else if (isCounted) current.loss = { kind: 'checked', ...counts, at: this.#options.now() };
+    else if (isCounted) this.#count(current, counts);
     else if (counts !== null) current.loss = { kind: 'notChecked', reason: 'noWrites' };
-    this.#update();
   }
 
-  #show(result: FaultResult | null): void {
-    const json = JSON.stringify(result);
-    if (json === this.#shown) return;
-    this.#shown = json;
-    this.#options.onChange(result);
+  /** Stores a count. A new loss is added to that of earlier incidents, unless the user has dismissed it. */
+  #count(current: Current, { acknowledged, lost }: LossCount): void {
+    const { worst } = current;
+    if (lost > worst.lost) {
+      const shown = this.#options.view().dataLoss?.writes ?? worst;
+      current.worst = { acknowledged, lost };
+      const writes = {
+        acknowledged: shown.acknowledged + acknowledged - worst.acknowledged,
+        lost: shown.lost + lost - worst.lost,
+      };
+      this.#reportLoss({ writes });
+    }
+    const counts = current.worst.lost > 0 ? current.worst : { acknowledged, lost };
+    current.loss = { kind: 'checked', ...counts, at: this.#options.now() };
+  }
+
+  #reportLoss(found: Partial<DataLoss>): void {
+    const { view, now, record } = this.#options;
+    record({
+      type: 'dataLoss',
+      dataLoss: { writes: null, finding: null, ...view().dataLoss, ...found, at: now() },
+    });
+  }
+
+  #show(faultResult: FaultResult | null): void {
+    const { view, record } = this.#options;
+    if (!sameJson(faultResult, view().faultResult ?? null)) record({ type: 'faultResult', faultResult });
   }
 }
 
@@ -213,6 +296,7 @@ function isStranded(view: ClusterView): boolean {
   return allRun && leaderOf(view) === null && nodes.some(({ status }) => status?.raft.refetching);
 }
 
+/** A read during a failover can block all reads of etcd 3.4 for seconds. */
 function canRead(view: ClusterView): boolean {
-  return leaderOf(view) !== null && hasMajority(view);
+  return leaderOf(view) !== null && hasMajority(view) && view.failovers.at(-1)?.gapMs !== null;
 }

@@ -4,9 +4,9 @@
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
 
 /** The number of writes from before the first fault that an incident checks. */
-const RECENT_WRITES_MAX = 500;
+export const RECENT_WRITES_MAX = 500;
 
-export interface LogPosition {
+interface LogPosition {
   index: number;
   term: number;
 }
@@ -14,6 +14,22 @@ export interface LogPosition {
 export interface LossCount {
   acknowledged: number;
   lost: number;
+}
+
+/** For etcd, `index` is a revision. `key` is present if the write set one key. */
+export type AcknowledgedWrite = LogPosition & { at: number; key?: string | undefined };
+
+/** Remembers the writes that were acknowledged to the app's clients, and counts the missing ones. */
+export interface LossCheck {
+  readonly isEmpty: boolean;
+  /** Whether new writes call for another read-back. */
+  readonly hasUnchecked: boolean;
+  add(write: AcknowledgedWrite): void;
+  /** `open` and `close` enclose an incident. */
+  open?(): void;
+  close(): void;
+  elected?(election: { term: number; firstIndex: number; at: number }): void;
+  readBack(openLog: () => Promise<EntryReader>): Promise<LossCount>;
 }
 
 /** Reads the entry at one index from the leader's log, or from the logs of all nodes. */
@@ -36,18 +52,17 @@ interface TermWrites {
   counted: LossCount;
 }
 
-export class WriteLedger {
-  #recent: (LogPosition & { at: number })[] = [];
+export class WriteLedger implements LossCheck {
+  #recent: AcknowledgedWrite[] = [];
   /** Null outside an incident. */
   #terms: TermWrites[] | null = null;
-  /** Whether a write was acknowledged after the last read-back began. */
   hasUnchecked = false;
 
   get isEmpty(): boolean {
     return (this.#terms ?? this.#recent).length === 0;
   }
 
-  add(write: LogPosition & { at: number }): void {
+  add(write: AcknowledgedWrite): void {
     this.#recent.push(write);
     if (this.#recent.length >= 2 * RECENT_WRITES_MAX) this.#recent = this.#recent.slice(-RECENT_WRITES_MAX);
     this.#file(write);
@@ -62,11 +77,6 @@ export class WriteLedger {
   /** Ends an incident. After a loss the recent writes are dropped, so that the next incident is not blamed for it. */
   close(): void {
     if (this.#terms?.some(({ counted }) => counted.lost > 0)) this.#recent = [];
-    this.#terms = null;
-  }
-
-  forget(): void {
-    this.#recent = [];
     this.#terms = null;
   }
 
@@ -94,7 +104,7 @@ export class WriteLedger {
     return total;
   }
 
-  #file({ index, term, at }: LogPosition & { at: number }): void {
+  #file({ index, term, at }: AcknowledgedWrite): void {
     if (this.#terms === null) return;
     this.hasUnchecked = true;
     let writes = this.#terms.findLast((known) => known.term === term && known.reusedFrom === null);

@@ -1,74 +1,116 @@
-// Measures how long writes were unavailable during an incident. It combines the gaps of the failover stopwatch with stalls
-// in which the leader stayed, such as those caused by hung disks on a majority.
-import { type ClusterView, paceOf } from '../../../engine/analysis/model/cluster-view.ts';
-import type { WriteAvailability } from '../../../engine/analysis/model/fault-result.ts';
+// Measures outages: the periods in which the app's clients attempted writes and the cluster could not commit. It combines
+// the gaps of the failover stopwatch with stalls in which the leader stayed, such as those caused by hung disks.
+import {
+  type ClusterView,
+  FAILOVERS_MAX,
+  type FailoverGap,
+  outagesOf,
+  paceOf,
+} from '../../../engine/analysis/model/cluster-view.ts';
+import {
+  type Outage,
+  STALL_MS_MIN,
+  type WriteAvailability,
+} from '../../../engine/analysis/model/fault-result.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { quorumState } from '../../../engine/analysis/model/quorum.ts';
+import type { WriteStage } from '../recorder/observed-client.ts';
 
-/** Without a failover, a shorter wait counts as latency. */
-const STALL_MS_MIN = 500;
-/** A load is stalled only after it has missed this many writes, because it chooses between reads and writes at random. */
-const MISSED_WRITES_MIN = 20;
-
-type View = Pick<ClusterView, 'nodes' | 'workload' | 'failovers'>;
-type Interval = { from: number; to: number };
+type View = Pick<ClusterView, 'nodes' | 'failovers' | 'step'>;
 
 export class WriteStalls {
-  readonly #startedAt: number;
-  /** The failovers that had ended before the incident. */
-  readonly #earlier: ReadonlySet<number>;
-  readonly #stallMs: number;
-  readonly #stalls: Interval[] = [];
-  #acknowledgedAt: number | null = null;
-  #longestMs = 0;
-  #loadSince: number | null = null;
+  /** The result of the last `update`, oldest first. */
+  outages: readonly Outage[] = [];
+  #stalls: Outage[] = [];
+  /** By ID, whether a write was attempted during a failover. An open failover without an attempt is absent. */
+  #attempts = new Map<number, boolean>();
+  #pending = 0;
+  #lastAttemptAt = 0;
+  /** The time since which writes have waited without any acknowledgement. */
+  #waitingSince = 0;
   #stalledSince: number | null = null;
+  #hasFailed = false;
+  #hasServed = false;
+  /** The longest wait for an acknowledgement in this incident; null before the first. */
+  longestMs: number | null = null;
 
-  constructor(view: View, startedAt: number) {
-    this.#startedAt = startedAt;
-    this.#earlier = new Set(view.failovers.filter(({ gapMs }) => gapMs !== null).map(({ id }) => id));
-    this.#stallMs = STALL_MS_MIN * (paceOf(view) ?? 1);
+  take(stage: WriteStage, at: number): void {
+    if (stage === 'sent' && this.#pending === 0 && !this.#hasFailed) this.#waitingSince = at;
+    // A write to the previous cluster can end after a reset.
+    this.#pending = Math.max(0, this.#pending + (stage === 'sent' ? 1 : -1));
+    this.#lastAttemptAt = at;
+    this.#hasFailed ||= stage === 'failed';
+    if (stage !== 'acknowledged') return;
+    this.longestMs = Math.max(this.longestMs ?? 0, at - this.#waitingSince);
+    this.#endWait(at);
   }
 
-  acknowledged({ startedAt, at }: { startedAt: number; at: number }): void {
-    const from = this.#stalledSince ?? Math.max(startedAt, this.#acknowledgedAt ?? this.#startedAt);
-    if (at - from >= this.#stallMs) this.#stalls.push({ from, to: at });
-    this.#longestMs = Math.max(this.#longestMs, at - from);
-    this.#acknowledgedAt = at;
-    this.#stalledSince = null;
-  }
-
-  measure(view: View, now: number): WriteAvailability {
-    this.#watchLoad(view, now);
-    const failovers = view.failovers.filter(({ id }) => !this.#earlier.has(id));
-    const since = failovers.find(({ gapMs }) => gapMs === null)?.lastAcknowledgedAt ?? this.#stalledSince;
-    if (since !== null) return { kind: 'unavailable', since };
-    // A gap that was timed from the loss of the leader shows no write outage unless a client wrote.
-    const isUnwritten = this.#acknowledgedAt === null && this.#stalls.length === 0;
-    if (isUnwritten && failovers.every(({ measuredFrom }) => measuredFrom === 'loss'))
-      return { kind: 'noWrites' };
-    const gaps = failovers.map(({ lastAcknowledgedAt: from, gapMs }) => ({ from, to: from + (gapMs ?? 0) }));
-    // The stopwatch's figure stands for a failover, so that the timeline and the verdict agree.
-    const others = this.#stalls.filter(({ from, to }) => !gaps.some((gap) => gap.from < to && from < gap.to));
-    const all = [...gaps, ...others];
-    if (all.length > 0)
-      return {
-        kind: 'gap',
-        count: all.length,
-        totalMs: all.reduce((sum, { from, to }) => sum + to - from, 0),
-      };
-    if (this.#acknowledgedAt === null) return { kind: 'noWrites' };
-    return { kind: 'noGap', longestMs: Math.ceil(this.#longestMs) };
-  }
-
-  #watchLoad({ workload: { running, writeRatio, ratePerSecond } }: View, now: number): void {
-    if (!running || writeRatio === 0) {
-      if (this.#stalledSince !== null) this.#stalls.push({ from: this.#stalledSince, to: now });
-      this.#stalledSince = null;
-      this.#loadSince = null;
-      return;
+  update(view: View, now: number): void {
+    const stallMs = STALL_MS_MIN * (paceOf(view) ?? 1);
+    if (view.step !== undefined) this.#endWait(now);
+    else if (canCommit(view, this.#hasFailed)) {
+      this.#hasServed = true;
+      if (this.#stalledSince !== null || this.#hasFailed) this.#endWait(now);
+    } else {
+      // A write that waits for the first election after the launch is no outage.
+      const isWaiting = this.#hasServed && this.#pending > 0 && now - this.#waitingSince >= stallMs;
+      if (isWaiting || this.#hasFailed) this.#stalledSince ??= this.#waitingSince;
     }
-    this.#loadSince ??= now;
-    const from = Math.max(this.#loadSince, this.#acknowledgedAt ?? 0);
-    const missedMs = ratePerSecond === 0 ? 0 : (MISSED_WRITES_MIN * 1000) / (ratePerSecond * writeRatio);
-    if (now - from >= Math.max(this.#stallMs, missedMs)) this.#stalledSince = from;
+    const gaps = outagesOf({ failovers: view.failovers.filter((gap) => this.#wasAttempted(gap)) });
+    const open = this.#stalledSince === null ? [] : [{ from: this.#stalledSince, to: null }];
+    // The stopwatch is more precise, so its gap replaces a stall that covers about the same period.
+    const stalls = [...this.#stalls, ...open].filter(
+      ({ from, to }) =>
+        !gaps.some((gap) => gap.from - stallMs <= from && (to ?? now) <= (gap.to ?? now) + stallMs),
+    );
+    this.outages = merge([...gaps, ...stalls]).slice(-FAILOVERS_MAX);
   }
+
+  /** Summarizes the outages of the incident that began at `startedAt`. */
+  measure({ failovers }: View, startedAt: number): WriteAvailability {
+    const isDuring = ({ to }: Outage): boolean => to === null || to > startedAt;
+    const [outages, gaps] = [this.outages.filter(isDuring), outagesOf({ failovers }).filter(isDuring)];
+    const open = [...outages, ...gaps].find(({ to }) => to === null);
+    if (open !== undefined) return { kind: 'unavailable', since: open.from };
+    const totalMs = outages.reduce((sum, { from, to }) => sum + ((to ?? from) - from), 0);
+    if (outages.length > 0) return { kind: 'gap', count: outages.length, totalMs };
+    if (this.longestMs === null || gaps.length > 0) return { kind: 'noWrites' };
+    return { kind: 'noGap', longestMs: Math.ceil(this.longestMs) };
+  }
+
+  #wasAttempted({ id, lastAcknowledgedAt, gapMs }: FailoverGap): boolean {
+    const isAttempted =
+      this.#attempts.get(id) ?? (this.#pending > 0 || this.#lastAttemptAt > lastAcknowledgedAt);
+    if (isAttempted || gapMs !== null) this.#attempts.set(id, isAttempted);
+    this.#attempts.delete(id - FAILOVERS_MAX);
+    return isAttempted;
+  }
+
+  #endWait(at: number): void {
+    if (this.#stalledSince !== null)
+      this.#stalls = [...this.#stalls, { from: this.#stalledSince, to: at }].slice(-FAILOVERS_MAX);
+    this.#stalledSince = null;
+    this.#waitingSince = at;
+    this.#hasFailed = false;
+  }
+}
+
+/** A slow disk also raises the alarm `diskHung`. It causes only latency until a write fails. */
+function canCommit(view: View, hasFailed: boolean): boolean {
+  const nodes = view.nodes.map((node) => {
+    const { status, disk } = node;
+    if (hasFailed || status === null || disk.some(({ effect }) => effect.kind === 'hang')) return node;
+    return { ...node, status: { ...status, alarms: status.alarms.filter((alarm) => alarm !== 'diskHung') } };
+  });
+  return leaderOf(view) !== null && quorumState({ nodes }).obstacle === null;
+}
+
+function merge(periods: readonly Outage[]): Outage[] {
+  const merged: Outage[] = [];
+  for (const { from, to } of periods.toSorted((a, b) => a.from - b.from)) {
+    const last = merged.at(-1);
+    if (last === undefined || (last.to !== null && last.to < from)) merged.push({ from, to });
+    else last.to = last.to === null || to === null ? null : Math.max(last.to, to);
+  }
+  return merged;
 }

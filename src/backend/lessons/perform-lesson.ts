@@ -1,6 +1,7 @@
 // Runs a lesson on the panel's cluster. The console carries out its commands, and a client of its own writes all the time and
 // counts lost writes.
 import type { ClusterView, LessonTally } from '../../../engine/analysis/model/cluster-view.ts';
+import { STALL_MS_MIN } from '../../../engine/analysis/model/fault-result.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClusterClient } from '../../../engine/client/cluster-client.ts';
@@ -12,7 +13,6 @@ import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import {
   type ClusterRequests,
   lossWords,
-  STOP_MS,
   stateWords,
   type WriteReport,
 } from '../../shared/lessons/expectation.ts';
@@ -124,7 +124,7 @@ export async function performLesson(
       reader && restingReader(reader, writeChecker),
     );
     if (isStepping(view())) await panelConsole.execute('step off');
-    const stops = writeChecker.stops(pacedDeadlineMs(STOP_MS, options.timing(), WRITE_MESSAGES));
+    const stops = writeChecker.stops(pacedDeadlineMs(STALL_MS_MIN, options.timing(), WRITE_MESSAGES));
     const endedAt = cluster.now();
     // Without a leader nothing could be read, and waiting for that takes minutes in a slowed cluster.
     if (leaderOf(view()) === null) lost = null;

@@ -5,7 +5,6 @@ import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts'
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { DemoLoad } from '../clients/demo-load.ts';
-import { ExperimentRunner } from '../clients/failover-experiment.ts';
 import { KeyBrowser } from '../clients/key-browser.ts';
 import { KeyTransfers } from '../clients/key-transfers.ts';
 import { checkWorkload, Workload, type WorkloadOptions } from '../clients/workload.ts';
@@ -14,6 +13,7 @@ import type { Timing } from '../cluster/timing.ts';
 import { ClusterCommands } from '../console/cluster-commands.ts';
 import { type ConsoleOptions, PanelConsole } from '../console/console.ts';
 import { ConsoleWatches } from '../console/console-watches.ts';
+import { KillLeader } from '../faults/kill-leader.ts';
 import { LessonRunner } from '../lessons/lesson-runner.ts';
 import { TypedLines } from '../lessons/typed-lines.ts';
 import type { StepMode } from '../steps/step-mode.ts';
@@ -34,7 +34,7 @@ export interface ActionParts {
   loads: Pick<Workload, 'start' | 'stop'>;
   steps: StepMode;
   commands: ClusterCommands;
-  experiment: ExperimentRunner;
+  experiment: KillLeader;
   panelConsole: PanelConsole;
   lessons: LessonRunner;
   typed: TypedLines;
@@ -143,19 +143,14 @@ function createLoads(context: Context): Pick<ActionParts, 'workload' | 'demoLoad
   return { workload, demoLoad, loads };
 }
 
-function createExperiment({
-  cluster,
-  clients,
-  supervisor,
-  judge,
-  recorder,
-  stopwatch,
-}: Context): ExperimentRunner {
-  return new ExperimentRunner({
+function createExperiment(context: Context): KillLeader {
+  const { cluster, clients, supervisor, judge, recorder, stopwatch, faults } = context;
+  return new KillLeader({
     writingMs: EXPERIMENT_WRITING_MS,
     connect: () => judge.observe(clients.connect(ownCluster(supervisor, cluster.folder))),
     view: () => recorder.view(),
-    kill: (nodeId) => supervisor.killForTest(nodeId),
+    kill: (nodeId) => supervisor.kill(nodeId),
+    verify: (keys) => faults.verify(keys),
     onAcknowledged: (ack) => stopwatch.acknowledged(ack),
     onChange: (experiment) => recorder.add({ type: 'experiment', experiment }),
     onRemark: (text) => recorder.notice(text, null),

@@ -11,7 +11,8 @@ import { FailoverProbe } from '../clients/failover-probe.ts';
 import { type OwnCluster, PanelClients } from '../clients/panel-clients.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import { FaultTracker } from '../faults/fault-tracker.ts';
-import type { EntryReader } from '../faults/write-ledger.ts';
+import { KeyLedger } from '../faults/key-ledger.ts';
+import { type EntryReader, WriteLedger } from '../faults/write-ledger.ts';
 import { LiveJudge } from '../recorder/live-checker.ts';
 import { pictureListener } from '../recorder/node-listener.ts';
 import { Recorder } from '../recorder/recorder.ts';
@@ -45,7 +46,11 @@ export function createObserverParts(
   // The stopwatch probes with a client, the checker observes the clients, and it reports failed writes to the stopwatch.
   const stopwatch = createStopwatch(folder, recorder, () => clients.probe());
   const faults = new FaultTracker({
-    isEnabled: options.sandbox !== true && PROFILES[folder.engine].replyIndex === 'index',
+    isEnabled: options.sandbox !== true,
+    createLedger: () =>
+      PROFILES[folder.engine].replyIndex === 'index'
+        ? new WriteLedger()
+        : new KeyLedger((key) => clients.probe().get(key)),
     view: () => recorder.view(),
     now: wallClockMs,
     confirmLeader: () => confirmLeader(clients.probe(), recorder, supervisor),
@@ -55,11 +60,11 @@ export function createObserverParts(
       const firstIndex = Math.max(...reads.map((read) => read.firstIndex));
       return { firstIndex, entries: reads.flatMap(({ entries }) => entries) };
     },
-    onChange: (faultResult) => recorder.add({ type: 'faultResult', faultResult }),
+    record: (item) => recorder.add(item),
   });
   const judge = new LiveJudge((item) => recorder.add(item), stopwatch, folder.engine, {
     isSandbox: options.sandbox === true,
-    onWrite: (write) => faults.acknowledged(write),
+    writes: faults,
   });
   const clients: PanelClients = new PanelClients(
     () => ownCluster(supervisor, folder),

@@ -11,6 +11,7 @@ import type { FailoverStopwatch } from '../../../engine/cluster/failover/failove
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { KeyClient } from '../console/console-keys.ts';
+import type { FaultTracker } from '../faults/fault-tracker.ts';
 import { type AnsweredOperation, ClientJudge } from './client-checker.ts';
 import { observedClient } from './observed-client.ts';
 import { SlowOperations } from './slow-operations.ts';
@@ -19,14 +20,13 @@ import { StaleReads } from './stale-reads.ts';
 const TELL_INTERVAL_MS = 1000;
 const FINDINGS_MAX = 50;
 
-/** Receives each acknowledged write with its position in the log. */
-type WriteListener = (write: { index: number; term: number; startedAt: number; at: number }) => void;
+type WriteListener = Pick<FaultTracker, 'attempted' | 'acknowledged'>;
 
 export class LiveJudge {
   readonly #tell: (item: ClusterItem) => void;
   readonly #stopwatch: Pick<FailoverStopwatch, 'unanswered'>;
   readonly #answersNameEntries: boolean;
-  readonly #onWrite: WriteListener | undefined;
+  readonly #writes: WriteListener | undefined;
   readonly #clients = new ClientJudge();
   readonly #operations = new SlowOperations();
   #nodes = new NodeJudges();
@@ -41,9 +41,9 @@ export class LiveJudge {
     tell: (item: ClusterItem) => void,
     stopwatch: Pick<FailoverStopwatch, 'unanswered'>,
     engine: ClusterEngine,
-    { isSandbox, onWrite }: { isSandbox: boolean; onWrite?: WriteListener } = { isSandbox: false },
+    { isSandbox, writes }: { isSandbox: boolean; writes?: WriteListener } = { isSandbox: false },
   ) {
-    this.#onWrite = onWrite;
+    this.#writes = writes;
     const onStale = (message: string): void =>
       this.#found({ rule: 'linearizable', message, from: wallClockMs(), to: wallClockMs() });
     this.#staleReads = isSandbox ? new StaleReads(onStale) : null;
@@ -55,6 +55,7 @@ export class LiveJudge {
   /** Returns a client whose answers are checked. */
   readonly observe = <Observed extends Partial<Client>>(client: Observed): Observed =>
     observedClient(client, {
+      attempted: (stage) => this.#writes?.attempted(stage),
       answered: (operation, receipt) => this.#answered(operation, receipt),
       ended: (operation) => {
         if (operation.outcome === 'unknown' || operation.outcome === 'failed')
@@ -119,13 +120,11 @@ export class LiveJudge {
   #answered(operation: AnsweredOperation, { nodeId, node, term }: Receipt): void {
     const found = this.#clients.judge(operation);
     if (found !== null && this.#staleReads === null) this.#found({ rule: 'linearizable', ...found });
-    if (term === null || !this.#answersNameEntries) return;
-    this.#onWrite?.({ index: operation.index, term, startedAt: operation.startedAt, at: operation.at });
-    const lost = this.#nodes.checkAnswerAt(
-      { index: operation.index, term },
-      String(nodeId ?? node),
-      operation.at,
-    );
+    if (term === null) return;
+    const { index, at, key, isWrite } = operation;
+    this.#writes?.acknowledged({ index, term, at, key: isWrite ? key?.name : undefined });
+    if (!this.#answersNameEntries) return;
+    const lost = this.#nodes.checkAnswerAt({ index, term }, String(nodeId ?? node), at);
     if (lost !== null) this.#found(lost);
   }
 

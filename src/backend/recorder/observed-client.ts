@@ -5,6 +5,7 @@ import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
+import { isRead } from '../../../engine/protocol/operations/command.ts';
 import type { AnsweredOperation } from './client-checker.ts';
 import type { EndedOperation } from './slow-operations.ts';
 
@@ -24,7 +25,13 @@ interface Answer {
 
 type Method = (...parameters: readonly unknown[]) => Promise<Answer>;
 
+/** `failed`: the cluster could not commit the write. `dropped`: it ended otherwise, for example because it was invalid. */
+export type WriteStage = 'sent' | 'acknowledged' | 'failed' | 'dropped';
+
+const UNAVAILABLE_CODES: readonly string[] = ['UNAVAILABLE', 'TIMEOUT', 'NO_SPACE'];
+
 export interface Observer {
+  attempted?: (stage: WriteStage) => void;
   answered: (operation: AnsweredOperation, receipt: Receipt) => void;
   ended: (operation: EndedOperation) => void;
 }
@@ -48,10 +55,12 @@ export function observedClient<Observed extends Partial<Client>>(
   });
 }
 
-function observedMethod(method: Method, name: string, { answered, ended }: Observer): Method {
+function observedMethod(method: Method, name: string, { attempted, answered, ended }: Observer): Method {
   if (name !== 'run' && IS_WRITE[name] === undefined) return method;
   return async (...parameters) => {
     const startedAt = wallClockMs();
+    const report = isWriteCall(name, parameters[0]) ? attempted : undefined;
+    report?.('sent');
     const end = (outcome: EndedOperation['outcome']) =>
       ended({
         from: startedAt,
@@ -63,9 +72,11 @@ function observedMethod(method: Method, name: string, { answered, ended }: Obser
     const answer = await method(...parameters).catch((error: unknown) => {
       const isAnswer = error instanceof ClientError && error.code !== 'CLOSED';
       if (isAnswer) end(error.outcome === 'unknown' ? 'unknown' : 'failed');
+      report?.(isAnswer && UNAVAILABLE_CODES.includes(error.code) ? 'failed' : 'dropped');
       throw error;
     });
     end('ok');
+    report?.(answer.receipt.term === null ? 'dropped' : 'acknowledged');
     const { index } = answer.receipt;
     if (index !== null) {
       const { key, ...of } = name === 'run' ? given(parameters[0], answer) : called(name, parameters[0]);
@@ -76,6 +87,12 @@ function observedMethod(method: Method, name: string, { answered, ended }: Obser
     }
     return answer;
   };
+}
+
+/** Every transaction counts as an attempt to write. */
+function isWriteCall(name: string, first: unknown): boolean {
+  if (name === 'run') return !isRead((first as TransactionOperation).command);
+  return name === 'txn' || IS_WRITE[name] === true;
 }
 
 /** Without values, which are nobody's business who is sent the recording. */

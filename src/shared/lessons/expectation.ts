@@ -3,6 +3,7 @@
 
 import { RULES } from '../../../engine/analysis/checks/recording/rules.ts';
 import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import { STALL_MS_MIN } from '../../../engine/analysis/model/fault-result.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
@@ -79,8 +80,6 @@ export interface WriteReport {
 
 const WITHIN_MS = 10_000;
 const LEVEL_MS = 250;
-/** Writes have stopped when none is acknowledged for so long. Shorter gaps are normal on a busy machine. */
-export const STOP_MS = 250;
 
 /** A reply does not change any more. */
 const AT_ONCE: Expectation['time'] = { kind: 'for', ms: 0 };
@@ -172,7 +171,7 @@ export const EXPECTATIONS: readonly Kind[] = [
     label: () => 'Writes are acknowledged',
     holds: (seen) => {
       const last = seen.writes.lastAcknowledged;
-      if (quietMs(seen) >= STOP_MS * seen.pace) return false;
+      if (quietMs(seen) >= STALL_MS_MIN * seen.pace) return false;
       return last !== null && last.startedAt >= seen.since.at ? true : null;
     },
     instead: (seen) => `no write was acknowledged for ${Math.round(quietMs(seen))} ms`,

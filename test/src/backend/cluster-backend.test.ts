@@ -188,7 +188,7 @@ it('kill the leader: says who leads and for how long writes stopped, and reads e
   });
   expect(leader().term).toBeGreaterThan(term);
   expect(await run('scan')).toBe(keys);
-  await expect(host.call('experiment:start', undefined)).rejects.toThrow('without a quorum');
+  await expect(host.call('experiment:start', undefined)).rejects.toThrow('no quorum without');
   await run('heal');
   await allUp();
 });

@@ -1,10 +1,10 @@
 // The results of faults on production nodes in memory.
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
-import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
+import { ClusterClient } from '../../../../engine/client/cluster-client.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-import { openMemoryBackend } from '../memory-launches.ts';
-import { allUp, host, view, watch } from '../watch-backend.ts';
+import { persistentMemoryCluster } from '../memory-launches.ts';
+import { allUp, host, leaderId, run, view, watch } from '../watch-backend.ts';
 
 const until = (what, holds) =>
   waitUntil(what, holds).catch((error) => {
@@ -19,12 +19,15 @@ async function write(count, value = 'v') {
     expect((await host.call('console:execute', { line: `set key ${value}` })).ok).toBe(true);
 }
 
-beforeAll(async () => {
-  await watch(await openMemoryBackend());
+let cluster;
+
+beforeEach(async () => {
+  cluster = persistentMemoryCluster();
+  await watch(await cluster.launch());
   await allUp();
 });
 
-afterAll(() => host.close());
+afterEach(() => host.close());
 
 it('reports a corrupted entry until it is detected and repaired from the leader', async () => {
   await write(10);
@@ -33,32 +36,63 @@ it('reports a corrupted entry until it is detected and repaired from the leader'
   await until('all nodes have the writes', () =>
     view.nodes.every(({ status }) => status?.disk.syncedIndex > 10),
   );
-  await host.call('node:corruptRecord', { nodeId, index: 5 });
+  await run(`corrupt n${nodeId} 5`);
   await until('the damage is reported', () => view.faultResult !== undefined);
   expect(view.faultResult.damage).toEqual([{ nodeId, index: 5, state: 'undetected' }]);
 
-  await host.call('node:restart', { nodeId });
+  await run(`restart n${nodeId}`);
   await until('the incident has a verdict', hasVerdict);
   expect(observed('damageDetected')).toMatchObject([{ nodeId, index: 5 }]);
   expect(observed('repaired')).toMatchObject([{ nodeId, from: 5, leader }]);
   expect(view.faultResult).toMatchObject({ damage: [], verdict: { loss: { acknowledged: 10, lost: 0 } } });
 });
 
-it('counts the writes that a power cut loses when fsync lies on every node', async () => {
-  for (const nodeId of [1, 2, 3])
-    await host.call('fault:applyDisk', { nodeId, fault: namedDiskFault('sync-lies') });
-  await write(5, 'lost');
+async function lose(writeAll) {
+  for (const nodeId of [1, 2, 3]) await run(`fault n${nodeId} sync-lies`);
+  const before = leaderOf(view).status.raft.commitIndex;
+  await writeAll();
+  await until('the leader reports a commit', () => leaderOf(view)?.status.raft.commitIndex > before);
   // With this seed, every node discards all of its unsynced data.
-  await host.call('cluster:powerCut', { seed: 2803 });
-  await until('the check waits', () => view.faultResult.verdict.loss.reason === 'noQuorum');
-
-  await host.call('cluster:heal', undefined);
+  await run('power-cut all 2803');
+  await run('heal');
   await until('the incident has a verdict', hasVerdict);
-  const { lines } = await host.call('console:execute', { line: 'get key' });
-  expect(lines[0].text).toBe('"v"');
+}
+
+it('counts the writes that a power cut loses when fsync lies on every node', async () => {
+  await write(10);
+  await lose(() => write(5, 'lost'));
+  expect(await run('get key')).toContain('"v"');
+  expect(view.faultResult.verdict.loss).toMatchObject({ acknowledged: 15, lost: 5 });
+  expect(view.dataLoss.writes).toEqual({ acknowledged: 15, lost: 5 });
+  expect(Math.max(...observed('discarded').map(({ entries }) => entries))).toBe(5);
+});
+
+it('reports each loss of writes by another client until it is dismissed', async () => {
+  const addresses = view.nodes.map(({ process }) => process.clientAddress);
+  for (const key of ['first', 'second']) {
+    const client = new ClusterClient({ addresses }, cluster.dial);
+    await write(1);
+    await lose(() => client.set(key, 'v').finally(() => client.close()));
+    expect(view.faultResult.verdict).toMatchObject({ hasLostEntries: true, loss: { lost: 0 } });
+    await run('step on');
+    await run('step off');
+    expect(view.dataLoss).toMatchObject({ writes: null, finding: expect.stringContaining('was committed') });
+    await run('dismiss');
+    await until('the loss is dismissed', () => view.dataLoss === undefined);
+  }
+});
+
+it('reports Kill leader and a second kill as one incident', async () => {
+  await run('kill-leader');
+  await until('the writer has finished', () => view.experiment?.stage === 'done');
+  const { victim, acknowledged } = view.experiment;
   expect(view.faultResult.verdict).toMatchObject({
     availability: { kind: 'gap' },
-    loss: { acknowledged: 15, lost: 5 },
+    loss: { acknowledged, lost: 0 },
   });
-  expect(Math.max(...observed('discarded').map(({ entries }) => entries))).toBe(5);
+  const second = leaderId();
+  await run(`kill n${second}`);
+  await until('both kills are reported', () => view.faultResult.faults.length === 2);
+  expect(view.faultResult.faults.map(({ nodeId }) => nodeId)).toEqual([victim, second]);
+  expect(view.dataLoss).toBeUndefined();
 });

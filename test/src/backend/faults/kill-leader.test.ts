@@ -7,9 +7,9 @@ import type {
 } from '../../../../engine/analysis/model/cluster-view.ts';
 import { initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
 import { ClientError } from '../../../../engine/client/client-error.ts';
-import { ExperimentRunner } from '../../../../src/backend/clients/failover-experiment.ts';
 import type { WriteCheckerClient } from '../../../../src/backend/clients/write-checker.ts';
-import { findingsWords, nextFailoverStep } from '../../../../src/shared/failover-experiment.ts';
+import { KillLeader } from '../../../../src/backend/faults/kill-leader.ts';
+import { findingsWords } from '../../../../src/shared/failover-experiment.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { batchOf, sampleProcess, sampleStatus } from '../sample-values.ts';
 
@@ -75,7 +75,7 @@ function sampleCluster() {
       happen({ type: 'failover', failover });
     },
   };
-  const runner = new ExperimentRunner({
+  const runner = new KillLeader({
     writingMs: 100,
     connect: () => client as unknown as WriteCheckerClient,
     view: () => view,
@@ -83,6 +83,7 @@ function sampleCluster() {
       happen({ type: 'process', process: sampleProcess(nodeId, 'crashed') });
       onKill.do();
     },
+    verify: async (counts) => counts,
     onAcknowledged: () => {},
     onChange: (experiment) => happen({ type: 'experiment', experiment }),
     onRemark: (text) => remarks.push(text),
@@ -177,14 +178,9 @@ test('it ends when a person stops it, when the majority goes, and without a word
 });
 
 test('it does not begin where the leader’s death would cost the majority, and says what to do first', () => {
-  const { runner, happen, view } = sampleCluster();
+  const { runner, happen } = sampleCluster();
   happen({ type: 'process', process: sampleProcess(3, 'crashed') });
-  expect(nextFailoverStep(view())).toEqual({ kind: 'start', nodeId: 3 });
-  expect(() => runner.start()).toThrow('Heal the cluster first.');
-  happen({ type: 'process', process: sampleProcess(3, 'starting') });
-  expect(nextFailoverStep(view())).toEqual({ kind: 'wait' });
-  happen({ type: 'process', process: sampleProcess(3) });
-  expect(nextFailoverStep(view())).toEqual({ kind: 'kill', leader: 1 });
+  expect(() => runner.start()).toThrow('restart n3');
 });
 
 test('the findings in words', () => {

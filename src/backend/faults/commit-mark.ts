@@ -1,0 +1,53 @@
+// Detects lost writes of any client: each new leader must have the highest entry that an earlier leader reported as
+// committed. Unlike the safety checker, it starts again after a loss, and allows for terms that a lying fsync let repeat.
+import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
+import { reports } from '../../../engine/protocol/control/engine-profile.ts';
+import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+export class CommitMark {
+  /** The status of the leader that reported the highest commit index. */
+  #mark: NodeStatus | null = null;
+  /** The nodes that have started since that status. */
+  readonly #restarted = new Set<NodeId>();
+  /** A leader of an earlier term is stale. */
+  #term = 0;
+
+  /** Returns a description of the loss that the item reveals, or null. */
+  take(item: ClusterItem): string | null {
+    if (item.type === 'event') return this.#takeEvent(item.event);
+    return item.type === 'status' && reports(item.status, 'log') ? this.#takeStatus(item.status) : null;
+  }
+
+  #takeEvent({ nodeId, at, event }: NodeEvent): string | null {
+    if (this.#mark === null || at <= this.#mark.at) return null;
+    if (event.type === 'started') this.#restarted.add(nodeId);
+    if (event.type !== 'leaderElected' || event.firstIndex === undefined) return null;
+    // Delayed votes can elect a leader of an old term, which need not have the later entries.
+    if (event.term < this.#term && !this.#restarted.has(nodeId)) return null;
+    this.#term = event.term;
+    return event.firstIndex <= this.#mark.raft.commitIndex ? this.#lose(nodeId) : null;
+  }
+
+  #takeStatus(status: NodeStatus): string | null {
+    const { role, currentTerm, commitIndex, lastIndex } = status.raft;
+    if (role !== 'leader' || currentTerm < this.#term) return null;
+    this.#term = currentTerm;
+    const index = this.#mark?.raft.commitIndex ?? 0;
+    const [was, is] = [this.#mark, status].map(
+      (of) => of?.raft.logTerms.findLast(([first]) => first <= index)?.[1],
+    );
+    if (lastIndex < index || (was && is && was !== is)) return this.#lose(status.nodeId);
+    if (commitIndex > index) {
+      this.#mark = status;
+      this.#restarted.clear();
+    }
+    return null;
+  }
+
+  #lose(leader: NodeId): string {
+    const index = this.#mark?.raft.commitIndex;
+    this.#mark = null;
+    return `entry ${index} was committed, but n${leader} became the leader without it`;
+  }
+}

@@ -1,0 +1,175 @@
+// The command "Kill leader": an ordinary kill with a writer that runs before and after it. The fault tracker produces the
+// verdict. This file records the progress as `experiment`, and removes the writer's keys.
+import type {
+  ClusterView,
+  FailoverExperiment,
+  FailoverFindings,
+} from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { votingSides } from '../../../engine/analysis/model/membership.ts';
+import { sleep } from '../../../engine/client/timer.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { findingsWords, killLeaderRefusal } from '../../shared/failover-experiment.ts';
+import { DEMO_RATE_PER_SECOND } from '../clients/demo-load.ts';
+import { WriteChecker, type WriteCheckerClient, type WriteCheckerOptions } from '../clients/write-checker.ts';
+import type { FaultTracker } from './fault-tracker.ts';
+
+const PREFIX = 'quorumlab:kill-the-leader:';
+const FAILOVER_MS_MAX = 15_000;
+const LOOK_INTERVAL_MS = 25;
+/** After a stop without a majority, its keys are removed as soon as there is one again. */
+const CLEANING_MS_MAX = 600_000;
+
+interface KillLeaderOptions extends Pick<WriteCheckerOptions, 'onAcknowledged'> {
+  /** How long the writer runs before the kill, and again after the failover. */
+  writingMs: number;
+  connect: () => WriteCheckerClient;
+  view: () => ClusterView;
+  kill: (nodeId: NodeId) => Promise<void>;
+  verify: FaultTracker['verify'];
+  onChange: (experiment: FailoverExperiment) => void;
+  /** Receives the findings for the event log. */
+  onRemark: (text: string) => void;
+}
+
+interface Run {
+  client: WriteCheckerClient;
+  writer: WriteChecker;
+  stopping: AbortController;
+  /** Null while the run only removes keys. */
+  progress: { stage: 'writing' | 'electing' | 'checking'; victim: NodeId } | null;
+}
+
+export class KillLeader {
+  readonly #options: KillLeaderOptions;
+  #run: Run | null = null;
+  #wasAbandoned = false;
+
+  constructor(options: KillLeaderOptions) {
+    this.#options = options;
+  }
+
+  /** Removes the keys of a run during which the app was closed. */
+  clean(started: Promise<void>): void {
+    void started.then(() => (this.#wasAbandoned ? undefined : cleanUp(this.#open(null))));
+  }
+
+  /** Throws if the leader cannot be killed now. */
+  start(): void {
+    if (this.#run?.progress) throw new Error('A failover test is already running.');
+    const run = this.#open({ stage: 'writing', victim: victimOf(this.#options.view()) });
+    const end = (experiment: FailoverExperiment): void => {
+      if (this.#run !== run) return;
+      run.progress = null;
+      this.#options.onChange(experiment);
+      if (experiment.stage === 'done')
+        this.#options.onRemark(Object.values(findingsWords(experiment)).join(' '));
+      void cleanUp(run);
+    };
+    this.#perform(run).then(
+      (findings) => end({ stage: 'done', ...findings }),
+      (error: Error) => end({ stage: 'stopped', why: error.message }),
+    );
+  }
+
+  /** Stops the writer. A node that was killed stays down. */
+  stop(): void {
+    this.#run?.stopping.abort(new Error('You stopped the test before it finished.'));
+  }
+
+  /** Call this before the cluster is closed or reset. No write is sent afterwards. */
+  abandon(): void {
+    this.stop();
+    void this.#run?.writer.stop();
+    this.#run?.client.close();
+    this.#run = null;
+    this.#wasAbandoned = true;
+  }
+
+  #open(progress: Run['progress']): Run {
+    this.abandon();
+    const { connect, onAcknowledged } = this.#options;
+    const client = connect();
+    const writer = new WriteChecker({
+      client,
+      prefix: PREFIX,
+      ratePerSecond: DEMO_RATE_PER_SECOND,
+      onAcknowledged,
+    });
+    this.#run = { client, writer, progress, stopping: new AbortController() };
+    return this.#run;
+  }
+
+  async #perform(run: Run): Promise<FailoverFindings> {
+    const { view, kill, verify } = this.#options;
+    const { writer } = run;
+    this.#report(run);
+    await writer.removeKeys();
+    await this.#write(run);
+    const victim = victimOf(view());
+    const lastId = view().failovers.at(-1)?.id ?? 0;
+    const findGap = () => view().failovers.find(({ id, gapMs }) => id > lastId && gapMs !== null);
+    run.progress = { stage: 'electing', victim };
+    await kill(victim);
+    await this.#until(run, findGap);
+    await this.#write(run);
+    await writer.stop();
+    run.progress = { stage: 'checking', victim };
+    // Writes that had waited may have corrected the gap by now.
+    const { id, toLeader, gapMs } = await this.#until(run, findGap);
+    const keys = await writer.readBack();
+    const counts = await verify(keys);
+    await writer.removeKeys();
+    return {
+      ...keys,
+      ...counts,
+      failoverId: id,
+      victim,
+      successor: toLeader ?? 0,
+      writesStoppedMs: gapMs ?? 0,
+    };
+  }
+
+  /** Writes for `writingMs`, and until a write has been acknowledged. */
+  async #write(run: Run): Promise<void> {
+    const [endsAt, before] = [performance.now() + this.#options.writingMs, run.writer.acknowledged];
+    run.stopping.signal.throwIfAborted();
+    run.writer.start();
+    await this.#until(
+      run,
+      () => (performance.now() >= endsAt && run.writer.acknowledged > before) || undefined,
+    );
+  }
+
+  /** Polls `find`. Rejects if the run is stopped, loses its quorum or times out. */
+  async #until<T>(run: Run, find: () => T | undefined): Promise<T> {
+    const endsAt = performance.now() + FAILOVER_MS_MAX;
+    while (performance.now() <= endsAt) {
+      this.#report(run);
+      const found = find();
+      if (found !== undefined) return found;
+      const short = votingSides(this.#options.view()).find(({ up, needed }) => up < needed);
+      if (short)
+        throw new Error(`Only ${short.up} of ${short.voters.length} nodes were up, which is not a quorum.`);
+      await sleep(LOOK_INTERVAL_MS);
+    }
+    throw new Error(`No write was acknowledged for ${FAILOVER_MS_MAX / 1000} s.`);
+  }
+
+  #report({ stopping, progress, writer }: Run): void {
+    stopping.signal.throwIfAborted();
+    if (progress !== null) this.#options.onChange({ ...progress, acknowledged: writer.acknowledged });
+  }
+}
+
+async function cleanUp({ writer, client }: Run): Promise<void> {
+  await writer.stop();
+  await writer.removeKeys(CLEANING_MS_MAX).catch(() => undefined);
+  client.close();
+}
+
+function victimOf(view: ClusterView): NodeId {
+  const [leader, refusal] = [leaderOf(view), killLeaderRefusal(view)];
+  if (leader === null || refusal !== null) throw new Error(`No node was killed. ${refusal}`);
+  return leader.process.nodeId;
+}
