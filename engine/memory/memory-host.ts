@@ -6,6 +6,7 @@ import { corruptLog } from '../replica/node/corrupt-log.ts';
 import type { NodeVariant } from '../replica/node/node-variant.ts';
 import type { Clock } from '../replica/platform/clock.ts';
 import { Random } from '../replica/platform/random.ts';
+import { repairClusterLogs } from '../replica/storage/repair-cluster-logs.ts';
 import { ClientNetwork } from './client-network.ts';
 import { SimulatedClock } from './clock.ts';
 import { MemoryDirectory } from './memory-directory.ts';
@@ -25,6 +26,8 @@ export interface MemoryHostOptions {
   realTime?: RealTime;
   /** Returns the variant for a process that starts in `directory`. Default: the production node. */
   variantOf?(directory: MemoryDirectory): NodeVariant;
+  /** Called before a repair replaces the log in `directory`. */
+  onRewrite?(directory: MemoryDirectory): void;
   /** Changes the validated settings of each node. */
   configure?(config: NodeConfig): NodeConfig;
 }
@@ -71,10 +74,16 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
     new SimulatedClock({ world: scheduler, process, machine, random: random.fork(name).next });
   const hostProcess = new MemoryProcess(scheduler, (error) => void Promise.reject(error));
 
-  const launch = (request: MemoryLaunch): MemoryNode => {
-    const { nodeId, dataDir } = request.settings;
+  const clock = clockOf(hostProcess, 'host');
+  const openDirectory = (dataDir: string): MemoryDirectory => {
     const directory = directories.get(dataDir) ?? new MemoryDirectory();
     directories.set(dataDir, directory);
+    return directory;
+  };
+
+  const launch = (request: MemoryLaunch): MemoryNode => {
+    const { nodeId, dataDir } = request.settings;
+    const directory = openDirectory(dataDir);
     const starts = (startCounts.get(nodeId) ?? 0) + 1;
     startCounts.set(nodeId, starts);
     const node: MemoryNode = new MemoryNode(request, {
@@ -91,9 +100,14 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
     return node;
   };
 
-  const runTask = async ([task, json = '']: readonly string[]): Promise<string> => {
+  const runTask = async ([task, ...args]: readonly string[]): Promise<string> => {
+    if (task === '--repair-logs') {
+      for (const folder of args) options.onRewrite?.(openDirectory(folder));
+      const logs = args.map((folder) => ({ fs: openDirectory(folder).fs, folder }));
+      return JSON.stringify(await repairClusterLogs(logs, clock));
+    }
     if (task !== '--corrupt-record') throw new Error(`a node in memory has no task ${task}`);
-    const request = parseCorruptionRequest(json);
+    const request = parseCorruptionRequest(args[0] ?? '');
     const directory = directories.get(request.folder);
     if (directory === undefined) throw new Error(NO_LOG_TO_CORRUPT);
     return JSON.stringify(await corruptLog(directory.fs, request));
@@ -101,7 +115,7 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
 
   return {
     launcher: { launch, runTask },
-    clock: clockOf(hostProcess, 'host'),
+    clock,
     dial: (address) => clients.dial(hostProcess, address),
     fileNames: (dataDir) => directories.get(dataDir)?.fileNames() ?? [],
     removeDirectory: (dataDir) => void directories.delete(dataDir),

@@ -1,5 +1,5 @@
 // The program of a node's process. It runs a node with the given settings, and carries out the messages of its parent process.
-// With --corrupt-record JSON it only damages a record in a node's folder and exits.
+// With --corrupt-record or --repair-logs, it runs that task on data directories and exits.
 import { ExitCode } from '../protocol/control/control.ts';
 import type { NodeConfig } from '../protocol/control/node-config.ts';
 import { openControlChannel } from './control/control-channel.ts';
@@ -8,11 +8,12 @@ import { startNode } from './node.ts';
 import { installHostCodecs } from './process/host-codecs.ts';
 import { exitOnInternalError } from './process/internal-errors.ts';
 
-/** Writes what was damaged to standard output, as one line of JSON. */
-async function damage(request: string): Promise<void> {
-  const { corruptFolder } = await import('./disk/corrupt-folder.ts');
-  const record = await corruptFolder(request);
-  process.stdout.write(`${JSON.stringify(record)}\n`, () => process.exit(ExitCode.stopped));
+/** Writes the result to standard output, as one line of JSON. */
+async function runTask(args: readonly string[]): Promise<void> {
+  const { runDiskTask } = await import('./disk/disk-tasks.ts');
+  installHostCodecs(null);
+  const result = await runDiskTask(args);
+  process.stdout.write(`${JSON.stringify(result)}\n`, () => process.exit(ExitCode.stopped));
 }
 
 /** The parent adds `stepping: true` to start a node in step mode. It is not a setting: a node without a parent cannot step. */
@@ -32,8 +33,8 @@ async function configFrom(settings: unknown): Promise<NodeConfig> {
 }
 
 async function main(): Promise<void> {
-  const damageFlag = process.argv.indexOf('--corrupt-record');
-  if (damageFlag !== -1) return damage(process.argv[damageFlag + 1] ?? '');
+  const taskFlag = process.argv.findIndex((flag) => flag === '--corrupt-record' || flag === '--repair-logs');
+  if (taskFlag !== -1) return runTask(process.argv.slice(taskFlag));
   const channel = openControlChannel();
   // When the parent is gone, the node must end at once, also when its disk hangs. Nobody reads its exit code, and everything
   // that was acknowledged is on disk.

@@ -72,7 +72,7 @@ export interface ReplicaParts {
   /** Called when the node stops being idle. */
   onActive?(): void;
   /** Loses what is not synced, and ends the process. */
-  powerCut(seed: number): Promise<void>;
+  powerCut(seed: number | null): Promise<void>;
 }
 
 /** Where the node can be reached, `host:port`. */

@@ -16,6 +16,7 @@ export function createSandboxHost(
     ...options,
     // A snapshot is taken only on request, and replaces every applied entry, as in Figure 12.
     configure: (config) => ({ ...config, snapshotLogBytes: 0, snapshotTrailingBytes: 0 }),
+    onRewrite: (directory) => void caches.delete(directory),
     variantOf: (directory) => {
       const cache = caches.get(directory) ?? { entries: [] };
       caches.set(directory, cache);

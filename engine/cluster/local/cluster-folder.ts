@@ -17,6 +17,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { FileSystemError, type FolderLock } from '../../replica/storage/files/file-system.ts';
 import { CLUSTER_ENGINES, ENGINES } from '../engines.ts';
 import { type ClusterFolder, founders, HOST, MEMORY_LOST_MARK, type NodeRecord } from './cluster-host.ts';
+import { keepCopy } from './keep-copy.ts';
 
 export type { ClusterFolder };
 
@@ -179,6 +180,10 @@ export async function openClusterFolder({
         return place;
       },
       hasMemory: (nodeId) => !isEmpty(nodeId) && !existsSync(join(nodeDir(nodeId), MEMORY_LOST_MARK)),
+      keepCopy(nodeId) {
+        const all = [CLUSTER_FILE, REMOVED_FOLDER, ...facts.nodes.map((node) => `n${node.nodeId}`)];
+        return keepCopy(root, nodeId === undefined ? all : [`n${nodeId}`]);
+      },
       wipe(nodeId) {
         rmSync(nodeDir(nodeId), { recursive: true, force: true, maxRetries: 3, retryDelay: 50 });
       },

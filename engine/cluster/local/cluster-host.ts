@@ -58,6 +58,8 @@ export interface ClusterFolder {
   noteMember(nodeId: NodeId): void;
   /** False when the node has lost its data, until it has caught up. */
   hasMemory(nodeId: NodeId): boolean;
+  /** Copies the files of one stopped node, or of the stopped cluster. Resolves to the path of the copy; null in memory. */
+  keepCopy(nodeId?: NodeId): Promise<string | null>;
   /** Empties one node's folder. The node must not be running. */
   wipe(nodeId: NodeId): void;
   /**

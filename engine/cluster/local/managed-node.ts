@@ -232,7 +232,7 @@ export class ManagedNode {
   }
 
   /** Simulates a power cut. Resolves when the process has ended; it sends no answer before. */
-  async cutPower(seed: number): Promise<void> {
+  async cutPower(seed: number | null): Promise<void> {
     this.mustAnswer();
     this.#ending = true;
     this.#struckAt ??= wallClockMs();

@@ -143,6 +143,7 @@ function memoryFolder(count: number, host: () => MemoryHost, replaceHost: () => 
       const names = host().fileNames(nodeDir(nodeId));
       return names.length > 0 && !names.includes(MEMORY_LOST_MARK);
     },
+    keepCopy: async () => null,
     wipe: (nodeId) => host().removeDirectory(nodeDir(nodeId)),
     reset() {
       replaceHost();

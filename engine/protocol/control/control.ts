@@ -13,8 +13,8 @@ export type NodeAction =
   | { kind: 'stepDown'; target?: NodeId | undefined }
   /** Starts an election immediately, beginning with the pre-vote. */
   | { kind: 'campaign' }
-  /** Discards or tears unsynced writes, then exits immediately. `seed` selects which writes are torn. */
-  | { kind: 'powerCut'; seed: number }
+  /** Discards or tears unsynced writes, then exits immediately. `seed` selects which are torn; null discards all. */
+  | { kind: 'powerCut'; seed: number | null }
   | { kind: 'snapshot' };
 
 export type ParentMessage =
@@ -51,6 +51,15 @@ export type NodeMessage =
   | { type: 'stepped'; requestId: number; explanation: Explanation | null }
   | { type: 'done'; requestId: number }
   | { type: 'refused'; requestId: number; message: string };
+
+/** The output of the node program's task `--repair-logs DIR...`. */
+export interface RepairedLogs {
+  /** The data directory whose log all nodes now have. */
+  folder: string;
+  lastIndex: number;
+  /** The highest index that any node may have stored, as far as the remaining files show. */
+  highestIndex: number;
+}
 
 /** Exit codes of a node's process. */
 export const ExitCode = {

@@ -219,6 +219,8 @@ export interface NodeStatus {
   keyspace: KeyspaceStatus;
   process: ProcessStatus;
   faults: NodeFaults;
+  /** Present if an injected fault has flipped a bit in this process's files, or has left acknowledged data unsynced. */
+  injectedDamage?: 'bitFlip' | 'unsynced';
   alarms: readonly Alarm[];
   /** Present only for etcd. `reports` in engine-profile.ts says which of the other fields hold real values. */
   etcd?: EtcdFigures;

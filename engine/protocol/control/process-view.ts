@@ -13,13 +13,13 @@ export type ProcessState = 'starting' | 'running' | 'paused' | 'crashed' | 'stop
  * - `bitFlip`: a disk fault flipped a bit of a write.
  * - `unsynced`: an fsync succeeded without writing, so a power cut would lose acknowledged data.
  * - `wipe`: the data directory was emptied on request.
- * - `unknown`: the node reports missing entries, and none of these causes was observed.
+ * - `unknown`: the node reports missing entries, and no cause was observed since the app started.
  * - `diverged`: the node reports that its log contradicts the leader's.
  */
-export const DAMAGE_CAUSES = ['corruption', 'bitFlip', 'unsynced', 'wipe', 'unknown', 'diverged'] as const;
+type DamageCause = 'corruption' | 'bitFlip' | 'unsynced' | 'wipe' | 'unknown' | 'diverged';
 
 export interface NodeDamage {
-  cause: (typeof DAMAGE_CAUSES)[number];
+  cause: DamageCause;
   /** Whether the node has found the damage, and so does not vote. Until then, a running node works normally. */
   isDetected: boolean;
   /** The corrupted entry, if it is known. */

@@ -14,7 +14,7 @@ export interface NodeActionParts {
   nodeId: NodeId;
   raft: Raft;
   wake(): void;
-  powerCut(seed: number): Promise<void>;
+  powerCut(seed: number | null): Promise<void>;
   /** Resolves to what went wrong, or to null. */
   takeSnapshot(): Promise<unknown>;
 }

@@ -3,7 +3,7 @@
 import type { DiskFault } from '../../protocol/control/faults.ts';
 import { readKeyspace } from '../driver/snapshot-receiver.ts';
 import type { Keyspace } from '../kv/keyspace.ts';
-import { createFaultyFileSystem } from '../storage/files/faulty-file-system.ts';
+import { createFaultyFileSystem, type FaultyFileSystem } from '../storage/files/faulty-file-system.ts';
 import { forgetLoss } from '../storage/log/memory-mark.ts';
 import { openStorage } from '../storage/open-storage.ts';
 import type { SnapshotStore } from '../storage/snapshots/snapshot-store.ts';
@@ -11,7 +11,7 @@ import type { LogStore, LogStoreError, Recovered } from '../storage/types.ts';
 import { refuseForeignSnapshot } from './cluster-origin.ts';
 import type { LostFile, NodePlatform } from './node-platform.ts';
 
-export interface NodeDisk {
+export interface NodeDisk extends Pick<FaultyFileSystem, 'injectedDamage'> {
   store: LogStore;
   snapshots: SnapshotStore;
   recovered: Recovered;
@@ -20,7 +20,7 @@ export interface NodeDisk {
   /** Replaces all disk faults. */
   setFaults(faults: readonly DiskFault[]): void;
   /** Removes or damages what was not synced, and tells what it did. The process must end right after. */
-  powerCut(seed: number): Promise<string>;
+  powerCut(seed: number | null): Promise<string>;
   close(): Promise<void>;
 }
 
@@ -66,6 +66,7 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     recovered,
     forgetLoss: () => void forgetLoss(fs, folder),
     setFaults: (faults) => fs.setFaults(faults),
+    injectedDamage: () => fs.injectedDamage(),
     powerCut: async (seed) => JSON.stringify(await fs.powerCut(seed)),
     close: () => {
       stopWatch();

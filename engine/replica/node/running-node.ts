@@ -257,7 +257,9 @@ export class RunningNode {
   }
 
   status(): NodeStatus {
-    return this.#replica.status();
+    const status = this.#replica.status();
+    const injectedDamage = this.#disk.injectedDamage();
+    return injectedDamage === undefined ? status : { ...status, injectedDamage };
   }
 
   /** Replaces all faults. */
@@ -282,13 +284,16 @@ export class RunningNode {
     return this.#replica.readEntries(range);
   }
 
-  async #powerCut(seed: number): Promise<void> {
+  async #powerCut(seed: number | null): Promise<void> {
     const { raft, disk } = this.status();
     this.#fail();
     const lost: object = JSON.parse(await this.#disk.powerCut(seed));
     // The parent process reads this report to count the discarded entries.
     const report = JSON.stringify({ ...lost, lastIndex: raft.lastIndex, syncedIndex: disk.syncedIndex });
-    this.#host.fatal(ExitCode.powerCut, `power cut (seed ${seed}): ${report}`);
+    this.#host.fatal(
+      ExitCode.powerCut,
+      `power cut (${seed === null ? 'discard' : `seed ${seed}`}): ${report}`,
+    );
   }
 
   diskFailed({ operation, code, message }: LogStoreError): void {

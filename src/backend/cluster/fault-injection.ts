@@ -6,11 +6,14 @@ import type { ProcessView } from '../../../engine/protocol/control/process-view.
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { FaultOutcome } from '../faults/incident.ts';
 import { linkWords } from './action-text.ts';
+import { throwFailures } from './error-text.ts';
 import { atOtherEnd, cutLink, cutsBetween, fromRunningEnd, mustHaveOwnEnd, sidesOf } from './link-faults.ts';
 import { paced, type Timing } from './timing.ts';
 
 export interface FaultListener {
   onRemark(text: string, nodeId: NodeId | null): void;
+  /** Called right before the user kills or pauses a node, or cuts its power. */
+  onDisruption(nodeId: NodeId): void;
   /** Called right before a fault is injected. `outcome` rejects if the fault is refused. */
   onFault?(action: FaultAction, outcome: Promise<FaultOutcome>): void;
 }
@@ -20,6 +23,10 @@ interface Members {
   readonly outsiders: readonly NodeId[];
   readonly timing: Timing;
   processes(): ProcessView[];
+}
+
+function powerCutText(seed: number | null): string {
+  return seed === null ? 'unsynced data is discarded' : `seed ${seed}`;
 }
 
 export class FaultInjection {
@@ -53,7 +60,32 @@ export class FaultInjection {
     }
   }
 
-  cutPower(node: ManagedNode, seed: number): Promise<void> {
+  /** `seed` selects the unsynced writes that are kept or torn. Null discards all of them. */
+  cutPower(node: ManagedNode, seed: number | null): Promise<void> {
+    this.#listener.onDisruption(node.nodeId);
+    this.#listener.onRemark(`Cut the power of ${node.name} (${powerCutText(seed)})`, node.nodeId);
+    return this.#cutPower(node, seed);
+  }
+
+  /** A paused node is resumed so that it can discard its data. With a seed, it is killed and keeps all of it. */
+  async cutPowerOfAll(nodes: readonly ManagedNode[], seed: number | null): Promise<void> {
+    if (nodes.length === 0) throw new Error('No node is running.');
+    const names = nodes.map(({ name }) => name).join(', ');
+    this.#listener.onRemark(`Cut the power of ${names} simultaneously (${powerCutText(seed)})`, null);
+    for (const { nodeId } of nodes) this.#listener.onDisruption(nodeId);
+    const cuts = nodes.map(async (node) => {
+      if (seed === null && node.view.state === 'paused') node.resume();
+      if (node.view.state === 'running')
+        return this.#cutPower(node, seed === null ? null : seed + node.nodeId);
+      return this.run({ kind: 'kill', nodeId: node.nodeId }, () => {
+        node.kill();
+        return node.gone();
+      });
+    });
+    throwFailures(await Promise.allSettled(cuts));
+  }
+
+  #cutPower(node: ManagedNode, seed: number | null): Promise<void> {
     const learn = (): FaultOutcome => ({ powerCut: node.lastPowerCut });
     return this.run({ kind: 'powerCut', nodeId: node.nodeId }, () => node.cutPower(seed), learn);
   }

@@ -1,14 +1,14 @@
-// The conditions under which the supervisor refuses to wipe a node or to enter step mode.
+// The conditions under which the supervisor refuses to wipe a node, to repair the logs or to enter step mode.
 import type { ClusterFolder } from '../../../engine/cluster/local/cluster-host.ts';
 import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { WholeVoters } from './intact-voters.ts';
+import type { DamageTracker } from './damage-tracker.ts';
 
 interface WipeContext {
   nodes: readonly ManagedNode[];
   beingWiped: ReadonlySet<ManagedNode>;
-  voters: WholeVoters;
+  voters: DamageTracker;
   folder: ClusterFolder;
 }
 
@@ -31,6 +31,13 @@ export function othersMustRemember(
     `Cannot wipe ${node.name} while ${forgetful.map(({ name }) => name).join(' and ')} ${forgetful.length === 1 ? 'is' : 'are'} recovering lost data: no majority would ` +
       'have the acknowledged writes. Wait for the recovery to complete, or reset the cluster.',
   );
+}
+
+/** Null if the supervisor can replace the log of every member. */
+export function refusalToRepair(engine: ClusterEngine, [outsider]: readonly NodeId[]): string | null {
+  if (engine !== 'quorumlab') return 'Repair needs Quorumlab nodes. Run "reset --keep" to start over.';
+  if (outsider === undefined) return null;
+  return `n${outsider} is not managed by this app, so its log cannot be replaced. Stop all nodes and use "quorumlab wal repair" or "quorumlab recover".`;
 }
 
 /** Null when the cluster can enter step mode. */

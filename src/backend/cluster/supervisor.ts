@@ -17,12 +17,13 @@ import type { SandboxRules } from '../../../engine/protocol/control/stepping.ts'
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CorruptedRecordView } from '../../shared/contract.ts';
 import { actionWords } from './action-text.ts';
+import { DamageRepair } from './damage-repair.ts';
+import { DamageTracker } from './damage-tracker.ts';
 import { throwFailures } from './error-text.ts';
 import { FaultInjection, type FaultListener } from './fault-injection.ts';
-import { WholeVoters } from './intact-voters.ts';
 import { NodeChanges } from './node-changes.ts';
 import { panelSettings } from './panel-settings.ts';
-import { othersMustRemember, refusalToStep } from './refusals.ts';
+import { othersMustRemember, refusalToRepair, refusalToStep } from './refusals.ts';
 import { type Timing, timingWords, USUAL_TIMING, withoutPace, withPace } from './timing.ts';
 
 export interface SupervisorOptions
@@ -32,8 +33,6 @@ export interface SupervisorOptions
   random?: () => number;
   listener: ManagedNodeListener &
     FaultListener & {
-      /** Called right before the user kills or pauses a node, or cuts its power. */
-      onDisruption(nodeId: NodeId): void;
       /** After a reset: a new cluster with this id begins, without data. */
       onCluster(clusterId: string): void;
       /** The node was removed. */
@@ -44,7 +43,8 @@ export interface SupervisorOptions
 export class Supervisor {
   readonly stepper: Stepper;
   readonly #beingWiped = new Set<ManagedNode>();
-  readonly #wholeVoters = new WholeVoters();
+  readonly #damage = new DamageTracker((nodeId) => this.#report(this.#cluster.node(nodeId).view));
+  readonly #repair: DamageRepair;
   readonly #options: SupervisorOptions;
   readonly #cluster: LocalCluster;
   readonly #changes = new NodeChanges();
@@ -63,13 +63,12 @@ export class Supervisor {
     });
     const settings = (nodeId: NodeId) => panelSettings(nodeId, this.#timing, this.stepper);
     const onProcess = (process: ProcessView): void => {
-      if (process.state === 'starting') this.#wholeVoters.starting(process.nodeId);
+      if (process.state === 'starting') this.#damage.starting(process.nodeId);
       this.stepper.processChanged(process);
-      const { pace } = this.#timing;
-      options.listener.onProcess(pace === 1 ? process : { ...process, pace });
+      this.#report(process);
     };
     const onStatus = (status: NodeStatus): void => {
-      this.#wholeVoters.heard(status);
+      this.#damage.observe(status);
       options.listener.onStatus(status);
     };
     this.#cluster = new LocalCluster({
@@ -81,6 +80,13 @@ export class Supervisor {
         onStatus,
         onHeld: (messages) => this.stepper.hold(messages),
       },
+    });
+    this.#repair = new DamageRepair({
+      cluster: this.#cluster,
+      damage: this.#damage,
+      launcher: options.launcher,
+      supervisor: this,
+      onRemark: (text, nodeId) => this.#tell(text, nodeId),
     });
   }
 
@@ -110,7 +116,7 @@ export class Supervisor {
   }
 
   processes(): ProcessView[] {
-    return this.#nodes.map((node) => node.view);
+    return this.#nodes.map((node) => this.#withDamage(node.view));
   }
 
   /** Starts all; resolves once each serves or has failed. What failed is shown as a crashed node, not thrown. */
@@ -187,45 +193,27 @@ export class Supervisor {
   }
 
   /** A running node is stopped gracefully first. Resolves once the new process serves. */
-  async restart(nodeId: NodeId): Promise<void> {
+  async restart(nodeId: NodeId, whileStopped?: () => Promise<void>): Promise<void> {
     const node = this.#node(nodeId);
     this.mustNotReset();
     await this.#changes.run(nodeId, async (mustGoOn) => {
       this.#tell(`${node.alive ? 'Restarting' : 'Starting'} ${node.name}`, nodeId);
       if (node.alive) await node.stop();
       mustGoOn();
+      if (whileStopped !== undefined) await whileStopped().then(mustGoOn);
       await this.#start(node);
     });
   }
 
-  /** The seed decides what becomes of unsynced bytes. Resolves once the process is dead. */
-  async powerCut(nodeId: NodeId, seed = this.#drawSeed()): Promise<void> {
-    const node = this.#node(nodeId);
-    this.#options.listener.onDisruption(nodeId);
-    this.#tell(`Cut the power of ${node.name} (seed ${seed})`, nodeId);
-    await this.#faults.cutPower(node, seed);
+  /** `seed` selects the unsynced writes that survive; with `discard`, none does. Resolves when the process has exited. */
+  async powerCut(nodeId: NodeId, seed = this.#drawSeed(), { discard = false } = {}): Promise<void> {
+    await this.#faults.cutPower(this.#node(nodeId), discard ? null : seed);
     await this.#quiesce();
   }
 
-  /** All nodes that run, at the same moment. A paused one cannot obey: it is killed, which loses no more. */
-  async powerCutAll(seed = this.#drawSeed()): Promise<void> {
+  powerCutAll(seed = this.#drawSeed(), { discard = false } = {}): Promise<void> {
     const nodes = this.#nodes.filter((node) => node.alive);
-    if (nodes.length === 0) throw new Error('No node is running.');
-    this.#tell(
-      `Cut the power of ${nodes.map(({ name }) => name).join(', ')} simultaneously (seed ${seed})`,
-      null,
-    );
-    for (const { nodeId } of nodes) this.#options.listener.onDisruption(nodeId);
-    const outcomes = await Promise.allSettled(
-      nodes.map(async (node) => {
-        if (node.view.state === 'running') return this.#faults.cutPower(node, seed + node.nodeId);
-        return this.#faults.run({ kind: 'kill', nodeId: node.nodeId }, () => {
-          node.kill();
-          return node.gone();
-        });
-      }),
-    );
-    throwFailures(outcomes);
+    return this.#faults.cutPowerOfAll(nodes, discard ? null : seed);
   }
 
   /** Flips a bit of a record on disk. The node may be running, and finds the damage at its next start. */
@@ -234,7 +222,12 @@ export class Supervisor {
     { index, seed = this.#drawSeed() }: { index?: number | undefined; seed?: number | undefined },
   ): Promise<CorruptedRecordView> {
     const node = this.#node(nodeId);
-    const flip = () => node.corruptRecord({ index, seed });
+    const flip = async (mustGoOn: () => void): Promise<CorruptedRecordView> => {
+      const flipped = await node.corruptRecord({ index, seed });
+      mustGoOn();
+      this.#damage.corrupted(nodeId, flipped.index);
+      return flipped;
+    };
     const action = { kind: 'corrupt', nodeId, index: index ?? 0 } as const;
     const record = await this.#faults
       .run(
@@ -245,7 +238,6 @@ export class Supervisor {
       .catch((error: Error) => {
         throw new Error(`Could not corrupt a record on ${node.name}: ${error.message}`);
       });
-    this.#wholeVoters.damaged(nodeId);
     const where = `bit ${record.bit} at offset ${record.offsetBytes} of ${record.file}`;
     const when = node.alive ? '; the node will detect it at its next start' : '';
     this.#tell(`Corrupted entry ${record.index} on ${node.name}'s disk (${where})${when}`, nodeId);
@@ -259,7 +251,7 @@ export class Supervisor {
     othersMustRemember(node, {
       nodes: this.#nodes,
       beingWiped: this.#beingWiped,
-      voters: this.#wholeVoters,
+      voters: this.#damage,
       folder,
     });
     this.mustNotReset();
@@ -272,6 +264,7 @@ export class Supervisor {
         mustGoOn();
         folder.wipe(nodeId);
         node.noteWiped();
+        this.#damage.wiped(nodeId);
         this.#tell(`Wiped the data directory of ${node.name}`, nodeId);
       });
     await this.#faults.run({ kind: 'wipe', nodeId }, wipe).finally(() => this.#beingWiped.delete(node));
@@ -295,9 +288,8 @@ export class Supervisor {
   }
 
   /** A fault with the id of one in force replaces it. */
-  async applyDisk(nodeId: NodeId, fault: DiskFault): Promise<void> {
-    await this.#faults.applyDisk(nodeId, fault);
-    if (fault.effect.kind === 'bitFlip') this.#wholeVoters.damaged(nodeId);
+  applyDisk(nodeId: NodeId, fault: DiskFault): Promise<void> {
+    return this.#faults.applyDisk(nodeId, fault);
   }
 
   /** A fault with the id of one in force replaces it. In a slowed cluster, its delay is slowed too. */
@@ -322,9 +314,9 @@ export class Supervisor {
 
   /**
    * Removes all faults, resumes paused nodes and starts dead ones. The error lists what could not be healed. Leaves step
-   * mode, except in a sandbox.
+   * mode, except in a sandbox. With `repair`, it then repairs damaged nodes one at a time.
    */
-  async heal(): Promise<void> {
+  async heal({ repair = false } = {}): Promise<void> {
     this.mustNotReset();
     this.#tell('Heal all', null);
     if (this.stepper.isOn && this.#options.setRules === undefined) await this.stepper.leave();
@@ -336,16 +328,37 @@ export class Supervisor {
     }
     await this.#quiesce();
     throwFailures(await Promise.allSettled(healing));
+    if (repair) await this.#repair.fromLeader();
   }
 
-  /** Kills all nodes, empties their folders and starts a new cluster on the same ports. */
-  reset(): Promise<void> {
-    return this.#startAnew('Reset: deleting all data', 'to delete all data', () => {
+  /** Restarts all nodes with the most complete log, which can lose acknowledged writes. Resolves to a report. */
+  async repair(): Promise<string> {
+    this.mustNotReset();
+    const refusal = refusalToRepair(this.#options.folder.engine, this.outsiders);
+    if (refusal !== null) throw new Error(refusal);
+    if (this.stepper.isOn && this.#options.setRules === undefined) await this.stepper.leave();
+    const alive = this.#nodes.filter((node) => node.alive);
+    // If a node cannot save its state, the repair uses the files that it has.
+    await Promise.allSettled(
+      alive.map((node) => this.#healNode(node).then(() => this.#repair.saveState(node))),
+    );
+    return this.#startAnew('Repair: restarting all nodes', 'to repair the logs', () =>
+      this.#repair.fromMostCompleteLog(),
+    );
+  }
+
+  /** Starts a new, empty cluster on the same ports. With `keep`, resolves to the path of a copy of the old files, if any. */
+  reset({ keep = false } = {}): Promise<string | null> {
+    const { folder, listener } = this.#options;
+    return this.#startAnew('Reset: deleting all data', 'to delete all data', async () => {
+      const copy = keep ? await folder.keepCopy() : null;
       this.#timing = USUAL_TIMING;
       this.stepper.clear();
       this.#backToFounders();
-      this.#wholeVoters.forget();
-      this.#options.listener.onCluster(this.#options.folder.clusterId);
+      for (const nodeId of this.nodeIds) this.#damage.clear(nodeId);
+      listener.onCluster(folder.clusterId);
+      if (copy !== null) this.#tell(`The files of the previous cluster are in ${copy}`, null);
+      return copy;
     });
   }
 
@@ -357,20 +370,20 @@ export class Supervisor {
         `n${outsider} is not managed by this app, so its speed cannot be changed. Remove it from the cluster first.`,
       );
     }
-    return this.#startAnew(timingWords(timing), TIMING_RESTART, () => {
+    return this.#startAnew(timingWords(timing), TIMING_RESTART, async () => {
       this.#timing = timing;
     });
   }
 
-  async #startAnew(why: string, purpose: string, prepare: () => void): Promise<void> {
+  async #startAnew<Result>(why: string, purpose: string, prepare: () => Promise<Result>): Promise<Result> {
     this.mustNotReset();
     this.#resetting = true;
     try {
       this.#tell(why, null);
       this.#changes.end();
       await this.#cluster.kill(purpose);
-      prepare();
-      await this.startAll();
+      // The nodes also start if `prepare` fails, unless `stopAll` has canceled the restart.
+      return await prepare().finally(() => this.#resetting && this.startAll());
     } finally {
       this.#resetting = false;
     }
@@ -378,6 +391,7 @@ export class Supervisor {
 
   /** Graceful end of all nodes, with SIGKILL for what does not follow. */
   async stopAll(): Promise<void> {
+    this.#resetting = false;
     this.#changes.end();
     await this.#cluster.stopAll();
   }
@@ -418,13 +432,12 @@ export class Supervisor {
 
   mustNotReset(): void {
     if (this.#resetting)
-      throw new Error(
-        'The cluster is being reset or restarted at a different speed. Wait until it is running.',
-      );
+      throw new Error('The cluster is being reset or restarted. Wait until it is running.');
   }
 
   #forget(node: ManagedNode): void {
     this.#cluster.forget(node);
+    this.#damage.clear(node.nodeId);
     this.#options.listener.onGone(node.nodeId);
   }
 
@@ -456,6 +469,16 @@ export class Supervisor {
   #node(nodeId: NodeId): ManagedNode {
     if (this.outsiders.includes(nodeId)) throw new Error(`n${nodeId} is not managed by this app.`);
     return this.#cluster.node(nodeId);
+  }
+
+  #withDamage(process: ProcessView): ProcessView {
+    const damage = this.#damage.of(process.nodeId);
+    return damage === undefined ? process : { ...process, damage };
+  }
+
+  #report(process: ProcessView): void {
+    const { pace } = this.#timing;
+    this.#options.listener.onProcess(this.#withDamage(pace === 1 ? process : { ...process, pace }));
   }
 
   #tell(text: string, nodeId: NodeId | null): void {

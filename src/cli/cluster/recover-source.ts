@@ -5,13 +5,14 @@ import { join, relative } from 'node:path';
 import { findClusterIn } from '../../../engine/cluster/local/cluster-folder.ts';
 import { lockFolderForReading } from '../../../engine/node/disk/folder-lock.ts';
 import { refuseSandboxFolder } from '../../../engine/node/disk/sandbox-folder.ts';
-import { mostCompleteSurvivor, readSurvivor, type Survivor } from '../../../engine/node/disk/survivor.ts';
+import { readSurvivor, type Survivor } from '../../../engine/node/disk/survivor.ts';
 import {
   type FileSystem,
   FileSystemError,
   type FolderLock,
 } from '../../../engine/replica/storage/files/file-system.ts';
 import { FILES_OF_A_NODE } from '../../../engine/replica/storage/log/memory-mark.ts';
+import { mostCompleteSurvivor } from '../../../engine/replica/storage/surviving-log.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';
 

@@ -21,6 +21,11 @@ export interface FaultInjectorOptions {
 
 const DELAY_STEP_MS = 1000;
 
+/** An ENOSPC that is restricted to a path applies to every write there, as on a copy-on-write file system. */
+function fillsDisk({ effect, pathContains }: DiskFault): boolean {
+  return effect.kind === 'error' && effect.code === 'ENOSPC' && pathContains === undefined;
+}
+
 export class FaultInjector {
   readonly #options: FaultInjectorOptions;
   #faults: readonly DiskFault[] = [];
@@ -48,8 +53,8 @@ export class FaultInjector {
     }
   }
 
-  /** A durable write is two operations, `write` and `sync`: each of them can be hit. */
-  async inject(operations: readonly DiskOperation[], path: string): Promise<InjectedFault> {
+  /** A durable write is two operations, `write` and `sync`: each of them can be hit. A write `inPlace` needs no space. */
+  async inject(operations: readonly DiskOperation[], path: string, inPlace: boolean): Promise<InjectedFault> {
     const injected: InjectedFault = {
       error: null,
       failed: operations[0] ?? 'write',
@@ -59,7 +64,7 @@ export class FaultInjector {
     };
     for (const operation of operations) {
       for (const fault of this.#faults) {
-        if (!this.#hitBy(fault, operation, path)) continue;
+        if ((inPlace && fillsDisk(fault)) || !this.#hitBy(fault, operation, path)) continue;
         const { effect } = fault;
         if (effect.kind === 'delay') await this.#delay(fault, effect.delayMs);
         else if (effect.kind === 'hang') await this.#hang(fault.id);

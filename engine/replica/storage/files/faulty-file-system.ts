@@ -1,6 +1,7 @@
 // Wraps a file system to inject faults while it is in use: errors, delays, hangs, short writes, flipped bits, syncs that do
 // nothing, and a power cut. It always notes what is not synced yet, which a power cut can take back.
 import type { DiskFault, DiskOperation } from '../../../protocol/control/faults.ts';
+import type { NodeStatus } from '../../../protocol/control/node-status.ts';
 import { type Clock, wait } from '../../platform/clock.ts';
 import { FaultInjector, type InjectedFault } from './fault-injector.ts';
 import {
@@ -22,11 +23,13 @@ export interface FaultyFileSystem extends FileSystem {
   setFaults(faults: readonly DiskFault[]): void;
   /** The faults in force. One with a `countMax` removes itself. */
   faults(): readonly DiskFault[];
+  injectedDamage(): NodeStatus['injectedDamage'];
   /**
    * From now on no call returns, and a part of what is not synced is lost or torn; `seed` decides which. The process must
    * end right after. Two changes are never undone: a removed file, and a file that a rename replaced.
+   * A null `seed` discards everything that is not synced.
    */
-  powerCut(seed: number): Promise<PowerCutReport>;
+  powerCut(seed: number | null): Promise<PowerCutReport>;
 }
 
 export interface FaultyFileSystemOptions {
@@ -49,6 +52,7 @@ class Faulty implements FaultyFileSystem {
   readonly inner: FileSystem;
   readonly random: Random;
   readonly ledger = new UnsyncedWrites();
+  hasFlippedBit = false;
   readonly #injector: FaultInjector;
   readonly #wait: (ms: number) => Promise<void>;
   readonly #locks = new Set<FolderLock>();
@@ -84,7 +88,12 @@ class Faulty implements FaultyFileSystem {
     return this.#injector.faults;
   }
 
-  async powerCut(seed: number): Promise<PowerCutReport> {
+  injectedDamage(): NodeStatus['injectedDamage'] {
+    if (this.hasFlippedBit) return 'bitFlip';
+    return this.ledger.hasSkippedSync ? 'unsynced' : undefined;
+  }
+
+  async powerCut(seed: number | null): Promise<PowerCutReport> {
     this.#cut = true;
     if (this.#running > 0) {
       const settled = new Promise<void>((resolve) => {
@@ -92,7 +101,7 @@ class Faulty implements FaultyFileSystem {
       });
       await Promise.race([settled, this.#wait(SETTLE_MS_MAX)]);
     }
-    const report = await this.ledger.cut(this.inner, seededRandom(seed));
+    const report = await this.ledger.cut(this.inner, seed === null ? null : seededRandom(seed));
     // The process is as good as dead, so another one may take the folder.
     for (const lock of this.#locks) await lock.release();
     return report;
@@ -103,9 +112,10 @@ class Faulty implements FaultyFileSystem {
     operations: readonly DiskOperation[],
     path: string,
     call: (injected: InjectedFault | null) => Promise<Value>,
+    inPlace = false,
   ): Promise<Value> {
     if (this.#cut) return never();
-    const injected = this.hasFaults ? await this.#injector.inject(operations, path) : null;
+    const injected = this.hasFaults ? await this.#injector.inject(operations, path, inPlace) : null;
     if (this.#cut) return never();
     this.started();
     try {
@@ -138,7 +148,7 @@ class Faulty implements FaultyFileSystem {
       const handle = await this.inner.open(path, mode, options);
       if (mode === 'create') this.ledger.created(path);
       const sizeBytes = mode === 'write' ? ((await this.inner.stat(path))?.sizeBytes ?? 0) : 0;
-      return new FaultyFileHandle(this, handle, { overZeros: options?.overZeros === true, sizeBytes });
+      return new FaultyFileHandle(this, handle, { ...options, sizeBytes });
     });
   }
 
@@ -171,7 +181,7 @@ class Faulty implements FaultyFileSystem {
 
   syncFolder(folder: string): Promise<void> {
     return this.run(['syncFolder'], folder, async (injected) => {
-      if (injected?.lyingSync === true) return;
+      if (injected?.lyingSync === true) return this.ledger.skippedSync(folder);
       await this.inner.syncFolder(folder);
       this.ledger.syncedFolder(folder);
     });
@@ -194,16 +204,18 @@ class FaultyFileHandle implements FileHandle {
   readonly #layer: Faulty;
   readonly #inner: FileHandle;
   readonly #overZeros: boolean;
+  readonly #inPlace: boolean;
   #sizeBytes: number;
   /** Range of the durable write that is running: one at a time per handle. */
   #durable: { start: number; end: number } = { start: 0, end: 0 };
   #done: Done | null = null;
 
-  constructor(layer: Faulty, inner: FileHandle, file: { overZeros: boolean; sizeBytes: number }) {
+  constructor(layer: Faulty, inner: FileHandle, file: OpenOptions & { sizeBytes: number }) {
     this.path = inner.path;
     this.#layer = layer;
     this.#inner = inner;
-    this.#overZeros = file.overZeros;
+    this.#overZeros = file.overZeros === true;
+    this.#inPlace = file.inPlace === true;
     this.#sizeBytes = file.sizeBytes;
   }
 
@@ -216,7 +228,8 @@ class FaultyFileHandle implements FileHandle {
   }
 
   write(bytes: Uint8Array, position: number): Promise<void> {
-    return this.#layer.run(['write'], this.path, (injected) => this.#writePlain(bytes, position, injected));
+    const write = (injected: InjectedFault | null) => this.#writePlain(bytes, position, injected);
+    return this.#layer.run(['write'], this.path, write, this.#inPlace);
   }
 
   writeDurable(buffers: readonly Uint8Array[], position: number, done: Done): void {
@@ -253,7 +266,7 @@ class FaultyFileHandle implements FileHandle {
   sync(): Promise<void> {
     return this.#layer.run(['sync'], this.path, async (injected) => {
       if (injected !== null && injected.error !== null) throw failure(injected, this.path);
-      if (injected?.lyingSync === true) return;
+      if (injected?.lyingSync === true) return this.#layer.ledger.skippedSync(this.path);
       const putBack = this.#layer.ledger.takeWritten(this.path);
       try {
         await this.#inner.sync();
@@ -281,6 +294,7 @@ class FaultyFileHandle implements FileHandle {
     if (injected?.bitFlip === true) {
       taken = bytes.slice();
       flipBit(taken, this.#layer.random);
+      this.#layer.hasFlippedBit = true;
     }
     if (injected?.shortWrite === true) taken = taken.subarray(0, Math.floor(taken.length / 2));
     const before = await this.#readBefore(taken.length, position);
@@ -301,7 +315,7 @@ class FaultyFileHandle implements FileHandle {
   #writeDurableWithFaults(buffers: readonly Uint8Array[], position: number): Promise<void> {
     return this.#layer.run(['write', 'sync'], this.path, async (injected) => {
       await this.#writePlain(joinBuffers(buffers), position, injected);
-      if (injected?.lyingSync === true) return;
+      if (injected?.lyingSync === true) return this.#layer.ledger.skippedSync(this.path);
       const putBackAll = this.#layer.ledger.takeWritten(this.path);
       try {
         await this.#inner.sync();

@@ -56,6 +56,8 @@ export interface OpenOptions {
    * then undo an unsynced write without knowing what was there.
    */
   overZeros?: boolean | undefined;
+  /** The caller only overwrites allocated blocks, which an injected full disk allows. [W12] */
+  inPlace?: boolean | undefined;
   /** `writeDurable` will be called. */
   durableWrites?: boolean | undefined;
 }

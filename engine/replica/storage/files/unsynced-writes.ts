@@ -23,6 +23,19 @@ export interface PowerCutReport {
 export class UnsyncedWrites {
   readonly #ranges = new Map<string, UnsyncedRange[]>();
   #names: NameChange[] = [];
+  readonly #skipped = new WeakSet<UnsyncedRange | NameChange>();
+
+  /** Whether a change that an fsync reported as durable is still unsynced. */
+  get hasSkippedSync(): boolean {
+    const lists = [...this.#ranges.values(), this.#names];
+    return lists.some((changes) => changes.some((change) => this.#skipped.has(change)));
+  }
+
+  /** Records that an fsync of this file or directory succeeded without writing. */
+  skippedSync(path: string): void {
+    for (const range of this.#ranges.get(path) ?? []) this.#skipped.add(range);
+    for (const change of this.#names) if (folderOf(pathOf(change)) === path) this.#skipped.add(change);
+  }
 
   wrote(path: string, range: ByteRange, before: Uint8Array | null): void {
     if (range.end === range.start) return;
@@ -72,8 +85,8 @@ export class UnsyncedWrites {
     this.#names = this.#names.filter((change) => folderOf(pathOf(change)) !== folder);
   }
 
-  /** Undoes some of the changes on `fs`, which `random` selects. Nobody else may write meanwhile. */
-  async cut(fs: FileSystem, random: Random): Promise<PowerCutReport> {
+  /** Undoes the changes on `fs` that `random` selects, or all if it is null. No other write may be in flight. */
+  async cut(fs: FileSystem, random: Random | null): Promise<PowerCutReport> {
     const report: PowerCutReport = { bytesLost: 0, files: [], namesLost: [] };
     for (const [path, ranges] of this.#ranges) {
       const bytesLost = await undoWrites(fs, { path, ranges }, random);
@@ -82,7 +95,7 @@ export class UnsyncedWrites {
     }
     // Backwards, so that a file created and then renamed goes back step by step.
     for (const change of this.#names.reverse()) {
-      if (random() < 0.5) continue;
+      if (random !== null && random() < 0.5) continue;
       try {
         if (change.kind === 'created') await fs.unlink(change.path);
         else await fs.rename(change.to, change.from);
@@ -103,14 +116,15 @@ function pathOf(change: NameChange): string {
 async function undoWrites(
   fs: FileSystem,
   { path, ranges }: { path: string; ranges: readonly UnsyncedRange[] },
-  random: Random,
+  random: Random | null,
 ): Promise<number> {
   if ((await fs.stat(path)) === null) return 0;
   let bytesLost = 0;
   const handle = await fs.open(path, 'write');
   try {
     for (const range of ranges.toReversed()) {
-      const kept = tearMask({ position: range.start, length: range.end - range.start }, random);
+      const kept =
+        random === null ? [] : tearMask({ position: range.start, length: range.end - range.start }, random);
       for (const lost of rangesOutside(range, kept)) {
         bytesLost += lost.end - lost.start;
         await handle.write(bytesBefore(range, lost), lost.start);

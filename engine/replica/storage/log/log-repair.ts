@@ -48,29 +48,34 @@ export async function repairLog(options: RepairOptions): Promise<Repair> {
   if (verdicts.some(({ kind }) => kind === 'memoryLost')) return { outcome: 'memoryLost', verdicts };
   const lost = { from: lastIndex + 1, to: Math.max(lastIndex, lastDurableIndexKnown) + 1 };
   if (lost.to > lost.from && !loseAcknowledged) return { outcome: 'refused', verdicts, lost };
+  await truncateLog({ ...options, loseAcknowledged: lost.to > lost.from });
+  const after = await verifyLog(fs, folder, snapshot);
+  if (!after.sound && lost.to === lost.from) return { outcome: 'harmless', verdicts: after.verdicts };
+  return { outcome: 'repaired', verdicts, lost };
+}
+
+/** Ends the log at its first damage, as a start does. With `loseAcknowledged`, also raises the term to at least `term`. */
+export async function truncateLog(
+  options: RepairOptions & { term?: number; segmentBytes?: number },
+): Promise<void> {
+  const { snapshot = { index: 0, term: 0 }, term = 0 } = options;
   const failures: LogStoreError[] = [];
   const { store, recovered } = await openFileLog({
-    fs,
-    folder,
-    clock: options.clock,
-    lock: options.lock,
-    lostSnapshot,
+    ...options,
     snapshot: snapshot.index === 0 ? undefined : { ...snapshot, configuration: null },
     onFatal: (error) => failures.push(error),
   });
-  if (lost.to > lost.from) {
+  if (options.loseAcknowledged) {
+    const vote =
+      term > recovered.hardState.currentTerm ? { currentTerm: term, votedFor: 0 } : recovered.hardState;
     // The last entries that are left may have been replaced by lost ones, and so never have been committed. [C7]
-    const hardState = { ...recovered.hardState, commitIndex: snapshot.index };
-    store.append({ hardState, entries: [] }, () => {});
+    store.append({ hardState: { ...vote, commitIndex: snapshot.index }, entries: [] }, () => {});
     // `close` writes an empty batch, and this with it.
     store.markRefetched();
   }
   await store.close();
   const [failure] = failures;
   if (failure !== undefined) throw failure;
-  const after = await verifyLog(fs, folder, snapshot);
-  if (!after.sound && lost.to === lost.from) return { outcome: 'harmless', verdicts: after.verdicts };
-  return { outcome: 'repaired', verdicts, lost };
 }
 
 export interface CorruptedRecord {

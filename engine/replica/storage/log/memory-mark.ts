@@ -19,13 +19,17 @@ export async function markMemoryLoss(
 ): Promise<RecoveryVerdict | null> {
   const how = await howItWasLost(fs, of);
   if (how === null) return null;
-  if (how !== MARKED) {
-    const handle = await fs.open(joinPath(of.folder, MARK_NAME), 'create');
-    await handle.sync();
-    await handle.close();
-    await fs.syncFolder(of.folder);
-  }
+  await markLoss(fs, of.folder);
   return verdictOf(how);
+}
+
+/** Creates the mark durably, unless it exists. */
+export async function markLoss(fs: FileSystem, folder: string): Promise<void> {
+  if ((await fs.stat(joinPath(folder, MARK_NAME))) !== null) return;
+  const handle = await fs.open(joinPath(folder, MARK_NAME), 'create');
+  await handle.sync();
+  await handle.close();
+  await fs.syncFolder(folder);
 }
 
 /** What a start would find. Only reads. */

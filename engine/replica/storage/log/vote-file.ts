@@ -68,7 +68,7 @@ export class VoteFile {
       hardState: { ...hardState, commitIndex: 0 },
       refetchIndex: 0,
     });
-    const handle = await this.#fs.open(this.#path, 'write');
+    const handle = await this.#fs.open(this.#path, 'write', { inPlace: true });
     try {
       for (let copy = 0; copy < 2; copy++) {
         await handle.write(record, this.#offset);

@@ -1,19 +1,19 @@
 // Who may be wiped.
 import { expect, test } from 'vitest';
-import { WholeVoters } from '../../../../src/backend/cluster/intact-voters.ts';
+import { DamageTracker } from '../../../../src/backend/cluster/damage-tracker.ts';
 import { sampleStatus } from '../sample-values.ts';
 
 const ALL = [1, 2, 3];
 
 test('damage counts from when it is done until its node has fetched what it lost, whether that runs or not', () => {
-  const voters = new WholeVoters();
+  const voters = new DamageTracker(() => {});
   const steps = [
-    () => voters.damaged(2),
-    () => voters.heard(sampleStatus(2)),
+    () => voters.corrupted(2, 1),
+    () => voters.observe(sampleStatus(2)),
     () => voters.starting(2),
-    () => voters.heard({ ...sampleStatus(2), alarms: ['refetching'] }),
+    () => voters.observe({ ...sampleStatus(2), alarms: ['refetching'] }),
     () => voters.starting(2),
-    () => voters.heard(sampleStatus(2)),
+    () => voters.observe(sampleStatus(2)),
   ];
   const allowed = steps.map((step) => {
     step();
@@ -23,9 +23,9 @@ test('damage counts from when it is done until its node has fetched what it lost
 });
 
 test('a learner is no voter', () => {
-  const voters = new WholeVoters();
+  const voters = new DamageTracker(() => {});
   const status = sampleStatus(1);
   const configuration = { voters: [1, 2], votersOutgoing: [], learners: [3] };
-  voters.heard({ ...status, raft: { ...status.raft, configuration } });
+  voters.observe({ ...status, raft: { ...status.raft, configuration } });
   expect([2, 3].map((id) => voters.canDoWithout(id, ALL))).toEqual([false, true]);
 });

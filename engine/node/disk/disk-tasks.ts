@@ -1,0 +1,19 @@
+// Runs the tasks of the node program on the real file system.
+import { existsSync } from 'node:fs';
+import { NO_LOG_TO_CORRUPT, parseCorruptionRequest } from '../../protocol/control/corruption-request.ts';
+import { corruptLog } from '../../replica/node/corrupt-log.ts';
+import { repairClusterLogs } from '../../replica/storage/repair-cluster-logs.ts';
+import { PROCESS_CLOCK } from '../process/process-clock.ts';
+import { createNodeFileSystem } from './node-file-system.ts';
+
+/** Runs `--repair-logs DIR...` or `--corrupt-record JSON`, and resolves to its result. */
+export async function runDiskTask([task, ...args]: readonly string[]): Promise<object> {
+  const fs = createNodeFileSystem();
+  if (task === '--repair-logs') {
+    const directories = args.map((folder) => ({ fs, folder }));
+    return repairClusterLogs(directories, PROCESS_CLOCK);
+  }
+  const request = parseCorruptionRequest(args[0] ?? '');
+  if (!existsSync(request.folder)) throw new Error(NO_LOG_TO_CORRUPT);
+  return corruptLog(fs, request);
+}

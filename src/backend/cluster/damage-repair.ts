@@ -1,0 +1,161 @@
+// Repairs damaged nodes: from the leader while a majority can vote, and otherwise from the most complete log on disk.
+import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
+import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
+import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
+import type { RepairedLogs } from '../../../engine/protocol/control/control.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { DamageTracker } from './damage-tracker.ts';
+import { pacedDeadlineMs, type Timing, withoutPace } from './timing.ts';
+
+const CATCH_UP_MS_MAX = 60_000;
+const NO_MAJORITY =
+  'The damaged nodes cannot recover from a leader, because no majority can vote. Run "repair" to keep the most complete log, or "reset --keep" to start over.';
+
+interface RepairParts {
+  cluster: LocalCluster;
+  damage: DamageTracker;
+  launcher: NodeLauncher;
+  supervisor: {
+    readonly nodeIds: readonly NodeId[];
+    readonly timing: Timing;
+    readonly stepper: { readonly isOn: boolean };
+    restart(nodeId: NodeId, whileStopped?: () => Promise<void>): Promise<void>;
+  };
+  onRemark(text: string, nodeId: NodeId | null): void;
+}
+
+export class DamageRepair {
+  readonly #parts: RepairParts;
+  #rollingRestart: Promise<void> | null = null;
+
+  constructor(parts: RepairParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Restarts the damaged nodes of a cluster without faults, each after the others have caught up. A running node has its
+   * entries in memory, so this loses nothing even if every disk is damaged. A new fault ends the repair early.
+   */
+  fromLeader(): Promise<void> {
+    this.#rollingRestart ??= this.#restartDamaged().finally(() => {
+      this.#rollingRestart = null;
+    });
+    return this.#rollingRestart;
+  }
+
+  /** Writes a snapshot over damage that the node has not detected, so that its applied entries survive a restart. */
+  async saveState(node: ManagedNode): Promise<void> {
+    if (this.#parts.damage.of(node.nodeId)?.isDetected === false) await node.act({ kind: 'snapshot' });
+  }
+
+  /** Gives all nodes, which must be stopped, the most complete log. Resolves to a report for the user. */
+  async fromMostCompleteLog(): Promise<string> {
+    const { cluster, damage, launcher, supervisor, onRemark } = this.#parts;
+    const { nodeIds } = supervisor;
+    const copy = await cluster.folder.keepCopy();
+    const kept = copy === null ? '' : ` The old files are in ${copy}`;
+    const folders = nodeIds.map((nodeId) => cluster.folder.nodeDir(nodeId));
+    const output = await launcher.runTask(['--repair-logs', ...folders]).catch((error: Error) => {
+      throw new Error(`The repair failed: ${error.message}. Run "reset --keep" to start over.${kept}`);
+    });
+    const { folder, lastIndex, highestIndex } = JSON.parse(output) as RepairedLogs;
+    for (const nodeId of nodeIds) damage.clear(nodeId);
+    const lost = highestIndex > lastIndex ? ` Any later entries, up to ${highestIndex}, are lost.` : '';
+    const report = `All nodes now have the log of n${nodeIds[folders.indexOf(folder)]}, which ends at entry ${lastIndex}.${lost}${kept}`;
+    onRemark(report, null);
+    return report;
+  }
+
+  async #restartDamaged(): Promise<void> {
+    const { damage, supervisor } = this.#parts;
+    if (supervisor.stepper.isOn) {
+      // In a sandbox, a node catches up only by the user's moves, so each call restarts at most one node.
+      const next = this.#nextDamaged();
+      if (next !== undefined && !this.#members.some((node) => this.#isFetching(node)))
+        await this.#restart(next);
+      return;
+    }
+    const hasReported = ({ status }: ManagedNode): boolean => status?.faults.disk.length === 0;
+    if (!(await this.#until('the status of every node', () => this.#members.every(hasReported)))) return;
+    if (this.#members.every(({ nodeId }) => damage.of(nodeId) === undefined)) return;
+    while (await this.#catchUp()) {
+      const next = this.#nextDamaged();
+      if (next === undefined) return;
+      await this.#restart(next);
+    }
+  }
+
+  /** Diverged nodes come first, because they add nothing to the quorum. The leader comes last. */
+  #nextDamaged(): ManagedNode | undefined {
+    const { cluster, damage } = this.#parts;
+    const damaged = cluster.nodes.filter((node) => damage.of(node.nodeId) && !this.#isFetching(node));
+    const follower = damaged.find(({ nodeId }) => nodeId !== cluster.leaderId);
+    return damaged.find((node) => this.#hasDiverged(node)) ?? follower ?? damaged[0];
+  }
+
+  async #restart(node: ManagedNode): Promise<void> {
+    const { cluster, damage, supervisor, onRemark } = this.#parts;
+    const { nodeId, name } = node;
+    if (!this.#canElect()) throw new Error(NO_MAJORITY);
+    if (!this.#canElect(nodeId)) await this.saveState(node);
+    if (!this.#hasDiverged(node)) return supervisor.restart(nodeId);
+    await supervisor.restart(nodeId, async () => {
+      const copy = await cluster.folder.keepCopy(nodeId);
+      cluster.folder.wipe(nodeId);
+      damage.wiped(nodeId);
+      node.noteWiped();
+      onRemark(
+        `Discarded the diverged log of ${name}${copy === null ? '' : `; a copy is in ${copy}`}`,
+        nodeId,
+      );
+    });
+  }
+
+  /** Waits until every member has diverged or has applied the leader's commit index. See `#until` for the result. */
+  #catchUp(): Promise<boolean> {
+    const { cluster } = this.#parts;
+    let goalIndex: number | undefined;
+    const hasCaughtUp = (node: ManagedNode): boolean => {
+      const { leaderId = 0, lastApplied = 0 } = node.status?.raft ?? {};
+      return leaderId !== 0 && lastApplied >= (goalIndex ?? 0) && !this.#isFetching(node);
+    };
+    return this.#until('the damaged nodes to catch up', () => {
+      if (this.#members.some(({ status }) => status === null)) return false;
+      if (cluster.leaderId === 0 && !this.#canElect()) throw new Error(NO_MAJORITY);
+      goalIndex ??= cluster.leader?.raft.commitIndex;
+      return (
+        cluster.leaderId !== 0 && this.#members.every((node) => this.#hasDiverged(node) || hasCaughtUp(node))
+      );
+    });
+  }
+
+  /** Resolves to false if a new fault or step mode interrupts the wait. */
+  async #until(what: string, holds: () => boolean): Promise<boolean> {
+    const { cluster, supervisor, onRemark } = this.#parts;
+    const hasFault = ({ view, ending, faults }: ManagedNode): boolean =>
+      view.state !== 'running' || ending || faults.disk.length + withoutPace(faults).links.length > 0;
+    const isInterrupted = (): boolean => supervisor.stepper.isOn || this.#members.some(hasFault);
+    const deadlineMs = pacedDeadlineMs(CATCH_UP_MS_MAX, supervisor.timing);
+    await cluster.until(what, () => isInterrupted() || holds(), deadlineMs);
+    if (!isInterrupted()) return true;
+    onRemark('Heal all was interrupted before it had checked every node for damage', null);
+    return false;
+  }
+
+  get #members(): ManagedNode[] {
+    return this.#parts.cluster.nodes.filter(({ nodeId }) => !this.#parts.damage.isOutside(nodeId));
+  }
+
+  #canElect(without?: NodeId): boolean {
+    const { damage, supervisor } = this.#parts;
+    return damage.hasMajority(supervisor.nodeIds, (id) => id !== without && !damage.of(id)?.isDetected);
+  }
+
+  #hasDiverged({ nodeId }: ManagedNode): boolean {
+    return this.#parts.damage.of(nodeId)?.cause === 'diverged';
+  }
+
+  #isFetching(node: ManagedNode): boolean {
+    return this.#parts.damage.of(node.nodeId)?.isDetected === true && !this.#hasDiverged(node);
+  }
+}

@@ -1,0 +1,94 @@
+// Tracks the damage of each node's files until the node has repaired it. Nothing is stored: a node checks its files at
+// every start, so after a new launch it reports the remaining damage itself.
+import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+export class DamageTracker {
+  readonly #lastStatus = new Map<NodeId, NodeStatus>();
+  readonly #damage = new Map<NodeId, NodeDamage | undefined>();
+  /** The damage that was injected since the node last read its files. */
+  readonly #unread = new Map<NodeId, NodeDamage>();
+  readonly #onChange: (nodeId: NodeId) => void;
+
+  constructor(onChange: (nodeId: NodeId) => void) {
+    this.#onChange = onChange;
+  }
+
+  of(nodeId: NodeId): NodeDamage | undefined {
+    return this.#damage.get(nodeId);
+  }
+
+  corrupted(nodeId: NodeId, index: number): void {
+    const damage: NodeDamage = { cause: 'corruption', isDetected: false, index };
+    this.#unread.set(nodeId, damage);
+    if (!this.of(nodeId)?.isDetected) this.#set(nodeId, damage);
+  }
+
+  wiped(nodeId: NodeId): void {
+    this.#set(nodeId, { cause: 'wipe', isDetected: true });
+  }
+
+  starting(nodeId: NodeId): void {
+    this.#unread.delete(nodeId);
+  }
+
+  observe(status: NodeStatus): void {
+    this.#lastStatus.set(status.nodeId, status);
+    this.#set(status.nodeId, this.#damageAfter(status));
+  }
+
+  /** Call this when the node's files have been replaced, or the node has been removed. */
+  clear(nodeId: NodeId): void {
+    for (const map of [this.#lastStatus, this.#damage, this.#unread]) map.delete(nodeId);
+  }
+
+  /** Nodes have told who the members are, and none of them names this one. */
+  isOutside(nodeId: NodeId): boolean {
+    const named = [...this.#lastStatus.values()].flatMap(({ raft }) => {
+      const { voters, votersOutgoing, learners } = raft.configuration;
+      return [...voters, ...votersOutgoing, ...learners];
+    });
+    return named.length > 0 && !named.includes(nodeId);
+  }
+
+  /** Whether the voters that `counts` accepts are a majority, in both halves of a joint configuration. `all` is the default. */
+  hasMajority(all: readonly NodeId[], counts: (nodeId: NodeId) => boolean): boolean {
+    const [newest] = [...this.#lastStatus.values()].sort(
+      (left, right) => right.raft.configurationIndex - left.raft.configurationIndex,
+    );
+    const { voters = all, votersOutgoing = [] } = newest?.raft.configuration ?? {};
+    return [voters, votersOutgoing].every(
+      (side) => side.length === 0 || side.filter(counts).length * 2 > side.length,
+    );
+  }
+
+  /** Whether a majority without this node would still have complete logs after a restart. */
+  canDoWithout(nodeId: NodeId, all: readonly NodeId[]): boolean {
+    const isComplete = (damage?: NodeDamage): boolean =>
+      damage === undefined ||
+      damage.cause === 'diverged' ||
+      (damage.cause === 'unsynced' && !damage.isDetected);
+    return this.hasMajority(all, (id) => id !== nodeId && isComplete(this.of(id)));
+  }
+
+  #damageAfter({ nodeId, raft, alarms, faults, injectedDamage }: NodeStatus): NodeDamage | undefined {
+    if (alarms.includes('diverged')) return { cause: 'diverged', isDetected: true };
+    if (raft.refetching !== null || alarms.includes('refetching')) {
+      const known = this.of(nodeId);
+      return { cause: 'unknown', ...(known?.cause !== 'diverged' && known), isDetected: true };
+    }
+    if (this.#unread.has(nodeId) || injectedDamage === undefined) return this.#unread.get(nodeId);
+    // Unsynced data is part of the fault while the fault is active.
+    const isLying = faults.disk.some(({ effect }) => effect.kind === 'lyingSync');
+    return injectedDamage === 'unsynced' && isLying
+      ? undefined
+      : { cause: injectedDamage, isDetected: false };
+  }
+
+  #set(nodeId: NodeId, damage: NodeDamage | undefined): void {
+    if (JSON.stringify(damage) === JSON.stringify(this.of(nodeId))) return;
+    this.#damage.set(nodeId, damage);
+    this.#onChange(nodeId);
+  }
+}
