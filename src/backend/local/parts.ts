@@ -91,7 +91,7 @@ export async function resetParts(parts: Parts): Promise<void> {
   parts.supervisor.mustNotReset();
   for (const steps of Object.values(RESET)) steps.before?.(parts);
   try {
-    await parts.steps.duringReset(() => parts.supervisor.reset());
+    await parts.steps.duringReset(async () => void (await parts.supervisor.reset()));
   } finally {
     for (const steps of Object.values(RESET)) steps.after?.(parts);
   }

@@ -111,7 +111,7 @@ describe('the reserved term and vote', () => {
   async function killedAfterVote(): Promise<MemoryFileSystem> {
     const { store } = await open();
     await appended(store, batchOf([entry(1)]));
-    fs.setFaults([fault({ kind: 'error', code: 'ENOSPC' }, ['write'], { pathContains: 'segment-' })]);
+    fs.setFaults([fault({ kind: 'error', code: 'ENOSPC' }, ['write'])]);
     store.append({ hardState: VOTE, entries: [entry(2)] }, () => {});
     await expect.poll(() => store.status().noSpace).toBe(true);
     await new Promise<void>((resolve) => store.saveVote?.(VOTE, resolve));
