@@ -107,6 +107,8 @@ export class ParentProtocol {
       this.#sendStatus();
       return { type: 'stepped', requestId, explanation };
     }
+    // The parent needs the final commit index to detect the entries that the power cut loses.
+    if (message.type === 'act' && message.action.kind === 'powerCut') this.#sendStatus();
     if (message.type === 'setFaults') node.setFaults(message.faults);
     else if (message.type === 'act') await node.act(message.action);
     else if (message.type === 'setStatusInterval') this.#statusTimer.set(message.intervalMs);

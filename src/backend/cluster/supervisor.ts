@@ -154,19 +154,16 @@ export class Supervisor {
 
   /** Resolves once the process is known to be dead. The signal is sent before this returns. */
   kill(nodeId: NodeId): Promise<void> {
-    if (!this.#node(nodeId).alive) return this.killForTest(nodeId);
-    return this.#faults.run({ kind: 'kill', nodeId }, () => this.killForTest(nodeId));
-  }
-
-  /** Like `kill`, but reports no fault, because the failover test has its own result. */
-  killForTest(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
-    this.#options.listener.onDisruption(nodeId);
-    // Before its death, whose time is that of the signal.
-    const text = node.view.isSimulated ? `Killed ${node.name} (simulated)` : `SIGKILL sent to ${node.name}`;
-    if (node.alive) this.#tell(text, nodeId);
-    node.kill();
-    return node.gone().then(() => this.#quiesce());
+    const kill = (): Promise<void> => {
+      this.#options.listener.onDisruption(nodeId);
+      // Before its death, whose time is that of the signal.
+      const text = node.view.isSimulated ? `Killed ${node.name} (simulated)` : `SIGKILL sent to ${node.name}`;
+      if (node.alive) this.#tell(text, nodeId);
+      node.kill();
+      return node.gone().then(() => this.#quiesce());
+    };
+    return node.alive ? this.#faults.run({ kind: 'kill', nodeId }, kill) : kill();
   }
 
   pause(nodeId: NodeId): Promise<void> {

@@ -18,6 +18,7 @@ import {
 import { entriesBehind } from '../../../engine/analysis/model/lag.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { PowerCutLoss } from '../../../engine/cluster/local/power-cut-report.ts';
+import { reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -72,15 +73,12 @@ export class Incident {
   phase = 0;
   #faults: TrackedFault[] = [];
   #observations: FaultObservation[] = [];
-  #damage: DamagedEntry[] = [];
-  readonly #states = new Map<NodeId, ProcessView['state']>();
+  readonly #processes = new Map<NodeId, ProcessView>();
   readonly #recoveries = new Map<NodeId, Recovery>();
-  /** The nodes that may have written a flipped bit, which only their next start can reveal. */
-  readonly #suspects = new Set<NodeId>();
 
   constructor(view: View, startedAt: number) {
     this.startedAt = startedAt;
-    for (const { process } of view.nodes) this.#states.set(process.nodeId, process.state);
+    for (const { process } of view.nodes) this.#processes.set(process.nodeId, process);
   }
 
   /** Whether no fault has been injected or is being injected. */
@@ -110,14 +108,10 @@ export class Incident {
     for (const other of this.#faults) {
       if (other !== tracked && isReplaced(other.fault, fault)) other.fault.endedAt ??= at;
     }
-    if (fault.kind === 'corrupt' && index !== undefined) {
-      fault.index = index;
-      this.#damage.push({ nodeId, index, state: 'undetected' });
-    }
+    if (fault.kind === 'corrupt' && index !== undefined) fault.index = index;
     if (fault.kind === 'wipe') {
       this.#recovery(nodeId).wasWiped = true;
       delete this.#recovery(nodeId).powerCut;
-      this.#damage = this.#damage.filter((entry) => entry.nodeId !== nodeId);
     }
     if (fault.kind !== 'powerCut') return;
     const entries = powerCut?.isLossless ? 0 : null;
@@ -133,9 +127,6 @@ export class Incident {
 
   /** Ends the faults that are over, and the incident once every node has recovered. */
   update(view: View, now: number): void {
-    const exists = (nodeId: NodeId): boolean => nodeIn(view, nodeId) !== undefined;
-    this.#damage = this.#damage.filter(({ nodeId }) => exists(nodeId));
-    for (const nodeId of this.#suspects) if (!exists(nodeId)) this.#suspects.delete(nodeId);
     const leader = leaderOf(view)?.status;
     if (leader) this.#watchLag(leader, view, now);
     for (const [nodeId, recovery] of this.#recoveries) {
@@ -150,9 +141,8 @@ export class Incident {
       this.phase += 1;
     }
     const isOver = this.#faults.every(({ fault }) => fault.endedAt !== null);
-    if (isOver && leader && this.#recoveries.size + this.#suspects.size + this.#damage.length === 0)
-      this.endedAt ??= now;
-    else this.endedAt = null;
+    const isIntact = this.#recoveries.size === 0 && !view.nodes.some(({ process }) => process.damage);
+    this.endedAt = isOver && leader && isIntact ? (this.endedAt ?? now) : null;
   }
 
   /** Returns a copy that later changes do not affect. */
@@ -169,7 +159,11 @@ export class Incident {
       faults: this.#faults.filter(({ appliedAt }) => appliedAt !== null).map(({ fault }) => fault),
       observations: this.#observations.toSorted((a, b) => a.at - b.at),
       needsWrites: !isWriting && this.#faults.some(waits),
-      damage: this.#damage,
+      damage: view.nodes.flatMap(({ process: { nodeId, damage } }): DamagedEntry[] =>
+        damage?.index === undefined
+          ? []
+          : [{ nodeId, index: damage.index, state: damage.isDetected ? 'repairing' : 'undetected' }],
+      ),
     });
   }
 
@@ -185,9 +179,10 @@ export class Incident {
     return recovery;
   }
 
-  #takeProcess({ nodeId, state, exit, at }: ProcessView, view: View): void {
-    const before = this.#states.get(nodeId);
-    this.#states.set(nodeId, state);
+  #takeProcess(process: ProcessView, view: View): void {
+    const { nodeId, state, exit, at } = process;
+    const before = this.#processes.get(nodeId)?.state;
+    this.#processes.set(nodeId, process);
     if (before === state || before === undefined) return;
     if (state === 'running' && before === 'paused') this.#observe({ kind: 'resumed', nodeId, at });
     if (state === 'starting' && exit !== null) this.#observe({ kind: 'restarted', nodeId, at });
@@ -205,7 +200,7 @@ export class Incident {
   #takeEvent({ nodeId, at, event }: NodeEvent): void {
     switch (event.type) {
       case 'diskFailed':
-        if (this.#states.get(nodeId) === 'running') this.#recovery(nodeId).isExiting = true;
+        if (this.#processes.get(nodeId)?.state === 'running') this.#recovery(nodeId).isExiting = true;
         this.#observe({ kind: 'diskError', nodeId, at, operation: event.operation, code: event.code });
         break;
       case 'alarmRaised':
@@ -226,39 +221,38 @@ export class Incident {
         if (recovery !== undefined) recovery.bySnapshot = true;
         break;
       }
-      case 'recovery': {
+      case 'recovery':
         // Damage to the last batch looks like a torn write.
-        const isDamaged = this.#suspects.has(nodeId) || this.#damage.some((entry) => entry.nodeId === nodeId);
-        if (DAMAGE_RULES.includes(event.rule) || (isDamaged && event.rule === TORN_RULE))
-          this.#detected(nodeId, at);
+        if (DAMAGE_RULES.includes(event.rule) || (this.#isCorrupted(nodeId) && event.rule === TORN_RULE))
+          this.#recovery(nodeId).detected ??= this.#observe({
+            kind: 'damageDetected',
+            nodeId,
+            at,
+            index: null,
+          });
         break;
-      }
       case 'started':
         this.#started(nodeId, event.lastIndex);
         break;
     }
   }
 
-  #detected(nodeId: NodeId, at: number): void {
-    this.#recovery(nodeId).detected ??= this.#observe({ kind: 'damageDetected', nodeId, at, index: null });
-    for (const entry of this.#damage) if (entry.nodeId === nodeId) entry.state = 'repairing';
+  #isCorrupted(nodeId: NodeId): boolean {
+    const cause = this.#processes.get(nodeId)?.damage?.cause;
+    return cause === 'corruption' || cause === 'bitFlip';
   }
 
   #started(nodeId: NodeId, lastIndex: number): void {
-    if (!this.#states.has(nodeId)) return;
+    if (!this.#processes.has(nodeId)) return;
     const recovery = this.#recovery(nodeId);
     const { powerCut, detected } = recovery;
     recovery.startIndex = lastIndex;
-    const own = this.#damage.filter((entry) => entry.nodeId === nodeId);
     // Entries that were lost to corruption cannot be told from those that the power cut discarded.
-    if (powerCut !== undefined && own.length === 0 && !this.#suspects.has(nodeId))
+    if (powerCut !== undefined && !this.#isCorrupted(nodeId))
       powerCut.seen.entries = Math.max(0, powerCut.lastIndex - lastIndex);
     delete recovery.powerCut;
-    this.#suspects.delete(nodeId);
-    recovery.hadIndex = Math.max(recovery.hadIndex, ...own.map(({ index }) => index));
+    recovery.hadIndex = Math.max(recovery.hadIndex, this.#processes.get(nodeId)?.damage?.index ?? 0);
     if (detected !== undefined && lastIndex < recovery.hadIndex) detected.index ??= lastIndex + 1;
-    // A start that finds nothing shows that the damaged record is no longer part of the log.
-    this.#damage = this.#damage.filter((entry) => entry.nodeId !== nodeId || entry.state === 'repairing');
   }
 
   #watchLag({ raft }: NodeStatus, view: View, now: number): void {
@@ -294,7 +288,8 @@ export class Incident {
     if (recovery.target?.term !== term) recovery.target = { term, index: commitIndex };
     const { raft, disk } = status;
     const follows = raft.currentTerm === term && raft.leaderId === leader.nodeId && raft.refetching === null;
-    if (!follows || Math.min(raft.commitIndex, disk.syncedIndex) < recovery.target.index) return;
+    const storedIndex = reports(status, 'log') ? disk.syncedIndex : raft.lastApplied;
+    if (!follows || Math.min(raft.commitIndex, storedIndex) < recovery.target.index) return;
     if (lag !== undefined) lag.seen.entries = lag.entries;
     const to = Math.min(hadIndex, disk.syncedIndex);
     const wasDamaged = recovery.detected !== undefined || recovery.wasWiped;
@@ -311,7 +306,6 @@ export class Incident {
       });
     }
     this.#observe({ kind: 'caughtUp', nodeId, at: now, index: raft.commitIndex });
-    this.#damage = this.#damage.filter((entry) => entry.nodeId !== nodeId || entry.state === 'undetected');
     this.#recoveries.delete(nodeId);
   }
 
@@ -330,8 +324,7 @@ export class Incident {
     if (appliedAt === null) return true;
     const node = nodeIn(view, fault.nodeId);
     if (node === undefined) return false;
-    if (fault.kind === 'corrupt')
-      return this.#damage.some(({ nodeId, index }) => nodeId === fault.nodeId && index === fault.index);
+    if (fault.kind === 'corrupt') return node.process.damage !== undefined;
     if (fault.kind !== 'disk' && fault.kind !== 'link' && fault.kind !== 'partition')
       return node.process.state !== 'running';
     const isListed = isListedIn(view, fault);
@@ -339,10 +332,7 @@ export class Incident {
     // A node's reply can arrive before its report of the fault.
     const isEarly =
       !tracked.wasSeen && node.process.state === 'running' && (node.status?.at ?? 0) <= appliedAt;
-    if (isListed || isEarly) return true;
-    const flips = fault.kind === 'disk' && fault.fault.effect.kind === 'bitFlip';
-    if (flips && lastIndexOf(node) > tracked.lastIndex) this.#suspects.add(fault.nodeId);
-    return false;
+    return isListed || isEarly;
   }
 }
 

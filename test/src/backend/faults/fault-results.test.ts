@@ -49,11 +49,8 @@ it('reports a corrupted entry until it is detected and repaired from the leader'
 
 async function lose(writeAll) {
   for (const nodeId of [1, 2, 3]) await run(`fault n${nodeId} sync-lies`);
-  const before = leaderOf(view).status.raft.commitIndex;
   await writeAll();
-  await until('the leader reports a commit', () => leaderOf(view)?.status.raft.commitIndex > before);
-  // With this seed, every node discards all of its unsynced data.
-  await run('power-cut all 2803');
+  await run('power-cut all --discard');
   await run('heal');
   await until('the incident has a verdict', hasVerdict);
 }
