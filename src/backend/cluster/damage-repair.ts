@@ -1,6 +1,6 @@
 // Repairs damaged nodes: from the leader while a majority can vote, and otherwise from the most complete log on disk.
 import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
-import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
+import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
 import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
 import type { RepairedLogs } from '../../../engine/protocol/control/control.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -21,7 +21,7 @@ interface RepairParts {
     readonly stepper: { readonly isOn: boolean };
     restart(nodeId: NodeId, whileStopped?: () => Promise<void>): Promise<void>;
   };
-  onRemark(text: string, nodeId: NodeId | null): void;
+  listener: Pick<ManagedNodeListener, 'onRemark'>;
 }
 
 export class DamageRepair {
@@ -50,7 +50,7 @@ export class DamageRepair {
 
   /** Gives all nodes, which must be stopped, the most complete log. Resolves to a report for the user. */
   async fromMostCompleteLog(): Promise<string> {
-    const { cluster, damage, launcher, supervisor, onRemark } = this.#parts;
+    const { cluster, damage, launcher, supervisor, listener } = this.#parts;
     const { nodeIds } = supervisor;
     const copy = await cluster.folder.keepCopy();
     const kept = copy === null ? '' : ` The old files are in ${copy}`;
@@ -62,7 +62,7 @@ export class DamageRepair {
     for (const nodeId of nodeIds) damage.clear(nodeId);
     const lost = highestIndex > lastIndex ? ` Any later entries, up to ${highestIndex}, are lost.` : '';
     const report = `All nodes now have the log of n${nodeIds[folders.indexOf(folder)]}, which ends at entry ${lastIndex}.${lost}${kept}`;
-    onRemark(report, null);
+    listener.onRemark(report, null);
     return report;
   }
 
@@ -94,7 +94,7 @@ export class DamageRepair {
   }
 
   async #restart(node: ManagedNode): Promise<void> {
-    const { cluster, damage, supervisor, onRemark } = this.#parts;
+    const { cluster, damage, supervisor, listener } = this.#parts;
     const { nodeId, name } = node;
     if (!this.#canElect()) throw new Error(NO_MAJORITY);
     if (!this.#canElect(nodeId)) await this.saveState(node);
@@ -104,7 +104,7 @@ export class DamageRepair {
       cluster.folder.wipe(nodeId);
       damage.wiped(nodeId);
       node.noteWiped();
-      onRemark(
+      listener.onRemark(
         `Discarded the diverged log of ${name}${copy === null ? '' : `; a copy is in ${copy}`}`,
         nodeId,
       );
@@ -131,14 +131,14 @@ export class DamageRepair {
 
   /** Resolves to false if a new fault or step mode interrupts the wait. */
   async #until(what: string, holds: () => boolean): Promise<boolean> {
-    const { cluster, supervisor, onRemark } = this.#parts;
+    const { cluster, supervisor, listener } = this.#parts;
     const hasFault = ({ view, ending, faults }: ManagedNode): boolean =>
       view.state !== 'running' || ending || faults.disk.length + withoutPace(faults).links.length > 0;
     const isInterrupted = (): boolean => supervisor.stepper.isOn || this.#members.some(hasFault);
     const deadlineMs = pacedDeadlineMs(CATCH_UP_MS_MAX, supervisor.timing);
     await cluster.until(what, () => isInterrupted() || holds(), deadlineMs);
     if (!isInterrupted()) return true;
-    onRemark('Heal all was interrupted before it had checked every node for damage', null);
+    listener.onRemark('Heal all was interrupted before it had checked every node for damage', null);
     return false;
   }
 

@@ -17,13 +17,14 @@ import type { SandboxRules } from '../../../engine/protocol/control/stepping.ts'
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { CorruptedRecordView } from '../../shared/contract.ts';
 import { actionWords } from './action-text.ts';
+import { DamageInjection } from './damage-injection.ts';
 import { DamageRepair } from './damage-repair.ts';
 import { DamageTracker } from './damage-tracker.ts';
 import { throwFailures } from './error-text.ts';
 import { FaultInjection, type FaultListener } from './fault-injection.ts';
 import { NodeChanges } from './node-changes.ts';
 import { panelSettings } from './panel-settings.ts';
-import { othersMustRemember, refusalToRepair, refusalToStep } from './refusals.ts';
+import { refusalToRepair, refusalToStep } from './refusals.ts';
 import { type Timing, timingWords, USUAL_TIMING, withoutPace, withPace } from './timing.ts';
 
 export interface SupervisorOptions
@@ -42,8 +43,8 @@ export interface SupervisorOptions
 
 export class Supervisor {
   readonly stepper: Stepper;
-  readonly #beingWiped = new Set<ManagedNode>();
   readonly #damage = new DamageTracker((nodeId) => this.#report(this.#cluster.node(nodeId).view));
+  readonly #injection: DamageInjection;
   readonly #repair: DamageRepair;
   readonly #options: SupervisorOptions;
   readonly #cluster: LocalCluster;
@@ -81,13 +82,9 @@ export class Supervisor {
         onHeld: (messages) => this.stepper.hold(messages),
       },
     });
-    this.#repair = new DamageRepair({
-      cluster: this.#cluster,
-      damage: this.#damage,
-      launcher: options.launcher,
-      supervisor: this,
-      onRemark: (text, nodeId) => this.#tell(text, nodeId),
-    });
+    const parts = { cluster: this.#cluster, damage: this.#damage, listener: options.listener };
+    this.#injection = new DamageInjection({ ...parts, faults: this.#faults, changes: this.#changes });
+    this.#repair = new DamageRepair({ ...parts, launcher: options.launcher, supervisor: this });
   }
 
   get #nodes(): readonly ManagedNode[] {
@@ -218,53 +215,13 @@ export class Supervisor {
     nodeId: NodeId,
     { index, seed = this.#drawSeed() }: { index?: number | undefined; seed?: number | undefined },
   ): Promise<CorruptedRecordView> {
-    const node = this.#node(nodeId);
-    const flip = async (mustGoOn: () => void): Promise<CorruptedRecordView> => {
-      const flipped = await node.corruptRecord({ index, seed });
-      mustGoOn();
-      this.#damage.corrupted(nodeId, flipped.index);
-      return flipped;
-    };
-    const action = { kind: 'corrupt', nodeId, index: index ?? 0 } as const;
-    const record = await this.#faults
-      .run(
-        action,
-        () => this.#changes.run(nodeId, flip),
-        (done) => done,
-      )
-      .catch((error: Error) => {
-        throw new Error(`Could not corrupt a record on ${node.name}: ${error.message}`);
-      });
-    const where = `bit ${record.bit} at offset ${record.offsetBytes} of ${record.file}`;
-    const when = node.alive ? '; the node will detect it at its next start' : '';
-    this.#tell(`Corrupted entry ${record.index} on ${node.name}'s disk (${where})${when}`, nodeId);
-    return record;
+    return this.#injection.corruptRecord(this.#node(nodeId), index, seed);
   }
 
   /** Kills the node, empties its folder and leaves it stopped. Refused while another node has lost its data, too. */
   async wipe(nodeId: NodeId): Promise<void> {
-    const node = this.#node(nodeId);
-    const { folder, listener } = this.#options;
-    othersMustRemember(node, {
-      nodes: this.#nodes,
-      beingWiped: this.#beingWiped,
-      voters: this.#damage,
-      folder,
-    });
     this.mustNotReset();
-    this.#beingWiped.add(node);
-    const wipe = () =>
-      this.#changes.run(nodeId, async (mustGoOn) => {
-        listener.onDisruption(nodeId);
-        if (node.alive) node.kill();
-        await node.gone();
-        mustGoOn();
-        folder.wipe(nodeId);
-        node.noteWiped();
-        this.#damage.wiped(nodeId);
-        this.#tell(`Wiped the data directory of ${node.name}`, nodeId);
-      });
-    await this.#faults.run({ kind: 'wipe', nodeId }, wipe).finally(() => this.#beingWiped.delete(node));
+    await this.#injection.wipe(this.#node(nodeId));
     await this.#quiesce();
   }
 

@@ -1,0 +1,87 @@
+// Damages a node's files on request: corrupts a log record, or empties the data directory.
+
+import type { CorruptedRecord } from '../../../engine/cluster/local/corrupt-record.ts';
+import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
+import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
+import type { DamageTracker } from './damage-tracker.ts';
+import type { FaultInjection, FaultListener } from './fault-injection.ts';
+import type { NodeChanges } from './node-changes.ts';
+
+interface InjectionParts {
+  cluster: LocalCluster;
+  damage: DamageTracker;
+  faults: FaultInjection;
+  changes: NodeChanges;
+  listener: FaultListener;
+}
+
+export class DamageInjection {
+  readonly #parts: InjectionParts;
+  readonly #beingWiped = new Set<ManagedNode>();
+
+  constructor(parts: InjectionParts) {
+    this.#parts = parts;
+  }
+
+  async corruptRecord(node: ManagedNode, index: number | undefined, seed: number): Promise<CorruptedRecord> {
+    const { damage, faults, changes, listener } = this.#parts;
+    const { nodeId, name } = node;
+    const flip = () =>
+      changes.run(nodeId, async (mustGoOn) => {
+        const flipped = await node.corruptRecord({ index, seed });
+        mustGoOn();
+        damage.corrupted(nodeId, flipped.index);
+        return flipped;
+      });
+    const record = await faults
+      .run({ kind: 'corrupt', nodeId, index: index ?? 0 }, flip, (done) => done)
+      .catch((error: Error) => {
+        throw new Error(`Could not corrupt a record on ${name}: ${error.message}`);
+      });
+    const where = `bit ${record.bit} at offset ${record.offsetBytes} of ${record.file}`;
+    const when = node.alive ? '; the node will detect it at its next start' : '';
+    listener.onRemark(`Corrupted entry ${record.index} on ${name}'s disk (${where})${when}`, nodeId);
+    return record;
+  }
+
+  async wipe(node: ManagedNode): Promise<void> {
+    const { cluster, damage, faults, changes, listener } = this.#parts;
+    const { nodeId, name } = node;
+    this.#requireIntactMajority(node);
+    this.#beingWiped.add(node);
+    const wipe = () =>
+      changes.run(nodeId, async (mustGoOn) => {
+        listener.onDisruption(nodeId);
+        if (node.alive) node.kill();
+        await node.gone();
+        mustGoOn();
+        cluster.folder.wipe(nodeId);
+        node.noteWiped();
+        damage.wiped(nodeId);
+        listener.onRemark(`Wiped the data directory of ${name}`, nodeId);
+      });
+    await faults.run({ kind: 'wipe', nodeId }, wipe).finally(() => this.#beingWiped.delete(node));
+  }
+
+  /** Throws unless a majority keeps its data when `node` is wiped. */
+  #requireIntactMajority(node: ManagedNode): void {
+    const { cluster, damage } = this.#parts;
+    const { nodes, folder } = cluster;
+    // One that was never taken in has nothing to remember, and will never catch up.
+    const members = nodes.filter((other) => other !== node && !damage.isOutside(other.nodeId));
+    const forgetful = members.filter(
+      (other) => this.#beingWiped.has(other) || !folder.hasMemory(other.nodeId),
+    );
+    if (forgetful.length === 0) {
+      const nodeIds = nodes.map(({ nodeId }) => nodeId);
+      if (damage.canDoWithout(node.nodeId, nodeIds)) return;
+      throw new Error(
+        `Cannot wipe ${node.name}: no majority with intact data would remain, and the cluster would be permanently unavailable. Add a voter first, restart damaged nodes and let them catch up, or reset the cluster.`,
+      );
+    }
+    throw new Error(
+      `Cannot wipe ${node.name} while ${forgetful.map(({ name }) => name).join(' and ')} ${forgetful.length === 1 ? 'is' : 'are'} recovering lost data: no majority would ` +
+        'have the acknowledged writes. Wait for the recovery to complete, or reset the cluster.',
+    );
+  }
+}

@@ -1,0 +1,97 @@
+// Damage and its repair on the memory host. test/integration/cluster/repair.test.ts covers real files.
+import { expect, test } from 'vitest';
+import { streamDial } from '../../../../engine/client/stream-dial.ts';
+import { openMemoryCluster } from '../../../../engine/cluster/local/memory-cluster.ts';
+import { namedDiskFault } from '../../../../engine/protocol/control/faults.ts';
+import { waitUntil } from '../../../support/wait-until.ts';
+import { supervise } from './supervised-cluster.ts';
+
+const KEYS = ['a', 'b', 'c', 'd'];
+
+async function start(nodes = 3) {
+  const host = openMemoryCluster({ nodes, isSandbox: false, seed: 1 });
+  const cluster = await supervise(host, streamDial(host.connect));
+  return { ...cluster, folder: host.folder, indexes: await cluster.write(...KEYS) };
+}
+
+test.each([1, 2, 3])('healing repairs corruption on all of %i nodes without a loss', async (nodes) => {
+  const { supervisor, indexes, causes, killAll, present } = await start(nodes);
+  for (const id of supervisor.nodeIds) await supervisor.corruptRecord(id, { index: indexes[0] });
+  await supervisor.heal();
+  expect(causes()).toEqual(Array(nodes).fill('corruption'));
+  await supervisor.heal({ repair: true });
+  expect(causes()).toEqual([]);
+  await killAll();
+  await supervisor.heal();
+  expect(await present(...KEYS)).toEqual(KEYS);
+});
+
+test('a bit flip and a skipped fsync outlive their faults, unless the fault hit no write', async () => {
+  const { supervisor, write, causes } = await start();
+  await supervisor.applyDisk(1, namedDiskFault('bit-flip'));
+  await supervisor.applyDisk(2, namedDiskFault('sync-lies'));
+  await supervisor.applyDisk(3, { ...namedDiskFault('bit-flip'), pathContains: 'snapshot' });
+  await write('e');
+  await supervisor.heal();
+  await write('f');
+  expect(causes()).toEqual(['bitFlip', 'unsynced']);
+  await supervisor.heal({ repair: true });
+  expect(causes()).toEqual([]);
+});
+
+test('a discarding power cut loses every unsynced write, also on a paused node', async () => {
+  const { supervisor, write, present } = await start();
+  for (const id of supervisor.nodeIds) await supervisor.applyDisk(id, namedDiskFault('sync-lies'));
+  await write('e', 'f');
+  await supervisor.pause(3);
+  await supervisor.powerCutAll(undefined, { discard: true });
+  await supervisor.repair();
+  expect(await present(...KEYS, 'e', 'f')).toEqual(KEYS);
+});
+
+test('healing replaces the log of a diverged node', async () => {
+  const { supervisor, write, causes, present } = await start();
+  for (const id of [1, 2]) await supervisor.applyDisk(id, namedDiskFault('sync-lies'));
+  await write('e', 'f');
+  await supervisor.pause(3);
+  await Promise.all([1, 2].map((id) => supervisor.powerCut(id, undefined, { discard: true })));
+  for (const id of [1, 2]) await supervisor.restart(id);
+  await write('g', 'h');
+  supervisor.resume(3);
+  await waitUntil('n3 diverges', () => causes().includes('diverged'));
+  await supervisor.heal({ repair: true });
+  expect(causes()).toEqual([]);
+  await supervisor.kill(1);
+  expect(await present('e', 'g')).toEqual(['g']);
+});
+
+test('Repair keeps the most complete log when no node is intact', async () => {
+  const { supervisor, indexes, causes, killAll, present, write } = await start();
+  await supervisor.wipe(1);
+  await supervisor.corruptRecord(2, { index: indexes[0] });
+  await supervisor.corruptRecord(3, { index: indexes[2] });
+  await killAll();
+  await expect(supervisor.heal({ repair: true })).rejects.toThrow('Run "repair"');
+  expect(causes()).toEqual(['wipe', 'corruption', 'corruption']);
+  expect(await supervisor.repair()).toMatch(/log of n3.*are lost/);
+  await write('e');
+  expect([causes(), await present(...KEYS)]).toEqual([[], ['a', 'b']]);
+});
+
+test('Repair keeps entries that remain only in the memory of a running node', async () => {
+  const { supervisor, indexes, present } = await start();
+  for (const id of supervisor.nodeIds) await supervisor.corruptRecord(id, { index: indexes[0] });
+  await Promise.all([supervisor.kill(1), supervisor.kill(2)]);
+  await supervisor.repair();
+  expect(await present(...KEYS)).toEqual(KEYS);
+});
+
+test('Repair starts a cluster that has lost every data directory', async () => {
+  const { supervisor, folder, killAll, write, present } = await start();
+  await killAll();
+  for (const id of supervisor.nodeIds) folder.wipe(id);
+  await supervisor.heal();
+  await supervisor.repair();
+  await write('e');
+  expect(await present('a', 'e')).toEqual(['e']);
+});
