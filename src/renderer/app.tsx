@@ -5,8 +5,9 @@ import { DrawingGuard } from './components/drawing-guard.tsx';
 import { useTheme } from './components/theme.ts';
 import { PermissionDialog } from './features/attach/permission-dialog.tsx';
 import { DropArea } from './features/recordings/drop-area.tsx';
-import { ResetDialog, ShortcutsDialog } from './features/top-bar/dialogs.tsx';
+import { ShortcutsDialog } from './features/top-bar/dialogs.tsx';
 import { useShortcuts } from './features/top-bar/shortcuts.ts';
+import { InputDialog, WarningDialog } from './features/workspace/action-dialogs.tsx';
 import { Connecting, Opening } from './features/workspace/connection-states.tsx';
 import { deferred, useDeferredLoading } from './features/workspace/deferred.tsx';
 import { useFramedForms } from './features/workspace/use-framed-forms.ts';
@@ -55,7 +56,8 @@ export function App() {
     <Tooltip.Provider delayDuration={350} skipDelayDuration={150}>
       <DrawingGuard>{isOpening ? <Opening /> : ready ? <Workspace /> : <Connecting />}</DrawingGuard>
       <DropArea />
-      <ResetDialog />
+      <InputDialog />
+      <WarningDialog />
       <ShortcutsDialog />
       <CommandPalette />
       <LessonList />

@@ -83,14 +83,7 @@ function createPanel(bridge: Bridge): Panel {
     ui,
     tape,
     activity: createActivityStore(cluster),
-    actions: createActions({
-      bridge,
-      ui,
-      tape,
-      notify,
-      attached: () => cluster.store.getState().info?.attached ?? null,
-      clusterId: () => cluster.clusterId,
-    }),
+    actions: createActions({ bridge, ui, tape, notify, cluster }),
   };
 }
 

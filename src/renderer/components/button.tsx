@@ -1,5 +1,5 @@
 // Buttons of the design system. An icon button always has a name and shows it as a tooltip.
-import type { ButtonHTMLAttributes, ReactNode, Ref } from 'react';
+import type { ButtonHTMLAttributes, MouseEvent, ReactNode, Ref } from 'react';
 import { Hint } from './hint.tsx';
 
 export interface ButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
@@ -31,4 +31,9 @@ export function IconButton({ name, hint, icon, ...rest }: IconButtonProps) {
       </Button>
     </Hint>
   );
+}
+
+/** Ignores the second click of a double click, which could hit the button that undoes the first. */
+export function dropSecondClick(event: MouseEvent): void {
+  if (event.detail > 1) event.stopPropagation();
 }

@@ -15,7 +15,7 @@ export interface Confirmation {
 
 export interface ConfirmProps {
   confirmation: Confirmation;
-  /** Why it cannot be done now: said in place of the children, and nothing can be confirmed. */
+  /** Why the action cannot be confirmed now. */
   refusal?: string | null;
   onClose: () => void;
   /** What there is to see or to choose before the answer. */
@@ -40,7 +40,8 @@ export function Confirm({ confirmation, refusal = null, onClose, children }: Con
               {detail}
             </p>
           ))}
-          {refusal === null ? children : <Refusal why={refusal} />}
+          {children}
+          {refusal === null ? null : <Refusal why={refusal} />}
           <div className="mt-5 flex justify-end gap-2">
             <AlertDialog.Cancel asChild>
               <Button>{confirmation.cancel}</Button>

@@ -8,11 +8,13 @@ export type MenuEntry =
       kind: 'item';
       label: string;
       icon?: ReactNode;
-      hint?: string;
+      hint?: string | undefined;
       /** A second line below the label. */
-      description?: string;
+      description?: string | undefined;
       tone?: 'plain' | 'danger';
       disabled?: boolean;
+      /** Why the item is disabled. */
+      obstacle?: string | undefined;
       onSelect: () => void;
     }
   | { kind: 'sub'; label: string; icon?: ReactNode; entries: readonly MenuEntry[] }
@@ -74,6 +76,7 @@ function Entry({ entry, of }: { entry: MenuEntry; of: Primitives }) {
           className="menu-item"
           data-tone={entry.tone ?? 'plain'}
           disabled={entry.disabled ?? false}
+          title={entry.obstacle}
           onSelect={entry.onSelect}
         >
           {entry.icon}

@@ -1,6 +1,6 @@
 // Chooses the layout of the playground page from its size and its address. Other hosts always have the full layout.
 import { useSyncExternalStore } from 'react';
-import { useIsPage } from '../store/panel-context.tsx';
+import { useMode } from '../store/panel-context.tsx';
 
 /** `compact` omits the presentation mode and the live timeline. `stacked` also puts the columns below each other. */
 type Layout = 'full' | 'compact' | 'stacked';
@@ -12,7 +12,7 @@ const SMALL = '(width < 1100px) or (height < 560px)';
 const IS_EMBEDDED = new URLSearchParams(location.hash.slice(1)).has('embed');
 
 export function useLayout(): Layout {
-  const isPage = useIsPage();
+  const isPage = useMode().host === 'page';
   return useSyncExternalStore(subscribe, () => (isPage ? pageLayout() : 'full'));
 }
 

@@ -1,70 +1,61 @@
 // Everything the window can ask for. The only place that calls the bridge on a person's behalf: a refusal
 // becomes a notice in plain words, and components never see the transport.
 
-import {
-  type DiskFault,
-  LINK_EFFECTS,
-  type LinkEffect,
-  type LinkFault,
-} from '../../../engine/protocol/control/faults.ts';
-import type { FolderFate } from '../../../engine/protocol/control/process-view.ts';
-import type { StepCommand } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import { isSteppingCommand, readsOnly } from '../../shared/console/command-table.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { readsOnly } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
-import type {
-  AttachRequest,
-  Bridge,
-  CallArgument,
-  CallChannel,
-  ConsoleReply,
-  WorkloadRequest,
-} from '../../shared/contract.ts';
+import type { AttachRequest, Bridge, ConsoleReply, WorkloadRequest } from '../../shared/contract.ts';
 import { isLesson } from '../../shared/openable.ts';
-import type { LinkState } from '../model/cluster/links.ts';
+import { HEAL_ALL, target } from '../model/actions/action.ts';
+import { confirmationOf } from '../model/actions/confirmation.ts';
 import { historyOf, remembered } from '../model/console/console-history.ts';
 import { CLEAR } from '../model/console/pasted-commands.ts';
 import { nodeName } from '../model/text/appearance.ts';
+import type { ClusterFeed } from './cluster-store.ts';
 import { CONSOLE_ENTRIES_MAX, lookForKeysAgain, openTab } from './interface-store.ts';
 import { keyActions } from './key-actions.ts';
-import { lessonActions } from './lesson-actions.ts';
+import { type Ask, lessonActions } from './lesson-actions.ts';
 import { LineQueue } from './line-queue.ts';
 import { createPermit, type Permit } from './permission.ts';
 import { type RecordingActionsOptions, recordingActions } from './recording-actions.ts';
 
 export type Actions = ReturnType<typeof createActions>;
 
-export function createActions(options: RecordingActionsOptions) {
-  const { bridge, ui, tape, notify, attached, clusterId } = options;
+interface ActionsOptions extends Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'tape' | 'notify'> {
+  cluster: ClusterFeed;
+}
+
+type Perform = (command: ConsoleCommand) => Promise<boolean>;
+
+export function createActions(options: ActionsOptions) {
+  const { bridge, ui, tape, notify, cluster } = options;
+  const attached = () => cluster.store.getState().info?.attached ?? null;
+  const clusterId = () => cluster.clusterId;
+  const ask = createAsk(options);
   const permit = createPermit(ui, attached);
-  /** True when it was done. */
-  const ask = async <C extends CallChannel>(
-    what: string,
-    channel: C,
-    argument: CallArgument<C>,
-  ): Promise<boolean> => {
-    // While the past is shown, the user means what is on the screen, which may be different by now.
-    const { at, hasLive } = tape.store.getState();
-    if (!hasLive) {
-      notify(`Did not ${what}`, 'This page plays a recording and has no live cluster.');
-      return false;
-    }
-    if (at !== null) {
-      const way = { label: 'Back to live', go: () => tape.live() };
-      notify(`Did not ${what}`, 'The window shows a replay. Press Esc to return to the live cluster.', way);
-      return false;
-    }
-    try {
-      await bridge.call(channel, argument);
-      return true;
-    } catch (error) {
-      notify(`Could not ${what}`, messageOf(error));
-      return false;
-    }
+  const send: Perform = (command) =>
+    ask('run the command', 'command', { command }, (reply) => {
+      if (!reply.ok) throw new Error(reply.lines.map(({ text }) => text).join(' '));
+      // These replies contain the path of the old files.
+      if (command.type === 'repair') lines.showReply('repair', reply);
+      if (command.type === 'reset' && command.keep) lines.showReply('reset --keep', reply);
+    });
+  const perform: Perform = async (command) => {
+    const warning = confirmationOf(command, { nodes: cluster.liveNodes });
+    if (warning === null) return await send(command);
+    const onConfirm = (): void => {
+      // The console also accepts `reset` during a replay.
+      tape.live();
+      if (command.type === 'reset') lines.forgetLines();
+      void send(command);
+    };
+    ui.setState({ warning: { ...warning, onConfirm } });
+    return false;
   };
   const recordings = recordingActions({ bridge, ui, tape, notify });
   const lessons = lessonActions({ ask, bridge, notify, messageOf });
-  const lines = consoleActions({ bridge, ui, permit, attached });
+  const lines = consoleActions({ bridge, ui, attached }, permit, perform);
   return {
     /** Tells a person what could not be done, and why. */
     notify,
@@ -82,119 +73,41 @@ export function createActions(options: RecordingActionsOptions) {
       if (tape.store.getState().recording !== null) throw new Error('Recordings do not contain log entries.');
       return await bridge.call('node:entries', { nodeId, ...range });
     },
-    ...nodeActions(ask),
-    ...faultActions(ask),
+    /** Sends a command, or opens its confirmation. Resolves to true if it has succeeded. */
+    perform,
+    restart: (nodeId: NodeId) => perform({ type: 'restart', target: target(nodeId) }),
+    resume: (nodeId: NodeId) => perform({ type: 'resume', target: target(nodeId) }),
+    removeFault: (nodeId: NodeId, faultId: string) =>
+      perform({ type: 'faultClear', target: target(nodeId), faultId }),
+    healAll: () => perform(HEAL_ALL),
+    startDemoLoad: () => perform({ type: 'loadDemo' }),
+    startLoad: (request: WorkloadRequest) => perform({ type: 'load', ...request }),
+    stopExperiment: () => perform({ type: 'killLeaderStop' }),
     ...lines,
     ...keyActions({ bridge, ui, messageOf, permit, attached, clusterId }),
     ...attachActions(ask, bridge, attached),
-    ...memberActions(ask),
-    ...stepActions(ask),
     ...recordings,
-    /** Runs a `member` command, whose reply can stay pending like that of a write. */
-    changeSandboxMembers: async (line: string): Promise<void> => {
-      const reply = await lines.executeQuietly(line);
-      if (!reply.ok) notify('Could not change the members', reply.lines.map(({ text }) => text).join(' '));
-    },
-    powerCutAll: () => ask('cut the power', 'cluster:powerCut', {}),
-    healAll: () => ask('heal the cluster', 'cluster:heal', undefined),
-    partition: (groups: readonly (readonly NodeId[])[]) =>
-      ask('partition the cluster', 'cluster:partition', { groups }),
-    setPace: (factor: number) => ask('change the speed', 'cluster:pace', { factor }),
-    /** From the past too: it was confirmed, and ends the past as well. */
-    resetCluster: () => {
-      tape.live();
-      // They were meant for the cluster that ends now.
-      lines.forgetLines();
-      return ask('reset the cluster', 'cluster:reset', undefined);
-    },
-    killTheLeader: () => ask('kill the leader', 'experiment:start', undefined),
-    stopExperiment: () => ask('stop', 'experiment:stop', undefined),
     ...lessons,
-    startLoad: (request: WorkloadRequest) => ask('start the load', 'workload:start', request),
-    startDemoLoad: () => ask('start the load', 'workload:demo', undefined),
-    stopLoad: () => ask('stop the load', 'workload:stop', undefined),
   };
 }
 
-type Ask = <C extends CallChannel>(what: string, channel: C, argument: CallArgument<C>) => Promise<boolean>;
-
-function nodeActions(ask: Ask) {
-  return {
-    kill: (nodeId: NodeId) => ask(`kill ${nodeName(nodeId)}`, 'node:kill', { nodeId }),
-    pause: (nodeId: NodeId) => ask(`pause ${nodeName(nodeId)}`, 'node:pause', { nodeId }),
-    resume: (nodeId: NodeId) => ask(`resume ${nodeName(nodeId)}`, 'node:resume', { nodeId }),
-    restart: (nodeId: NodeId) => ask(`restart ${nodeName(nodeId)}`, 'node:restart', { nodeId }),
-    stop: (nodeId: NodeId) => ask(`stop ${nodeName(nodeId)}`, 'node:stop', { nodeId }),
-    stepDown: (nodeId: NodeId, target?: NodeId) =>
-      ask(`make ${nodeName(nodeId)} step down`, 'node:stepDown', { nodeId, target }),
-    campaign: (nodeId: NodeId) =>
-      ask(`start an election on ${nodeName(nodeId)}`, 'node:campaign', { nodeId }),
-    powerCut: (nodeId: NodeId) => ask(`cut the power of ${nodeName(nodeId)}`, 'node:powerCut', { nodeId }),
-    snapshot: (nodeId: NodeId) => ask(`take a snapshot on ${nodeName(nodeId)}`, 'node:snapshot', { nodeId }),
-    corruptRecord: (nodeId: NodeId, index?: number) =>
-      ask(`corrupt ${nodeName(nodeId)}'s log`, 'node:corruptRecord', { nodeId, index }),
-    wipe: (nodeId: NodeId) => ask(`wipe ${nodeName(nodeId)}'s data directory`, 'node:wipe', { nodeId }),
-  };
-}
-
-function memberActions(ask: Ask) {
-  return {
-    addNode: (nodeId?: NodeId) =>
-      ask(nodeId === undefined ? 'add a node' : `add ${nodeName(nodeId)}`, 'member:add', { nodeId }),
-    promote: (nodeId: NodeId) => ask(`promote ${nodeName(nodeId)}`, 'member:promote', { nodeId }),
-    removeNode: (nodeId: NodeId, folder: FolderFate) =>
-      ask(`remove ${nodeName(nodeId)}`, 'member:remove', { nodeId, folder }),
-  };
-}
-
-const STEP_VERBS: Record<StepCommand['type'], string> = {
-  step: 'switch step mode',
-  deliver: 'deliver',
-  drop: 'drop',
-  duplicate: 'duplicate the message',
-  hold: 'hold the message',
-  settle: 'deliver the messages',
-  timeout: 'fire the timeout',
-  rule: 'switch the rule',
-  sandboxReset: 'reset the sandbox',
-};
-
-function stepActions(ask: Ask) {
-  return {
-    step: (command: StepCommand) => ask(STEP_VERBS[command.type], 'step:perform', command),
-    openSandbox: (nodes: number) => ask('open a sandbox', 'sandbox:open', { nodes }),
-    undoMove: () => ask('undo', 'sandbox:undo', undefined),
-    redoMove: () => ask('redo', 'sandbox:redo', undefined),
-    playMove: () => ask('play the next event', 'sandbox:play', undefined),
-    closeSandbox: () => ask('close the sandbox', 'sandbox:close', undefined),
-  };
-}
-
-function faultActions(ask: Ask) {
-  let faultNumber = 0;
-  /** Unique in a node also after the window was loaded again. */
-  const faultId = (kind: string) => `${kind}-${Date.now().toString(36)}-${++faultNumber}`;
-  const applyDisk = (nodeId: NodeId, fault: DiskFault) =>
-    ask(`apply the disk fault on ${nodeName(nodeId)}`, 'fault:applyDisk', { nodeId, fault });
-  const applyLink = (nodeId: NodeId, fault: LinkFault) =>
-    ask(`apply the fault to the link ${nodeName(nodeId)}–${nodeName(fault.peer)}`, 'fault:applyLink', {
-      nodeId,
-      fault,
-    });
-  const removeFault = (nodeId: NodeId, id: string) =>
-    ask(`remove the fault from ${nodeName(nodeId)}`, 'fault:remove', { nodeId, faultId: id });
-  return {
-    applyDisk: (nodeId: NodeId, kind: string, fault: Omit<DiskFault, 'id'>) =>
-      applyDisk(nodeId, { ...fault, id: faultId(kind) }),
-    cutLink: (nodeId: NodeId, peer: NodeId, direction: LinkFault['direction']) =>
-      applyLink(nodeId, { id: faultId('cut'), peer, direction, effect: LINK_EFFECTS.cut.of() }),
-    /** Both ways. */
-    breakLink: (nodeId: NodeId, peer: NodeId, effect: LinkEffect) =>
-      applyLink(nodeId, { id: faultId(effect.kind), peer, direction: 'both', effect }),
-    removeFault,
-    healLink: async (link: LinkState) => {
-      await Promise.all(link.faults.map(({ nodeId, fault }) => removeFault(nodeId, fault.id)));
-    },
+function createAsk({ bridge, tape, notify }: ActionsOptions): Ask {
+  return async (what, channel, argument, onResult) => {
+    // While the past is shown, the user means what is on the screen, which may be different by now.
+    const { at, hasLive } = tape.store.getState();
+    if (hasLive && at !== null) {
+      const way = { label: 'Back to live', go: () => tape.live() };
+      notify(`Did not ${what}`, 'The window shows a replay. Press Esc to return to the live cluster.', way);
+      return false;
+    }
+    try {
+      const result = await bridge.call(channel, argument);
+      onResult?.(result);
+      return true;
+    } catch (error) {
+      notify(`Could not ${what}`, messageOf(error));
+      return false;
+    }
   };
 }
 
@@ -219,18 +132,17 @@ function attachActions(ask: Ask, bridge: Bridge, attached: RecordingActionsOptio
   };
 }
 
-function consoleActions({
-  bridge,
-  ui,
-  permit,
-  attached,
-}: Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'attached'> & { permit: Permit }) {
+function consoleActions(
+  { bridge, ui, attached }: Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'attached'>,
+  permit: Permit,
+  perform: Perform,
+) {
   /** As its button does: in a terminal that word only clears the screen. */
-  const askToReset = (): ConsoleReply => {
+  const askToReset = (command: ConsoleCommand): ConsoleReply => {
     const rest =
       queue.waiting === 0 ? '' : ' The remaining lines were not run. Paste them again after the reset.';
     queue.clear();
-    ui.setState({ overlay: 'reset' });
+    void perform(command);
     return {
       ok: true,
       lines: [{ tone: 'note', text: `Confirm the reset in the dialog.${rest}` }],
@@ -238,22 +150,25 @@ function consoleActions({
     };
   };
   const run = async (line: string) => {
-    if (attached() === null && isReset(line)) return askToReset();
+    const command = shortCommandOf(line);
+    if (attached() === null && command?.type === 'reset') return askToReset(command);
     if (!changesOthers(line, attached)) return await bridge.call('console:execute', { line });
     const permission = await permit(line);
     return await bridge.call('console:execute', { line, ...permission }).finally(() => lookForKeysAgain(ui));
   };
   let entryId = 0;
   const clearConsole = () => ui.setState({ consoleEntries: [] });
+  const addEntry = (line: string, reply: ConsoleReply | null): number => {
+    const entry = { id: ++entryId, line, reply, watched: [], forgotten: 0 };
+    ui.setState((state) => ({
+      consoleEntries: [...state.consoleEntries, entry].slice(-CONSOLE_ENTRIES_MAX),
+    }));
+    return entry.id;
+  };
   /** Adds the line and its reply to the console without opening it. Never rejects. */
   const executeQuietly = async (line: string): Promise<ConsoleReply> => {
-    const id = ++entryId;
-    ui.setState((state) => ({
-      consoleEntries: [...state.consoleEntries, { id, line, reply: null, watched: [], forgotten: 0 }].slice(
-        -CONSOLE_ENTRIES_MAX,
-      ),
-      consoleLines: remembered(historyOf(state.consoleLines), line).lines,
-    }));
+    const id = addEntry(line, null);
+    ui.setState((state) => ({ consoleLines: remembered(historyOf(state.consoleLines), line).lines }));
     const reply = await run(line).catch(refusal);
     ui.setState((state) => ({
       consoleEntries: state.consoleEntries.map((entry) => (entry.id === id ? { ...entry, reply } : entry)),
@@ -274,6 +189,10 @@ function consoleActions({
     execute,
     executeQuietly,
     clearConsole,
+    showReply: (line: string, reply: ConsoleReply): void => {
+      addEntry(line, reply);
+      openTab(ui, 'console');
+    },
     /** A line that was typed. */
     submitLine: (line: string) => queue.submit(line),
     /** One after the other, behind those that wait already. */
@@ -283,16 +202,14 @@ function consoleActions({
 }
 
 function isChange(line: string): boolean {
-  const parsed = line.length > 1000 ? null : parseConsoleLine(line);
-  const command = parsed?.ok ? parsed.command : null;
-  if (command === null || command.type === 'messages' || command.type === 'ruleList') return false;
-  return isSteppingCommand(command) || !readsOnly(command);
+  const command = shortCommandOf(line);
+  return command !== null && !readsOnly(command);
 }
 
-function isReset(line: string): boolean {
-  // A line may have millions of characters.
+/** Skips long lines, which may have millions of characters. */
+function shortCommandOf(line: string): ConsoleCommand | null {
   const parsed = line.trim().length > 1000 ? null : parseConsoleLine(line);
-  return parsed?.ok === true && parsed.command?.type === 'reset';
+  return parsed?.ok ? parsed.command : null;
 }
 
 /** Whether a line would change the keys of an attached cluster, or anything else there. */

@@ -5,6 +5,8 @@ import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { LOAD_DEFAULTS } from '../../shared/console/commands.ts';
 import type { CallResult, ConsoleReply, WorkloadRequest } from '../../shared/contract.ts';
+import type { Action } from '../model/actions/action.ts';
+import type { Warning } from '../model/actions/confirmation.ts';
 import { HISTORY_LINE_CHARS_MAX, HISTORY_MAX } from '../model/console/console-history.ts';
 import type { EventKind } from '../model/text/events.ts';
 import type { ValueForm } from '../model/text/keys.ts';
@@ -15,7 +17,7 @@ export type Tab = 'console' | 'keys' | 'members' | 'log' | 'messages' | 'charts'
 export type DrawerState = 'closed' | 'open' | 'maximized';
 export type StageView = 'nodes' | 'diagram' | 'table';
 export type Theme = 'system' | 'dark' | 'light';
-export type Overlay = 'palette' | 'shortcuts' | 'reset' | 'lessons' | 'attach' | null;
+export type Overlay = 'palette' | 'shortcuts' | 'lessons' | 'attach' | null;
 
 export interface ConsoleEntry {
   id: number;
@@ -92,6 +94,10 @@ export interface InterfaceState {
   drawer: DrawerState;
   theme: Theme;
   overlay: Overlay;
+  /** The action for which a dialog asks for input. */
+  asked: Pick<Action, 'command' | 'input'> | null;
+  /** The warning of a command that awaits confirmation. */
+  warning: (Warning & { onConfirm: () => void }) | null;
   /** A change of an attached cluster that waits for a person's answer. */
   permission: Permission | null;
   /** A recording that is being read or saved, and how much of it is, from 0 to 1. */
@@ -130,7 +136,7 @@ export const WATCH_LINES_MAX = 200;
 /** Up to what SAMPLES_MAX holds at two samples a second. */
 export const CHART_MINUTES = [1, 2, 5] as const;
 
-const THEMES: readonly Theme[] = ['system', 'dark', 'light'];
+export const THEMES: readonly Theme[] = ['system', 'dark', 'light'];
 const TABS: readonly Tab[] = ['console', 'keys', 'members', 'log', 'messages', 'charts'];
 const DRAWER_STATES: readonly DrawerState[] = ['closed', 'open', 'maximized'];
 const KINDS: readonly EventKind[] = ['election', 'members', 'vote', 'log', 'process', 'fault', 'you'];
@@ -149,6 +155,8 @@ export function createInterfaceStore(): InterfaceStore {
     tab: recall('tab', oneOf(TABS), 'console'),
     theme: recall('theme', oneOf(THEMES), 'system'),
     overlay: null,
+    asked: null,
+    warning: null,
     permission: null,
     fileWork: null,
     isPresenting: false,

@@ -1,11 +1,16 @@
 // The actions that list, start and control lessons.
-import type { Bridge, CallArgument, CallChannel } from '../../shared/contract.ts';
+import type { Bridge, CallArgument, CallChannel, CallResult } from '../../shared/contract.ts';
 import { saveFile } from './files.ts';
 import { readLessonFile } from './lesson-file.ts';
 import type { Notify } from './notify.ts';
 
 /** Resolves to true if the call succeeded. Otherwise it shows a notice that names `what`. */
-type Ask = <C extends CallChannel>(what: string, channel: C, argument: CallArgument<C>) => Promise<boolean>;
+export type Ask = <C extends CallChannel>(
+  what: string,
+  channel: C,
+  argument: CallArgument<C>,
+  onResult?: (result: CallResult<C>) => void,
+) => Promise<boolean>;
 
 interface LessonActionsOptions {
   ask: Ask;

@@ -1,15 +1,18 @@
 // The React binding: stores and actions in one context, read through selectors.
 import { createContext, type ReactNode, useContext } from 'react';
 import { useStore } from 'zustand';
+import { useShallow } from 'zustand/react/shallow';
 import type { StoreApi } from 'zustand/vanilla';
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import { ABILITIES, type Ability, abilitiesOn } from '../../shared/abilities.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { type Refusal, refusalOf } from '../../shared/console/refusal.ts';
 import type { AttachedTo } from '../../shared/contract.ts';
+import { type Mode, modeOf } from '../../shared/mode.ts';
 import type { Actions } from './actions.ts';
 import type { ActivityState } from './activity-store.ts';
 import type { ClusterFeed, ClusterState } from './cluster-store.ts';
 import type { InterfaceState, InterfaceStore } from './interface-store.ts';
-import { showsOwnCluster, type TapeCursor, type TapeState } from './tape-cursor.ts';
+import type { TapeCursor, TapeState } from './tape-cursor.ts';
 
 export interface Panel {
   cluster: ClusterFeed;
@@ -47,46 +50,35 @@ export function useView<T>(select: (view: ClusterView) => T): T {
   });
 }
 
-/** Whether the nodes that are shown allow it. */
-export function useCan(ability: Ability): boolean {
-  return useAbilities().includes(ability);
+/** The time follows the view that is displayed, which lags the cursor while a part of the recording loads. */
+export function useMode(): Mode {
+  const cursor = useTape(useShallow(({ recording, hasLive }) => ({ recording, hasLive })));
+  return useCluster(useShallow(({ info, view, pastAt }) => modeOf(info, view, { ...cursor, at: pastAt })));
 }
 
-/** Whether this node allows it. */
-export function useCanOn(nodeId: number, ability: Ability): boolean {
-  const can = useAbilities();
-  return useView(({ nodes }) =>
-    nodes.some(({ process }) => process.nodeId === nodeId && abilitiesOn(process, can).includes(ability)),
-  );
-}
-
-const NONE: readonly Ability[] = [];
-
-/** Nothing can be done to the nodes of a recording. */
-export function useAbilities(): readonly Ability[] {
-  const live = useLiveAbilities();
-  return useTape(showsOwnCluster) ? live : NONE;
-}
-
-/** Of the live cluster, whatever is shown. */
-export function useLiveAbilities(): readonly Ability[] {
-  return useCluster(({ info }) => info?.can ?? ABILITIES);
+/** Returns null if the command can run now. */
+export function useRefusal(command: ConsoleCommand): Refusal | null {
+  const mode = useMode();
+  return useView(useShallow((view) => refusalOf(command, mode, view)));
 }
 
 /** Whether the cluster that is shown is a sandbox, live or recorded. */
 export function useIsSandbox(): boolean {
-  const isOwn = useTape(showsOwnCluster);
-  return useCluster(({ info, view }) => view?.step?.rules != null || (isOwn && info?.isSandbox === true));
+  const { cluster } = useMode();
+  return useCluster(({ view }) => cluster === 'sandbox' || view?.step?.rules != null);
+}
+
+export function useCan(_ability: 'links' | 'processes'): boolean {
+  return useRefusal({ type: 'heal' }) === null;
+}
+
+export function useCanOn(nodeId: number, _ability: 'processes'): boolean {
+  return useRefusal({ type: 'kill', target: { kind: 'node', nodeId } }) === null;
 }
 
 /** Whether the processes, disks and network of the nodes that are shown are simulated. */
 export function useIsSimulated(): boolean {
   return useCluster(({ view }) => view?.nodes.some(({ process }) => process.isSimulated) === true);
-}
-
-/** Whether the window is the playground page, which has no processes, files or network. */
-export function useIsPage(): boolean {
-  return useCluster(({ info }) => info?.host === 'page');
 }
 
 /** Null when the panel has started the cluster that is live. */

@@ -38,11 +38,7 @@ export async function openPanel(
     requestFrame: (callback) => host.requestFrame(callback),
   });
   const notify = (title: string, description: string) => void notices.push(`${title}: ${description}`);
-  const actions = createActions({
-    ...{ bridge, ui, tape, notify },
-    attached: () => cluster.store.getState().info?.attached ?? null,
-    clusterId: () => cluster.clusterId,
-  });
+  const actions = createActions({ bridge, ui, tape, notify, cluster });
   const panel = { cluster, ui, actions, tape, activity: createActivityStore(cluster) };
   render(<PanelProvider panel={panel}>{part}</PanelProvider>);
   await act(settled);

@@ -7,8 +7,7 @@ import type { ProcessView } from '../../../../engine/protocol/control/process-vi
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
-import { useActions, useAttached, useTape, useView } from '../../store/panel-context.tsx';
-import { showsOwnCluster } from '../../store/tape-cursor.ts';
+import { useActions, useAttached, useMode, useView } from '../../store/panel-context.tsx';
 import { CommandLine } from './command-line.tsx';
 import { moveCommand } from './move-command.ts';
 
@@ -16,14 +15,13 @@ const PROBE_KEY = 'quorumlab-probe';
 
 /** Only where the panel has not started the cluster, and for members that can lead. */
 export function LeadHere({ process: { nodeId, state } }: { process: ProcessView }) {
-  const attached = useAttached();
-  const isOwn = useTape(showsOwnCluster);
+  const { cluster, time } = useMode();
   const [isAsking, setAsking] = useState(false);
   const canLead = useView(
     (view) =>
       (leaderOf(view)?.process.nodeId ?? nodeId) !== nodeId && membersOf(view).voters.includes(nodeId),
   );
-  if (attached === null || !isOwn || !canLead || state !== 'running') return null;
+  if (cluster !== 'attached' || time === 'past' || !canLead || state !== 'running') return null;
   return (
     <>
       <Button

@@ -1,21 +1,19 @@
 // The console tab: the commands that were run, and their output.
 import { useCallback, useEffect, useLayoutEffect, useRef } from 'react';
-import type { Ability } from '../../../shared/abilities.ts';
 import { findCommand } from '../../../shared/console/commands.ts';
-import { useActions, useCluster, useInterface, useLiveAbilities } from '../../store/panel-context.tsx';
+import { parseConsoleLine } from '../../../shared/console/grammar.ts';
+import { modeRefusalOf } from '../../../shared/console/refusal.ts';
+import { modeOf } from '../../../shared/mode.ts';
+import { useActions, useCluster, useInterface } from '../../store/panel-context.tsx';
 import { ConsoleEntryView } from './console-entry.tsx';
 
-const EXAMPLES: readonly { line: string; needs?: Ability }[] = [
-  // Nothing is offered that would write into a cluster of somebody else.
-  { line: 'set greeting "hello world"', needs: 'processes' },
-  { line: 'get greeting', needs: 'processes' },
-  { line: 'status' },
-  { line: 'kill leader', needs: 'processes' },
-  { line: 'partition n1 | n2 n3', needs: 'links' },
-  { line: 'member add', needs: 'members' },
-  { line: 'scan' },
-  { line: 'watch' },
-  { line: 'help' },
+const QUERIES = ['status', 'scan', 'watch', 'help'];
+const CHANGES = [
+  'set greeting "hello world"',
+  'get greeting',
+  'kill leader',
+  'partition n1 | n2 n3',
+  'member add',
 ];
 
 const LAB_EXAMPLES = [
@@ -98,16 +96,23 @@ function isHelp(line: string): boolean {
 
 function Welcome() {
   const actions = useActions();
-  const can = useLiveAbilities();
-  const isLab = useCluster(({ info }) => info?.lab !== undefined);
-  const examples = isLab
-    ? LAB_EXAMPLES
-    : EXAMPLES.filter(({ needs }) => needs === undefined || can.includes(needs)).map(({ line }) => line);
+  // The console runs on the live cluster, whatever is shown.
+  const mode = modeOf(
+    useCluster(({ info }) => info),
+    null,
+  );
+  const isAttached = mode.cluster === 'attached';
+  const isSupported = (line: string): boolean => {
+    const parsed = parseConsoleLine(line);
+    return parsed.ok && parsed.command !== null && modeRefusalOf(parsed.command, mode) === null;
+  };
+  const examples =
+    mode.cluster === 'lab' ? LAB_EXAMPLES : [...(isAttached ? [] : CHANGES), ...QUERIES].filter(isSupported);
   return (
     <div className="font-sans">
       <p className="text-title font-medium">Console</p>
       <p className="mb-2 text-dim">
-        {can.includes('processes')
+        {!isAttached
           ? 'Run commands on keys, nodes and faults.'
           : 'Commands that change the cluster ask for confirmation.'}{' '}
         Tab completes a command, and ↑ recalls the previous one. Pasted lines run in order.

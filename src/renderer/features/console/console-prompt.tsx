@@ -3,7 +3,7 @@ import { useId } from 'react';
 import { hintConsoleLine } from '../../../shared/console/completion.ts';
 import { pastedCommands } from '../../model/console/pasted-commands.ts';
 import { count } from '../../model/text/format.ts';
-import { useActions, useCluster, useIsPage, useIsSandbox } from '../../store/panel-context.tsx';
+import { useActions, useMode } from '../../store/panel-context.tsx';
 import { CONSOLE_INPUT_ID } from './focus-console.ts';
 import { type Prompt, usePrompt } from './use-prompt.ts';
 
@@ -14,16 +14,14 @@ const PROMPT_CHARS_MAX = 100_000;
 export function ConsolePrompt() {
   const prompt = usePrompt();
   const { notify } = useActions();
-  const isPast = useCluster(({ pastAt }) => pastAt !== null);
-  const isSandbox = useIsSandbox();
-  const isPage = useIsPage();
+  const { cluster, time, host } = useMode();
   const listId = useId();
   const hintId = useId();
   const shown = prompt.candidates.slice(0, CANDIDATES_SHOWN);
   return (
     <div className="font-mono">
       <div className="prompt-help" hidden={prompt.text === '' && prompt.waiting === 0}>
-        {isPast ? (
+        {time === 'past' ? (
           <p role="status" className="px-4 py-1 font-sans text-small text-accent">
             The window shows a replay. Commands run on the live cluster.
           </p>
@@ -58,7 +56,7 @@ export function ConsolePrompt() {
           autoComplete="off"
           autoCorrect="off"
           spellCheck={false}
-          placeholder={isSandbox ? 'set x 1' : 'set greeting hello'}
+          placeholder={cluster === 'sandbox' ? 'set x 1' : 'set greeting hello'}
           value={prompt.text}
           onChange={(event) =>
             prompt.change(event.target.value, event.target.selectionStart ?? event.target.value.length)
@@ -69,7 +67,7 @@ export function ConsolePrompt() {
             const { length } = event.dataTransfer.getData('text');
             if (length <= PROMPT_CHARS_MAX) return;
             event.preventDefault();
-            notify('The text is too long for the prompt', tooLongWords(length, isPage));
+            notify('The text is too long for the prompt', tooLongWords(length, host === 'page'));
           }}
           onPaste={(event) => {
             const pasted = event.clipboardData.getData('text');
@@ -78,7 +76,10 @@ export function ConsolePrompt() {
             if (!isLines && pasted.length <= PROMPT_CHARS_MAX) return;
             event.preventDefault();
             if (!isLines)
-              return notify('The text is too long for the prompt', tooLongWords(pasted.length, isPage));
+              return notify(
+                'The text is too long for the prompt',
+                tooLongWords(pasted.length, host === 'page'),
+              );
             const commands = prompt.text.trim() === '' ? pastedCommands(pasted) : BEGUN;
             if (typeof commands === 'string') notify('The pasted lines were not run', commands);
             else prompt.runAll(commands);

@@ -2,12 +2,13 @@
 
 import type { NodeView, RecoveryNote } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { DiskStatus, NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
+import { target } from '../../model/actions/action.ts';
 import { alarmAdvice, alarmSentence } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, clockTime, count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { recoveryWords, refetchWords } from '../../model/text/recovery.ts';
 import { ruleLabel } from '../../model/why/rule-texts.ts';
-import { useCanOn, useIsSimulated, useView } from '../../store/panel-context.tsx';
+import { useIsSimulated, useRefusal, useView } from '../../store/panel-context.tsx';
 import { Facts, Section } from './section.tsx';
 
 export function AlarmsSection({ node }: { node: NodeView }) {
@@ -99,7 +100,7 @@ export function LogSection({ disk, keyspace }: { disk: DiskStatus; keyspace: Nod
 export function SnapshotsSection({ nodeId, disk }: { nodeId: number; disk: DiskStatus }) {
   const { snapshots, snapshotWrittenBytes } = disk;
   const [newest] = snapshots;
-  const canTake = useCanOn(nodeId, 'disks');
+  const canTake = useRefusal({ type: 'snapshot', target: target(nodeId) }) === null;
   // As text, so that the feed's growth draws this section only when a time was found in it.
   const times = useView(({ feed }) =>
     snapshots.map(({ index }) => snapshotTime(feed, nodeId, index)).join(' '),

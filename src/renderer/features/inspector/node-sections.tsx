@@ -5,16 +5,17 @@ import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { LinkStatus, NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
+import { target } from '../../model/actions/action.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { linkFaultWords } from '../../model/text/faults.ts';
 import { bytes, count, duration, milliseconds, shortCount, UNKNOWN } from '../../model/text/format.ts';
-import { useActions, useCanOn, useIsSimulated } from '../../store/panel-context.tsx';
+import { useActions, useIsSimulated, useRefusal } from '../../store/panel-context.tsx';
 import { Facts, Section } from './section.tsx';
 
 export function FaultsSection({ node }: { node: NodeView }) {
   const actions = useActions();
-  const canHeal = useCanOn(node.process.nodeId, 'processes');
-  const { nodeId } = node.process;
+  const clear = { type: 'faultClear', target: target(node.process.nodeId) } as const;
+  const canHeal = useRefusal(clear) === null;
   const chips = [
     ...node.disk.map((fault) => ({ id: fault.id, words: diskFaultWords(fault) })),
     ...node.links.map((fault) => ({ id: fault.id, words: linkFaultWords(fault) })),
@@ -35,7 +36,7 @@ export function FaultsSection({ node }: { node: NodeView }) {
                 type="button"
                 className="grid size-4 shrink-0 place-items-center rounded-full hover:bg-hover"
                 aria-label={`Remove fault: ${words}`}
-                onClick={() => void actions.removeFault(nodeId, id)}
+                onClick={() => void actions.perform({ ...clear, faultId: id })}
               >
                 <X size={11} />
               </button>

@@ -44,7 +44,10 @@ export function DeleteKeys({ list, onClose }: { list: KeyList; onClose: () => vo
       }}
       onClose={onClose}
     >
-      <ul className="mt-3 rounded-md bg-sunken px-2.5 py-1.5 font-mono text-small text-dim">
+      <ul
+        hidden={refusal !== null}
+        className="mt-3 rounded-md bg-sunken px-2.5 py-1.5 font-mono text-small text-dim"
+      >
         {named.map((name) => (
           <li key={name} className="truncate">
             {name}

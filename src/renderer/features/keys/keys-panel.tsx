@@ -4,6 +4,7 @@ import { Download, Ellipsis, KeyRound, Plus, RotateCw, Trash2, Upload, X } from 
 import { useMemo, useState } from 'react';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import { PATTERN_CHARACTERS } from '../../../shared/key-view.ts';
+import { ActionButton } from '../../components/action-button.tsx';
 import { Button, IconButton } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { emptiedByEscape } from '../../components/emptied-by-escape.ts';
@@ -17,8 +18,8 @@ import { type KeyWork, lookForKeysAgain } from '../../store/interface-store.ts';
 import {
   useActions,
   useAttached,
-  useCluster,
   useInterface,
+  useMode,
   usePanel,
   useView,
 } from '../../store/panel-context.tsx';
@@ -32,7 +33,7 @@ import { useChanges } from './use-changes.ts';
 
 export function KeysPanel() {
   const { tape } = usePanel();
-  const isPast = useCluster(({ pastAt }) => pastAt !== null);
+  const isPast = useMode().time === 'past';
   const isStepping = useView(({ step }) => step !== undefined);
   if (!isPast) return isStepping ? <KeysInStepMode /> : <Keys />;
   return (
@@ -47,14 +48,11 @@ export function KeysPanel() {
 }
 
 function KeysInStepMode() {
-  const actions = useActions();
   return (
     <EmptyState
       icon={<KeyRound size={20} />}
       title="The key browser is not available in step mode"
-      action={
-        <Button onClick={() => void actions.step({ type: 'step', isOn: false })}>Leave step mode</Button>
-      }
+      action={<ActionButton command={{ type: 'step', isOn: false }}>Leave step mode</ActionButton>}
     >
       Choose Write or Read on a node, or run set and get in the console.
     </EmptyState>

@@ -5,13 +5,13 @@ import { tallyWords } from '../../../../engine/analysis/model/lesson-text.ts';
 import type { LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
-import { useIsSandbox, usePanel } from '../../store/panel-context.tsx';
+import { useMode, usePanel } from '../../store/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
 import { useLessons } from './use-lessons.ts';
 
 export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView }) {
   const { tape } = usePanel();
-  const isSandbox = useIsSandbox();
+  const isSandbox = useMode().cluster === 'sandbox';
   const following = useFollowingLesson(name);
   if (ended === null) return null;
   if (!ended.held && !ended.hasSkips) {

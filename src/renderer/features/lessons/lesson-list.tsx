@@ -5,7 +5,7 @@ import { useEffect, useRef, useState } from 'react';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
 import { pickFile } from '../../store/files.ts';
-import { useActions, useCluster, useInterface, useIsPage, usePanel } from '../../store/panel-context.tsx';
+import { useActions, useCluster, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { takenLessons } from './taken-lessons.ts';
 import { useEndLesson } from './use-end-lesson.ts';
 import { useLessons } from './use-lessons.ts';
@@ -13,7 +13,7 @@ import { useLessons } from './use-lessons.ts';
 export function LessonList() {
   const { ui } = usePanel();
   const open = useInterface((state) => state.overlay === 'lessons');
-  const isPage = useIsPage();
+  const isPage = useMode().host === 'page';
   const close = () => ui.setState({ overlay: null });
   return (
     <Dialog.Root open={open} onOpenChange={(next) => (next ? undefined : close())}>

@@ -10,6 +10,7 @@ import {
   useCluster,
   useInterface,
   useIsSimulated,
+  useMode,
   usePanel,
   useView,
 } from '../../store/panel-context.tsx';
@@ -186,7 +187,7 @@ function Details({ stop }: { stop: LessonStop | undefined }) {
 
 function ForwardButtons({ lesson, steps }: { lesson: LessonView; steps: Steps }) {
   const actions = useActions();
-  const isPast = useCluster(({ pastAt }) => pastAt !== null);
+  const isPast = useMode().time === 'past';
   const isPlaying = useIsMotionPlaying();
   const { stop, isRunning, next } = steps;
   if (!isPast) {

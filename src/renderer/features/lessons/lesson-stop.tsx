@@ -1,6 +1,6 @@
 // The text of one stop: what happened, and then the prediction or the next action.
 import type { LessonPrompt, LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
-import { useIsSandbox } from '../../store/panel-context.tsx';
+import { useMode } from '../../store/panel-context.tsx';
 import { Challenge } from './lesson-challenge.tsx';
 import { Comparison } from './lesson-comparison.tsx';
 import { Ending } from './lesson-ending.tsx';
@@ -103,7 +103,7 @@ function Answer({ prompt }: { prompt: Extract<LessonPrompt, { kind: 'answer' }> 
 
 /** Repeats what the reader has started, and says nothing about its result. */
 function InProgress({ steps: { stop, choice } }: { steps: Steps }) {
-  const isSandbox = useIsSandbox();
+  const isSandbox = useMode().cluster === 'sandbox';
   const { prompt } = stop;
   if (prompt.kind === 'question' && choice !== null) {
     return (

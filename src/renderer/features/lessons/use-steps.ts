@@ -1,14 +1,7 @@
 // Moves through a lesson with buttons and keys. In a sandbox, Back undoes moves; on real nodes, it replays the recording.
 import { useEffect, useRef, useState } from 'react';
 import type { LessonStop, LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
-import {
-  useActions,
-  useCluster,
-  useInterface,
-  useIsSandbox,
-  usePanel,
-  useTape,
-} from '../../store/panel-context.tsx';
+import { useActions, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 import { motionStore, skipMotion, useIsMotionPlaying } from '../motion/motion-store.ts';
 import { pause } from '../step/play.ts';
 import { isTaken } from '../top-bar/shortcuts.ts';
@@ -41,8 +34,8 @@ export interface Steps {
 export function useSteps(lesson: LessonView): Steps {
   const { tape } = usePanel();
   const actions = useActions();
-  const isSandbox = useIsSandbox();
-  const isPast = useCluster(({ pastAt }) => pastAt !== null);
+  const isSandbox = useMode().cluster === 'sandbox';
+  const isPast = useMode().time === 'past';
   const isPlaying = useIsMotionPlaying();
   const { stop, isRunning } = useShownStop(lesson.stop ?? BEFORE_FIRST_STOP, isPlaying);
   const replay = useReplay(lesson, isPast);

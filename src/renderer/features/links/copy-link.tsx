@@ -2,19 +2,15 @@
 import { Link } from 'lucide-react';
 import { toast } from 'sonner';
 import { Button, type ButtonProps } from '../../components/button.tsx';
-import { useActions, useCluster, useTape } from '../../store/panel-context.tsx';
-import { showsOwnCluster } from '../../store/tape-cursor.ts';
+import { useActions, useCluster, useMode } from '../../store/panel-context.tsx';
 import { showLinkDialog } from './link-dialog.tsx';
 
 /** Renders nothing outside the playground, or if there is nothing to link to. */
 export function CopyLink(props: ButtonProps) {
   const actions = useActions();
-  const isOwn = useTape(showsOwnCluster);
-  const hasLink = useCluster(
-    ({ info, view }) =>
-      info?.host === 'page' && (info.isSandbox === true || view?.lesson?.name !== undefined),
-  );
-  if (!isOwn || !hasLink) return null;
+  const { cluster, host } = useMode();
+  const hasLesson = useCluster(({ view }) => view?.lesson?.name !== undefined);
+  if (host !== 'page' || !(cluster === 'sandbox' || (cluster === 'own' && hasLesson))) return null;
   const copy = (): Promise<void> =>
     actions
       .createLink()

@@ -4,16 +4,14 @@ import { useState } from 'react';
 import { playgroundPage } from '../../../shared/playground-page.ts';
 import { Button, type ButtonProps } from '../../components/button.tsx';
 import { saveFile } from '../../store/files.ts';
-import { useActions, useCluster, useTape } from '../../store/panel-context.tsx';
-import { showsOwnCluster } from '../../store/tape-cursor.ts';
+import { useActions, useMode } from '../../store/panel-context.tsx';
 
 /** Renders nothing outside a sandbox, or in the playground, which cannot read the files of the build. */
 export function SaveAsPage(props: ButtonProps) {
   const actions = useActions();
-  const isOwn = useTape(showsOwnCluster);
-  const canSave = useCluster(({ info }) => info?.isSandbox === true && info.host !== 'page');
+  const { cluster, host } = useMode();
   const [isSaving, setSaving] = useState(false);
-  if (!isOwn || !canSave) return null;
+  if (cluster !== 'sandbox' || host === 'page') return null;
   const save = async (): Promise<void> => {
     setSaving(true);
     try {

@@ -5,14 +5,22 @@ import { useId, useState } from 'react';
 import type { WorkloadStatus } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { WorkloadRequest } from '../../../shared/contract.ts';
 import { LAB_RATE_MAX } from '../../../shared/lab.ts';
+import { ActionButton } from '../../components/action-button.tsx';
 import { Button } from '../../components/button.tsx';
 import { count, shortCount } from '../../model/text/format.ts';
-import { useActions, useInterface, usePanel, useView } from '../../store/panel-context.tsx';
-import { useLab } from '../step/use-lab.ts';
+import {
+  useActions,
+  useCluster,
+  useInterface,
+  useMode,
+  usePanel,
+  useRefusal,
+  useView,
+} from '../../store/panel-context.tsx';
 
 export function LoadPopover() {
   const { ui, cluster } = usePanel();
-  const isLab = useLab() !== null;
+  const isLab = useMode().cluster === 'lab';
   const running = useView(({ workload }) => workload.running);
   const rate = useView(({ workload }) => rateText(workload));
   /** A load that runs may have been started elsewhere, in the console for one: the form starts from it. */
@@ -76,16 +84,18 @@ function LoadForm() {
   const workload = useView((view) => view.workload);
   const { ui } = usePanel();
   const actions = useActions();
-  const lab = useLab();
+  const lab = useCluster(({ info }) => info?.lab ?? null);
   const remembered = useInterface((state) => state.loadRequest);
   // The remembered rate suits Quorumlab nodes, and can overwhelm a script.
   const [labRate, setLabRate] = useState(workload.ratePerSecond || (lab?.ratePerSecond ?? 0));
   const request = lab === null ? remembered : { ...remembered, ratePerSecond: labRate };
+  const command = { type: 'load', ...request } as const;
+  const refusal = useRefusal(command);
   return (
     <form
       onSubmit={(event) => {
         event.preventDefault();
-        void actions.startLoad(request);
+        void actions.perform(command);
       }}
     >
       <h2 className="text-title font-semibold">Load generator</h2>
@@ -116,13 +126,18 @@ function LoadForm() {
       </div>
       {workload.running || workload.acknowledged > 0 ? <LoadResult workload={workload} /> : null}
       <div className="mt-4 flex justify-end gap-2">
-        <Button type="submit" kind={workload.running ? 'plain' : 'primary'}>
+        <Button
+          type="submit"
+          disabled={refusal !== null}
+          title={refusal?.reason}
+          kind={workload.running ? 'plain' : 'primary'}
+        >
           <Play size={13} /> {workload.running ? 'Apply' : 'Start load'}
         </Button>
         {workload.running ? (
-          <Button kind="primary" onClick={() => void actions.stopLoad()}>
+          <ActionButton kind="primary" command={{ type: 'loadStop' }}>
             <Square size={12} /> Stop load
-          </Button>
+          </ActionButton>
         ) : null}
       </div>
     </form>

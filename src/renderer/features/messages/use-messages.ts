@@ -6,8 +6,7 @@ import { operationsIn } from '../../../../engine/analysis/timeline/client-operat
 import { delayMsMax, linkTroublesIn } from '../../../../engine/analysis/timeline/link-faults.ts';
 import { messagesIn, type TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
 import type { Edges } from '../../model/playback/time-range.ts';
-import { usePanel, useTape } from '../../store/panel-context.tsx';
-import { showsOwnCluster } from '../../store/tape-cursor.ts';
+import { useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 
 const RECENT_MAX = 3000;
 /** Nodes report a message up to so much later. And while the range moves by less, nothing is read again. */
@@ -47,7 +46,7 @@ function isTelling(item: ClusterItem): boolean {
 /** What has arrived from the live cluster since the diagram was opened; nothing while a recording is shown. */
 function useRecentItems(from: number, to: number): readonly TimedItem[] {
   const { cluster } = usePanel();
-  const isOwn = useTape(showsOwnCluster);
+  const isOwn = useMode().cluster !== 'recording';
   const kept = useRef<readonly TimedItem[]>([]);
   const [version, more] = useReducer((count: number) => count + 1, 0);
   const isInside = useRef(({ at }: TimedItem) => from <= at && at <= to);

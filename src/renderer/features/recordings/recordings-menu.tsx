@@ -4,7 +4,7 @@ import { Button } from '../../components/button.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import { edgesOf } from '../../model/playback/time-range.ts';
 import { pickFile } from '../../store/files.ts';
-import { useActions, useIsPage, usePanel, useTape } from '../../store/panel-context.tsx';
+import { useActions, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 import { SHIPPED } from '../../store/shipped-recordings.ts';
 
 const MINUTE_MS = 60_000;
@@ -12,9 +12,9 @@ const MINUTE_MS = 60_000;
 export function RecordingsMenu() {
   const { tape } = usePanel();
   const actions = useActions();
-  const isLive = useTape(({ recording }) => recording === null);
+  const canSave = useMode().cluster !== 'recording';
   // The template of a web page is a file that the playground page cannot load.
-  const isPage = useIsPage();
+  const isPage = useMode().host === 'page';
   const hasFiles = useTape(({ hasLive }) => hasLive);
   const saves = (as: 'recording' | 'page'): readonly MenuEntry[] => {
     const save = (label: string, lastMs: number | null): MenuEntry => ({
@@ -44,7 +44,7 @@ export function RecordingsMenu() {
           onSelect: () => void actions.openShipped(shipped),
         }))
       : []),
-    ...(isLive
+    ...(canSave
       ? ([
           { kind: 'separator', id: 'save' },
           {
@@ -54,7 +54,7 @@ export function RecordingsMenu() {
           },
         ] as const)
       : []),
-    ...(isLive && !isPage
+    ...(canSave && !isPage
       ? ([
           {
             kind: 'sub',

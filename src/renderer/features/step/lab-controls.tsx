@@ -1,8 +1,7 @@
 // The strips and the top bar's switch for the programs of `quorumlab lab`, whose timers cannot be stopped.
 import type { StepView } from '../../../../engine/protocol/control/stepping.ts';
 import { Hint } from '../../components/hint.tsx';
-import { useView } from '../../store/panel-context.tsx';
-import { useStepControls } from './use-step.ts';
+import { useActions, useMode, useView } from '../../store/panel-context.tsx';
 
 export function LabStrip({ command }: { command: string }) {
   return (
@@ -35,7 +34,8 @@ export function HoldStrip({ holds }: { holds: NonNullable<StepView['holds']> }) 
 }
 
 export function HoldControl() {
-  const { disabled, perform } = useStepControls();
+  const { perform } = useActions();
+  const disabled = useMode().time === 'past';
   const holdsAll = useView(({ step }) => step?.holds?.all === true);
   return (
     <fieldset className="segments" aria-label="Message delivery" disabled={disabled}>

@@ -2,18 +2,19 @@
 import { Pause, Play, Redo2, Undo2 } from 'lucide-react';
 import { useEffect } from 'react';
 import type { MovesView } from '../../../../engine/protocol/control/stepping.ts';
+import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { Button } from '../../components/button.tsx';
 import { count } from '../../model/text/format.ts';
-import { useActions, usePanel, useView } from '../../store/panel-context.tsx';
+import { useActions, useMode, usePanel, useView } from '../../store/panel-context.tsx';
 import { CONSOLE_INPUT_ID } from '../console/focus-console.ts';
 import { SPEED_MAX, SPEED_MIN, setMotionSpeed, useMotionSpeed } from '../motion/motion-store.ts';
 import { pause, play, useIsPlaying } from './play.ts';
-import { useIsInChallenge, useStepControls } from './use-step.ts';
+import { useIsInChallenge } from './use-step.ts';
 
 export function MoveControls({ moves }: { moves: MovesView }) {
   const panel = usePanel();
   const { actions } = panel;
-  const { disabled } = useStepControls();
+  const disabled = useMode().time === 'past';
   const isPlaying = useIsPlaying();
   const obstacle = useIsInChallenge()
     ? 'In a challenge, you choose every move'
@@ -22,9 +23,9 @@ export function MoveControls({ moves }: { moves: MovesView }) {
       : null;
   usePauseOnChange();
   useUndoKeys(!disabled && moves.canUndo, !disabled && moves.canRedo);
-  const once = (action: () => Promise<boolean>) => (): void => {
+  const once = (command: ConsoleCommand) => (): void => {
     pause();
-    void action();
+    void actions.perform(command);
   };
   return (
     <fieldset className="move-controls" aria-label="Moves" disabled={disabled}>
@@ -32,7 +33,7 @@ export function MoveControls({ moves }: { moves: MovesView }) {
         aria-label="Undo"
         title="Undo (Ctrl+Z)"
         disabled={!moves.canUndo}
-        onClick={once(actions.undoMove)}
+        onClick={once({ type: 'undo' })}
       >
         <Undo2 size={14} /> <span className="move-label">Undo</span>
       </Button>
@@ -40,7 +41,7 @@ export function MoveControls({ moves }: { moves: MovesView }) {
         aria-label="Redo"
         title="Redo (Ctrl+Shift+Z)"
         disabled={!moves.canRedo}
-        onClick={once(actions.redoMove)}
+        onClick={once({ type: 'redo' })}
       >
         <Redo2 size={14} /> <span className="move-label">Redo</span>
       </Button>
@@ -58,7 +59,7 @@ export function MoveControls({ moves }: { moves: MovesView }) {
       <Button
         title={obstacle ?? `Next: ${moves.due?.line}`}
         disabled={obstacle !== null}
-        onClick={once(actions.playMove)}
+        onClick={once({ type: 'play', moves: 1 })}
       >
         Next event
       </Button>
@@ -107,7 +108,8 @@ function useUndoKeys(canUndo: boolean, canRedo: boolean): void {
       if (keepsUndo(event.target)) return;
       event.preventDefault();
       pause();
-      if (event.shiftKey ? canRedo : canUndo) void (event.shiftKey ? actions.redoMove() : actions.undoMove());
+      if (event.shiftKey ? canRedo : canUndo)
+        void actions.perform({ type: event.shiftKey ? 'redo' : 'undo' });
     };
     document.addEventListener('keydown', onKey);
     return () => document.removeEventListener('keydown', onKey);

@@ -38,7 +38,7 @@ export async function play({ cluster, actions }: Pick<Panel, 'cluster' | 'action
     const durationMs = Math.min(WAIT_MS_MAX, (toMs - moves.timeMs) * SLOWDOWN) / motionStore.getState().speed;
     usePlayState.setState({ wait: { count: moves.count, toMs, durationMs } });
     await new Promise((resolve) => setTimeout(resolve, durationMs));
-    if (!isRunning() || !(await actions.playMove())) break;
+    if (!isRunning() || !(await actions.perform({ type: 'play', moves: 1 }))) break;
     await motionEnded();
   }
   if (isRunning()) pause();

@@ -9,9 +9,9 @@ import {
 } from '../../../../engine/protocol/control/stepping.ts';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
-import { useView } from '../../store/panel-context.tsx';
+import { useActions, useMode, useView } from '../../store/panel-context.tsx';
 import { RuleSource } from './rule-source.tsx';
-import { useIsInChallenge, useStepControls } from './use-step.ts';
+import { useIsInChallenge } from './use-step.ts';
 
 export function RuleSwitches() {
   const rules = useView(({ step }) => step?.rules ?? null);
@@ -46,7 +46,8 @@ interface RuleSwitchProps {
 }
 
 function RuleSwitch({ rule, rules, isLocked, children }: RuleSwitchProps) {
-  const { disabled, perform } = useStepControls();
+  const { perform } = useActions();
+  const disabled = useMode().time === 'past';
   const { label, source, effect } = RULE_TEXTS[rule];
   return (
     <div className="rule-switch" title={`${effect} Console name: ${rule}`}>

@@ -7,6 +7,6 @@ export function sandboxEntries(actions: Actions): MenuEntry[] {
   return SANDBOX_SIZES.map((nodes) => ({
     kind: 'item',
     label: `${nodes} nodes`,
-    onSelect: () => void actions.openSandbox(nodes),
+    onSelect: () => void actions.perform({ type: 'sandboxOpen', nodes }),
   }));
 }

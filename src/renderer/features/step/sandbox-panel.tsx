@@ -1,14 +1,10 @@
 // The switches of a sandbox, and the buttons that reset and close it.
 import { type ReactNode, useState } from 'react';
-import { Button } from '../../components/button.tsx';
-import { useActions } from '../../store/panel-context.tsx';
+import { ActionButton } from '../../components/action-button.tsx';
 import { RuleSwitches } from './rule-switches.tsx';
-import { useStepControls } from './use-step.ts';
 
 /** `events` is the event log, which shares its place with the switches. */
 export function SandboxPanel({ events }: { events: ReactNode }) {
-  const actions = useActions();
-  const { disabled, perform } = useStepControls();
   const [showsEvents, setShowsEvents] = useState(false);
   return (
     <aside className="step-panel" aria-label="Sandbox" data-testid="sandbox">
@@ -21,23 +17,21 @@ export function SandboxPanel({ events }: { events: ReactNode }) {
             Events
           </button>
         </fieldset>
-        <Button
+        <ActionButton
           size="small"
           aria-label="Reset sandbox"
           title="Restore empty logs and the default rules"
-          disabled={disabled}
-          onClick={() => perform({ type: 'sandboxReset' })}
+          command={{ type: 'sandboxReset' }}
         >
           Reset
-        </Button>
-        <Button
+        </ActionButton>
+        <ActionButton
           size="small"
           title="Delete the sandbox and return to your cluster"
-          disabled={disabled}
-          onClick={() => void actions.closeSandbox()}
+          command={{ type: 'sandboxClose' }}
         >
           Close sandbox
-        </Button>
+        </ActionButton>
       </header>
       {showsEvents ? <div className="relative min-h-0 flex-1">{events}</div> : <RuleSwitches />}
     </aside>

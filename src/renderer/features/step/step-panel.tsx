@@ -2,24 +2,23 @@
 import { CopyPlus } from 'lucide-react';
 import { type RefObject, useLayoutEffect, useRef } from 'react';
 import type { HeldMessage, NextMessage, StepView } from '../../../../engine/protocol/control/stepping.ts';
-import { Button, IconButton } from '../../components/button.tsx';
+import { ActionButton } from '../../components/action-button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { count } from '../../model/text/format.ts';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
 import { requestsOf, requestText } from './node-requests.ts';
-import { useStepControls } from './use-step.ts';
 
 const SHOWN_MESSAGES_MAX = 100;
 
 export function StepPanel({ step }: { step: StepView }) {
-  const { held, pending, rules, holds } = step;
+  const { held, pending, holds } = step;
   const answered = requestsOf(step).findLast(({ state }) => state !== 'pending');
   const list = useRef<HTMLElement>(null);
   const rememberFocus = useFocusAfterRemoval(list, held);
   return (
     <aside className="step-panel" aria-label="Step mode" data-testid="step-panel">
       <h2 className="px-3 pt-2 text-title font-semibold">Messages in flight</h2>
-      <BulkButtons isEmpty={held.length === 0} canResume={rules === null} canSettle={holds === undefined} />
+      <BulkButtons canSettle={holds === undefined} />
       <ScrollRegion ref={list} label="Held messages" className="held-list" onFocus={rememberFocus}>
         {holds === undefined ? null : <WaitingHolds next={holds.next} />}
         {held.length === 0 ? (
@@ -60,69 +59,53 @@ export function StepPanel({ step }: { step: StepView }) {
 
 /** The holds that have not caught a message yet. */
 function WaitingHolds({ next }: { next: readonly NextMessage[] }) {
-  const { disabled, perform } = useStepControls();
   if (next.length === 0) return null;
   return (
     <div className="held-message flex items-center gap-1" data-testid="waiting-holds">
       <p className="min-w-0 flex-1">Waiting for the next {next.map(messageTitle).join(', ')}</p>
-      <Button size="small" disabled={disabled} onClick={() => perform({ type: 'hold', next: null })}>
+      <ActionButton size="small" command={{ type: 'hold', next: null }}>
         Cancel
-      </Button>
+      </ActionButton>
     </div>
   );
 }
 
-/** A sandbox cannot resume, because it is always in step mode. Nodes whose timers keep running never settle. */
-function BulkButtons({
-  isEmpty,
-  canResume,
-  canSettle,
-}: Record<'isEmpty' | 'canResume' | 'canSettle', boolean>) {
-  const { disabled, perform } = useStepControls();
+function BulkButtons({ canSettle }: { canSettle: boolean }) {
   return (
     <div className="flex flex-wrap gap-1 px-3 py-1.5">
-      <Button
+      <ActionButton
         size="small"
-        disabled={disabled || isEmpty}
         title={`Deliver the messages that are held now${canSettle ? ', and hold the replies' : ''}`}
-        onClick={() => perform({ type: 'deliver', messages: 'all' })}
+        command={{ type: 'deliver', messages: 'all' }}
       >
         Deliver all
-      </Button>
-      {canSettle ? (
-        <Button
-          size="small"
-          disabled={disabled || isEmpty}
-          title="Deliver messages and their replies until none is left"
-          onClick={() => perform({ type: 'settle' })}
-        >
-          Settle
-        </Button>
-      ) : null}
-      <Button
+      </ActionButton>
+
+      <ActionButton
         size="small"
-        disabled={disabled || isEmpty}
-        onClick={() => perform({ type: 'drop', messages: 'all' })}
+        title="Deliver messages and their replies until none is left"
+        command={{ type: 'settle' }}
       >
+        Settle
+      </ActionButton>
+
+      <ActionButton size="small" command={{ type: 'drop', messages: 'all' }}>
         Drop all
-      </Button>
-      {canResume ? (
-        <Button
-          size="small"
-          className="ml-auto"
-          disabled={disabled}
-          title="Leave step mode and release the held messages"
-          onClick={() => perform({ type: 'step', isOn: false })}
-        >
-          Resume
-        </Button>
-      ) : null}
+      </ActionButton>
+
+      <ActionButton
+        size="small"
+        className="ml-auto"
+        title="Leave step mode and release the held messages"
+        command={{ type: 'step', isOn: false }}
+      >
+        Resume
+      </ActionButton>
     </div>
   );
 }
 
 function MessageRow({ message }: { message: HeldMessage }) {
-  const { disabled, perform } = useStepControls();
   const { id } = message;
   const title = messageTitle(message);
   const name = `message ${id}, ${title}`;
@@ -130,31 +113,26 @@ function MessageRow({ message }: { message: HeldMessage }) {
     <li className="held-message" data-testid="held-message">
       <div className="flex items-center gap-1">
         <p className="min-w-0 flex-1 leading-3.5 font-semibold">{title}</p>
-        <Button
+        <ActionButton
           size="small"
           kind="primary"
           aria-label={`Deliver ${name}`}
-          disabled={disabled}
-          onClick={() => perform({ type: 'deliver', messages: { id } })}
+          command={{ type: 'deliver', messages: { id } }}
         >
           Deliver
-        </Button>
-        <Button
-          size="small"
-          aria-label={`Drop ${name}`}
-          disabled={disabled}
-          onClick={() => perform({ type: 'drop', messages: { id } })}
-        >
+        </ActionButton>
+        <ActionButton size="small" aria-label={`Drop ${name}`} command={{ type: 'drop', messages: { id } }}>
           Drop
-        </Button>
-        <IconButton
+        </ActionButton>
+        <ActionButton
           size="small"
-          name={`Duplicate ${name}`}
-          hint="Duplicate"
-          icon={<CopyPlus size={13} />}
-          disabled={disabled}
-          onClick={() => perform({ type: 'duplicate', id })}
-        />
+          data-shape="icon"
+          aria-label={`Duplicate ${name}`}
+          title="Duplicate"
+          command={{ type: 'duplicate', id }}
+        >
+          <CopyPlus size={13} />
+        </ActionButton>
       </div>
       <p className="held-fields selectable">
         {[`#${id}`, ...messageFields(message)].map((field) => (

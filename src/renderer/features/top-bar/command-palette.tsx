@@ -4,37 +4,37 @@ import { Command } from 'cmdk';
 import { Dialog } from 'radix-ui';
 import { useState } from 'react';
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { NODES_MAX } from '../../../../engine/analysis/model/membership.ts';
-import { type Ability, abilitiesOn } from '../../../shared/abilities.ts';
-import { currentLeader } from '../../model/cluster/health.ts';
-import { isDown, nodeName } from '../../model/text/appearance.ts';
+import type { Mode } from '../../../shared/mode.ts';
+import { allActions } from '../../model/actions/cluster-actions.ts';
+import { nodeName } from '../../model/text/appearance.ts';
 import { pickFile } from '../../store/files.ts';
-import { closeInspector, openTab } from '../../store/interface-store.ts';
+import { closeInspector, type Overlay, openTab, THEMES } from '../../store/interface-store.ts';
 import {
   type Panel,
-  useAbilities,
   useCluster,
   useInterface,
+  useMode,
   usePanel,
-  useTape,
+  useView,
 } from '../../store/panel-context.tsx';
 import { SHIPPED } from '../../store/shipped-recordings.ts';
-import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { focusConsole } from '../console/focus-console.ts';
+import { useTabs } from './use-tabs.ts';
 
 interface PaletteItem {
   group: string;
   label: string;
-  hint?: string;
+  hint?: string | undefined;
   run: () => void;
 }
 
 export function CommandPalette() {
   const panel = usePanel();
   const open = useInterface((state) => state.overlay === 'palette');
+  const hasView = useCluster(({ view }) => view !== null);
   const close = () => panel.ui.setState({ overlay: null });
   return (
-    <Dialog.Root open={open} onOpenChange={(next) => (next ? undefined : close())}>
+    <Dialog.Root open={open && hasView} onOpenChange={(next) => (next ? undefined : close())}>
       <Dialog.Portal>
         <Dialog.Overlay className="backdrop" />
         <Dialog.Content className="dialog palette floating" aria-describedby={undefined}>
@@ -48,18 +48,14 @@ export function CommandPalette() {
 
 function PaletteList({ close }: { close: () => void }) {
   const panel = usePanel();
-  const view = useCluster((state) => state.view);
-  const isLive = useTape(({ at }) => at === null);
-  const abilities = useAbilities();
-  // Nobody can change the past.
-  const can = isLive ? abilities : [];
-  const cluster =
-    view === null || !can.includes('processes')
-      ? []
-      : isLab(panel)
-        ? labItems(panel, view)
-        : clusterItems(panel, view, can);
-  const all = view === null ? [] : [...cluster, ...nodeItems(panel, view, can), ...windowItems(panel)];
+  const view = useView((current) => current);
+  const mode = useMode();
+  const tabs = useTabs().map(({ id, paletteLabel }) => ({
+    group: 'Window',
+    label: paletteLabel,
+    run: () => openTab(panel.ui, id),
+  }));
+  const all = [...clusterItems(panel, mode, view), ...windowItems(panel, mode), ...tabs];
   const [typed, setTyped] = useState('');
   const items = found(all, typed);
   const groups = [...new Set(items.map(({ group }) => group))];
@@ -118,255 +114,52 @@ function found(items: readonly PaletteItem[], typed: string): readonly PaletteIt
     .toSorted((left, right) => rank(left) - rank(right));
 }
 
-function clusterItems({ actions, ui }: Panel, view: ClusterView, can: readonly Ability[]): PaletteItem[] {
-  const group = 'Cluster';
-  const leader = currentLeader(view);
-  const items: PaletteItem[] = [];
-  if (leader !== null && leader.process.isElsewhere === undefined) {
-    const { nodeId } = leader.process;
-    items.push(
-      {
-        group,
-        label: 'Kill leader',
-        hint: 'and verify acknowledged writes',
-        run: () => void actions.killTheLeader(),
-      },
-      { group, label: 'Pause the leader', hint: nodeName(nodeId), run: () => void actions.pause(nodeId) },
-      {
-        group,
-        label: 'Make the leader step down',
-        hint: nodeName(nodeId),
-        run: () => void actions.stepDown(nodeId),
-      },
-    );
-    if (can.includes('links')) {
-      items.push({
-        group,
-        label: 'Isolate the leader',
-        hint: 'partition it from all nodes',
-        run: () => isolate(actions, view, nodeId),
-      });
-    }
-  }
-  if (can.includes('disks')) {
-    items.push({
-      group,
-      label: 'Cut the power of all nodes',
-      hint: 'loses data that was not fsynced',
-      run: () => void actions.powerCutAll(),
-    });
-  }
-  items.push({
-    group,
-    label: 'Lessons…',
-    hint: 'guided experiments',
-    run: () => ui.setState({ overlay: 'lessons' }),
+/** Lists only the actions that are enabled. */
+function clusterItems({ actions, ui, cluster }: Panel, mode: Mode, view: ClusterView): PaletteItem[] {
+  const commands = allActions(mode, view, cluster.store.getState().info?.platform).flatMap((action) => {
+    const { paletteLabel: label, hint, command, obstacle } = action;
+    if (label === undefined || obstacle !== undefined) return [];
+    const target = 'target' in command ? command.target : null;
+    const group = target?.kind === 'node' ? `Node ${nodeName(target.nodeId)}` : 'Cluster';
+    return { group, label, hint, run: () => void actions.perform(command) };
   });
-  items.push({
-    group,
-    label: 'Save as lesson',
-    hint: 'from recent console commands',
-    run: () => void actions.saveLesson(),
-  });
-  if (can.includes('steps')) {
-    const isOn = view.step === undefined;
-    items.push(
-      view.step?.rules
-        ? { group, label: 'Close the sandbox', run: () => void actions.closeSandbox() }
-        : {
-            group,
-            label: isOn ? 'Enter step mode' : 'Leave step mode',
-            run: () => void actions.step({ type: 'step', isOn }),
-          },
-      ...[3, 5].map((nodes) => ({
-        group,
-        label: `Open a sandbox with ${nodes} nodes`,
-        run: () => void actions.openSandbox(nodes),
-      })),
-    );
-  }
-  items.push({ group, label: 'Heal all', run: () => void actions.healAll() });
-  if (view.workload.running) {
-    items.push({ group, label: 'Stop load', run: () => void actions.stopLoad() });
-  } else {
-    const run = () => void actions.startLoad(ui.getState().loadRequest);
-    items.push({ group, label: 'Start load', run });
-  }
-  if (can.includes('members') && view.nodes.length < NODES_MAX) {
-    items.push({ group, label: 'Add a node', run: () => void actions.addNode() });
-  }
-  items.push({
-    group,
-    label: 'Delete all data…',
-    hint: 'reset the cluster',
-    run: () => ui.setState({ overlay: 'reset' }),
-  });
-  return items;
-}
-
-/** The actions on the programs of `quorumlab lab`. */
-function labItems({ actions }: Panel, view: ClusterView): PaletteItem[] {
-  const leader = currentLeader(view)?.process.nodeId;
-  const isOn = view.step?.holds?.all !== true;
-  const ofLeader = (nodeId: number) => [
-    { label: 'Kill leader', run: () => void actions.kill(nodeId) },
-    { label: 'Pause the leader', run: () => void actions.pause(nodeId) },
-    { label: 'Isolate the leader', run: () => isolate(actions, view, nodeId) },
-  ];
-  return [
-    ...(leader === undefined ? [] : ofLeader(leader)),
-    {
-      label: isOn ? 'Hold all messages' : 'Release all messages',
-      run: () => void actions.step({ type: 'step', isOn }),
-    },
-    { label: 'Heal all', run: () => void actions.healAll() },
-    view.workload.running
-      ? { label: 'Stop load', run: () => void actions.stopLoad() }
-      : { label: 'Start load', run: () => void actions.startDemoLoad() },
-  ].map((item) => ({ group: 'Cluster', ...item }));
-}
-
-function isLab({ cluster }: Pick<Panel, 'cluster'>): boolean {
-  return cluster.store.getState().info?.lab !== undefined;
-}
-
-function isPage({ cluster }: Pick<Panel, 'cluster'>): boolean {
-  return cluster.store.getState().info?.host === 'page';
-}
-
-function isolate(actions: Panel['actions'], view: ClusterView, nodeId: number): void {
-  for (const { process } of view.nodes) {
-    if (process.nodeId !== nodeId) void actions.cutLink(nodeId, process.nodeId, 'both');
-  }
-}
-
-function nodeItems(
-  { actions, ui, cluster }: Panel,
-  view: ClusterView,
-  can: readonly Ability[],
-): PaletteItem[] {
-  const isSimulated = view.nodes.some(({ process }) => process.isSimulated);
-  const killHint =
-    isSimulated || cluster.store.getState().info?.platform === 'win32' ? {} : { hint: 'SIGKILL' };
-  return view.nodes.flatMap((node) => {
-    const { nodeId, state } = node.process;
-    const name = nodeName(nodeId);
-    const group = `Node ${name}`;
-    const inspect = {
-      ...{ group, label: `Inspect ${name}` },
-      run: () => ui.setState({ selectedNode: nodeId, why: null }),
-    };
-    if (!abilitiesOn(node.process, can).includes('processes')) return [inspect];
-    const hasDisks = can.includes('disks');
-    const items: PaletteItem[] = [inspect];
-    if (!isDown(node))
-      items.push({ group, label: `Kill ${name}`, ...killHint, run: () => void actions.kill(nodeId) });
-    if (state === 'running' && hasDisks) {
-      items.push(
-        { group, label: `Snapshot ${name} now`, run: () => void actions.snapshot(nodeId) },
-        { group, label: `Cut the power of ${name}`, run: () => void actions.powerCut(nodeId) },
-      );
-    }
-    if (hasDisks) {
-      items.push({
-        group,
-        label: `Corrupt a log record of ${name}`,
-        run: () => void actions.corruptRecord(nodeId),
-      });
-    }
-    if (state === 'running')
-      items.push({ group, label: `Pause ${name}`, run: () => void actions.pause(nodeId) });
-    if (state === 'paused')
-      items.push({ group, label: `Resume ${name}`, run: () => void actions.resume(nodeId) });
-    items.push({
-      group,
-      label: `Restart ${name}`,
-      ...(isLab({ cluster }) && { hint: 'a loss of its disk' }),
-      run: () => void actions.restart(nodeId),
-    });
-    if (can.includes('elections')) {
-      items.push({
-        group,
-        label: `Start an election on ${name}`,
-        hint: 'campaign',
-        run: () => void actions.campaign(nodeId),
-      });
-    }
-    return items;
-  });
-}
-
-function windowItems({ actions, ui, tape, cluster }: Panel): PaletteItem[] {
-  const group = 'Window';
-  const { at, outline, hasLive } = tape.store.getState();
-  const gap = outline?.gaps.findLast(({ to }) => to !== null);
-  const back = { group, label: 'Back to live', hint: 'Esc', run: () => tape.live() };
-  return [
-    ...(at === null || !hasLive ? [] : [back]),
-    ...(gap === undefined
-      ? []
-      : [{ group, label: 'Replay the last failover slowly', run: () => void tape.replayFailover(gap) }]),
-    {
-      ...{ group, label: 'Open a recording…' },
-      run: () => pickFile((file) => void actions.openRecording(file)),
-    },
-    ...(showsOwnCluster(tape.store.getState()) ? saveItems({ actions, tape, cluster }) : []),
-    ...(hasLive ? hostItems({ actions, ui, cluster }) : []),
-    ...(isLab({ cluster }) ? [] : [{ group, label: 'Show members', run: () => openTab(ui, 'members') }]),
-    ...(isSandbox({ cluster })
-      ? []
-      : [
-          { group, label: 'Show the log', run: () => openTab(ui, 'log') },
-          { group, label: 'Show messages', run: () => openTab(ui, 'messages') },
-        ]),
-    ...(isLab({ cluster }) || isSandbox({ cluster })
-      ? []
-      : [{ group, label: 'Show metrics', run: () => openTab(ui, 'charts') }]),
-    { group, label: 'Show events', run: () => closeInspector(ui) },
-    { group, label: 'Present', run: () => ui.setState({ isPresenting: true, drawer: 'closed' }) },
-    { group, label: 'Theme: dark', run: () => ui.setState({ theme: 'dark' }) },
-    { group, label: 'Theme: light', run: () => ui.setState({ theme: 'light' }) },
-    { group, label: 'Theme: system', run: () => ui.setState({ theme: 'system' }) },
-    { group, label: 'Keyboard shortcuts', hint: '?', run: () => ui.setState({ overlay: 'shortcuts' }) },
-  ];
-}
-
-function isSandbox({ cluster }: Pick<Panel, 'cluster'>): boolean {
-  return cluster.store.getState().view?.step?.rules != null;
-}
-
-function saveItems({ actions, tape, cluster }: Pick<Panel, 'actions' | 'tape' | 'cluster'>): PaletteItem[] {
-  const formats = isPage({ cluster }) ? (['recording'] as const) : (['recording', 'page'] as const);
-  return formats.map((as) => ({
-    ...{ group: 'Window', label: `Save the last 10 minutes as a ${as === 'page' ? 'web page' : as}` },
-    run: () => {
-      const { to } = tape.edges();
-      void actions.saveRecording({ from: to - 10 * 60_000, to }, as);
-    },
+  const inspections = view.nodes.map(({ process: { nodeId } }) => ({
+    group: `Node ${nodeName(nodeId)}`,
+    label: `Inspect ${nodeName(nodeId)}`,
+    run: () => ui.setState({ selectedNode: nodeId, why: null }),
   }));
+  return [...commands, ...inspections];
 }
 
-/** A page that carries a recording has no host. */
-function hostItems({ actions, ui, cluster }: Pick<Panel, 'actions' | 'ui' | 'cluster'>): PaletteItem[] {
-  const group = 'Window';
-  const ofConsole = [
-    { group, label: 'Focus the console', run: () => focusConsole() },
-    { group, label: 'Clear the console', run: actions.clearConsole },
-  ];
-  if (isLab({ cluster })) return ofConsole;
-  const attach = {
-    group,
-    label: 'Attach to a cluster…',
-    hint: 'Quorumlab or etcd',
-    run: () => ui.setState({ overlay: 'attach' }),
+function windowItems({ actions, ui, tape }: Panel, { cluster, time, host }: Mode): PaletteItem[] {
+  const { outline, hasLive } = tape.store.getState();
+  const gap = outline?.gaps.findLast(({ to }) => to !== null);
+  const hasLessons = (cluster === 'own' || cluster === 'sandbox') && time !== 'past';
+  const canSwitch = hasLive && cluster !== 'lab';
+  const canSave = cluster !== 'recording';
+  const item = (label: string, run: () => void, hint?: string) => ({ group: 'Window', label, run, hint });
+  const open = (overlay: Overlay) => () => ui.setState({ overlay });
+  const save = (format: 'recording' | 'page') => () => {
+    const { to } = tape.edges();
+    void actions.saveRecording({ from: to - 10 * 60_000, to }, format);
   };
   return [
-    ...SHIPPED.map((shipped) => ({
-      ...{ group, label: `Recording: ${shipped.title}` },
-      run: () => void actions.openShipped(shipped),
-    })),
-    ...(isPage({ cluster }) ? [] : [attach]),
-    ...ofConsole,
-    ...(isSandbox({ cluster }) ? [] : [{ group, label: 'Show keys', run: () => openTab(ui, 'keys') }]),
-  ];
+    hasLive && time === 'past' && item('Back to live', () => tape.live(), 'Esc'),
+    hasLessons && item('Lessons…', open('lessons'), 'guided experiments'),
+    hasLessons && item('Save as lesson', () => void actions.saveLesson(), 'from recent console commands'),
+    gap !== undefined && item('Replay the last failover slowly', () => void tape.replayFailover(gap)),
+    item('Open a recording…', () => pickFile((file) => void actions.openRecording(file))),
+    canSave && item('Save the last 10 minutes as a recording', save('recording')),
+    canSave && host !== 'page' && item('Save the last 10 minutes as a web page', save('page')),
+    ...SHIPPED.map(
+      (each) => canSwitch && item(`Recording: ${each.title}`, () => void actions.openShipped(each)),
+    ),
+    canSwitch && host !== 'page' && item('Attach to a cluster…', open('attach'), 'Quorumlab or etcd'),
+    hasLive && item('Focus the console', focusConsole),
+    hasLive && item('Clear the console', actions.clearConsole),
+    item('Present', () => ui.setState({ isPresenting: true, drawer: 'closed' })),
+    ...THEMES.map((theme) => item(`Theme: ${theme}`, () => ui.setState({ theme }))),
+    item('Keyboard shortcuts', open('shortcuts'), '?'),
+    item('Show events', () => closeInspector(ui)),
+  ].filter((each) => each !== false);
 }

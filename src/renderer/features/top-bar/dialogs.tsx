@@ -1,47 +1,8 @@
-// The dialogs of the whole window: reset, and the list of shortcuts.
+// The list of keyboard shortcuts.
 import { Dialog } from 'radix-ui';
 import { Button } from '../../components/button.tsx';
-import { Confirm } from '../../components/confirm.tsx';
-import {
-  useActions,
-  useCluster,
-  useInterface,
-  useIsSimulated,
-  usePanel,
-  useTape,
-} from '../../store/panel-context.tsx';
+import { useCluster, useInterface, usePanel, useTape } from '../../store/panel-context.tsx';
 import { SHORTCUTS } from './shortcuts.ts';
-
-export function ResetDialog() {
-  const { ui } = usePanel();
-  const actions = useActions();
-  const open = useInterface((state) => state.overlay === 'reset');
-  const dataDir = useCluster(({ info }) => info?.dataDir ?? '');
-  const isSimulated = useIsSimulated();
-  if (!open) return null;
-  const confirmation = {
-    title: 'Delete all data?',
-    description: (
-      <span className="text-dim">
-        This kills all nodes, empties their {isSimulated ? 'simulated disks' : 'data directories'} and starts
-        a new cluster. All keys, the log, the timeline and the data of removed nodes are deleted permanently.
-      </span>
-    ),
-    details: [],
-    confirm: 'Delete all data',
-    cancel: 'Cancel',
-    onConfirm: () => void actions.resetCluster(),
-  };
-  return (
-    <Confirm confirmation={confirmation} onClose={() => ui.setState({ overlay: null })}>
-      {dataDir === '' || isSimulated ? null : (
-        <p className="selectable mt-3 rounded-md bg-sunken px-2.5 py-1.5 font-mono text-small break-all text-dim">
-          {dataDir}
-        </p>
-      )}
-    </Confirm>
-  );
-}
 
 export function ShortcutsDialog() {
   const { ui } = usePanel();

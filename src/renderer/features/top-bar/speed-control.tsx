@@ -3,22 +3,25 @@ import { useState } from 'react';
 import { paceOf } from '../../../../engine/analysis/model/cluster-view.ts';
 import { Confirm, type Confirmation } from '../../components/confirm.tsx';
 import { Hint } from '../../components/hint.tsx';
-import { useActions, useCan, useView } from '../../store/panel-context.tsx';
+import { useActions, useRefusal, useView } from '../../store/panel-context.tsx';
 
 const SLOW_FACTOR = 20;
 
 export function SpeedControl() {
   const actions = useActions();
   const pace = useView(paceOf) ?? 1;
-  const canStep = useCan('steps');
+  const refusal = useRefusal({ type: 'step', isOn: true });
+  const paceRefusal = useRefusal({ type: 'pace', factor: pace });
+  // Step mode is no obstacle, because `change` leaves it first.
+  const obstacle = paceRefusal?.code === 'STEP_MODE' ? undefined : paceRefusal?.reason;
   const isStepping = useView(({ step }) => step !== undefined);
   const [isChanging, setChanging] = useState(false);
   const [askedFactor, setAskedFactor] = useState<number | null>(null);
   const change = async (factor: number): Promise<void> => {
     if (isChanging) return;
     setChanging(true);
-    const isRunning = !isStepping || (await actions.step({ type: 'step', isOn: false }));
-    if (isRunning && factor !== pace) await actions.setPace(factor);
+    const isRunning = !isStepping || (await actions.perform({ type: 'step', isOn: false }));
+    if (isRunning && factor !== pace) await actions.perform({ type: 'pace', factor });
     setChanging(false);
   };
   const request = (factor: number): void => {
@@ -26,7 +29,13 @@ export function SpeedControl() {
     else if (!isChanging) setAskedFactor(factor);
   };
   return (
-    <fieldset className="segments" aria-label="Cluster speed" aria-busy={isChanging}>
+    <fieldset
+      className="segments"
+      aria-label="Cluster speed"
+      disabled={obstacle !== undefined}
+      title={obstacle}
+      aria-busy={isChanging}
+    >
       <button type="button" aria-pressed={!isStepping && pace === 1} onClick={() => request(1)}>
         Real time
       </button>
@@ -39,12 +48,14 @@ export function SpeedControl() {
           {pace > 1 ? <PaceLabel /> : 'Slow'}
         </button>
       </Hint>
-      {canStep ? (
+      {refusal?.code !== 'UNSUPPORTED' ? (
         <Hint text="Stops Raft time and holds every message until you deliver or drop it">
           <button
             type="button"
             aria-pressed={isStepping}
-            onClick={() => isStepping || isChanging || void actions.step({ type: 'step', isOn: true })}
+            disabled={!isStepping && refusal !== null}
+            title={refusal?.reason}
+            onClick={() => isStepping || isChanging || void actions.perform({ type: 'step', isOn: true })}
           >
             Step
           </button>

@@ -4,24 +4,21 @@ import { useLayout } from '../../components/use-layout.ts';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { closeInspector } from '../../store/interface-store.ts';
 import {
-  useCan,
   useCluster,
   useInterface,
-  useIsPage,
   useIsSandbox,
   useIsSimulated,
+  useMode,
   usePanel,
   useTape,
   useView,
 } from '../../store/panel-context.tsx';
-import { showsOwnCluster } from '../../store/tape-cursor.ts';
+import { FaultControls } from '../actions/fault-controls.tsx';
 import { CopyLink } from '../links/copy-link.tsx';
 import { SaveAsPage } from '../links/save-as-page.tsx';
 import { LoadControl } from '../load/load-control.tsx';
 import { RecordingsMenu } from '../recordings/recordings-menu.tsx';
 import { HoldControl } from '../step/lab-controls.tsx';
-import { useLab } from '../step/use-lab.ts';
-import { FaultControls } from '../topology/fault-controls.tsx';
 import { HealthSummary } from './health.tsx';
 import { JudgementBadge } from './judgement-badge.tsx';
 import { MoreMenu } from './more-menu.tsx';
@@ -29,15 +26,12 @@ import { PaceLabel, SpeedControl } from './speed-control.tsx';
 import { TestSummary } from './test-summary.tsx';
 
 export function TopBar() {
-  const { ui, actions } = usePanel();
+  const { ui } = usePanel();
   const isPresenting = useInterface((state) => state.isPresenting);
   const title = useTape(({ recording }) => recording?.title);
   const test = useTape(({ recording }) => (recording?.isTest ? recording : null));
   const hasNodes = useView(({ nodes }) => nodes.length > 0);
-  const canControl = useCan('processes');
-  const isSandbox = useIsSandbox();
-  const isLive = useTape(({ at, recording }) => at === null && recording === null);
-  const isLab = useLab() !== null;
+  const { cluster, time } = useMode();
   const hasLesson = useOpenLesson() !== null;
   const isFull = useLayout() === 'full';
   const togglePresenting = (): void => {
@@ -56,24 +50,15 @@ export function TopBar() {
           <p className="truncate font-semibold">{title}</p>
         )}
       </div>
-      {canControl ? (
-        <div className="flex items-center gap-1.5">
-          <FaultControls />
-          <Hint
-            text={`Remove all faults, resume paused nodes and ${isLab ? 'release held messages' : 'restart nodes that are down'}`}
-          >
-            <Button onClick={() => void actions.healAll()}>Heal all</Button>
-          </Hint>
-        </div>
-      ) : null}
+      <FaultControls />
       <div className="flex flex-[1_0_0] narrow:flex-none items-center justify-end gap-1.5">
         {hasNodes ? null : <JudgementBadge />}
-        {canControl && !isSandbox ? <LoadControl /> : null}
+        <LoadControl />
         {isPresenting ? null : <CopyLink />}
-        {isLive && !isPresenting && !hasLesson ? <SaveAsPage /> : null}
-        {isSandbox && isLive && !isPresenting && isFull ? <RecordingsMenu /> : null}
-        {isSandbox ? null : isLab ? <HoldControl /> : canControl ? <SpeedControl /> : <PaceLabel />}
-        {canControl && !isLab ? (
+        {time !== 'past' && !isPresenting && !hasLesson ? <SaveAsPage /> : null}
+        {cluster === 'sandbox' && time !== 'past' && !isPresenting && isFull ? <RecordingsMenu /> : null}
+        {cluster === 'lab' ? <HoldControl /> : cluster === 'own' ? <SpeedControl /> : <PaceLabel />}
+        {cluster === 'own' || cluster === 'sandbox' ? (
           <Button onClick={() => ui.setState({ overlay: 'lessons' })}>Lessons</Button>
         ) : null}
         {hasNodes && (isFull || isPresenting) ? (
@@ -86,12 +71,12 @@ export function TopBar() {
 }
 
 function Mark() {
-  const isTemporary = useCluster(({ info }) => info?.ephemeral === true && info.attached === null);
-  const isOwn = useTape(showsOwnCluster);
+  const { cluster, host } = useMode();
+  const isTemporary = useCluster(({ info }) => info?.ephemeral === true);
   const isSandbox = useIsSandbox();
   const isSimulated = useIsSimulated();
   // The page has its own notice of the simulation.
-  const isPage = useIsPage();
+  const isPage = host === 'page';
   const version = useView(({ nodes }) => nodes.find(({ status }) => status?.etcd)?.status?.etcd?.version);
   return (
     <div className="flex items-center gap-2">
@@ -107,7 +92,7 @@ function Mark() {
         <span className="chip" data-tone="info">
           {isSimulated ? 'Sandbox · simulated time, network and disks' : 'Sandbox'}
         </span>
-      ) : isTemporary && isOwn ? (
+      ) : isTemporary && cluster === 'own' ? (
         <Hint text="The data of this cluster is deleted when Quorumlab exits">
           <span className="text-dim narrow:sr-only">temporary</span>
         </Hint>

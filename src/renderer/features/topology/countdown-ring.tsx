@@ -29,14 +29,14 @@ export function CountdownRing({ nodeId, appearance }: { nodeId: NodeId; appearan
       frame = 0;
       const own = activity.getState()[nodeId];
       const countdown = own === undefined ? null : countdownAt(own, cluster.shownTime());
-      const isLive = cluster.store.getState().pastAt === null;
+      const isPresent = cluster.store.getState().pastAt === null;
       const isSlow = (countdown?.timeoutMs ?? 0) >= ANIMATED_TIMEOUT_MS_MIN;
       const remaining = countdown?.remaining ?? 0;
       // In real time, heartbeats reset the timer faster than the eye can follow. A full ring avoids constant repaints.
-      const isHeld = isLive && !isSlow && appearance === 'follower' && own?.latest.raft.leaderId !== 0;
+      const isHeld = isPresent && !isSlow && appearance === 'follower' && own?.latest.raft.leaderId !== 0;
       const offset = String(isHeld ? 0 : Math.round(LENGTH * (1 - remaining)));
       if (element.style.strokeDashoffset !== offset) element.style.strokeDashoffset = offset;
-      if (countdown?.runs === true && isLive && isSlow && !calm) frame = requestAnimationFrame(draw);
+      if (countdown?.runs === true && isPresent && isSlow && !calm) frame = requestAnimationFrame(draw);
     };
     draw();
     const unsubscribe = activity.subscribe((state, before) => {

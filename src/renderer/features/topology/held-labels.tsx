@@ -13,9 +13,9 @@ import {
 } from '../../model/cluster/topology-layout.ts';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
 import type { Fate } from '../../store/motion-store.ts';
+import { useActions, useMode } from '../../store/panel-context.tsx';
 import { motionStore } from '../motion/motion-store.ts';
 import { useSkipOnInput } from '../motion/use-skip-on-input.ts';
-import { useStepControls } from '../step/use-step.ts';
 import { angleOf, entryTerms, heldWords, type Lane, placeHeld } from './held-places.ts';
 import { signColour } from './sign.ts';
 import '../../styles/motion.css';
@@ -72,7 +72,8 @@ interface HeldLabelProps {
 }
 
 function HeldLabel({ lane, message, motion, durationMs, delay }: HeldLabelProps) {
-  const { disabled, perform } = useStepControls();
+  const { perform } = useActions();
+  const disabled = useMode().time === 'past';
   const isReduced = useReducedMotion();
   const element = useRef<HTMLButtonElement>(null);
   const isOldest = lane.messages[0] === message;

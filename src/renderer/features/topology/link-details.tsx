@@ -1,17 +1,14 @@
-// The inspector of a link: its traffic in each direction, and its faults.
-import { useState } from 'react';
 import { linkEffectWords } from '../../../../engine/protocol/control/faults.ts';
-import { AskNumber, type NumberQuestion } from '../../components/ask-number.tsx';
 import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import type { MenuEntry } from '../../components/menu.tsx';
+import { linkActions } from '../../model/actions/link-actions.ts';
 import { type LinkState, linkCondition } from '../../model/cluster/links.ts';
 import { type LaneTraffic, SILENT } from '../../model/cluster/traffic.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count, milliseconds } from '../../model/text/format.ts';
-import { useCan, usePanel } from '../../store/panel-context.tsx';
-import { useLab } from '../step/use-lab.ts';
-import { linkEntries } from './link-menu.tsx';
+import { useMode, usePanel } from '../../store/panel-context.tsx';
+import { useActionMenu } from '../actions/use-action-menu.tsx';
 
 const RATES: readonly (readonly [string, keyof LaneTraffic])[] = [
   ['AppendEntries/s', 'appendsPerSecond'],
@@ -23,13 +20,10 @@ const RATES: readonly (readonly [string, keyof LaneTraffic])[] = [
 ];
 
 export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () => void }) {
-  const { actions, activity } = usePanel();
-  const canBreak = useCan('links');
-  const canLose = useCan('loss');
-  const isLab = useLab() !== null;
-  const [question, ask] = useState<NumberQuestion | null>(null);
+  const { activity } = usePanel();
+  const isLab = useMode().cluster === 'lab';
   const lanes = [link.forward, link.backward];
-  const entries = canBreak ? linkEntries({ actions, link, canLose, isLab, ask }) : [];
+  const entries = useActionMenu(() => linkActions(link));
   const roundTrip = link.roundTripMs === null ? '' : `, round-trip time ${milliseconds(link.roundTripMs)}`;
   return (
     <InInspector title={`Link ${nodeName(link.a)}–${nodeName(link.b)}`} onClose={onClose}>
@@ -77,7 +71,6 @@ export function LinkDetails({ link, onClose }: { link: LinkState; onClose: () =>
           </tbody>
         </table>
       </div>
-      {question === null ? null : <AskNumber question={question} onClose={() => ask(null)} />}
     </InInspector>
   );
 }
@@ -92,6 +85,7 @@ function Buttons({ entries }: { entries: readonly MenuEntry[] }) {
             size="small"
             kind={entry.tone ?? 'plain'}
             disabled={entry.disabled}
+            title={entry.obstacle}
             onClick={entry.onSelect}
           >
             {entry.label}

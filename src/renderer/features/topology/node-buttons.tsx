@@ -1,14 +1,14 @@
 // The buttons at the foot of a node's card. Redrawn when they change, not with every status of their node.
 import { ChevronDown, MoreHorizontal, Skull } from 'lucide-react';
-import { type MouseEvent, memo } from 'react';
+import { memo } from 'react';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
-import { RESTART_LOSES_DISK } from '../../../shared/lab.ts';
-import { Button } from '../../components/button.tsx';
+import { ActionButton } from '../../components/action-button.tsx';
+import { Button, dropSecondClick } from '../../components/button.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
+import { mainAction } from '../../model/actions/node-actions.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import { useActions, useCan, useCanOn } from '../../store/panel-context.tsx';
+import { useMode } from '../../store/panel-context.tsx';
 import { LeadHere } from '../attach/lead-here.tsx';
-import { useLab } from '../step/use-lab.ts';
 import { type StepAction, StepButton } from './node-step-buttons.tsx';
 
 export interface NodeButtonsProps {
@@ -28,32 +28,29 @@ export const NodeButtons = memo(function NodeButtons({
   stepActions,
   hasLabels,
 }: NodeButtonsProps) {
-  const actions = useActions();
-  const { nodeId, state } = process;
+  const mode = useMode();
+  const { nodeId, state, isElsewhere } = process;
   const name = nodeName(nodeId);
   const down = state === 'crashed' || state === 'stopped';
-  const canKillSome = useCan('processes');
-  const canKill = useCanOn(nodeId, 'processes');
-  const losesDisk = useLab() !== null && down;
   const isBrief = !hasLabels && (stepActions?.length ?? 0) > 0;
-  const verb = losesDisk ? 'Wipe and restart' : down ? 'Restart' : 'Kill';
+  const { label, description, command } = mainAction(mode, nodeId, down);
   return (
     <footer data-no-image className="node-buttons" onClickCapture={dropSecondClick}>
       {stepActions?.map((action) => (
         <StepButton key={action.label} action={action} hasLabel={hasLabels} />
       ))}
-      {canKill ? (
-        <Button
+      {isElsewhere ? null : (
+        <ActionButton
           size="small"
           kind={down ? 'primary' : 'danger'}
-          aria-label={`${verb} ${name}`}
-          title={losesDisk ? RESTART_LOSES_DISK : isBrief ? verb : undefined}
-          onClick={() => void (down ? actions.restart(nodeId) : actions.kill(nodeId))}
+          command={command}
+          aria-label={`${label} ${name}`}
+          title={description ?? (isBrief ? label : undefined)}
         >
-          {isBrief ? <Skull size={13} /> : verb}
-        </Button>
-      ) : null}
-      {canKillSome && !canKill ? <span className="text-small text-dim">unmanaged</span> : null}
+          {isBrief ? <Skull size={13} /> : label}
+        </ActionButton>
+      )}
+      {isElsewhere && mode.cluster === 'own' ? <span className="text-small text-dim">unmanaged</span> : null}
       {diskEntries.length === 0 || stepActions !== null ? null : (
         <MenuButton label={`Disk faults of ${name}`} entries={diskEntries}>
           <Button size="small" aria-label={`Disk fault on ${name}`}>
@@ -72,8 +69,3 @@ export const NodeButtons = memo(function NodeButtons({
     </footer>
   );
 });
-
-/** After the first click of a double click, the button that undoes it is under the pointer. */
-function dropSecondClick(event: MouseEvent): void {
-  if (event.detail > 1) event.stopPropagation();
-}

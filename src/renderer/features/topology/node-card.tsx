@@ -25,13 +25,11 @@ import { CountdownRing } from './countdown-ring.tsx';
 import { NodeBadges } from './node-badges.tsx';
 import { NodeButtons } from './node-buttons.tsx';
 import { useNodeMenu } from './node-menu.tsx';
-import { NodeQuestion } from './node-question.tsx';
 import { RequestChip } from './node-step-buttons.tsx';
 
 export interface NodeCardProps {
   node: NodeView;
   content: CardContent;
-  peers: readonly NodeId[];
   walledPeers: readonly NodeId[];
   center: Point;
   card: CardSize;
@@ -39,7 +37,7 @@ export interface NodeCardProps {
 
 const STEP_METRIC_COUNTS: Record<Density, number> = { full: 3, compact: 2, small: 2, tiny: 1 };
 
-export function NodeCard({ node, content, peers, walledPeers, center, card }: NodeCardProps) {
+export function NodeCard({ node, content, walledPeers, center, card }: NodeCardProps) {
   const { ui } = usePanel();
   const { process, status } = node;
   const name = nodeName(process.nodeId);
@@ -47,7 +45,7 @@ export function NodeCard({ node, content, peers, walledPeers, center, card }: No
   const appearance = appearanceOf(node);
   const { word, colour } = APPEARANCE_STYLES[appearance];
   const request = useNodeRequest(process.nodeId);
-  const menu = useNodeMenu(node, peers, request.send);
+  const menu = useNodeMenu(node, request.send);
   const isStepping = content.stepMetrics !== null;
   const isWide = card.width >= LABELED_STEP_CARD_WIDTH_MIN;
   const term = status?.raft.currentTerm ?? null;
@@ -60,67 +58,64 @@ export function NodeCard({ node, content, peers, walledPeers, center, card }: No
       select();
   };
   return (
-    <>
-      <MenuArea label={`Actions and faults of ${name}`} entries={menu.entries}>
-        {/* biome-ignore lint/a11y/useKeyWithClickEvents: the name is a button with the same action. */}
-        <article
-          className="node-card"
-          aria-label={`${name}, ${word.toLowerCase()}${term === null ? '' : `, term ${term}`}`}
-          data-testid={`node-${process.nodeId}`}
-          data-role={appearance}
-          data-term={term ?? ''}
-          data-state={process.state}
-          data-commit={status?.raft.commitIndex ?? ''}
-          data-last={status?.raft.lastIndex ?? ''}
-          data-selected={selected}
-          data-stale={content.isStaleLeader}
-          data-superseded={content.isSuperseded}
-          data-labeled-steps={isStepping && isWide}
-          data-density={card.density}
-          data-membership={content.membership ?? 'voter'}
-          style={{
-            width: card.width,
-            height: card.height,
-            left: Math.round(center.x - card.width / 2),
-            top: Math.round(center.y - card.height / 2),
-            ['--role' as string]: content.isSuperseded ? 'var(--paused)' : colour,
-          }}
-          onClick={selectByBody}
-        >
-          <header className="node-head">
-            <CountdownRing nodeId={process.nodeId} appearance={appearance} />
-            <button
-              type="button"
-              className="node-name"
-              title={`${name} ${process.isSimulated ? '(simulated)' : process.clientAddress}`}
-              aria-pressed={selected}
-              aria-label={`Inspect ${name}`}
-              onClick={select}
-            >
-              {isFull ? fittingName(process.nodeId) : briefName(process.nodeId)}
-            </button>
-            <span className="node-role">{word}</span>
-            {lastTerm === null ? null : (
-              <span className="node-term" title={`Term ${count(lastTerm)}`}>
-                {isWide ? 'term ' : 'T'}
-                {count(lastTerm)}
-              </span>
-            )}
-          </header>
-          <Body node={node} content={content} density={card.density} />
-          <NodeButtons
-            process={process}
-            entries={menu.entries}
-            diskEntries={menu.diskEntries}
-            stepActions={isStepping ? menu.stepActions : null}
-            hasLabels={isWide}
-          />
-          <NodeBadges node={node} content={content} walledPeers={walledPeers} />
-          {isStepping ? <RequestChip request={request.latest} /> : null}
-        </article>
-      </MenuArea>
-      <NodeQuestion nodeId={process.nodeId} question={menu.question} onClose={menu.closeQuestion} />
-    </>
+    <MenuArea label={`Actions and faults of ${name}`} entries={menu.entries}>
+      {/* biome-ignore lint/a11y/useKeyWithClickEvents: the name is a button with the same action. */}
+      <article
+        className="node-card"
+        aria-label={`${name}, ${word.toLowerCase()}${term === null ? '' : `, term ${term}`}`}
+        data-testid={`node-${process.nodeId}`}
+        data-role={appearance}
+        data-term={term ?? ''}
+        data-state={process.state}
+        data-commit={status?.raft.commitIndex ?? ''}
+        data-last={status?.raft.lastIndex ?? ''}
+        data-selected={selected}
+        data-stale={content.isStaleLeader}
+        data-superseded={content.isSuperseded}
+        data-labeled-steps={isStepping && isWide}
+        data-density={card.density}
+        data-membership={content.membership ?? 'voter'}
+        style={{
+          width: card.width,
+          height: card.height,
+          left: Math.round(center.x - card.width / 2),
+          top: Math.round(center.y - card.height / 2),
+          ['--role' as string]: content.isSuperseded ? 'var(--paused)' : colour,
+        }}
+        onClick={selectByBody}
+      >
+        <header className="node-head">
+          <CountdownRing nodeId={process.nodeId} appearance={appearance} />
+          <button
+            type="button"
+            className="node-name"
+            title={`${name} ${process.isSimulated ? '(simulated)' : process.clientAddress}`}
+            aria-pressed={selected}
+            aria-label={`Inspect ${name}`}
+            onClick={select}
+          >
+            {isFull ? fittingName(process.nodeId) : briefName(process.nodeId)}
+          </button>
+          <span className="node-role">{word}</span>
+          {lastTerm === null ? null : (
+            <span className="node-term" title={`Term ${count(lastTerm)}`}>
+              {isWide ? 'term ' : 'T'}
+              {count(lastTerm)}
+            </span>
+          )}
+        </header>
+        <Body node={node} content={content} density={card.density} />
+        <NodeButtons
+          process={process}
+          entries={menu.entries}
+          diskEntries={menu.diskEntries}
+          stepActions={isStepping ? menu.stepActions : null}
+          hasLabels={isWide}
+        />
+        <NodeBadges node={node} content={content} walledPeers={walledPeers} />
+        {isStepping ? <RequestChip request={request.latest} /> : null}
+      </article>
+    </MenuArea>
   );
 }
 

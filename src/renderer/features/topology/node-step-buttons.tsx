@@ -3,7 +3,6 @@ import { Eye, Pencil, Timer } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { Button } from '../../components/button.tsx';
-import type { MenuEntry } from '../../components/menu.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { type RequestKind, requestText, type ShownRequest } from '../step/node-requests.ts';
 
@@ -13,25 +12,18 @@ export interface StepAction {
   description: string;
   icon: ReactNode;
   isPrimary?: boolean;
-  disabled: boolean;
+  obstacle?: string | undefined;
   run: () => void;
 }
 
 interface StepActionsOptions {
   nodeId: NodeId;
   isLeader: boolean;
-  disabled: boolean;
   send: (kind: RequestKind) => void;
   timeOut: () => void;
 }
 
-export function stepActionsOf({
-  nodeId,
-  isLeader,
-  disabled,
-  send,
-  timeOut,
-}: StepActionsOptions): StepAction[] {
+export function stepActionsOf({ nodeId, isLeader, send, timeOut }: StepActionsOptions): StepAction[] {
   const name = nodeName(nodeId);
   return [
     {
@@ -40,7 +32,6 @@ export function stepActionsOf({
       description: `A client asks ${name} to set the key x to a new number.`,
       icon: <Pencil size={13} />,
       isPrimary: isLeader,
-      disabled,
       run: () => send('write'),
     },
     {
@@ -48,7 +39,6 @@ export function stepActionsOf({
       name: `Read from ${name}`,
       description: `A client asks ${name} for the value of the key x.`,
       icon: <Eye size={13} />,
-      disabled,
       run: () => send('read'),
     },
     {
@@ -56,25 +46,20 @@ export function stepActionsOf({
       name: `Time out ${name}`,
       description: isLeader ? 'The leader sends heartbeats.' : 'The node starts an election.',
       icon: <Timer size={13} />,
-      disabled,
       run: timeOut,
     },
   ];
 }
 
-export function stepEntry({ label, icon, disabled, run }: StepAction): MenuEntry {
-  return { kind: 'item', label, icon, disabled, onSelect: run };
-}
-
 export function StepButton({ action, hasLabel }: { action: StepAction; hasLabel: boolean }) {
-  const { label, name, description, icon, isPrimary, disabled, run } = action;
+  const { label, name, description, icon, isPrimary, obstacle, run } = action;
   return (
     <Button
       size="small"
       kind={isPrimary ? 'primary' : 'plain'}
       aria-label={name}
-      title={`${label}: ${description}`}
-      disabled={disabled}
+      title={obstacle ?? `${label}: ${description}`}
+      disabled={obstacle !== undefined}
       onClick={run}
     >
       {hasLabel ? label : icon}

@@ -1,24 +1,9 @@
 // The sides of a partition and the walls between them.
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { linkStates } from '../../model/cluster/links.ts';
+import { HEAL_PARTITION } from '../../model/actions/action.ts';
 import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
-import type { Actions } from '../../store/actions.ts';
-import { useActions, useCan } from '../../store/panel-context.tsx';
+import { useActions, useRefusal } from '../../store/panel-context.tsx';
 import { quorumOf, type Sides } from './partition-sides.ts';
-
-/** Removes every cut. Other faults stay, and nodes that are down stay down. */
-export async function healCuts(actions: Actions, view: Pick<ClusterView, 'nodes'>): Promise<void> {
-  const cuts = linkStates(view.nodes).flatMap(({ faults }) =>
-    faults.filter(({ fault }) => fault.effect.kind === 'cut'),
-  );
-  const [first, ...others] = cuts.map(
-    ({ nodeId, fault }) =>
-      () =>
-        actions.removeFault(nodeId, fault.id),
-  );
-  // If the first request is rejected, as during a replay, one notice is enough.
-  if (await first?.()) await Promise.all(others.map((remove) => remove()));
-}
 
 export function PartitionWalls({
   view,
@@ -33,7 +18,7 @@ export function PartitionWalls({
   layout: TopologyLayout;
 }) {
   const actions = useActions();
-  const canHeal = useCan('links');
+  const canHeal = useRefusal(HEAL_PARTITION) === null;
   const isRoomy = layout.card.density === 'full' || layout.card.density === 'compact';
   return layout.columns.map((column, position) => {
     const side = sides[position] ?? [];
@@ -64,7 +49,11 @@ export function PartitionWalls({
             style={{ left: (column.left + column.width + next.left) / 2 }}
           >
             {canHeal ? (
-              <button type="button" aria-label="Heal partition" onClick={() => void healCuts(actions, view)}>
+              <button
+                type="button"
+                aria-label="Heal partition"
+                onClick={() => void actions.perform(HEAL_PARTITION)}
+              >
                 {isRoomy ? 'Heal partition' : 'Heal'}
               </button>
             ) : null}

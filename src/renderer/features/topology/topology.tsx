@@ -6,10 +6,9 @@ import { useSize } from '../../components/use-size.ts';
 import { linkCondition, linkStates, notableLinks } from '../../model/cluster/links.ts';
 import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
-import { useCan, useCluster, useTape } from '../../store/panel-context.tsx';
+import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
 import { LabStrip } from '../step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
-import { useLab } from '../step/use-lab.ts';
 import { AttachedHead } from './attached-head.tsx';
 import { cardContent } from './card-content.ts';
 import { ClusterFigures } from './cluster-figures.tsx';
@@ -31,9 +30,9 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const view = useStageView();
   const hasApplies = useTape(({ recording }) => recording?.hasApplies);
   const { step } = view;
-  const isPast = useCluster(({ pastAt }) => pastAt !== null);
-  const canKill = useCan('processes');
-  const lab = useLab();
+  const { cluster, time } = useMode();
+  const isPast = time === 'past';
+  const lab = useCluster(({ info }) => info?.lab ?? null);
   const section = useRef<HTMLElement>(null);
   const { ref, size } = useSize<HTMLDivElement>();
   const links = linkStates(view.nodes);
@@ -54,24 +53,19 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
       .map(({ path }) => ({ ...pointAt(path, 0.5), ...FAULT_LABEL })),
   );
   const hasHeadline = hasHead && !isPast && isStepping && step.holds === undefined;
-  const peers = useMemo(() => new Map(ids.map((id) => [id, ids.filter((other) => other !== id)])), [ids]);
   const walledPeers = (id: NodeId) =>
     (isThirdParty && layout.columns.length === 0 ? [] : allSides).filter((side) => !side.includes(id)).flat();
   return (
     <section ref={section} className="topology" aria-label="Topology" data-past={isPast}>
       {hasHead ? (
-        <div
-          className="topology-head"
-          data-tall={canKill && !step && lab === null}
-          data-stepping={hasHeadline}
-        >
+        <div className="topology-head" data-tall={cluster === 'own' && !step} data-stepping={hasHeadline}>
           {isPast ? (
             <PastHead />
           ) : step ? (
             <StepStrip step={step} nodes={view.nodes} />
           ) : lab !== null ? (
             <LabStrip command={lab.command} />
-          ) : canKill ? (
+          ) : cluster === 'own' ? (
             <ResultStrip view={view} sides={sides} />
           ) : (
             <AttachedHead />
@@ -113,7 +107,6 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
               key={nodeId}
               node={node}
               content={cardContent(view, node, hasApplies)}
-              peers={peers.get(nodeId) ?? []}
               walledPeers={walledPeers(nodeId)}
               center={placed.center}
               card={layout.card}

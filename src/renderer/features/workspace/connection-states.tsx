@@ -5,7 +5,7 @@ import { EmptyState } from '../../components/empty-state.tsx';
 import { useWallTime } from '../../components/use-now.ts';
 import { duration } from '../../model/text/format.ts';
 import { pickFile } from '../../store/files.ts';
-import { useActions, useCluster, useInterface, useTape } from '../../store/panel-context.tsx';
+import { useActions, useCluster, useInterface, useMode, useTape } from '../../store/panel-context.tsx';
 
 export function Opening() {
   const failure = useTape((state) => state.failure);
@@ -53,7 +53,7 @@ export function Connecting() {
 export function ConnectionNotice() {
   const connection = useCluster((state) => state.connection);
   const lost = connection.state === 'lost';
-  const isPast = useCluster(({ pastAt }) => pastAt !== null);
+  const isPast = useMode().time === 'past';
   const now = useWallTime(1000, lost);
   if (!lost) return null;
   const age = isPast ? '' : `This view is ${duration(now - connection.since)} old. `;

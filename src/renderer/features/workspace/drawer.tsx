@@ -2,42 +2,34 @@
 // In a sandbox, that line also has the controls of the moves.
 import { ChevronDown, ChevronUp, Maximize2, Minimize2 } from 'lucide-react';
 import { Tabs } from 'radix-ui';
-import { type ComponentType, type ReactNode, useEffect } from 'react';
+import { type ComponentType, createElement, type ReactNode, useEffect } from 'react';
 import { Group, Panel, Separator } from 'react-resizable-panels';
 import { Button, IconButton } from '../../components/button.tsx';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { type DrawerState, openTab, type Tab } from '../../store/interface-store.ts';
 import {
-  useCan,
   useInterface,
   useIsSandbox,
+  useMode,
   usePanel,
   useTape,
   useView,
 } from '../../store/panel-context.tsx';
 import { ConsolePrompt } from '../console/console-prompt.tsx';
-import { useHasLogs } from '../log/use-logs.ts';
 import { MoveControls } from '../step/move-controls.tsx';
-import { useLab } from '../step/use-lab.ts';
+import { useTabs } from '../top-bar/use-tabs.ts';
 import { deferred } from './deferred.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
 
-const ChartsPanel = deferred('ChartsPanel');
-const ConsolePanel = deferred('ConsolePanel');
-const KeysPanel = deferred('KeysPanel');
-const LogPanel = deferred('LogPanel');
-const MembersPanel = deferred('MembersPanel');
-const MessagesPanel = deferred('MessagesPanel');
 const RulesPopover = deferred('RulesPopover');
-
-const TABS: readonly { id: Tab; label: string; body: ComponentType }[] = [
-  { id: 'console', label: 'Console', body: ConsolePanel },
-  { id: 'keys', label: 'Keys', body: KeysPanel },
-  { id: 'log', label: 'Log', body: LogPanel },
-  { id: 'messages', label: 'Messages', body: MessagesPanel },
-  { id: 'members', label: 'Members', body: MembersPanel },
-  { id: 'charts', label: 'Metrics', body: ChartsPanel },
-];
+const BODIES: Record<Tab, ComponentType> = {
+  console: deferred('ConsolePanel'),
+  keys: deferred('KeysPanel'),
+  log: deferred('LogPanel'),
+  messages: deferred('MessagesPanel'),
+  members: deferred('MembersPanel'),
+  charts: deferred('ChartsPanel'),
+};
 
 /** `children` is the stage, which the drawer shrinks or covers. */
 export function Drawer({ children }: { children: ReactNode }) {
@@ -47,9 +39,9 @@ export function Drawer({ children }: { children: ReactNode }) {
   const hasLesson = useOpenLesson() !== null;
   const isPresenting = useInterface((state) => state.isPresenting);
   const hasLive = useTape((state) => state.hasLive);
-  const tabs = useAvailableTabs();
+  const tabs = useTabs();
   const tab = useInterface((state) => tabs.find(({ id }) => id === state.tab) ?? tabs[0]);
-  const hasMoves = useTape(({ recording }) => recording === null) && moves !== undefined;
+  const hasMoves = useMode().cluster !== 'recording' && moves !== undefined;
   // A sandbox shows its logs on the board, so a request for the Log tab leaves the drawer closed.
   const drawer = useInterface((state) => (isSandbox && state.tab === 'log' ? 'closed' : state.drawer));
   useEffect(() => {
@@ -77,7 +69,7 @@ export function Drawer({ children }: { children: ReactNode }) {
         {shown === undefined ? null : (
           <Panel id="tabs-panel" defaultSize={drawer === 'open' ? '32%' : '100%'} minSize={120}>
             <Tabs.Content value={shown.id} className="relative h-full bg-surface" tabIndex={-1}>
-              <shown.body />
+              {createElement(BODIES[shown.id])}
             </Tabs.Content>
           </Panel>
         )}
@@ -114,24 +106,6 @@ export function Drawer({ children }: { children: ReactNode }) {
       </div>
     </Tabs.Root>
   );
-}
-
-function useAvailableTabs(): typeof TABS {
-  const hasLive = useTape((state) => state.hasLive);
-  const isRecording = useTape(({ recording }) => recording !== null);
-  const isLab = useLab() !== null;
-  const isTest = useTape(({ recording }) => recording?.isTest === true);
-  // Time in a sandbox does not pass by itself, so rates, latencies and the time axis of messages mean nothing there.
-  const isSandbox = useIsSandbox();
-  const isAvailable: Partial<Record<Tab, boolean>> = {
-    console: hasLive,
-    keys: hasLive && !isLab && !isSandbox,
-    members: !isLab,
-    charts: !isLab && !isTest && !isSandbox,
-    log: useHasLogs() && !isSandbox,
-    messages: (useCan('messages') && !isSandbox) || isRecording,
-  };
-  return TABS.filter(({ id }) => isAvailable[id] ?? true);
 }
 
 function DrawerButtons({ drawer, tab }: { drawer: DrawerState; tab: Tab }) {

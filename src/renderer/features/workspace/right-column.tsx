@@ -1,12 +1,9 @@
-// The right column: the charts, and below them the event log. A selection takes the place of the event log.
-// A lesson takes the full height, and shares it only with a selection.
-// In step mode, the held messages take the place of the charts. So do findings and the outcome of a test.
-// An explanation takes the full height, unless a lesson is open.
-
+// The right column, with the panels that `layoutOf` chooses.
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
+import { layoutOf } from '../../model/layout.ts';
 import { useDiagnosis, useFindings, useSelectedFinding } from '../../store/findings.ts';
-import { useCluster, useInterface, useIsSandbox, useTape, useView } from '../../store/panel-context.tsx';
+import { useInterface, useIsSandbox, useMode, useTape, useView } from '../../store/panel-context.tsx';
 import { deferred } from './deferred.tsx';
 
 const SideCharts = deferred('SideCharts');
@@ -20,72 +17,59 @@ const StepPanel = deferred('StepPanel');
 
 export function RightColumn() {
   const isPresenting = useInterface((state) => state.isPresenting);
-  const hasDetails = useInterface(({ detailsId }) => detailsId !== null);
-  const isInspecting = useInterface(({ why, selectedNode }) => why !== null || selectedNode !== null);
+  const inspected = useInterface(({ detailsId, why, selectedNode }) => {
+    if (detailsId !== null) return 'details';
+    if (why !== null) return 'why';
+    return selectedNode === null ? null : 'node';
+  });
+  const mode = useMode();
   const liveLesson = useOpenLesson();
-  const isRecording = useTape(({ recording }) => recording !== null);
   const report = useTape(({ recording }) => recording?.lesson ?? null);
-  const lesson = isRecording
-    ? report && <LessonReport lesson={report} />
-    : liveLesson && <LessonPanel lesson={liveLesson} />;
+  const lesson =
+    mode.cluster === 'recording'
+      ? report && <LessonReport lesson={report} />
+      : liveLesson && <LessonPanel lesson={liveLesson} />;
   const isSandbox = useIsSandbox();
   const hasFindings = useFindings().length > 0;
   const hasChain = useDiagnosis() !== null;
   const hasSelectedFinding = useSelectedFinding() !== undefined;
   const isTest = useTape(({ recording }) => recording?.isTest === true);
-  const hasWhy = useInterface(({ why }) => why !== null);
-  const isFullHeight = hasWhy && !hasDetails && !lesson;
-  const hasReport = (hasFindings || isTest) && !lesson && !isSandbox;
-  // Held messages cannot be released in the past, so the evidence keeps its place there.
-  const isPast = useCluster(({ pastAt }) => pastAt !== null);
-  const step = useView((view) => (hasReport && isPast ? undefined : view.step));
-  const upperKind =
-    !hasReport || step !== undefined ? 'other' : hasSelectedFinding || hasChain ? 'finding' : 'outcome';
-  const upper =
-    step !== undefined ? <StepPanel step={step} /> : hasReport ? <FindingsPanel /> : <SideCharts />;
-  const resting =
-    hasReport && step !== undefined ? (
-      <FindingsPanel />
-    ) : isSandbox ? (
-      <SandboxPanel events={<EventsPanel />} />
-    ) : isPresenting ? null : (
-      <EventsPanel />
-    );
-  const lower = isInspecting ? <Inspector /> : lesson ? null : resting;
-  const lowerKind = lesson
-    ? 'lesson'
-    : isSandbox && !isInspecting && !hasDetails
-      ? 'sandbox'
-      : lower || hasDetails
-        ? 'events'
-        : 'none';
+  const step = useView((view) => view.step);
+  const { upper, lower } = layoutOf(mode, {
+    inspected,
+    isPresenting,
+    isSandbox,
+    hasLesson: lesson !== null,
+    hasReport: hasFindings || isTest,
+    hasSteps: step !== undefined,
+  });
+  const panels = {
+    steps: step && <StepPanel step={step} />,
+    findings: <FindingsPanel />,
+    charts: <SideCharts />,
+    details: null,
+    inspector: <Inspector />,
+    sandbox: <SandboxPanel events={<EventsPanel />} />,
+    events: <EventsPanel />,
+  };
+  const reportKind = hasSelectedFinding || hasChain ? 'finding' : 'outcome';
   return (
     <div
       className="right-column"
-      data-upper={upperKind}
-      data-explaining={hasDetails}
-      data-lower={lowerKind}
-      style={
-        isFullHeight || (lesson && !isInspecting && !hasDetails)
-          ? { gridTemplateRows: 'minmax(0, 1fr)' }
-          : undefined
-      }
+      data-upper={upper === 'findings' ? reportKind : 'other'}
+      data-explaining={lower === 'details'}
+      data-lower={lesson ? 'lesson' : (lower ?? 'none')}
+      style={upper || (lesson && lower) ? undefined : { gridTemplateRows: 'minmax(0, 1fr)' }}
     >
-      {isFullHeight || lesson ? null : <div className="min-h-0">{upper}</div>}
+      {upper && <div className="min-h-0">{panels[upper]}</div>}
       <div
-        className={
-          isFullHeight
-            ? 'relative min-h-0'
-            : lesson
-              ? 'relative min-h-0 border-b border-line'
-              : 'relative min-h-0 border-t border-line'
-        }
-        hidden={lower === null && !hasDetails}
+        className={`relative min-h-0 border-line ${upper ? 'border-t' : ''} ${lesson ? 'border-b' : ''}`}
+        hidden={lower === null}
       >
-        <div id={INSPECTOR_SLOT_ID} className="h-full" hidden={!hasDetails} />
-        {hasDetails ? null : lower}
+        <div id={INSPECTOR_SLOT_ID} className="h-full" hidden={lower !== 'details'} />
+        {lower && panels[lower]}
       </div>
-      {lesson ? <div className="min-h-0">{lesson}</div> : null}
+      {lesson && <div className="min-h-0">{lesson}</div>}
     </div>
   );
 }

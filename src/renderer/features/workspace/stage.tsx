@@ -1,7 +1,7 @@
 // The stage. For third-party nodes, the messages can take the place of the nodes.
 import { useIsThirdParty } from '../../store/findings.ts';
 import type { StageView } from '../../store/interface-store.ts';
-import { useInterface, usePanel, useTape } from '../../store/panel-context.tsx';
+import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { PastHead } from '../topology/past-head.tsx';
 import { Topology } from '../topology/topology.tsx';
 import { deferred } from './deferred.tsx';
@@ -18,7 +18,7 @@ const VIEWS: readonly { id: StageView; label: string }[] = [
 export function Stage() {
   const { ui } = usePanel();
   const isThirdParty = useIsThirdParty();
-  const isRecording = useTape(({ recording }) => recording !== null);
+  const isRecording = useMode().cluster === 'recording';
   const shown = useInterface((state) => state.stageView);
   if (!isThirdParty) return <Topology />;
   return (

@@ -3,14 +3,7 @@ import { useLayoutEffect } from 'react';
 import { Group, Panel, Separator } from 'react-resizable-panels';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
-import {
-  useInterface,
-  useIsPage,
-  useIsSandbox,
-  useIsSimulated,
-  useTape,
-} from '../../store/panel-context.tsx';
-import { showsOwnCluster } from '../../store/tape-cursor.ts';
+import { useInterface, useIsSimulated, useMode, useTape } from '../../store/panel-context.tsx';
 import { Timeline } from '../timeline/timeline.tsx';
 import { JudgementBadge } from '../top-bar/judgement-badge.tsx';
 import { TopBar } from '../top-bar/top-bar.tsx';
@@ -26,13 +19,13 @@ const MessagesPanel = deferred('MessagesPanel');
 export function Workspace() {
   const isPresenting = useInterface((state) => state.isPresenting);
   const hasNodes = useTape(({ recording }) => recording === null || recording.all.spans.length > 0);
-  const isLive = useTape(({ at, recording }) => at === null && recording === null);
+  const { cluster, time } = useMode();
   const layout = useLayout();
   useLayoutEffect(() => {
     document.documentElement.dataset.layout = layout;
   }, [layout]);
   // A live sandbox has Undo and Redo in place of the timeline.
-  const hasTimeline = !((useIsSandbox() || layout !== 'full') && isLive) && !isPresenting;
+  const hasTimeline = (time === 'past' || (cluster !== 'sandbox' && layout === 'full')) && !isPresenting;
   if (!hasNodes) return <ClientHistory />;
   const board = (
     <Drawer>
@@ -76,10 +69,9 @@ export function Workspace() {
 }
 
 function SimulationNotice() {
-  const isPage = useIsPage();
-  const isOwn = useTape(showsOwnCluster);
+  const { cluster, host } = useMode();
   const isSimulated = useIsSimulated();
-  return (isOwn ? isPage : isSimulated) ? (
+  return (cluster === 'recording' ? isSimulated : host === 'page') ? (
     <p className="border-b border-line bg-sunken px-3 text-small text-dim" data-testid="simulation-notice">
       Processes, disks and the network are simulated. Timings are not measurements of a real cluster.
     </p>

@@ -1,24 +1,16 @@
 // A small dialog that asks for one number, such as how long a sync shall take.
 import { Dialog } from 'radix-ui';
 import { useState } from 'react';
-import { Button } from './button.tsx';
-
-export interface NumberQuestion {
-  title: string;
-  description: string;
-  unit: string;
-  initial: number;
-  min: number;
-  max: number;
-  confirm: string;
-  onAnswer: (value: number) => void;
-}
+import { Button } from '../../components/button.tsx';
+import type { NumberQuestion } from '../../model/actions/number-question.ts';
+import { useActions } from '../../store/panel-context.tsx';
 
 export function AskNumber({ question, onClose }: { question: NumberQuestion; onClose: () => void }) {
-  const [text, setText] = useState(String(question.initial));
+  const { perform } = useActions();
+  const { unit, usual, min, max } = question.range;
+  const [text, setText] = useState(String(usual));
   const value = Number(text);
-  const valid =
-    text.trim() !== '' && Number.isFinite(value) && value >= question.min && value <= question.max;
+  const valid = text.trim() !== '' && Number.isFinite(value) && value >= min && value <= max;
   return (
     <Dialog.Root open onOpenChange={(open) => (open ? undefined : onClose())}>
       <Dialog.Portal>
@@ -31,7 +23,7 @@ export function AskNumber({ question, onClose }: { question: NumberQuestion; onC
             onSubmit={(event) => {
               event.preventDefault();
               if (!valid) return;
-              question.onAnswer(value);
+              void perform(question.commandOf(value));
               onClose();
             }}
           >
@@ -45,10 +37,10 @@ export function AskNumber({ question, onClose }: { question: NumberQuestion; onC
                 onChange={(event) => setText(event.target.value)}
                 onFocus={(event) => event.target.select()}
               />
-              <span className="text-dim">{question.unit}</span>
+              <span className="text-dim">{unit}</span>
             </label>
             <p className={`mt-1 text-small ${valid ? 'text-faint' : 'text-bad'}`}>
-              From {question.min} to {question.max.toLocaleString('en-US')} {question.unit}.
+              From {min} to {max.toLocaleString('en-US')} {unit}.
             </p>
             <div className="mt-4 flex justify-end gap-2">
               <Button onClick={onClose}>Cancel</Button>

@@ -10,6 +10,7 @@ import {
   diskFaultWords,
 } from '../../../../engine/protocol/control/faults.ts';
 import { Button } from '../../components/button.tsx';
+import { target } from '../../model/actions/action.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { useActions } from '../../store/panel-context.tsx';
 
@@ -56,7 +57,7 @@ const START: Draft = {
 };
 
 /** Null when a figure is none, or out of its range. */
-export function faultOf(draft: Draft): Omit<DiskFault, 'id'> | null {
+function faultOf(draft: Draft): DiskFault | null {
   const [figure, count, percent] = [Number(draft.figure), Number(draft.countMax), Number(draft.percent)];
   const range = factsOf(draft.effect).figure;
   const isInRange = draft.figure.trim() !== '' && figure >= (range?.min ?? 0) && figure <= (range?.max ?? 0);
@@ -64,6 +65,7 @@ export function faultOf(draft: Draft): Omit<DiskFault, 'id'> | null {
   if (draft.countMax.trim() !== '' && !(Number.isInteger(count) && count >= 1)) return null;
   if (!(draft.percent.trim() !== '' && percent > 0 && percent <= 100)) return null;
   return {
+    id: 'custom',
     operations: [draft.operation],
     effect: effectOf(draft.effect, figure),
     ...(draft.countMax.trim() === '' ? {} : { countMax: count }),
@@ -105,7 +107,7 @@ export function AskFault({ nodeId, onClose }: { nodeId: number; onClose: () => v
             onSubmit={(event) => {
               event.preventDefault();
               if (fault === null) return;
-              void actions.applyDisk(nodeId, 'fault', fault);
+              void actions.perform({ type: 'fault', target: target(nodeId), fault });
               onClose();
             }}
           >
@@ -166,8 +168,8 @@ export function AskFault({ nodeId, onClose }: { nodeId: number; onClose: () => v
   );
 }
 
-function sentence(fault: Omit<DiskFault, 'id'>): string {
-  const words = diskFaultWords({ ...fault, id: '' });
+function sentence(fault: DiskFault): string {
+  const words = diskFaultWords(fault);
   return `${words[0]?.toUpperCase() ?? ''}${words.slice(1)}.`;
 }
 

@@ -1,0 +1,78 @@
+// The top bar's controls that inject and heal faults.
+import { ChevronDown } from 'lucide-react';
+import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { Mode } from '../../../shared/mode.ts';
+import { ActionButton } from '../../components/action-button.tsx';
+import { Button, dropSecondClick } from '../../components/button.tsx';
+import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
+import { type ActionEntry, HEAL_ALL } from '../../model/actions/action.ts';
+import { partitionActions } from '../../model/actions/cluster-actions.ts';
+import { diskActions } from '../../model/actions/disk-actions.ts';
+import { currentLeader } from '../../model/cluster/health.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { useMode, useView } from '../../store/panel-context.tsx';
+import { useActionMenu } from './use-action-menu.tsx';
+
+export function FaultControls() {
+  const isLab = useMode().cluster === 'lab';
+  const partitions = useActionMenu(partitionActions);
+  const disks = useActionMenu(diskMenu);
+  const label = useView((view) => {
+    const node = diskTarget(view);
+    return node
+      ? `Target: ${nodeName(node.process.nodeId)}${node === currentLeader(view) ? ' (leader)' : ''}`
+      : '';
+  });
+  return (
+    <div className="flex items-center gap-1.5 empty:hidden">
+      <ActionButton
+        kind="primary"
+        command={{ type: 'killLeader' }}
+        title={`Kill the leader${isLab ? "'s process" : ' during writes, then verify every acknowledged write'}`}
+        onClickCapture={dropSecondClick}
+      >
+        Kill leader
+      </ActionButton>
+      {partitions.length === 0 ? null : <Dropdown label="Partition" entries={partitions} />}
+      {disks.length === 0 ? null : (
+        <Dropdown label="Disk fault" entries={[{ kind: 'label', label }, ...disks]} />
+      )}
+      <ActionButton
+        command={HEAL_ALL}
+        title={`Remove all faults, resume paused nodes and ${isLab ? 'release held messages' : 'restart nodes that are down or damaged'}`}
+      >
+        Heal all
+      </ActionButton>
+    </div>
+  );
+}
+
+function Dropdown({ label, entries }: { label: string; entries: readonly MenuEntry[] }) {
+  return (
+    <MenuButton label={label} entries={entries}>
+      <Button>
+        {label} <ChevronDown size={12} className="-mx-0.5" />
+      </Button>
+    </MenuButton>
+  );
+}
+
+function diskTarget(view: ClusterView): NodeView | undefined {
+  const nodes = view.nodes.filter(({ process }) => !process.isElsewhere);
+  const leader = currentLeader(view);
+  return (
+    nodes.find((node) => node === leader) ??
+    nodes.find(({ process }) => process.state === 'running') ??
+    nodes[0]
+  );
+}
+
+/** A sandbox has its disk faults only in the menus of the nodes. */
+function diskMenu(mode: Mode, view: ClusterView): ActionEntry[] {
+  const target = diskTarget(view);
+  if (target === undefined || mode.cluster === 'sandbox') return [];
+  const others = view.nodes
+    .filter((node) => node !== target)
+    .map((node) => ({ label: nodeName(node.process.nodeId), entries: diskActions(mode, view, node) }));
+  return [...diskActions(mode, view, target), { label: 'Another node', entries: others }];
+}

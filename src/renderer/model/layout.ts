@@ -1,0 +1,39 @@
+// Chooses the panels of the window.
+import type { Mode } from '../../shared/mode.ts';
+
+/** What the user has opened, and what there is to show. */
+export interface Selection {
+  inspected: 'details' | 'why' | 'node' | null;
+  isPresenting: boolean;
+  hasLesson: boolean;
+  /** There are findings, or the outcome of a test. */
+  hasReport: boolean;
+  hasSteps: boolean;
+  /** Also true for the recording of a sandbox. */
+  isSandbox: boolean;
+}
+
+/** The panels of the right column. A lesson is shown below both. */
+interface Layout {
+  upper: 'steps' | 'findings' | 'charts' | null;
+  lower: 'details' | 'inspector' | 'findings' | 'sandbox' | 'events' | null;
+}
+
+export function layoutOf(mode: Mode, selection: Selection): Layout {
+  const { inspected } = selection;
+  const resting = restingLayout(mode, selection);
+  if (inspected === null) return resting;
+  if (inspected === 'why') return { upper: null, lower: 'inspector' };
+  return { upper: resting.upper, lower: inspected === 'node' ? 'inspector' : 'details' };
+}
+
+function restingLayout({ time }: Mode, selection: Selection): Layout {
+  const { hasLesson, hasReport, hasSteps, isSandbox, isPresenting } = selection;
+  const upper = hasSteps ? 'steps' : 'charts';
+  const lower = isPresenting ? null : 'events';
+  if (hasLesson) return { upper: null, lower: null };
+  if (isSandbox) return { upper, lower: 'sandbox' };
+  if (!hasReport) return { upper, lower };
+  // Held messages cannot be released in the past, so the findings keep their place there.
+  return hasSteps && time !== 'past' ? { upper, lower: 'findings' } : { upper: 'findings', lower };
+}
