@@ -13,8 +13,8 @@ import { measureWriteGap } from '../../engine/cluster/failover/write-gap.ts';
 import { wallClockMs } from '../../engine/cluster/local/wall-clock.ts';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
-import { readsOnly } from '../shared/console/command-table.ts';
-import { parseConsoleLine } from '../shared/console/grammar.ts';
+import { COMMAND_TABLE, readsOnly } from '../shared/console/command-table.ts';
+import { NOT_WHEN_ATTACHED } from '../shared/console/refusal.ts';
 import type {
   AppInfo,
   AttachedTo,
@@ -23,17 +23,18 @@ import type {
   CallChannel,
   Permitted,
 } from '../shared/contract.ts';
+import { modeOf } from '../shared/mode.ts';
 import { answerCall, type CallHandlers, MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
 import { KeyBrowser } from './clients/key-browser.ts';
 import { KeyTransfers } from './clients/key-transfers.ts';
 import { attachTo } from './cluster/attach-to.ts';
 import { PanelConsole } from './console/console.ts';
 import { ConsoleWatches } from './console/console-watches.ts';
+import { commandHandlers } from './console/replies.ts';
 import { Recorder } from './recorder/recorder.ts';
 import { recordingDirectory } from './recorder/recording-directory.ts';
 import { TapeRing } from './recorder/recording-ring.ts';
 
-const NOT_OURS = 'This action is not available on an attached cluster.';
 const NOT_PERMITTED = 'This action changes an attached cluster and requires confirmation.';
 
 export interface AttachedHostOptions {
@@ -87,7 +88,7 @@ export async function createAttachedHost({
   };
   return {
     info,
-    call: async (channel, argument) => answerCall(handlers, channel, argument, NOT_OURS),
+    call: async (channel, argument) => answerCall(handlers, channel, argument, NOT_WHEN_ATTACHED),
     onBatch: (listener) => recorder.subscribeWindow(listener),
     close: () => {
       closing ??= close();
@@ -158,9 +159,7 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
   const panelConsole = new PanelConsole({
     ...{ client: () => client, watches, view: () => recorder.view() },
     clientAt: (nodeId) => attached.connect({ at: addressOf(nodeId) }),
-    perform: async () => {
-      throw new Error(NOT_OURS);
-    },
+    mode: () => modeOf(info, null),
     onAcknowledged: () => {},
   });
   const keys = new KeyBrowser({
@@ -171,11 +170,10 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
   return {
     'app:info': () => info,
     'cluster:view': () => recorder.view(),
-    'console:execute': ({ line, permitted }) => {
-      const parsed = parseConsoleLine(line);
-      if (parsed.ok && parsed.command !== null && !readsOnly(parsed.command)) mustBePermitted({ permitted });
-      return panelConsole.execute(line);
-    },
+    ...commandHandlers((command, source) => {
+      if (COMMAND_TABLE[command.type].isClient && !readsOnly(command)) mustBePermitted(source);
+      return panelConsole.perform(command);
+    }),
     ...keys,
     'keys:write': (asked) => keys['keys:write'](mustBePermitted(asked)),
     'keys:delete': (asked) => keys['keys:delete'](mustBePermitted(asked)),

@@ -11,7 +11,6 @@ import { createHandlers } from './local/handlers.ts';
 import type { PanelHostOptions } from './local/options.ts';
 import { closeParts, createParts } from './local/parts.ts';
 import type { BackendPlatform } from './local/platform.ts';
-import { callInStepMode } from './steps/step-calls.ts';
 import { TemporaryClusters } from './temporary-clusters.ts';
 
 export interface PanelHost extends WindowHost {
@@ -33,8 +32,8 @@ interface Environment {
 export function createClusterBackend(options: PanelHostOptions, environment: Environment): PanelHost {
   const { cluster, platform, openTemporary } = environment;
   const { folder } = cluster;
-  const parts = createParts(options, cluster, platform);
   const info = appInfo(options, environment);
+  const parts = createParts(options, cluster, platform, info);
   const started = parts.supervisor.startAll();
   parts.lessons.clean(started);
   if (!options.sandbox) parts.experiment.clean(started);
@@ -55,7 +54,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
     started,
     async call(channel, argument) {
       if (closing !== null) throw new Error('Quorumlab is closing.');
-      return callInStepMode(parts.steps, channel, () => answerCall(handlers, channel, argument));
+      return answerCall(handlers, channel, argument);
     },
     rehearse: (lesson, tell) => parts.lessons.rehearse(lesson, tell),
     onBatch: (listener) => {

@@ -1,12 +1,14 @@
 // The host of a window that shows a user's own Maelstrom programs. The command that starts them is fixed by the caller:
 // no call from the window can supply or change it.
+
 import { rmSync } from 'node:fs';
 import type { MaelstromCluster } from '../../engine/lab/maelstrom/cluster.ts';
 import { makeEphemeralFolder } from '../../engine/node/disk/ephemeral-folder.ts';
 import type { AppInfo, CallChannel } from '../shared/contract.ts';
+import { modeOf } from '../shared/mode.ts';
 import { answerCall, type CallHandlers, type WindowHost } from './backend.ts';
-import { refusalOf } from './lab/lab-commands.ts';
-import { executeLabLine, healAll, type LabParts } from './lab/lab-console.ts';
+import { commandHandlers, replyTo } from './console/replies.ts';
+import { type LabParts, performInLab } from './lab/lab-console.ts';
 import { LabHolds } from './lab/lab-holds.ts';
 import { LabLinks } from './lab/lab-links.ts';
 import { LabLoad } from './lab/lab-load.ts';
@@ -29,6 +31,7 @@ export function createLabHost(cluster: MaelstromCluster, { program, lab }: LabHo
     links: new LabLinks(cluster),
     holds: new LabHolds(cluster, recorder),
     load: new LabLoad(cluster, recorder),
+    demoRate: lab.ratePerSecond,
     view: () => recorder.view(),
   };
   const info: AppInfo = {
@@ -41,7 +44,7 @@ export function createLabHost(cluster: MaelstromCluster, { program, lab }: LabHo
     can: ['processes', 'links', 'loss', 'messages', 'steps'],
     attached: null,
   };
-  const handlers = createHandlers(parts, observer, { ...info, lab });
+  const handlers = createHandlers(parts, observer, info);
   const removeTimeline = (): void => rmSync(directory, { recursive: true, force: true });
   let closing: Promise<void> | null = null;
   const close = async (): Promise<void> => {
@@ -71,30 +74,16 @@ export function createLabHost(cluster: MaelstromCluster, { program, lab }: LabHo
 function createHandlers(
   parts: LabParts,
   { recorder, timeline }: LabObserver,
-  info: AppInfo & Pick<LabHostOptions, 'lab'>,
+  info: AppInfo,
 ): Partial<CallHandlers<CallChannel>> {
-  const { cluster, links, holds, load, view } = parts;
-  const shown = async (work: unknown): Promise<undefined> => {
-    await work;
-    recorder.flush();
-  };
   return {
     'app:info': () => info,
-    'cluster:view': view,
-    'cluster:heal': () => shown(healAll(parts)),
-    'cluster:partition': ({ groups }) => shown(links.partition(groups)),
-    'cluster:reset': () => Promise.reject(new Error(refusalOf('reset'))),
-    'node:kill': ({ nodeId }) => shown(cluster.kill(nodeId)),
-    'node:pause': ({ nodeId }) => shown(cluster.pause(nodeId)),
-    'node:resume': ({ nodeId }) => shown(cluster.resume(nodeId)),
-    'node:restart': ({ nodeId }) => shown(cluster.restart(nodeId)),
-    'fault:applyLink': ({ nodeId, fault }) => shown(links.apply(nodeId, fault)),
-    'fault:remove': ({ nodeId, faultId }) => shown(links.remove(nodeId, faultId)),
-    'step:perform': (command) => shown(holds.perform(command)),
-    'console:execute': ({ line }) => executeLabLine(parts, line),
-    'workload:start': ({ ratePerSecond }) => shown(load.start(ratePerSecond)),
-    'workload:demo': () => shown(load.start(info.lab.ratePerSecond)),
-    'workload:stop': () => shown(load.stop()),
+    'cluster:view': parts.view,
+    ...commandHandlers((command) =>
+      replyTo(command, modeOf(info, null), () => performInLab(parts, command)).finally(() =>
+        recorder.flush(),
+      ),
+    ),
     'window:visible': () => undefined,
     'tape:outline': () => timeline.outline(),
     'tape:chunk': ({ at }) => {

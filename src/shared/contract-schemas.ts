@@ -2,16 +2,12 @@
 
 import { z } from 'zod';
 import { ENTRIES_READ_MAX } from '../../engine/protocol/control/entry-view.ts';
-import { diskFault, faultId, linkFault } from '../../engine/protocol/control/fault-schemas.ts';
 import { PACE_MAX } from '../../engine/protocol/control/pace.ts';
-import { HOLDABLE_TYPES } from '../../engine/protocol/control/stepping.ts';
 import { commandSchema, nodeId } from './console/command-schema.ts';
-import { SANDBOX_NODES, SANDBOX_RULES } from './console/step-commands.ts';
 import type { CallArgument, CallChannel } from './contract.ts';
 import { KEYS_PAGE_MAX } from './key-view.ts';
 import { LINK_CHARACTERS_MAX } from './link-format.ts';
 
-const seed = z.int().min(0).max(0xffff_ffff);
 /** Milliseconds since 1970. */
 const moment = z.number().min(0);
 const entryIndex = z
@@ -19,7 +15,6 @@ const entryIndex = z
   .min(1)
   .max(2 ** 48);
 const nothing = z.undefined();
-const oneNode = z.strictObject({ nodeId });
 
 /** The longest line of the console. A value of the largest size fits. */
 export const CONSOLE_LINE_CHARACTERS_MAX = 16 * 1024 * 1024;
@@ -51,52 +46,11 @@ const filePiece = z.strictObject({
 
 const restorePoint = z.strictObject({ done: z.int().min(0), began: z.int().min(0) });
 
-const messageId = z.int().min(1);
-const messages = z.union([
-  z.strictObject({ id: messageId }),
-  z.strictObject({ from: nodeId, to: nodeId }),
-  z.literal('all'),
-]);
-const stepCommand = z.discriminatedUnion('type', [
-  z.strictObject({ type: z.literal('step'), isOn: z.boolean() }),
-  z.strictObject({ type: z.literal('deliver'), messages }),
-  z.strictObject({ type: z.literal('drop'), messages }),
-  z.strictObject({ type: z.literal('duplicate'), id: messageId }),
-  z.strictObject({
-    type: z.literal('hold'),
-    next: z.strictObject({ from: nodeId, to: nodeId, type: z.enum(HOLDABLE_TYPES) }).nullable(),
-  }),
-  z.strictObject({ type: z.literal('settle') }),
-  z.strictObject({ type: z.literal('timeout'), nodeId }),
-  z.strictObject({ type: z.literal('rule'), rule: z.enum(SANDBOX_RULES), isOn: z.boolean() }),
-  z.strictObject({ type: z.literal('sandboxReset') }),
-]);
-
 /** The schema of each channel's argument. */
 export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument<C>> } = {
   'app:info': nothing,
   'cluster:view': nothing,
-  'cluster:reset': nothing,
-  'cluster:heal': nothing,
-  'cluster:partition': z.strictObject({ groups: z.array(z.array(nodeId).min(1).max(100)).min(2).max(100) }),
-  'cluster:pace': z.strictObject({ factor: z.int().min(1).max(PACE_MAX) }),
-  'cluster:powerCut': z.strictObject({ seed: seed.optional() }),
-  'node:kill': oneNode,
-  'node:pause': oneNode,
-  'node:resume': oneNode,
-  'node:restart': oneNode,
-  'node:stop': oneNode,
-  'node:stepDown': z.strictObject({ nodeId, target: nodeId.optional() }),
-  'node:campaign': oneNode,
-  'node:powerCut': z.strictObject({ nodeId, seed: seed.optional() }),
-  'node:snapshot': oneNode,
-  'node:corruptRecord': z.strictObject({
-    nodeId,
-    index: entryIndex.optional(),
-    seed: seed.optional(),
-  }),
   'node:entries': z.strictObject({ nodeId, from: entryIndex, count: z.int().min(1).max(ENTRIES_READ_MAX) }),
-  'node:wipe': oneNode,
   'node:lead': z.strictObject({ nodeId, probeKey: z.string().min(1).max(1000).nullable(), permitted }),
   'cluster:attach': z
     .strictObject({
@@ -105,18 +59,6 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
     })
     .optional(),
   'cluster:detach': nothing,
-  'member:add': z.strictObject({ nodeId: nodeId.optional() }),
-  'member:promote': oneNode,
-  'member:remove': z.strictObject({ nodeId, folder: z.enum(['setAside', 'delete']) }),
-  'fault:applyDisk': z.strictObject({ nodeId, fault: diskFault }),
-  'fault:applyLink': z.strictObject({ nodeId, fault: linkFault }),
-  'fault:remove': z.strictObject({ nodeId, faultId }),
-  'step:perform': stepCommand,
-  'sandbox:open': z.strictObject({ nodes: z.int().min(SANDBOX_NODES.min).max(SANDBOX_NODES.max) }),
-  'sandbox:close': nothing,
-  'sandbox:undo': nothing,
-  'sandbox:redo': nothing,
-  'sandbox:play': nothing,
   'sandbox:load': z.strictObject({ link: z.string().max(LINK_CHARACTERS_MAX) }),
   'link:create': nothing,
   command: z.strictObject({ command: commandSchema, permitted }),
@@ -134,8 +76,6 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'backup:next': z.strictObject({ id: transferId }),
   'restore:check': filePiece,
   'restore:write': filePiece.extend({ permitted, from: restorePoint.nullable() }),
-  'experiment:start': nothing,
-  'experiment:stop': nothing,
   'lesson:list': nothing,
   'lesson:texts': nothing,
   'lesson:start': z.union([
@@ -151,14 +91,6 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
   'lesson:resolve': z.strictObject({ choice: z.enum(['retry', 'skip']) }),
   'lesson:draft': nothing,
   'lesson:stop': nothing,
-  'workload:start': z.strictObject({
-    ratePerSecond: z.number().min(0).max(1_000_000),
-    valueBytes: z.int().min(0).max(1_048_576),
-    clients: z.int().min(1).max(1000),
-    writeRatio: z.number().min(0).max(1),
-  }),
-  'workload:stop': nothing,
-  'workload:demo': nothing,
   'window:visible': z.strictObject({ windowId: z.string().max(100), isVisible: z.boolean() }),
   'tape:outline': nothing,
   'tape:chunk': z.strictObject({ at: moment }),

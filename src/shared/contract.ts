@@ -8,9 +8,6 @@ import type { Outline } from '../../engine/analysis/timeline/outline.ts';
 import type { ByteString } from '../../engine/protocol/bytes/byte-string.ts';
 import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
 import type { EntriesRead } from '../../engine/protocol/control/entry-view.ts';
-import type { DiskFault, LinkFault } from '../../engine/protocol/control/faults.ts';
-import type { FolderFate } from '../../engine/protocol/control/process-view.ts';
-import type { PlayedMove, StepCommand } from '../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 import type { Ability } from './abilities.ts';
 import type { ConsoleCommand } from './console/command.ts';
@@ -138,39 +135,8 @@ export interface Calls {
   'app:info': [undefined, AppInfo];
   /** The whole view as of now. Changes after it come as batches with higher sequence numbers. */
   'cluster:view': [undefined, ClusterView];
-  /** Kills all nodes, empties their folders, starts them again. */
-  'cluster:reset': [undefined, undefined];
-  'cluster:heal': [undefined, undefined];
-  /** Cuts every link between nodes of different groups. */
-  'cluster:partition': [{ groups: readonly (readonly NodeId[])[] }, undefined];
-  /** Restarts all nodes with this slowdown factor; 1 is real time. */
-  'cluster:pace': [{ factor: number }, undefined];
-  /** For all running nodes at once. The seed decides which of the data that was not synced is lost or damaged. */
-  'cluster:powerCut': [{ seed?: number | undefined }, undefined];
-  'node:kill': [{ nodeId: NodeId }, undefined];
-  'node:pause': [{ nodeId: NodeId }, undefined];
-  'node:resume': [{ nodeId: NodeId }, undefined];
-  /** Starts a dead node; a running one is stopped gracefully first. */
-  'node:restart': [{ nodeId: NodeId }, undefined];
-  'node:stop': [{ nodeId: NodeId }, undefined];
-  'node:stepDown': [{ nodeId: NodeId; target?: NodeId | undefined }, undefined];
-  'node:campaign': [{ nodeId: NodeId }, undefined];
-  /** Ends the process at once. The seed decides which of the data that was not synced is lost or damaged. */
-  'node:powerCut': [{ nodeId: NodeId; seed?: number | undefined }, undefined];
-  /** Resolves when the snapshot is on disk, or has failed. An event tells which. */
-  'node:snapshot': [{ nodeId: NodeId }, undefined];
-  /**
-   * Flips a bit of one record in the node's log on disk. Without an index, any record. The node may be running: it has its log
-   * in memory, and finds the damage at its next start.
-   */
-  'node:corruptRecord': [
-    { nodeId: NodeId; index?: number | undefined; seed?: number | undefined },
-    CorruptedRecordView,
-  ];
   /** Reads entries of the node's log, from index `from` on, at most ENTRIES_READ_MAX. Refused when the node does not run. */
   'node:entries': [{ nodeId: NodeId; from: number; count: number }, EntriesRead];
-  /** Kills the node and empties its folder. It stays stopped. Refused while another node has lost its data. */
-  'node:wipe': [{ nodeId: NodeId }, undefined];
   /**
    * Asks the leader of an attached cluster to hand over to this member. With a key that nobody uses, the gap in writes is measured
    * by writing it, and is in the view as `failover`.
@@ -183,31 +149,6 @@ export interface Calls {
   'cluster:attach': [AttachRequest | undefined, undefined];
   /** Back to the panel's own cluster. */
   'cluster:detach': [undefined, undefined];
-  /**
-   * Starts a new node and adds it to the cluster, first as a learner, and as a voter when it has caught up. Without an id it
-   * gets the lowest that was never used. For a node that is running already, or is a learner, only the missing steps are done. Resolves
-   * when it has a vote. Each step is shown as `memberChange` in the view.
-   */
-  'member:add': [{ nodeId?: NodeId | undefined }, { nodeId: NodeId }];
-  /** Gives a vote to a learner that has caught up. */
-  'member:promote': [{ nodeId: NodeId }, undefined];
-  /** A leader hands leadership over first. Resolves when the process has ended, and its folder is deleted or set aside. */
-  'member:remove': [{ nodeId: NodeId; folder: FolderFate }, undefined];
-  'fault:applyDisk': [{ nodeId: NodeId; fault: DiskFault }, undefined];
-  'fault:applyLink': [{ nodeId: NodeId; fault: LinkFault }, undefined];
-  'fault:remove': [{ nodeId: NodeId; faultId: string }, undefined];
-  /** Resolves when the nodes have processed the command. `step` in the view shows the result. */
-  'step:perform': [StepCommand, undefined];
-  /** Shows a new sandbox in place of the current cluster. The user's cluster keeps running. `cluster:switched` follows. */
-  'sandbox:open': [{ nodes: number }, undefined];
-  /** Deletes the sandbox and returns to the user's cluster. */
-  'sandbox:close': [undefined, undefined];
-  /** Takes back the last move of the sandbox, and returns its console line. One batch shows the result. */
-  'sandbox:undo': [undefined, { line: string }];
-  /** Repeats the move that was last undone, and returns its console line. */
-  'sandbox:redo': [undefined, { line: string }];
-  /** Makes the move that the sandbox's scheduler has due. The caller sets the pace. */
-  'sandbox:play': [undefined, PlayedMove];
   /**
    * Shows a new sandbox with the moves of a link (see link-format.ts), and ends a running lesson. If it rejects, the window
    * keeps its cluster.
@@ -271,12 +212,6 @@ export interface Calls {
       trouble?: string;
     },
   ];
-  /**
-   * Kills the leader under a light load, and counts lost writes. `experiment` in the view shows how far it is. Refused when no
-   * majority would be left.
-   */
-  'experiment:start': [undefined, undefined];
-  'experiment:stop': [undefined, undefined];
   /** The built-in lessons, in the order of the course. */
   'lesson:list': [undefined, readonly LessonBrief[]];
   /** The files of the built-in lessons, by name. */
@@ -313,11 +248,6 @@ export interface Calls {
   'lesson:draft': [undefined, string];
   /** Ends the lesson, or closes one that has ended. Also ends all faults. */
   'lesson:stop': [undefined, undefined];
-  'workload:start': [WorkloadRequest, undefined];
-  /** Stops the user's load or the demo load. */
-  'workload:stop': [undefined, undefined];
-  /** Switches the demo load on, in place of any other load. */
-  'workload:demo': [undefined, undefined];
   /** The demo load runs only while a window is visible. */
   'window:visible': [{ windowId: string; isVisible: boolean }, undefined];
   /** A summary of the whole recorded time. */

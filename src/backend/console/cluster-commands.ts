@@ -2,28 +2,29 @@
 
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
-import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
+import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
 import { campaign } from '../cluster/campaign.ts';
 import { END_IT, type MemberChanges } from '../cluster/member-changes.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
-import { commandRefusal } from '../cluster/unsupported.ts';
 import { type ClusterCommand, done, nodeOf } from './console.ts';
 import { memberLines } from './console-status.ts';
+import { performFault } from './fault-commands.ts';
 
 export interface ClusterCommandsOptions {
-  engine: ClusterEngine;
   supervisor: Supervisor;
   changes: MemberChanges;
   view: () => ClusterView;
-  startWorkload: (request: WorkloadRequest) => void;
-  stopWorkload: () => void;
+  loads: { start(request: WorkloadRequest): void; startDemo(): void; stop(): void };
+  experiment: { start(): void; stop(): void };
+  dismiss: () => void;
   setPace: (pace: number) => Promise<void>;
-  reset: () => Promise<void>;
-  heal: () => Promise<void>;
+  /** Resolves to the path of the old files, if they were kept. */
+  reset: (keep?: boolean) => Promise<string | null>;
+  heal: (repair?: boolean) => Promise<void>;
 }
 
 type MemberCommand = Extract<ConsoleCommand, { type: 'memberAdd' | 'memberPromote' | 'memberRemove' }>;
@@ -40,54 +41,43 @@ export class ClusterCommands {
 
   /** Rejects with what the cluster refused. */
   async perform(command: ClusterCommand): Promise<ConsoleLine[]> {
-    const { supervisor, engine } = this.#options;
-    const refusal = commandRefusal(engine, command);
-    if (refusal !== null) throw new Error(refusal);
+    const { supervisor, view, loads, experiment, dismiss } = this.#options;
     switch (command.type) {
       case 'memberAdd':
       case 'memberPromote':
       case 'memberRemove':
         return this.#members(command);
       case 'memberReplace':
-        throw new Error(
-          '"member replace" works only in a sandbox. Here, run "member add" and then "member remove".',
-        );
+        throw new Error(COMMAND_TABLE.memberReplace.needsSandbox);
       case 'heal':
       case 'pace':
       case 'reset':
         return this.#everything(command);
       case 'partition':
-        await supervisor.partition(
-          command.groups.map((group) => group.map((target) => this.#nodeOf(target))),
-        );
-        return done('Partitioned. Run "heal" to restore the links');
-      case 'link': {
-        const { direction, effect } = command;
-        const [from, to] = [this.#nodeOf(command.from), this.#nodeOf(command.to)];
-        await supervisor.applyLink(from, { id: `${effect.kind}-n${to}`, peer: to, direction, effect });
-        return done(`Applied a fault to the link n${from} – n${to}. Run "heal" to remove it`);
-      }
-      case 'fault': {
-        const nodeId = this.#nodeOf(command.target);
-        await supervisor.applyDisk(nodeId, command.fault);
-        return done(`${command.fault.id} is active on n${nodeId}`);
-      }
-      case 'faultClear': {
-        const nodeId = this.#nodeOf(command.target);
-        if (command.faultId !== undefined) {
-          await supervisor.removeFault(nodeId, command.faultId);
-          return done(`Removed the fault ${command.faultId} from n${nodeId}`);
-        }
-        await supervisor.clearFaults(nodeId);
-        return done(`Removed all faults from n${nodeId}`);
-      }
+      case 'healLinks':
+      case 'link':
+      case 'fault':
+      case 'faultClear':
+        return done(await performFault(command, supervisor, view()));
+      case 'killLeader':
+        experiment.start();
+        return done('Started the failover test');
+      case 'killLeaderStop':
+        experiment.stop();
+        return done('The failover test is stopped');
+      case 'dismiss':
+        dismiss();
+        return done('Dismissed');
+      case 'repair':
+        return done(await supervisor.repair());
       case 'powerCut': {
+        const { discard = false } = command;
         if (command.target === null) {
-          await supervisor.powerCutAll(command.seed ?? undefined);
+          await supervisor.powerCutAll(command.seed ?? undefined, { discard });
           return done(`Cut the power of all ${this.#nodesWord()}. Run "heal" to restart them`);
         }
         const nodeId = this.#nodeOf(command.target);
-        await supervisor.powerCut(nodeId, command.seed ?? undefined);
+        await supervisor.powerCut(nodeId, command.seed ?? undefined, { discard });
         return done(`Cut the power of n${nodeId}. Run "restart n${nodeId}" to start it`);
       }
       case 'corrupt': {
@@ -102,12 +92,15 @@ export class ClusterCommands {
       }
       case 'load': {
         const { type: _, ...request } = command;
-        this.#options.startWorkload(request);
+        loads.start(request);
         const rate = request.ratePerSecond === 0 ? 'no rate limit' : `${request.ratePerSecond} operations/s`;
         return done(`Load: ${counted(request.clients, 'client')}, ${rate}. Run "load stop" to stop it`);
       }
+      case 'loadDemo':
+        loads.startDemo();
+        return done('Started the demo load');
       case 'loadStop':
-        this.#options.stopWorkload();
+        loads.stop();
         return done('Load stopped');
       case 'stepDown': {
         const nodeId = this.#nodeOf(command.target);
@@ -115,7 +108,6 @@ export class ClusterCommands {
         return done(`n${nodeId} is transferring leadership`);
       }
       default:
-        if (!('target' in command)) throw new Error(`Unknown command ${command.type}.`);
         return this.#node(command.type, this.#nodeOf(command.target));
     }
   }
@@ -124,7 +116,7 @@ export class ClusterCommands {
     const { supervisor, setPace, reset, heal } = this.#options;
     switch (command.type) {
       case 'heal':
-        await heal();
+        await heal(command.repair);
         return done(`All faults removed, all ${this.#nodesWord()} up`);
       case 'pace':
         supervisor.mustNotReset();
@@ -137,9 +129,10 @@ export class ClusterCommands {
             ? 'The cluster runs in real time'
             : `The cluster is ${command.factor} times slower. Run "pace 1" to return to real time`,
         );
-      case 'reset':
-        await reset();
-        return done('A new, empty cluster is up');
+      case 'reset': {
+        const path = await reset(command.keep);
+        return done(`A new, empty cluster is up${path === null ? '' : `. The old files are in ${path}`}`);
+      }
     }
   }
 

@@ -3,41 +3,41 @@
 
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
-import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ConsoleCommand, NodeTarget, SteppingCommand } from '../../shared/console/command.ts';
+import {
+  type ConsoleCommand,
+  findTarget,
+  type NodeTarget,
+  type SteppingCommand,
+} from '../../shared/console/command.ts';
 import { isSteppingCommand } from '../../shared/console/command-table.ts';
-import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { helpLines } from '../../shared/console/help.ts';
+import { NOT_WHEN_ATTACHED } from '../../shared/console/refusal.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
+import type { Mode } from '../../shared/mode.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import { answerKeyCommand, isKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts';
 import { memberLines, statusLines } from './console-status.ts';
 import type { ConsoleWatches } from './console-watches.ts';
-
-/** Executes a parsed line. `runUsually` executes it as outside step mode. */
-export type CommandRunner = (
-  command: ConsoleCommand,
-  line: string,
-  runUsually: () => Promise<ConsoleReply>,
-) => Promise<ConsoleReply>;
+import { performLine, replyTo, succeeded } from './replies.ts';
 
 export interface ConsoleOptions {
-  /** Absent on an attached cluster, which has no step mode. */
-  runner?: CommandRunner;
+  mode: () => Mode;
+  /** Executes the commands of step mode, and every command while it is on. Absent on an attached cluster. */
+  runStepping?: (command: ConsoleCommand, line: string) => Promise<ConsoleReply>;
   /** Returns the client of the present cluster. After a reset there is a new one. */
   client: () => Client;
   /** Creates a client that uses only this node. The caller must close it. */
   clientAt: (nodeId: NodeId) => Client;
   watches: ConsoleWatches;
   view: () => ClusterView;
-  /** Carries out what changes the cluster itself. */
-  perform: (command: ClusterCommand) => Promise<ConsoleLine[]>;
+  /** Carries out what changes the cluster itself. Absent on an attached cluster. */
+  perform?: (command: ClusterCommand) => Promise<ConsoleLine[]>;
   /** Each write that was acknowledged to the console. */
   onAcknowledged: (ack: Acknowledgement) => void;
 }
@@ -48,9 +48,6 @@ export type ClusterCommand = Exclude<
   KeyCommand | SteppingCommand | { type: 'watch' | 'unwatch' | 'at' | 'help' | 'status' | 'memberList' }
 >;
 
-const NO_STEPS_WHEN_ATTACHED =
-  'Step mode and the sandbox are not available on an attached cluster. Use a local cluster.';
-
 export class PanelConsole {
   readonly #options: ConsoleOptions;
 
@@ -58,26 +55,24 @@ export class PanelConsole {
     this.#options = options;
   }
 
-  /** Never rejects for what a person wrote or a cluster refused: that is a reply. */
-  async execute(line: string): Promise<ConsoleReply> {
-    const parsed = parseConsoleLine(line);
-    if (!parsed.ok) return { ok: false, lines: [{ tone: 'error', text: parsed.message }], receipt: null };
-    if (parsed.command === null) return { ok: true, lines: [], receipt: null };
-    return this.perform(parsed.command, line);
+  /** Parses and performs a line of a lesson. */
+  execute(line: string): Promise<ConsoleReply> {
+    return performLine(line, (command) => this.perform(command, line));
   }
 
-  async perform(command: ConsoleCommand, line = ''): Promise<ConsoleReply> {
-    const runUsually = () => this.#run(command);
-    try {
-      return await (this.#options.runner?.(command, line, runUsually) ?? runUsually());
-    } catch (error) {
-      const text = error instanceof Error ? error.message : String(error);
-      return { ok: false, lines: [{ tone: 'error', text }], receipt: null };
-    }
+  /** Never rejects: an error is a reply. A key command needs its `line`, which step mode shows and records. */
+  perform(command: ConsoleCommand, line = ''): Promise<ConsoleReply> {
+    const { runStepping } = this.#options;
+    const mode = this.#options.mode();
+    const isStep = mode.time === 'stepping' || isSteppingCommand(command);
+    return replyTo(command, mode, () =>
+      isStep && runStepping ? runStepping(command, line) : this.run(command),
+    );
   }
 
-  async #run(command: ConsoleCommand): Promise<ConsoleReply> {
-    if (isSteppingCommand(command)) throw new Error(NO_STEPS_WHEN_ATTACHED);
+  /** Executes a command without regard to step mode. */
+  async run(command: ConsoleCommand): Promise<ConsoleReply> {
+    if (isSteppingCommand(command)) throw new Error(NOT_WHEN_ATTACHED);
     if (command.type === 'watch') return this.#watch(command);
     if (isKeyCommand(command)) return keyReply(this.#options.client(), command, this.#options);
     if (command.type === 'at') return this.#at(command);
@@ -122,6 +117,7 @@ export class PanelConsole {
         );
       }
       default:
+        if (this.#options.perform === undefined) throw new Error(NOT_WHEN_ATTACHED);
         return this.#options.perform(command);
     }
   }
@@ -141,26 +137,34 @@ export async function keyReply(
       const { nodeId, term } = receipt;
       onAcknowledged?.({ startedAt, at: wallClockMs(), nodeId, term });
     }
-    return { ok, lines, receipt: receipt === null ? null : shownReceipt(receipt) };
+    return {
+      ok,
+      ...(!ok && { code: 'FAILED' }),
+      lines,
+      receipt: receipt === null ? null : shownReceipt(receipt),
+    };
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
-    return { ok: false, lines: errorLines(error, view()), receipt: null };
+    return { ok: false, code: error.code, lines: errorLines(error, view()), receipt: null };
   }
 }
 
 /** Throws when there is no such node at the moment. */
 export function nodeOf(view: ClusterView, target: NodeTarget): NodeId {
   if (target.kind === 'node') return target.nodeId;
-  const leader = leaderOf(view);
-  if (target.kind === 'follower') {
-    const followers = view.nodes.filter((node) => node !== leader && node.process.state === 'running');
-    const follower = followers.find(({ process }) => process.isElsewhere === undefined) ?? followers[0];
-    if (follower === undefined) throw new Error('No follower is running. Specify a node, such as n1.');
-    return follower.process.nodeId;
-  }
-  if (leader === null)
-    throw new Error('The cluster has no leader. Specify a node, such as n1, or run "status".');
-  return leader.process.nodeId;
+  const node = findTarget(view, target);
+  if (node !== undefined) return node.process.nodeId;
+  if (target.kind === 'follower') throw new Error('No follower is running. Specify a node, such as n1.');
+  throw new Error('The cluster has no leader. Specify a node, such as n1, or run "status".');
+}
+
+/** Returns the reply to a user's `start` of a node that is not down, and null for any other command. */
+export function needlessStart(command: ConsoleCommand, view: () => ClusterView): ConsoleReply | null {
+  if (command.type !== 'restart' || !command.ifDown) return null;
+  const { nodeId, state } = findTarget(view(), command.target)?.process ?? {};
+  if (state !== 'running' && state !== 'paused' && state !== 'starting') return null;
+  const verb = state === 'paused' ? 'resume' : 'restart';
+  return succeeded(done(`n${nodeId} is already ${state}. Run "${verb} n${nodeId}" to ${verb} it`));
 }
 
 export function done(text: string): ConsoleLine[] {

@@ -8,14 +8,14 @@ import type { TransactionOperation } from '../../../engine/protocol/json-lines/c
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleCommand, NodeTarget, SteppingCommand } from '../../shared/console/command.ts';
 import { isSteppingCommand } from '../../shared/console/command-table.ts';
-import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { helpLines } from '../../shared/console/help.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
-import { RESTART_LOSES_DISK } from '../../shared/lab.ts';
-import { done, nodeOf } from '../console/console.ts';
+import { LAB_LIMITS, RESTART_LOSES_DISK } from '../../shared/lab.ts';
+import { done, needlessStart, nodeOf } from '../console/console.ts';
 import { statusLines } from '../console/console-status.ts';
+import { succeeded } from '../console/replies.ts';
 import { messageLines } from '../steps/step-console.ts';
-import { LAB_COMMANDS, refusalOf } from './lab-commands.ts';
+import { LAB_COMMANDS } from './lab-commands.ts';
 import type { LabHolds } from './lab-holds.ts';
 import type { LabLinks } from './lab-links.ts';
 import type { LabLoad } from './lab-load.ts';
@@ -25,32 +25,17 @@ export interface LabParts {
   links: LabLinks;
   holds: LabHolds;
   load: LabLoad;
+  /** The rate of the demo load, in operations per second. */
+  demoRate: number;
   view: () => ClusterView;
 }
 
 const VALUE_CHARS_MAX = 1000;
 
-/** Never rejects: an error is a reply. */
-export async function executeLabLine(parts: LabParts, line: string): Promise<ConsoleReply> {
-  try {
-    const parsed = parseConsoleLine(line);
-    if (!parsed.ok) throw new Error(parsed.message);
-    const { command } = parsed;
-    if (command?.type === 'operations') return await request(parts, command, undefined);
-    if (command?.type === 'at')
-      return await request(parts, command.command, nodeOf(parts.view(), command.target));
-    return { ok: true, lines: command === null ? [] : await perform(parts, command), receipt: null };
-  } catch (error) {
-    const text = error instanceof Error ? error.message : String(error);
-    return { ok: false, lines: [{ tone: 'error', text }], receipt: null };
-  }
-}
-
-/** Removes link faults, resumes paused nodes and releases held messages. A restart would lose a disk, so none is made. */
-export function healAll({ cluster, links, holds }: LabParts): void {
-  links.heal();
-  for (const nodeId of cluster.nodeIds) if (cluster.stateOf(nodeId) === 'paused') cluster.resume(nodeId);
-  holds.perform({ type: 'step', isOn: false });
+export async function performInLab(parts: LabParts, command: ConsoleCommand): Promise<ConsoleReply> {
+  if (command.type === 'operations') return request(parts, command, undefined);
+  if (command.type === 'at') return request(parts, command.command, nodeOf(parts.view(), command.target));
+  return needlessStart(command, parts.view) ?? succeeded(await perform(parts, command));
 }
 
 async function perform(parts: LabParts, command: ConsoleCommand): Promise<ConsoleLine[]> {
@@ -62,6 +47,8 @@ async function perform(parts: LabParts, command: ConsoleCommand): Promise<Consol
       return helpLines(command.topic, LAB_COMMANDS);
     case 'status':
       return statusLines(view());
+    case 'killLeader':
+      return perform(parts, { type: 'kill', target: { kind: 'leader' } });
     case 'kill':
     case 'pause':
     case 'resume': {
@@ -77,7 +64,10 @@ async function perform(parts: LabParts, command: ConsoleCommand): Promise<Consol
       return [...done(`n${nodeId} is up`), { tone: 'note', text: RESTART_LOSES_DISK }];
     }
     case 'partition':
-      links.partition(command.groups.map((group) => group.map(idOf)));
+      links.partition(
+        command.groups.map((group) => group.map(idOf)),
+        command.replace,
+      );
       return done('Partitioned. Run "heal" to restore the links');
     case 'link': {
       const { direction, effect } = command;
@@ -85,17 +75,31 @@ async function perform(parts: LabParts, command: ConsoleCommand): Promise<Consol
       links.apply(from, { id: effect.kind, peer, direction, effect });
       return done(`Applied a fault to the link n${from} – n${peer}. Run "heal" to remove it`);
     }
+    case 'healLinks':
+      links.clear(typeof command.links === 'string' ? [] : command.links.map(idOf), command.links === 'cuts');
+      return done('Removed the link faults');
+    case 'faultClear':
+      if (command.diskOnly) throw new Error(LAB_LIMITS.disks);
+      if (command.faultId === undefined) links.clear([idOf(command.target)]);
+      else links.remove(idOf(command.target), command.faultId);
+      return done('Removed the link faults');
     case 'heal':
-      healAll(parts);
+      // A restart would lose a disk, so none is made.
+      links.heal();
+      for (const nodeId of cluster.nodeIds) if (cluster.stateOf(nodeId) === 'paused') cluster.resume(nodeId);
+      parts.holds.perform({ type: 'step', isOn: false });
       return done('All links are restored, and no node is paused. Nodes that are down stay down');
     case 'load':
-      load.start(command.ratePerSecond);
-      return done(`Load: ${command.ratePerSecond} lin-kv operations/s. Run "load stop" to stop it`);
+    case 'loadDemo': {
+      const rate = command.type === 'load' ? command.ratePerSecond : parts.demoRate;
+      load.start(rate);
+      return done(`Load: ${rate} lin-kv operations/s. Run "load stop" to stop it`);
+    }
     case 'loadStop':
       load.stop();
       return done('Load stopped');
     default:
-      throw new Error(refusalOf(command.type));
+      throw new Error(LAB_LIMITS.other);
   }
 }
 
@@ -103,16 +107,11 @@ function step({ holds, view }: LabParts, command: SteppingCommand): ConsoleLine[
   switch (command.type) {
     case 'messages':
       return messageLines(holds.view());
-    case 'ruleList':
-    case 'sandboxOpen':
-    case 'sandboxClose':
-    case 'retry':
-    case 'undo':
-    case 'redo':
-    case 'play':
-      throw new Error(refusalOf(command.type));
-    case 'timeout':
-      return done(holds.perform({ type: 'timeout', nodeId: nodeOf(view(), command.target) }));
+    case 'step':
+    case 'deliver':
+    case 'drop':
+    case 'duplicate':
+      return done(holds.perform(command));
     case 'hold': {
       const { next } = command;
       const chosen = next && {
@@ -123,7 +122,7 @@ function step({ holds, view }: LabParts, command: SteppingCommand): ConsoleLine[
       return done(holds.perform({ type: 'hold', next: chosen }));
     }
     default:
-      return done(holds.perform(command));
+      throw new Error(LAB_LIMITS.other);
   }
 }
 
@@ -133,7 +132,7 @@ async function request(
   nodeId: NodeId | undefined,
 ): Promise<ConsoleReply> {
   const [operation, ...others] = command.type === 'operations' ? command.operations : [];
-  if (operation === undefined || others.length > 0) throw new Error(refusalOf('operations'));
+  if (operation === undefined || others.length > 0) throw new Error(LAB_LIMITS.keys);
   const asked = requestOf(operation);
   const result = await cluster.call(asked, nodeId === undefined ? {} : { nodeId });
   if (result.type === 'ok') {
@@ -149,7 +148,7 @@ async function request(
     { tone: 'error', text: result.text },
     { tone: 'note', text: effect },
   ];
-  return { ok: false, lines, receipt: null };
+  return { ok: false, code: 'FAILED', lines, receipt: null };
 }
 
 function requestOf(operation: TransactionOperation): ClientRequest {
@@ -166,7 +165,7 @@ function requestOf(operation: TransactionOperation): ClientRequest {
     if (Object.values(options).every((option) => option === undefined))
       return { f: 'write', key: jsonOf(key), value: jsonOf(value) };
   }
-  throw new Error(refusalOf('operations'));
+  throw new Error(LAB_LIMITS.keys);
 }
 
 /** The workload's keys and values are integers, and a program in a typed language may accept nothing else. */

@@ -3,11 +3,13 @@ import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
 import type { MaelstromCluster } from '../../../engine/lab/maelstrom/cluster.ts';
 import type { HeldMessage, StepCommand, StepView } from '../../../engine/protocol/control/stepping.ts';
 import { counted } from '../../shared/console/counted.ts';
+import { TIMERS_KEEP_RUNNING } from '../../shared/lab.ts';
 import type { Recorder } from '../recorder/recorder.ts';
-import { refusalOf, TIMERS_KEEP_RUNNING } from './lab-commands.ts';
 
 /** While all messages are held, the nodes keep sending. A burst becomes one update. */
 const PUBLISH_DELAY_MS = 250;
+
+type HoldCommand = Extract<StepCommand, { type: 'step' | 'hold' | 'deliver' | 'drop' | 'duplicate' }>;
 
 export class LabHolds {
   readonly #cluster: MaelstromCluster;
@@ -31,13 +33,13 @@ export class LabHolds {
   }
 
   /** Returns a summary. Throws if the command is invalid or cannot work on these nodes. */
-  perform(command: StepCommand): string {
+  perform(command: HoldCommand): string {
     const summary = this.#execute(command);
     this.#publish();
     return summary;
   }
 
-  #execute(command: StepCommand): string {
+  #execute(command: HoldCommand): string {
     const cluster = this.#cluster;
     switch (command.type) {
       case 'step':
@@ -58,15 +60,6 @@ export class LabHolds {
         return `Dropped ${describe(cluster.drop(command.messages))}`;
       case 'duplicate':
         return `Message ${cluster.duplicate(command.id).id} is a copy of message ${command.id}`;
-      case 'settle':
-        throw new Error(
-          `${TIMERS_KEEP_RUNNING}, so the messages never end. Run "deliver all" or "step off".`,
-        );
-      case 'timeout':
-        throw new Error(`${TIMERS_KEEP_RUNNING}. Cut the leader's link to a node, and wait for its timeout.`);
-      case 'rule':
-      case 'sandboxReset':
-        throw new Error(refusalOf(command.type));
     }
   }
 

@@ -15,7 +15,7 @@ interface Direction {
 export class LabLinks {
   readonly #cluster: MaelstromCluster;
   /** By sender and receiver. */
-  readonly #faults = new Map<string, LinkFaults>();
+  readonly #faults = new Map<string, LinkFaults & Direction>();
 
   constructor(cluster: MaelstromCluster) {
     this.#cluster = cluster;
@@ -25,19 +25,27 @@ export class LabLinks {
     this.#change(directionsOf(nodeId, fault), faultsOf(fault.effect));
   }
 
-  /** `faultId` is `cut:PEER:DIRECTION`, as in the cluster view, or `all:PEER:DIRECTION` for every fault of the link. */
+  /** `faultId` is `cut:PEER:DIRECTION`, as in the cluster view. */
   remove(nodeId: NodeId, faultId: string): void {
-    const [, kind, peer, given] = /^(cut|all):(\d+):(\w+)$/.exec(faultId) ?? [];
+    const [, peer, given] = /^cut:(\d+):(\w+)$/.exec(faultId) ?? [];
     const direction = DIRECTIONS.find((known) => known === given);
     if (direction === undefined)
       throw new Error(`n${nodeId} has no fault "${faultId}". Run "heal" to remove all faults.`);
-    const others = kind === 'all' && { delayMs: 0, lossRate: 0 };
-    this.#change(directionsOf(nodeId, { peer: Number(peer), direction }), { isCut: false, ...others });
+    this.#change(directionsOf(nodeId, { peer: Number(peer), direction }), { isCut: false });
+  }
+
+  /** Removes the faults of the links that touch all of `ends`. */
+  clear(ends: readonly NodeId[], cutsOnly = false): void {
+    const links = [...this.#faults.values()].filter(({ from, to }) =>
+      ends.every((id) => id === from || id === to),
+    );
+    this.#change(links, cutsOnly ? { isCut: false } : { isCut: false, delayMs: 0, lossRate: 0 });
   }
 
   /** Adds cuts between the groups. A single group is isolated from the other nodes. */
-  partition(groups: readonly (readonly NodeId[])[]): void {
+  partition(groups: readonly (readonly NodeId[])[], replace = false): void {
     const cuts = cutsBetween(groups, this.#cluster.nodeIds);
+    if (replace) this.clear([], true);
     this.#change(
       cuts.flatMap(({ from, to }) => directionsOf(from, { peer: to, direction: 'both' })),
       { isCut: true },

@@ -1,13 +1,16 @@
 // Takes a reader through a lesson on real nodes, and restores the cluster afterwards.
+
 import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { LessonStall, LessonView } from '../../../engine/analysis/model/lesson-view.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { plainEvent } from '../../shared/lessons/replied-lines.ts';
 import { isStepping } from '../../shared/lessons/run-lesson.ts';
 import type { LessonEvent, LessonReader, StallChoice } from '../../shared/lessons/run-types.ts';
 import type { Workload } from '../clients/workload.ts';
+import { errorWords } from '../cluster/error-text.ts';
 import type { Timing } from '../cluster/timing.ts';
 import type { LessonTranscript } from './lesson-transcript.ts';
 import {
@@ -17,7 +20,6 @@ import {
   performLesson,
   removeLessonKeys,
 } from './perform-lesson.ts';
-import { plainError, plainEvent, plainStall } from './plain-error.ts';
 
 export interface ClusterLessonOptions extends PerformLessonOptions {
   /** Ends all faults. */
@@ -95,7 +97,7 @@ export class ClusterLesson {
       (end) => this.#end({ ...end, why: null }),
       (error: Error) => {
         if (error instanceof LessonRefused) this.#hasBegun = false;
-        this.#end({ held: false, why: plainError(error.message) });
+        this.#end({ held: false, why: errorWords(error, options.view()) });
       },
     );
   }
@@ -123,7 +125,7 @@ export class ClusterLesson {
     this.#stopping.signal.throwIfAborted();
     return new Promise((resolve, reject) => {
       this.#stall = { resolve, reject };
-      this.#transcript.show({ stall: plainStall(stall) });
+      this.#transcript.show({ stall });
     });
   }
 

@@ -66,7 +66,7 @@ export class LessonRouter {
     if (channel === 'lesson:stop') return show(own);
     const result = await temporary.call(channel, argument);
     // A reset ends the lesson, and the console can request one too.
-    if (current() === temporary && (channel === 'cluster:reset' || channel === 'console:execute')) {
+    if (current() === temporary && (channel === 'command' || channel === 'console:execute')) {
       const { lesson } = await temporary.call('cluster:view', undefined);
       if (lesson === null && current() === temporary) show(own);
     }

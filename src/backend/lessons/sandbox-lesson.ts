@@ -1,8 +1,10 @@
 // Takes a reader through a sandbox lesson. Every stop is a checkpoint to which the sandbox can return.
+
 import type { LessonPrompt, LessonStall, LessonView } from '../../../engine/analysis/model/lesson-view.ts';
 import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { plainEvent } from '../../shared/lessons/replied-lines.ts';
 import {
   type LessonCluster,
   LessonRun,
@@ -10,11 +12,11 @@ import {
   type StallChoice,
 } from '../../shared/lessons/run-lesson.ts';
 import { type Instruction, isStop, type Script, scriptOf } from '../../shared/lessons/script.ts';
+import { errorWords } from '../cluster/error-text.ts';
 import type { MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
 import { type Attempt, attemptReply, repeatWithRule } from './challenge-attempt.ts';
 import type { LessonTranscript } from './lesson-transcript.ts';
 import { type PerformLessonOptions, sandboxCluster } from './perform-lesson.ts';
-import { plainError, plainEvent, plainStall } from './plain-error.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
 
 export interface SandboxLessonOptions extends PerformLessonOptions {
@@ -206,7 +208,7 @@ export class SandboxLesson {
     this.#running = work().catch((error: Error) => {
       if (error instanceof Interrupted) return;
       this.#limit(this.#moves.position);
-      this.#transcript.end({ held: false, why: plainError(error.message) });
+      this.#transcript.end({ held: false, why: errorWords(error, this.#cluster.view()) });
     });
     return this.#untilIdle();
   }
@@ -343,7 +345,7 @@ export class SandboxLesson {
     return new Promise((resolve, reject) => {
       this.#stall = { resolve, reject };
       this.#limit(this.#moves.position);
-      this.#transcript.show({ stall: plainStall(stall) });
+      this.#transcript.show({ stall });
       this.#onStall();
     });
   }

@@ -5,6 +5,7 @@ import { excerptOf } from '../../../engine/analysis/playback/trim-recording.ts';
 import { readTape } from '../../../engine/analysis/recording/reader.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { TypedLine } from '../../shared/lessons/draft-lesson.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
@@ -15,7 +16,7 @@ const REMEMBERED_MS = 15 * 60_000;
 const LINES_MAX = 100;
 
 export interface TypedLinesOptions {
-  panelConsole: Pick<PanelConsole, 'execute'>;
+  panelConsole: Pick<PanelConsole, 'perform'>;
   tape: Pick<TapeRing, 'chunk'>;
   supervisor: Pick<Supervisor, 'timing'>;
   engine: ClusterEngine;
@@ -29,10 +30,10 @@ export class TypedLines {
     this.#options = options;
   }
 
-  async execute(line: string): Promise<ConsoleReply> {
+  async perform(command: ConsoleCommand, line: string): Promise<ConsoleReply> {
     const { panelConsole, supervisor } = this.#options;
     const from = wallClockMs();
-    const reply = await panelConsole.execute(line);
+    const reply = await panelConsole.perform(command, line);
     const typed = { line, ok: reply.ok, from, to: wallClockMs(), pace: supervisor.timing.pace };
     this.#lines = [...this.#lines, typed].slice(-LINES_MAX);
     return reply;

@@ -4,14 +4,16 @@ import type { Client } from '../../../engine/client/client-api.ts';
 import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { AppInfo } from '../../shared/contract.ts';
+import { modeOf } from '../../shared/mode.ts';
 import { DemoLoad } from '../clients/demo-load.ts';
 import { KeyBrowser } from '../clients/key-browser.ts';
 import { KeyTransfers } from '../clients/key-transfers.ts';
 import { checkWorkload, Workload, type WorkloadOptions } from '../clients/workload.ts';
 import { MemberChanges } from '../cluster/member-changes.ts';
 import type { Timing } from '../cluster/timing.ts';
-import { ClusterCommands } from '../console/cluster-commands.ts';
-import { type ConsoleOptions, PanelConsole } from '../console/console.ts';
+import { ClusterCommands, type ClusterCommandsOptions } from '../console/cluster-commands.ts';
+import { PanelConsole } from '../console/console.ts';
 import { ConsoleWatches } from '../console/console-watches.ts';
 import { KillLeader } from '../faults/kill-leader.ts';
 import { LessonRunner } from '../lessons/lesson-runner.ts';
@@ -30,10 +32,7 @@ export interface ActionParts {
   changes: MemberChanges;
   workload: Workload;
   demoLoad: DemoLoad;
-  /** Controls the user's load, which replaces the demo load. */
-  loads: Pick<Workload, 'start' | 'stop'>;
   steps: StepMode;
-  commands: ClusterCommands;
   experiment: KillLeader;
   panelConsole: PanelConsole;
   lessons: LessonRunner;
@@ -48,7 +47,8 @@ interface Context extends ProcessParts, ObserverParts {
   cluster: ClusterHost;
   platform: BackendPlatform;
   /** Resets the cluster and every part, including those of this layer. */
-  reset: () => Promise<void>;
+  reset: ClusterCommandsOptions['reset'];
+  info: AppInfo;
 }
 
 export function createActionParts(context: Context): ActionParts {
@@ -65,19 +65,37 @@ export function createActionParts(context: Context): ActionParts {
     workload,
     demoLoad,
     watches,
-    perform: (command) => commands.perform(command),
+    run: (command) => panelConsole.run(command),
   });
-  const commands: ClusterCommands = createCommands(context, { changes, loads, steps });
-  const panelConsole = createConsole(context, commands, { watches, runner: stepConsole.run });
+  const experiment = createExperiment(context);
+  const commands = new ClusterCommands({
+    supervisor,
+    changes,
+    loads,
+    experiment,
+    view: () => recorder.view(),
+    reset: context.reset,
+    heal: (repair) => steps.heal(repair),
+    dismiss: () => context.faults.dismiss(),
+    setPace: (pace) => setTiming(context, { ...supervisor.timing, pace }),
+  });
+  const panelConsole: PanelConsole = new PanelConsole({
+    client: clients.client,
+    watches,
+    view: () => recorder.view(),
+    mode: () => ({ ...modeOf(context.info, null), time: steps.isOn ? 'stepping' : 'running' }),
+    onAcknowledged: (ack) => context.stopwatch.acknowledged(ack),
+    clientAt: (nodeId) => context.judge.observe(clientAt(context, nodeId)),
+    perform: (command) => commands.perform(command),
+    runStepping: (command, line) => stepConsole.perform(command, line),
+  });
   return {
     changes,
     workload,
     demoLoad,
-    loads,
     steps,
-    commands,
     panelConsole,
-    experiment: createExperiment(context),
+    experiment,
     lessons: createLessons(context, { changes, workload, panelConsole, steps }),
     typed: new TypedLines({ panelConsole, tape, supervisor, engine: cluster.folder.engine }),
     keys: new KeyBrowser({ client: clients.client, clientAt: (nodeId) => clientAt(context, nodeId) }),
@@ -103,7 +121,9 @@ function createChanges({
   });
 }
 
-function createLoads(context: Context): Pick<ActionParts, 'workload' | 'demoLoad' | 'loads'> {
+function createLoads(
+  context: Context,
+): Pick<ActionParts, 'workload' | 'demoLoad'> & Pick<ClusterCommandsOptions, 'loads'> {
   const { options, cluster, supervisor, judge, recorder, stopwatch, clients } = context;
   const common: WorkloadOptions = {
     cluster: () => ownCluster(supervisor, cluster.folder),
@@ -129,11 +149,15 @@ function createLoads(context: Context): Pick<ActionParts, 'workload' | 'demoLoad
   });
   // A lesson's `load` commands leave the switch as the user set it.
   const replaceDemo = (): void => (hasLesson() ? undefined : demoLoad.switchOff());
-  const loads: ActionParts['loads'] = {
+  const loads: ClusterCommandsOptions['loads'] = {
     start(request) {
       checkWorkload(request);
       replaceDemo();
       workload.start(request);
+    },
+    startDemo() {
+      workload.stop();
+      demoLoad.switchOn();
     },
     stop() {
       replaceDemo();
@@ -154,43 +178,6 @@ function createExperiment(context: Context): KillLeader {
     onAcknowledged: (ack) => stopwatch.acknowledged(ack),
     onChange: (experiment) => recorder.add({ type: 'experiment', experiment }),
     onRemark: (text) => recorder.notice(text, null),
-  });
-}
-
-function createCommands(
-  context: Context,
-  { changes, loads, steps }: Pick<ActionParts, 'changes' | 'loads' | 'steps'>,
-): ClusterCommands {
-  const { cluster, supervisor, recorder, reset } = context;
-  const view = () => recorder.view();
-  return new ClusterCommands({
-    supervisor,
-    changes,
-    reset,
-    heal: () => steps.heal(),
-    view,
-    engine: cluster.folder.engine,
-    setPace: (pace) => setTiming(context, { ...supervisor.timing, pace }),
-    startWorkload: loads.start,
-    stopWorkload: loads.stop,
-  });
-}
-
-function createConsole(
-  context: Context,
-  commands: ClusterCommands,
-  { watches, runner }: Required<Pick<ConsoleOptions, 'watches' | 'runner'>>,
-): PanelConsole {
-  const { judge, clients, recorder, stopwatch } = context;
-  const view = () => recorder.view();
-  return new PanelConsole({
-    runner,
-    client: clients.client,
-    watches,
-    view,
-    onAcknowledged: (ack) => stopwatch.acknowledged(ack),
-    clientAt: (nodeId) => judge.observe(clientAt(context, nodeId)),
-    perform: (command) => commands.perform(command),
   });
 }
 

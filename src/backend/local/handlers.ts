@@ -1,31 +1,17 @@
 // Maps each call of src/shared/contract.ts to a part of the local backend.
 
-import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import { needsTimeText, refusalOf } from '../../shared/console/refusal.ts';
 import type { AppInfo, CallChannel } from '../../shared/contract.ts';
 import { decodeSandbox, encodeSandbox, formatFragment } from '../../shared/link-format.ts';
+import { modeOf } from '../../shared/mode.ts';
 import type { CallHandlers } from '../backend.ts';
-import { campaign } from '../cluster/campaign.ts';
-import { moveHandlers } from '../steps/move-calls.ts';
+import { needlessStart } from '../console/console.ts';
+import { commandHandlers, failed, type Perform } from '../console/replies.ts';
 import { replayLink } from '../steps/replay-link.ts';
-import { MOVES_NEED_SANDBOX } from '../steps/sandbox-moves.ts';
-import { type Parts, resetParts } from './parts.ts';
+import type { Parts } from './parts.ts';
 
 /** The other calls switch clusters, or apply only to an attached cluster. */
-type Handlers = CallHandlers<
-  Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead' | 'sandbox:open' | 'sandbox:close'>
->;
-
-const LESSON_WRITES =
-  'Step mode is not available while this lesson writes in the background. End the lesson first.';
-
-function isStepOn(line: string): boolean {
-  const parsed = parseConsoleLine(line);
-  return parsed.ok && parsed.command?.type === 'step' && parsed.command.isOn;
-}
-
-function needSandbox(): never {
-  throw new Error(MOVES_NEED_SANDBOX);
-}
+type Handlers = CallHandlers<Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead'>>;
 
 function needLinkTarget(): never {
   throw new Error('A link needs a built-in lesson or a sandbox. Open one first.');
@@ -43,17 +29,8 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
   const { moves } = steps;
   const usual = usualHandlers(parts, info);
   if (moves === null) return usual;
-  const moving = {
-    ...moveHandlers(moves, usual, (work) => steps.settled(work)),
-    'console:execute': usual['console:execute'],
-  };
-  const asReader = Object.entries(moving).map(([channel, handler]) => [
-    channel,
-    (argument: never) => parts.lessons.asReader<unknown>(() => handler(argument)),
-  ]);
   return {
     ...usual,
-    ...Object.fromEntries(asReader),
     'cluster:view': () => moves.inTurn(() => recorder.view()),
     'sandbox:load': async ({ link }) => {
       await replayLink(decodeSandbox(link), moves, () => recorder.view());
@@ -75,57 +52,40 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
 }
 
 function usualHandlers(parts: Parts, info: AppInfo): Handlers {
-  const { supervisor, changes, recorder, workload, experiment, tape } = parts;
+  const { supervisor, recorder, tape } = parts;
   const nothing = async (work: unknown) => {
     await work;
     return undefined;
   };
-  // A lesson stops its background writer only when the lesson itself enters step mode.
-  const hasLessonWriter = (): boolean => !parts.steps.isOn && recorder.view().lesson?.ended === null;
+  /** These calls send requests that the user has not scheduled, which step mode forbids. */
+  const inRealTime = <Group extends Partial<Handlers>>(subject: string, group: Group): Group => {
+    const guarded = Object.entries(group).map(([channel, handler]) => [
+      channel,
+      (argument: never) => {
+        if (parts.steps.isOn) throw new Error(needsTimeText(subject, modeOf(info, null)));
+        return handler(argument);
+      },
+    ]);
+    return Object.fromEntries(guarded);
+  };
+  const perform: Perform = async (command, { line }) => {
+    // Unlike a lesson's own `step on`, the user's must not interrupt the lesson's writer.
+    const refusal = command.type === 'step' && refusalOf(command, modeOf(info, null), recorder.view());
+    if (refusal) return failed(refusal.code, refusal.reason);
+    return (
+      needlessStart(command, () => recorder.view()) ??
+      (line === undefined ? parts.panelConsole.perform(command) : parts.typed.perform(command, line))
+    );
+  };
   return {
     'app:info': () => info,
     'cluster:view': () => recorder.view(),
-    'cluster:reset': () => nothing(resetParts(parts)),
-    'cluster:heal': () => nothing(parts.steps.heal()),
-    'cluster:partition': ({ groups }) => nothing(supervisor.partition(groups)),
-    'cluster:pace': ({ factor }) => nothing(parts.commands.perform({ type: 'pace', factor })),
-    'cluster:powerCut': ({ seed }) => nothing(supervisor.powerCutAll(seed)),
-    'node:kill': ({ nodeId }) => nothing(supervisor.kill(nodeId)),
-    'node:pause': ({ nodeId }) => nothing(supervisor.pause(nodeId)),
-    'node:resume': ({ nodeId }) => nothing(supervisor.resume(nodeId)),
-    'node:restart': ({ nodeId }) => nothing(supervisor.restart(nodeId)),
-    'node:stop': ({ nodeId }) => nothing(supervisor.stop(nodeId)),
-    'node:stepDown': ({ nodeId, target }) => nothing(supervisor.act(nodeId, { kind: 'stepDown', target })),
-    'node:campaign': ({ nodeId }) => nothing(campaign({ supervisor, view: () => recorder.view() }, nodeId)),
-    'node:powerCut': ({ nodeId, seed }) => nothing(supervisor.powerCut(nodeId, seed)),
-    'node:snapshot': ({ nodeId }) => nothing(supervisor.act(nodeId, { kind: 'snapshot' })),
-    'node:corruptRecord': ({ nodeId, index, seed }) => supervisor.corruptRecord(nodeId, { index, seed }),
     'node:entries': ({ nodeId, from, count }) => supervisor.readEntries(nodeId, from, count),
-    'node:wipe': ({ nodeId }) => nothing(supervisor.wipe(nodeId)),
-    'member:add': async ({ nodeId }) => ({ nodeId: await changes.add(nodeId) }),
-    'member:promote': ({ nodeId }) => nothing(changes.promote(nodeId)),
-    'member:remove': ({ nodeId, folder }) => nothing(changes.remove(nodeId, folder)),
-    'fault:applyDisk': ({ nodeId, fault }) => nothing(supervisor.applyDisk(nodeId, fault)),
-    'fault:applyLink': ({ nodeId, fault }) => nothing(supervisor.applyLink(nodeId, fault)),
-    'fault:remove': ({ nodeId, faultId }) => nothing(supervisor.removeFault(nodeId, faultId)),
-    'step:perform': (command) => {
-      if (command.type === 'step' && command.isOn && hasLessonWriter()) throw new Error(LESSON_WRITES);
-      return nothing(parts.steps.perform(command));
-    },
-    'sandbox:undo': needSandbox,
-    'sandbox:redo': needSandbox,
-    'sandbox:play': needSandbox,
-    'sandbox:load': needSandbox,
+    'sandbox:load': () => Promise.reject(new Error('A link can be loaded only into a sandbox.')),
     'link:create': () => lessonFragment(parts) ?? needLinkTarget(),
-    'console:execute': ({ line }) =>
-      hasLessonWriter() && isStepOn(line)
-        ? { ok: false, lines: [{ tone: 'error', text: LESSON_WRITES }], receipt: null }
-        : parts.typed.execute(line),
-    command: ({ command }) => parts.panelConsole.perform(command),
-    ...parts.keys.handlers(),
-    ...parts.transfers.handlers(),
-    'experiment:start': () => nothing(experiment.start()),
-    'experiment:stop': () => nothing(experiment.stop()),
+    ...commandHandlers((command, source) => parts.lessons.asReader(() => perform(command, source))),
+    ...inRealTime('The key browser', parts.keys.handlers()),
+    ...inRealTime('A backup or restore', parts.transfers.handlers()),
     'lesson:list': () => parts.lessons.list(),
     'lesson:texts': () => parts.lessons.texts(),
     'lesson:start': (which) => nothing(parts.lessons.start(which, parts.steps.moves)),
@@ -138,12 +98,6 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     'lesson:solve': () => nothing(parts.lessons.inSandbox().solve()),
     'lesson:resolve': ({ choice }) => nothing(parts.lessons.resolveStall(choice)),
     'lesson:stop': () => nothing(parts.lessons.stop()),
-    'workload:start': (request) => nothing(parts.loads.start(request)),
-    'workload:stop': () => nothing(parts.loads.stop()),
-    'workload:demo': () => {
-      workload.stop();
-      return nothing(parts.demoLoad.switchOn());
-    },
     'window:visible': ({ windowId, isVisible }) =>
       nothing(parts.demoLoad.setWindowVisible(windowId, isVisible)),
     'tape:outline': () => tape.outline(),

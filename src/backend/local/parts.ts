@@ -3,6 +3,7 @@
 import { sleep } from '../../../engine/client/timer.ts';
 import type { ClusterFolder, ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
+import type { AppInfo } from '../../shared/contract.ts';
 import { type ActionParts, createActionParts } from './action-parts.ts';
 import { createObserverParts, type ObserverParts } from './observer-parts.ts';
 import type { PanelHostOptions } from './options.ts';
@@ -63,8 +64,6 @@ const RESET: Record<keyof Parts, ResetSteps> = {
   tape: { between: ({ tape, recorder }) => void (recorder.view().lesson === null && tape.clear()) },
   typed: { after: ({ typed }) => typed.forget() },
   events: {},
-  loads: {},
-  commands: {},
   supervisor: {},
   panelConsole: {},
   keys: {},
@@ -75,10 +74,18 @@ export function createParts(
   options: PanelHostOptions,
   cluster: ClusterHost,
   platform: BackendPlatform,
+  info: AppInfo,
 ): Parts {
   const processes = createProcessParts(options, cluster);
   const lower = { ...processes, ...createObserverParts(options, cluster.folder, processes, platform) };
-  const actions = createActionParts({ ...lower, options, cluster, platform, reset: () => resetParts(parts) });
+  const actions = createActionParts({
+    ...lower,
+    options,
+    cluster,
+    platform,
+    info,
+    reset: (keep) => resetParts(parts, keep),
+  });
   const parts: Parts = { ...lower, ...actions };
   parts.events.on('cluster', (clusterId) => {
     for (const steps of Object.values(RESET)) steps.between?.(parts, clusterId);
@@ -87,7 +94,7 @@ export function createParts(
 }
 
 /** Deletes all data and starts a new cluster. If the reset is rejected, work in progress continues. */
-export async function resetParts(parts: Parts): Promise<void> {
+async function resetParts(parts: Parts, keep = false): Promise<string | null> {
   parts.supervisor.mustNotReset();
   for (const steps of Object.values(RESET)) steps.before?.(parts);
   try {

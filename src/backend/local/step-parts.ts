@@ -4,12 +4,11 @@ import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts'
 import type { DemoLoad } from '../clients/demo-load.ts';
 import type { Workload } from '../clients/workload.ts';
 import type { MemberChanges } from '../cluster/member-changes.ts';
-import type { ConsoleOptions } from '../console/console.ts';
 import type { ConsoleWatches } from '../console/console-watches.ts';
 import { PendingRequests } from '../steps/pending-requests.ts';
 import { SandboxMembers } from '../steps/sandbox-members.ts';
 import { SandboxMoves } from '../steps/sandbox-moves.ts';
-import { StepConsole } from '../steps/step-console.ts';
+import { StepConsole, type StepConsoleOptions } from '../steps/step-console.ts';
 import { StepMode } from '../steps/step-mode.ts';
 import { StepRequests } from '../steps/step-requests.ts';
 import type { ObserverParts } from './observer-parts.ts';
@@ -21,16 +20,16 @@ interface Context extends ProcessParts, ObserverParts {
   options: PanelHostOptions;
   cluster: ClusterHost;
   platform: BackendPlatform;
-  reset: () => Promise<void>;
+  reset: () => Promise<unknown>;
   changes: MemberChanges;
   workload: Workload;
   demoLoad: DemoLoad;
   watches: ConsoleWatches;
-  perform: ConsoleOptions['perform'];
+  run: StepConsoleOptions['run'];
 }
 
 export function createStepParts(context: Context): { steps: StepMode; stepConsole: StepConsole } {
-  const { options, cluster, supervisor, recorder, judge, watches, reset, perform } = context;
+  const { options, cluster, supervisor, recorder, judge, watches, reset, run } = context;
   const view = () => recorder.view();
   const requests = new PendingRequests({
     view,
@@ -51,7 +50,6 @@ export function createStepParts(context: Context): { steps: StepMode; stepConsol
       })
     : null;
   const steps: StepMode = new StepMode({
-    engine: cluster.folder.engine,
     isSandbox: options.sandbox === true,
     supervisor,
     recorder,
@@ -72,7 +70,7 @@ export function createStepParts(context: Context): { steps: StepMode; stepConsol
   context.events.on('cluster', () => stepRequests.forget());
   const members: SandboxMembers | null =
     moves && new SandboxMembers({ steps, requests, view, supervisor, host: cluster });
-  const stepConsole: StepConsole = new StepConsole({ steps, requests: stepRequests, members, view, perform });
+  const stepConsole: StepConsole = new StepConsole({ steps, requests: stepRequests, members, view, run });
   return { steps, stepConsole };
 }
 

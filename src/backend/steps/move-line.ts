@@ -1,4 +1,4 @@
-// Decides which console commands are moves in a sandbox, and writes each move as a canonical console line.
+// Writes each move of a sandbox as a canonical console line.
 
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { nextNodeId } from '../../../engine/analysis/model/membership.ts';
@@ -6,6 +6,7 @@ import { LINK_EFFECTS, type LinkEffect } from '../../../engine/protocol/control/
 import type { MessageChoice } from '../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
 import { nodeOf } from '../console/console.ts';
+import { predefinedName } from '../console/fault-commands.ts';
 
 const CHANGE_TYPES = ['memberAdd', 'memberPromote', 'memberRemove', 'memberReplace'] as const;
 
@@ -16,28 +17,25 @@ export function isMemberChange(command: ConsoleCommand): command is MemberChange
 }
 
 /**
- * Returns null for a command that is no move. Roles such as `leader` become node names. A key command stays as it was
+ * Roles such as `leader` become node names. A key command stays as it was
  * `typed`, and reads are moves too, because they send messages and the checkers see their results.
  */
-export function moveLine(command: ConsoleCommand, typed: string, view: ClusterView): string | null {
+export function moveLine(command: ConsoleCommand, typed: string, view: ClusterView): string {
   const name = (target: NodeTarget): string => `n${nodeOf(view, target)}`;
   if (isMemberChange(command)) return memberLine(command, view);
   switch (command.type) {
-    case 'operations':
-    case 'txn':
-    case 'scan':
-    case 'ping':
-      return typed.trim();
-    case 'at':
-      return moveLine(command.command, typed, view);
     case 'deliver':
     case 'drop':
       return words(command.type, choiceWords(command.messages));
     case 'duplicate':
       return words('duplicate', command.id);
     case 'settle':
-    case 'heal':
       return command.type;
+    case 'heal':
+      return words('heal', command.repair && '--repair');
+    case 'healLinks':
+      if (typeof command.links !== 'string') return words('heal', ...command.links.map(name));
+      return command.links === 'all' ? 'heal links' : 'heal cuts';
     case 'rule':
       return words('rule', command.rule, command.isOn ? 'on' : 'off');
     case 'reset':
@@ -54,28 +52,40 @@ export function moveLine(command: ConsoleCommand, typed: string, view: ClusterVi
     case 'wipe':
       return words(command.type, name(command.target));
     case 'powerCut':
-      return words('power-cut', command.target === null ? 'all' : name(command.target), command.seed);
+      return words(
+        'power-cut',
+        command.target === null ? 'all' : name(command.target),
+        command.seed,
+        command.discard && '--discard',
+      );
     case 'corrupt':
       return words('corrupt', name(command.target), command.index);
     case 'stepDown':
       return words('step-down', name(command.target), command.successor && `n${command.successor}`);
     case 'partition':
-      return words('partition', command.groups.map((group) => group.map(name).join(' ')).join(' | '));
+      return words(
+        'partition',
+        command.groups.map((group) => group.map(name).join(' ')).join(' | '),
+        command.replace && '--replace',
+      );
     case 'link': {
       const { effect, from, to, direction } = command;
       const flag = direction === 'both' ? null : '--one-way';
       return words(LINK_EFFECTS[effect.kind].command, name(from), name(to), ...figuresOf(effect), flag);
     }
     case 'fault': {
-      const { id, effect } = command.fault;
+      const { effect } = command.fault;
+      const id = predefinedName(command.fault);
+      if (id === undefined)
+        throw new Error('A sandbox accepts only the predefined disk faults. Run "help fault" to list them.');
       return words('fault', name(command.target), id, effect.kind === 'delay' ? effect.delayMs : null);
     }
     case 'faultClear':
-      return words('fault', name(command.target), 'clear', command.faultId ?? null);
+      return words('fault', name(command.target), 'clear', command.faultId ?? (command.diskOnly && '--disk'));
     case 'retry':
       return words('retry', command.target && name(command.target));
     default:
-      return null;
+      return typed.trim();
   }
 }
 
@@ -93,8 +103,8 @@ function memberLine(command: MemberChange, view: ClusterView): string {
   }
 }
 
-function words(...parts: readonly (string | number | null)[]): string {
-  return parts.filter((part) => part !== null).join(' ');
+function words(...parts: readonly (string | number | false | null | undefined)[]): string {
+  return parts.filter((part) => part || part === 0).join(' ');
 }
 
 function choiceWords(choice: MessageChoice): string {

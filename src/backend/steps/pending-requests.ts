@@ -7,6 +7,7 @@ import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts'
 import type { FinishedRequest } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
+import { errorReply } from '../console/replies.ts';
 import { StepConnection } from './step-connection.ts';
 
 const PENDING_MAX = 32;
@@ -92,9 +93,7 @@ export class PendingRequests {
     const request: Request = { text: text.trim(), connection, id: null, reply: null };
     this.#open.add(request);
     void execute(connection)
-      .catch((error: Error): ConsoleReply => {
-        return { ok: false, lines: [{ tone: 'error', text: error.message }], receipt: null };
-      })
+      .catch(errorReply)
       .then((reply) => {
         request.reply = reply;
         const isCanceled = !this.#open.delete(request);

@@ -1,9 +1,10 @@
 // Makes the moves of a link in a new sandbox. The link is untrusted.
+
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { SandboxLink } from '../../shared/link-format.ts';
-import { moveLine } from './move-line.ts';
 import type { SandboxMoves } from './sandbox-moves.ts';
 
 /** No further move is started after this time. */
@@ -25,7 +26,7 @@ export async function replayLink(
       throw new Error(
         `The replay reached its limit of ${REPLAY_MS_MAX / 1000} seconds after ${index} of ${link.moves.length} moves. Ask the sender for a shorter scenario.`,
       );
-    await replayMove(move, moves, view()).catch(({ message }: Error) => {
+    await replayMove(move, moves).catch(({ message }: Error) => {
       const line = shortened(move.line, SHOWN_CHARS_MAX);
       throw new Error(
         `Move ${index + 1}, "${line}", cannot be replayed: ${shortened(message, REASON_CHARS_MAX)}`,
@@ -34,10 +35,10 @@ export async function replayLink(
   }
 }
 
-async function replayMove({ line, ok }: SavedMove, moves: SandboxMoves, view: ClusterView): Promise<void> {
+async function replayMove({ line, ok }: SavedMove, moves: SandboxMoves): Promise<void> {
   const parsed = parseConsoleLine(line);
   if (!parsed.ok) throw new Error(parsed.message);
-  if (parsed.command === null || moveLine(parsed.command, line, view) === null)
+  if (parsed.command === null || !COMMAND_TABLE[parsed.command.type].isMove)
     throw new Error('A link can contain only sandbox moves.');
   const { position } = moves;
   const failure = await moves.make(parsed.command, line).then(

@@ -1,7 +1,7 @@
 // A sandbox as a list of moves. Undo resets the nodes and replays a prefix of the list.
 
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { MovesView, PlayedMove } from '../../../engine/protocol/control/stepping.ts';
+import type { MovesView, PlayedMove, StepOutcome } from '../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
@@ -27,13 +27,17 @@ const AT_FLOOR =
 const RULES_LOCKED =
   'The rules cannot be changed or reset during a challenge. Undo your moves, or close the lesson.';
 
-export const MOVES_NEED_SANDBOX = 'Undo, redo and play work only in a sandbox. Run "sandbox" to open one.';
+export interface MoveResult {
+  reply: ConsoleReply;
+  /** What the nodes did with the messages or the timeout of this move. */
+  outcomes?: readonly StepOutcome[];
+}
 
 export interface SandboxMovesOptions {
   recorder: Pick<Recorder, 'view' | 'publishOnce'>;
   requests: Pick<PendingRequests, 'duringReplay'>;
   /** Resolves when the nodes are idle. If a request becomes pending, it reuses `requestId`. */
-  execute: (command: ConsoleCommand, line: string, requestId?: number) => Promise<ConsoleReply>;
+  execute: (command: ConsoleCommand, line: string, requestId?: number) => Promise<MoveResult>;
   /** Updates `step` in the view. */
   publish: () => void;
 }
@@ -143,12 +147,11 @@ export class SandboxMoves {
     return result;
   }
 
-  /** Executes a command, and appends it if it is a move. `run` replaces the first execution with an equivalent one. */
-  make(command: ConsoleCommand, typed: string, run?: () => Promise<ConsoleReply>): Promise<ConsoleReply> {
-    return this.inTurn(() => {
-      const line = moveLine(command, typed, this.#options.recorder.view());
-      return line === null ? this.#options.execute(command, typed) : this.#append(line, run);
-    });
+  /** Executes a move and appends it. It is executed as its line, so that a link repeats it exactly. */
+  make(command: ConsoleCommand, typed: string): Promise<ConsoleReply> {
+    // Unlike `sandbox reset`, as which it is kept, `reset` ends a lesson.
+    const first = command.type === 'reset' ? command : undefined;
+    return this.inTurn(() => this.#append(moveLine(command, typed, this.#options.recorder.view()), first));
   }
 
   /** Makes the move that the scheduler has due. */
@@ -188,7 +191,7 @@ export class SandboxMoves {
   }
 
   /** A command that fails is a move only if it has changed the state, as a restart with a corrupt log does. */
-  async #append(line: string, run?: () => Promise<ConsoleReply>): Promise<ConsoleReply> {
+  async #append(line: string, first?: ConsoleCommand): Promise<ConsoleReply> {
     const { recorder, execute, publish } = this.#options;
     if (this.#position >= MOVES_MAX)
       throw new Error(
@@ -198,17 +201,17 @@ export class SandboxMoves {
     if (this.#limits?.areRulesLocked && ['rule', 'sandboxReset'].includes(command.type))
       throw new Error(RULES_LOCKED);
     const [before, previous] = [recorder.view(), this.#schedule()];
-    const result = run?.() ?? execute(command, line);
-    const reply = await result.catch(() => null);
+    const result = execute(first ?? command, line);
+    const { reply = null, outcomes = [] } = (await result.catch(() => null)) ?? {};
     const after = recorder.view();
     const ok = reply?.ok === true;
     // The nodes' clocks advance while a request waits for a faulty disk.
     const hasWaited = reply !== null && before.nodes.some(({ disk }) => disk.length > 0);
-    if (!ok && !hasWaited && stateOf(before) === stateOf(after)) return result;
+    if (!ok && !hasWaited && stateOf(before) === stateOf(after)) return (await result).reply;
     const schedule =
       command.type === 'sandboxReset'
         ? beginSchedule(PLAY_SEED, after)
-        : advanceSchedule(previous, { line, ...effectsOf(command, before, after) }, after);
+        : advanceSchedule(previous, { line, ...effectsOf(command, outcomes) }, after);
     this.#identities.splice(this.#position, Infinity, { clusterId: before.clusterId, feed: before.feed });
     this.#moves.splice(this.#position, Infinity, {
       line,
@@ -222,7 +225,7 @@ export class SandboxMoves {
     });
     this.#position += 1;
     publish();
-    return result;
+    return (await result).reply;
   }
 
   #keepIdentity(): void {
@@ -278,18 +281,11 @@ function commandOf(line: string): ConsoleCommand {
   return parsed.command;
 }
 
-function effectsOf(
-  command: ConsoleCommand,
-  before: ClusterView,
-  after: ClusterView,
-): Omit<MoveEffects, 'line'> {
+function effectsOf(command: ConsoleCommand, outcomes: readonly StepOutcome[]): Omit<MoveEffects, 'line'> {
   const restarts = command.type === 'timeout' || command.type === 'restart';
-  const delivers = command.type === 'deliver' || command.type === 'settle';
-  // A delivery of nothing leaves the earlier outcomes in the view.
-  const outcomes = delivers && after.step?.outcomes !== before.step?.outcomes ? after.step?.outcomes : [];
   return {
     restarted: restarts && command.target.kind === 'node' ? command.target.nodeId : null,
-    delivered: (outcomes ?? []).flatMap(({ message }) => message ?? []),
+    delivered: outcomes.flatMap(({ message }) => message ?? []),
   };
 }
 

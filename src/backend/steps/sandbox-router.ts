@@ -1,10 +1,12 @@
 // Opens a sandbox in place of the cluster that the window shows, and returns to the user's cluster when it is closed.
+
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import type { CallChannel, ConsoleReply } from '../../shared/contract.ts';
 import { parseCallArgument } from '../../shared/contract-schemas.ts';
 import { decodeSandbox } from '../../shared/link-format.ts';
 import type { WindowHost } from '../backend.ts';
+import { errorReply, succeeded } from '../console/replies.ts';
 
 interface Hosts {
   own: WindowHost;
@@ -29,13 +31,11 @@ export class SandboxRouter {
 
   /** Returns null unless the call opens or closes a sandbox. */
   handle(channel: CallChannel, argument: unknown): Promise<ConsoleReply | undefined> | null {
-    if (channel === 'sandbox:open') return this.#open(parseCallArgument(channel, argument).nodes);
     if (channel === 'sandbox:load') {
       const { link } = parseCallArgument(channel, argument);
       return this.#open(decodeSandbox(link).nodes, link);
     }
-    if (channel === 'sandbox:close') return this.#close();
-    const command = channel === 'console:execute' ? sandboxCommandIn(argument) : null;
+    const command = commandIn(channel, argument);
     if (command?.type === 'sandboxOpen')
       return replyAfter(this.#open(command.nodes), `Opened a sandbox of ${command.nodes} nodes`);
     return command?.type === 'sandboxClose' ? replyAfter(this.#close(), 'Closed the sandbox') : null;
@@ -80,7 +80,9 @@ export class SandboxRouter {
   }
 }
 
-function sandboxCommandIn(argument: unknown): ConsoleCommand | null {
+function commandIn(channel: CallChannel, argument: unknown): ConsoleCommand | null {
+  if (channel === 'command') return parseCallArgument(channel, argument).command;
+  if (channel !== 'console:execute') return null;
   const { line } = parseCallArgument('console:execute', argument);
   // Other lines can be megabytes long, and are not parsed twice.
   const parsed = /^\s*["']?sandbox/i.test(line) ? parseConsoleLine(line) : null;
@@ -88,8 +90,5 @@ function sandboxCommandIn(argument: unknown): ConsoleCommand | null {
 }
 
 function replyAfter(work: Promise<unknown>, text: string): Promise<ConsoleReply> {
-  return work.then(
-    () => ({ ok: true, lines: [{ tone: 'ok', text }], receipt: null }),
-    (error: Error) => ({ ok: false, lines: [{ tone: 'error', text: error.message }], receipt: null }),
-  );
+  return work.then(() => succeeded([{ tone: 'ok', text }]), errorReply);
 }

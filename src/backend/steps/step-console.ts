@@ -4,35 +4,20 @@ import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import type { HeldMessage, StepOutcome, StepView } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ConsoleCommand, SteppingCommand } from '../../shared/console/command.ts';
-import { isSteppingCommand, readsOnly } from '../../shared/console/command-table.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
 import { counted } from '../../shared/console/counted.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
-import {
-  type ClusterCommand,
-  type CommandRunner,
-  type ConsoleOptions,
-  done,
-  nodeOf,
-} from '../console/console.ts';
+import { done, nodeOf } from '../console/console.ts';
 import { isKeyCommand } from '../console/console-keys.ts';
-import { isMemberChange, moveLine } from './move-line.ts';
+import { succeeded } from '../console/replies.ts';
+import { isMemberChange } from './move-line.ts';
 import type { SandboxMembers } from './sandbox-members.ts';
-import { MOVES_NEED_SANDBOX, type SandboxMoves, type SandboxMovesOptions } from './sandbox-moves.ts';
-import { HOLD_NEEDS_LAB, type StepMode } from './step-mode.ts';
+import type { MoveResult, SandboxMoves } from './sandbox-moves.ts';
+import type { StepMode } from './step-mode.ts';
 import type { StepRequests } from './step-requests.ts';
 
 const SHOWN_CHARS_MAX = 100;
-
-/** Commands that need Raft time to pass, or that send requests in the background. */
-const NEEDS_TIME: { readonly [Type in ConsoleCommand['type']]?: string } = {
-  watch: 'A new watch',
-  load: 'Load',
-  pace: 'Changing the speed',
-  memberAdd: 'A membership change',
-  memberPromote: 'A membership change',
-  memberRemove: 'A membership change',
-};
 
 export interface StepConsoleOptions {
   steps: StepMode;
@@ -40,8 +25,8 @@ export interface StepConsoleOptions {
   /** Null outside a sandbox. */
   members: SandboxMembers | null;
   view: () => ClusterView;
-  /** Executes a command that changes a node or a link. */
-  perform: ConsoleOptions['perform'];
+  /** Executes a command without regard to step mode. */
+  run: (command: ConsoleCommand) => Promise<ConsoleReply>;
 }
 
 export class StepConsole {
@@ -51,48 +36,66 @@ export class StepConsole {
     this.#options = options;
   }
 
-  readonly run: CommandRunner = async (command, line, runUsually) => {
-    const { steps, view } = this.#options;
-    if (!steps.isOn && !isSteppingCommand(command)) return runUsually();
+  /** Performs a command that the mode allows, and appends the violations that it caused to the reply. */
+  async perform(command: ConsoleCommand, line: string): Promise<ConsoleReply> {
+    const { steps } = this.#options;
     const known = steps.isOn ? steps.view().violations.length : Number.POSITIVE_INFINITY;
-    const isMove = steps.moves !== null && moveLine(command, line, view()) !== null;
-    // Unlike `sandbox reset`, as which it is kept, `reset` ends a lesson.
-    const reply = isMove
-      ? await steps.moves.make(command, line, command.type === 'reset' ? runUsually : undefined)
-      : await this.#reply(command, line, runUsually);
+    const reply =
+      steps.moves === null
+        ? (await this.execute(command, line)).reply
+        : await this.#inSandbox(steps.moves, command, line);
     const found = steps.isOn ? steps.view().violations.slice(known) : [];
     return { ...reply, lines: [...reply.lines, ...found.map(violationLine)] };
-  };
+  }
 
-  /** Executes a move without adding it to the list. */
-  readonly execute: SandboxMovesOptions['execute'] = (command, line, requestId) => {
-    // `#reply` handles the other kinds of move itself.
-    const perform = async (): Promise<ConsoleReply> => {
-      return { ok: true, lines: await this.#options.perform(command as ClusterCommand), receipt: null };
-    };
-    return this.#reply(command, line, perform, requestId);
-  };
+  async #inSandbox(moves: SandboxMoves, command: ConsoleCommand, line: string): Promise<ConsoleReply> {
+    if (command.type === 'undo') return succeeded(done(`Undid: ${shortened(await moves.undo())}`));
+    if (command.type === 'redo') return succeeded(done(`Redid: ${shortened(await moves.redo())}`));
+    if (command.type === 'play') return succeeded(await this.#play(moves, command.moves));
+    if (COMMAND_TABLE[command.type].isMove) return moves.make(command, line);
+    // The view is incomplete while a replay is in progress.
+    return (await moves.inTurn(() => this.execute(command, line))).reply;
+  }
 
-  async #reply(
-    command: ConsoleCommand,
-    line: string,
-    runUsually: () => Promise<ConsoleReply>,
-    requestId?: number,
-  ): Promise<ConsoleReply> {
-    const { steps, requests, members, view } = this.#options;
+  /** Executes a command without recording it as a move. */
+  async execute(command: ConsoleCommand, line: string, requestId?: number): Promise<MoveResult> {
+    const { steps, view } = this.#options;
+    switch (command.type) {
+      case 'step':
+      case 'deliver':
+      case 'drop':
+      case 'duplicate':
+      case 'settle':
+      case 'timeout':
+      case 'rule':
+      case 'sandboxReset': {
+        const { summary, outcomes } = await steps.perform(
+          command.type === 'timeout' ? { type: 'timeout', nodeId: nodeOf(view(), command.target) } : command,
+        );
+        return {
+          reply: succeeded(outcomes.length === 0 ? done(summary) : outcomes.map(outcomeLine)),
+          outcomes,
+        };
+      }
+      default:
+        return { reply: await this.#reply(command, line, requestId) };
+    }
+  }
+
+  async #reply(command: ConsoleCommand, line: string, requestId?: number): Promise<ConsoleReply> {
+    const { steps, requests, members, view, run } = this.#options;
+    if (command.type === 'messages') return succeeded(messageLines(steps.view()));
+    if (command.type === 'ruleList') return succeeded(Object.entries(steps.rules()).map(ruleLine));
     if (command.type === 'retry') return requests.retry(command.target, requestId);
+    if (command.type === 'sandboxOpen' || command.type === 'sandboxClose')
+      throw new Error('Only the window can open or close a sandbox. In a lesson, set "sandbox: true".');
     if (members !== null && isMemberChange(command)) return members.change(command, line, requestId);
     if (steps.moves !== null && command.type === 'snapshot')
-      return this.#snapshot(nodeOf(view(), command.target), runUsually);
-    if (isSteppingCommand(command)) return { ok: true, lines: await this.#step(command), receipt: null };
+      return this.#snapshot(nodeOf(view(), command.target), () => run(command));
     if (isKeyCommand(command)) return requests.send(command, line, null, requestId);
     if (command.type === 'at' && isKeyCommand(command.command))
       return requests.send(command.command, line, command.target, requestId);
-    const action = NEEDS_TIME[command.type];
-    if (action !== undefined) steps.mustBeOff(action);
-    if (!readsOnly(command)) return steps.settled(runUsually);
-    // The view is incomplete while a replay is in progress.
-    return steps.moves?.inTurn(runUsually) ?? runUsually();
+    return readsOnly(command) ? run(command) : steps.settled(() => run(command));
   }
 
   /** Rejects if the node has nothing to compact, so that the command is not a move. */
@@ -110,48 +113,12 @@ export class StepConsole {
     return { ...reply, lines: done(`n${nodeId} replaced its log up to index ${index} with a snapshot`) };
   }
 
-  async #step(command: Exclude<SteppingCommand, { type: 'retry' }>): Promise<ConsoleLine[]> {
-    const { steps, view } = this.#options;
-    switch (command.type) {
-      case 'messages':
-        return messageLines(steps.view());
-      case 'ruleList':
-        return Object.entries(steps.rules()).map(([rule, isOn]) => ({
-          tone: 'table',
-          text: `${rule.padEnd(22)}${isOn ? 'on' : 'off'}`,
-        }));
-      case 'hold':
-        throw new Error(HOLD_NEEDS_LAB);
-      case 'sandboxOpen':
-      case 'sandboxClose':
-        throw new Error('Only the window can open or close a sandbox. In a lesson, set "sandbox: true".');
-      case 'undo':
-        return done(`Undid: ${shortened(await this.#moves().undo())}`);
-      case 'redo':
-        return done(`Redid: ${shortened(await this.#moves().redo())}`);
-      case 'play':
-        return this.#play(command.moves);
-      default: {
-        const { summary, outcomes } = await steps.perform(
-          command.type === 'timeout' ? { type: 'timeout', nodeId: nodeOf(view(), command.target) } : command,
-        );
-        return outcomes.length === 0 ? [{ tone: 'ok', text: summary }] : outcomes.map(outcomeLine);
-      }
-    }
-  }
-
-  #moves(): SandboxMoves {
-    const { moves } = this.#options.steps;
-    if (moves === null) throw new Error(MOVES_NEED_SANDBOX);
-    return moves;
-  }
-
   /** Rejects only if no move was made. */
-  async #play(count: number): Promise<ConsoleLine[]> {
+  async #play(moves: SandboxMoves, count: number): Promise<ConsoleLine[]> {
     const lines: ConsoleLine[] = [];
     for (let made = 0; made < count; made++) {
       try {
-        const { line, atMs, reply } = await this.#moves().play();
+        const { line, atMs, reply } = await moves.play();
         lines.push(...done(`${atMs} ms, ${line}: ${reply.lines.map(({ text }) => text).join(' ')}`));
       } catch (error) {
         if (made === 0) throw error;
@@ -181,6 +148,10 @@ export function messageLines({ held, pending }: StepView): ConsoleLine[] {
 function messageText({ id, from, to, type, term, fields }: HeldMessage): string {
   const values = Object.entries({ term, ...fields }).map(([name, value]) => `${name}=${value}`);
   return `${String(id).padEnd(4)}n${from} → n${to}  ${type}  ${values.join(' ')}`;
+}
+
+function ruleLine([rule, isOn]: [string, boolean]): ConsoleLine {
+  return { tone: 'table', text: `${rule.padEnd(22)}${isOn ? 'on' : 'off'}` };
 }
 
 function outcomeLine({ text, rule }: StepOutcome): ConsoleLine {

@@ -2,7 +2,6 @@
 
 import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
-import { type ClusterEngine, PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import {
   DEFAULT_RULES,
   SAFETY_RULES,
@@ -36,11 +35,9 @@ const MESSAGE_COMMANDS: readonly StepCommand['type'][] = [
   'duplicate',
 ];
 
-export const HOLD_NEEDS_LAB =
-  'Holding a single message is available only for the programs of "quorumlab lab". Run "step on" to hold all messages.';
+type NodeStep = Exclude<StepCommand, { type: 'hold' }>;
 
 export interface StepModeOptions {
-  engine: ClusterEngine;
   isSandbox: boolean;
   supervisor: Supervisor;
   recorder: Recorder;
@@ -53,7 +50,7 @@ export interface StepModeOptions {
   /** Stops or resumes every client that sends requests in the background. */
   setClientsPaused: (isPaused: boolean) => void;
   /** Deletes all data and starts a new cluster. */
-  reset: () => Promise<void>;
+  reset: () => Promise<unknown>;
 }
 
 export class StepMode {
@@ -111,15 +108,12 @@ export class StepMode {
     };
   }
 
-  /** Throws outside a sandbox. */
   rules(): SandboxRules {
-    if (!this.#options.isSandbox)
-      throw new Error('Rules can be changed only in a sandbox. Run "sandbox" to open one.');
     return this.#rules;
   }
 
   /** Rejects if the command is invalid. Nothing has changed in that case. */
-  perform(command: StepCommand): Promise<StepResult> {
+  perform(command: NodeStep): Promise<StepResult> {
     const work = async (): Promise<StepResult> => {
       if (
         this.isOn &&
@@ -137,6 +131,8 @@ export class StepMode {
 
   /** Runs `work` like `settled`, after the commands that were given before it. */
   inTurn<Result>(work: () => Promise<Result>, isReported = false): Promise<Result> {
+    // A sandbox has already queued the whole move.
+    if (this.moves !== null) return this.settled(work, isReported);
     const result = this.#queue.then(() => this.settled(work, isReported));
     this.#queue = result.catch(() => undefined);
     return result;
@@ -179,28 +175,21 @@ export class StepMode {
   }
 
   /** Removes all faults. Outside a sandbox, this also ends step mode. */
-  heal(): Promise<void> {
+  heal(repair = false): Promise<void> {
     const { supervisor, isSandbox } = this.#options;
     return this.settled(async () => {
       supervisor.mustNotReset();
       if (this.isOn && !isSandbox) await this.#leave();
-      await supervisor.heal();
+      await supervisor.heal({ repair });
     });
   }
 
   /** Runs a reset of the nodes. Outside a sandbox, the new cluster is not in step mode. */
-  duringReset(reset: () => Promise<void>): Promise<void> {
+  duringReset<Result>(reset: () => Promise<Result>): Promise<Result> {
     return this.settled(async () => {
       if (this.isOn && !this.#options.isSandbox) await this.#leave();
-      await reset();
+      return reset();
     });
-  }
-
-  /** Throws in step mode. `action` is the subject of the error message. */
-  mustBeOff(action: string): void {
-    if (!this.isOn) return;
-    const wayOut = this.#options.isSandbox ? 'sandbox close' : 'step off';
-    throw new Error(`${action} is not available in step mode. Run "${wayOut}" first.`);
   }
 
   /** Call this during a reset, while no node is running. */
@@ -234,12 +223,10 @@ export class StepMode {
     if (this.#commandsRunning === 0) this.publish();
   }
 
-  async #execute(command: StepCommand): Promise<StepResult> {
+  async #execute(command: NodeStep): Promise<StepResult> {
     const { supervisor } = this.#options;
     supervisor.mustNotReset();
-    if (command.type === 'step')
-      return summarized(command.isOn ? await this.#enter() : await this.#stepOff());
-    if (command.type === 'hold') throw new Error(HOLD_NEEDS_LAB);
+    if (command.type === 'step') return summarized(command.isOn ? await this.#enter() : await this.#leave());
     if (command.type === 'rule') return summarized(await this.#setRule(command.rule, command.isOn));
     if (command.type === 'sandboxReset') return summarized(await this.#resetSandbox());
     this.#mustBeOn();
@@ -290,7 +277,6 @@ export class StepMode {
 
   async #enter(): Promise<string> {
     const { supervisor, mustBeIdle } = this.#options;
-    this.#mustBeSupported();
     if (this.isOn) return 'Step mode is already on';
     const [unmanaged] = supervisor.outsiders;
     if (unmanaged !== undefined)
@@ -301,14 +287,8 @@ export class StepMode {
     return this.#noted('Step mode is on: Raft time is stopped, and messages between nodes are held');
   }
 
-  async #stepOff(): Promise<string> {
-    this.#mustBeSupported();
-    if (this.#options.isSandbox)
-      throw new Error('A sandbox is always in step mode. Run "sandbox close" to return to your cluster.');
-    return this.isOn ? this.#leave() : 'Step mode is already off';
-  }
-
   async #leave(): Promise<string> {
+    if (!this.isOn) return 'Step mode is already off';
     const summary = this.#noted('Step mode is off: the held messages were released');
     await this.#options.supervisor.stepper.leave();
     return summary;
@@ -323,7 +303,6 @@ export class StepMode {
   }
 
   async #resetSandbox(): Promise<string> {
-    if (!this.#options.isSandbox) throw new Error('No sandbox is open. Run "sandbox" to open one.');
     this.isResettingSandbox = true;
     await this.#options.reset().finally(() => {
       this.isResettingSandbox = false;
@@ -332,13 +311,7 @@ export class StepMode {
   }
 
   #mustBeOn(): void {
-    this.#mustBeSupported();
     if (!this.isOn) throw new Error('Step mode is off. Run "step on" first, or "sandbox" to open a sandbox.');
-  }
-
-  #mustBeSupported(): void {
-    const refusal = PROFILES[this.#options.engine].unsupported.steps;
-    if (refusal !== undefined) throw new Error(`${refusal}.`);
   }
 
   /** Adds the text to the event log and returns it. */

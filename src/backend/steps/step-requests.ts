@@ -59,7 +59,6 @@ export class StepRequests {
 
   async retry(target: NodeTarget | null, requestId?: number): Promise<ConsoleReply> {
     const { steps, view } = this.#options;
-    if (steps.moves === null) throw new Error('"retry" works only in a sandbox. Run "sandbox" to open one.');
     const write = this.#lastWrite;
     if (write === null) throw new Error('There is no write to retry. Send one first, for example "incr x".');
     const nodeId = target === null ? leaderIdOf(view()) : nodeOf(view(), target);

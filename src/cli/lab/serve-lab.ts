@@ -43,7 +43,7 @@ export async function serveLab(cluster: MaelstromCluster, options: ServeLabOptio
       throw new UnavailableError(error.message);
     });
     if ((await Promise.race([cluster.start(), stopped])) === 'stopped') return;
-    if (rate > 0) await host.call('workload:demo', undefined);
+    if (rate > 0) await host.call('command', { command: { type: 'loadDemo' } });
     printLine(`Quorumlab panel: ${server.url}`);
     printLine('Press Ctrl-C to stop the nodes and see the verdict.');
     if (open) openBrowser(server.url);

@@ -11,6 +11,7 @@ export const LOAD_DEFAULTS = { ratePerSecond: 500, clients: 16, valueBytes: 128,
 
 const target: ArgumentHelp = { name: 'node', kind: 'target' };
 const node = (name: string): ArgumentHelp => ({ name, kind: 'node' });
+const option = (name: string): ArgumentHelp => ({ name, kind: 'choice', choices: [name], optional: true });
 
 /** One for each thing that a link can do to messages. */
 const LINK_COMMANDS = Object.values(LINK_EFFECTS).map(
@@ -26,7 +27,7 @@ const LINK_COMMANDS = Object.values(LINK_EFFECTS).map(
         kind: 'number' as const,
         ...(optional && { optional }),
       })),
-      { name: '--one-way', kind: 'choice', choices: ['--one-way'], optional: true },
+      option('--one-way'),
     ],
     summary,
     examples,
@@ -56,11 +57,12 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     aliases: [],
     group: 'cluster',
     arguments: [
-      { name: 'rate|stop', kind: 'choice', choices: ['stop', 'max', '100', '500', '2000'] },
+      { name: 'rate|stop', kind: 'choice', choices: ['stop', 'max', 'demo', '100', '500', '2000'] },
       ...optionArguments(LOAD_OPTIONS),
     ],
-    summary: 'Generate load at a rate in operations per second, or stop it. The rate max is unthrottled.',
-    examples: ['load 500', 'load max --clients 64 --bytes 256 --writes 50', 'load stop'],
+    summary:
+      'Generate load at a rate in operations per second, or stop it. The rate max is unthrottled, and demo is the light demo load.',
+    examples: ['load 500', 'load max --clients 64 --bytes 256 --writes 50', 'load demo', 'load stop'],
   },
   {
     name: 'member',
@@ -73,7 +75,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
         choices: ['list', 'add', 'promote', 'remove', 'replace'],
       },
       { name: 'node', kind: 'target', optional: true },
-      { name: '--delete', kind: 'choice', choices: ['--delete'], optional: true },
+      option('--delete'),
     ],
     summary:
       'List, add, promote or remove members. A new member joins as a learner and then becomes a voter. With --delete, remove also deletes the data directory. In a sandbox, a new member remains a learner, and replace exchanges a voter for a learner.',
@@ -98,10 +100,10 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     name: 'reset',
     aliases: [],
     group: 'cluster',
-    arguments: [],
+    arguments: [option('--keep')],
     summary:
-      'Delete all keys, data directories and the timeline, and start a new cluster. The window asks for confirmation.',
-    examples: ['reset'],
+      'Delete all keys, data directories and the timeline, and start a new cluster. --keep saves a copy of the old files. The window asks for confirmation.',
+    examples: ['reset', 'reset --keep'],
   },
   {
     name: 'help',
@@ -118,6 +120,14 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     arguments: [target],
     summary: 'Kill the process of a node. A real process receives SIGKILL.',
     examples: ['kill leader', 'kill n1'],
+  },
+  {
+    name: 'kill-leader',
+    aliases: [],
+    group: 'nodes',
+    arguments: [option('stop')],
+    summary: 'Kill the leader during writes, then verify every acknowledged write.',
+    examples: ['kill-leader', 'kill-leader stop'],
   },
   {
     name: 'pause',
@@ -137,11 +147,19 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
   },
   {
     name: 'restart',
-    aliases: ['start'],
+    aliases: [],
     group: 'nodes',
     arguments: [target],
     summary: 'Start a node from its data directory. A running node is first stopped gracefully.',
     examples: ['restart n2'],
+  },
+  {
+    name: 'start',
+    aliases: [],
+    group: 'nodes',
+    arguments: [target],
+    summary: 'Start a node that is down. In a lesson, it also restarts a running node.',
+    examples: ['start n2'],
   },
   {
     name: 'stop',
@@ -184,8 +202,8 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     group: 'faults',
     arguments: [{ name: 'nodes | nodes', kind: 'target', repeated: true }],
     summary:
-      'Partition the network between groups of nodes. A single group is isolated from all other nodes.',
-    examples: ['partition leader', 'partition n1 | n2 n3'],
+      'Partition the network between groups of nodes. A single group is isolated from all other nodes. --replace removes all other cuts.',
+    examples: ['partition leader', 'partition n1 | n2 n3', 'partition n2 --replace'],
   },
   ...LINK_COMMANDS,
   {
@@ -197,11 +215,13 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
       { name: 'fault', kind: 'choice', choices: FAULT_CHOICES },
       { name: 'ms', kind: 'number', optional: true },
     ],
-    summary: 'Inject a disk fault into a node, or clear all of its faults or the one with the given ID.',
+    summary:
+      'Inject a disk fault into a node, or clear all of its faults, its disk faults or the one with the given ID.',
     examples: [
       'fault n2 sync-fails',
       'fault leader sync-delay 200',
       'fault n2 clear',
+      'fault n2 clear --disk',
       'fault n2 clear sync-fails',
     ],
   },
@@ -220,10 +240,11 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     arguments: [
       { name: 'node|all', kind: 'targetOrAll' },
       { name: 'seed', kind: 'number', optional: true },
+      option('--discard'),
     ],
     summary:
-      'Simulate a power failure on one node or all nodes. Writes that were not fsynced are lost or torn.',
-    examples: ['power-cut n2', 'power-cut leader 8842', 'power-cut all'],
+      'Simulate a power failure on one node or all nodes. Writes that were not fsynced are kept, lost or torn at random; --discard loses all of them.',
+    examples: ['power-cut n2', 'power-cut leader 8842', 'power-cut all', 'power-cut all --discard'],
   },
   {
     name: 'corrupt',
@@ -246,9 +267,27 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     name: 'heal',
     aliases: [],
     group: 'faults',
+    arguments: [{ ...option('--repair|links|cuts|from to'), choices: ['--repair', 'links', 'cuts'] }],
+    summary:
+      'Clear all faults, resume paused nodes, and start nodes that are down. --repair also repairs damaged nodes one at a time. The other forms remove only link faults.',
+    examples: ['heal', 'heal --repair', 'heal links', 'heal cuts', 'heal n1 n2'],
+  },
+  {
+    name: 'repair',
+    aliases: [],
+    group: 'faults',
     arguments: [],
-    summary: 'Clear all faults, resume paused nodes, and start nodes that are down.',
-    examples: ['heal'],
+    summary:
+      'Rebuild a cluster whose majority is damaged from its most complete log. Writes missing from that log are lost. A copy of the old files is kept.',
+    examples: ['repair'],
+  },
+  {
+    name: 'dismiss',
+    aliases: [],
+    group: 'faults',
+    arguments: [],
+    summary: 'Dismiss the report of a data loss and the result of the last fault.',
+    examples: ['dismiss'],
   },
   ...STEP_COMMANDS,
 ];

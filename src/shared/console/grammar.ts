@@ -37,6 +37,14 @@ const WORDS_MAX = 25_000;
 /** They are all sent at once. */
 const OPERATIONS_MAX = 1000;
 
+/** The option of a command that sets the field of the same name. */
+const FLAGS: Readonly<Record<string, string>> = {
+  heal: 'repair',
+  reset: 'keep',
+  partition: 'replace',
+  'power-cut': 'discard',
+};
+
 /** `command` is null for an empty line or a comment (`# …`). An error in text of several lines may have a `position`. */
 export type ParsedLine =
   | { ok: true; command: ConsoleCommand | null }
@@ -84,6 +92,15 @@ function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand
     return { type: 'operations', operations };
   }
   if (help.group === 'steps') return parseStepCommand(help, words);
+  const flag = FLAGS[help.name];
+  const plain = words.filter(({ text }) => text.toLowerCase() !== `--${flag}`);
+  if (flag === undefined || plain.length === words.length) return parsePlain(help, words);
+  if (help.name === 'heal' && plain.length > 0)
+    wrongArguments(help, '--repair applies to the whole cluster.');
+  return { ...parsePlain(help, plain), [flag]: true };
+}
+
+function parsePlain(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   const linkEffect = Object.values(LINK_EFFECTS).find(({ command }) => command === help.name);
   if (linkEffect !== undefined) return parseLinkEffect(help, linkEffect, words);
   switch (help.name) {
@@ -108,6 +125,9 @@ function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand
       checkCount(help, words, 1, 1);
       return { type: help.name, target: targetOf(help, words[0]?.text) };
     }
+    case 'start':
+      checkCount(help, words, 1, 1);
+      return { type: 'restart', target: targetOf(help, words[0]?.text), ifDown: true };
     case 'step-down': {
       checkCount(help, words, 0, 2);
       const target: NodeTarget = words[0] ? targetOf(help, words[0]?.text) : { kind: 'leader' };
@@ -128,6 +148,24 @@ function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand
     }
     case 'corrupt':
       return parseCorrupt(help, words);
+    default:
+      return parseClusterCommand(help, words);
+  }
+}
+
+function parseClusterCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  const first = words[0]?.text.toLowerCase();
+  switch (help.name) {
+    case 'kill-leader':
+      checkCount(help, words, 0, first === 'stop' ? 1 : 0);
+      return { type: first === 'stop' ? 'killLeaderStop' : 'killLeader' };
+    case 'heal':
+      if (first === undefined) return { type: 'heal' };
+      if (words.length === 2)
+        return { type: 'healLinks', links: [targetOf(help, first), targetOf(help, words[1]?.text)] };
+      if (words.length > 2 || (first !== 'links' && first !== 'cuts'))
+        wrongArguments(help, 'Expected links, cuts, or the two nodes of a link.');
+      return { type: 'healLinks', links: first === 'cuts' ? 'cuts' : 'all' };
     case 'member':
       return parseMember(help, words);
     case 'load':
@@ -147,7 +185,8 @@ function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand
       return { type: 'help', topic: words[0]?.text ?? null };
     case 'status':
     case 'ping':
-    case 'heal':
+    case 'dismiss':
+    case 'repair':
     case 'reset':
       checkCount(help, words, 0, 0);
       return { type: help.name };
@@ -193,6 +232,7 @@ function parseFault(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   checkCount(help, words, 2, 3);
   const target = targetOf(help, words[0]?.text);
   const name = words[1]?.text.toLowerCase() ?? '';
+  if (name === 'clear' && words[2]?.text === '--disk') return { type: 'faultClear', target, diskOnly: true };
   if (name === 'clear') return { type: 'faultClear', target, ...(words[2] && { faultId: words[2].text }) };
   if (!isNamedDiskFault(name)) {
     return refuse(`Unknown fault "${name}". Available faults: ${FAULT_CHOICES.join(', ')}.`);
@@ -245,6 +285,7 @@ function parseLoad(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
   const { plain, options } = splitOptions(help, words, LOAD_OPTIONS);
   checkCount(help, plain, 0, 1);
   const rate = plain[0]?.text.toLowerCase() ?? '';
+  if (rate === 'demo' && words.length === 1) return { type: 'loadDemo' };
   if (rate === 'stop' || Number.parseFloat(rate) === 0) return { type: 'loadStop' };
   const asked = () => (rate === 'max' ? 0 : numberOf(help, plain[0], 1_000_000));
   const ratePerSecond = plain.length === 0 ? LOAD_DEFAULTS.ratePerSecond : asked();

@@ -101,7 +101,8 @@ function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
   for (const [at, { text, quoted }] of words.entries()) {
     const goesOn = at < words.length - 1 && /[;,]$/.test(text);
     const beginsOther = at > 0 && (NO_FURTHER_KEY.test(text) || CONDITION.test(text) || isOperation(text));
-    if (!quoted && (goesOn || beginsOther))
+    const isOption = words.length > 1 && !isRead(help.name) && text.startsWith('--');
+    if (!quoted && (isOption || goesOn || beginsOther))
       wrongArguments(help, `${help.name} accepts only keys. If "${text}" is a key, put it in quotes.`);
   }
 }

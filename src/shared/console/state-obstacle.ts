@@ -1,13 +1,86 @@
 // Finds what prevents a command in the present state of the nodes.
+
 import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { forecastRemoval, NODES_MAX } from '../../../engine/analysis/model/membership.ts';
+import { damagesMajority, needsRepair } from '../../../engine/analysis/model/quorum.ts';
+import { diskFaultCost, type LinkFault } from '../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { killLeaderRefusal } from '../failover-experiment.ts';
 import type { Mode } from '../mode.ts';
-import { type ConsoleCommand, findTarget } from './command.ts';
+import { type ConsoleCommand, findTarget, type NodeTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 
-export function stateObstacle(command: ConsoleCommand, _mode: Mode, view: ClusterView): string | null {
-  if (!('target' in command) || command.target === null) return null;
+const NO_LEADER = 'The cluster has no leader.';
+const TEST_RUNS = 'A failover test is running. Stop it, or wait until it ends.';
+const CHANGE_RUNS = 'A membership change is in progress. Wait until it completes.';
+
+/** Returns the reason as a sentence, or null if nothing prevents the command. */
+export function stateObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView): string | null {
+  if (!('target' in command) || command.target === null) return clusterObstacle(command, mode, view);
   const node = findTarget(view, command.target);
-  return node === undefined ? 'The cluster has no such node.' : processObstacle(command, node);
+  if (node === undefined)
+    return command.target.kind === 'leader' ? NO_LEADER : 'The cluster has no such node.';
+  return processObstacle(command, node) ?? nodeObstacle(command, node, mode, view);
+}
+
+function unless(condition: unknown, reason: string): string | null {
+  return condition ? null : reason;
+}
+
+function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView): string | null {
+  const { step, nodes, experiment, lesson } = view;
+  const isTesting = experiment !== null && experiment.stage !== 'done' && experiment.stage !== 'stopped';
+  const changing = unless(
+    !view.changes.some(({ stage, failure }) => stage !== 'done' && !failure),
+    CHANGE_RUNS,
+  );
+  const unmanaged = unless(
+    !nodes.some(({ process }) => process.isElsewhere),
+    'A member was started elsewhere and is not managed by this app. Remove it first.',
+  );
+  switch (command.type) {
+    case 'killLeader':
+      if (mode.cluster === 'lab') return unless(leaderOf(view), NO_LEADER);
+      return isTesting ? TEST_RUNS : killLeaderRefusal(view);
+    case 'step':
+      if (!command.isOn || mode.cluster === 'lab' || step !== undefined) return null;
+      // A lesson stops its background writer only when the lesson itself enters step mode.
+      if (lesson?.ended === null)
+        return 'Step mode is not available while this lesson writes in the background. End the lesson first.';
+      return unmanaged ?? changing ?? unless(!isTesting, TEST_RUNS);
+    case 'pace':
+      return changing ?? (command.factor === 1 ? null : unmanaged);
+    case 'repair':
+      return unless(needsRepair(view), 'The cluster can recover without losing data. Choose Heal all.');
+    case 'powerCut':
+      return unless(nodes.some(isControllable), 'No node is running.');
+    case 'partition':
+    case 'link':
+    case 'healLinks':
+      return mode.cluster === 'lab' ? null : linkObstacle(command, view);
+    case 'memberAdd':
+    case 'memberPromote': {
+      const node = nodes.find(({ process }) => process.nodeId === command.nodeId);
+      if (!node && nodes.length >= NODES_MAX) return `Quorumlab runs at most ${NODES_MAX} nodes.`;
+      if (node && node.process.state !== 'running') return `n${command.nodeId} is not running.`;
+      return changing ?? unless(leaderOf(view), NO_LEADER);
+    }
+    case 'sandboxOpen':
+      return unless(lesson?.ended !== null, 'A lesson is running. End it first.');
+    case 'undo':
+      return unless(step?.moves?.canUndo, 'There is no move to undo.');
+    case 'redo':
+      return unless(step?.moves?.canRedo, 'There is no move to redo.');
+    case 'play':
+      return unless(step?.moves?.due, 'Nothing is due, because no node is running.');
+    case 'deliver':
+    case 'drop':
+    case 'settle':
+      return unless(step?.held.length, 'No message is held.');
+    default:
+      return null;
+  }
 }
 
 function processObstacle({ type }: ConsoleCommand, { process }: NodeView): string | null {
@@ -20,4 +93,102 @@ function processObstacle({ type }: ConsoleCommand, { process }: NodeView): strin
   if (state !== 'running' && state !== 'paused') return `n${nodeId} is not running. Restart it first.`;
   if (needsNode === 'alive') return null;
   return state === 'paused' ? `n${nodeId} is paused. Resume it first.` : `n${nodeId} is not paused.`;
+}
+
+function nodeObstacle(command: ConsoleCommand, node: NodeView, mode: Mode, view: ClusterView): string | null {
+  const { nodeId, damage } = node.process;
+  const raft = (node.status ?? node.lastWords)?.raft;
+  const mustVote = (id: NodeId): string | null =>
+    unless(raft?.configuration.voters.includes(id), `n${id} is not a voter.`);
+  switch (command.type) {
+    case 'stepDown':
+      if (raft?.role !== 'leader') return `n${nodeId} is not the leader.`;
+      if (command.successor !== null) return mustVote(command.successor);
+      return unless(raft.configuration.voters.length > 1, 'The cluster has no other voter.');
+    case 'campaign':
+      if (raft?.role === 'leader') return `n${nodeId} is already the leader.`;
+      if (mode.time === 'running' && leaderOf(view))
+        return 'The voters reject an election while the leader is healthy. Transfer leadership instead.';
+      if (damage?.isDetected || node.status?.alarms.some((alarm) => alarm !== 'noQuorum'))
+        return `n${nodeId} cannot start an election until its storage has recovered.`;
+      return mustVote(nodeId);
+    case 'snapshot':
+      if (node.disk.some((fault) => ['process', 'service'].includes(diskFaultCost(fault))))
+        return `n${nodeId} cannot write a snapshot. Remove its disk fault first.`;
+      return unless(
+        raft?.lastApplied !== raft?.lastIncludedIndex,
+        `n${nodeId} has no applied entry to compact.`,
+      );
+    case 'corrupt':
+      if (damage) return `The log of n${nodeId} is already damaged. Choose Heal all first.`;
+      return unless(
+        !raft || raft.lastIndex > raft.lastIncludedIndex,
+        `The log of n${nodeId} has no entries.`,
+      );
+    case 'wipe':
+      if (view.nodes.some((other) => other !== node && other.process.damage?.isDetected))
+        return 'Another node is recovering lost data. Wait until it has caught up.';
+      return unless(!damagesMajority(view, [nodeId]), 'No majority with intact data would remain.');
+    case 'faultClear':
+      return unless(
+        node.disk.length > 0 || (!command.diskOnly && node.links.length > 0),
+        `n${nodeId} has no fault to remove.`,
+      );
+    case 'memberRemove':
+    case 'memberReplace':
+      return mode.cluster === 'own'
+        ? forecastRemoval(view, nodeId).refusal
+        : unless(leaderOf(view), NO_LEADER);
+    default:
+      return null;
+  }
+}
+
+function isControllable(node: NodeView | undefined): boolean {
+  return node?.process.state === 'running' && !node.process.isElsewhere;
+}
+
+/** A link fault is applied and removed by a running node at one end of the link. */
+function linkObstacle(command: ConsoleCommand, view: ClusterView): string | null {
+  const noEnd = 'A link fault needs a running node at one end. Resume or restart one.';
+  if (command.type === 'link')
+    return unless(
+      [command.from, command.to].some((end) => isControllable(findTarget(view, end))),
+      noEnd,
+    );
+  const holders = view.nodes.filter(({ process, links }) =>
+    links.some((fault) => removesLinkFault(command, view, process.nodeId, fault)),
+  );
+  const stuck = holders.find((node) => !isControllable(node))?.process;
+  if (stuck) return `n${stuck.nodeId} has a link fault and is ${stuck.state}. Choose Heal all.`;
+  if (command.type !== 'partition') return unless(holders.length, 'There is no link fault to remove.');
+  if (command.groups.flat().some((target) => !findTarget(view, target))) return NO_LEADER;
+  const countSides = (nodes: readonly NodeView[]): number =>
+    new Set(nodes.map(({ process }) => sideOf(command.groups, view, process.nodeId))).size;
+  if (countSides(view.nodes) < 2) return 'A partition needs at least two sides.';
+  return unless(countSides(view.nodes.filter((node) => !isControllable(node))) < 2, noEnd);
+}
+
+/** Returns the index of the node's group, or -1. */
+function sideOf(groups: readonly (readonly NodeTarget[])[], view: ClusterView, nodeId: NodeId): number {
+  return groups.findIndex((group) =>
+    group.some((target) => findTarget(view, target)?.process.nodeId === nodeId),
+  );
+}
+
+/** Returns whether the command removes this link fault of the node. A replacing partition keeps only its own cuts. */
+export function removesLinkFault(
+  command: ConsoleCommand,
+  view: ClusterView,
+  nodeId: NodeId,
+  { peer, effect }: LinkFault,
+): boolean {
+  if (command.type === 'healLinks') {
+    const { links } = command;
+    if (typeof links === 'string') return links === 'all' || effect.kind === 'cut';
+    return [nodeId, peer].every((id) => sideOf([links], view, id) === 0);
+  }
+  if (command.type !== 'partition' || !command.replace || effect.kind !== 'cut') return false;
+  const sides = [nodeId, peer].map((id) => sideOf(command.groups, view, id));
+  return sides[0] === sides[1] || (command.groups.length > 1 && sides.includes(-1));
 }

@@ -1,8 +1,10 @@
 // Makes a lesson from what was typed into the console: the same commands, each with the expectations that came true after it.
+
 import { stringify } from 'yaml';
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { ConsoleCommand } from '../console/command.ts';
+import { COMMAND_TABLE } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { highestTerm, type Observation, parseExpectation } from './expectation.ts';
 import { TIMEOUT_MS } from './parse-lesson.ts';
@@ -28,11 +30,6 @@ const CALM_MS = 2_000;
 const ABOUT = 'Console commands and their observed results.';
 const DEADLINES_S = [2, 5, 10, 20, 30, 60];
 const ALARMS = ['noSpace', 'diskHung', 'refetching', 'noQuorum'].map((alarm) => `alarm ${alarm}`);
-/** Commands that change nothing, or nothing that a lesson could repeat. */
-const LEFT_OUT: readonly ConsoleCommand['type'][] = [
-  ...(['help', 'status', 'ping', 'memberList', 'watch', 'unwatch', 'reset'] as const),
-  ...(['messages', 'ruleList', 'sandboxOpen', 'sandboxClose', 'undo', 'redo', 'play'] as const),
-];
 
 export interface DraftOptions {
   /** The picture at a moment. */
@@ -50,7 +47,7 @@ export function draftLesson(
 ): string {
   const lines = typed.filter(({ line }) => {
     const type = typeOf(line);
-    return type !== null && !LEFT_OUT.includes(type);
+    return type !== null && !COMMAND_TABLE[type].isUndrafted;
   });
   const [first] = lines;
   if (first === undefined) {

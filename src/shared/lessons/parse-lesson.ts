@@ -285,6 +285,8 @@ class Reader {
       this.#mustKnowNames(text, place);
       this.#refuse(place, parsed.message);
     }
+    if (parsed.command?.type === 'restart' && parsed.command.ifDown)
+      this.#warn(`line ${place.line}: in a lesson, "start" also restarts a running node. Write "restart"`);
     if (parsed.command?.type === 'watch')
       this.#refuse(place, 'a lesson cannot use watch; use get after the change');
     if (parsed.command?.type === 'reset')

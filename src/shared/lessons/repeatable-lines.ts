@@ -66,13 +66,15 @@ function shortened(line: string, { nodes }: ClusterView): string {
     case 'partition': {
       const [one = [], other = [], ...more] = command.groups;
       // One group alone is cut off from the rest.
-      if (more.length > 0 || one.length + other.length < nodes.length) return line;
+      if (command.replace || more.length > 0 || one.length + other.length < nodes.length) return line;
       const [left = '', right = ''] = line.trim().replace(/^\S+/, '').split('|');
       return `partition ${(other.length > 0 && other.length < one.length ? right : left).trim()}`;
     }
     // The next one to be added has another number, and so may the successor.
     case 'memberAdd':
       return 'member add';
+    case 'restart':
+      return line.replace(/^\s*start/i, 'restart');
     case 'stepDown':
       return 'step-down leader';
     default:

@@ -3,6 +3,8 @@
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import { isSteppingCommand, readsOnly } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
+import type { ConsoleReply } from '../contract.ts';
+import type { LessonEvent } from './run-types.ts';
 
 const LINES_MAX = 20;
 /** The whole lesson is sent and recorded anew with each line. */
@@ -34,4 +36,16 @@ export function repliedLines({
   }));
   if (all.length <= LINES_MAX) return all;
   return [...all.slice(0, LINES_MAX), { tone: 'note', text: `… ${all.length - LINES_MAX} more lines` }];
+}
+
+/** Describes a failed command for the reader of a lesson, who has no use for the error code. */
+export function failureText({ code, lines }: Pick<ConsoleReply, 'code' | 'lines'>): string {
+  if (code === 'TIMEOUT') return 'The cluster did not complete the request in time.';
+  const text = lines.map((line) => line.text).join('\n');
+  return text.startsWith(`${code}: `) ? text.slice(`${code}: `.length) : text;
+}
+
+export function plainEvent(event: LessonEvent): LessonEvent {
+  if (event.type !== 'done' || event.ok) return event;
+  return { ...event, lines: [{ tone: 'error', text: failureText(event) }] };
 }

@@ -7,6 +7,7 @@ import { parseConsoleLine } from '../console/grammar.ts';
 import { type Expectation, highestTerm, type Observation, parseExpectation } from './expectation.ts';
 import type { Lesson, Question } from './lesson.ts';
 import { NodeHistory } from './node-history.ts';
+import { failureText } from './replied-lines.ts';
 import { finishedBetween, resultLines } from './replies.ts';
 import type { LessonCluster, LessonReader, Outcome, ScriptStop, StallChoice, Tell } from './run-types.ts';
 import {
@@ -218,7 +219,8 @@ export class LessonRun {
       // An invalid line, as when $former is nobody, was not rejected by the cluster.
       if (reply.ok || (mayBeRefused && parseConsoleLine(line).ok)) return true;
       if (this.#reader === undefined) return false;
-      if ((await this.#reader.choose({ kind: 'command', line, error: text })) !== 'skip') continue;
+      if ((await this.#reader.choose({ kind: 'command', line, error: failureText(reply) })) !== 'skip')
+        continue;
       this.#skippedStep = step;
       return true;
     }

@@ -11,7 +11,7 @@ export interface LessonCluster extends ClusterRequests {
   /** Milliseconds since 1970. */
   now(): number;
   wait(ms: number): Promise<void>;
-  execute(line: string): Promise<{ ok: boolean; lines: readonly ConsoleLine[] }>;
+  execute(line: string): Promise<{ ok: boolean; code?: string; lines: readonly ConsoleLine[] }>;
   writes(): WriteReport;
   /** So many times slower than usual. Each deadline is as many times longer. */
   pace(): number;
@@ -24,7 +24,7 @@ export type LessonEvent = { step: number } & (
   /** The same question with its reasons, filled in from what has happened since. */
   | { type: 'answered'; question: Question }
   /** `at`: when the command began. */
-  | { type: 'done'; at: number; line: string; ok: boolean; lines: readonly ConsoleLine[] }
+  | { type: 'done'; at: number; line: string; ok: boolean; code?: string; lines: readonly ConsoleLine[] }
   /** `at`: when it was decided. `written`: as in the file, where `outcome.text` has its names filled in. */
   | { type: 'expected'; at: number; written: string; outcome: Outcome }
 );

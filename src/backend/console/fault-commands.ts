@@ -1,0 +1,104 @@
+// Performs the commands that apply and remove disk and link faults, and assigns the IDs of those faults.
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
+import {
+  type DiskFault,
+  NAMED_DISK_FAULTS,
+  type NamedDiskFault,
+  namedDiskFault,
+} from '../../../engine/protocol/control/faults.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import { type ConsoleCommand, findTarget } from '../../shared/console/command.ts';
+import { counted } from '../../shared/console/counted.ts';
+import { removesLinkFault } from '../../shared/console/state-obstacle.ts';
+import type { Supervisor } from '../cluster/supervisor.ts';
+import { nodeOf } from './console.ts';
+
+type FaultCommand = Extract<
+  ConsoleCommand,
+  { type: 'partition' | 'healLinks' | 'link' | 'fault' | 'faultClear' }
+>;
+
+/** Resolves to the text of the reply. A fault replaces an active one with the same ID. */
+export async function performFault(
+  command: FaultCommand,
+  supervisor: Supervisor,
+  view: ClusterView,
+): Promise<string> {
+  switch (command.type) {
+    case 'partition':
+      await supervisor.partition(command.groups.map((group) => group.map((target) => nodeOf(view, target))));
+      if (command.replace) await removeLinkFaults(command, supervisor, view);
+      return 'Partitioned. Run "heal" to restore the links';
+    case 'healLinks':
+      for (const end of typeof command.links === 'string' ? [] : command.links)
+        if (!findTarget(view, end)) throw new Error(`There is no n${nodeOf(view, end)}.`);
+      return `Removed ${counted(await removeLinkFaults(command, supervisor, view), 'link fault')}`;
+    case 'link': {
+      const { direction, effect } = command;
+      const [from, to] = [nodeOf(view, command.from), nodeOf(view, command.to)];
+      const runs = (id: NodeId): boolean =>
+        supervisor.processes().some(({ nodeId, state }) => nodeId === id && state === 'running');
+      // Only a running process can apply a fault.
+      if (runs(from) || !runs(to) || supervisor.outsiders.includes(from))
+        await supervisor.applyLink(from, { id: `${effect.kind}-n${to}`, peer: to, direction, effect });
+      else if (direction === 'both')
+        await supervisor.applyLink(to, { id: `${effect.kind}-n${from}`, peer: from, direction, effect });
+      else
+        await supervisor.applyLink(to, {
+          id: `${effect.kind}-from-n${from}`,
+          peer: from,
+          direction: 'inbound',
+          effect,
+        });
+      return `Applied a fault to the link n${from} – n${to}. Run "heal" to remove it`;
+    }
+    case 'fault': {
+      const nodeId = nodeOf(view, command.target);
+      let number = 1;
+      while (supervisor.faultsOf(nodeId).disk.some(({ id }) => id === `custom-${number}`)) number += 1;
+      const id = predefinedName(command.fault) ?? `custom-${number}`;
+      await supervisor.applyDisk(nodeId, { ...command.fault, id });
+      return `${id} is active on n${nodeId}`;
+    }
+    case 'faultClear': {
+      const nodeId = nodeOf(view, command.target);
+      if (command.faultId !== undefined) {
+        await supervisor.removeFault(nodeId, command.faultId);
+        return `Removed the fault ${command.faultId} from n${nodeId}`;
+      }
+      if (!command.diskOnly) await supervisor.clearFaults(nodeId);
+      else for (const { id } of supervisor.faultsOf(nodeId).disk) await supervisor.removeFault(nodeId, id);
+      return `Removed all ${command.diskOnly ? 'disk ' : ''}faults from n${nodeId}`;
+    }
+  }
+}
+
+async function removeLinkFaults(
+  command: FaultCommand,
+  supervisor: Supervisor,
+  view: ClusterView,
+): Promise<number> {
+  let count = 0;
+  for (const nodeId of supervisor.nodeIds)
+    for (const fault of supervisor.faultsOf(nodeId).links) {
+      if (!removesLinkFault(command, view, nodeId, fault)) continue;
+      await supervisor.removeFault(nodeId, fault.id);
+      count += 1;
+    }
+  return count;
+}
+
+/** Returns the name of the predefined fault that behaves like `fault`, if there is one. */
+export function predefinedName(fault: DiskFault): NamedDiskFault | undefined {
+  const traits = ({ operations, effect, pathContains, countMax, probability = 1 }: DiskFault): unknown[] => [
+    operations,
+    Object.entries(effect).sort(),
+    pathContains,
+    countMax,
+    probability,
+  ];
+  const figure = fault.effect.kind === 'delay' ? fault.effect.delayMs : undefined;
+  const names = Object.keys(NAMED_DISK_FAULTS) as NamedDiskFault[];
+  return names.find((name) => sameJson(traits(namedDiskFault(name, figure)), traits(fault)));
+}

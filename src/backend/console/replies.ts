@@ -1,0 +1,53 @@
+// Builds the replies to commands, and routes both command channels to a backend's `perform`.
+import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
+import { ClientError } from '../../../engine/client/client-error.ts';
+import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import { modeRefusalOf } from '../../shared/console/refusal.ts';
+import type { ConsoleReply, Permitted } from '../../shared/contract.ts';
+import type { Mode } from '../../shared/mode.ts';
+import type { CallHandlers } from '../backend.ts';
+
+/** `line` is absent if the command came from a control. */
+export type Perform = (
+  command: ConsoleCommand,
+  source: Permitted & { line?: string },
+) => Promise<ConsoleReply>;
+
+export function commandHandlers(perform: Perform): CallHandlers<'command' | 'console:execute'> {
+  return {
+    command: ({ command, permitted }) => perform(command, { permitted }),
+    'console:execute': (source) => performLine(source.line, (command) => perform(command, source)),
+  };
+}
+
+export async function performLine(
+  line: string,
+  perform: (command: ConsoleCommand) => Promise<ConsoleReply>,
+): Promise<ConsoleReply> {
+  const parsed = parseConsoleLine(line);
+  if (!parsed.ok) return failed('SYNTAX', parsed.message);
+  return parsed.command === null ? succeeded([]) : perform(parsed.command);
+}
+
+/** Runs `work` if the mode allows the command. Never rejects. */
+export async function replyTo(
+  command: ConsoleCommand,
+  mode: Mode,
+  work: () => Promise<ConsoleReply>,
+): Promise<ConsoleReply> {
+  const refusal = modeRefusalOf(command, mode);
+  return refusal === null ? work().catch(errorReply) : failed(refusal.code, refusal.reason);
+}
+
+export function succeeded(lines: readonly ConsoleLine[]): ConsoleReply {
+  return { ok: true, lines, receipt: null };
+}
+
+export function failed(code: string, text: string): ConsoleReply {
+  return { ok: false, code, lines: [{ tone: 'error', text }], receipt: null };
+}
+
+export function errorReply(error: Error): ConsoleReply {
+  return failed(error instanceof ClientError ? error.code : 'FAILED', error.message);
+}
