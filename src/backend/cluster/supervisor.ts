@@ -251,6 +251,10 @@ export class Supervisor {
     return this.#faults.applyLink(nodeId, fault);
   }
 
+  faultsOf(nodeId: NodeId): NodeFaults {
+    return withoutPace(this.#node(nodeId).faults);
+  }
+
   removeFault(nodeId: NodeId, faultId: string): Promise<void> {
     return this.#faults.remove(nodeId, faultId);
   }

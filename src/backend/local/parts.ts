@@ -98,7 +98,7 @@ async function resetParts(parts: Parts, keep = false): Promise<string | null> {
   parts.supervisor.mustNotReset();
   for (const steps of Object.values(RESET)) steps.before?.(parts);
   try {
-    await parts.steps.duringReset(async () => void (await parts.supervisor.reset()));
+    return await parts.steps.duringReset(() => parts.supervisor.reset({ keep }));
   } finally {
     for (const steps of Object.values(RESET)) steps.after?.(parts);
   }

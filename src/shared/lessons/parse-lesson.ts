@@ -286,7 +286,9 @@ class Reader {
       this.#refuse(place, parsed.message);
     }
     if (parsed.command?.type === 'restart' && parsed.command.ifDown)
-      this.#warn(`line ${place.line}: in a lesson, "start" also restarts a running node. Write "restart"`);
+      this.#warn(
+        `line ${this.#at(place).line}: in a lesson, "start" also restarts a running node. Write "restart"`,
+      );
     if (parsed.command?.type === 'watch')
       this.#refuse(place, 'a lesson cannot use watch; use get after the change');
     if (parsed.command?.type === 'reset')

@@ -33,7 +33,7 @@ it("controls a user's programs, reports their violations and records their past"
   expect(await run('duplicate 1')).toBe('Message 2 is a copy of message 1');
   expect((await view()).step).toMatchObject({ held: [{ from: 1, to: 2 }, { id: 2 }], holds: { next: [] } });
   await run('drop 2');
-  await host.call('step:perform', { type: 'deliver', messages: { id: 1 } });
+  await host.call('command', { command: { type: 'deliver', messages: { id: 1 } } });
   expect((await view()).step).toBeUndefined();
   expect(await run('at n1 get 0')).toBe('3');
   expect(await run('at n3 get 0')).toBe('(nil)');
@@ -46,9 +46,11 @@ it("controls a user's programs, reports their violations and records their past"
   await run('partition n1');
   const partitioned = await view();
   expect(partitioned.nodes[0].links.map(({ peer }) => peer)).toEqual([2, 3]);
-  for (const { id } of partitioned.nodes[0].links)
-    await host.call('fault:remove', { nodeId: 1, faultId: id });
+  for (const { id } of partitioned.nodes[0].links) await run(`fault n1 clear ${id}`);
   expect((await view()).nodes.flatMap(({ links }) => links)).toEqual([]);
+  for (const line of ['partition n1', 'partition n2 --replace', 'heal n2 n3']) await run(line);
+  expect((await view()).nodes.map(({ links }) => links.map(({ peer }) => peer))).toEqual([[2], [1], []]);
+  await run('heal links');
 
   await run('kill n3');
   await run('heal');
@@ -64,8 +66,10 @@ it("controls a user's programs, reports their violations and records their past"
 
   expect(await run('timeout n1')).toMatch(/timers cannot be stopped/);
   expect(await run('set 0 1 --ttl 5s')).toMatch(/without options/);
-  await expect(host.call('node:restart', { nodeId: 3, command: ['other'] })).rejects.toThrow(
-    /Invalid argument/,
-  );
+  await expect(
+    host.call('command', {
+      command: { type: 'restart', target: { kind: 'node', nodeId: 3 }, command: ['other'] },
+    }),
+  ).rejects.toThrow(/Invalid argument/);
   await expect(host.call('lesson:start', { name: 'election' })).rejects.toThrow(/needs Quorumlab nodes/);
 });

@@ -140,14 +140,14 @@ it('a member that was started by hand is in the picture: it leads, is cut off, d
 
 it('does not add a node that cannot start', async () => {
   writeFileSync(join(root, 'n5'), 'a file in place of the directory');
-  await expect(host.call('member:add', {})).rejects.toThrow(/n5 exited during startup/);
+  await expect(run('member add')).rejects.toThrow(/n5 exited during startup/);
   await waitUntil('it is gone', () => nodeIds().length === 3);
   expect(membersOf(view).learners).toEqual([]);
 });
 
 it('sets the directory of a removed node aside, and keeps ports across launches unless they are taken', async () => {
   await run('set before yes');
-  const { nodeId: added } = await host.call('member:add', {});
+  const added = Number(/n(\d+) has caught up/.exec(await run('member add'))?.[1]);
   await waitUntil(
     'the change has ended',
     () => view.changes.length === 0 && membersOf(view).voters.length === 4,
@@ -185,7 +185,7 @@ it('the number of a member that was added from elsewhere is not given to another
     .finally(() => client.close());
   await waitUntil('the view lists the learner', () => membersOf(view).learners.includes(4));
   await expect(run('member add n4')).rejects.toThrow(/does not manage\. Add n5/);
-  await host.call('member:add', {});
+  await run('member add');
   await waitUntil('it is shown', () => nodeIds().length === 5);
   expect(view.nodes.map(({ process }) => process.state).slice(3)).toEqual(['unreachable', 'running']);
   await run('reset');

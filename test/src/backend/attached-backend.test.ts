@@ -81,9 +81,9 @@ test('it reads, and changes only what a person has permitted', async () => {
   await expect(host.call('keys:write', other)).rejects.toThrow('the window switched clusters');
   expect(await run('get colour')).toBe('"blue"');
   // With or without permission, there is nothing that breaks a node.
-  await expect(host.call('node:kill', { nodeId: leader().id })).rejects.toThrow(
-    'not available on an attached cluster',
-  );
+  await expect(host.call('command', { command: { type: 'killLeader' } })).resolves.toMatchObject({
+    code: 'UNSUPPORTED',
+  });
   expect(await run('kill leader', true)).toContain('not available on an attached cluster');
   expect(leader().node.status().raft.role).toBe('leader');
 });

@@ -100,8 +100,9 @@ it('killing the leader under load: one gap between acknowledgements, and never a
   const from = batches.length;
   const gapsBefore = view.failovers.length;
   await run('load 300 --clients 8 --bytes 32');
-  const heavy = { ratePerSecond: 0, clients: 1000, valueBytes: 2 ** 20, writeRatio: 1 };
-  await expect(host.call('workload:start', heavy)).rejects.toThrow('at most 32 clients, or smaller values');
+  await expect(run('load max --clients 1000 --bytes 1048576')).rejects.toThrow(
+    'at most 32 clients, or smaller values',
+  );
   await waitUntil('the load runs', () => view.workload.acknowledged > 100);
   await run('kill leader');
   const ended = () => view.failovers[gapsBefore]?.gapMs != null;
@@ -140,7 +141,7 @@ it('killing the leader under load: one gap between acknowledgements, and never a
 
 it('the node that was away catches up after its restart', async () => {
   const follower = view.nodes.find(({ status }) => status?.raft.role === 'follower')?.process.nodeId ?? 0;
-  await host.call('node:kill', { nodeId: follower });
+  await run(`kill n${follower}`);
   await run('set while-away yes');
   await run(`restart n${follower}`);
   const indexOf = (id: number) =>
@@ -160,7 +161,7 @@ it('an idle cluster gets its gap measured by probes that leave no entry behind',
   );
   const lastIndex = () => leaderOf(view)?.status?.raft.lastIndex ?? 0;
   const indexBefore = lastIndex();
-  await host.call('node:kill', { nodeId: before.nodeId });
+  await run(`kill n${before.nodeId}`);
   const ended = () => view.failovers[gapsBefore]?.gapMs != null;
   await waitUntil('a probe is acknowledged', ended);
   expect(view.failovers[gapsBefore]).toMatchObject({ measuredFrom: 'loss', fromLeader: before.nodeId });
@@ -177,7 +178,7 @@ it('kill the leader: says who leads and for how long writes stopped, and reads e
   await allUp();
   const keys = await run('scan');
   const { nodeId, term } = leader();
-  await host.call('experiment:start', undefined);
+  await run('kill-leader');
   const ended = () => view.experiment?.stage === 'done' || view.experiment?.stage === 'stopped';
   await waitUntil('it has counted', ended);
   expect(view.experiment).toMatchObject({ stage: 'done', victim: nodeId, lost: 0 });
@@ -188,7 +189,7 @@ it('kill the leader: says who leads and for how long writes stopped, and reads e
   });
   expect(leader().term).toBeGreaterThan(term);
   expect(await run('scan')).toBe(keys);
-  await expect(host.call('experiment:start', undefined)).rejects.toThrow('no quorum without');
+  await expect(run('kill-leader')).rejects.toThrow('no quorum without');
   await run('heal');
   await allUp();
 });

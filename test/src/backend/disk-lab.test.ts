@@ -31,7 +31,7 @@ function said(nodeId: number, text: RegExp): boolean {
 it('a snapshot on demand stands in the status', async () => {
   for (let turn = 0; turn < 30; turn += 1) await run(`set key:${turn} v${turn}`);
   const nodeId = leaderId();
-  await host.call('node:snapshot', { nodeId });
+  await run(`snapshot n${nodeId}`);
   await waitUntil('the snapshot is listed', () => (node(nodeId).status?.disk.snapshots.length ?? 0) > 0);
   expect(said(nodeId, /snapshotTaken/)).toBe(true);
 });

@@ -35,8 +35,8 @@ it('a fourth and a fifth node become voters, two of five may die, the leader can
   expect(stages().filter((stage, at, all) => stage !== all[at - 1])).toEqual(
     expected.map((stage) => `4 ${stage}`),
   );
-  await expect(host.call('member:add', { nodeId: 4 })).rejects.toThrow(/n4 is already a voting member/);
-  await expect(host.call('member:add', {})).resolves.toEqual({ nodeId: 5 });
+  await expect(run('member add n4')).rejects.toThrow(/n4 is already a voting member/);
+  await expect(run('member add')).resolves.toContain('n5 has caught up');
   await waitUntil('five vote', () => membersOf(view).voters.length === 5);
   await waitUntil('no change is in progress', () => view.changes.length === 0);
 

@@ -1,15 +1,13 @@
 // What the console answers when a cluster, or one of its nodes, does not do what was asked.
+
 import { afterEach, expect, test, vi } from 'vitest';
 import type { ConsoleLine } from '../../../../engine/analysis/model/console-line.ts';
 import { initialView } from '../../../../engine/analysis/reducer/reduce.ts';
 import type { Client } from '../../../../engine/client/client.ts';
 import { ClientError } from '../../../../engine/client/client-error.ts';
-import {
-  ClusterCommands,
-  type ClusterCommandsOptions,
-} from '../../../../src/backend/console/cluster-commands.ts';
 import { type ConsoleOptions, PanelConsole } from '../../../../src/backend/console/console.ts';
 import { ConsoleWatches } from '../../../../src/backend/console/console-watches.ts';
+import { modeOf } from '../../../../src/shared/mode.ts';
 import { sampleProcess } from '../sample-values.ts';
 
 afterEach(() => {
@@ -53,25 +51,8 @@ test('errors name nodes that are there, and no address of one that has left', as
     node: null,
   } as const;
   const client = { run: () => Promise.reject(new ClientError(message, { ...details, session: null })) };
-  const options = { client: () => client, view } as unknown as ConsoleOptions;
+  const options = { client: () => client, view, mode: () => modeOf(null, null) } as unknown as ConsoleOptions;
   const { ok, lines } = await new PanelConsole(options).execute('get a');
   expect(ok).toBe(false);
   expect(lines[0]?.text).toBe('UNAVAILABLE: no leader was found. Nodes: n1 running, n2 running, n3 running.');
-});
-
-test('a link that loses messages is told as faulty', async () => {
-  const applied: unknown[] = [];
-  const supervisor = { applyLink: async (...what: unknown[]) => void applied.push(what) };
-  const commands = new ClusterCommands({
-    supervisor,
-    view,
-    engine: 'quorumlab',
-  } as unknown as ClusterCommandsOptions);
-  const perform = (command: Parameters<ClusterCommands['perform']>[0]) => commands.perform(command);
-  const options = { perform, view } as unknown as ConsoleOptions;
-  const { lines } = await new PanelConsole(options).execute('lose n1 n3 50');
-  expect(lines.map(({ text }) => text)).toEqual([
-    'Applied a fault to the link n1 – n3. Run "heal" to remove it',
-  ]);
-  expect(applied).toHaveLength(1);
 });

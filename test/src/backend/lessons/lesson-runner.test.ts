@@ -303,10 +303,7 @@ it.each([
 
 it('keys of "Kill the leader" are gone too when the panel was closed meanwhile', async () => {
   await eventually('the leader can be killed', () =>
-    host.call('experiment:start', undefined).then(
-      () => true,
-      () => null,
-    ),
+    host.call('command', { command: { type: 'killLeader' } }).then(({ ok }) => ok || null),
   );
   const keys = () => run('scan quorumlab:kill-the-leader:');
   await eventually('it writes', async () => (await keys()) !== '0 keys');

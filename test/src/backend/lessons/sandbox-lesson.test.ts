@@ -139,14 +139,13 @@ describe('challenges', () => {
     const { host, stop, next, call, run, view } = await take(TWO_LEADERS);
     for (const line of ['rule one-vote on', 'sandbox reset', 'reset'])
       await expect(run(line)).rejects.toThrow('during a challenge');
-    await expect(host.call('cluster:reset', undefined)).rejects.toThrow('during a challenge');
     expect((await call('hint')).prompt).toMatchObject({ hints: ['First'], hintsLeft: 1 });
     await run('kill n1, undo, timeout n3, timeout n2, deliver n3 n1, deliver n2 n1, deliver n1 n3');
     expect(await next()).toMatchObject({
       ownMoves: 0,
       prompt: { solvedBy: null, checks: [{ held: false }] },
     });
-    await host.call('step:perform', { type: 'deliver', messages: { from: 1, to: 2 } });
+    await host.call('command', { command: { type: 'deliver', messages: { from: 1, to: 2 } } });
     const solved = await stop();
     expect(solved).toMatchObject({
       number: 1,

@@ -52,7 +52,9 @@ test('a version 1 link opens with its pinned state, and its last move can be und
     ]
   `);
   expect(await host.call('link:create', undefined)).toBe(`sandbox=${VERSION_1}`);
-  expect(await host.call('sandbox:undo', undefined)).toEqual({ line: 'deliver n2 n1' });
+  expect(await host.call('command', { command: { type: 'undo' } })).toMatchObject({
+    lines: [{ text: 'Undid: deliver n2 n1' }],
+  });
 });
 
 test('a link reproduces played moves, random damage, a failed move and an added node', async () => {

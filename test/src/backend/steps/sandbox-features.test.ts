@@ -77,8 +77,10 @@ it('replays a promotion, a removal and an election in which the new voter wins',
 it("makes moves of the window's membership calls, and saves them for the initial nodes", async () => {
   const { host, run } = await openSandbox();
   await run(`${ELECT}, set x 1, settle`);
-  expect(await host.call('member:add', {})).toEqual({ nodeId: 4 });
-  await expect(host.call('member:promote', { nodeId: 4 })).rejects.toThrow('in progress');
+  expect(await host.call('command', { command: { type: 'memberAdd', nodeId: null } })).toMatchObject({
+    isPending: true,
+  });
+  await expect(run('member promote n4')).rejects.toThrow('in progress');
   expect(await host.call('lesson:draft', undefined)).toMatch(/nodes: 3\n.*member add n4/s);
 });
 

@@ -27,18 +27,27 @@ describe('moves', () => {
   it('keeps commands and calls as canonical lines, and omits rejected commands and queries', async () => {
     const sandbox = await openSandbox();
     const { host, run, execute } = sandbox;
-    await host.call('step:perform', { type: 'timeout', nodeId: 1 });
+    await host.call('command', { command: { type: 'timeout', target: { kind: 'node', nodeId: 1 } } });
     await run('SETTLE, messages, status, timeout   leader, powercut follower');
     for (const line of ['deliver 99', 'kill n9', 'load 5']) expect((await execute(line)).ok).toBe(false);
-    await host.call('node:restart', { nodeId: 2 });
-    const link = { id: 'a', peer: 2, direction: 'inbound', effect: { kind: 'cut' } };
-    await host.call('fault:applyLink', { nodeId: 1, fault: link });
-    await host.call('fault:applyDisk', { nodeId: 3, fault: { ...namedDiskFault('sync-delay', 5), id: 'b' } });
-    await host.call('fault:remove', { nodeId: 3, faultId: 'sync-delay' });
+    await run('start n2');
+    await run('cut n2 n1 --one-way');
+    await host.call('command', {
+      command: {
+        type: 'fault',
+        target: { kind: 'node', nodeId: 3 },
+        fault: { ...namedDiskFault('sync-delay', 5), id: 'b' },
+      },
+    });
+    await run('fault n3 clear sync-delay');
     const custom = { ...namedDiskFault('sync-fails'), probability: 0.5 };
-    await expect(host.call('fault:applyDisk', { nodeId: 3, fault: custom })).rejects.toThrow('predefined');
-    await host.call('cluster:partition', { groups: [[1], [2, 3]] });
-    await host.call('cluster:reset', undefined);
+    await expect(
+      host.call('command', {
+        command: { type: 'fault', target: { kind: 'node', nodeId: 3 }, fault: custom },
+      }),
+    ).resolves.toMatchObject({ lines: [{ text: expect.stringContaining('predefined') }] });
+    await run('partition n1 | n2 n3');
+    await host.call('command', { command: { type: 'reset' } });
     expect((await savedLines(sandbox)).join(', ')).toBe(
       'timeout n1, settle, timeout n1, power-cut n2, restart n2, cut n2 n1 --one-way, fault n3 sync-delay 5, ' +
         'fault n3 clear sync-delay, partition n1 | n2 n3, sandbox reset',
@@ -60,7 +69,7 @@ describe('moves', () => {
     const before = await view();
     const batches: ClusterBatch[] = [];
     host.onBatch((batch) => batches.push(batch));
-    expect(await host.call('sandbox:undo', undefined)).toEqual({ line: 'settle' });
+    expect(await run('undo')).toBe('Undid: settle');
     const after = await view();
     expect(batches.map((batch) => follows(before, batch))).toEqual([true]);
     expect(batches.reduce(reduceBatch, before)).toEqual(after);
@@ -107,12 +116,12 @@ describe('Play', () => {
     const { host, run, view, state } = await openSandbox();
     const start = (await view()).step?.moves;
     expect(start?.timers.map(({ remaining }) => remaining)).toEqual([1, 1, 1]);
-    const played = await host.call('sandbox:play', undefined);
-    expect(played).toEqual(start?.due);
-    expect(played.atMs).toBe(Math.min(...(start?.timers ?? []).map(({ atMs }) => atMs)));
+    const played = await run('play');
+    expect(played).toContain(`${start?.due?.atMs} ms, ${start?.due?.line}:`);
+    expect(start?.due?.atMs).toBe(Math.min(...(start?.timers ?? []).map(({ atMs }) => atMs)));
     const after = await state();
     expect(after.step.moves.timers?.filter(({ remaining }) => remaining < 1)).toHaveLength(2);
-    await run(`undo, ${played.line}`);
+    await run(`undo, ${start?.due?.line}`);
     expect(await state()).toEqual(after);
   });
 

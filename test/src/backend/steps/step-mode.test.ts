@@ -62,7 +62,7 @@ describe("the user's cluster", () => {
     await run('set x 0, load 50 --clients 1, step on');
     expect((await view()).workload.running).toBe(false);
     await expect(run('load 50')).rejects.toThrow('not available in step mode');
-    await expect(host.call('experiment:start', undefined)).rejects.toThrow('not available in step mode');
+    await expect(run('kill-leader')).rejects.toThrow('not available in step mode');
     const write = await execute('set x 1');
     expect(write.isPending).toBe(true);
     expect((await view()).step).toMatchObject({ pending: ['set x 1'], rules: null });

@@ -176,20 +176,31 @@ describe('the socket', () => {
         if (message.push === 'cluster:batch') done(message.payload);
       });
     });
-    expect(await ask(socket, 2, 'node:kill', { nodeId: 1 })).toMatchObject({ ok: true });
+    expect(
+      await ask(socket, 2, 'command', { command: { type: 'kill', target: { kind: 'node', nodeId: 1 } } }),
+    ).toMatchObject({ ok: true });
     expect(await pushed).toMatchObject({ items: expect.any(Array) });
     socket.close();
   });
 
   it('parses what it is given, and refuses in words', async () => {
     const socket = await mustOpen();
-    expect((await ask(socket, 1, 'node:kill', { nodeId: '1' })).message).toMatch(
-      /Invalid argument for node:kill: nodeId/,
-    );
-    expect((await ask(socket, 2, 'node:kill', { nodeId: 1, more: 1 })).message).toMatch(/Invalid argument/);
-    expect((await ask(socket, 3, 'node:kill')).ok).toBe(false);
+    expect(
+      (await ask(socket, 1, 'command', { command: { type: 'kill', target: { kind: 'node', nodeId: '1' } } }))
+        .message,
+    ).toMatch(/Invalid argument for command: command.target.nodeId/);
+    expect(
+      (
+        await ask(socket, 2, 'command', {
+          command: { type: 'kill', target: { kind: 'node', nodeId: 1, more: 1 } },
+        })
+      ).message,
+    ).toMatch(/Invalid argument/);
+    expect((await ask(socket, 3, 'command')).ok).toBe(false);
     expect((await ask(socket, 4, 'constructor')).message).toBe('Unknown request "constructor".');
-    expect((await ask(socket, 5, 'node:pause', { nodeId: 9 })).message).toMatch(/There is no n9/);
+    expect(
+      await ask(socket, 5, 'command', { command: { type: 'pause', target: { kind: 'node', nodeId: 9 } } }),
+    ).toMatchObject({ result: { ok: false, lines: [{ text: expect.stringContaining('There is no n9') }] } });
     const closed = new Promise<number>((done) => socket.once('close', done));
     socket.send('{"id":1');
     expect(await closed).toBe(1008);

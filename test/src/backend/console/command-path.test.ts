@@ -1,0 +1,98 @@
+// Controls, console lines and lessons share one command path.
+import { expect, test } from 'vitest';
+import type { ConsoleCommand } from '../../../../src/shared/console/command.ts';
+import { commandSchema } from '../../../../src/shared/console/command-schema.ts';
+import { COMMAND_TABLE, readsOnly } from '../../../../src/shared/console/command-table.ts';
+import { COMMAND_HELP } from '../../../../src/shared/console/commands.ts';
+import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
+import { modeRefusalOf, refusalOf } from '../../../../src/shared/console/refusal.ts';
+import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
+import { type Mode, modeOf } from '../../../../src/shared/mode.ts';
+import { openSandbox } from '../steps/sandbox.ts';
+
+function commandOf(line: string): ConsoleCommand {
+  const parsed = parseConsoleLine(line);
+  if (!parsed.ok || parsed.command === null) throw new Error(`Invalid line: ${line}`);
+  return parsed.command;
+}
+
+test('the command channel accepts every documented change to a cluster', () => {
+  for (const command of COMMAND_HELP.flatMap(({ examples }) => examples.map(commandOf)))
+    if (!COMMAND_TABLE[command.type].isClient && !readsOnly(command))
+      expect(commandSchema.parse(JSON.parse(JSON.stringify(command)))).toEqual(command);
+});
+
+test.each<[string, Partial<Mode>, string | undefined]>([
+  ['load demo', { time: 'stepping' }, 'STEP_MODE'],
+  ['load demo', { cluster: 'sandbox', time: 'stepping' }, 'UNSUPPORTED'],
+  ['member add', { cluster: 'sandbox', time: 'stepping' }, undefined],
+  ['kill n1', { time: 'past' }, 'REPLAY'],
+  ['lose n1 n2 5', { engine: 'etcd' }, 'UNSUPPORTED'],
+  ['sandbox', { cluster: 'attached', engine: 'etcd' }, undefined],
+])('"%s" in %o has the refusal code %s', (line, mode, code) => {
+  expect(modeRefusalOf(commandOf(line), { ...modeOf(null, null), ...mode })?.code).toBe(code);
+});
+
+test.each(['status', 'kill n1', 'pause n1', 'kill n1, kill n2', 'partition n1, pause n1', 'wipe n2'])(
+  'refusalOf predicts the reply of a sandbox after "%s"',
+  async (setup) => {
+    const { host, run, view } = await openSandbox();
+    await run(`timeout n1, settle, set x 1, settle, ${setup}`);
+    const verbs = 'kill pause resume restart stop timeout campaign step-down snapshot power-cut fill wipe';
+    const lines = [...verbs.split(' ').map((verb) => `${verb} n1`), 'cut n1 n2', 'partition n2 --replace'];
+    for (const line of lines) {
+      const [command, before] = [commandOf(line), await view()];
+      const { ok } = await host.call('command', { command });
+      expect(ok, line).toBe(refusalOf(command, modeOf(host.info, before), before) === null);
+      if (ok) await run('undo');
+    }
+  },
+);
+
+test('link faults are replaced and removed in single moves', async () => {
+  const { run, view } = await openSandbox();
+  const after = async (lines: string): Promise<string> => {
+    await run(lines);
+    return (await view()).nodes
+      .flatMap(({ process, links }) => links.map(({ id }) => `${process.nodeId}:${id}`))
+      .join(' ');
+  };
+  expect(await after('slow n1 n2 200, slow n1 n2 10, partition n1')).toBe('1:delay-n2 1:cut-n2 1:cut-n3');
+  expect(await after('partition n3 --replace')).toBe('1:delay-n2 1:cut-n3 3:cut-n1 3:cut-n2');
+  expect(await after('heal n3 n1')).toBe('1:delay-n2 3:cut-n2');
+  expect(await after('undo, heal cuts, fill n1, fault n1 clear --disk')).toBe('1:delay-n2');
+  expect((await view()).nodes[0].disk).toEqual([]);
+  expect(await after('heal links, kill n1, cut n1 n2 --one-way')).toBe('2:cut-from-n1');
+});
+
+test('delete rejects an option before the first key', () => {
+  expect(parseConsoleLine('del --prefix job').ok).toBe(false);
+  expect(parseConsoleLine('del "--prefix" job').ok).toBe(true);
+});
+
+test('start leaves a running node alone, but restarts it in a lesson with a warning', async () => {
+  const { host, run, view } = await openSandbox();
+  expect(await run('start n1')).toContain('already running');
+  const warnings: string[] = [];
+  const lesson = parseLesson('title: x\nsandbox: true\nsteps:\n  - do: start n1', (text) =>
+    warnings.push(text),
+  );
+  await host.rehearse(lesson, () => {});
+  expect(warnings).toEqual([expect.stringMatching(/^line 4: .*restarts a running node/)]);
+  expect((await view()).nodes[0].process.restarts).toBe(1);
+});
+
+test('a lesson reports the cause of a rejection and of a mismatch', async () => {
+  const { host, view } = await openSandbox();
+  const steps = [
+    { do: 'at n1 set x 1', expect: 'refused' },
+    { do: ['timeout n1', 'settle', 'set job "timed out"', 'settle'], expect: 'n1 stores job = done' },
+  ];
+  await host.call('lesson:start', { text: JSON.stringify({ title: 'x', sandbox: true, steps }) });
+  await host.call('lesson:next', {});
+  const { lesson } = await view();
+  expect(lesson?.lines).toContainEqual(
+    expect.objectContaining({ ok: false, reply: expect.stringContaining('leader') }),
+  );
+  expect(lesson?.stall).toMatchObject({ unmet: [{ instead: 'n1 stores job = timed out' }] });
+});
