@@ -12,10 +12,10 @@ export function tallyWords({ acknowledged, unknown, lost, stops }: LessonTally):
         : `${count(lost)} of ${writes} LOST.`;
   const timedOut = unknown === 0 ? '' : ` ${count(unknown)} more had an unknown outcome.`;
   const longest = spoken(Math.max(0, ...stops.map(({ ms }) => ms)));
-  // A busy machine delays acknowledgments too, so the number of delays is not a number of outages.
+  // Older recordings also list slow writes, so the number of stops is not shown.
   const unavailable =
     stops.length === 0
-      ? 'There was no long interruption.'
+      ? 'There was no long outage.'
       : stops.length === 1
         ? `Writes were unavailable for ${longest}.`
         : `The longest interval without an acknowledged write was ${longest}.`;

@@ -46,7 +46,7 @@ export interface LessonTally {
   unknown: number;
   /** Acknowledged, and not there when read back at the end; null: they could not be read. */
   lost: number | null;
-  /** When no write was acknowledged for a while: milliseconds since 1970, and for how long. */
+  /** The write outages during the lesson. `from` is a Unix time in milliseconds. */
   stops: readonly { from: number; ms: number }[];
 }
 

@@ -9,7 +9,6 @@ import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 const WRITERS_COUNT = 4;
 const WRITE_INTERVAL_MS = 15;
 const DELETES_IN_ONE_MAX = 100;
-const STOP_MS_MIN = 100;
 const RESTS_AFTER_MS = 60_000;
 
 export type WriteCheckerClient = Pick<Client, 'get' | 'set' | 'scan' | 'txn' | 'close'>;
@@ -39,7 +38,7 @@ export class WriteChecker {
   /** Keys of somebody else that look like its own. They are left alone. */
   readonly #foreign = new Set<string>();
   #writesCount = 0;
-  /** When writing began. Time in which nothing was sent is no stop. */
+  /** When writing began. */
   #startedAt = 0;
   #writers: readonly Promise<void>[] = [];
   /** When the last acknowledged write was sent and answered, in milliseconds since 1970; null before the first. */
@@ -48,7 +47,6 @@ export class WriteChecker {
   /** When the last paced write was due, by `performance.now()`. */
   #dueAt = 0;
   #rests = false;
-  readonly #stops: { from: number; ms: number }[] = [];
 
   constructor(options: WriteCheckerOptions) {
     this.#options = options;
@@ -69,14 +67,6 @@ export class WriteChecker {
   /** In milliseconds since 1970. Infinite while it rests. */
   get writesSince(): number {
     return this.isWriting ? this.#startedAt : Number.POSITIVE_INFINITY;
-  }
-
-  /** The times in which no write was acknowledged, also one that has not ended. Leaves out those under `shortestMs`. */
-  stops(shortestMs = STOP_MS_MIN): readonly { from: number; ms: number }[] {
-    const last = this.lastAcknowledged?.at;
-    const from = Math.max(last ?? 0, this.writesSince);
-    const present = last === undefined ? [] : [{ from, ms: wallClockMs() - from }];
-    return [...this.#stops, ...present].filter(({ ms }) => ms >= shortestMs);
   }
 
   start(): void {
@@ -135,11 +125,6 @@ export class WriteChecker {
     await deleteKeys(client, keys, deadlineMs);
   }
 
-  #noteStop(at: number): void {
-    const from = Math.max(this.lastAcknowledged?.at ?? at, this.#startedAt);
-    if (at - from >= STOP_MS_MIN) this.#stops.push({ from, ms: at - from });
-  }
-
   #nthWrite(number: number): { key: string; value: string } {
     return { key: `${this.#options.prefix}${String(number).padStart(5, '0')}`, value: `write ${number}` };
   }
@@ -159,7 +144,6 @@ export class WriteChecker {
         const { receipt } = await this.#options.client.set(key, value);
         const at = wallClockMs();
         this.#acknowledged.set(key, value);
-        this.#noteStop(at);
         this.lastAcknowledged = { startedAt, at };
         // This read is only for LiveJudge, which checks the answer if there is one.
         if (ratePerSecond === undefined || this.acknowledged % 10 === 0)

@@ -1,7 +1,10 @@
 // Runs a lesson on the panel's cluster. The console carries out its commands, and a client of its own writes all the time and
 // counts lost writes.
-import type { ClusterView, LessonTally } from '../../../engine/analysis/model/cluster-view.ts';
-import { STALL_MS_MIN } from '../../../engine/analysis/model/fault-result.ts';
+import {
+  type ClusterView,
+  type LessonTally,
+  outagesOf,
+} from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClusterClient } from '../../../engine/client/cluster-client.ts';
@@ -27,7 +30,7 @@ import {
 } from '../../shared/lessons/run-lesson.ts';
 import { holdsLoadKeys, removeLoadKeys } from '../clients/load-keys.ts';
 import { WriteChecker, type WriteCheckerOptions } from '../clients/write-checker.ts';
-import { pacedDeadlineMs, type Timing } from '../cluster/timing.ts';
+import type { Timing } from '../cluster/timing.ts';
 import type { PanelConsole } from '../console/console.ts';
 import { shownValue } from '../console/console-values.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
@@ -36,8 +39,6 @@ import { awaitSandbox, prepareLesson } from './prepare-lesson.ts';
 export const LESSON_PREFIX = 'lesson:';
 const CLEANING_MS_MAX = 10_000;
 const CLIENT_DEADLINE_MS = 5_000;
-/** Messages in a row between two acknowledgements: to a follower and back for the write before, and again for this one. */
-const WRITE_MESSAGES = 4;
 /** Followers learn of the last commit within this time. */
 const HEARTBEAT_MS = 100;
 const NO_WRITES: WriteReport = {
@@ -117,6 +118,7 @@ export async function performLesson(
   };
   try {
     await prepareLesson({ cluster, writeChecker, reader, signal });
+    const startedAt = cluster.now();
     const wasAsExpected = await runLesson(
       lesson,
       cluster,
@@ -124,8 +126,10 @@ export async function performLesson(
       reader && restingReader(reader, writeChecker),
     );
     if (isStepping(view())) await panelConsole.execute('step off');
-    const stops = writeChecker.stops(pacedDeadlineMs(STALL_MS_MIN, options.timing(), WRITE_MESSAGES));
     const endedAt = cluster.now();
+    const stops = outagesOf(view())
+      .filter(({ to }) => (to ?? endedAt) > startedAt)
+      .map(({ from, to }) => ({ from, ms: (to ?? endedAt) - from }));
     // Without a leader nothing could be read, and waiting for that takes minutes in a slowed cluster.
     if (leaderOf(view()) === null) lost = null;
     else await readBack();

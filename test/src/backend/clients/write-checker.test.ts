@@ -9,19 +9,15 @@ afterEach(() => {
 });
 
 /** Writes until the next one is acknowledged. */
-async function writing(): Promise<{ checker: WriteChecker; oneMore: () => Promise<void> }> {
+async function writing(): Promise<WriteChecker> {
   const client = {
     get: async () => null,
     set: async () => ({ receipt: { nodeId: 1, term: 1 } }),
   } as unknown as WriteCheckerClient;
   const checker = new WriteChecker({ client, prefix: 'lesson:', onAcknowledged: () => {} });
-  const oneMore = () => {
-    const count = checker.acknowledged;
-    return waitUntil('a write', () => checker.acknowledged > count);
-  };
   checker.start();
-  await oneMore();
-  return { checker, oneMore };
+  await waitUntil('a write', () => checker.acknowledged > 0);
+  return checker;
 }
 
 test('only keys that it has written itself are removed, and others are not written', async () => {
@@ -53,21 +49,8 @@ test('only keys that it has written itself are removed, and others are not writt
   expect(written.slice(0, 2)).toEqual(['lesson:00001', 'lesson:00003']);
 });
 
-test('a time without answers is a stop, and one without writes is none', async () => {
-  const { checker, oneMore } = await writing();
-  const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 3_600_000);
-  await oneMore();
-  expect(checker.stops(60_000)).toHaveLength(1);
-  await checker.stop();
-  clock.mockReturnValue(Date.now() + 3_600_000);
-  checker.start();
-  await oneMore();
-  expect(checker.stops(60_000)).toHaveLength(1);
-  await checker.stop();
-});
-
 test('rests when its reader is away', async () => {
-  const { checker } = await writing();
+  const checker = await writing();
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   let goOn = () => {};
   const reading = checker.restDuring(() => new Promise<void>((resolve) => (goOn = resolve)));

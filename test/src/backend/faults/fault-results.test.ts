@@ -19,7 +19,7 @@ async function write(count, value = 'v') {
     expect((await host.call('console:execute', { line: `set key ${value}` })).ok).toBe(true);
 }
 
-let cluster;
+let cluster: ReturnType<typeof persistentMemoryCluster>;
 
 beforeEach(async () => {
   cluster = persistentMemoryCluster();
