@@ -3,70 +3,9 @@
 
 import type { ClusterView, FailoverFindings } from '../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../engine/analysis/model/leader.ts';
-import { followedLeader, isCut, membersOf, votingSides } from '../../engine/analysis/model/membership.ts';
+import { followedLeader } from '../../engine/analysis/model/membership.ts';
 import { type Obstacle, quorumState } from '../../engine/analysis/model/quorum.ts';
-import type { Alarm } from '../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
-
-/** What has to be done before the leader can be killed without losing the majority. */
-export type FailoverStep =
-  | { kind: 'kill'; leader: NodeId }
-  /** A voter is down or paused, and one more would be too many. */
-  | { kind: 'start' | 'resume'; nodeId: NodeId }
-  /** Because of cut links or bad disks, no other node could become leader and write. */
-  | { kind: 'heal'; leader: NodeId | null }
-  /** A node is starting or catching up, or an election is under way. */
-  | { kind: 'wait' }
-  /** This node was not started by the panel: it leads, or is missed. */
-  | { kind: 'elsewhere'; nodeId: NodeId }
-  /** There are so few voters that none may fail. */
-  | { kind: 'add'; voters: number };
-
-/** True when one of the other nodes can reach a majority of nodes that have none of the alarms `hindrances`. */
-function canElectWithout(
-  leader: NodeId | null,
-  view: Pick<ClusterView, 'nodes'>,
-  hindrances: readonly Alarm[],
-): boolean {
-  const others = view.nodes.filter(
-    ({ process, status }) =>
-      process.nodeId !== leader &&
-      process.state === 'running' &&
-      !status?.alarms.some((alarm) => hindrances.includes(alarm)),
-  );
-  const sides = votingSides(view);
-  return others.some((candidate) => {
-    const heard = others.filter((node) => !isCut(candidate, node)).map(({ process }) => process.nodeId);
-    return sides.every(({ voters, needed }) => voters.filter((id) => heard.includes(id)).length >= needed);
-  });
-}
-
-const BAD_DISK: readonly Alarm[] = ['noSpace', 'diskHung'];
-
-export function nextFailoverStep(view: Pick<ClusterView, 'nodes'>): FailoverStep {
-  const leading = (leaderOf(view) ?? followedLeader(view))?.process;
-  if (leading?.isElsewhere) return { kind: 'elsewhere', nodeId: leading.nodeId };
-  const members = membersOf(view);
-  const canLoseOne = votingSides(view, members).every(({ up, needed }) => up > needed);
-  if (canLoseOne) {
-    const leader = leaderOf(view)?.process.nodeId ?? null;
-    if (!canElectWithout(leader, view, BAD_DISK)) return { kind: 'heal', leader };
-    // A node that is still fetching lost entries has no vote. [E11]
-    const isReady = canElectWithout(leader, view, [...BAD_DISK, 'refetching']);
-    return leader === null || !isReady ? { kind: 'wait' } : { kind: 'kill', leader };
-  }
-  const voters = new Set([...members.voters, ...members.votersOutgoing]);
-  const away = view.nodes
-    .map(({ process }) => process)
-    .filter(({ nodeId, state }) => voters.has(nodeId) && state !== 'running');
-  const fallen = away.find(({ state }) => state !== 'starting' && state !== 'unreachable');
-  if (fallen !== undefined) {
-    return { kind: fallen.state === 'paused' ? 'resume' : 'start', nodeId: fallen.nodeId };
-  }
-  const missed = away.find(({ state }) => state === 'unreachable');
-  if (missed !== undefined) return { kind: 'elsewhere', nodeId: missed.nodeId };
-  return away.length > 0 ? { kind: 'wait' } : { kind: 'add', voters: members.voters.length };
-}
 
 /** Returns why Kill leader cannot show a failover now and what to do first, or null if it can. */
 export function killLeaderRefusal(view: Pick<ClusterView, 'nodes'>): string | null {

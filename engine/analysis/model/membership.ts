@@ -1,7 +1,5 @@
 // The members of the cluster and their majority, as the nodes report them, and what would happen if one were removed. This
 // is for the user to see beforehand; the engine decides for itself.
-import { reports } from '../../protocol/control/engine-profile.ts';
-import type { Alarm } from '../../protocol/control/node-status.ts';
 import type { Configuration, NodeId } from '../../raft/types.ts';
 import type { ClusterView, NodeView } from './cluster-view.ts';
 import { leaderOf } from './leader.ts';
@@ -81,77 +79,17 @@ export function hasMajority(view: Pick<ClusterView, 'nodes'>): boolean {
   return votingSides(view).every(({ up, needed }) => up >= needed);
 }
 
-/** Nodes that could not get a majority to store anything: too few voters are up, or links to them are cut. */
-export function nodesWithoutMajority(view: Pick<ClusterView, 'nodes'>): NodeId[] {
-  const sides = votingSides(view);
-  const up = view.nodes.filter(({ process }) => isVoterUp(view, process.nodeId));
-  const hasMajority = (node: NodeView) => {
-    const reached = up.filter((other) => !isCut(node, other)).map(({ process }) => process.nodeId);
-    return sides.every(({ voters, needed }) => voters.filter((id) => reached.includes(id)).length >= needed);
-  };
-  return view.nodes.filter((node) => !hasMajority(node)).map(({ process }) => process.nodeId);
-}
-
-/** For each side, how many more voters than needed can follow a leader and store what is written. */
-function reserves({ nodes }: Pick<ClusterView, 'nodes'>, sides: readonly VotingSide[]): number[] {
-  const leader = leaderOf({ nodes });
-  return sides.map(({ voters, up, needed }) => {
-    const voting = nodes.filter(({ process }) => voters.includes(process.nodeId));
-    const reached = (from: NodeView, among: readonly NodeView[]) =>
-      among.filter((other) => !isCut(from, other)).length;
-    const idle = voting.filter((node) => isIdle(node, leader) || reached(node, voting) < needed);
-    const reserve = up - idle.filter(({ process }) => isVoterUp({ nodes }, process.nodeId)).length - needed;
-    // Without any one of them, somebody must still hear a majority.
-    const canSpare = (lost: NodeView) => {
-      const left = voting.filter((node) => node !== lost && isVoterUp({ nodes }, node.process.nodeId));
-      return left.some((heir) => reached(heir, left) >= needed);
-    };
-    return voting.every(canSpare) ? reserve : Math.min(reserve, 0);
-  });
-}
-
-/** No message passes between them, because of a fault that was made. */
-export function isCut(left: NodeView, right: NodeView): boolean {
-  const cuts = (from: NodeView, to: NodeView) =>
-    from.links.some(
-      ({ peer, effect }) =>
-        peer === to.process.nodeId &&
-        (effect.kind === 'cut' || (effect.kind === 'loss' && effect.probability === 1)),
-    );
-  return cuts(left, right) || cuts(right, left);
-}
-
-/** Enough voters are up, and not hindered by their disks or links. */
-export function canWrite(view: Pick<ClusterView, 'nodes'>): boolean {
-  return reserves(view, votingSides(view)).every((reserve) => reserve >= 0);
-}
-
-/**
- * How many more voters may fail before nothing can be written; below 0 when that is so already. Null when neither the leader
- * nor some others can be reached from here: nobody tells whether they are up.
- */
-export function spareVoters(view: Pick<ClusterView, 'nodes'>, sides = votingSides(view)): number | null {
-  const all = reserves(view, sides);
-  // Whoever is hindered may come round.
-  const spares = sides.map(({ up, needed }, at) => (up < needed ? up - needed : Math.max(0, all[at] ?? 0)));
-  const spare = Math.min(...spares);
-  const silent = view.nodes.filter(({ process }) => process.state === 'unreachable');
-  return spare >= 0 && leaderOf(view) === null && silent.length > 1 ? null : spare;
-}
-
-/** While one of these is raised, a node stores nothing new, or has no vote. */
-const HINDRANCES: readonly Alarm[] = ['noSpace', 'diskHung', 'refetching', 'diverged'];
-
-/** It runs, but could not take the place of another: it is cut off from the leader, has a bad disk, or has lost entries. */
-function isIdle({ process, status }: NodeView, leader: NodeView | null): boolean {
-  if (process.state !== 'running' || status === null || !reports(status, 'alarms')) return false;
-  if (status.alarms.some((alarm) => HINDRANCES.includes(alarm))) return true;
-  // Of members elsewhere only those that follow the leader count as up. And who is in its term already is about to hear from it.
-  const { role, currentTerm } = status.raft;
-  const isAbout = role === 'follower' && currentTerm === leader?.status?.raft.currentTerm;
-  if (process.isElsewhere === true || isAbout) return false;
-  const leaderId = leader?.process.nodeId ?? process.nodeId;
-  return leaderId !== process.nodeId && status.raft.leaderId !== leaderId;
+/** Returns the leader, unless a majority of the voters is already in a later term. */
+export function currentLeader(view: Pick<ClusterView, 'nodes'>): NodeView | null {
+  const leader = leaderOf(view);
+  const term = leader?.status?.raft.currentTerm;
+  if (leader === null || term === undefined) return null;
+  const ahead = view.nodes.filter(
+    ({ process, status }) => process.state === 'running' && (status?.raft.currentTerm ?? 0) > term,
+  );
+  const { voters } = membersOf(view);
+  const voting = ahead.filter(({ process }) => voters.includes(process.nodeId));
+  return voting.length > voters.length / 2 ? null : leader;
 }
 
 /** `2 of 3 votes`; while two sets must agree `2 of 3 and 3 of 4 votes`. */

@@ -45,7 +45,9 @@ export function quorumState(view: View, without: readonly NodeId[] = []): Quorum
   );
   const hasMajority = (node: NodeView, unable: readonly NodeView[] = []): boolean => {
     const lost = running.filter((other) => unable.includes(other) || !reaches(node, other)).map(idOf);
-    return sides.every(({ voters, up, needed }) => up - lost.filter((id) => voters.includes(id)).length >= needed);
+    return sides.every(
+      ({ voters, up, needed }) => up - lost.filter((id) => voters.includes(id)).length >= needed,
+    );
   };
   const side = sides.find(({ up, needed }) => up < needed);
   return {
@@ -72,7 +74,9 @@ function obstacleAmong(
   const blocked = running.filter(hasBlockedDisk);
   if (!worksWithout(...lost, ...blocked)) return { kind: 'disks', nodeIds: blocked.map(idOf) };
   const diverged = running.filter((node) => hasAlarm(node, 'diverged'));
-  return worksWithout(...lost, ...blocked, ...diverged) ? null : { kind: 'diverged', nodeIds: diverged.map(idOf) };
+  return worksWithout(...lost, ...blocked, ...diverged)
+    ? null
+    : { kind: 'diverged', nodeIds: diverged.map(idOf) };
 }
 
 /**
@@ -81,10 +85,15 @@ function obstacleAmong(
  */
 export function spareVoters(view: View, sides = votingSides(view)): number | null {
   const spare = (absent: readonly NodeId[]): number =>
-    Math.min(...sides.map(({ voters, up, needed }) => up - needed - absent.filter((id) => voters.includes(id)).length));
+    Math.min(
+      ...sides.map(
+        ({ voters, up, needed }) => up - needed - absent.filter((id) => voters.includes(id)).length,
+      ),
+    );
   if (spare([]) < 0) return spare([]);
   const leader = leaderOf(view);
-  if (leader === null && view.nodes.filter(({ process }) => process.state === 'unreachable').length > 1) return null;
+  if (leader === null && view.nodes.filter(({ process }) => process.state === 'unreachable').length > 1)
+    return null;
   const { withoutMajority } = quorumState(view);
   const up = view.nodes.filter((node) => isVoterUp(view, idOf(node)));
   const idle = up.filter((node) => isIdle(node, leader) || withoutMajority.includes(idOf(node)));
@@ -104,7 +113,9 @@ function isIdle(node: NodeView, leader: NodeView | null): boolean {
   if (leader === null || leader === node || process.isElsewhere) return false;
   // A follower in the leader's term is about to hear from it.
   const { role, currentTerm, leaderId } = status.raft;
-  return leaderId !== idOf(leader) && !(role === 'follower' && currentTerm === leader.status?.raft.currentTerm);
+  return (
+    leaderId !== idOf(leader) && !(role === 'follower' && currentTerm === leader.status?.raft.currentTerm)
+  );
 }
 
 /** Returns whether damage to `nodeIds`, added to existing damage and faults that lose data, leaves no intact majority. */
@@ -131,18 +142,26 @@ export function needsRepair(view: View): boolean {
 
 function hasMajorityExcept(view: View, isExcluded: (node: NodeView) => boolean): boolean {
   const excluded = view.nodes.filter(isExcluded).map(idOf);
-  return votingSides(view).every(({ voters, needed }) => voters.filter((id) => !excluded.includes(id)).length >= needed);
+  return votingSides(view).every(
+    ({ voters, needed }) => voters.filter((id) => !excluded.includes(id)).length >= needed,
+  );
 }
 
 /** The fault counts as well as the alarm, which only the next write raises. */
 function hasBlockedDisk(node: NodeView): boolean {
-  return hasAlarm(node, 'noSpace', 'diskHung') || node.disk.some(stopsEveryWrite);
+  // A long delay also raises `diskHung`, but its writes complete.
+  const isHung = hasAlarm(node, 'diskHung') && !node.disk.some(({ effect }) => effect.kind === 'delay');
+  return isHung || hasAlarm(node, 'noSpace') || node.disk.some(stopsEveryWrite);
 }
 
 function stopsEveryWrite(fault: DiskFault): boolean {
   const { operations, pathContains, countMax, probability = 1 } = fault;
   const isAlways = pathContains === undefined && countMax === undefined && probability === 1;
-  return isAlways && diskFaultCost(fault) === 'service' && operations.some((call) => call === 'write' || call === 'sync');
+  return (
+    isAlways &&
+    diskFaultCost(fault) === 'service' &&
+    operations.some((call) => call === 'write' || call === 'sync')
+  );
 }
 
 function hasAlarm({ status }: NodeView, ...alarms: Alarm[]): boolean {

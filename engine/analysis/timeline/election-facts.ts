@@ -69,6 +69,8 @@ export type LeaderEnd =
 export interface Win {
   at: number;
   leaderId: NodeId;
+  /** The first log index of its term, if it was reported. */
+  firstIndex: number | undefined;
   /** Sorted by ID. Empty if the node does not report its votes. */
   votes: readonly NodeId[];
 }
@@ -80,6 +82,7 @@ export function winsIn({ items }: Episode): readonly Win[] {
       ? {
           at: item.at,
           leaderId: item.nodeId,
+          firstIndex: item.event.firstIndex,
           votes: item.event.votes.toSorted((left, right) => left - right),
         }
       : [],

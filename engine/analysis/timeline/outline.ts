@@ -1,9 +1,11 @@
 // A summary of the whole tape: the roles of all nodes over time, what happened, and when clients could not write. Small
 // enough to be kept for hours and sent at once.
+
 import type { NodeEvent } from '../../protocol/control/node-status.ts';
 import type { ProcessView } from '../../protocol/control/process-view.ts';
 import type { NodeId, Role } from '../../raft/types.ts';
 import type { ClientOperation, ClusterItem, ClusterView, FailoverGap } from '../model/cluster-view.ts';
+import type { Outage } from '../model/fault-result.ts';
 import type { FindingView } from '../model/finding-view.ts';
 import { CLOCKS_APART_MS } from '../model/recording-line.ts';
 
@@ -42,6 +44,8 @@ export interface Outline {
   spans: readonly OutlineSpan[];
   marks: readonly OutlineMark[];
   gaps: readonly OutlineGap[];
+  /** Absent where only the failovers in `gaps` were measured. */
+  outages?: readonly Outage[] | undefined;
   /** What the lines of clients on a recording tell. */
   operations?: readonly ClientOperation[];
 }
@@ -84,6 +88,7 @@ export class OutlineBuilder {
   #spans: OutlineSpan[];
   #marks: OutlineMark[];
   #gaps: OutlineGap[];
+  #outages: Outline['outages'];
   #version = 0;
   /** The present span of each node. */
   readonly #now = new Map<NodeId, OutlineSpan>();
@@ -94,11 +99,13 @@ export class OutlineBuilder {
     this.#spans = [...outline.spans];
     this.#marks = [...outline.marks];
     this.#gaps = [...outline.gaps];
+    this.#outages = outline.outages;
     for (const span of outline.spans) this.#now.set(span.nodeId, span);
   }
 
   static from(view: ClusterView, at = view.at): OutlineBuilder {
     const builder = new OutlineBuilder({ from: at, to: at, spans: [], marks: [], gaps: [] });
+    builder.#outages = view.outages?.filter(({ to }) => to === null);
     for (const { process, status } of view.nodes) {
       builder.#process(process, at);
       if (status === null) continue;
@@ -126,14 +133,16 @@ export class OutlineBuilder {
       const failover = view.failovers.find((other) => isSameFailover(other, gap.failover));
       return failover === undefined ? { ...gap, to: endedAt } : gapOf(failover);
     });
+    this.#endOutages(endedAt);
+    if (view.outages !== undefined) this.#mergeOutages(view.outages);
     if (at - endedAt < UNRECORDED_MS_MIN) return;
     this.add({ type: 'userAction', at, nodeId: null, text: 'Earlier events were not recorded' }, at);
   }
 
   /** A copy of everything so far. */
   outline(): Outline {
-    const [from, to] = [this.#from, this.#to];
-    return { from, to, spans: [...this.#spans], marks: [...this.#marks], gaps: [...this.#gaps] };
+    const [from, to, outages] = [this.#from, this.#to, this.#outages];
+    return { from, to, spans: [...this.#spans], marks: [...this.#marks], gaps: [...this.#gaps], outages };
   }
 
   /** Rises with each change of spans, marks or gaps. */
@@ -164,10 +173,25 @@ export class OutlineBuilder {
       });
     } else if (item.type === 'nodeGone') this.#gone(item.nodeId, at);
     else if (item.type === 'failover') this.#gap(item.failover);
+    else if (item.type === 'outages') this.#mergeOutages(item.outages);
     else if (item.type === 'judgement') this.addFindings(item.judgement.findings ?? []);
     // Nobody is going to tell that a gap of the former cluster has ended.
-    else if (item.type === 'cluster')
+    else if (item.type === 'cluster') {
       this.#gaps = this.#gaps.map((gap) => ({ ...gap, to: gap.to ?? at - 1 }));
+      this.#endOutages(at - 1);
+    }
+  }
+
+  /** A view lists only the newest outages of the current cluster, so earlier ones are kept. */
+  #mergeOutages(newest: readonly Outage[]): void {
+    const since = newest[0]?.from ?? Number.POSITIVE_INFINITY;
+    const earlier = this.#outages?.filter(({ to }) => to !== null && to < since) ?? [];
+    this.#outages = [...earlier, ...newest].slice(-ENTRIES_MAX);
+    this.#version += 1;
+  }
+
+  #endOutages(at: number): void {
+    this.#outages = this.#outages?.map(({ from, to }) => ({ from, to: to ?? at }));
   }
 
   /** Adds a marker for each violation that does not have one yet. */

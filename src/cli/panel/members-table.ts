@@ -3,7 +3,8 @@
 import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
 import { otherLeaderOf } from '../../../engine/analysis/model/disagreement.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { followedLeader, spareVoters, votingSides } from '../../../engine/analysis/model/membership.ts';
+import { followedLeader, votingSides } from '../../../engine/analysis/model/membership.ts';
+import { spareVoters } from '../../../engine/analysis/model/quorum.ts';
 import { reportedFigures } from '../../../engine/analysis/model/reported.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { pc } from '../common/colours.ts';

@@ -14,7 +14,7 @@ import { createChildProcessLauncher } from '../../../engine/cluster/local/child-
 import { chooseNodePorts, HOST, type NodePorts } from '../../../engine/cluster/local/node-ports.ts';
 import { createPanelHost } from '../../../src/backend/local-backend.ts';
 import { createSwitchableHost } from '../../../src/backend/switchable-backend.ts';
-import { nextFailoverStep } from '../../../src/shared/failover-experiment.ts';
+import { killLeaderRefusal } from '../../../src/shared/failover-experiment.ts';
 import { allUp, host, leaderId, node, nodeIds, run, view, watch } from '../../src/backend/watch-backend.ts';
 import { freeFirstPort } from '../../support/free-ports.ts';
 import { eventually, waitUntil } from '../../support/wait-until.ts';
@@ -118,7 +118,7 @@ it('a member that was started by hand is in the picture: it leads, is cut off, d
   await run('member promote n4');
   await letItLead();
   expect(await run('status')).toMatch(/^n4 is the leader in term \d+; 4 of 4 nodes are running/);
-  expect(nextFailoverStep(view)).toEqual({ kind: 'elsewhere', nodeId: 4 });
+  expect(killLeaderRefusal(view)).toContain('n4');
   await expect(run('kill leader')).rejects.toThrow('n4 is not managed by this app.');
   await expect(run('pace 5')).rejects.toThrow('its speed cannot be changed');
   await run('partition n4');

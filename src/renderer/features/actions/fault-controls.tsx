@@ -1,6 +1,8 @@
 // The top bar's controls that inject and heal faults.
+
 import { ChevronDown } from 'lucide-react';
 import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { currentLeader } from '../../../../engine/analysis/model/membership.ts';
 import type { Mode } from '../../../shared/mode.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button, dropSecondClick } from '../../components/button.tsx';
@@ -8,7 +10,6 @@ import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
 import { type ActionEntry, HEAL_ALL } from '../../model/actions/action.ts';
 import { partitionActions } from '../../model/actions/cluster-actions.ts';
 import { diskActions } from '../../model/actions/disk-actions.ts';
-import { currentLeader } from '../../model/cluster/health.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { useMode, useView } from '../../store/panel-context.tsx';
 import { useActionMenu } from './use-action-menu.tsx';

@@ -1,6 +1,7 @@
 // Converts samples into the rows that the charts draw.
 
-import type { FailoverGap, RateSample } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { RateSample } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { Outage } from '../../../../engine/analysis/model/fault-result.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 
 /** Figures with a line for each node. */
@@ -94,26 +95,11 @@ function mean(values: readonly number[]): number | null {
   return values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** A period in which a failover kept clients from writing. `to` is null while it lasts. */
-export interface WriteGap {
-  from: number;
-  to: number | null;
-}
-
-export function writeGaps(failovers: readonly FailoverGap[], since: number): WriteGap[] {
-  return failovers
-    .map(({ lastAcknowledgedAt, firstAcknowledgedAt }) => ({
-      from: lastAcknowledgedAt,
-      to: firstAcknowledgedAt,
-    }))
-    .filter(({ to }) => to === null || to >= since);
-}
-
 /**
  * Adds rows that take the write rate to zero during each gap. A sample is a mean over 500 ms, which would hide a gap of 50 ms.
  * The added rows repeat the other metrics of the preceding sample.
  */
-export function withWriteGaps(rows: readonly ChartRow[], gaps: readonly WriteGap[]): readonly ChartRow[] {
+export function withWriteGaps(rows: readonly ChartRow[], gaps: readonly Outage[]): readonly ChartRow[] {
   return gaps.reduce((current, { from, to }) => {
     const before = current.findLast(({ at }) => at < from);
     const after = current.filter(({ at }) => at >= from);
@@ -158,7 +144,7 @@ export function currentRow({
   gaps,
 }: {
   rows: readonly ChartRow[];
-  gaps: readonly WriteGap[];
+  gaps: readonly Outage[];
 }): ChartRow | undefined {
   return withWriteGaps(rows, gaps).at(-1);
 }

@@ -1,5 +1,7 @@
 // The markers of the charts: which events get one, and where their labels go.
+
 import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import { exitCause } from '../../../../engine/analysis/model/exit-cause.ts';
 import {
   diskFaultName,
   LINK_EFFECTS,
@@ -21,15 +23,18 @@ export interface ChartMarker {
   label: string;
 }
 
-type Description = Pick<ChartMarker, 'kind' | 'label'>;
+/** With `nodeIds`, the label follows the names of those nodes. */
+type Description = Pick<ChartMarker, 'kind' | 'label'> & { nodeIds?: NodeId[] };
 
 export const MARKERS_MAX = 24;
 /** A partition is reported by several nodes. Equal markers within this time count as one. */
 const REPEAT_MS = 2000;
+/** Nodes that exit or restart within this time share a marker, because separate labels would not fit. */
+const TOGETHER_MS = 500;
 
 /** Returns the newest markers, oldest first. */
 export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
-  const markers: ChartMarker[] = [];
+  const markers: (ChartMarker & Description)[] = [];
   const states = new Map<NodeId, ProcessState>();
   const faults = new Map<NodeId, NodeFaults>();
   for (const item of feed) {
@@ -49,27 +54,35 @@ export function chartMarkers(feed: readonly FeedItem[]): ChartMarker[] {
     }
     if (found === null) continue;
     const last = markers.at(-1);
-    const isRepeat = last?.label === found.label && found.kind !== 'kill' && item.at - last.at <= REPEAT_MS;
-    if (!isRepeat) markers.push({ id: item.id, at: item.at, ...found });
+    const isRepeat =
+      last?.label === found.label && item.at - last.at <= (found.nodeIds ? TOGETHER_MS : REPEAT_MS);
+    if (isRepeat) last.nodeIds?.push(...(found.nodeIds ?? []));
+    else markers.push({ id: item.id, at: item.at, ...found });
   }
-  return markers.sort((left, right) => left.at - right.at).slice(-MARKERS_MAX);
+  return markers
+    .sort((left, right) => left.at - right.at)
+    .slice(-MARKERS_MAX)
+    .map(({ nodeIds, ...marker }) => {
+      if (nodeIds === undefined) return marker;
+      const names =
+        nodeIds.length > 3 ? `${nodeIds.length} nodes` : nodeIds.toSorted().map(fittingName).join(', ');
+      return { ...marker, label: `${names} ${marker.label}` };
+    });
 }
 
 function describeProcess(process: ProcessView, before?: ProcessState): Description | null {
   const { nodeId, state, exit } = process;
-  const name = fittingName(nodeId);
+  const nodeIds = [nodeId];
   if (state === before) return null;
   if (exitedForTiming(process) && (state === 'crashed' || before === 'crashed'))
     return state === 'crashed' ? { kind: 'recovery', label: 'speed changed' } : null;
+  const isKilled = exit !== null && exitCause(exit) === 'killed';
   if (state === 'crashed')
-    return {
-      kind: 'kill',
-      label: `${name} ${exit?.signal === 'SIGKILL' ? 'killed' : exit?.code ? 'crashed' : 'down'}`,
-    };
-  if (state === 'stopped' || state === 'unreachable') return { kind: 'kill', label: `${name} ${state}` };
-  if (state === 'paused') return { kind: 'fault', label: `${name} paused` };
-  if (before === 'crashed' || before === 'stopped') return { kind: 'recovery', label: `${name} restarted` };
-  return before === 'paused' ? { kind: 'recovery', label: `${name} resumed` } : null;
+    return { kind: 'kill', nodeIds, label: isKilled ? 'killed' : exit?.code ? 'crashed' : 'down' };
+  if (state === 'stopped' || state === 'unreachable') return { kind: 'kill', nodeIds, label: state };
+  if (state === 'paused') return { kind: 'fault', nodeIds, label: state };
+  if (before === 'crashed' || before === 'stopped') return { kind: 'recovery', nodeIds, label: 'restarted' };
+  return before === 'paused' ? { kind: 'recovery', nodeIds, label: 'resumed' } : null;
 }
 
 function describeFaults(nodeId: NodeId, before: NodeFaults, after: NodeFaults): Description | null {

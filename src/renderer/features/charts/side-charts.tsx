@@ -1,10 +1,15 @@
 // The charts of the right column: throughput and replication lag over the last seconds.
+
 import { memo } from 'react';
+import { assess } from '../../../../engine/analysis/model/assessment.ts';
 import { type ClusterView, paceOf } from '../../../../engine/analysis/model/cluster-view.ts';
+import { fittingName, nodeColour } from '../../model/text/appearance.ts';
 import { axisCount, count, shortCount, UNKNOWN } from '../../model/text/format.ts';
 import { useIsSimulated, useView } from '../../store/panel-context.tsx';
+import { fitted } from '../topology/card-content.ts';
+import { useStageView } from '../topology/use-stage-view.ts';
 import { Chart, LegendItem } from './chart.tsx';
-import { currentRow } from './chart-data.ts';
+import { type ChartRow, currentRow } from './chart-data.ts';
 import { nodeSeries, READS, WRITES } from './series.ts';
 import { type ChartData, noLagReason, useChartData } from './use-chart-data.ts';
 
@@ -76,14 +81,6 @@ function LagChart({ data }: { data: ChartData }) {
   const reason = useView(noLagReason);
   // The header names the node that is furthest behind, so the lines need no dashes.
   const series = nodeSeries(data.rows, 'lag').map((line) => ({ ...line, dash: '0' }));
-  const last = data.rows.at(-1);
-  const [worst] = series
-    .flatMap(({ key, name, colour }) => {
-      const entries = last?.[key];
-      return typeof entries === 'number' ? [{ name, colour, entries }] : [];
-    })
-    .sort((left, right) => right.entries - left.entries);
-  const isBehind = worst !== undefined && worst.entries > NORMAL_LAG_ENTRIES;
   return (
     <Chart
       title="Replication lag"
@@ -96,10 +93,28 @@ function LagChart({ data }: { data: ChartData }) {
       axisMin={2 * NORMAL_LAG_ENTRIES}
       empty={series.length === 0 ? reason : null}
     >
-      <b className="chart-value" data-testid="lag" style={isBehind ? { color: worst.colour } : undefined}>
-        {isBehind ? <small>{worst.name} </small> : null}
-        {worst === undefined ? UNKNOWN : shortCount(worst.entries)}
-      </b>
+      <WorstLag row={data.rows.at(-1)} />
     </Chart>
+  );
+}
+
+/** Reads the same view as the cards, so that both show one value. Only `row` has the lag of a restarting node. */
+function WorstLag({ row }: { row: ChartRow | undefined }) {
+  const [worst] = [...assess(useStageView()).lag]
+    .flatMap(([nodeId, lag]) => {
+      const entries = lag ?? row?.[`lag${nodeId}`];
+      return entries === undefined ? [] : { nodeId, entries };
+    })
+    .sort((left, right) => right.entries - left.entries);
+  const isBehind = worst !== undefined && worst.entries > NORMAL_LAG_ENTRIES;
+  return (
+    <b
+      className="chart-value"
+      data-testid="lag"
+      style={isBehind ? { color: nodeColour(worst.nodeId) } : undefined}
+    >
+      {isBehind ? <small>{fittingName(worst.nodeId)} </small> : null}
+      {worst === undefined ? UNKNOWN : fitted(worst.entries)}
+    </b>
   );
 }

@@ -1,11 +1,13 @@
 // Selects the data that a group of charts shares.
+
 import { useMemo } from 'react';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { type ClusterView, outagesOf } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { Outage } from '../../../../engine/analysis/model/fault-result.ts';
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import { followedLeader } from '../../../../engine/analysis/model/membership.ts';
 import { SAMPLE_INTERVAL_MS } from '../../../../engine/analysis/reducer/rate-sampler.ts';
 import { useCluster, useTape, useView } from '../../store/panel-context.tsx';
-import { type ChartRow, chartRows, chartSpanMs, thinned, type WriteGap, writeGaps } from './chart-data.ts';
+import { type ChartRow, chartRows, chartSpanMs, thinned } from './chart-data.ts';
 import { type ChartMarker, chartMarkers } from './chart-markers.ts';
 import { useRestingSamples } from './use-resting-samples.ts';
 
@@ -17,7 +19,7 @@ export interface ChartData {
   isNow: boolean;
   rows: readonly ChartRow[];
   markers: readonly ChartMarker[];
-  gaps: readonly WriteGap[];
+  gaps: readonly Outage[];
   /** The text to show while there are too few rows for a line. */
   empty: string | null;
 }
@@ -29,6 +31,7 @@ export function useChartData(wantedMs: number): ChartData {
   const { samples, isResting } = useRestingSamples();
   const pastAt = useCluster((state) => state.pastAt);
   const feed = useView((view) => view.feed);
+  const outages = useView((view) => view.outages);
   const failovers = useView((view) => view.failovers);
   const recordedMs = useTape(({ recording }) => recording && recording.all.to - recording.all.from);
   const spanMs = chartSpanMs(wantedMs, recordedMs);
@@ -45,10 +48,10 @@ export function useChartData(wantedMs: number): ChartData {
       isNow: pastAt === null && !isResting,
       rows,
       markers: markers.filter(({ at }) => at >= from && at <= to),
-      gaps: writeGaps(failovers, from).filter((gap) => gap.from <= to),
+      gaps: outagesOf({ outages, failovers }).filter((gap) => gap.from <= to && (gap.to ?? to) >= from),
       empty: rows.length < 2 ? waiting : null,
     };
-  }, [samples, isResting, pastAt, spanMs, markers, failovers]);
+  }, [samples, isResting, pastAt, spanMs, markers, outages, failovers]);
 }
 
 /** Explains why there is no lag to draw. */

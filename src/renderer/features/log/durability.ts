@@ -1,7 +1,8 @@
 // Determines which entries of a node are not safely on its disk: only in memory, damaged, or being repaired.
-import type { DamagedEntry } from '../../../../engine/analysis/model/fault-result.ts';
+
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
+import type { NodeDamage } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
@@ -30,14 +31,13 @@ const SLOW_SYNC_MS = 100;
  */
 export function risksOf(
   status: NodeStatus,
-  damage: readonly DamagedEntry[],
+  damage: NodeDamage | undefined,
   isStepping: boolean,
 ): RiskRange[] {
   if (!reports(status, 'disk')) return [];
-  const { nodeId, raft, disk, faults, alarms } = status;
-  const risks = damage
-    .filter((entry) => entry.nodeId === nodeId && entry.state === 'undetected')
-    .map(({ index }): RiskRange => ({ kind: 'damaged', first: index, last: index }));
+  const { raft, disk, faults, alarms } = status;
+  const index = damage?.isDetected ? undefined : damage?.index;
+  const risks: RiskRange[] = index === undefined ? [] : [{ kind: 'damaged', first: index, last: index }];
   if (raft.refetching !== null) {
     const { from, to } = raft.refetching;
     risks.push({ kind: 'repairing', first: from, last: Math.max(from, to) });

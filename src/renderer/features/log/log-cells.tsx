@@ -10,7 +10,7 @@ import { RISK_EXPLANATIONS, riskCaption } from './durability.ts';
 import { EntryDetails } from './entry-details.tsx';
 import { LogSummary } from './log-summary.tsx';
 import { type CellGrid, gridFor, type LogWindow } from './log-window.ts';
-import { endsOf, entryWords, type Logs, termColours } from './node-logs.ts';
+import { entryWords, type Logs, termColours } from './node-logs.ts';
 import { type Chosen, paintLog, RULER_PX } from './paint-log.ts';
 import { type LogView, useLogWindow } from './use-log-window.ts';
 import { type ShownLogs, useHasLogs, useLogs } from './use-logs.ts';
@@ -133,9 +133,7 @@ function rowNote(logs: Logs, nodeId: number, { from }: LogWindow): string | null
   if (log === undefined) return 'Waiting for the node to report its log';
   if (log.risks.some(({ kind, last }) => kind === 'repairing' && last >= from)) return null;
   if (log.lastIndex === 0) return 'Empty log';
-  if (log.lastIndex >= from) return null;
-  const behind = endsOf(logs).lastIndex - log.lastIndex;
-  return `← ${count(behind)} ${behind === 1 ? 'entry' : 'entries'} behind (last index ${count(log.lastIndex)})`;
+  return log.lastIndex >= from ? null : `← Ends at entry ${count(log.lastIndex)}`;
 }
 
 interface Hit {

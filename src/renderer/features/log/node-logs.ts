@@ -1,12 +1,12 @@
 // Compares the logs of the nodes. Two logs are equal up to the last index at which both have the same term [L2]. So it is enough
 // to compare runs of terms, and long logs cost no more than short ones.
 
+import { damageOf } from '../../../../engine/analysis/model/assessment.ts';
 import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { DamagedEntry } from '../../../../engine/analysis/model/fault-result.ts';
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import { membershipOf, membersOf } from '../../../../engine/analysis/model/membership.ts';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
-import { WIPED } from '../../../../engine/protocol/control/process-view.ts';
+import { type NodeDamage, WIPED } from '../../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
@@ -59,7 +59,9 @@ export function logsOf({
   step,
   faultResult,
 }: Pick<ClusterView, 'nodes' | 'step' | 'faultResult'>): Logs {
-  const known = nodes.flatMap((node) => logOf(node, faultResult?.damage ?? [], step !== undefined) ?? []);
+  const known = nodes.flatMap(
+    (node) => logOf(node, damageOf({ faultResult }, node), step !== undefined) ?? [],
+  );
   const furthest = known.reduce((best, { commitIndex }) => Math.max(best, commitIndex), 0);
   const committed = committedRuns(known);
   const logs = known.map((own) => ({ ...own.log, ...fateOf(own, committed) }));
@@ -128,7 +130,7 @@ function fateOf(
   return { committedUpTo, replacedFrom: Math.min(...conflicts) };
 }
 
-function logOf(node: NodeView, damage: readonly DamagedEntry[], isStepping: boolean): KnownLog | null {
+function logOf(node: NodeView, damage: NodeDamage | undefined, isStepping: boolean): KnownLog | null {
   const { nodeId, exit } = node.process;
   if (node.status === null && exit?.reason === WIPED) {
     return {

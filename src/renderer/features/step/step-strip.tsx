@@ -8,18 +8,22 @@ import { Button } from '../../components/button.tsx';
 import { InInspector } from '../../components/inspector-slot.tsx';
 import { MenuButton } from '../../components/menu.tsx';
 import { useLayout } from '../../components/use-layout.ts';
+import { sandboxActions } from '../../model/actions/cluster-actions.ts';
+import { episodesIn } from '../../model/playback/feed-episodes.ts';
+import { nodeName } from '../../model/text/appearance.ts';
 import { count, listed } from '../../model/text/format.ts';
 import { headlineOf } from '../../model/text/headline.ts';
 import { messageTitle } from '../../model/text/held-messages.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
-import { useActions, useView } from '../../store/panel-context.tsx';
+import { liarsIn } from '../../model/why/lying-disks.ts';
+import { useView } from '../../store/panel-context.tsx';
+import { useActionMenu } from '../actions/use-action-menu.tsx';
 import { HoldStrip } from './lab-controls.tsx';
-import { sandboxEntries } from './sandbox-menu.ts';
 import { useLessonHeadline } from './use-lesson-headline.ts';
 
 export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView['nodes'] }) {
   const { outcomes, rules, holds, violations } = step;
-  const actions = useActions();
+  const sandboxes = useActionMenu(sandboxActions);
   const isInLesson = useView(({ lesson }) => lesson?.ended === null);
   const isStacked = useLayout() === 'stacked';
   const [opened, open] = useState<'outcomes' | 'violations' | null>(null);
@@ -64,7 +68,7 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
             )}
             {details}
             {rules === null ? (
-              <MenuButton label="Open a sandbox" align="end" entries={sandboxEntries(actions)}>
+              <MenuButton label="Open a sandbox" align="end" entries={sandboxes}>
                 <Button size="small" title="A temporary cluster in which you can turn off Raft's rules">
                   Open a sandbox <ChevronDown size={12} className="-mx-0.5" />
                 </Button>
@@ -106,7 +110,9 @@ export function ViolationStrip({
         <p className="line-clamp-2 font-semibold text-bad" title={latest.message}>
           Safety violation: {latest.message}
         </p>
-        <p className="truncate">{causeOf(latest)}</p>
+        <p className="truncate">
+          <Cause {...latest} />
+        </p>
       </div>
       <Button size="small" data-no-image onClick={() => setOpen(true)}>
         {violations.length === 1 ? 'Show violation' : `All ${count(violations.length)} violations`}
@@ -125,7 +131,9 @@ function ViolationList({ violations, onClose }: Pick<StepView, 'violations'> & {
           <li key={`${violation.rule} ${violation.message}`}>
             <p className="eyebrow">{violation.rule}</p>
             <p className="text-bad">{violation.message}</p>
-            <p>{causeOf(violation)}</p>
+            <p>
+              <Cause {...violation} />
+            </p>
           </li>
         ))}
       </ol>
@@ -133,8 +141,11 @@ function ViolationList({ violations, onClose }: Pick<StepView, 'violations'> & {
   );
 }
 
-function causeOf({ allowedBy }: StepView['violations'][number]): string {
-  if (allowedBy.length === 0) return 'No safety rule was turned off.';
+function Cause({ allowedBy }: StepView['violations'][number]): string {
+  const liars = useView(({ feed }) => listed(liarsIn(episodesIn(feed)).map(nodeName)));
+  if (allowedBy.length === 0 && liars !== '')
+    return `Earlier, fsync succeeded without writing on ${liars}. Raft relies on fsync.`;
+  if (allowedBy.length === 0) return 'No safety rule was turned off. The cause is unknown.';
   const names = allowedBy.map((rule) => `"${RULE_TEXTS[rule].label}" (${RULE_TEXTS[rule].source})`);
   return `Allowed by turning off ${listed(names)}.`;
 }

@@ -2,7 +2,8 @@
 // leader fills it, a follower is a narrow band, a candidate is striped, a dead node is a broken line.
 
 import { ROLE_COLOURS } from '../../../../engine/analysis/diagram/space-time-scale.ts';
-import type { OutlineGap, OutlineSpan } from '../../../../engine/analysis/timeline/outline.ts';
+import type { Outage } from '../../../../engine/analysis/model/fault-result.ts';
+import type { OutlineSpan } from '../../../../engine/analysis/timeline/outline.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { CANVAS_FONT } from '../../components/use-canvas.ts';
 import { type Edges, ticksOf } from '../../model/playback/time-range.ts';
@@ -28,7 +29,7 @@ export interface Scene {
   /** The last moment there is. */
   end: number;
   nodes: ReadonlyMap<NodeId, readonly OutlineSpan[]>;
-  gaps: readonly OutlineGap[];
+  gaps: readonly Outage[];
   cuts: readonly CutSpan[];
   marks: readonly PlacedMark[];
   /** The value of a name of tokens.css. */
@@ -189,7 +190,7 @@ interface Room {
 }
 
 /** Clients could not write. Returns where it says so, if there is room for it. */
-function paintGap(brush: Brush, scene: Scene, { from, to }: OutlineGap): Room | null {
+function paintGap(brush: Brush, scene: Scene, { from, to }: Outage): Room | null {
   const { places, edges, end, colour, marks } = scene;
   if (from > edges.to || (to ?? end) < edges.from) return null;
   const left = xOf(Math.max(from, edges.from), edges, places.width);

@@ -54,7 +54,7 @@ export function Strips({ marks, isCompact }: { marks: readonly MarkFacts[]; isCo
       start: from,
       end,
       nodes,
-      gaps: outline?.gaps ?? [],
+      gaps: outline?.outages ?? outline?.gaps ?? [],
       cuts,
       marks: placed,
       colour,

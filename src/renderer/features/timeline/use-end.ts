@@ -12,7 +12,7 @@ export function useEnd(tape: TapeCursor, { to }: TimeRange): { end: number; refr
   const [end, setEnd] = useState(() => tape.edges().to);
   const outline = useTape((state) => state.outline);
   const hasWrites = useView(({ samples }) => (samples.at(-1)?.writesPerSecond ?? 0) > 0);
-  const hasOutage = outline?.gaps.at(-1)?.to === null;
+  const hasOutage = (outline?.outages ?? outline?.gaps)?.at(-1)?.to === null;
   const isSettling = (outline?.spans.at(-1)?.at ?? 0) > end - SETTLE_MS;
   const advances = to === null && (hasWrites || hasOutage || isSettling);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new outline or range is shown immediately.

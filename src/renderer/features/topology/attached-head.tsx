@@ -4,8 +4,8 @@ import { Cable } from 'lucide-react';
 import { PROFILES } from '../../../../engine/protocol/control/engine-profile.ts';
 import { Button } from '../../components/button.tsx';
 import { milliseconds } from '../../model/text/format.ts';
+import { recoveryHint } from '../../model/text/obstacle.ts';
 import { useActions, useAttached, useView } from '../../store/panel-context.tsx';
-import { recoveryHint } from './experiment-text.ts';
 
 export function AttachedHead() {
   const actions = useActions();

@@ -1,13 +1,19 @@
 // Computes the metrics and the vote tally that a node's card shows.
+
+import { assess, damageOf } from '../../../../engine/analysis/model/assessment.ts';
 import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { otherLeaderOf } from '../../../../engine/analysis/model/disagreement.ts';
+import { type ExitCause, exitCause } from '../../../../engine/analysis/model/exit-cause.ts';
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import { membersOf } from '../../../../engine/analysis/model/membership.ts';
 import { reportedFigures } from '../../../../engine/analysis/model/reported.ts';
 import { profileOf } from '../../../../engine/protocol/control/engine-profile.ts';
 import type { NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
-import { type ProcessView, WIPED } from '../../../../engine/protocol/control/process-view.ts';
-import { currentLeader } from '../../model/cluster/health.ts';
+import {
+  type NodeDamage,
+  type ProcessView,
+  WIPED,
+} from '../../../../engine/protocol/control/process-view.ts';
 import { briefName, isDown } from '../../model/text/appearance.ts';
 import { count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
 import { badgeOf, catchUpOf, stageWords } from './member-text.ts';
@@ -32,6 +38,9 @@ export interface CardContent {
   /** The same for a third-party node, which reports no rates or timings. Otherwise null. */
   stateMetrics: readonly [Metric, Metric, Metric] | null;
   tally: Tally | null;
+  damage: NodeDamage | undefined;
+  /** The node follows the leader, so it can receive entries that it has lost. */
+  isFollowing: boolean;
   isStaleLeader: boolean;
   /** A third-party node still acts as the leader of a term that has ended. */
   isSuperseded: boolean;
@@ -52,7 +61,7 @@ const HIGH_LAG_ENTRIES = 50;
 /** `hasApplies`: the recording has every apply, so an applied index of 0 is known. */
 export function cardContent(view: ClusterView, node: NodeView, hasApplies = false): CardContent {
   const { nodeId } = node.process;
-  const leader = currentLeader(view);
+  const { leader, lag } = assess(view);
   const status = node.status ?? node.lastWords;
   const commit = status === null ? undefined : reportedFigures(status).commitIndex;
   const change = view.changes.find((each) => each.nodeId === nodeId);
@@ -68,12 +77,14 @@ export function cardContent(view: ClusterView, node: NodeView, hasApplies = fals
   return {
     metrics: [
       { label: 'Commit', value: commit === undefined ? UNKNOWN : fitted(commit) },
-      leader === node ? writeRate(view) : lagOf(node, leader, commit),
+      leader === node ? writeRate(view) : lagMetric(lag.get(nodeId) ?? null),
       isDown(node) ? { label: 'Cause', value: causeOf(node.process) } : syncTime(node),
     ],
     stepMetrics: view.step === undefined ? null : stepMetricsOf(view, node),
     stateMetrics: isThirdParty ? stateMetricsOf(status, hasApplies) : null,
     tally: tallyOf(view, node),
+    damage: damageOf(view, node),
+    isFollowing: leader !== null && node.status?.raft.leaderId === leader.process.nodeId,
     isStaleLeader: isStaleLeader || isSuperseded,
     isSuperseded,
     disagreement:
@@ -130,7 +141,7 @@ function stateMetricsOf(status: NodeStatus, hasApplies: boolean): [Metric, Metri
   return [commit, last, { label: 'Vote', value: votedFor === undefined ? UNKNOWN : briefName(votedFor) }];
 }
 
-function fitted(value: number): string {
+export function fitted(value: number): string {
   return value < 1_000_000 ? count(value) : shortCount(value);
 }
 
@@ -144,16 +155,7 @@ function writeRate({ samples, at }: ClusterView): Metric {
   return { label: 'Writes/s', value: durationMs === 0 ? UNKNOWN : count(weighted / durationMs) };
 }
 
-function lagOf(node: NodeView, leader: NodeView | null, commit: number | undefined): Metric {
-  const raft = leader?.status?.raft;
-  const progress = raft?.progress.find(({ id }) => id === node.process.nodeId);
-  // A new leader has no match index for a node that it has not reached yet.
-  const lag =
-    progress !== undefined && progress.matchIndex > 0
-      ? progress.lagEntries
-      : raft === undefined || commit === undefined
-        ? null
-        : Math.max(0, raft.commitIndex - commit);
+function lagMetric(lag: number | null): Metric {
   return { label: 'Lag', value: lag === null ? UNKNOWN : fitted(lag), isBad: (lag ?? 0) >= HIGH_LAG_ENTRIES };
 }
 
@@ -164,13 +166,13 @@ function syncTime({ status }: NodeView): Metric {
   return { label: 'fsync', value, isBad: ms > SLOW_SYNC_MS };
 }
 
-const EXIT_CAUSES: Readonly<Record<number, string>> = {
-  0: 'Shutdown',
-  2: 'Bad config',
-  66: 'Data lost',
-  70: 'Assertion',
-  74: 'Disk error',
-  75: 'Power cut',
+const EXIT_LABELS: Partial<Record<ExitCause, string>> = {
+  stopped: 'Shutdown',
+  unusableData: 'Bad config',
+  dataLost: 'Data lost',
+  assertion: 'Assertion',
+  diskError: 'Disk error',
+  powerCut: 'Power cut',
 };
 
 /** Names the cause in at most two words. The inspector has the full message. */
@@ -179,7 +181,7 @@ function causeOf({ exit, state, isSimulated }: ProcessView): string {
   if (exit === null) return state === 'stopped' ? 'Shutdown' : 'Unknown';
   if (exit.reason === WIPED) return 'Wiped';
   if (exit.signal !== null) return isSimulated ? 'Killed' : exit.signal;
-  return exit.code === null ? 'Unknown' : (EXIT_CAUSES[exit.code] ?? `Exit ${exit.code}`);
+  return exit.code === null ? 'Unknown' : (EXIT_LABELS[exitCause(exit)] ?? `Exit ${exit.code}`);
 }
 
 function tallyOf(view: ClusterView, { process, status }: NodeView): Tally | null {

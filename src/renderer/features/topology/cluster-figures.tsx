@@ -1,10 +1,11 @@
 // The line below the nodes: the leader, the quorum and the duration of the last failover.
+
 import {
   type ClusterView,
   type FailoverGap,
   paceOf,
 } from '../../../../engine/analysis/model/cluster-view.ts';
-import { followedLeader } from '../../../../engine/analysis/model/membership.ts';
+import { currentLeader, followedLeader } from '../../../../engine/analysis/model/membership.ts';
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import {
   DEFAULT_RULES,
@@ -13,7 +14,6 @@ import {
   type SandboxRules,
 } from '../../../../engine/protocol/control/stepping.ts';
 import { useNow } from '../../components/use-now.ts';
-import { currentLeader } from '../../model/cluster/health.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { atPace, count, listed, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
@@ -64,7 +64,7 @@ function ChangedRules({ rules }: { rules: SandboxRules | null }) {
 }
 
 /** Counts up while writes are still unavailable. */
-export function GapDuration({ gap }: { gap: FailoverGap }) {
+function GapDuration({ gap }: { gap: FailoverGap }) {
   const now = useNow(250, gap.gapMs === null);
   if (gap.gapMs !== null) return milliseconds(gap.gapMs);
   return <span className="text-bad">{milliseconds(Math.max(0, now - gap.lastAcknowledgedAt))}</span>;

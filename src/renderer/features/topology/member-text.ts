@@ -8,16 +8,14 @@ import type {
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import {
   forecastRemoval,
-  hasMajority,
   type Membership,
   majorityWords,
   membershipOf,
   membersOf,
-  spareVoters,
   votingSides,
 } from '../../../../engine/analysis/model/membership.ts';
+import { quorumState, spareVoters } from '../../../../engine/analysis/model/quorum.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { standstillOf } from '../../model/cluster/unavailability.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count } from '../../model/text/format.ts';
 
@@ -96,7 +94,8 @@ export function quorumSentence(view: Pick<ClusterView, 'nodes' | 'step'>): Quoru
     learners === ''
       ? ''
       : ` ${learners} ${members.learners.length === 1 ? 'receives the log but does' : 'receive the log but do'} not vote.`;
-  const holds = standstillOf(view) === null;
+  const { obstacle } = quorumState(view);
+  const holds = obstacle === null;
   // Whether members are up that do not answer here is not known.
   const isUnknown = !holds && view.nodes.some(({ process }) => process.state === 'unreachable');
   // In step mode, a node that has not heard from the leader yet is healthy, so the count would be too low.
@@ -104,7 +103,7 @@ export function quorumSentence(view: Pick<ClusterView, 'nodes' | 'step'>): Quoru
   return {
     majority,
     up: sides.map((side) => `${side.up} ${isUnknown ? 'reachable' : 'up'}`).join(' and '),
-    spare: holds ? spareWords(spare) : hasMajority(view) ? 'too few can participate' : '',
+    spare: holds ? spareWords(spare) : obstacle.kind !== 'down' ? 'too few can participate' : '',
     isJoint,
     holds,
     why: isJoint

@@ -1,4 +1,5 @@
 // The badges on the top edge of a node's card.
+
 import { Play, X } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
@@ -6,11 +7,12 @@ import { isRecordedCut } from '../../../../engine/analysis/timeline/link-faults.
 import { diskFaultName, diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { useToldFaults } from '../../components/use-told-faults.ts';
+import { target } from '../../model/actions/action.ts';
 import { alarmWords } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
+import { describeDamage } from '../../model/text/damage.ts';
 import { linkFaultName, linkFaultWords } from '../../model/text/faults.ts';
-import { count } from '../../model/text/format.ts';
-import { useActions, useCan, useCanOn, useView } from '../../store/panel-context.tsx';
+import { useActions, useRefusal } from '../../store/panel-context.tsx';
 import type { CardContent, Tally } from './card-content.ts';
 
 export interface NodeBadgesProps {
@@ -22,10 +24,12 @@ export interface NodeBadgesProps {
 
 /** Shows the node's faults and its most important state. */
 export function NodeBadges({ node, content, walledPeers }: NodeBadgesProps) {
-  const actions = useActions();
-  const { nodeId, state } = node.process;
-  const canRemove = useCan('links');
-  const canResume = useCanOn(nodeId, 'processes') && state === 'paused';
+  const { perform } = useActions();
+  const { nodeId } = node.process;
+  const resume = { type: 'resume', target: target(nodeId) } as const;
+  const clear = { type: 'faultClear', target: target(nodeId) } as const;
+  const canRemove = useRefusal(clear) === null;
+  const canResume = useRefusal(resume) === null;
   const recorded = useToldFaults().flatMap((fault) => (fault.nodeId === nodeId ? fault.text : []));
   const links = node.links.filter(({ peer, effect }) => effect.kind !== 'cut' || !walledPeers.includes(peer));
   const linkNames =
@@ -33,7 +37,7 @@ export function NodeBadges({ node, content, walledPeers }: NodeBadgesProps) {
   const names = [...recorded, ...node.disk.map(diskFaultName), ...linkNames];
   const details = [...recorded, ...node.disk.map(diskFaultWords), ...links.map(linkFaultWords)].join('; ');
   const remove = (): void => {
-    for (const { id } of [...node.disk, ...links]) void actions.removeFault(nodeId, id);
+    for (const { id } of [...node.disk, ...links]) void perform({ ...clear, faultId: id });
   };
   return (
     <div className="node-badges">
@@ -43,7 +47,7 @@ export function NodeBadges({ node, content, walledPeers }: NodeBadgesProps) {
           className="chip"
           data-tone="info"
           aria-label={`Resume ${nodeName(nodeId)}`}
-          onClick={() => void actions.resume(nodeId)}
+          onClick={() => void perform(resume)}
         >
           <Play size={10} /> Resume
         </button>
@@ -79,12 +83,6 @@ function StateBadge({
 }: Omit<NodeBadgesProps, 'walledPeers'> & { hasFault: boolean }) {
   const { tally, isStaleLeader, failure, membership, disagreement } = content;
   const alarms = node.status?.alarms ?? [];
-  const corruptIndex = useView(
-    ({ faultResult }) =>
-      faultResult?.damage.find(
-        ({ nodeId, state }) => nodeId === node.process.nodeId && state === 'undetected',
-      )?.index,
-  );
   // The badge of the injected fault already explains a disk alarm.
   const alarm = alarms.find(
     (each) => each !== 'noQuorum' && !(node.disk.length > 0 && (each === 'noSpace' || each === 'diskHung')),
@@ -92,23 +90,13 @@ function StateBadge({
   if (failure !== null) return <Badge tone="bad" text="change failed" title={failure} />;
   if (isStaleLeader)
     return <Badge tone="bad" text="stale leader" title="Another node is the leader of a newer term." />;
-  if (alarm !== undefined) {
-    return (
-      <Badge
-        tone="bad"
-        text={alarm === 'refetching' ? 'repairing log' : alarmWords(alarm)}
-        title={alarms.map(alarmWords).join('; ')}
-      />
-    );
-  }
-  if (corruptIndex !== undefined) {
-    return (
-      <Badge
-        tone="bad"
-        text={hasFault ? 'corrupt log' : `entry ${count(corruptIndex)} corrupt`}
-        title="The node detects the damage when it next starts."
-      />
-    );
+  if (alarm === 'refetching' && !content.isFollowing)
+    return <Badge tone="bad" text="lost entries" title="Only a leader can restore the entries." />;
+  if (alarm !== undefined)
+    return <Badge tone="bad" text={alarmWords(alarm)} title={alarms.map(alarmWords).join('; ')} />;
+  if (content.damage !== undefined) {
+    const { badge, detail } = describeDamage(content.damage, nodeName(node.process.nodeId));
+    return <Badge tone="bad" text={badge} title={detail} />;
   }
   if (tally !== null) return <VoteTally {...tally} isBrief={hasFault} />;
   // In step mode, a node has no leader until the user runs an election.

@@ -1,9 +1,9 @@
 // The sides of a partition and the walls between them.
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { HEAL_PARTITION } from '../../model/actions/action.ts';
+import { quorumOf, type Sides } from '../../model/cluster/partition-sides.ts';
 import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
 import { useActions, useRefusal } from '../../store/panel-context.tsx';
-import { quorumOf, type Sides } from './partition-sides.ts';
 
 export function PartitionWalls({
   view,

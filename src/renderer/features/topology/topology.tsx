@@ -4,9 +4,11 @@ import type { NodeId } from '../../../../engine/raft/types.ts';
 import { SaveImageButton } from '../../components/save-image.tsx';
 import { useSize } from '../../components/use-size.ts';
 import { linkCondition, linkStates, notableLinks } from '../../model/cluster/links.ts';
+import { partitionSides, withIsolatedTogether } from '../../model/cluster/partition-sides.ts';
 import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
+import { ResultStrip } from '../results/result-strip.tsx';
 import { LabStrip } from '../step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
 import { AttachedHead } from './attached-head.tsx';
@@ -16,11 +18,9 @@ import { FlightLayer } from './flight-layer.tsx';
 import { HeldLabels } from './held-labels.tsx';
 import { Links } from './links.tsx';
 import { NodeCard } from './node-card.tsx';
-import { partitionSides, withIsolatedTogether } from './partition-sides.ts';
 import { PartitionWalls } from './partition-walls.tsx';
 import { PastHead } from './past-head.tsx';
 import { PastMessages } from './past-messages.tsx';
-import { ResultStrip } from './result-strip.tsx';
 import { useStageView } from './use-stage-view.ts';
 
 const FAULT_LABEL = { width: 72, height: 24 };
@@ -66,7 +66,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
           ) : lab !== null ? (
             <LabStrip command={lab.command} />
           ) : cluster === 'own' ? (
-            <ResultStrip view={view} sides={sides} />
+            <ResultStrip view={view} />
           ) : (
             <AttachedHead />
           )}

@@ -37,7 +37,7 @@ export function useStageView(): ClusterView {
   return shown;
 }
 
-function stateOf({ nodes, feed, failovers, changes, experiment, step }: ClusterView): unknown[] {
+function stateOf({ nodes, feed, failovers, changes, experiment, dataLoss, step }: ClusterView): unknown[] {
   const ofNodes = nodes.flatMap(({ process, status, disk, links }) => [
     process,
     [...disk, ...links].map(({ id }) => id).join(),
@@ -50,5 +50,5 @@ function stateOf({ nodes, feed, failovers, changes, experiment, step }: ClusterV
     // In step mode, the metrics change only in response to the user.
     step && `${status?.raft.votedFor} ${status?.raft.commitIndex} ${status?.raft.lastIndex}`,
   ]);
-  return [nodes.length, feed.at(-1), failovers, changes, experiment?.stage, step, ...ofNodes];
+  return [nodes.length, feed.at(-1), failovers, changes, experiment?.stage, dataLoss, step, ...ofNodes];
 }

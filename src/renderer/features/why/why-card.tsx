@@ -1,5 +1,6 @@
 // Answers one question in the inspector: what happened, with its figures, what would have come of something else, what
 // clients saw, and the rules behind it.
+
 import { ArrowLeft, RotateCcw } from 'lucide-react';
 import { type ReactNode, useRef } from 'react';
 import { useShallow } from 'zustand/react/shallow';
@@ -7,9 +8,9 @@ import type { FeedItem } from '../../../../engine/analysis/model/cluster-view.ts
 import { winsIn } from '../../../../engine/analysis/timeline/election-facts.ts';
 import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
 import { Button, IconButton } from '../../components/button.tsx';
-import { standstillOf } from '../../model/cluster/unavailability.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { headlineOf } from '../../model/text/episodes.ts';
+import { describeObstacle } from '../../model/text/obstacle.ts';
 import { explain } from '../../model/why/explain.ts';
 import type { Explanation, Question } from '../../model/why/explanation.ts';
 import { useCluster, useIsSimulated, usePanel, useTape, useView } from '../../store/panel-context.tsx';
@@ -68,7 +69,7 @@ function useAnswer(asked: Question): { episode: Episode; explanation: Explanatio
   const at = useCluster(({ pastAt }) => pastAt ?? Number.POSITIVE_INFINITY);
   const feed = useView((view) => view.feed);
   const experiment = useView((view) => view.experiment);
-  const standstill = useView(useShallow(standstillOf));
+  const standstill = useView(useShallow(describeObstacle));
   const judged = useView((view) => view.judgement?.broken ?? null);
   const broken = useTape(({ recording }) => recording?.broken) ?? judged;
   const last = useRef<{ asked: Question; at: number; episode: Episode; explanation: Explanation | null }>(

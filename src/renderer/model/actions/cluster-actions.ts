@@ -1,8 +1,8 @@
 // The actions on the whole cluster, and the list of all actions.
+
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { membersOf } from '../../../../engine/analysis/model/membership.ts';
+import { currentLeader, membersOf } from '../../../../engine/analysis/model/membership.ts';
 import type { Mode } from '../../../shared/mode.ts';
-import { currentLeader } from '../cluster/health.ts';
 import { linkStates } from '../cluster/links.ts';
 import { nodeName } from '../text/appearance.ts';
 import { listed } from '../text/format.ts';

@@ -54,7 +54,7 @@ const NO_QUORUM_CAUSES =
 const SIMULATED_ADVICE: Partial<Record<Alarm, string>> = {
   storeFull: 'The store has reached its size limit and rejects writes that need more space. Delete keys.',
   refetching:
-    'The node cannot vote until a leader has restored every entry that it may have acknowledged. If a majority has lost entries, no leader can be elected. In that case, delete all data and start again.',
+    'The node cannot vote until a leader has restored every entry that it may have acknowledged. If a majority has lost entries, no leader can be elected. In that case, choose Repair or Start over above the nodes.',
   noQuorum: NO_QUORUM_CAUSES,
 };
 
@@ -72,7 +72,7 @@ export function alarmAdvice(alarm: Alarm, isSimulated = false): string {
     case 'diskHung':
       return 'An fsync call has not returned. While it is stalled, a leader transfers leadership if the other nodes can commit without it.';
     case 'refetching':
-      return `The node cannot vote until a leader has restored every entry that it may have acknowledged. If a majority has lost entries, no leader can be elected. In that case, if another node is intact and this node’s log is damaged, stop this node, run quorumlab wal repair on its data directory so that it votes without the lost entries, and restart it. Otherwise, ${LAST_RESORT}, or delete all data and start again.`;
+      return `The node cannot vote until a leader has restored every entry that it may have acknowledged. If a majority has lost entries, no leader can be elected. In that case, choose Repair or Start over above the nodes. On an attached cluster with an intact node, stop this node, run quorumlab wal repair on its data directory in a terminal, and restart it. Otherwise, ${LAST_RESORT}.`;
     case 'diverged':
       return 'The node’s committed entries differ from the leader’s. Raft prevents this unless a disk loses fsynced data or files are restored from another time or cluster. The node has stopped replicating and serving clients, and it may hold the last copy of acknowledged writes. Once the other nodes are working without it, wipe it so that it fetches the leader’s log.';
     case 'noQuorum':

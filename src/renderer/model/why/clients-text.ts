@@ -13,7 +13,7 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
   const { id, gapMs, measuredFrom, writes } = failover;
   if (gapMs === null) {
     const lies = liesBefore(failover.lastAcknowledgedAt, context);
-    const isLost = standstill?.cause === 'memory' || standstill?.cause === 'diverged';
+    const isLost = standstill?.cause === 'lostEntries' || standstill?.cause === 'diverged';
     const loss = isLost ? 'disks have lost entries' : lies;
     const before =
       loss !== null

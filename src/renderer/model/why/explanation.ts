@@ -4,7 +4,7 @@ import type { ClusterView, FeedItem, Judgement } from '../../../../engine/analys
 import { endsLeadership } from '../../../../engine/analysis/timeline/episode-draft.ts';
 import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
 import type { LogEnd, NodeId } from '../../../../engine/raft/types.ts';
-import type { Standstill } from '../cluster/unavailability.ts';
+import type { ObstacleText } from '../text/obstacle.ts';
 
 /** The user asks why: about a whole episode, or one event of it. */
 export interface Question {
@@ -69,7 +69,7 @@ export interface Context {
   /** Set if the nodes are simulated, so that no command-line tool applies to them. */
   isSimulated?: boolean;
   episodes: readonly Episode[];
-  standstill: Standstill | null;
+  standstill: ObstacleText | null;
   experiment: ClusterView['experiment'];
   broken: Judgement['broken'];
 }

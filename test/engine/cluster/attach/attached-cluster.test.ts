@@ -1,7 +1,8 @@
 // How members that somebody else has started are asked, and what becomes of those that cannot answer yet.
+
 import { afterEach, expect, test, vi } from 'vitest';
 import { foreignProcess, foreignStatus } from '../../../../engine/analysis/model/external-nodes.ts';
-import { spareVoters } from '../../../../engine/analysis/model/membership.ts';
+import { spareVoters } from '../../../../engine/analysis/model/quorum.ts';
 import { initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
 import { AttachedCluster } from '../../../../engine/cluster/attach/attached-cluster.ts';
 import { changesBetween } from '../../../../engine/cluster/attach/changes-between.ts';

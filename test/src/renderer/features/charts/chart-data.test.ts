@@ -89,7 +89,7 @@ test('elections, deaths and faults are marked, the newest when they are many', (
     { length: 80 },
     (_, step): FeedItem => ({
       id: step,
-      at: START + step,
+      at: START + step * 1000,
       source: 'process',
       nodeId: step,
       process: killed(step),
@@ -197,4 +197,11 @@ test("a marker's line skips the row in which it would cross another label", () =
   const labels = placeLabels(markers, { xOf: (at) => at, width: 300, rows: 2 });
   expect(rowsOfLine(labels, { id: 110, x: 110 })).toEqual([0]);
   expect(rowsOfLine(labels, { id: 105, x: 105 })).toEqual([1]);
+});
+
+test('nodes that exit together share one marker', () => {
+  const feed = [2, 1, 3].map(
+    (nodeId, id): FeedItem => ({ id, at: START + id, source: 'process', nodeId, process: killed(nodeId) }),
+  );
+  expect(chartMarkers(feed).map(({ label }) => label)).toEqual(['n1, n2, n3 killed']);
 });

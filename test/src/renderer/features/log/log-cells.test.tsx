@@ -153,11 +153,11 @@ test('any entry is found by its number', async () => {
   expect(screen.queryByTestId('entry')).toBeNull();
 });
 
-test('a node that is out of range says how far behind it is, and keeps its row during a restart', async () => {
+test('a node that is out of range shows its last index, and keeps its row during a restart', async () => {
   const { happen } = await openPanel(<Log />);
   const log = screen.getByTestId('log');
   happen(statusItem(2, { raft: { lastIndex: 2430 } }));
-  expect(log.textContent).toContain('← 2,310 entries behind (last index 120)');
+  expect(log.textContent).toContain('← Ends at entry 120');
   happen({ type: 'process', process: killed(1) });
   happen({ type: 'process', process: processOf(1, { state: 'starting', pid: 99 }) });
   const names = screen.getAllByRole('listitem').map((row) => row.textContent?.slice(0, 2));

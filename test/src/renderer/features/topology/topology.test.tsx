@@ -2,7 +2,7 @@
 import { act, fireEvent, screen } from '@testing-library/react';
 import { Tooltip } from 'radix-ui';
 import { beforeEach, expect, test } from 'vitest';
-import { FaultControls } from '../../../../../src/renderer/features/topology/fault-controls.tsx';
+import { FaultControls } from '../../../../../src/renderer/features/actions/fault-controls.tsx';
 import { Topology } from '../../../../../src/renderer/features/topology/topology.tsx';
 import { useCluster } from '../../../../../src/renderer/store/panel-context.tsx';
 import { settled } from '../../hand-turned-host.ts';
@@ -43,18 +43,16 @@ const FAILOVER = [
   { type: 'experiment', experiment: { stage: 'done', ...findings, unknown: { count: 0, written: 0 } } },
 ] as const;
 
-test('Kill leader runs the test, which can be stopped and ends with three figures', async () => {
+test('Kill leader runs the test, which can be stopped and ends with a verdict', async () => {
   const { bridge, happen } = await openPanel(<Stage />);
   await press('Kill leader');
-  expect(bridge.asked('experiment:start')).toHaveLength(1);
+  expect(bridge.commands).toEqual([{ type: 'killLeader' }]);
   happen({ type: 'experiment', experiment: { stage: 'electing', victim: 1, acknowledged: 1 } });
-  expect(strip()).toContain('n1 killedAcknowledged writes1');
+  expect(strip()).toContain('n1 killedStopAcknowledged writes: 1');
   await press('Stop');
-  expect(bridge.asked('experiment:stop')).toHaveLength(1);
+  expect(bridge.commands.at(-1)).toEqual({ type: 'killLeaderStop' });
   happen(...FAILOVER);
-  expect(strip()).toContain(
-    'New leadern2, term 5Writes unavailable for184 msAcknowledged writes lost0 of 214',
-  );
+  expect(strip()).toMatch(/^n2 took over from n1.*unavailable for184 ms.*lost0 of 214/);
   happen({ type: 'process', process: processOf(1) });
   expect(strip()).toContain('0 of 214');
 });
@@ -79,14 +77,14 @@ test('a dismissed result stays dismissed when the stage is mounted again', async
 test('a partition shows its sides and the stale leader, and healing removes its cuts', async () => {
   const { bridge, happen } = await openPanel(<Stage />);
   happen(statusItem(1, { raft: { role: 'leader' }, faults: cut(2, 3) }), leads(2, 5));
-  expect(strip()).toContain('Partitionn1 | n2 n3Current leadern2, term 5Stale leadern1, term 4');
+  expect(strip()).toMatch(/^Partition n1 \| n2 n3.*n2 is the leader of term 5. n1 is a stale leader/);
   expect(screen.getByTestId('node-1').textContent).toContain('stale leader');
   await press('Dismiss the result');
-  expect(strip()).not.toContain('Stale leader');
+  expect(strip()).not.toContain('stale leader');
   fireEvent.keyDown(button('Partition'), { key: 'Enter' });
   fireEvent.click(screen.getByRole('menuitem', { name: 'Heal partition' }));
   await act(settled);
-  expect(bridge.asked('fault:remove')).toEqual([2, 3].map((peer) => ({ nodeId: 1, faultId: `cut-${peer}` })));
+  expect(bridge.commands).toEqual([{ type: 'healLinks', links: 'cuts' }]);
 });
 
 test('Isolate the leader separates the leader from the other nodes', async () => {
@@ -94,7 +92,7 @@ test('Isolate the leader separates the leader from the other nodes', async () =>
   fireEvent.keyDown(button('Partition'), { key: 'Enter' });
   fireEvent.click(screen.getByRole('menuitem', { name: /Isolate the leader/ }));
   await act(settled);
-  expect(bridge.asked('cluster:partition')).toEqual([{ groups: [[1], [2, 3]] }]);
+  expect(bridge.commands).toMatchObject([{ type: 'partition', groups: [[{ kind: 'leader' }]] }]);
 });
 
 test('the body of a card selects its node, and its buttons do not', async () => {
@@ -118,16 +116,17 @@ test('a candidate shows its votes, and the badge of a fault removes it', async (
   );
   expect(screen.getByTestId('vote-tally').textContent).toBe('1 of 3 votes');
   await press(/^Remove from n3/);
-  expect(bridge.asked('fault:remove')).toEqual([{ nodeId: 3, faultId: 'hang' }]);
+  expect(bridge.commands).toEqual([
+    { type: 'faultClear', target: { kind: 'node', nodeId: 3 }, faultId: 'hang' },
+  ]);
 });
 
-test('without a majority, the strip offers to bring a node back', async () => {
+test('without a majority, the strip offers to heal the cluster', async () => {
   const { bridge, happen } = await openPanel(<Stage />);
   happen({ type: 'process', process: killed(2) }, { type: 'process', process: killed(3) });
-  expect(strip()).toContain('n2 and n3 are down.Writes are unavailable');
-  expect(strip()).toContain('Only if the loss is permanent, use "quorumlab recover".');
-  await press('Next step: Restart n2');
-  expect(bridge.asked('node:restart')).toEqual([{ nodeId: 2 }]);
+  expect(strip()).toMatch(/^n2 and n3 are down.*Writes are unavailable/);
+  await press('Next step: Heal all');
+  expect(bridge.commands).toEqual([{ type: 'heal', repair: true }]);
 });
 
 test('when a majority has lost entries, the strip explains how to recover [E11]', async () => {
@@ -137,22 +136,19 @@ test('when a majority has lost entries, the strip explains how to recover [E11]'
     statusItem(1, { raft }),
     ...[2, 3].map((id) => statusItem(id, { raft, alarms: ['refetching', 'noQuorum'] })),
   );
-  expect(strip()).toContain('n2 and n3 lost entries and cannot vote.Run "quorumlab wal repair"');
+  expect(strip()).toMatch(/RepairStart over.*loses all keys.*n2 and n3 lost entries and cannot vote/);
 });
 
 test.each([
-  [
-    'noSpace',
-    'The cluster would lose its quorum if n1 failed.Before you kill the leader, remove the disk fault from n2.',
-  ],
-  ['refetching', 'Too few nodes could vote if n1 failed.'],
+  ['noSpace', 'Before you kill the leader, remove the disk fault from n2.'],
+  ['refetching', 'wait until n2 has repaired its log'],
 ] as const)('Kill leader is disabled while a follower has the alarm %s', async (alarm, text) => {
   const { bridge, happen } = await openPanel(<Stage />);
   happen(statusItem(2, { alarms: [alarm] }));
   expect(strip()).toContain(text);
   expect(button('Kill leader').getAttribute('aria-disabled')).toBe('true');
   await press('Kill leader');
-  expect(bridge.asked('experiment:start')).toEqual([]);
+  expect(bridge.commands).toEqual([]);
   happen(statusItem(2, { alarms: [] }));
   expect(button('Kill leader').getAttribute('aria-disabled')).toBe('false');
 });

@@ -3,10 +3,11 @@
 
 import { expect, test } from 'vitest';
 import type { NodeView } from '../../../../../engine/analysis/model/cluster-view.ts';
+import { currentLeader } from '../../../../../engine/analysis/model/membership.ts';
 import type { OutlineMark } from '../../../../../engine/analysis/timeline/outline.ts';
 import type { NodeStatus } from '../../../../../engine/protocol/control/node-status.ts';
 import { faultsInForce } from '../../../../../src/renderer/model/cluster/active-faults.ts';
-import { currentLeader, healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
+import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
 import { killed, processOf, progressOf, START, statusItem, viewAfter } from '../../sample-view.ts';
 
 const dead = (nodeId: number) => ({ type: 'process', process: killed(nodeId) }) as const;

@@ -1,12 +1,10 @@
 // @vitest-environment node
 // What is said about members: the majority in words, catching up, removal, and the events of a change.
+
 import { expect, test } from 'vitest';
 import type { ClusterItem } from '../../../../../engine/analysis/model/cluster-view.ts';
-import {
-  canWrite,
-  nextNodeId,
-  nodesWithoutMajority,
-} from '../../../../../engine/analysis/model/membership.ts';
+import { nextNodeId } from '../../../../../engine/analysis/model/membership.ts';
+import { quorumState } from '../../../../../engine/analysis/model/quorum.ts';
 import {
   badgeOf,
   catchUpOf,
@@ -69,11 +67,11 @@ test('no majority stores what a node sends that is cut off, or whose others are 
       },
     });
   const dead = (nodeId: number) => ({ type: 'process', process: killed(nodeId) }) as const;
-  expect(nodesWithoutMajority(viewAfter())).toEqual([]);
-  expect(nodesWithoutMajority(viewAfter(cut(2)))).toEqual([]);
-  expect(nodesWithoutMajority(viewAfter(cut(2, 3)))).toEqual([1]);
-  expect(nodesWithoutMajority(viewAfter(cut(2), dead(3)))).toEqual([1, 2]);
-  expect(nodesWithoutMajority(viewAfter(dead(2), dead(3)))).toEqual([1, 2, 3]);
+  expect(quorumState(viewAfter()).withoutMajority).toEqual([]);
+  expect(quorumState(viewAfter(cut(2))).withoutMajority).toEqual([]);
+  expect(quorumState(viewAfter(cut(2, 3))).withoutMajority).toEqual([1]);
+  expect(quorumState(viewAfter(cut(2), dead(3))).withoutMajority).toEqual([1, 2]);
+  expect(quorumState(viewAfter(dead(2), dead(3))).withoutMajority).toEqual([1, 2, 3]);
 });
 
 test('a node that runs and follows nobody cannot take the place of another', () => {
@@ -99,8 +97,7 @@ test('a node that runs and follows nobody cannot take the place of another', () 
       spare: 'tolerates no further failure',
       holds: true,
     });
-    expect(canWrite(viewAfter(hindered))).toBe(true);
-    expect(canWrite(viewAfter(hindered, { type: 'process', process: killed(2) }))).toBe(false);
+    expect(quorumState(viewAfter(hindered), [1]).obstacle).toMatchObject({ nodeIds: [3] });
   }
 });
 
@@ -191,6 +188,5 @@ test('a member started by hand that is cut off is missed once, and the others go
 
 test('a node whose log has diverged stores nothing, and cannot take the place of another', () => {
   const view = viewAfter(statusItem(2, { alarms: ['diverged'] }), { type: 'process', process: killed(3) });
-  expect(canWrite(view)).toBe(false);
   expect(healthOf(view).words).toBe('Writes blocked: n2 diverged');
 });

@@ -42,3 +42,14 @@ test('a node keeps its lane, however often another changes its role', () => {
   expect(spans).toHaveLength(20_000);
   expect(spans.filter(({ nodeId }) => nodeId !== 3).map(({ role }) => role)).toEqual(['leader', 'follower']);
 });
+
+test('outages are updated in place and outlast their cluster', () => {
+  const builder = OutlineBuilder.from(viewAfter(), 0);
+  builder.add({ type: 'outages', outages: [{ from: 10, to: null }] }, 10);
+  builder.add({ type: 'cluster', clusterId: 'next', at: 20 }, 20);
+  for (const to of [null, 40]) builder.add({ type: 'outages', outages: [{ from: 30, to }] }, 40);
+  expect(builder.outline().outages).toEqual([
+    { from: 10, to: 19 },
+    { from: 30, to: 40 },
+  ]);
+});

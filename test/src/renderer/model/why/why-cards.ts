@@ -2,8 +2,8 @@
 
 import type { FeedEvent, FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
 import { type Episode, episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
-import { standstillOf } from '../../../../../src/renderer/model/cluster/unavailability.ts';
 import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
+import { describeObstacle } from '../../../../../src/renderer/model/text/obstacle.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
 import { killed, processOf, viewAfter } from '../../sample-view.ts';
 
@@ -33,7 +33,7 @@ export function runs(at: number, nodeId: number): FeedItem {
 export function cardOf(kind: Episode['kind'], feed: readonly FeedItem[], view = viewAfter()) {
   const episodes = episodesOf([happened(1, 1, elected), ...feed]);
   const episode = episodes.findLast((each) => each.kind === kind) as Episode;
-  const card = explain({ episode, item: null }, { ...CALM, episodes, standstill: standstillOf(view) });
+  const card = explain({ episode, item: null }, { ...CALM, episodes, standstill: describeObstacle(view) });
   return {
     ...card,
     headline: headlineOf(episode).text,

@@ -1,13 +1,14 @@
 // @vitest-environment node
 // Answers to questions about what real clusters did: true in this case, with its figures.
+
 import { expect, test } from 'vitest';
 import type { FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
 import { trimFeed } from '../../../../../engine/analysis/reducer/trim-feed.ts';
 import { type Episode, episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
 import { NAMED_DISK_FAULTS, type NodeFaults } from '../../../../../engine/protocol/control/faults.ts';
 import { markStyle } from '../../../../../src/renderer/features/timeline/mark-text.ts';
-import { standstillOf } from '../../../../../src/renderer/model/cluster/unavailability.ts';
 import { headlineOf } from '../../../../../src/renderer/model/text/episodes.ts';
+import { describeObstacle } from '../../../../../src/renderer/model/text/obstacle.ts';
 import { explain } from '../../../../../src/renderer/model/why/explain.ts';
 import type { Explanation } from '../../../../../src/renderer/model/why/explanation.ts';
 import { recordedFeed } from '../../../../engine/analysis/recorded-feed.ts';
@@ -30,7 +31,7 @@ const RECORDED = [
   ],
 ];
 
-const TWO_DOWN = standstillOf(
+const TWO_DOWN = describeObstacle(
   viewAfter(...[1, 3].map((id) => ({ type: 'process', process: killed(id) }) as const)),
 );
 

@@ -1,19 +1,23 @@
 // Turns the result of injected faults into the text of the result strip.
+
+import { assess } from '../../../../engine/analysis/model/assessment.ts';
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { exitCause } from '../../../../engine/analysis/model/exit-cause.ts';
 import type {
   FaultObservation,
   FaultResult,
   InjectedFault,
 } from '../../../../engine/analysis/model/fault-result.ts';
+import { quorumState } from '../../../../engine/analysis/model/quorum.ts';
 import {
   diskFaultName,
   diskOperationName,
   linkEffectWords,
 } from '../../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { currentLeader } from '../../model/cluster/health.ts';
 import { alarmSentence } from '../../model/text/alarms.ts';
-import { isDown, nodeName } from '../../model/text/appearance.ts';
+import { isDown, isUp, nodeName } from '../../model/text/appearance.ts';
+import { describeDamage } from '../../model/text/damage.ts';
 import { count, listed, milliseconds } from '../../model/text/format.ts';
 
 type Kind = FaultObservation['kind'];
@@ -34,8 +38,15 @@ export function faultHeadline({ faults }: FaultResult): string {
     const names = [...new Set([first, ...others].map(({ nodeId }) => nodeName(nodeId)))];
     return faultLabel(first, `${faults.length === 1 && first.wasLeader ? 'leader ' : ''}${listed(names)}`);
   });
-  const text = labels.join(', then ');
-  // A node name such as n1 keeps its case.
+  return capitalized(labels.join(', then '));
+}
+
+export function sidesText(sides: readonly (readonly NodeId[])[]): string {
+  return sides.map((side) => side.map(nodeName).join(' ')).join(' | ');
+}
+
+/** A node name such as n1 keeps its case. */
+export function capitalized(text: string): string {
   return /^[a-z]{2}/.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text;
 }
 
@@ -56,7 +67,7 @@ function faultLabel(fault: InjectedFault, target: string): string {
     case 'corrupt':
       return `entry ${count(fault.index)} corrupted on ${target}`;
     case 'partition':
-      return `partition ${fault.groups.map((group) => group.map(nodeName).join(' ')).join(' | ')}`;
+      return `partition ${sidesText(fault.groups)}`;
     case 'link': {
       const { peer, direction, effect } = fault.fault;
       const arrow = { both: '–', outbound: '→', inbound: '←' }[direction];
@@ -74,7 +85,7 @@ export function faultStory(result: FaultResult, view: ClusterView): string[] {
     const text = sentenceOf(observation, observations.slice(0, position), later, view);
     return text === null ? [] : { name: nodeName(observation.nodeId), text };
   });
-  return [...merged(past), ...leadership(result, view), ...present(result, view)];
+  return [...merged(past), ...leadership(result, view), ...damageNow(view), ...diskEffects(result, view)];
 }
 
 /** Merges the sentences that differ only in their subject: `n1 and n2 restarted.` */
@@ -180,6 +191,10 @@ function exitSentence(
         : `${diskOperationName(error.operation)} failed with ${error.code}`;
     return `${name} exited after ${failure}, because a retry is unsafe.`;
   }
+  // Older recordings store this exit as `unusableData`.
+  if (exitCause({ code }) === 'dataLost')
+    return `${name} exited because its data directory or log disappeared.`;
+  if (cause === 'assertion') return `${name} exited because an assertion failed.`;
   if (cause === 'unusableData')
     return `${name} could not start because of an unusable data directory or port.`;
   return cause === 'other' ? `${name} exited${code === null ? '' : ` with code ${code}`}.` : null;
@@ -201,24 +216,35 @@ function repairSentence({ nodeId, from, to, leader, bySnapshot }: Observed<'repa
 }
 
 function leadership({ observations, endedAt }: FaultResult, view: ClusterView): string[] {
-  const leader = currentLeader(view);
-  if (leader === null) return endedAt === null ? ['The cluster has no leader.'] : [];
-  const stale = view.nodes.filter(
-    (node) => node !== leader && node.process.state === 'running' && node.status?.raft.role === 'leader',
-  );
-  if (stale.length > 0)
-    return stale.map(({ process }) => `${nodeName(process.nodeId)} is a stale leader and cannot commit.`);
-  if (observations.some(({ kind }) => kind === 'leaderElected')) return [];
-  return [`${nodeName(leader.process.nodeId)} ${endedAt === null ? 'is still' : 'remained'} the leader.`];
+  const hasElection = observations.some(({ kind }) => kind === 'leaderElected');
+  if (endedAt !== null) return hasElection ? [] : ['The leader did not change.'];
+  const { leader } = assess(view);
+  if (leader === null) return leadershipNow(view);
+  return hasElection ? staleLeaders(view) : [`${nodeName(leader.process.nodeId)} is still the leader.`];
 }
 
-function present({ damage, needsWrites, faults }: FaultResult, view: ClusterView): string[] {
-  const ofDamage = damage.map(({ nodeId, index, state }) =>
-    state === 'undetected'
-      ? `${nodeName(nodeId)} has not detected the damage, because it reads its log only at startup.`
-      : `${nodeName(nodeId)} cannot vote until a leader restores entry ${count(index)}.`,
+export function leadershipNow(view: ClusterView): string[] {
+  const status = assess(view).leader?.status;
+  if (!status) return ['The cluster has no leader.'];
+  const limit = quorumState(view).withoutMajority.includes(status.nodeId) ? ', but has no quorum' : '';
+  const term = count(status.raft.currentTerm);
+  return [`${nodeName(status.nodeId)} is the leader of term ${term}${limit}.`, ...staleLeaders(view)];
+}
+
+function staleLeaders(view: ClusterView): string[] {
+  return view.nodes
+    .filter((node) => node !== assess(view).leader && isUp(node) && node.status?.raft.role === 'leader')
+    .map(({ process }) => `${nodeName(process.nodeId)} is a stale leader and cannot commit.`);
+}
+
+export function damageNow(view: ClusterView): string[] {
+  return assess(view).problems.flatMap((problem) =>
+    problem.kind === 'damage' ? describeDamage(problem.damage, nodeName(problem.nodeId)).detail : [],
   );
-  if (needsWrites) return [...ofDamage, 'The fault has no effect until a client writes.'];
+}
+
+function diskEffects({ needsWrites, faults }: FaultResult, view: ClusterView): string[] {
+  if (needsWrites) return ['The fault has no effect until a client writes.'];
   const ofDisks = faults.flatMap((fault) => {
     if (fault.kind !== 'disk' || fault.fault.effect.kind !== 'delay') return [];
     const name = nodeName(fault.nodeId);
@@ -228,5 +254,5 @@ function present({ damage, needsWrites, faults }: FaultResult, view: ClusterView
     // A lower median was measured before the fault.
     return p50Ms < fault.fault.effect.delayMs ? [] : `${name}'s median fsync takes ${milliseconds(p50Ms)}.`;
   });
-  return [...new Set([...ofDamage, ...ofDisks])];
+  return [...new Set(ofDisks)];
 }

@@ -3,11 +3,11 @@ import type { FeedItem } from '../../../../../engine/analysis/model/cluster-view
 import {
   firstCommitAt,
   recordedElection,
-} from '../../../../../src/renderer/features/topology/election-steps.ts';
+} from '../../../../../src/renderer/features/results/election-steps.ts';
 import { failoverOf, START } from '../../sample-view.ts';
 
 const item = (ms: number, nodeId: number, event: object) =>
-  ({ id: ms, at: START + ms, source: 'node', nodeId, event }) as FeedItem;
+  ({ id: ms, at: START + ms, source: 'node', nodeId, event: { reason: '', rule: '', ...event } }) as FeedItem;
 const campaign = (ms: number, preVote: boolean, code: string) =>
   item(ms, 2, { type: 'electionStarted', term: 5, preVote, cause: { code } });
 const vote = (ms: number, voter: number, preVote: boolean, granted = true) =>
@@ -15,9 +15,7 @@ const vote = (ms: number, voter: number, preVote: boolean, granted = true) =>
 const won = (ms: number) =>
   item(ms, 2, { type: 'leaderElected', term: 5, leaderId: 2, votes: [2, 3], firstIndex: 40 });
 const stepsOf = (...feed: FeedItem[]) =>
-  recordedElection(feed, failoverOf())?.steps.map(
-    ({ kind, at, nodeIds }) => `${kind} ${at - START} ${nodeIds}`,
-  );
+  recordedElection(feed, failoverOf())?.steps.map(({ label, at }) => `${label} ${at - START}`);
 
 describe('the recorded steps of an election', () => {
   it('start with the closed connection and include only the votes that counted', () => {
@@ -30,25 +28,26 @@ describe('the recorded steps of an election', () => {
     ];
     const votes = [campaign(6, false, 'preVoteWon'), vote(9, 3, false), vote(10, 4, false)];
     expect(stepsOf(won(12), closed, ...preVotes, ...votes)).toEqual([
-      'connectionClosed 2 2',
-      'preVotes 5 3',
-      'votes 9 3',
-      'elected 12 2',
+      'Connection closed 3',
+      'Pre-votes 5',
+      'Votes 9',
+      'n2 elected 12',
     ]);
   });
 
-  it('start with the first timeout and take the pre-votes from the winning round', () => {
+  it('start with the winner’s first timeout and take the pre-votes from the winning round', () => {
     const rounds = [
+      { ...campaign(200, true, 'electionTimeout'), nodeId: 1 },
       campaign(300, true, 'electionTimeout'),
       vote(301, 4, true),
       campaign(600, true, 'electionTimeout'),
       vote(601, 3, true),
     ];
-    expect(stepsOf(...rounds, won(610))).toEqual(['timerExpired 300 2', 'preVotes 601 3', 'elected 610 2']);
+    expect(stepsOf(...rounds, won(610))).toEqual(['n2 timed out 300', 'Pre-votes 601', 'n2 elected 610']);
   });
 
   it('omit steps that were not recorded', () => {
-    expect(stepsOf(campaign(3, true, 'campaignRequested'), won(12))).toEqual(['elected 12 2']);
+    expect(stepsOf(campaign(3, true, 'campaignRequested'), won(12))).toEqual(['n2 elected 12']);
     expect(stepsOf(campaign(3, true, 'leaderConnectionClosed'))).toBeUndefined();
   });
 

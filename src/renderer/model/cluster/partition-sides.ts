@@ -1,9 +1,11 @@
 // Derives the sides of a network partition from the links that are cut.
+
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { isVoterUp, membersOf, votingSides } from '../../../../engine/analysis/model/membership.ts';
+import { isVoterUp, membersOf } from '../../../../engine/analysis/model/membership.ts';
+import { quorumState } from '../../../../engine/analysis/model/quorum.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { cutPairs, type LinkState } from '../../model/cluster/links.ts';
-import { isDown } from '../../model/text/appearance.ts';
+import { isDown } from '../text/appearance.ts';
+import { cutPairs, type LinkState } from './links.ts';
 
 export type Sides = readonly (readonly NodeId[])[];
 
@@ -54,14 +56,14 @@ export interface SideQuorum {
 }
 
 export function quorumOf(view: Pick<ClusterView, 'nodes'>, side: readonly NodeId[]): SideQuorum {
-  const { voters } = membersOf(view);
-  const here = (ids: readonly NodeId[]) => ids.filter((id) => side.includes(id));
-  const up = (ids: readonly NodeId[]) => here(ids).filter((id) => isVoterUp(view, id)).length;
-  const excess = 2 * here(voters).length - voters.length;
+  const { voters, votersOutgoing } = membersOf(view);
+  const others = [...new Set([...voters, ...votersOutgoing])].filter((id) => !side.includes(id));
+  const here = voters.filter((id) => side.includes(id));
+  const excess = 2 * here.length - voters.length;
   return {
     name: excess > 0 ? 'Majority' : excess < 0 ? 'Minority' : 'Half',
-    up: up(voters),
+    up: here.filter((id) => isVoterUp(view, id)).length,
     voters: voters.length,
-    hasQuorum: votingSides(view).every((set) => up(set.voters) >= set.needed),
+    hasQuorum: quorumState(view, others).obstacle === null,
   };
 }

@@ -1,0 +1,96 @@
+// Chooses the result that the strip shows.
+import { assess, lossIn } from '../../../../engine/analysis/model/assessment.ts';
+import type { ClusterView, FailoverGap, FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { FaultVerdict } from '../../../../engine/analysis/model/fault-result.ts';
+import { linkStates } from '../../model/cluster/links.ts';
+import { partitionSides } from '../../model/cluster/partition-sides.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { count } from '../../model/text/format.ts';
+import { faultHeadline, faultStory, leadershipNow, sidesText } from './fault-text.ts';
+
+export interface Result {
+  /** `partition` and `failover` are changes without an incident, as in a lesson. */
+  kind: 'progress' | 'fault' | 'partition' | 'failover' | 'advice';
+  /** Identifies the result for its dismissal. Absent if it cannot be dismissed. */
+  key?: string | undefined;
+  headline: string;
+  /** Sentences, oldest first. */
+  story: readonly string[];
+  verdict?: Partial<FaultVerdict>;
+  /** The failover whose election is shown. */
+  gap?: FailoverGap | undefined;
+}
+
+/** The exit of the old leader may be reported after the first write under its successor. */
+const EXIT_REPORT_MS_MAX = 1000;
+
+export function latestResult(view: ClusterView): Result | null {
+  return progressOf(view) ?? incidentOf(view) ?? partitionOf(view) ?? failoverOf(view);
+}
+
+/** Describes Kill leader until its kill has opened an incident. */
+function progressOf({ experiment, faultResult }: ClusterView): Result | null {
+  if (experiment === null || experiment.stage === 'done' || experiment.stage === 'stopped') return null;
+  const { stage, victim, acknowledged } = experiment;
+  if (stage !== 'writing' && faultResult?.endedAt === null) return null;
+  const headline =
+    stage === 'writing' ? `Writing, then killing ${nodeName(victim)}` : `Leader ${nodeName(victim)} killed`;
+  return { kind: 'progress', headline, story: [`Acknowledged writes: ${count(acknowledged)}.`] };
+}
+
+function incidentOf(view: ClusterView): Result | null {
+  const { faultResult: incident, failovers, clusterId } = view;
+  if (incident === undefined || (lossIn(incident) === null && isOutdated(view, incident.endedAt)))
+    return null;
+  const terms = incident.observations.flatMap((each) => (each.kind === 'leaderElected' ? each.term : []));
+  return {
+    kind: 'fault',
+    // A further fault shows a dismissed incident again.
+    key: `${clusterId} ${incident.faults.at(-1)?.at}`,
+    headline: faultHeadline(incident),
+    story: faultStory(incident, view),
+    verdict: incident.verdict,
+    gap: failovers.findLast(({ fromTerm, toTerm }) => toTerm !== fromTerm && terms.includes(toTerm ?? -1)),
+  };
+}
+
+function partitionOf(view: ClusterView): Result | null {
+  const sides = partitionSides(view, linkStates(view.nodes));
+  if (sides.length === 0) return null;
+  const key = `partition ${view.feed.findLast(isDisruption)?.at}`;
+  return { kind: 'partition', key, headline: `Partition ${sidesText(sides)}`, story: leadershipNow(view) };
+}
+
+function failoverOf(view: ClusterView): Result | null {
+  const { failovers, experiment, clusterId, at } = view;
+  const gap = failovers.at(-1);
+  if (gap === undefined || isOutdated(view, gap.firstAcknowledgedAt) || assess(view).obstacle !== null)
+    return null;
+  const { id, fromLeader, fromTerm, toLeader, gapMs, lastAcknowledgedAt: since } = gap;
+  const verdict: Partial<FaultVerdict> = {
+    availability: gapMs === null ? { kind: 'unavailable', since } : { kind: 'gap', totalMs: gapMs, count: 1 },
+  };
+  if (experiment?.stage === 'done' && experiment.failoverId === id)
+    verdict.loss = { kind: 'checked', lost: experiment.lost, acknowledged: experiment.acknowledged, at };
+  const headline =
+    toLeader === null || toLeader === fromLeader
+      ? `Writes ${gapMs === null ? 'stopped' : 'resumed'} under leader ${nodeName(fromLeader)}`
+      : `${nodeName(toLeader)} took over from ${nodeName(fromLeader)}`;
+  const key = `${clusterId} ${fromTerm} ${id}`;
+  return { kind: 'failover', key, headline, story: leadershipNow(view), verdict, gap };
+}
+
+/** A later fault or leadership transfer outdates a finished result. An election alone does not. */
+function isOutdated({ feed }: ClusterView, endedAt: number | null): boolean {
+  return (
+    endedAt !== null && feed.some((item) => item.at > endedAt + EXIT_REPORT_MS_MAX && isDisruption(item))
+  );
+}
+
+function isDisruption(item: FeedItem): boolean {
+  if (item.source === 'process') return item.process.state === 'paused' || item.process.state === 'crashed';
+  if (item.source !== 'node') return false;
+  const { event } = item;
+  if (event.type === 'faultsChanged') return event.faults.disk.length + event.faults.links.length > 0;
+  return event.type === 'transferStarted';
+}

@@ -1,0 +1,98 @@
+// Combines the latest result with the assessment into everything that the result strip shows.
+import { type Assessment, assess, lossIn } from '../../../../engine/analysis/model/assessment.ts';
+import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
+import { type Remedy, wayOutOf } from '../../../shared/way-out.ts';
+import { describeProblems } from '../../model/cluster/health.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+import { count } from '../../model/text/format.ts';
+import { describeObstacle } from '../../model/text/obstacle.ts';
+import { capitalized, damageNow } from './fault-text.ts';
+import { latestResult, type Result } from './latest-result.ts';
+import { availabilityFigure, type Figure, lossFigure } from './verdict-text.ts';
+
+export interface StripContent extends Result {
+  /** `good`: the cluster has recovered from an incident. */
+  tone: 'plain' | 'good' | 'warn' | 'bad' | 'loss';
+  figures: readonly Figure[];
+  /** Why writes are unavailable, or which entries were lost. */
+  warning: string | null;
+  remedies: readonly Remedy[];
+}
+
+const LAST_RESORTS =
+  'Repair keeps the most complete log and loses the writes that it lacks. Start over loses all keys.';
+
+/** `dismissedKey` is the key of a result to omit. A loss is shown regardless. */
+export function stripOf(view: ClusterView, dismissedKey: string | null = null, now = view.at): StripContent {
+  const { phase, loss, needsRepair } = assess(view);
+  const latest = latestResult(view);
+  const result = latest === null || (latest.key === dismissedKey && loss === null) ? adviceOf(view) : latest;
+  const { availability, loss: check } = result.verdict ?? {};
+  const isSimulated = view.nodes.some(({ process }) => process.isSimulated);
+  const figures = [
+    availability && availabilityFigure(availability, isSimulated, now),
+    lossFigure(check, loss),
+  ];
+  const content: StripContent = {
+    ...result,
+    tone: phase === 'blocked' ? 'bad' : toneOf(result, view),
+    story: needsRepair ? [...result.story, LAST_RESORTS] : result.story,
+    figures: figures.flatMap((figure) => figure ?? []),
+    warning: phase === 'blocked' ? `Writes are unavailable: ${describeObstacle(view)?.reason}.` : null,
+    remedies: remediesOf(result, view),
+  };
+  if (loss === null) return content;
+  const isCause = result.kind === 'fault' && lossIn(view.faultResult) !== null;
+  const context =
+    result.kind === 'advice' ? result.headline : `${isCause ? '' : 'Latest: '}${result.headline}.`;
+  return {
+    ...content,
+    key: undefined,
+    tone: 'loss',
+    headline: lossHeadline(loss),
+    story: [context, ...content.story],
+    warning: content.warning ?? (loss.finding && capitalized(loss.finding)),
+  };
+}
+
+function lossHeadline({ writes }: NonNullable<Assessment['loss']>): string {
+  if (writes === null) return 'Data loss: committed entries are gone';
+  return `Data loss: ${count(writes.lost)} acknowledged ${writes.lost === 1 ? 'write is' : 'writes are'} gone`;
+}
+
+function toneOf({ kind }: Result, view: ClusterView): StripContent['tone'] {
+  const isImpaired = assess(view).problems.some((problem) => !['lag', 'starting'].includes(problem.kind));
+  if (kind !== 'fault') return isImpaired ? 'warn' : 'plain';
+  return isImpaired || view.faultResult?.endedAt === null ? 'warn' : 'good';
+}
+
+function remediesOf({ kind }: Result, view: ClusterView): Remedy[] {
+  const { faultResult, workload, lesson } = view;
+  const { phase, loss } = assess(view);
+  if (kind === 'progress') return [{ label: 'Stop', command: { type: 'killLeaderStop' } }];
+  if (phase === 'blocked' || loss !== null) return wayOutOf(view);
+  // A lesson removes its own faults.
+  if (lesson?.ended === null) return [];
+  const needsLoad = kind === 'fault' && faultResult?.needsWrites && !workload.running;
+  return needsLoad ? [{ label: 'Start the load', command: { type: 'loadDemo' } }] : wayOutOf(view);
+}
+
+/** Describes the present state if there is no result to show. */
+function adviceOf(view: ClusterView): Result {
+  const { phase, leader, needsRepair, loss } = assess(view);
+  const advice = (headline: string, ...story: string[]): Result => ({ kind: 'advice', headline, story });
+  if (needsRepair) return advice('The cluster cannot recover by itself.');
+  if (phase === 'starting' || phase === 'electing')
+    return advice('The cluster has no leader yet.', 'Writes wait until a node wins an election.');
+  const normal =
+    leader === null ? 'No leader is reachable' : `${nodeName(leader.process.nodeId)} is the leader`;
+  const headline = `${capitalized(describeProblems(view)[0] ?? normal)}.`;
+  const damage = damageNow(view);
+  if (phase === 'blocked' || loss !== null || damage.length > 0) return advice(headline, ...damage);
+  return advice(
+    headline,
+    killLeaderRefusal(view) ??
+      'Choose Kill leader to watch an election and verify that no acknowledged write is lost.',
+  );
+}

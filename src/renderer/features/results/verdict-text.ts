@@ -1,0 +1,65 @@
+// The two measured values of the result strip.
+import type { Assessment } from '../../../../engine/analysis/model/assessment.ts';
+import type { WriteAvailability, WriteLoss } from '../../../../engine/analysis/model/fault-result.ts';
+import { count, milliseconds } from '../../model/text/format.ts';
+
+export interface Figure {
+  label: string;
+  value: string;
+  note: string;
+  tone?: 'good' | 'bad' | 'unknown';
+}
+
+export function availabilityFigure(
+  availability: WriteAvailability,
+  isSimulated: boolean,
+  now: number,
+): Figure {
+  const label = isSimulated ? 'Simulated outage' : 'Writes unavailable for';
+  switch (availability.kind) {
+    case 'noWrites':
+      return { label, value: 'Not measured', note: 'this app did not write', tone: 'unknown' };
+    case 'noGap':
+      return {
+        label,
+        value: 'No outage',
+        note: `longest wait ${milliseconds(availability.longestMs)}`,
+        tone: 'good',
+      };
+    case 'unavailable':
+      return {
+        label,
+        value: milliseconds(Math.max(0, now - availability.since)),
+        note: 'still unavailable',
+        tone: 'bad',
+      };
+    case 'gap': {
+      const note = availability.count === 1 ? 'in one outage' : `in ${count(availability.count)} outages`;
+      return { label, value: milliseconds(availability.totalMs), note };
+    }
+  }
+}
+
+const LOSS_NOTES = {
+  checking: 'reading the writes back',
+  noQuorum: 'waiting for a quorum',
+  noWrites: 'no write to check',
+  readFailed: 'the read-back failed',
+};
+
+/** An undismissed `loss` overrides the `check`, which covers only this app's writes during one incident. */
+export function lossFigure(check: WriteLoss | undefined, loss: Assessment['loss']): Figure | null {
+  const label = 'Acknowledged writes lost';
+  const counted = ({ lost, acknowledged }: { lost: number; acknowledged: number }): Figure => ({
+    label,
+    value: `${count(lost)} of ${count(acknowledged)}`,
+    note: 'written by this app',
+    tone: lost === 0 ? 'good' : 'bad',
+  });
+  if (loss?.writes) return counted(loss.writes);
+  if (loss !== null) return { label, value: 'Unknown', note: 'only this app’s are counted', tone: 'bad' };
+  if (check === undefined) return null;
+  if (check.kind === 'checked') return counted(check);
+  const value = check.kind === 'pending' ? 'Pending' : 'Not checked';
+  return { label, value, note: LOSS_NOTES[check.reason], tone: 'unknown' };
+}

@@ -1,0 +1,80 @@
+// Chooses the commands that lead from the cluster's current state toward Healthy.
+import { assess, lossIn, type Problem } from '../../engine/analysis/model/assessment.ts';
+import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
+import { exitCause } from '../../engine/analysis/model/exit-cause.ts';
+import { damagesMajority } from '../../engine/analysis/model/quorum.ts';
+import type { NodeId } from '../../engine/raft/types.ts';
+import type { ConsoleCommand } from './console/command.ts';
+
+export interface Remedy {
+  label: string;
+  command: ConsoleCommand;
+}
+
+const HEAL_ALL: Remedy = { label: 'Heal all', command: { type: 'heal', repair: true } };
+const START_OVER: Remedy = { label: 'Start over', command: { type: 'reset', keep: true } };
+
+/** Returns the recommended command, followed by a last resort if it may not suffice. Empty if no command would help. */
+export function wayOutOf(view: ClusterView): Remedy[] {
+  if (view.step !== undefined)
+    return view.step.rules === null ? [{ label: 'Resume', command: { type: 'step', isOn: false } }] : [];
+  const { problems, needsRepair, loss } = assess(view);
+  if (needsRepair) return [{ label: 'Repair', command: { type: 'repair' } }, START_OVER];
+  const managed = problems.filter(({ nodeId }) =>
+    view.nodes.some(({ process }) => process.nodeId === nodeId && !process.isElsewhere),
+  );
+  const [first, ...others] = managed.flatMap((problem) => remedyOf(problem, view) ?? []);
+  if (first !== undefined) {
+    const isEnough = others.every((other) => JSON.stringify(other) === JSON.stringify(first));
+    return [isEnough ? first : HEAL_ALL, ...lastResort(view)];
+  }
+  const silent = managed.find(({ kind }) => kind === 'unresponsive');
+  if (silent !== undefined) return [onNode('Restart', 'restart', silent.nodeId)];
+  const isStillCounting = view.faultResult?.endedAt === null && lossIn(view.faultResult) !== null;
+  return loss === null || isStillCounting ? [] : [{ label: 'Dismiss', command: { type: 'dismiss' } }];
+}
+
+function remedyOf(problem: Problem, view: ClusterView): Remedy | null {
+  const { nodeId } = problem;
+  switch (problem.kind) {
+    case 'down':
+      return onNode('Restart', 'restart', nodeId);
+    case 'paused':
+      return onNode('Resume', 'resume', nodeId);
+    case 'linkFault':
+      return { label: 'Heal', command: { type: 'healLinks', links: 'all' } };
+    case 'diskFault':
+      return {
+        label: 'Remove fault',
+        command: { type: 'faultClear', target: { kind: 'node', nodeId }, diskOnly: true },
+      };
+    case 'damage': {
+      const { cause, isDetected } = problem.damage;
+      if (cause === 'diverged' || failedStarts(view).includes(nodeId)) return HEAL_ALL;
+      if (isDetected || view.nodes.some(({ process }) => process.state === 'starting')) return null;
+      // A restarted node loses its vote until it is repaired, so the other nodes must be an intact majority.
+      return cause === 'unsynced' || damagesMajority(view, [])
+        ? HEAL_ALL
+        : onNode('Restart', 'restart', nodeId);
+    }
+    default:
+      return null;
+  }
+}
+
+/** Another restart does not help a node whose data directory is unusable. */
+function lastResort(view: ClusterView): Remedy[] {
+  const failed = failedStarts(view);
+  if (failed[0] === undefined) return [];
+  return [damagesMajority(view, failed) ? START_OVER : onNode('Wipe', 'wipe', failed[0])];
+}
+
+function failedStarts({ nodes }: ClusterView): NodeId[] {
+  return nodes.flatMap(({ process: { nodeId, state, exit } }) =>
+    state === 'crashed' && exit !== null && exitCause(exit) === 'unusableData' ? nodeId : [],
+  );
+}
+
+function onNode(verb: string, type: 'restart' | 'resume' | 'wipe', nodeId: NodeId): Remedy {
+  return { label: `${verb} n${nodeId}`, command: { type, target: { kind: 'node', nodeId } } };
+}

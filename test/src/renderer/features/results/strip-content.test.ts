@@ -1,0 +1,121 @@
+// @vitest-environment node
+import { expect, test } from 'vitest';
+import { stripOf } from '../../../../../src/renderer/features/results/strip-content.ts';
+import { cardContent } from '../../../../../src/renderer/features/topology/card-content.ts';
+import { healthOf } from '../../../../../src/renderer/model/cluster/health.ts';
+import { killLeaderRefusal } from '../../../../../src/shared/failover-experiment.ts';
+import {
+  failoverOf,
+  killed,
+  processOf,
+  progressOf,
+  START,
+  statusItem,
+  viewAfter,
+} from '../../sample-view.ts';
+
+const verdict = (lost: number) => ({
+  availability: { kind: 'gap', totalMs: 184, count: 1 },
+  loss: { kind: 'checked', acknowledged: 90, lost, at: START },
+});
+const incident = (changes = {}) => ({
+  type: 'faultResult',
+  faultResult: {
+    id: 1,
+    startedAt: START,
+    endedAt: START,
+    faults: [{ kind: 'kill', nodeId: 2, at: START, wasLeader: true, endedAt: START }],
+    observations: [],
+    needsWrites: false,
+    damage: [],
+    verdict: verdict(0),
+    ...changes,
+  },
+});
+const node = (nodeId: number, changes: object) => ({ type: 'process', process: processOf(nodeId, changes) });
+const damaged = (nodeId: number, cause = 'bitFlip', isDetected = false) =>
+  node(nodeId, { damage: { cause, isDetected } });
+const unusable = (nodeId: number) => node(nodeId, { state: 'crashed', exit: { code: 2, signal: null } });
+const lostEntries = (nodeId: number) =>
+  statusItem(nodeId, { raft: { role: 'follower', leaderId: 0 }, alarms: ['refetching'] });
+const lossyLink = statusItem(2, {
+  faults: {
+    disk: [],
+    links: [{ id: 'loss', peer: 3, direction: 'both', effect: { kind: 'loss', probability: 1 } }],
+  },
+});
+const dataLoss = { type: 'dataLoss', dataLoss: { at: START, writes: null, finding: 'entry 7 was lost' } };
+
+test.each([
+  ['a healthy cluster', [], []],
+  ['one damaged node', [damaged(2)], ['Restart n2']],
+  ['a damaged majority', [damaged(2), damaged(3)], ['Heal all']],
+  ['damage while another node is down', [damaged(2), node(3, killed(3))], ['Heal all']],
+  ['a repair in progress', [damaged(2, 'corruption', true)], []],
+  ['a diverged log', [damaged(2, 'diverged', true)], ['Heal all']],
+  ['a majority that lost entries', [lostEntries(1), lostEntries(2)], ['Repair', 'Start over']],
+  ['a node that cannot start', [unusable(2)], ['Restart n2', 'Wipe n2']],
+  ['a majority that cannot start', [unusable(2), unusable(3)], ['Heal all', 'Start over']],
+  ['a lossy link', [lossyLink], ['Heal']],
+  ['a loss', [dataLoss], ['Dismiss']],
+  ['a fault that needs writes', [incident({ endedAt: null, needsWrites: true })], ['Start the load']],
+])('the next step for %s', (_, items, labels) => {
+  expect(stripOf(viewAfter(...items)).remedies.map(({ label }) => label)).toEqual(labels);
+});
+
+test('nothing is green after the loss of another client’s writes', () => {
+  const view = viewAfter(incident(), dataLoss);
+  expect(healthOf(view)).toEqual({ level: 'bad', words: 'Data loss' });
+  expect(stripOf(view)).toMatchObject({
+    tone: 'loss',
+    warning: 'Entry 7 was lost',
+    figures: [{}, { value: 'Unknown', tone: 'bad' }],
+  });
+});
+
+test('a loss is shown even if its incident was dismissed', () => {
+  const view = viewAfter(incident());
+  const { key } = stripOf(view);
+  expect(stripOf(view, key).kind).toBe('advice');
+  expect(stripOf(viewAfter(incident({ verdict: verdict(12) })), key).headline).toBe(
+    'Data loss: 12 acknowledged writes are gone',
+  );
+});
+
+test('damage is shown without an incident', () => {
+  const view = viewAfter(damaged(2));
+  expect(healthOf(view).words).toBe('Degraded: n2 has a damaged file');
+  expect(stripOf(view)).toMatchObject({ tone: 'warn', story: [expect.stringContaining('not detected')] });
+});
+
+test('a later election keeps the result of a kill', () => {
+  const failover = failoverOf({ lastAcknowledgedAt: START + 9000, firstAcknowledgedAt: START + 9184 });
+  expect(stripOf(viewAfter(incident(), { type: 'failover', failover }))).toMatchObject({
+    headline: 'Leader n2 killed',
+    tone: 'good',
+  });
+});
+
+test('exit code 66 is reported as a lost directory', () => {
+  const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'unusableData', code: 66 }];
+  expect(stripOf(viewAfter(incident({ observations }))).story[0]).toMatch(/directory or log disappeared/);
+});
+
+test('a link that loses every message must be healed before the leader is killed', () => {
+  expect(killLeaderRefusal(viewAfter(lossyLink))).toMatch(/, heal the network\.$/);
+});
+
+test('a slow disk that raises the alarm does not block writes', () => {
+  const disk = [{ id: 'slow', operations: ['sync'], effect: { kind: 'delay', delayMs: 2000 } }];
+  const slow = [2, 3].map((id) => statusItem(id, { alarms: ['diskHung'], faults: { disk, links: [] } }));
+  expect(stripOf(viewAfter(...slow)).warning).toBeNull();
+});
+
+test('a card counts the entries that a node lacks, not the commits that it missed', () => {
+  const view = viewAfter(
+    statusItem(2, { raft: { commitIndex: 100 } }),
+    node(2, killed(2)),
+    statusItem(1, { raft: { role: 'leader', lastIndex: 121, progress: [progressOf(2, { matchIndex: 0 })] } }),
+  );
+  expect(cardContent(view, view.nodes[1]).metrics[1].value).toBe('1');
+});
