@@ -66,15 +66,12 @@ export async function createAttachedHost({
   const client = attached.connect();
   const info: AppInfo = {
     ...{ name: 'Quorumlab', ...program, platform: process.platform, dataDir: folder, ephemeral: true },
-    ...{
-      can: [],
-      attached: {
-        id: randomUUID(),
-        engine: attached.engine,
-        target: request.target,
-        canDetach,
-        ...tlsOf(request),
-      },
+    attached: {
+      id: randomUUID(),
+      engine: attached.engine,
+      target: request.target,
+      canDetach,
+      ...tlsOf(request),
     },
   };
   const handlers = createHandlers({ attached, recorder, tape, client, info });

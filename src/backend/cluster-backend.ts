@@ -1,8 +1,6 @@
 // The backend of a cluster that it runs itself, as processes or in memory. It uses no Node.js API.
 
 import type { ClusterHost } from '../../engine/cluster/local/cluster-host.ts';
-import { PROFILES } from '../../engine/protocol/control/engine-profile.ts';
-import { abilitiesOf } from '../shared/abilities.ts';
 import type { AppInfo } from '../shared/contract.ts';
 import { answerCall, type WindowHost } from './backend.ts';
 import type { LessonRunner } from './lessons/lesson-runner.ts';
@@ -94,7 +92,6 @@ function appInfo(
     ...(sandbox && { isSandbox: true }),
     ...(isInMemory && { isInMemory }),
     engine: folder.engine,
-    can: abilitiesOf(PROFILES[folder.engine]).filter((ability) => !sandbox || ability !== 'members'),
     attached: null,
   };
 }

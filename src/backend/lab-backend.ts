@@ -41,7 +41,6 @@ export function createLabHost(cluster: MaelstromCluster, { program, lab }: LabHo
     dataDir: cluster.directory,
     ephemeral: false,
     lab,
-    can: ['processes', 'links', 'loss', 'messages', 'steps'],
     attached: null,
   };
   const handlers = createHandlers(parts, observer, info);

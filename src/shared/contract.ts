@@ -9,7 +9,6 @@ import type { ByteString } from '../../engine/protocol/bytes/byte-string.ts';
 import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
 import type { EntriesRead } from '../../engine/protocol/control/entry-view.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
-import type { Ability } from './abilities.ts';
 import type { ConsoleCommand } from './console/command.ts';
 import type { KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
 
@@ -59,8 +58,6 @@ export interface AppInfo {
   lab?: { command: string; ratePerSecond: number };
   /** The engine of a local cluster. The default is `quorumlab`. */
   engine?: ClusterEngine;
-  /** What can be done to the nodes of its cluster. */
-  can: readonly Ability[];
   /** Null: the panel has started the cluster itself. */
   attached: AttachedTo | null;
 }

@@ -3,7 +3,7 @@
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { withoutTlsScheme } from '../../../engine/client/tls/tls-options.ts';
 
-export function errorWords(error: unknown, { nodes }: ClusterView): string {
+export function errorWords(error: unknown, { nodes }: Pick<ClusterView, 'nodes'>): string {
   const states = nodes.map(({ process }) => `n${process.nodeId} ${process.state}`).join(', ');
   const names = new Map(
     nodes.map(({ process }) => [withoutTlsScheme(process.clientAddress), `n${process.nodeId}`]),

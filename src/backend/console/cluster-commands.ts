@@ -115,9 +115,14 @@ export class ClusterCommands {
   async #everything(command: WholeCommand): Promise<ConsoleLine[]> {
     const { supervisor, setPace, reset, heal } = this.#options;
     switch (command.type) {
-      case 'heal':
+      case 'heal': {
         await heal(command.repair);
-        return done(`All faults removed, all ${this.#nodesWord()} up`);
+        const isDamaged =
+          !command.repair &&
+          this.#options.view().nodes.some(({ process }) => process.damage?.isDetected === false);
+        const rest = isDamaged ? '. Damage on disk remains; run "heal --repair"' : '';
+        return done(`All faults removed, all ${this.#nodesWord()} up${rest}`);
+      }
       case 'pace':
         supervisor.mustNotReset();
         if (command.factor === supervisor.timing.pace)

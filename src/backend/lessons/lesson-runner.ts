@@ -265,8 +265,6 @@ function warningOf(lesson: Lesson, timing: Timing): string {
   const restarts =
     newTiming(lesson, timing) === null ? [] : ['The lesson restarts all nodes to change their timing.'];
   const effects = [...typed, ...restarts];
-  if (lines.some((line) => /^start\s/i.test(line)))
-    effects.push('In a lesson, "start" also restarts a running node.');
   return effects.length === 0
     ? 'This lesson file runs no commands.'
     : [...effects, 'Continue only if you accept these changes.'].join('\n');

@@ -1,5 +1,6 @@
 // Runs a lesson on the panel's cluster. The console carries out its commands, and a client of its own writes all the time and
 // counts lost writes.
+
 import {
   type ClusterView,
   type LessonTally,
@@ -30,6 +31,7 @@ import {
 } from '../../shared/lessons/run-lesson.ts';
 import { holdsLoadKeys, removeLoadKeys } from '../clients/load-keys.ts';
 import { WriteChecker, type WriteCheckerOptions } from '../clients/write-checker.ts';
+import { errorWords } from '../cluster/error-text.ts';
 import type { Timing } from '../cluster/timing.ts';
 import type { PanelConsole } from '../console/console.ts';
 import { shownValue } from '../console/console-values.ts';
@@ -278,7 +280,7 @@ async function differenceOf({ nodes }: ClusterView, dial: Dial): Promise<string 
       );
       return { name: `n${process.nodeId}`, keys: await keysOf(client).finally(() => client.close()) };
     }),
-  ).catch((error: Error) => error.message);
+  ).catch((error: unknown) => errorWords(error, { nodes }));
   if (typeof contents === 'string') return contents;
   const [first, ...others] = contents;
   for (const { name, keys } of others) {
@@ -306,7 +308,7 @@ async function compareValue(
     if (actual === value) return null;
     return actual === null ? `${node} stores no ${key}` : `${node} stores ${key} = ${actual}`;
   } catch (error) {
-    return (error as Error).message;
+    return errorWords(error, { nodes });
   } finally {
     client.close();
   }

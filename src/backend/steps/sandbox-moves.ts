@@ -5,6 +5,7 @@ import type { MovesView, PlayedMove, StepOutcome } from '../../../engine/protoco
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import { RULES_LOCKED } from '../../shared/console/state-obstacle.ts';
 import { MOVES_MAX } from '../../shared/console/step-commands.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
@@ -24,8 +25,6 @@ const PLAY_SEED = 1;
 
 const AT_FLOOR =
   'There is no move of your own to undo. Choose Back to return to the previous step of the lesson.';
-const RULES_LOCKED =
-  'The rules cannot be changed or reset during a challenge. Undo your moves, or close the lesson.';
 
 export interface MoveResult {
   reply: ConsoleReply;

@@ -1,7 +1,6 @@
 // Finds the recording in a page that `quorumlab tape html` has made. Such a page has no host, so its bridge answers a few calls
 // by itself.
 import { initialView } from '../../../engine/analysis/reducer/reduce.ts';
-import { ABILITIES } from '../../shared/abilities.ts';
 import type { AppInfo, Bridge, CallChannel, CallResult } from '../../shared/contract.ts';
 
 export interface PageTape {
@@ -26,7 +25,7 @@ async function unpack({ href, title }: HTMLLinkElement): Promise<File> {
 
 const INFO: AppInfo = {
   ...{ name: 'Quorumlab', version: '', host: 'browser', platform: '', runtime: '' },
-  ...{ dataDir: '', ephemeral: true, can: ABILITIES, attached: null },
+  ...{ dataDir: '', ephemeral: true, attached: null },
 };
 
 const ANSWERS: { readonly [C in CallChannel]?: () => CallResult<C> } = {

@@ -11,6 +11,8 @@ import type { Mode } from '../mode.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 
+export const RULES_LOCKED =
+  'The rules cannot be changed or reset during a challenge. Undo your moves, or close the lesson.';
 const NO_LEADER = 'The cluster has no leader.';
 const TEST_RUNS = 'A failover test is running. Stop it, or wait until it ends.';
 const CHANGE_RUNS = 'A membership change is in progress. Wait until it completes.';
@@ -66,6 +68,18 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
       if (node && node.process.state !== 'running') return `n${command.nodeId} is not running.`;
       return changing ?? unless(leaderOf(view), NO_LEADER);
     }
+    default:
+      return stepObstacle(command, view);
+  }
+}
+
+function stepObstacle({ type }: ConsoleCommand, { step, lesson }: ClusterView): string | null {
+  const prompt = lesson?.stop?.prompt;
+  switch (type) {
+    case 'rule':
+    case 'reset':
+    case 'sandboxReset':
+      return prompt?.kind === 'challenge' && prompt.solvedBy === null ? RULES_LOCKED : null;
     case 'sandboxOpen':
       return unless(lesson?.ended !== null, 'A lesson is running. End it first.');
     case 'undo':

@@ -1,9 +1,11 @@
 // Parses the file of a lesson. An error names the line, the column and what would be valid. A file with an error anywhere does
 // not run at all.
+
 import { isMap, isScalar, isSeq, LineCounter, parseDocument, type Scalar, visit, type YAMLMap } from 'yaml';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
+import { COMMAND_TABLE } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { parseExpectation } from './expectation.ts';
 import { type Challenge, type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
@@ -36,16 +38,6 @@ const CHARACTERS_MAX = 100_000;
 const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/;
 const NODES_MAX = 7;
 const SANDBOX_NODES_MIN = 3;
-const SANDBOX_COMMANDS = [
-  'rule',
-  'ruleList',
-  'sandboxReset',
-  'undo',
-  'redo',
-  'play',
-  'retry',
-  'memberReplace',
-];
 export const TIMEOUT_MS: readonly [min: number, max: number] = [100, 1000];
 export const LESSON_FIELDS = ['title', 'about', 'nodes', 'pace', 'timeouts', 'loses', 'sandbox', 'steps'];
 const QUESTION_FIELDS = ['options', 'answer', 'because'];
@@ -295,7 +287,7 @@ class Reader {
       this.#refuse(place, 'a lesson cannot reset the cluster, because a reset ends the lesson');
     if (parsed.command?.type === 'sandboxOpen' || parsed.command?.type === 'sandboxClose')
       this.#refuse(place, 'a lesson cannot open or close a sandbox. Add "sandbox: true" to the lesson');
-    if (!this.#isSandbox && SANDBOX_COMMANDS.includes(parsed.command?.type ?? ''))
+    if (!this.#isSandbox && parsed.command && COMMAND_TABLE[parsed.command.type].needsSandbox)
       this.#refuse(place, `"${text}" works only in a sandbox. Add "sandbox: true" to the lesson`);
     return text;
   }

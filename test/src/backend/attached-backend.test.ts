@@ -55,7 +55,7 @@ test('one address finds all members, and shows the cluster as each of them sees 
   expect(view().nodes.map(({ process }) => process.state)).toEqual(['running', 'running', 'running']);
   expect(leaderOf(view())?.process.nodeId).toBe(leader().id);
   expect(view().nodes.map((node) => otherLeaderOf(view(), node))).toEqual([null, null, null]);
-  expect(host.info).toMatchObject({ can: [], attached: { engine: 'quorumlab' } });
+  expect(host.info).toMatchObject({ attached: { engine: 'quorumlab' } });
   expect(await run('status')).toContain(`n${leader().id} is the leader in term`);
 });
 

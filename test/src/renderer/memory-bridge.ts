@@ -4,7 +4,6 @@
 import type { ClusterItem, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
 import { OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
-import { ABILITIES } from '../../../src/shared/abilities.ts';
 import type {
   AppInfo,
   Bridge,
@@ -24,7 +23,6 @@ export const INFO: AppInfo = {
   runtime: 'memory',
   dataDir: '/data',
   ephemeral: true,
-  can: ABILITIES,
   attached: null,
 };
 

@@ -12,7 +12,7 @@ const ATTACHED = { id: 'theirs', engine: 'quorumlab', target: '10.0.0.5:7001', c
 
 async function openAttached() {
   const bridge = new MemoryBridge(viewAfter());
-  bridge.answers['app:info'] = () => ({ ...INFO, can: [], attached: ATTACHED });
+  bridge.answers['app:info'] = () => ({ ...INFO, attached: ATTACHED });
   bridge.answers['console:execute'] = () => ({ ok: true, lines: [], receipt: null });
   return await openPanel(<App />, bridge);
 }

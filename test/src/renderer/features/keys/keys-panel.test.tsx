@@ -217,7 +217,7 @@ test('the past has no keys', async () => {
 
 test('a pattern is looked for in a cluster of somebody else only when a person asks', async () => {
   const { bridge } = store();
-  bridge.answers['app:info'] = () => ({ ...INFO, can: [], attached: ATTACHED });
+  bridge.answers['app:info'] = () => ({ ...INFO, attached: ATTACHED });
   const { happen } = await openPanel(<Keys />, bridge);
   fireEvent.change(screen.getByRole('textbox', { name: /Filter/ }), { target: { value: '*our' } });
   await screen.findByText('colour');
@@ -235,7 +235,7 @@ test('a pattern is looked for in a cluster of somebody else only when a person a
 
 test('a key that one deletes in a cluster of somebody else goes from the list of a pattern too', async () => {
   const { bridge } = store();
-  bridge.answers['app:info'] = () => ({ ...INFO, can: [], attached: ATTACHED });
+  bridge.answers['app:info'] = () => ({ ...INFO, attached: ATTACHED });
   const { ui } = await openPanel(<Keys />, bridge);
   fireEvent.change(screen.getByRole('textbox', { name: /Filter/ }), { target: { value: '*our' } });
   fireEvent.click(await screen.findByText('colour'));
