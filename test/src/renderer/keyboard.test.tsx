@@ -6,9 +6,10 @@ import { MenuButton } from '../../../src/renderer/components/menu.tsx';
 import { EventsPanel } from '../../../src/renderer/features/events/events-panel.tsx';
 import { LoadPopover } from '../../../src/renderer/features/load/load-popover.tsx';
 import { CommandPalette } from '../../../src/renderer/features/top-bar/command-palette.tsx';
-import { ResetDialog, ShortcutsDialog } from '../../../src/renderer/features/top-bar/dialogs.tsx';
+import { ShortcutsDialog } from '../../../src/renderer/features/top-bar/dialogs.tsx';
 import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
 import { FaultControls } from '../../../src/renderer/features/topology/fault-controls.tsx';
+import { WarningDialog } from '../../../src/renderer/features/workspace/action-dialogs.tsx';
 import { Drawer } from '../../../src/renderer/features/workspace/drawer.tsx';
 import type { Question } from '../../../src/renderer/model/why/explanation.ts';
 import type { InterfaceStore } from '../../../src/renderer/store/interface-store.ts';
@@ -30,7 +31,7 @@ function Keyboard() {
       </MenuButton>
       <Drawer>{null}</Drawer>
       <EventsPanel />
-      <ResetDialog />
+      <WarningDialog />
       <ShortcutsDialog />
       <CommandPalette />
     </Tooltip.Provider>
@@ -89,7 +90,7 @@ test.each([
   expect(touched(bridge)).toEqual([]);
   fireEvent.click(screen.getByText('Delete all data'));
   await act(settled);
-  expect(touched(bridge).map(({ channel }) => channel)).toEqual(['cluster:reset']);
+  expect(touched(bridge)).toMatchObject([{ argument: { command: { type: 'reset' } } }]);
 });
 
 test('the prompt has the focus again when a reset is not wanted', async () => {

@@ -52,6 +52,7 @@ export class MemoryBridge implements Bridge {
     const known: { [K in CallChannel]?: unknown } = {
       'cluster:view': this.view,
       'app:info': INFO,
+      command: { ok: true, lines: [], receipt: null },
       'tape:outline': OutlineBuilder.from(this.view).outline(),
     };
     return known[channel] as CallResult<C>;
@@ -79,6 +80,10 @@ export class MemoryBridge implements Bridge {
 
   asked(channel: CallChannel): unknown[] {
     return this.calls.filter((call) => call.channel === channel).map(({ argument }) => argument);
+  }
+
+  get commands(): unknown[] {
+    return this.asked('command').map((argument) => (argument as CallArgument<'command'>).command);
   }
 
   get listenerCount(): number {

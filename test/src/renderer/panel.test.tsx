@@ -3,6 +3,7 @@
 import { act, fireEvent, screen, within } from '@testing-library/react';
 import { expect, test } from 'vitest';
 import { App } from '../../../src/renderer/app.tsx';
+import { target } from '../../../src/renderer/model/actions/action.ts';
 import { RETRY_MS, SILENCE_MS } from '../../../src/renderer/store/cluster-store.ts';
 import { createInterfaceStore } from '../../../src/renderer/store/interface-store.ts';
 import { settled } from './hand-turned-host.ts';
@@ -87,13 +88,13 @@ test('the failover gap is shown when clients can write again', async () => {
 });
 
 test.each([
-  ['Kill n2', 'node:kill', { nodeId: 2 }],
-  ['Heal all', 'cluster:heal', undefined],
-] as const)('the button %s asks for %s', async (name, channel, argument) => {
+  ['Kill n2', { type: 'kill', target: target(2) }],
+  ['Heal all', { type: 'heal', repair: true }],
+] as const)('the button %s sends %j', async (name, command) => {
   const { bridge } = await openWindow();
   fireEvent.click(screen.getByRole('button', { name }));
   await act(settled);
-  expect(bridge.asked(channel)).toEqual([argument]);
+  expect(bridge.commands).toEqual([command]);
 });
 
 test('a paused node can be resumed', async () => {
@@ -102,18 +103,17 @@ test('a paused node can be resumed', async () => {
   expect(card(2).dataset.role).toBe('paused');
   choose('More for n2', /^Resume/);
   await act(settled);
-  expect(bridge.asked('node:resume')).toEqual([{ nodeId: 2 }]);
+  expect(bridge.commands).toEqual([{ type: 'resume', target: target(2) }]);
 });
 
 test('a refused call becomes a notice in plain words', async () => {
   const { bridge, happen } = await openWindow();
   happen({ type: 'process', process: killed(1) });
-  bridge.answers['node:restart'] = () => {
-    throw new Error('n1 is being started already.');
-  };
+  const lines = [{ tone: 'error', text: 'n1 is being started already.' }] as const;
+  bridge.answers.command = () => ({ ok: false, lines, receipt: null });
   fireEvent.click(screen.getByRole('button', { name: 'Restart n1' }));
   await act(settled);
-  expect(notices).toEqual(['Could not restart n1: n1 is being started already.']);
+  expect(notices).toEqual(['Could not run the command: n1 is being started already.']);
 });
 
 test('a cut link is drawn cut on its label, with the fault removable in the inspector', async () => {
@@ -125,7 +125,7 @@ test('a cut link is drawn cut on its label, with the fault removable in the insp
   fireEvent.click(screen.getByRole('button', { name: 'Inspect n2' }));
   fireEvent.click(screen.getByRole('button', { name: 'Remove fault: link with n3 cut' }));
   await act(settled);
-  expect(bridge.asked('fault:remove')).toEqual([{ nodeId: 2, faultId: 'c1' }]);
+  expect(bridge.commands).toEqual([{ type: 'faultClear', target: target(2), faultId: 'c1' }]);
 });
 
 test('the inspector keeps a dead node’s last words and says that they are', async () => {
@@ -141,10 +141,27 @@ test('reset asks first', async () => {
   const { bridge } = await openWindow();
   choose('More actions', 'Delete all data…');
   const dialog = within(screen.getByRole('alertdialog'));
-  expect(bridge.asked('cluster:reset')).toEqual([]);
+  expect(bridge.commands).toEqual([]);
   fireEvent.click(dialog.getByRole('button', { name: 'Delete all data' }));
   await act(settled);
-  expect(bridge.asked('cluster:reset')).toHaveLength(1);
+  expect(bridge.commands).toEqual([{ type: 'reset' }]);
+});
+
+test('Start over shows where the old files are', async () => {
+  const { bridge } = await openWindow();
+  bridge.answers.command = () => ({ ok: true, lines: [{ tone: 'note', text: '/data/old' }], receipt: null });
+  await typeLine('reset --keep');
+  fireEvent.click(screen.getByRole('button', { name: 'Start over' }));
+  expect(await screen.findByText('/data/old')).toBeDefined();
+});
+
+test('a custom partition can be corrected after one side was empty', async () => {
+  const { bridge } = await openWindow();
+  choose('Partition', /^Custom/);
+  const dialog = within(screen.getByRole('alertdialog'));
+  for (const name of ['n1', 'n3']) fireEvent.click(dialog.getByLabelText(name));
+  fireEvent.click(dialog.getByText('Partition'));
+  expect(bridge.commands).toEqual([{ type: 'partition', groups: [[target(3)]], replace: true }]);
 });
 
 async function typeLine(line: string) {
@@ -270,7 +287,7 @@ test('the command palette opens with Ctrl K and carries out what is chosen', asy
   fireEvent.change(palette.getByRole('combobox'), { target: { value: 'kill leader' } });
   fireEvent.keyDown(palette.getByRole('combobox'), { key: 'Enter' });
   await act(settled);
-  expect(bridge.asked('experiment:start')).toHaveLength(1);
+  expect(bridge.commands).toEqual([{ type: 'killLeader' }]);
   expect(screen.queryByRole('dialog')).toBeNull();
 });
 

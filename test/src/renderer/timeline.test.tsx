@@ -90,15 +90,14 @@ test('in the past nothing acts on the cluster, and each view says that it is the
   expect(screen.getByTestId('past')).toBeDefined();
   fireEvent.click(screen.getByLabelText('Kill n1'));
   await act(settled);
-  expect(bridge.asked('node:kill')).toEqual([]);
-  expect(notices).toEqual([
-    'Did not kill n1: The window shows a replay. Press Esc to return to the live cluster.',
-  ]);
+  expect(bridge.commands).toEqual([]);
+  expect(notices).toEqual([]);
+  expect(screen.getByLabelText('Kill n1').title).toContain('The window shows a replay.');
   expect(screen.getByText(/Commands run on the live cluster/)).toBeDefined();
   fireEvent.click(within(screen.getByTestId('moment')).getByText('Back to live'));
   fireEvent.click(screen.getByLabelText('Kill n2'));
   await act(settled);
-  expect(bridge.asked('node:kill')).toEqual([{ nodeId: 2 }]);
+  expect(bridge.commands).toMatchObject([{ type: 'kill', target: { nodeId: 2 } }]);
 });
 
 test('a condition picks the marks, and a wrong one says what would be right', async () => {

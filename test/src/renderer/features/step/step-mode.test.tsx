@@ -4,8 +4,9 @@ import { expect, test } from 'vitest';
 import { DEFAULT_RULES, type StepView } from '../../../../../engine/protocol/control/stepping.ts';
 import { App } from '../../../../../src/renderer/app.tsx';
 import { settled } from '../../hand-turned-host.ts';
+import { INFO, MemoryBridge } from '../../memory-bridge.ts';
 import { openPanel } from '../../open-panel.tsx';
-import { START } from '../../sample-view.ts';
+import { START, viewAfter } from '../../sample-view.ts';
 
 const step: StepView = {
   held: [{ id: 7, from: 1, to: 3, type: 'RequestVote', term: 2, fields: { lastLogIndex: 4 } }],
@@ -16,7 +17,9 @@ const step: StepView = {
 };
 
 test('a sandbox shows its violations and pending operations, and a replay disables its controls', async () => {
-  const { bridge, cluster, happen } = await openPanel(<App />);
+  const bridge = new MemoryBridge(viewAfter());
+  bridge.answers['app:info'] = () => ({ ...INFO, isSandbox: true });
+  const { cluster, happen } = await openPanel(<App />, bridge);
   happen({ type: 'step', step });
   expect(screen.getByTestId('health').textContent).toBe('Stepping: 1 message in flight');
   expect(screen.getByTestId('step-violation').textContent).toMatch(/both led term 1.*One vote per term/);
@@ -28,13 +31,13 @@ test('a sandbox shows its violations and pending operations, and a replay disabl
     );
   for (const control of controls()) fireEvent.click(control);
   await act(settled);
-  expect(bridge.asked('step:perform')).toEqual([
+  expect(bridge.commands).toEqual([
     { type: 'duplicate', id: 7 },
     { type: 'rule', rule: 'one-vote', isOn: true },
-    { type: 'timeout', nodeId: 2 },
+    { type: 'timeout', target: { kind: 'node', nodeId: 2 } },
     { type: 'sandboxReset' },
   ]);
 
   act(() => cluster.jumpTo(bridge.view, START, []));
-  expect(controls().map(({ disabled }) => disabled)).toEqual([true, true, true, true]);
+  expect(controls().filter((control) => !control.matches(':disabled, [aria-disabled=true]'))).toEqual([]);
 });

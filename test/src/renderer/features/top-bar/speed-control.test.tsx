@@ -10,10 +10,10 @@ test('Slow restarts the nodes only after a confirmation', async () => {
   click('Slow');
   expect(screen.getByRole('alertdialog').textContent).toContain('Restart all nodes 20 times slower?');
   click('Cancel');
-  expect(bridge.asked('cluster:pace')).toEqual([]);
+  expect(bridge.commands).toEqual([]);
   click('Slow');
   click('Restart nodes');
-  expect(bridge.asked('cluster:pace')).toEqual([{ factor: 20 }]);
+  expect(bridge.commands).toEqual([{ type: 'pace', factor: 20 }]);
 });
 
 test('a time that was measured at factor 1 is not called slowed', () => {
