@@ -5,9 +5,8 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
-import type { AttachRequest, Bridge, ConsoleReply, WorkloadRequest } from '../../shared/contract.ts';
+import type { AttachRequest, Bridge, ConsoleReply } from '../../shared/contract.ts';
 import { isLesson } from '../../shared/openable.ts';
-import { HEAL_ALL, target } from '../model/actions/action.ts';
 import { confirmationOf } from '../model/actions/confirmation.ts';
 import { historyOf, remembered } from '../model/console/console-history.ts';
 import { CLEAR } from '../model/console/pasted-commands.ts';
@@ -75,14 +74,6 @@ export function createActions(options: ActionsOptions) {
     },
     /** Sends a command, or opens its confirmation. Resolves to true if it has succeeded. */
     perform,
-    restart: (nodeId: NodeId) => perform({ type: 'restart', target: target(nodeId) }),
-    resume: (nodeId: NodeId) => perform({ type: 'resume', target: target(nodeId) }),
-    removeFault: (nodeId: NodeId, faultId: string) =>
-      perform({ type: 'faultClear', target: target(nodeId), faultId }),
-    healAll: () => perform(HEAL_ALL),
-    startDemoLoad: () => perform({ type: 'loadDemo' }),
-    startLoad: (request: WorkloadRequest) => perform({ type: 'load', ...request }),
-    stopExperiment: () => perform({ type: 'killLeaderStop' }),
     ...lines,
     ...keyActions({ bridge, ui, messageOf, permit, attached, clusterId }),
     ...attachActions(ask, bridge, attached),

@@ -68,14 +68,6 @@ export function useIsSandbox(): boolean {
   return useCluster(({ view }) => cluster === 'sandbox' || view?.step?.rules != null);
 }
 
-export function useCan(_ability: 'links' | 'processes'): boolean {
-  return useRefusal({ type: 'heal' }) === null;
-}
-
-export function useCanOn(nodeId: number, _ability: 'processes'): boolean {
-  return useRefusal({ type: 'kill', target: { kind: 'node', nodeId } }) === null;
-}
-
 /** Whether the processes, disks and network of the nodes that are shown are simulated. */
 export function useIsSimulated(): boolean {
   return useCluster(({ view }) => view?.nodes.some(({ process }) => process.isSimulated) === true);

@@ -7,10 +7,10 @@ import { axisCount, milliseconds, shortCount, UNKNOWN } from '../../model/text/f
 import { CHART_MINUTES } from '../../store/interface-store.ts';
 import {
   useActions,
-  useCan,
   useInterface,
   useIsSimulated,
   usePanel,
+  useRefusal,
   useView,
 } from '../../store/panel-context.tsx';
 import { Chart, LegendItem } from './chart.tsx';
@@ -30,7 +30,7 @@ export function ChartsPanel() {
   const data = useChartData(useInterface((state) => state.chartMinutes) * 60_000);
   const { rows } = data;
   const current = currentRow(data);
-  const canLoad = useCan('processes');
+  const canLoad = useRefusal({ type: 'loadDemo' }) === null;
   const hasLateReads = useView((view) => profilesIn(view).some(({ isPolled }) => isPolled));
   const noLag = useView(noLagReason);
   const reportsLatency = useView(({ nodes }) =>
@@ -109,7 +109,7 @@ function ChartsHead() {
   const minutes = useInterface((state) => state.chartMinutes);
   const request = useInterface((state) => state.loadRequest);
   const running = useView((view) => view.workload.running);
-  const canLoad = useCan('processes');
+  const canLoad = useRefusal({ type: 'loadDemo' }) === null;
   return (
     <div className="charts-head text-small text-dim">
       <fieldset aria-label="Time span">
@@ -128,7 +128,11 @@ function ChartsHead() {
         </div>
       </fieldset>
       {running || !canLoad ? null : (
-        <Button size="small" className="ml-auto" onClick={() => void actions.startLoad(request)}>
+        <Button
+          size="small"
+          className="ml-auto"
+          onClick={() => void actions.perform({ type: 'load', ...request })}
+        >
           Start load
         </Button>
       )}

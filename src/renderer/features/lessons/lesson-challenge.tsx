@@ -4,12 +4,13 @@ import { type ReactNode, useEffect, useRef } from 'react';
 import type { ChallengePrompt } from '../../../../engine/analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
-import { useActions } from '../../store/panel-context.tsx';
+import { useActions, useMode } from '../../store/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
 
 /** `description` is the lesson's text about the start of the challenge or, once it is solved, about the result. */
 export function Challenge({ prompt, description }: { prompt: ChallengePrompt; description: ReactNode }) {
   const actions = useActions();
+  const { time } = useMode();
   const { goal, rule, hints, hintsLeft, moves, solvedBy } = prompt;
   const newestHint = useRef<HTMLLIElement>(null);
   useEffect(() => {
@@ -43,7 +44,7 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
             The rule "{RULE_TEXTS[rule].label}" ({RULE_TEXTS[rule].source}) is off.
           </p>
         )}
-        <div className="flex flex-wrap gap-1.5">
+        <fieldset className="flex flex-wrap gap-1.5" disabled={time === 'past'}>
           <Button disabled={hintsLeft === 0} onClick={() => void actions.revealHint()}>
             <Lightbulb size={13} /> Hint
           </Button>
@@ -57,7 +58,7 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
           >
             <RotateCcw size={13} /> Start over
           </Button>
-        </div>
+        </fieldset>
       </Part>
       {hints.length === 0 ? null : (
         <Part label={`Hints: ${hints.length} of ${hints.length + hintsLeft}`}>
