@@ -29,7 +29,7 @@ type Description = Pick<ChartMarker, 'kind' | 'label'> & { nodeIds?: NodeId[] };
 export const MARKERS_MAX = 24;
 /** A partition is reported by several nodes. Equal markers within this time count as one. */
 const REPEAT_MS = 2000;
-/** Nodes that exit or restart within this time share a marker, because separate labels would not fit. */
+/** Nodes with the same event within this time share a marker, because separate labels would not fit. */
 const TOGETHER_MS = 500;
 
 /** Returns the newest markers, oldest first. */
@@ -88,7 +88,7 @@ function describeProcess(process: ProcessView, before?: ProcessState): Descripti
 function describeFaults(nodeId: NodeId, before: NodeFaults, after: NodeFaults): Description | null {
   const known = new Set([...before.disk, ...before.links].map(({ id }) => id));
   const disk = after.disk.find(({ id }) => !known.has(id));
-  if (disk !== undefined) return { kind: 'fault', label: `${fittingName(nodeId)} ${diskFaultName(disk)}` };
+  if (disk !== undefined) return { kind: 'fault', nodeIds: [nodeId], label: diskFaultName(disk) };
   const link = after.links.find(({ id }) => !known.has(id));
   if (link !== undefined) return { kind: 'fault', label: `${LINK_EFFECTS[link.effect.kind].adjective} link` };
   return after.disk.length + after.links.length < known.size

@@ -18,7 +18,7 @@ export function availabilityFigure(
   const label = isSimulated ? 'Simulated outage' : 'Writes unavailable for';
   switch (availability.kind) {
     case 'noWrites':
-      return { label, value: 'Not measured', note: 'this app did not write', tone: 'unknown' };
+      return { label, value: 'Not measured', note: 'this app tried no write', tone: 'unknown' };
     case 'noGap':
       return {
         label,

@@ -18,7 +18,7 @@ import { nodeName } from '../../model/text/appearance.ts';
 import { atPace, count, listed, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
-import { useIsSimulated } from '../../store/panel-context.tsx';
+import { useIsSimulated, useMode } from '../../store/panel-context.tsx';
 import { quorumSentence } from './member-text.ts';
 
 export function ClusterFigures({ view }: { view: ClusterView }) {
@@ -28,13 +28,15 @@ export function ClusterFigures({ view }: { view: ClusterView }) {
   const isThirdParty = useIsThirdParty();
   const failover = useIsSimulated() ? 'Last simulated failover' : 'Last failover';
   const gap = view.failovers.at(-1);
+  // The result strip already counts the time of an outage during an incident.
+  const isInStrip = useMode().time === 'running' && gap?.gapMs === null && view.faultResult?.endedAt === null;
   const pace = gap === undefined || gap.pace === paceOf(view) ? '' : atPace({ pace: gap.pace ?? 1 });
   return (
     <>
       <Leaders view={view} />
       {view.step ? (
         <ChangedRules rules={view.step.rules} />
-      ) : isThirdParty && gap === undefined ? null : (
+      ) : isInStrip || (isThirdParty && gap === undefined) ? null : (
         <p title={gapTitle(gap)}>
           {gap?.gapMs === null ? 'Writes unavailable for' : `${failover}${pace}`}{' '}
           <b data-testid="failover-gap">{gap === undefined ? UNKNOWN : <GapDuration gap={gap} />}</b>

@@ -41,7 +41,7 @@ function waitedWords({ done, unknown, failed = 0 }: NonNullable<FailoverGap['wri
 function lossWords({ acknowledged, lost, unknown }: FailoverFindings): readonly string[] {
   const there = `${count(unknown.count)} of the test's writes timed out, of which ${count(unknown.written)} ${unknown.written === 1 ? 'was' : 'were'} committed.`;
   return [
-    `Acknowledged writes lost: ${count(lost)} of ${count(acknowledged)}.`,
+    `Acknowledged writes lost: ${count(lost)} of ${count(acknowledged)}. This count covers only the writer of Kill leader.`,
     ...(unknown.count === 0 ? [] : [there]),
   ];
 }

@@ -92,7 +92,7 @@ test('Isolate the leader separates the leader from the other nodes', async () =>
   fireEvent.keyDown(button('Partition'), { key: 'Enter' });
   fireEvent.click(screen.getByRole('menuitem', { name: /Isolate the leader/ }));
   await act(settled);
-  expect(bridge.commands).toMatchObject([{ type: 'partition', groups: [[{ kind: 'leader' }]] }]);
+  expect(bridge.commands).toMatchObject([{ type: 'partition', groups: [[{ nodeId: 1 }]] }]);
 });
 
 test('the body of a card selects its node, and its buttons do not', async () => {
