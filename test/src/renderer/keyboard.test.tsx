@@ -136,7 +136,7 @@ test('? shows the keys and / goes to the console, but only where a line begins',
 });
 
 test.each([
-  ['a dialog', (ui: InterfaceStore) => ui.setState({ overlay: 'reset' })],
+  ['a dialog', (ui: InterfaceStore) => ui.setState({ overlay: 'shortcuts' })],
   ['the palette', () => fireEvent.keyDown(document.body, { key: 'k', ctrlKey: true })],
   ['a menu', () => fireEvent.keyDown(screen.getByText('Menu'), { key: 'Enter' })],
   ['the load', () => fireEvent.click(screen.getByTestId('load'))],
@@ -232,7 +232,7 @@ test('an input method and a waiting accent begin in the console; shortcuts of th
 
 test('the space of a typed line presses no button of a dialog; a space by itself does', async () => {
   const { ui } = await openPanel(<Keyboard />);
-  act(() => ui.setState({ overlay: 'reset' }));
+  act(() => ui.setState({ overlay: 'shortcuts' }));
   const button = document.activeElement as HTMLButtonElement;
   expect(fireEvent.keyDown(button, { key: ' ' })).toBe(true);
   fireEvent.keyDown(button, { key: 'p' });

@@ -128,7 +128,9 @@ function clusterItems({ actions, ui, cluster }: Panel, mode: Mode, view: Cluster
     label: `Inspect ${nodeName(nodeId)}`,
     run: () => ui.setState({ selectedNode: nodeId, why: null }),
   }));
-  return [...commands, ...inspections];
+  // Inspect is the first item of a node, so that Enter after a node's name changes nothing.
+  const isOfCluster = ({ group }: PaletteItem): boolean => group === 'Cluster';
+  return [...commands.filter(isOfCluster), ...inspections, ...commands.filter((each) => !isOfCluster(each))];
 }
 
 function windowItems({ actions, ui, tape }: Panel, { cluster, time, host }: Mode): PaletteItem[] {
