@@ -23,7 +23,7 @@ export interface QuorumState {
 }
 
 /** Returns false if a fault drops every message between the nodes in either direction. */
-function reaches(left: NodeView, right: NodeView): boolean {
+export function reaches(left: NodeView, right: NodeView): boolean {
   const drops = (from: NodeView, to: NodeView): boolean =>
     from.links.some(
       ({ peer, effect }) =>
@@ -106,7 +106,7 @@ export function spareVoters(view: View, sides = votingSides(view)): number | nul
 }
 
 /** Returns whether a running node could not replace a failed one. */
-function isIdle(node: NodeView, leader: NodeView | null): boolean {
+export function isIdle(node: NodeView, leader: NodeView | null): boolean {
   const { process, status } = node;
   if (process.state !== 'running' || status === null || !reports(status, 'alarms')) return false;
   if (hasBlockedDisk(node) || hasAlarm(node, 'refetching', 'diverged')) return true;

@@ -7,6 +7,7 @@ import { ClientError } from '../../../engine/client/client-error.ts';
 import type { ClusterHost, NodePorts } from '../../../engine/cluster/local/cluster-host.ts';
 import type { MemberCommand } from '../../../engine/protocol/json-lines/members.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { prematureChange } from '../../shared/console/member-obstacle.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 import { done, nodeOf } from '../console/console.ts';
@@ -59,7 +60,11 @@ export class SandboxMembers {
     const reply = requests.replyTo(sent, requestId);
     if (!isPremature) return reply;
     // The leader advises to try again, but no time passes in a sandbox.
-    return { ...reply, lines: [{ tone: 'error', text: prematureText(view()) }] };
+    const name = `n${leaderOf(view())?.process.nodeId}`;
+    const text =
+      prematureChange(view()) ??
+      `${name} needs a heartbeat response from a majority of the new voters. Time out ${name} and settle first.`;
+    return { ...reply, lines: [{ tone: 'error', text }] };
   }
 
   async #plan(command: MemberChange): Promise<Plan> {
@@ -109,26 +114,4 @@ export class SandboxMembers {
       newNode: isNew ? ports : undefined,
     };
   }
-}
-
-/** Names the moves that the leader needs before it accepts a membership change. [M3] [M8] */
-function prematureText(view: ClusterView): string {
-  const status = leaderOf(view)?.status;
-  if (status == null) return 'No leader can accept the change. Elect one first.';
-  const {
-    currentTerm,
-    lastLogTerm,
-    logTerms,
-    commitIndex,
-    configuration,
-    configurationIndex,
-    leadTransferee,
-  } = status.raft;
-  const name = `n${status.nodeId}`;
-  if (leadTransferee !== 0) return `${name} is transferring its leadership. Deliver the held messages first.`;
-  if (lastLogTerm !== currentTerm || commitIndex < (logTerms.at(-1)?.[0] ?? 0))
-    return `${name} has not committed an entry in term ${currentTerm} yet. Write a value and settle first.`;
-  if (configurationIndex > commitIndex || configuration.votersOutgoing.length > 0)
-    return 'Another membership change is in progress. Deliver the held messages first.';
-  return `${name} needs a heartbeat response from a majority of the new voters. Time out ${name} and settle first.`;
 }

@@ -2,7 +2,7 @@
 
 import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { forecastRemoval, NODES_MAX } from '../../../engine/analysis/model/membership.ts';
+import { NODES_MAX } from '../../../engine/analysis/model/membership.ts';
 import { damagesMajority, needsRepair } from '../../../engine/analysis/model/quorum.ts';
 import { diskFaultCost, type LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -10,6 +10,7 @@ import { killLeaderRefusal } from '../failover-experiment.ts';
 import type { Mode } from '../mode.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
+import { memberObstacle } from './member-obstacle.ts';
 
 export const RULES_LOCKED =
   'The rules cannot be changed or reset during a challenge. Undo your moves, or close the lesson.';
@@ -53,6 +54,9 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
       return unmanaged ?? changing ?? unless(!isTesting, TEST_RUNS);
     case 'pace':
       return changing ?? (command.factor === 1 ? null : unmanaged);
+    case 'heal':
+      if (!command.repair || mode.cluster !== 'own') return null;
+      return unless(!needsRepair(view), 'A majority has lost data. Choose Repair or Start over.');
     case 'repair':
       return unless(needsRepair(view), 'The cluster can recover without losing data. Choose Heal all.');
     case 'powerCut':
@@ -66,7 +70,10 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
       const node = nodes.find(({ process }) => process.nodeId === command.nodeId);
       if (!node && nodes.length >= NODES_MAX) return `Quorumlab runs at most ${NODES_MAX} nodes.`;
       if (node && node.process.state !== 'running') return `n${command.nodeId} is not running.`;
-      return changing ?? unless(leaderOf(view), NO_LEADER);
+      return (
+        changing ??
+        memberObstacle(mode, view, undefined, command.type === 'memberPromote' ? command.nodeId : undefined)
+      );
     }
     default:
       return stepObstacle(command, view);
@@ -149,10 +156,9 @@ function nodeObstacle(command: ConsoleCommand, node: NodeView, mode: Mode, view:
         `n${nodeId} has no fault to remove.`,
       );
     case 'memberRemove':
+      return memberObstacle(mode, view, nodeId);
     case 'memberReplace':
-      return mode.cluster === 'own'
-        ? forecastRemoval(view, nodeId).refusal
-        : unless(leaderOf(view), NO_LEADER);
+      return memberObstacle(mode, view, nodeId, command.by);
     default:
       return null;
   }

@@ -1,0 +1,57 @@
+// Predicts why the leader would reject a membership change. [M3] [M5] [M8]
+import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import { leaderOf } from '../../../engine/analysis/model/leader.ts';
+import { forecastRemoval, majorityOf } from '../../../engine/analysis/model/membership.ts';
+import { isIdle, quorumState, reaches } from '../../../engine/analysis/model/quorum.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Mode } from '../mode.ts';
+
+/** Names the moves that the leader of a sandbox needs before it accepts any change. */
+export function prematureChange(view: ClusterView): string | null {
+  const status = leaderOf(view)?.status;
+  if (status == null) return 'No leader can accept the change. Elect one first.';
+  const { raft, nodeId } = status;
+  if (raft.leadTransferee !== 0)
+    return `n${nodeId} is transferring its leadership. Deliver the held messages first.`;
+  if (raft.lastLogTerm !== raft.currentTerm || raft.commitIndex < (raft.logTerms.at(-1)?.[0] ?? 0))
+    return `n${nodeId} has not committed an entry in term ${raft.currentTerm} yet. Write a value and settle first.`;
+  if (raft.configurationIndex > raft.commitIndex || raft.configuration.votersOutgoing.length > 0)
+    return 'Another membership change is in progress. Deliver the held messages first.';
+  return null;
+}
+
+/** Without `removed` and `promoted`, the change adds a learner. */
+export function memberObstacle(
+  mode: Mode,
+  view: ClusterView,
+  removed?: NodeId,
+  promoted?: NodeId,
+): string | null {
+  const isSandbox = mode.cluster === 'sandbox';
+  const reason =
+    (removed && !promoted ? forecastRemoval(view, removed).refusal : null) ??
+    (isSandbox ? prematureChange(view) : null);
+  if (reason !== null) return reason;
+  const leader = leaderOf(view);
+  if (!leader?.status || (!isSandbox && quorumState(view).obstacle !== null))
+    return 'The cluster cannot commit a membership change now. It needs a leader and a quorum.';
+  const { configuration, progress, commitIndex } = leader.status.raft;
+  const { voters, learners } = configuration;
+  if (isSandbox && removed && ![...voters, ...learners].includes(removed))
+    return `n${removed} is not a member.`;
+  // The leader of a sandbox learns about a fault only from the messages that the user delivers.
+  const isImpaired = (node: NodeView): boolean =>
+    isSandbox
+      ? Boolean(node.status?.alarms.some((alarm) => alarm !== 'noQuorum'))
+      : isIdle(node, leader) || !reaches(leader, node);
+  const unable = view.nodes
+    .filter((node) => node.process.state !== 'running' || isImpaired(node))
+    .map(({ process }) => process.nodeId);
+  const isBehind =
+    isSandbox && progress.some(({ id, matchIndex }) => id === promoted && matchIndex < commitIndex);
+  if (promoted && (isBehind || unable.includes(promoted))) return `n${promoted} has not caught up.`;
+  if (!promoted && !voters.some((id) => id === removed)) return null;
+  const after = [...voters.filter((id) => id !== removed), ...(promoted ? [promoted] : [])];
+  if (after.filter((id) => !unable.includes(id)).length >= majorityOf(after.length)) return null;
+  return 'Too few healthy voters would remain for a quorum. Choose Heal all first.';
+}
