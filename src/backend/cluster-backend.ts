@@ -32,6 +32,8 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
   const { folder } = cluster;
   const info = appInfo(options, environment);
   const parts = createParts(options, cluster, platform, info);
+  parts.faults.restore(platform.lossMarker.read());
+  platform.lossMarker.write(null);
   const started = parts.supervisor.startAll();
   parts.lessons.clean(started);
   if (!options.sandbox) parts.experiment.clean(started);
@@ -44,6 +46,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
   const windows = new Set<unknown>();
   let closing: Promise<void> | null = null;
   const closeAll = (): Promise<void> => {
+    platform.lossMarker.write(parts.faults.save());
     const others = temporaries.close();
     return closeParts(parts, folder).finally(() => others);
   };

@@ -21,13 +21,13 @@ const RETRY_MS = 1000;
 type State = 'on' | 'cleaning' | 'off';
 
 /** Stores the state between launches. Null means that nothing is stored. Neither method throws. */
-export interface DemoLoadMarker {
+export interface StateMarker {
   read(): string | null;
   write(text: string | null): void;
 }
 
 export interface DemoLoadOptions extends WorkloadOptions {
-  marker: DemoLoadMarker;
+  marker: StateMarker;
   /** Whether the cluster was created by this launch. Only then does the load switch itself on. */
   isNewCluster: boolean;
   client: () => Client;

@@ -6,9 +6,10 @@ import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/nod
 import type { NodeId } from '../../../engine/raft/types.ts';
 
 export class CommitMark {
-  /** The status of the leader that reported the highest commit index. */
-  #mark: NodeStatus | null = null;
-  /** The nodes that have started since that status. */
+  /** The highest entry that a leader has reported as committed. */
+  entry: { index: number; term?: number | undefined } | null = null;
+  #reportedAt = 0;
+  /** The nodes that have started since that report. */
   readonly #restarted = new Set<NodeId>();
   /** A leader of an earlier term is stale. */
   #term = 0;
@@ -20,34 +21,34 @@ export class CommitMark {
   }
 
   #takeEvent({ nodeId, at, event }: NodeEvent): string | null {
-    if (this.#mark === null || at <= this.#mark.at) return null;
+    if (this.entry === null || at <= this.#reportedAt) return null;
     if (event.type === 'started') this.#restarted.add(nodeId);
     if (event.type !== 'leaderElected' || event.firstIndex === undefined) return null;
     // Delayed votes can elect a leader of an old term, which need not have the later entries.
     if (event.term < this.#term && !this.#restarted.has(nodeId)) return null;
     this.#term = event.term;
-    return event.firstIndex <= this.#mark.raft.commitIndex ? this.#lose(nodeId) : null;
+    return event.firstIndex <= this.entry.index ? this.#lose(nodeId) : null;
   }
 
   #takeStatus(status: NodeStatus): string | null {
     const { role, currentTerm, commitIndex, lastIndex } = status.raft;
     if (role !== 'leader' || currentTerm < this.#term) return null;
     this.#term = currentTerm;
-    const index = this.#mark?.raft.commitIndex ?? 0;
-    const [was, is] = [this.#mark, status].map(
-      (of) => of?.raft.logTerms.findLast(([first]) => first <= index)?.[1],
-    );
+    const index = this.entry?.index ?? 0;
+    const termAt = (at: number) => status.raft.logTerms.findLast(([first]) => first <= at)?.[1];
+    const [was, is] = [this.entry?.term, termAt(index)];
     if (lastIndex < index || (was && is && was !== is)) return this.#lose(status.nodeId);
     if (commitIndex > index) {
-      this.#mark = status;
+      this.entry = { index: commitIndex, term: termAt(commitIndex) };
+      this.#reportedAt = status.at;
       this.#restarted.clear();
     }
     return null;
   }
 
   #lose(leader: NodeId): string {
-    const index = this.#mark?.raft.commitIndex;
-    this.#mark = null;
+    const index = this.entry?.index;
+    this.entry = null;
     return `entry ${index} was committed, but n${leader} became the leader without it`;
   }
 }

@@ -1,5 +1,6 @@
 // Produces `faultResult`, `outages` and `dataLoss` of the cluster view. It follows each incident and reads the acknowledged
 // writes back after each phase. It never writes to the cluster, and it runs no timer unless a read-back is due.
+import { assess } from '../../../engine/analysis/model/assessment.ts';
 import type { ClusterBatch, ClusterItem, ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type {
   DataLoss,
@@ -13,6 +14,7 @@ import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
 import type { WriteStage } from '../recorder/observed-client.ts';
 import { CommitMark } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
+import { parseStoredLoss, type StoredLoss } from './stored-loss.ts';
 import type { AcknowledgedWrite, EntryReader, LossCheck, LossCount } from './write-ledger.ts';
 import { WriteStalls } from './write-stalls.ts';
 
@@ -126,6 +128,24 @@ export class FaultTracker {
     this.#items.push(...items);
     // A result that is added while the recorder delivers a batch could overtake that batch.
     queueMicrotask(() => this.#update());
+  }
+
+  /** Returns the text for `restore` at the next launch, or null if the cluster is healthy. */
+  save(): string | null {
+    const view = this.#options.view();
+    const { clusterId, dataLoss } = view;
+    const { phase, problems } = assess(view);
+    const committed = phase === 'working' && problems.length === 0 ? null : this.#commits.entry;
+    return dataLoss || committed
+      ? JSON.stringify({ clusterId, dataLoss, committed } satisfies StoredLoss)
+      : null;
+  }
+
+  restore(text: string | null): void {
+    const stored = parseStoredLoss(text);
+    if (stored?.clusterId !== this.#options.view().clusterId) return;
+    this.#commits.entry = stored.committed;
+    if (stored.dataLoss) this.#options.record({ type: 'dataLoss', dataLoss: stored.dataLoss });
   }
 
   /** Call this before the cluster is reset. */

@@ -3,7 +3,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tcpDial } from '../../../engine/client/tcp-dial.ts';
-import type { DemoLoadMarker } from '../clients/demo-load.ts';
+import type { StateMarker } from '../clients/demo-load.ts';
 import { lessonFiles } from '../lessons/lesson-files.ts';
 import { recordingDirectory } from '../recorder/recording-directory.ts';
 import type { BackendPlatform } from './platform.ts';
@@ -13,11 +13,12 @@ export function nodePlatform(clusterDir: string, lessonsDir: string): BackendPla
     dial: tcpDial,
     recordings: recordingDirectory(join(clusterDir, 'tape')),
     demoMarker: markerFile(join(clusterDir, 'demo-load')),
+    lossMarker: markerFile(join(clusterDir, 'loss-check.json')),
     lessons: lessonFiles(lessonsDir),
   };
 }
 
-function markerFile(path: string): DemoLoadMarker {
+function markerFile(path: string): StateMarker {
   return {
     read() {
       try {
@@ -31,7 +32,7 @@ function markerFile(path: string): DemoLoadMarker {
         if (text === null) rmSync(path, { force: true });
         else writeFileSync(path, text);
       } catch {
-        // The switch still works on a full disk; it is only not remembered.
+        // The app still works on a full disk; the state is only not remembered.
       }
     },
   };

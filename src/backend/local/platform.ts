@@ -2,7 +2,7 @@
 
 import type { Dial } from '../../../engine/client/dial.ts';
 import { type ClientStream, streamDial } from '../../../engine/client/stream-dial.ts';
-import type { DemoLoadMarker } from '../clients/demo-load.ts';
+import type { StateMarker } from '../clients/demo-load.ts';
 import type { LessonSource } from '../lessons/lesson-catalog.ts';
 import { memoryRecordingStorage, type RecordingStorage } from '../recorder/recording-storage.ts';
 
@@ -10,7 +10,8 @@ export interface BackendPlatform {
   /** Connects the backend's clients to the nodes. */
   dial: Dial;
   recordings: RecordingStorage;
-  demoMarker: DemoLoadMarker;
+  demoMarker: StateMarker;
+  lossMarker: StateMarker;
   lessons: LessonSource;
 }
 
@@ -24,6 +25,7 @@ export function memoryPlatform(
     recordings: memoryRecordingStorage(),
     // A cluster in memory has no next launch.
     demoMarker: { read: () => null, write: () => {} },
+    lossMarker: { read: () => null, write: () => {} },
     lessons,
   };
 }
