@@ -101,6 +101,11 @@ const PARTS = [
     files: ['test/src/backend/steps/sandbox-properties.test.ts'],
     volume: 10,
   }),
+  tests('window', {
+    what: "the window's actions and verdicts under random faults, compared with a separate client and the disks",
+    files: ['test/src/window/truth.test.ts'],
+    volume: 170,
+  }),
   tests('recordings', {
     what: 'simulated runs, which must be deterministic and write recordings that pass the checker',
     files: [

@@ -44,6 +44,8 @@ export interface MemoryHost {
   dial(address: string): SimulatedStream;
   /** Returns the names of the files in a data directory; none if it does not exist. */
   fileNames(dataDir: string): string[];
+  /** Returns the simulated disk of a data directory, without its injected faults. */
+  fileSystemOf(dataDir: string): MemoryDirectory['fs'] | undefined;
   /** Deletes a data directory. Its node must not be running. */
   removeDirectory(dataDir: string): void;
   /** Resolves when all work that is due is done. Virtual time passes only while a node needs it to answer its parent. */
@@ -118,6 +120,7 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
     clock,
     dial: (address) => clients.dial(hostProcess, address),
     fileNames: (dataDir) => directories.get(dataDir)?.fileNames() ?? [],
+    fileSystemOf: (dataDir) => directories.get(dataDir)?.fs,
     removeDirectory: (dataDir) => void directories.delete(dataDir),
     idle: () => scheduler.idle(),
     advance: (ms) => scheduler.advance(ms),

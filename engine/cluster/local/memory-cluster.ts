@@ -36,6 +36,7 @@ interface MemoryClusterOptions {
 interface MemoryCluster extends ClusterHost {
   /** Opens a client connection to a node. */
   readonly connect: MemoryHost['dial'];
+  readonly fileSystemOf: MemoryHost['fileSystemOf'];
 }
 
 export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptions): MemoryCluster {
@@ -74,6 +75,7 @@ export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptio
     moved: () => [],
     idle: () => host.idle(),
     connect: (address) => host.dial(address),
+    fileSystemOf: (dataDir) => host.fileSystemOf(dataDir),
     setRules: isSandbox ? setRules : undefined,
   };
 }

@@ -19,8 +19,12 @@ export function openMemoryBackend(options: { nodes?: number; sandbox?: true } = 
 }
 
 /** Creates a cluster whose data outlives its backend. Each call of `launch` is one launch of the app. */
-export function persistentMemoryCluster(nodes = 3, overrides: Partial<BackendPlatform> = {}) {
-  const cluster = openMemoryCluster({ nodes, isSandbox: false, seed: OPTIONS.seed });
+export function persistentMemoryCluster(
+  nodes = 3,
+  overrides: Partial<BackendPlatform> = {},
+  seed: number = OPTIONS.seed,
+) {
+  const cluster = openMemoryCluster({ nodes, isSandbox: false, seed });
   const platform = () => ({ ...memoryPlatform(cluster.connect, OPTIONS.lessons), ...overrides });
   let launches = 0;
   const launch = async (): Promise<PanelHost> => {
@@ -28,13 +32,16 @@ export function persistentMemoryCluster(nodes = 3, overrides: Partial<BackendPla
       isNew: { value: launches++ === 0 },
       close: { value: async () => {} },
     });
-    return createClusterBackend(OPTIONS, {
-      cluster: { ...cluster, folder, ports: await cluster.choosePorts() },
-      platform: platform(),
-      system: OPTIONS.system,
-      openTemporary: (count, isSandbox) =>
-        createMemoryBackend({ ...OPTIONS, nodes: count, sandbox: isSandbox || undefined, isStandIn: true }),
-    });
+    return createClusterBackend(
+      { ...OPTIONS, seed },
+      {
+        cluster: { ...cluster, folder, ports: await cluster.choosePorts() },
+        platform: platform(),
+        system: OPTIONS.system,
+        openTemporary: (count, isSandbox) =>
+          createMemoryBackend({ ...OPTIONS, nodes: count, sandbox: isSandbox || undefined, isStandIn: true }),
+      },
+    );
   };
-  return { launch, folder: cluster.folder, dial: platform().dial };
+  return { launch, folder: cluster.folder, dial: platform().dial, fileSystemOf: cluster.fileSystemOf };
 }

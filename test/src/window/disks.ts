@@ -1,0 +1,78 @@
+// Reads the memory disks directly, and remembers which entries were committed.
+import { crc32 } from '../../../engine/protocol/bytes/crc32.ts';
+import { folderOf } from '../../../engine/replica/storage/files/file-system.ts';
+import type { MemoryFileSystem } from '../../../engine/replica/storage/files/memory-file-system.ts';
+import { inspectLog } from '../../../engine/replica/storage/log/log-inspect.ts';
+import { recoverLog } from '../../../engine/replica/storage/log/recovery.ts';
+import { inspectSnapshot } from '../../../engine/replica/storage/snapshots/snapshot-inspect.ts';
+
+interface StoredEntry {
+  index: number;
+  term: number;
+  /** Includes a checksum, because a cluster that has lost its votes can use a term twice. */
+  id: string;
+}
+
+export interface Disk {
+  snapshotIndex: number;
+  /** The entries after the snapshot that a start would recover, by index. */
+  recoverable: Map<number, StoredEntry>;
+  /** All valid records, including those after a damaged one, by index. */
+  written: Map<number, StoredEntry>;
+  /** The damage that a start would find. */
+  damage: string[];
+}
+
+function stored({ index, term, data }: { index: number; term: number; data: Uint8Array }): StoredEntry {
+  return { index, term, id: `${index}/${term}/${crc32(data, 0, data.length)}` };
+}
+
+export async function readDisk(live: MemoryFileSystem | undefined): Promise<Disk> {
+  const disk: Disk = { snapshotIndex: 0, recoverable: new Map(), written: new Map(), damage: [] };
+  const fs = live?.afterKill();
+  const [directory] = fs?.paths().map(folderOf).sort() ?? [];
+  if (fs === undefined || directory === undefined) return { ...disk, damage: ['no files'] };
+  let snapshot = { index: 0, term: 0 };
+  for (const name of (await fs.readdir(directory)).filter((file) => file.endsWith('.snap')).sort()) {
+    const { identity, problem } = await inspectSnapshot(fs, `${directory}/${name}`);
+    if (identity !== null && problem === null)
+      snapshot = { index: identity.lastIncludedIndex, term: identity.lastIncludedTerm };
+  }
+  disk.snapshotIndex = snapshot.index;
+  try {
+    const { replay, lastDurableIndexKnown } = await recoverLog(fs, directory, snapshot);
+    for (const entry of replay.entries) disk.recoverable.set(entry.index, stored(entry));
+    if (lastDurableIndexKnown > replay.lastIndex) disk.damage.push(`lost entry ${replay.lastIndex + 1}`);
+    for await (const record of inspectLog(fs, directory))
+      if (record.kind === 'entry' && !record.givenUp) disk.written.set(record.index, stored(record));
+  } catch (error) {
+    disk.damage.push(String(error));
+  }
+  return disk;
+}
+
+export class CommittedEntries {
+  /** The entries that a majority has stored. Every committed entry is among them. */
+  readonly #entries = new Map<string, StoredEntry>();
+  /** Whether one of them has been replaced on a disk, or could be recovered from none. */
+  hasLostOne = false;
+
+  observe(disks: readonly Disk[]): void {
+    for (const { written } of disks) {
+      for (const entry of written.values()) {
+        const holders = disks.filter((disk) => disk.written.get(entry.index)?.id === entry.id);
+        if (holders.length > disks.length / 2) this.#entries.set(entry.id, entry);
+      }
+    }
+    for (const { index, term, id } of this.#entries.values()) {
+      const isKept = disks.some(
+        (disk) => disk.snapshotIndex >= index || disk.recoverable.get(index)?.id === id,
+      );
+      const isReplaced = disks.some(({ written }) => {
+        const other = written.get(index);
+        return other !== undefined && other.id !== id && other.term >= term;
+      });
+      this.hasLostOne ||= !isKept || isReplaced;
+    }
+  }
+}

@@ -1,0 +1,114 @@
+// The window without React: it follows a backend, lists the enabled actions, and derives the texts. It does not
+// report itself as visible, so the demo load stays paused. Plans use a lighter load.
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
+import { sleep } from '../../../engine/client/timer.ts';
+import type { WindowHost } from '../../../src/backend/backend.ts';
+import type { PanelHost } from '../../../src/backend/cluster-backend.ts';
+import { createSwitchableHost } from '../../../src/backend/switchable-backend.ts';
+import { stripOf } from '../../../src/renderer/features/results/strip-content.ts';
+import type { Action } from '../../../src/renderer/model/actions/action.ts';
+import { allActions } from '../../../src/renderer/model/actions/cluster-actions.ts';
+import { healthOf } from '../../../src/renderer/model/cluster/health.ts';
+import { refusalOf } from '../../../src/shared/console/refusal.ts';
+import type { ConsoleReply } from '../../../src/shared/contract.ts';
+import { type Mode, modeOf } from '../../../src/shared/mode.ts';
+import { wayOutOf } from '../../../src/shared/way-out.ts';
+import { contentOf, incompleteTexts } from './texts.ts';
+
+/** The shortest time between two clicks. */
+const REACTION_MS = 300;
+
+export class HeadlessWindow {
+  /** The steps so far, each with its time and its reply. */
+  readonly transcript: string[] = [];
+  view!: ClusterView;
+  #host!: WindowHost;
+
+  get mode(): Mode {
+    return modeOf(this.#host.info, this.view);
+  }
+
+  async open(own: PanelHost): Promise<void> {
+    const host = createSwitchableHost({
+      own,
+      attach: () => Promise.reject(new Error('No cluster to attach to.')),
+    });
+    const load = async (): Promise<void> => {
+      this.view = await host.call('cluster:view', undefined);
+    };
+    this.#host = host;
+    await load();
+    host.onSwitched?.(load);
+    host.onBatch((batch) => {
+      if (host === this.#host) this.view = reduceBatch(this.view, batch);
+    });
+    await own.started;
+    this.#record('launch');
+  }
+
+  close(): Promise<void> {
+    return this.#host.close();
+  }
+
+  /** Returns the enabled actions of the menus, the palette and the strip. */
+  enabledActions(): Action[] {
+    const { mode, view } = this;
+    return [
+      ...allActions(mode, view).filter(({ obstacle }) => obstacle === undefined),
+      ...wayOutOf(view).filter(({ command }) => refusalOf(command, mode, view) === null),
+    ];
+  }
+
+  /** Performs an enabled action, and checks property 1. */
+  async click({ label, command }: Action): Promise<void> {
+    const refusal = refusalOf(command, this.mode, this.view);
+    this.assert(1, refusal === null, `"${label}" is offered but disabled: ${refusal?.reason}`);
+    const faulty = this.view.nodes.filter(({ disk }) => disk.length > 0).map(({ process }) => process.nodeId);
+    const offeredRepair = this.#offersRepair();
+    const reply = await this.#host.call('command', { command });
+    const text = this.#record(`${label} ${JSON.stringify(command)}`, reply);
+    await sleep(REACTION_MS);
+    // Only a start reveals the damage of a node that is down. Heal all then reports it, and the window must offer Repair.
+    const revealsDamage = command.type === 'heal' && !offeredRepair && this.#offersRepair();
+    // An accepted command can trigger an injected disk error, which ends the node that performs it.
+    const triggersFault = this.view.nodes.some(
+      ({ process }) => faulty.includes(process.nodeId) && process.exit?.code === 74,
+    );
+    this.assert(
+      1,
+      reply.ok || revealsDamage || triggersFault,
+      `${command.type} is enabled but failed with ${reply.code}: ${text}`,
+    );
+  }
+
+  /** Runs a console line, and returns whether it succeeded. */
+  async type(line: string): Promise<boolean> {
+    const reply = await this.#host.call('console:execute', { line });
+    this.#record(line, reply);
+    await sleep(REACTION_MS);
+    return reply.ok;
+  }
+
+  /** Property 6. */
+  checkTexts(): void {
+    const texts = incompleteTexts(contentOf(this.mode, this.view));
+    this.assert(6, texts.length === 0, `incomplete text: ${JSON.stringify(texts)}`);
+  }
+
+  assert(property: number, holds: boolean, violation: string): void {
+    if (holds) return;
+    this.#record(`Strip: ${JSON.stringify(stripOf(this.view))}`);
+    throw new Error([`property ${property}: ${violation}`, ...this.transcript].join('\n'));
+  }
+
+  #offersRepair(): boolean {
+    return wayOutOf(this.view).some(({ command }) => command.type === 'repair');
+  }
+
+  #record(step: string, reply?: ConsoleReply): string {
+    const text = reply?.lines.map((line) => line.text).join(' ') ?? '';
+    this.transcript.push(`${performance.now()} ms [${healthOf(this.view).words}] ${step} ${text}`);
+    return text;
+  }
+}

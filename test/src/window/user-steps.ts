@@ -1,0 +1,142 @@
+// The steps of a random user, as fast-check commands. The model is the window, which decides what can be clicked.
+import fc from 'fast-check';
+import type { Action } from '../../../src/renderer/model/actions/action.ts';
+import type { HeadlessWindow } from './headless-window.ts';
+import { TruthRun } from './truth-run.ts';
+import { inVirtualTime } from './virtual-time.ts';
+
+export type Step = fc.AsyncCommand<HeadlessWindow, TruthRun>;
+
+/** Returns the type of an action's command. Disk faults and power cuts are divided further. */
+function kindOf({ command }: Action): string {
+  if (command.type === 'fault') return command.fault.id;
+  return command.type === 'powerCut' && command.target === null ? 'powerCutAll' : command.type;
+}
+
+function nodeOf({ command }: Action): number | null {
+  return 'target' in command && command.target?.kind === 'node' ? command.target.nodeId : null;
+}
+
+function step(name: string, run: (truth: TruthRun) => Promise<unknown>): Step {
+  return {
+    check: () => true,
+    async run(_window, truth) {
+      await run(truth);
+      await truth.check();
+    },
+    toString: () => name,
+  };
+}
+
+/** Clicks an enabled action of one kind on up to `nodes` nodes. `choice` selects the action, and the kind for `any`. */
+export function click(kind: string, nodes = 1, choice = 0): Step {
+  const clicks = step(`click('${kind}', ${nodes}, ${choice})`, async (truth) => {
+    const kinds = [...new Set(truth.window.enabledActions().map(kindOf))];
+    const chosen = kind === 'any' ? kinds[choice % kinds.length] : kind;
+    const visited = new Set<number | null>();
+    while (visited.size < nodes) {
+      const actions = truth.window
+        .enabledActions()
+        .filter((action) => kindOf(action) === chosen && !visited.has(nodeOf(action)));
+      const action = actions[Math.floor(choice / kinds.length) % actions.length];
+      if (action === undefined) return;
+      visited.add(nodeOf(action));
+      await truth.click(action);
+    }
+  });
+  return {
+    ...clicks,
+    check: (window) => kind === 'any' || window.enabledActions().some((action) => kindOf(action) === kind),
+  };
+}
+
+export const WRITE = step('WRITE', (truth) => truth.writeInConsole());
+export const RELAUNCH = step('RELAUNCH', (truth) => truth.relaunch());
+const WAY_OUT = step('WAY_OUT', (truth) => truth.followWayOut());
+
+function clicks(weight: number, kinds: string[], nodes = [1]): fc.WeightedArbitrary<Step> {
+  const choices = fc.tuple(fc.constantFrom(...kinds), fc.constantFrom(...nodes), fc.nat(9999));
+  return { weight, arbitrary: choices.map((chosen) => click(...chosen)) };
+}
+
+/** Joins steps that chance would rarely put in this order. */
+function sequence(weight: number, ...parts: fc.WeightedArbitrary<Step>[]): fc.WeightedArbitrary<Step> {
+  const join = (steps: Step[]): Step => ({
+    check: () => true,
+    run: (model, real) => fc.asyncModelRun(() => ({ model, real }), steps),
+    toString: () => steps.join(),
+  });
+  return { weight, arbitrary: fc.tuple(...parts.map(({ arbitrary }) => arbitrary)).map(join) };
+}
+
+const DAMAGE = clicks(3, ['corrupt', 'bit-flip'], [1, 1, 2, 5]);
+const LIE = clicks(1, ['sync-lies'], [1, 2, 5, 5]);
+const CRASH = clicks(3, ['powerCutAll', 'powerCut', 'powerCut', 'kill', 'restart'], [1, 2, 5]);
+const STALL = clicks(1, ['sync-delay', 'sync-hangs', 'disk-full', 'pause', 'kill', 'link'], [1, 2, 3]);
+const HEAL = clicks(3, ['heal']);
+const TYPE = { weight: 1, arbitrary: fc.constant(WRITE) };
+
+/** Favors the faults that damage data, and the actions that reveal the damage. */
+const FAULT_STEPS = fc.oneof(
+  clicks(8, ['any']),
+  clicks(3, ['link', 'partition', 'killLeader', 'wipe']),
+  DAMAGE,
+  LIE,
+  CRASH,
+  STALL,
+  HEAL,
+  TYPE,
+  sequence(2, LIE, CRASH, HEAL),
+  sequence(1, LIE, CRASH),
+  sequence(1, DAMAGE, CRASH),
+  sequence(2, STALL, TYPE),
+  { weight: 2, arbitrary: fc.constantFrom(RELAUNCH, WAY_OUT) },
+);
+
+/** In step mode, nothing happens unless the user fires timeouts and delivers messages. */
+const STEPPING_STEPS = fc.oneof(clicks(3, ['any']), {
+  weight: 2,
+  arbitrary: fc
+    .constantFrom('timeout n1', 'timeout n2', 'settle', 'settle', 'set x 1')
+    .map((line) => step(line, ({ window }) => window.type(line))),
+});
+
+interface Plan {
+  seed: number;
+  nodes: number;
+  /** The console lines that run before the steps. */
+  setup: readonly string[];
+  steps: Iterable<Step>;
+}
+
+/** Runs the steps, follows the way out and restarts all nodes. Returns the transcript, or throws it with a violation. */
+export function runPlan({ seed, nodes, setup, steps }: Plan): Promise<string[]> {
+  return inVirtualTime(seed, async () => {
+    const truth = new TruthRun(nodes, seed);
+    const { window } = truth;
+    await truth.launch(setup);
+    await fc.asyncModelRun(() => ({ model: window, real: truth }), steps);
+    await truth.followWayOut();
+    await truth.restartAll(seed % 2 === 0 ? 'launch' : 'powerCut');
+    await window.close();
+    return window.transcript;
+  });
+}
+
+/** Returns the plans of one seed. Most have three nodes and no load, which costs the least time. */
+export function plans(seed: number, mode: 'running' | 'step' | 'sandbox'): fc.Arbitrary<Plan> {
+  const enter = {
+    running: [],
+    step: ['step on'],
+    sandbox: ['sandbox', 'timeout n1', 'settle', 'set x 0', 'settle'],
+  }[mode];
+  return fc.record({
+    seed: fc.constant(seed),
+    nodes: fc.constantFrom(3, 3, 3, 3, 3, 5),
+    setup: fc.constantFrom('load stop', 'load stop', 'load 5 --clients 1').map((load) => [load, ...enter]),
+    steps: fc.commands([mode === 'running' ? FAULT_STEPS : STEPPING_STEPS], {
+      maxCommands: { running: 8, step: 14, sandbox: 30 }[mode],
+      size: 'max',
+    }),
+  });
+}
