@@ -99,7 +99,8 @@ export class WriteStalls {
 function canCommit(view: View, hasFailed: boolean): boolean {
   const nodes = view.nodes.map((node) => {
     const { status, disk } = node;
-    if (hasFailed || status === null || disk.some(({ effect }) => effect.kind === 'hang')) return node;
+    if (hasFailed) return { ...node, disk: disk.filter(({ effect }) => effect.kind !== 'delay') };
+    if (status === null || disk.some(({ effect }) => effect.kind === 'hang')) return node;
     return { ...node, status: { ...status, alarms: status.alarms.filter((alarm) => alarm !== 'diskHung') } };
   });
   return leaderOf(view) !== null && quorumState({ nodes }).obstacle === null;
