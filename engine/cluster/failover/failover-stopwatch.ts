@@ -60,6 +60,9 @@ interface Outage {
   /** The cause is the old leader's own end, not what others did about it. */
   isExplained: boolean;
   from: { nodeId: NodeId; term: number };
+  /** The lost leader's term. `from.term` is lower if the cluster has lost that term. */
+  fromTerm: number;
+  hasRestart?: true;
   /** Certain: the leader is gone. Otherwise an election was merely tried. */
   certain: boolean;
   /** Whether the leader was paused. If it is resumed early, it goes on in its term. */
@@ -163,6 +166,7 @@ export class FailoverStopwatch {
   /** To be called for each event of a node. */
   event({ nodeId, event }: NodeEvent): void {
     if (event.type === 'roleChanged' && event.to === 'leader') this.#elected({ nodeId, term: event.term });
+    if (event.type === 'started' && this.#outage !== null) this.#outage.hasRestart = true;
     // From here on it takes no writes, though it answers reads. [E10]
     if (event.type === 'transferStarted') this.disrupted(nodeId);
     if (event.type === 'transferEnded' && !event.completed) this.#disruption = null;
@@ -298,6 +302,7 @@ export class FailoverStopwatch {
     return {
       ...how,
       from,
+      fromTerm: from.term,
       since,
       openedAt: now,
       lastAcknowledgedAt: isWriting ? this.#lastAcknowledgedAt : since,
@@ -308,7 +313,10 @@ export class FailoverStopwatch {
   }
 
   #elected(leader: { nodeId: NodeId; term: number }): void {
-    const before = this.#leader;
+    const [before, outage] = [this.#leader, this.#outage];
+    // After a lying fsync, restarted nodes can elect a leader in a term that was already used.
+    if (outage?.hasRestart && before === null && leader.term <= outage.from.term)
+      outage.from = { ...outage.from, term: leader.term - 1 };
     if (before?.isGuessed && leader.term === before.term) this.#leader = leader;
     if (before !== null && leader.term <= before.term) return;
     // When it is the same node in a higher term, it was not lost in between: there would have been an event.
@@ -380,7 +388,7 @@ export class FailoverStopwatch {
       measuredFrom: outage.measuredFrom,
       cause: outage.cause,
       fromLeader: outage.from.nodeId,
-      fromTerm: outage.from.term,
+      fromTerm: outage.fromTerm,
       toLeader: ack === null ? null : this.#nextLeader(outage, ack),
       toTerm: ack === null ? null : this.#nextTerm(outage, ack),
     };

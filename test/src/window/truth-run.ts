@@ -95,10 +95,10 @@ export class TruthRun {
     await sleep(SETTLE_MS);
     const wasHealthy = this.#isHealthy();
     const missing = await this.#missingKeys();
+    const sentAt = wallClockMs();
     const deadlineMs = this.#working === null ? SETTLE_MS : WRITE_MS_MAX;
     const term = missing === null ? null : await this.#witness.write(deadlineMs);
-    const writtenAt = wallClockMs();
-    if (term !== this.#working?.term) this.#working = term === null ? null : { since: writtenAt, term };
+    if (term !== this.#working?.term) this.#working = term === null ? null : { since: wallClockMs(), term };
     if (wasHealthy) window.assert(2, term !== null, 'Healthy, but a read or write failed');
     if (term !== null) await sleep(REPORT_MS);
     const damage = (await this.#witness.readDisks()).flatMap((disk) => disk.damage);
@@ -109,7 +109,7 @@ export class TruthRun {
     }
     const isLossTrue = !this.#reportsLoss() || this.#witness.committed.hasLostOne;
     window.assert(3, isLossTrue, 'a loss is reported, but no committed entry is gone');
-    this.#checkOutages(writtenAt);
+    this.#checkOutages(sentAt);
     window.checkTexts();
     return missing ?? [];
   }
@@ -154,7 +154,8 @@ export class TruthRun {
     window.assert(2, missing?.length === 0, `Healthy, but a restart lost keys: ${missing}`);
   }
 
-  #checkOutages(writtenAt: number): void {
+  /** A write shows that the leader accepted writes when it was sent, but not while it waited. */
+  #checkOutages(sentAt: number): void {
     const { window } = this;
     const isReported = (from: number, to: number): boolean =>
       outagesOf(window.view).some((outage) => outage.from < to && (outage.to ?? to) > from);
@@ -165,9 +166,9 @@ export class TruthRun {
       const { kind } = result.verdict.availability;
       window.assert(4, kind === 'gap' || kind === 'unavailable', `writes failed, but the verdict is ${kind}`);
     }
-    const from = (this.#working?.since ?? writtenAt) + SETTLE_MS;
-    if (from < writtenAt)
-      window.assert(4, !isReported(from, writtenAt), 'an outage is reported, but a quorum worked throughout');
+    const from = (this.#working?.since ?? sentAt) + SETTLE_MS;
+    if (from < sentAt)
+      window.assert(4, !isReported(from, sentAt), 'an outage is reported, but a quorum worked throughout');
   }
 
   async #missingKeys(): Promise<string[] | null> {

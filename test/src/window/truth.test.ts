@@ -52,6 +52,15 @@ const CASES: Record<string, Step[]> = {
     RELAUNCH,
     RELAUNCH,
   ],
+  'a power cut that lets a term repeat': [
+    click('sync-lies', 3),
+    click('stepDown'),
+    click('stepDown'),
+    click('powerCutAll'),
+    click('heal'),
+    WRITE,
+    WRITE,
+  ],
   'a rejected write on an idle cluster': [click('kill', 2), WRITE, click('heal')],
 };
 
