@@ -2,7 +2,7 @@
 import { assess, lossIn, type Problem } from '../../engine/analysis/model/assessment.ts';
 import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
 import { exitCause } from '../../engine/analysis/model/exit-cause.ts';
-import { damagesMajority } from '../../engine/analysis/model/quorum.ts';
+import { damagesMajority, needsNewTerm } from '../../engine/analysis/model/quorum.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 import type { ConsoleCommand } from './console/command.ts';
 
@@ -51,6 +51,7 @@ function remedyOf(problem: Problem, view: ClusterView): Remedy | null {
     case 'damage': {
       const { cause, isDetected } = problem.damage;
       if (cause === 'diverged' || failedStarts(view).includes(nodeId)) return HEAL_ALL;
+      if (view.nodes.some(({ status }) => needsNewTerm(status, assess(view).leader?.status))) return HEAL_ALL;
       if (isDetected || view.nodes.some(({ process }) => process.state === 'starting')) return null;
       // A restarted node loses its vote until it is repaired, so the other nodes must be an intact majority.
       return cause === 'unsynced' || damagesMajority(view, [])

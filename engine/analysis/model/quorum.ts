@@ -1,7 +1,7 @@
 // Decides whether a majority of the voters can work together, and names the obstacle if it cannot.
 import { reports } from '../../protocol/control/engine-profile.ts';
 import { type DiskFault, diskFaultCost } from '../../protocol/control/faults.ts';
-import type { Alarm } from '../../protocol/control/node-status.ts';
+import type { Alarm, NodeStatus } from '../../protocol/control/node-status.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { ClusterView, NodeView } from './cluster-view.ts';
 import { leaderOf } from './leader.ts';
@@ -137,6 +137,19 @@ export function needsRepair(view: View): boolean {
     (node) =>
       hasAlarm(node, 'diverged') ||
       (!hasLeader && (hasAlarm(node, 'refetching') || node.process.damage?.isDetected === true)),
+  );
+}
+
+/**
+ * Returns whether a node has the leader's whole log and still waits for lost entries, as after lying fsyncs let a term
+ * repeat. Only further writes or a new term end that wait. [E11]
+ */
+export function needsNewTerm(status: NodeStatus | null, leader: NodeStatus | null | undefined): boolean {
+  const { from = 0, to = 0 } = status?.raft.refetching ?? {};
+  return (
+    !!leader &&
+    status?.raft.lastLogTerm === leader.raft.currentTerm &&
+    Math.min(from, to) > leader.raft.lastIndex
   );
 }
 

@@ -1,4 +1,5 @@
 // Repairs damaged nodes: from the leader while a majority can vote, and otherwise from the most complete log on disk.
+import { needsNewTerm } from '../../../engine/analysis/model/quorum.ts';
 import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
 import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
 import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
@@ -115,6 +116,7 @@ export class DamageRepair {
   #catchUp(): Promise<boolean> {
     const { cluster } = this.#parts;
     let goalIndex: number | undefined;
+    let isTransferring = false;
     const hasCaughtUp = (node: ManagedNode): boolean => {
       const { leaderId = 0, lastApplied = 0 } = node.status?.raft ?? {};
       return leaderId !== 0 && lastApplied >= (goalIndex ?? 0) && !this.#isFetching(node);
@@ -122,6 +124,13 @@ export class DamageRepair {
     return this.#until('the damaged nodes to catch up', () => {
       if (this.#members.some(({ status }) => status === null)) return false;
       if (cluster.leaderId === 0 && !this.#canElect()) throw new Error(NO_MAJORITY);
+      const isStuck = this.#members.some(({ status }) => needsNewTerm(status, cluster.leader));
+      if (isStuck && !isTransferring && cluster.leaderId !== 0) {
+        isTransferring = true;
+        const leader = cluster.node(cluster.leaderId);
+        // If the leader rejects the transfer, the wait reports its timeout.
+        leader.act({ kind: 'stepDown' }).catch(() => undefined);
+      }
       goalIndex ??= cluster.leader?.raft.commitIndex;
       return (
         cluster.leaderId !== 0 && this.#members.every((node) => this.#hasDiverged(node) || hasCaughtUp(node))

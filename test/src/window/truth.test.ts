@@ -13,25 +13,31 @@ import { click, plans, RELAUNCH, runPlan, type Step, WRITE } from './user-steps.
 /** Limits the time for shrinking. A run that has begun always finishes, because it owns the global clock. */
 const SHRINK_MS_MAX = 30_000;
 
+/** 810054: on an idle cluster, a node waited for a lost entry that the leader did not have. */
+const FOUND = { running: [810_054], step: [], sandbox: [] };
+
 for (const [mode, count] of [
   ['running', 3],
   ['step', 1],
   ['sandbox', 1],
 ] as const) {
-  test.each(seedsFrom(SEED, count * VOLUME))(`the window is true in ${mode} mode (%i)`, async (seed) => {
-    const property = fc.asyncProperty(plans(seed, mode), async (plan) => void (await runPlan(plan)));
-    const result = await fc.check(property, {
-      seed,
-      numRuns: 1,
-      unbiased: true,
-      skipAllAfterTimeLimit: SHRINK_MS_MAX,
-    });
-    if (!result.failed) return;
-    const replay = `QUORUMLAB_SEED=${seed} npx vitest run test/src/window`;
-    throw new Error(`seed ${seed}: ${fc.stringify(result.counterexample)}\nReplay: ${replay}`, {
-      cause: result.errorInstance,
-    });
-  });
+  test.each([...FOUND[mode], ...seedsFrom(SEED, count * VOLUME)])(
+    `the window is true in ${mode} mode (%i)`,
+    async (seed) => {
+      const property = fc.asyncProperty(plans(seed, mode), async (plan) => void (await runPlan(plan)));
+      const result = await fc.check(property, {
+        seed,
+        numRuns: 1,
+        unbiased: true,
+        skipAllAfterTimeLimit: SHRINK_MS_MAX,
+      });
+      if (!result.failed) return;
+      const replay = `QUORUMLAB_SEED=${seed} npx vitest run test/src/window`;
+      throw new Error(`seed ${seed}: ${fc.stringify(result.counterexample)}\nReplay: ${replay}`, {
+        cause: result.errorInstance,
+      });
+    },
+  );
 }
 
 const CASES: Record<string, Step[]> = {
