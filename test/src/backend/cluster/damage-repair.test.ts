@@ -11,7 +11,10 @@ const KEYS = ['a', 'b', 'c', 'd'];
 async function start(nodes = 3) {
   const host = openMemoryCluster({ nodes, isSandbox: false, seed: 1 });
   const cluster = await supervise(host, streamDial(host.connect));
-  return { ...cluster, folder: host.folder, indexes: await cluster.write(...KEYS) };
+  // Each key gets its own batch on every node, because recovery treats damage in the last batch as a torn write. [W7]
+  const indexes: number[] = [];
+  for (const key of KEYS) indexes.push(...(await cluster.write(key)));
+  return { ...cluster, folder: host.folder, indexes };
 }
 
 test.each([1, 2, 3])('healing repairs corruption on all of %i nodes without a loss', async (nodes) => {
