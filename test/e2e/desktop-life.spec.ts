@@ -77,17 +77,19 @@ async function refusesNonsense({ window }: Desktop): Promise<void> {
     };
     const messageOf = (promise: Promise<unknown>) =>
       promise.then(
-        () => 'was carried out',
+        (reply) => JSON.stringify(reply),
         (error: Error) => error.message,
       );
+    const kill = (nodeId: unknown) =>
+      quorumlab.call('command', { command: { type: 'kill', target: { kind: 'node', nodeId } } });
     return [
       await messageOf(quorumlab.call('process:exit')),
-      await messageOf(quorumlab.call('node:kill', { nodeId: 'all' })),
-      await messageOf(quorumlab.call('node:kill', { nodeId: 7 })),
+      await messageOf(kill('all')),
+      await messageOf(kill(7)),
     ];
   });
   expect(refusals[0]).toContain('Unknown request "process:exit".');
-  expect(refusals[1]).toContain('Invalid argument for node:kill: nodeId');
+  expect(refusals[1]).toContain('Invalid argument for command');
   expect(refusals[2]).toContain('There is no n7');
 }
 

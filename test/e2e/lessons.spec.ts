@@ -111,7 +111,7 @@ test('a lesson on real nodes offers Retry and Skip, and another one gets a tempo
 }) => {
   const panel = new PanelPage(window);
   await panel.ready();
-  await call(window)('workload:demo', undefined);
+  await panel.setLoad(true);
   await expect.poll(() => isLoadRunning(window)).toBe(true);
   await openLesson(
     panel,
@@ -131,9 +131,9 @@ steps:
   await expect(stall).toBeHidden();
   await expect(stall).toContainText('The lesson keeps waiting');
 
-  await call(window)('node:pause', { nodeId: 3 });
+  await call(window)('console:execute', { line: 'pause n3' });
   await expect(stall).toContainText('Expected: n1 is down');
-  await call(window)('node:resume', { nodeId: 3 });
+  await call(window)('console:execute', { line: 'resume n3' });
   await expect(window.getByRole('tab', { name: 'Members' })).toHaveAttribute('aria-selected', 'true');
 
   await panel.button('Skip').click();

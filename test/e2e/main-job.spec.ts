@@ -35,7 +35,7 @@ test('a key survives a leader crash, a disk fault and a restart of the app', asy
     const killed = await panel.killLeader();
     await expect(panel.node(killed)).toContainText('SIGKILL');
     await expect.poll(() => nodes.filter(({ pid }) => !isAlive(pid))).toMatchObject([{ nodeId: killed }]);
-    expect((await panel.view()).failovers).toContainEqual(expect.objectContaining({ fromLeader: killed }));
+    await expect(result).toContainText(`Leader n${killed} killed`);
     return killed;
   });
 

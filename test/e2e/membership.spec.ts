@@ -44,10 +44,11 @@ test('members', async ({ window }) => {
     await expect(window.getByTestId('quorum')).toContainText('2 of 3 votes');
     await panel.button(`Kill n${dead}`).click();
     await expect(panel.node(dead)).toHaveAttribute('data-state', 'crashed');
-    await panel.choose(needed, 'Remove from cluster…');
-    await expect(window.getByRole('alertdialog')).toContainText(/Not now\..*need 2 of \d for a quorum/);
-    await expect(panel.button(`Remove n${needed}`)).toBeDisabled();
-    await panel.button('Cancel').click();
+    await panel.button(`More for n${needed}`).click();
+    const remove = window.getByRole('menuitem', { name: 'Remove from cluster…' });
+    await expect(remove).toBeDisabled();
+    await expect(remove).toHaveAttribute('title', /need 2 of \d for a quorum/);
+    await window.keyboard.press('Escape');
     expect(await panel.run('heal')).toMatch(/all nodes up/);
   });
 
