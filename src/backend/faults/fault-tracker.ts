@@ -11,12 +11,11 @@ import type {
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { hasMajority } from '../../../engine/analysis/model/membership.ts';
 import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
-import type { WriteStage } from '../recorder/observed-client.ts';
 import { CommitMark } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
 import { parseStoredLoss, type StoredLoss } from './stored-loss.ts';
 import type { AcknowledgedWrite, EntryReader, LossCheck, LossCount } from './write-ledger.ts';
-import { WriteStalls } from './write-stalls.ts';
+import { type WriteStage, WriteStalls } from './write-stalls.ts';
 
 /** The delay of a read-back after a phase, so that one read-back covers the events that belong together. */
 const SETTLE_MS = 300;

@@ -14,7 +14,9 @@ import {
 } from '../../../engine/analysis/model/fault-result.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { quorumState } from '../../../engine/analysis/model/quorum.ts';
-import type { WriteStage } from '../recorder/observed-client.ts';
+
+/** `failed`: the cluster could not commit the write. `dropped`: it ended otherwise, for example because it was invalid. */
+export type WriteStage = 'sent' | 'acknowledged' | 'failed' | 'dropped';
 
 type View = Pick<ClusterView, 'nodes' | 'failovers' | 'step'>;
 

@@ -6,6 +6,7 @@ import { ClientError } from '../../../engine/client/client-error.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { TransactionOperation } from '../../../engine/protocol/json-lines/client-operation.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
+import type { WriteStage } from '../faults/write-stalls.ts';
 import type { AnsweredOperation } from './client-checker.ts';
 import type { EndedOperation } from './slow-operations.ts';
 
@@ -24,9 +25,6 @@ interface Answer {
 }
 
 type Method = (...parameters: readonly unknown[]) => Promise<Answer>;
-
-/** `failed`: the cluster could not commit the write. `dropped`: it ended otherwise, for example because it was invalid. */
-export type WriteStage = 'sent' | 'acknowledged' | 'failed' | 'dropped';
 
 const UNAVAILABLE_CODES: readonly string[] = ['UNAVAILABLE', 'TIMEOUT', 'NO_SPACE'];
 

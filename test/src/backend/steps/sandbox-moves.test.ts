@@ -113,7 +113,7 @@ describe('Play', () => {
   });
 
   it('makes the due move at its time, as the same move by hand does', async () => {
-    const { host, run, view, state } = await openSandbox();
+    const { run, view, state } = await openSandbox();
     const start = (await view()).step?.moves;
     expect(start?.timers.map(({ remaining }) => remaining)).toEqual([1, 1, 1]);
     const played = await run('play');

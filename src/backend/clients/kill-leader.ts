@@ -10,9 +10,9 @@ import { votingSides } from '../../../engine/analysis/model/membership.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { findingsWords, killLeaderRefusal } from '../../shared/failover-experiment.ts';
-import { DEMO_RATE_PER_SECOND } from '../clients/demo-load.ts';
-import { WriteChecker, type WriteCheckerClient, type WriteCheckerOptions } from '../clients/write-checker.ts';
-import type { FaultTracker } from './fault-tracker.ts';
+import type { FaultTracker } from '../faults/fault-tracker.ts';
+import { DEMO_RATE_PER_SECOND } from './demo-load.ts';
+import { WriteChecker, type WriteCheckerClient, type WriteCheckerOptions } from './write-checker.ts';
 
 const PREFIX = 'quorumlab:kill-the-leader:';
 const FAILOVER_MS_MAX = 15_000;

@@ -7,8 +7,8 @@ import type {
 } from '../../../../engine/analysis/model/cluster-view.ts';
 import { initialView, reduceBatch } from '../../../../engine/analysis/reducer/reduce.ts';
 import { ClientError } from '../../../../engine/client/client-error.ts';
+import { KillLeader } from '../../../../src/backend/clients/kill-leader.ts';
 import type { WriteCheckerClient } from '../../../../src/backend/clients/write-checker.ts';
-import { KillLeader } from '../../../../src/backend/faults/kill-leader.ts';
 import { findingsWords } from '../../../../src/shared/failover-experiment.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { batchOf, sampleProcess, sampleStatus } from '../sample-values.ts';
