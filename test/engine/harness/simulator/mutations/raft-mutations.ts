@@ -323,7 +323,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
         to: 'placed: core.volatile.commitIndex >= progress.proposedIndex ? progress.placed : null,',
       },
     ],
-    detections: [{ harness: 'simulator', checker: 'own writes', seed: 86 }],
+    detections: [{ harness: 'simulator', checker: 'own writes', seed: 646, isRare: true }],
   },
   {
     name: 'a deposed leader sends a snapshot',
