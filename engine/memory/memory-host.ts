@@ -104,9 +104,10 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
 
   const runTask = async ([task, ...args]: readonly string[]): Promise<string> => {
     if (task === '--repair-logs') {
-      for (const folder of args) options.onRewrite?.(openDirectory(folder));
-      const logs = args.map((folder) => ({ fs: openDirectory(folder).fs, folder }));
-      return JSON.stringify(await repairClusterLogs(logs, clock));
+      const [current = '', ...folders] = args;
+      for (const folder of folders) options.onRewrite?.(openDirectory(folder));
+      const logs = folders.map((folder) => ({ fs: openDirectory(folder).fs, folder }));
+      return JSON.stringify(await repairClusterLogs(logs, clock, JSON.parse(current)));
     }
     if (task !== '--corrupt-record') throw new Error(`a node in memory has no task ${task}`);
     const request = parseCorruptionRequest(args[0] ?? '');

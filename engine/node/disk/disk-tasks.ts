@@ -6,12 +6,12 @@ import { repairClusterLogs } from '../../replica/storage/repair-cluster-logs.ts'
 import { PROCESS_CLOCK } from '../process/process-clock.ts';
 import { createNodeFileSystem } from './node-file-system.ts';
 
-/** Runs `--repair-logs DIR...` or `--corrupt-record JSON`, and resolves to its result. */
+/** Runs `--repair-logs JSON DIR...` or `--corrupt-record JSON`, and resolves to its result. */
 export async function runDiskTask([task, ...args]: readonly string[]): Promise<object> {
   const fs = createNodeFileSystem();
   if (task === '--repair-logs') {
-    const directories = args.map((folder) => ({ fs, folder }));
-    return repairClusterLogs(directories, PROCESS_CLOCK);
+    const directories = args.slice(1).map((folder) => ({ fs, folder }));
+    return repairClusterLogs(directories, PROCESS_CLOCK, JSON.parse(args[0] ?? ''));
   }
   const request = parseCorruptionRequest(args[0] ?? '');
   if (!existsSync(request.folder)) throw new Error(NO_LOG_TO_CORRUPT);

@@ -52,7 +52,7 @@ export type NodeMessage =
   | { type: 'done'; requestId: number }
   | { type: 'refused'; requestId: number; message: string };
 
-/** The output of the node program's task `--repair-logs DIR...`. */
+/** The output of the node program's task `--repair-logs JSON DIR...`. */
 export interface RepairedLogs {
   /** The data directory whose log all nodes now have. */
   folder: string;

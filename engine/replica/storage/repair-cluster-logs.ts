@@ -1,6 +1,9 @@
 // Gives every node of a stopped cluster the most complete log that remains, and accepts the loss of all other entries.
 // Repairing each log separately would let a majority of short logs outvote the longest one.
 import type { RepairedLogs } from '../../protocol/control/control.ts';
+import { encodeConfiguration } from '../../protocol/operations/configuration-codec.ts';
+import { members } from '../../raft/quorum.ts';
+import { type Configuration, type Entry, EntryKind } from '../../raft/types.ts';
 import type { Clock } from '../platform/clock.ts';
 import { type FileSystem, joinPath } from './files/file-system.ts';
 import { truncateLog } from './log/log-repair.ts';
@@ -17,11 +20,17 @@ const LOG_FILES = /^(segment-|snapshot-|legacy-log-|newest-segments$|closing-mar
 /** A node creates later segments in the size of its settings. */
 const SEGMENT_BYTES = 16 * 1024;
 const COPY_BYTES = 1024 * 1024;
+/** Limits the memory and time that a repair needs. */
+const NOOPS_MAX = 500_000;
 
-/** `directories` must include every member. An interrupted repair can be repeated. */
+/**
+ * `directories` must include every member. `current` lists them as voters, or is null if the members never changed.
+ * An interrupted repair can be repeated.
+ */
 export async function repairClusterLogs(
   directories: readonly Directory[],
   clock: Clock,
+  current: Configuration | null,
 ): Promise<RepairedLogs> {
   const logs: (SurvivingLog & Directory)[] = [];
   for (const { fs, folder } of directories) {
@@ -31,6 +40,9 @@ export async function repairClusterLogs(
   const source = mostCompleteSurvivor(logs);
   if (source === undefined) throw new Error('no data directory was specified');
   const { fs, folder, snapshot, lostSnapshot, lastIndex } = source;
+  const highestIndex = Math.max(...logs.map((log) => log.highestIndex));
+  // The copies replace the votes of the other nodes, so no earlier term may have another election.
+  const term = Math.max(...logs.map(({ currentTerm }) => currentTerm)) + 1;
   await truncateLog({
     fs,
     folder,
@@ -38,8 +50,13 @@ export async function repairClusterLogs(
     snapshot: { index: snapshot?.lastIncludedIndex ?? 0, term: snapshot?.lastIncludedTerm ?? 0 },
     lostSnapshot,
     loseAcknowledged: true,
-    // The copies replace the votes of the other nodes, so no earlier term may have another election.
-    term: Math.max(...logs.map(({ currentTerm }) => currentTerm)) + 1,
+    term,
+    entries: replacements(source, highestIndex, current).map(({ kind, data }, offset) => ({
+      index: lastIndex + 1 + offset,
+      term,
+      kind,
+      data,
+    })),
     segmentBytes: SEGMENT_BYTES,
   });
   // A start would wait for the entries of a damaged snapshot. [W8]
@@ -48,7 +65,22 @@ export async function repairClusterLogs(
   await fs.syncFolder(folder);
   await forgetLoss(fs, folder);
   for (const target of logs) if (target !== source) await replaceLog(source, target);
-  return { folder, lastIndex, highestIndex: Math.max(...logs.map(({ highestIndex }) => highestIndex)) };
+  return { folder, lastIndex, highestIndex };
+}
+
+/** Returns a no-op for each lost entry, so that no revision is reused, and the current members if the log has others. */
+function replacements(
+  { lastIndex, configuration }: SurvivingLog,
+  highestIndex: number,
+  current: Configuration | null,
+): Pick<Entry, 'kind' | 'data'>[] {
+  const noop = { kind: EntryKind.noop, data: new Uint8Array(0) };
+  const noops = Array.from({ length: Math.min(highestIndex - lastIndex, NOOPS_MAX) }, () => noop);
+  if (current === null) return noops;
+  const logged = configuration === null ? [] : members(configuration);
+  const voters = current.voters.filter((id) => logged.includes(id) || !configuration?.former?.includes(id));
+  if (voters.length === logged.length && voters.every((id) => logged.includes(id))) return noops;
+  return [...noops, { kind: EntryKind.configuration, data: encodeConfiguration({ ...current, voters }) }];
 }
 
 /** The target is marked as having lost its data until the copy is complete. [E14] */

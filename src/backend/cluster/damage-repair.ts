@@ -4,7 +4,7 @@ import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.t
 import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
 import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
 import type { RepairedLogs } from '../../../engine/protocol/control/control.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
+import type { Configuration, NodeId } from '../../../engine/raft/types.ts';
 import type { DamageTracker } from './damage-tracker.ts';
 import { pacedDeadlineMs, type Timing, withoutPace } from './timing.ts';
 
@@ -56,7 +56,8 @@ export class DamageRepair {
     const copy = await cluster.folder.keepCopy();
     const kept = copy === null ? '' : ` The old files are in ${copy}`;
     const folders = nodeIds.map((nodeId) => cluster.folder.nodeDir(nodeId));
-    const output = await launcher.runTask(['--repair-logs', ...folders]).catch((error: Error) => {
+    const task = ['--repair-logs', JSON.stringify(this.#changedMembers()), ...folders];
+    const output = await launcher.runTask(task).catch((error: Error) => {
       throw new Error(`The repair failed: ${error.message}. Run "reset --keep" to start over.${kept}`);
     });
     const { folder, lastIndex, highestIndex } = JSON.parse(output) as RepairedLogs;
@@ -65,6 +66,22 @@ export class DamageRepair {
     const report = `All nodes now have the log of n${nodeIds[folders.indexOf(folder)]}, which ends at entry ${lastIndex}.${lost}${kept}`;
     listener.onRemark(report, null);
     return report;
+  }
+
+  #changedMembers(): Configuration | null {
+    const { folder, nodes } = this.#parts.cluster;
+    if (folder.nodes.every(({ joined, present }) => present && !joined)) return null;
+    return {
+      voters: nodes.map(({ nodeId }) => nodeId),
+      votersOutgoing: [],
+      learners: [],
+      addresses: nodes.map(({ nodeId: id, view }) => ({
+        id,
+        client: view.clientAddress,
+        peer: view.peerAddress,
+      })),
+      former: folder.nodes.flatMap(({ nodeId, present }) => (present ? [] : nodeId)),
+    };
   }
 
   async #restartDamaged(): Promise<void> {

@@ -77,8 +77,17 @@ test('Repair keeps the most complete log when no node is intact', async () => {
   await expect(supervisor.heal({ repair: true })).rejects.toThrow('Run "repair"');
   expect(causes()).toEqual(['wipe', 'corruption', 'corruption']);
   expect(await supervisor.repair()).toMatch(/log of n3.*are lost/);
-  await write('e');
+  expect((await write('e'))[0]).toBeGreaterThan(Math.max(...indexes));
   expect([causes(), await present(...KEYS)]).toEqual([[], ['a', 'b']]);
+});
+
+test('Repair does not restore the votes of removed nodes', async () => {
+  const { supervisor, indexes, killAll, present } = await start();
+  await supervisor.corruptRecord(1, { index: indexes[2] });
+  await killAll();
+  for (const id of [2, 3]) await supervisor.removeNode(id, 'setAside');
+  await supervisor.repair();
+  expect(await present(...KEYS)).toEqual(['a', 'b']);
 });
 
 test('Repair keeps entries that remain only in the memory of a running node', async () => {
