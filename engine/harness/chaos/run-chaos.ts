@@ -202,6 +202,8 @@ class ChaosRun {
     workload.start((error) =>
       this.#violated(`a client failed: ${error instanceof Error ? error.stack : error}`),
     );
+    // On a busy machine, a short run could otherwise end without a write to check.
+    while (this.#tally.acknowledgedWrites === 0 && this.#now() - beganAtMs < MISSING_MS_MAX) await sleep(5);
     void nemesis.run();
     await this.#watchFor(durationMs, nemesis, 'faults');
     if (isQuiet) await workload.stop();
