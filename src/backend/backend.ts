@@ -1,7 +1,8 @@
 // What answers a window: the panel's own cluster, or one that somebody else has started.
 import type { ClusterBatch } from '../../engine/analysis/model/cluster-view.ts';
 import type { AppInfo, CallArgument, CallChannel, CallResult } from '../shared/contract.ts';
-import { parseCallArgument } from '../shared/contract-schemas.ts';
+import { CALL_SCHEMAS, parseCallArgument } from '../shared/contract-schemas.ts';
+import type { Answer } from '../shared/wire-messages.ts';
 
 /** The window may still be at work on the cluster that it showed before. */
 export const MEANT_FOR_ANOTHER =
@@ -40,4 +41,14 @@ export async function answerCall<C extends CallChannel>(
   const handler = handlers[channel];
   if (handler === undefined) throw new Error(refusal);
   return handler(parseCallArgument(channel, argument));
+}
+
+/** Answers a call that a transport has received and not validated. Never rejects. */
+export async function answerRequest(host: WindowHost, channel: string, argument: unknown): Promise<Answer> {
+  try {
+    if (!Object.hasOwn(CALL_SCHEMAS, channel)) throw new Error(`Unknown request "${channel}".`);
+    return { ok: true, result: await host.call(channel as CallChannel, argument) };
+  } catch (error) {
+    return { ok: false, message: error instanceof Error ? error.message : String(error) };
+  }
 }

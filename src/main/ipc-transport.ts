@@ -1,24 +1,15 @@
 // Carries the calls of src/shared/contract.ts over Electron's IPC. Only calls from the panel's own page are answered; others
 // get an error.
 import { type BrowserWindow, type IpcMainInvokeEvent, ipcMain } from 'electron';
-import type { WindowHost } from '../backend/backend.ts';
-import { CALL_CHANNELS } from '../shared/channels.ts';
+import { answerRequest, type WindowHost } from '../backend/backend.ts';
 import { isWindowUrl } from './window.ts';
 
-type Answer = { ok: true; result: unknown } | { ok: false; message: string };
-
 export function registerCalls(window: BrowserWindow, host: WindowHost): void {
-  for (const channel of CALL_CHANNELS) {
-    ipcMain.handle(channel, async (event, argument: unknown): Promise<Answer> => {
-      try {
-        if (!isFromPanel(event, window))
-          throw new Error(`${channel} was rejected because it did not come from the app's window.`);
-        return { ok: true, result: await host.call(channel, argument) };
-      } catch (error) {
-        return { ok: false, message: error instanceof Error ? error.message : String(error) };
-      }
-    });
-  }
+  ipcMain.handle('call', (event, channel: unknown, argument: unknown) =>
+    isFromPanel(event, window)
+      ? answerRequest(host, String(channel), argument)
+      : { ok: false, message: `${channel} was rejected because it did not come from the app's window.` },
+  );
 }
 
 /** Sends the host's batches and cluster switches to the window until it is closed. */

@@ -94,17 +94,6 @@ export interface Permitted {
   permitted?: string | undefined;
 }
 
-/** Where a bit of a node's log was flipped. */
-export interface CorruptedRecordView {
-  /** The segment's name in the node's folder. */
-  file: string;
-  offsetBytes: number;
-  /** 0 is the lowest bit of the byte. */
-  bit: number;
-  /** Index of the damaged entry. */
-  index: number;
-}
-
 export interface LessonBrief {
   name: string;
   title: string;
@@ -113,7 +102,6 @@ export interface LessonBrief {
   /** The heading under which the course lists the lesson. The lessons of a section are consecutive. */
   section: string;
   sandbox: boolean;
-  hasChallenge: boolean;
   /** If the cluster has another number of nodes, the lesson runs on a temporary cluster. */
   nodes: number;
   steps: number;

@@ -15,10 +15,10 @@ export interface CallMessage {
   argument?: unknown;
 }
 
-export type AnswerMessage =
-  | { id: number; ok: true; result?: unknown }
-  /** `message` is for the user. */
-  | { id: number; ok: false; message: string };
+/** `message` is for the user. */
+export type Answer = { ok: true; result?: unknown } | { ok: false; message: string };
+
+export type AnswerMessage = { id: number } & Answer;
 
 export interface PushMessage {
   push: PushChannel;

@@ -1,6 +1,6 @@
 // Reads the lines of a recording into the calls, faults and tester events that a diagnosis needs.
 import { isHarmless } from '../checks/messages/calls.ts';
-import { fieldOf } from '../model/message-body.ts';
+import { fieldOf, integerIn } from '../model/message-body.ts';
 import type { AppliedEntry, StartResult, TapeHeader, TapeLine } from '../model/recording-line.ts';
 import type { NumberedLine } from '../recording/reader.ts';
 
@@ -120,11 +120,6 @@ export function readRun(
     else if (!isHarmless(line) || /heart.?beat/i.test(line.type ?? '')) run.unread.push(at);
   }
   return run;
-}
-
-function integerIn(body: unknown, name: string): number | undefined {
-  const value = fieldOf(body, name);
-  return Number.isSafeInteger(value) ? (value as number) : undefined;
 }
 
 function callIn({ n: from, to, type: name = '', body, commands = [] }: TapeLine, sent: Moment): Call | null {

@@ -153,7 +153,7 @@ function whileAlive({ outline }: SpaceTimeInput, nodeId: NodeId, at: number): nu
   return span?.role === 'dead' ? span.at - BEFORE_DEATH_MS : at;
 }
 
-function between(from: Point, to: Point, share: number): Point {
+export function between(from: Point, to: Point, share: number): Point {
   return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
 }
 

@@ -1,7 +1,9 @@
 // Finds the fields of a program's messages by meaning, and keeps track of what it could not find.
+
+import { isRecord } from '../model/message-body.ts';
 import { type CallKind, findField, REPLY_MEANINGS, REQUEST_MEANINGS } from './field-names.ts';
 import { type FieldOverride, FLAGS, isCallMeaning, type Meaning, plainName } from './field-overrides.ts';
-import { isList, isRecord, type Leaves, type List, leavesOf, tailOf } from './values.ts';
+import { isList, type Leaves, type List, leavesOf, tailOf } from './values.ts';
 
 export type Paths = Readonly<Partial<Record<Meaning, string>>>;
 

@@ -1,4 +1,6 @@
 // Reads a program's requests and replies under the names of the Raft paper, with log indexes that start at 1.
+
+import { isRecord } from '../model/message-body.ts';
 import { CallKinds } from './call-kinds.ts';
 import type { CallKind } from './field-names.ts';
 import type { FieldOverride } from './field-overrides.ts';
@@ -6,7 +8,6 @@ import { FieldReader, type Paths } from './field-reader.ts';
 import {
   asInteger,
   isList,
-  isRecord,
   type Leaves,
   type List,
   lengthOf,

@@ -1,17 +1,10 @@
 // The parts of a recording that show a message as the program wrote it.
+
+import { isRecord } from '../model/message-body.ts';
 import type { TapeLine } from '../model/recording-line.ts';
 import { ENVELOPE } from './field-reader.ts';
 import type { RequestBody } from './message-reader.ts';
-import {
-  isList,
-  isRecord,
-  type Leaves,
-  type List,
-  lengthOf,
-  type Scalar,
-  shortText,
-  tailOf,
-} from './values.ts';
+import { isList, type Leaves, type List, lengthOf, type Scalar, shortText, tailOf } from './values.ts';
 
 const FIELDS_MAX = 16;
 const COMMANDS_MAX = 64;

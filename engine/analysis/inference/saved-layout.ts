@@ -1,6 +1,8 @@
 // Learns which saved values are the term, the vote and the log. Saved values have no names and come in any order.
+
+import { isRecord } from '../model/message-body.ts';
 import type { Sample, TestSamples } from './save-samples.ts';
-import { asInteger, isList, isRecord, type Leaves, lengthOf, tailOf } from './values.ts';
+import { asInteger, isList, type Leaves, lengthOf, tailOf } from './values.ts';
 
 /** Computes the last index from the index in the last entry, or from the length and an optional saved offset. */
 interface LogEnd {

@@ -1,4 +1,6 @@
 // Reads JSON values of unknown shape: requests, replies and saved values.
+
+import { isRecord } from '../model/message-body.ts';
 import type { CompactList } from './observation.ts';
 
 export type Scalar = string | number | boolean | null;
@@ -10,10 +12,6 @@ export type TermRun = readonly [index: number, term: number];
 const DEPTH_MAX = 3;
 const LEAVES_MAX = 48;
 const TEXT_LENGTH_MAX = 60;
-
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 export function isList(value: unknown): value is List {
   return Array.isArray(value) || (isRecord(value) && Number.isSafeInteger(value.$list));

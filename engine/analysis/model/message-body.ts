@@ -11,3 +11,12 @@ export function fieldOf(body: unknown, name: string): unknown {
   const fields = body as Record<string, unknown>;
   return fields[name] ?? fields[name.charAt(0).toUpperCase() + name.slice(1)];
 }
+
+export function integerIn(body: unknown, name: string): number | undefined {
+  const value = fieldOf(body, name);
+  return Number.isSafeInteger(value) ? (value as number) : undefined;
+}
+
+export function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,13 +1,11 @@
 // Validates the fields that earlier recordings were free to use for their own data. A value of another shape is ignored.
+
+import { isRecord } from '../model/message-body.ts';
 import { asName } from './normalize.ts';
 import { addCauses } from './old-reasons.ts';
 import type { Fields } from './row-object.ts';
 
 const RESULTS: readonly unknown[] = ['passed', 'failed', 'unfinished'];
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 function isText(value: unknown): value is string {
   return typeof value === 'string';
@@ -29,7 +27,7 @@ function isPairs(
 }
 
 function readSaved(value: unknown): Fields | undefined {
-  if (!isObject(value)) return undefined;
+  if (!isRecord(value)) return undefined;
   const { term, last } = value;
   const vote = asName(value.vote);
   return {
@@ -47,14 +45,14 @@ function readCut(value: unknown): unknown {
 }
 
 function readFields(value: unknown): Fields | undefined {
-  if (!isObject(value)) return undefined;
+  if (!isRecord(value)) return undefined;
   for (const name in value)
     if (typeof value[name] === 'object' && value[name] !== null) value[name] = JSON.stringify(value[name]);
   return value;
 }
 
 function readOutcome(value: unknown): Fields | undefined {
-  if (!isObject(value) || !RESULTS.includes(value.result)) return undefined;
+  if (!isRecord(value) || !RESULTS.includes(value.result)) return undefined;
   return { result: value.result, ...(isText(value.message) && { message: value.message }) };
 }
 
@@ -63,12 +61,12 @@ function commandIn({ command }: Fields): Fields {
 }
 
 function readApply(value: unknown): Fields | undefined {
-  if (!isObject(value) || !Number.isSafeInteger(value.index)) return undefined;
+  if (!isRecord(value) || !Number.isSafeInteger(value.index)) return undefined;
   return { index: value.index, ...commandIn(value), ...(value.isSnapshot === true && { isSnapshot: true }) };
 }
 
 function readStart(value: unknown): Fields | undefined {
-  if (!isObject(value)) return undefined;
+  if (!isRecord(value)) return undefined;
   const { index, term, isLeader } = value;
   if (!Number.isSafeInteger(index) || !Number.isSafeInteger(term) || typeof isLeader !== 'boolean')
     return undefined;
@@ -76,7 +74,7 @@ function readStart(value: unknown): Fields | undefined {
 }
 
 function readWait(value: unknown): Fields | undefined {
-  if (!isObject(value) || !isId(value.id)) return undefined;
+  if (!isRecord(value) || !isId(value.id)) return undefined;
   const { id, index, servers, isMet } = value;
   if (value.over === true) return typeof isMet === 'boolean' ? { id, over: true, isMet } : undefined;
   if (!isText(value.for)) return undefined;

@@ -6,6 +6,7 @@ import { type ProcessState, type ProcessView, WIPED } from '../../protocol/contr
 import type { NodeId } from '../../raft/types.ts';
 import type { ClusterItem, ClusterView } from '../model/cluster-view.ts';
 import { logChanges, TERM_RUNS_MAX, TERM_UNTOLD } from '../model/log-runs.ts';
+import { isRecord } from '../model/message-body.ts';
 import {
   inTime,
   type Life,
@@ -200,8 +201,4 @@ function statusChanges(before: NodeStatus | undefined, status: NodeStatus): Stat
 function changed<T extends object>(before: Partial<T>, now: T): Partial<T> | null {
   const changes = Object.entries(now).filter(([key, value]) => !sameJson(before[key as keyof T], value));
   return changes.length === 0 ? null : (Object.fromEntries(changes) as Partial<T>);
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

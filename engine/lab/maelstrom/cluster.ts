@@ -185,10 +185,6 @@ export class MaelstromCluster {
     return this.#nodes.get(nodeId)?.state ?? 'starting';
   }
 
-  pidOf(nodeId: number): number | undefined {
-    return this.stateOf(nodeId) === 'dead' ? undefined : this.#nodes.get(nodeId)?.pid;
-  }
-
   /** The default node is the leader, or else any running node. The default timeout is 5 s. */
   async call(
     request: ClientRequest,

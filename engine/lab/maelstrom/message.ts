@@ -1,4 +1,6 @@
 // Maelstrom's wire format: one JSON object per line, with `src`, `dest` and `body`.
+
+import { isRecord } from '../../analysis/model/message-body.ts';
 import { printable } from '../../protocol/bytes/printable.ts';
 
 /** Code that reads a message may recurse into it. */
@@ -24,11 +26,11 @@ export function parseMessage(text: string): Message | string {
   } catch {
     return 'is not JSON';
   }
-  if (!isObject(value)) return 'is not a JSON object';
+  if (!isRecord(value)) return 'is not a JSON object';
   const { src, dest, body } = value;
   if (typeof src !== 'string') return 'has no "src" string';
   if (typeof dest !== 'string') return 'has no "dest" string';
-  if (!isObject(body)) return 'has no "body" object';
+  if (!isRecord(body)) return 'has no "body" object';
   if (isDeeperThan(body, DEPTH_MAX)) return `is nested more than ${DEPTH_MAX} levels deep`;
   return { src, dest, body: (typeof body.type === 'string' ? body : { ...body, type: UNTYPED }) as Body };
 }
@@ -47,10 +49,6 @@ export function idText(id: unknown): string | null {
 /** Shortens a program's text and makes it safe for a terminal. */
 export function excerpt(text: string, length = EXCERPT_LENGTH): string {
   return printable(text.length > length ? `${text.slice(0, length)}…` : text);
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isDeeperThan(value: unknown, levels: number): boolean {

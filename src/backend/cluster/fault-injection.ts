@@ -90,6 +90,7 @@ export class FaultInjection {
     return this.run({ kind: 'powerCut', nodeId: node.nodeId }, () => node.cutPower(seed), learn);
   }
 
+  /** Replaces an active fault with the same ID. */
   async applyDisk(nodeId: NodeId, fault: DiskFault): Promise<void> {
     const node = this.#node(nodeId);
     const disk = [...node.faults.disk.filter(({ id }) => id !== fault.id), fault];
@@ -97,6 +98,7 @@ export class FaultInjection {
     this.#listener.onRemark(`Disk fault on n${nodeId}: ${diskFaultWords(fault)}`, nodeId);
   }
 
+  /** Replaces an active fault with the same ID. In a slowed cluster, its delay is slowed too. */
   async applyLink(from: NodeId, asked: LinkFault): Promise<void> {
     const { nodeId, fault } = this.#atOwnEnd(from, asked);
     await this.run({ kind: 'link', nodeId, fault }, () => this.#setLink(nodeId, fault));
@@ -113,6 +115,7 @@ export class FaultInjection {
     this.#listener.onRemark(`Removed the fault ${faultId} from n${nodeId}`, nodeId);
   }
 
+  /** Cuts every link between nodes of different groups. Nodes in no group keep all their links. */
   async partition(groups: readonly (readonly NodeId[])[]): Promise<void> {
     for (const nodeId of groups.flat()) this.mustBeKnown(nodeId);
     const { nodeIds, outsiders } = this.#members;

@@ -1,12 +1,13 @@
 // Starts and stops the panel's nodes, makes and ends faults, and reports each user action to the feed.
 
 import type { ClusterHost, NodePorts } from '../../../engine/cluster/local/cluster-host.ts';
+import type { CorruptedRecord } from '../../../engine/cluster/local/corrupt-record.ts';
 import { LocalCluster, type LocalClusterOptions } from '../../../engine/cluster/local/local-cluster.ts';
 import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
 import { Stepper } from '../../../engine/cluster/local/stepper.ts';
 import type { NodeAction } from '../../../engine/protocol/control/control.ts';
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
-import type { DiskFault, LinkFault, NodeFaults } from '../../../engine/protocol/control/faults.ts';
+import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import {
   type FolderFate,
@@ -15,7 +16,6 @@ import {
 } from '../../../engine/protocol/control/process-view.ts';
 import type { SandboxRules } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
-import type { CorruptedRecordView } from '../../shared/contract.ts';
 import { actionWords } from './action-text.ts';
 import { DamageInjection } from './damage-injection.ts';
 import { DamageRepair } from './damage-repair.ts';
@@ -49,13 +49,13 @@ export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #cluster: LocalCluster;
   readonly #changes = new NodeChanges();
-  readonly #faults: FaultInjection;
+  readonly faults: FaultInjection;
   #resetting = false;
   #timing = USUAL_TIMING;
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
-    this.#faults = new FaultInjection(this, (nodeId) => this.#node(nodeId), options.listener);
+    this.faults = new FaultInjection(this, (nodeId) => this.#node(nodeId), options.listener);
     this.stepper = new Stepper({
       cluster: () => this.#cluster,
       isOn: options.setRules !== undefined,
@@ -83,7 +83,7 @@ export class Supervisor {
       },
     });
     const parts = { cluster: this.#cluster, damage: this.#damage, listener: options.listener };
-    this.#injection = new DamageInjection({ ...parts, faults: this.#faults, changes: this.#changes });
+    this.#injection = new DamageInjection({ ...parts, faults: this.faults, changes: this.#changes });
     this.#repair = new DamageRepair({ ...parts, launcher: options.launcher, supervisor: this });
   }
 
@@ -160,12 +160,12 @@ export class Supervisor {
       node.kill();
       return node.gone().then(() => this.#quiesce());
     };
-    return node.alive ? this.#faults.run({ kind: 'kill', nodeId }, kill) : kill();
+    return node.alive ? this.faults.run({ kind: 'kill', nodeId }, kill) : kill();
   }
 
   pause(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
-    return this.#faults.run({ kind: 'pause', nodeId }, () => {
+    return this.faults.run({ kind: 'pause', nodeId }, () => {
       this.#options.listener.onDisruption(nodeId);
       node.pause();
       this.#tell(`Paused ${node.name}${node.pausesBySignal ? ' (SIGSTOP)' : ''}`, nodeId);
@@ -182,7 +182,7 @@ export class Supervisor {
   async stop(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
     this.#tell(`Stopping ${node.name}`, nodeId);
-    await (node.alive ? this.#faults.run({ kind: 'stop', nodeId }, () => node.stop()) : node.stop());
+    await (node.alive ? this.faults.run({ kind: 'stop', nodeId }, () => node.stop()) : node.stop());
     await this.#quiesce();
   }
 
@@ -201,20 +201,20 @@ export class Supervisor {
 
   /** `seed` selects the unsynced writes that survive; with `discard`, none does. Resolves when the process has exited. */
   async powerCut(nodeId: NodeId, seed = this.#drawSeed(), { discard = false } = {}): Promise<void> {
-    await this.#faults.cutPower(this.#node(nodeId), discard ? null : seed);
+    await this.faults.cutPower(this.#node(nodeId), discard ? null : seed);
     await this.#quiesce();
   }
 
   powerCutAll(seed = this.#drawSeed(), { discard = false } = {}): Promise<void> {
     const nodes = this.#nodes.filter((node) => node.alive);
-    return this.#faults.cutPowerOfAll(nodes, discard ? null : seed);
+    return this.faults.cutPowerOfAll(nodes, discard ? null : seed);
   }
 
   /** Flips a bit of a record on disk. The node may be running, and finds the damage at its next start. */
   async corruptRecord(
     nodeId: NodeId,
     { index, seed = this.#drawSeed() }: { index?: number | undefined; seed?: number | undefined },
-  ): Promise<CorruptedRecordView> {
+  ): Promise<CorruptedRecord> {
     return this.#injection.corruptRecord(this.#node(nodeId), index, seed);
   }
 
@@ -231,7 +231,7 @@ export class Supervisor {
   }
 
   async act(nodeId: NodeId, action: NodeAction): Promise<void> {
-    if (action.kind === 'stepDown' && action.target !== undefined) this.#faults.mustBeKnown(action.target);
+    if (action.kind === 'stepDown' && action.target !== undefined) this.faults.mustBeKnown(action.target);
     const node = this.#node(nodeId);
     // A snapshot is answered when it is taken, and the events would have it before it was asked for.
     const isLong = action.kind === 'snapshot' && node.alive;
@@ -241,33 +241,14 @@ export class Supervisor {
     await this.#quiesce();
   }
 
-  /** A fault with the id of one in force replaces it. */
-  applyDisk(nodeId: NodeId, fault: DiskFault): Promise<void> {
-    return this.#faults.applyDisk(nodeId, fault);
-  }
-
-  /** A fault with the id of one in force replaces it. In a slowed cluster, its delay is slowed too. */
-  applyLink(nodeId: NodeId, fault: LinkFault): Promise<void> {
-    return this.#faults.applyLink(nodeId, fault);
-  }
-
   faultsOf(nodeId: NodeId): NodeFaults {
     return withoutPace(this.#node(nodeId).faults);
-  }
-
-  removeFault(nodeId: NodeId, faultId: string): Promise<void> {
-    return this.#faults.remove(nodeId, faultId);
   }
 
   async clearFaults(nodeId: NodeId): Promise<void> {
     const node = this.#node(nodeId);
     await node.setFaults(this.#paced(node, { disk: [], links: [] }));
     this.#tell(`Removed all faults from n${nodeId}`, nodeId);
-  }
-
-  /** Cuts every link between nodes of different groups. Nodes in no group keep all their links. */
-  partition(groups: readonly (readonly NodeId[])[]): Promise<void> {
-    return this.#faults.partition(groups);
   }
 
   /**

@@ -27,7 +27,9 @@ export async function performFault(
 ): Promise<string> {
   switch (command.type) {
     case 'partition':
-      await supervisor.partition(command.groups.map((group) => group.map((target) => nodeOf(view, target))));
+      await supervisor.faults.partition(
+        command.groups.map((group) => group.map((target) => nodeOf(view, target))),
+      );
       if (command.replace) await removeLinkFaults(command, supervisor, view);
       return 'Partitioned. Run "heal" to restore the links';
     case 'healLinks':
@@ -41,11 +43,16 @@ export async function performFault(
         supervisor.processes().some(({ nodeId, state }) => nodeId === id && state === 'running');
       // Only a running process can apply a fault.
       if (runs(from) || !runs(to) || supervisor.outsiders.includes(from))
-        await supervisor.applyLink(from, { id: `${effect.kind}-n${to}`, peer: to, direction, effect });
+        await supervisor.faults.applyLink(from, { id: `${effect.kind}-n${to}`, peer: to, direction, effect });
       else if (direction === 'both')
-        await supervisor.applyLink(to, { id: `${effect.kind}-n${from}`, peer: from, direction, effect });
+        await supervisor.faults.applyLink(to, {
+          id: `${effect.kind}-n${from}`,
+          peer: from,
+          direction,
+          effect,
+        });
       else
-        await supervisor.applyLink(to, {
+        await supervisor.faults.applyLink(to, {
           id: `${effect.kind}-from-n${from}`,
           peer: from,
           direction: 'inbound',
@@ -58,17 +65,17 @@ export async function performFault(
       let number = 1;
       while (supervisor.faultsOf(nodeId).disk.some(({ id }) => id === `custom-${number}`)) number += 1;
       const id = predefinedName(command.fault) ?? `custom-${number}`;
-      await supervisor.applyDisk(nodeId, { ...command.fault, id });
+      await supervisor.faults.applyDisk(nodeId, { ...command.fault, id });
       return `${id} is active on n${nodeId}`;
     }
     case 'faultClear': {
       const nodeId = nodeOf(view, command.target);
       if (command.faultId !== undefined) {
-        await supervisor.removeFault(nodeId, command.faultId);
+        await supervisor.faults.remove(nodeId, command.faultId);
         return `Removed the fault ${command.faultId} from n${nodeId}`;
       }
       if (!command.diskOnly) await supervisor.clearFaults(nodeId);
-      else for (const { id } of supervisor.faultsOf(nodeId).disk) await supervisor.removeFault(nodeId, id);
+      else for (const { id } of supervisor.faultsOf(nodeId).disk) await supervisor.faults.remove(nodeId, id);
       return `Removed all ${command.diskOnly ? 'disk ' : ''}faults from n${nodeId}`;
     }
   }
@@ -83,7 +90,7 @@ async function removeLinkFaults(
   for (const nodeId of supervisor.nodeIds)
     for (const fault of supervisor.faultsOf(nodeId).links) {
       if (!removesLinkFault(command, view, nodeId, fault)) continue;
-      await supervisor.removeFault(nodeId, fault.id);
+      await supervisor.faults.remove(nodeId, fault.id);
       count += 1;
     }
   return count;

@@ -1,15 +1,8 @@
 // Runs a lesson on the user's cluster if it fits, and otherwise on a temporary cluster that is shown until the lesson closes.
 import type { CallChannel } from '../../shared/contract.ts';
 import { parseCallArgument } from '../../shared/contract-schemas.ts';
-import type { WindowHost } from '../backend.ts';
+import type { Hosts } from '../steps/sandbox-router.ts';
 import { ANOTHER_LESSON, NeedsNewCluster } from './lesson-runner.ts';
-
-interface Hosts {
-  own: WindowHost;
-  current: () => WindowHost;
-  /** Shows a host in the window, and closes the previous one unless it is `own`. */
-  show: (host: WindowHost) => void;
-}
 
 export class LessonRouter {
   readonly #hosts: Hosts;

@@ -80,7 +80,6 @@ export class LessonRunner {
           about,
           nodes,
           sandbox,
-          hasChallenge: steps.some(({ challenge }) => challenge !== undefined),
           steps: steps.length,
           refusal,
         };

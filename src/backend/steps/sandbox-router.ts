@@ -8,7 +8,7 @@ import { decodeSandbox } from '../../shared/link-format.ts';
 import type { WindowHost } from '../backend.ts';
 import { errorReply, succeeded } from '../console/replies.ts';
 
-interface Hosts {
+export interface Hosts {
   own: WindowHost;
   current: () => WindowHost;
   /** Shows a host in the window, and closes the previous one unless it is `own`. */
@@ -69,14 +69,12 @@ export class SandboxRouter {
     } finally {
       this.#isOpening = false;
     }
-    return undefined;
   }
 
   async #close(): Promise<undefined> {
     const { own, current, show } = this.#hosts;
     if (current() === own || !current().info.isSandbox) throw new Error('No sandbox is open.');
     show(own);
-    return undefined;
   }
 }
 

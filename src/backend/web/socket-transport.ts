@@ -1,9 +1,8 @@
 // Carries the calls of src/shared/contract.ts over one WebSocket.
 import type { RawData, WebSocket } from 'ws';
 import { z } from 'zod';
-import { isCallChannel } from '../../shared/channels.ts';
 import type { AnswerMessage, PushMessage } from '../../shared/wire-messages.ts';
-import type { WindowHost } from '../backend.ts';
+import { answerRequest, type WindowHost } from '../backend.ts';
 
 /** The largest call. The console's longest line fits. */
 export const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
@@ -40,7 +39,7 @@ export function serveOverSocket(socket: WebSocket, host: WindowHost): void {
       return;
     }
     pendingCount += 1;
-    const reply = await answer(host, call);
+    const reply = { id: call.id, ...(await answerRequest(host, call.channel, call.argument)) };
     pendingCount -= 1;
     try {
       send(reply);
@@ -62,15 +61,5 @@ function parseCall(data: RawData): z.infer<typeof callMessage> | null {
     return parsed.success ? parsed.data : null;
   } catch {
     return null;
-  }
-}
-
-async function answer(host: WindowHost, call: z.infer<typeof callMessage>): Promise<AnswerMessage> {
-  const { id, channel, argument } = call;
-  try {
-    if (!isCallChannel(channel)) throw new Error(`Unknown request "${channel}".`);
-    return { id, ok: true, result: await host.call(channel, argument) };
-  } catch (error) {
-    return { id, ok: false, message: error instanceof Error ? error.message : String(error) };
   }
 }

@@ -1,5 +1,6 @@
 // Reads and checks the file of `serve --config`.
 import { createReadStream } from 'node:fs';
+import { isRecord } from '../../../engine/analysis/model/message-body.ts';
 import { editDistance } from '../../../engine/protocol/bytes/edit-distance.ts';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { checkSettings, type PartialSettings } from '../../../engine/protocol/control/node-config.ts';
@@ -17,11 +18,11 @@ export async function readConfigFile(path: string, overrides: PartialSettings): 
     if (text.length > CHARACTERS_MAX)
       throw new Error(`the file exceeds the limit of ${CHARACTERS_MAX.toLocaleString('en-US')} characters`);
     const file = parseJsonDocument(text, 'the file');
-    if (!isObject(file)) throw new Error('the file must contain a JSON object');
+    if (!isRecord(file)) throw new Error('the file must contain a JSON object');
     const settings = withoutNulls(file, NULLABLE);
     for (const key of ['client', 'peer']) {
       const listener = settings[key];
-      if (isObject(listener))
+      if (isRecord(listener))
         settings[key] = withoutUnrelatedKeys(withoutNulls(listener, LISTENER_KEYS), key);
     }
     for (const key of PATH_KEYS) if (overrides[key] === undefined) checkPath(key, settings[key]);
@@ -74,8 +75,4 @@ function withoutUnrelatedKeys(listener: object, parent: string): Record<string, 
       return isRelated;
     }),
   );
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

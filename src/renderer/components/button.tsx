@@ -26,7 +26,7 @@ export interface IconButtonProps extends Omit<ButtonProps, 'children' | 'aria-la
 export function IconButton({ name, hint, icon, ...rest }: IconButtonProps) {
   return (
     <Hint text={hint === undefined ? name : hint}>
-      <Button aria-label={name} data-shape="icon" {...rest}>
+      <Button kind="quiet" size="small" aria-label={name} data-shape="icon" {...rest}>
         {icon}
       </Button>
     </Hint>

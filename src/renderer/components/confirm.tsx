@@ -7,9 +7,8 @@ export interface Confirmation {
   title: string;
   description: ReactNode;
   /** Paragraphs under the description: what follows from it. */
-  details: readonly string[];
+  details?: readonly string[];
   confirm: string;
-  cancel: string;
   onConfirm: () => void;
 }
 
@@ -35,7 +34,7 @@ export function Confirm({ confirmation, refusal = null, onClose, children }: Con
           <AlertDialog.Description className="mt-1 text-text">
             {confirmation.description}
           </AlertDialog.Description>
-          {confirmation.details.map((detail) => (
+          {confirmation.details?.map((detail) => (
             <p key={detail} className="mt-2 text-dim">
               {detail}
             </p>
@@ -44,7 +43,7 @@ export function Confirm({ confirmation, refusal = null, onClose, children }: Con
           {refusal === null ? null : <Refusal why={refusal} />}
           <div className="mt-5 flex justify-end gap-2">
             <AlertDialog.Cancel asChild>
-              <Button>{confirmation.cancel}</Button>
+              <Button>Cancel</Button>
             </AlertDialog.Cancel>
             <AlertDialog.Action asChild>
               <Button kind="danger" disabled={refusal !== null} onClick={confirmation.onConfirm}>

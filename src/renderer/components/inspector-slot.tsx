@@ -35,13 +35,7 @@ export function InInspector({ title, onClose, children }: InInspectorProps) {
     <aside className="flex h-full flex-col bg-surface" aria-label={title} data-testid="inspector">
       <header className="flex h-9 shrink-0 items-center justify-between border-b border-line pr-2 pl-4">
         <h2 className="text-title font-semibold">{title}</h2>
-        <IconButton
-          kind="quiet"
-          size="small"
-          name="Close the inspector"
-          icon={<X size={14} />}
-          onClick={onClose}
-        />
+        <IconButton name="Close the inspector" icon={<X size={14} />} onClick={onClose} />
       </header>
       <ScrollRegion label={`${title}: details`} className="min-h-0 flex-1 overflow-y-auto px-4 py-3">
         {children}

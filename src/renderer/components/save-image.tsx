@@ -31,8 +31,6 @@ export function SaveImageButton({ target, subject }: SaveImageButtonProps) {
   return (
     <IconButton
       data-no-image
-      kind="quiet"
-      size="small"
       name={`Save the ${subject} as an image`}
       icon={<ImageDown size={14} />}
       onClick={() =>

@@ -1,5 +1,6 @@
 // The names such as `$leader` that the texts of a lesson may have. They are replaced by what really happened.
 
+import { listed } from '../../../engine/analysis/checks/messages/sentences.ts';
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { reports } from '../../../engine/protocol/control/engine-profile.ts';
@@ -145,8 +146,4 @@ export function idsInState({ nodes }: ClusterView, ...states: readonly ProcessSt
 function leadersOf(view: Observation['view']): readonly number[] {
   const leader = leaderOf(view);
   return leader === null ? [] : [leader.process.nodeId];
-}
-
-function listed(words: readonly string[]): string {
-  return words.length <= 1 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
 }

@@ -132,7 +132,7 @@ test('an election advances message by message, and a message outlives its sender
   await supervisor.restart(1);
   expect(stepper.held).toMatchObject([{ from: 2, to: 1, type: 'AppendEntries' }]);
   expect(raft(1)).toMatchObject({ role: 'follower', currentTerm: 1 });
-  await supervisor.partition([[1]]);
+  await supervisor.faults.partition([[1]]);
   expect((await deliver(2, 1))?.text).toContain('the link from n2 to n1 is cut');
 
   await supervisor.heal();
@@ -150,7 +150,7 @@ test('requests wait without a timeout or a lease, and snapshots and forwarded wr
   });
   await stepper.timeout(1);
   await stepper.settle();
-  await supervisor.partition([[3]]);
+  await supervisor.faults.partition([[3]]);
   // A follower forwards the writes of Redis clients.
   const redis = connect(Number(supervisor.processes()[1]?.clientAddress.split(':')[1]), '127.0.0.1');
   onTestFinished(() => void redis.destroy());

@@ -68,8 +68,6 @@ export interface History {
   /** In the order of their calls. */
   readonly operations: readonly Operation[];
   readonly faults: readonly FaultMark[];
-  /** Number of calls and replies. */
-  readonly positionCount: number;
   /** Calls and replies are in the order of their times. Otherwise they are in the order of the lines. */
   readonly isTimed: boolean;
 }

@@ -1,5 +1,7 @@
 // Reads a history from JSON Lines or from objects: checks each line, sorts them by time, and joins each call with its reply.
 // Errors are returned with their line numbers, never thrown.
+
+import { isRecord } from '../../model/message-body.ts';
 import {
   type FaultMark,
   HISTORY_FUNCTIONS,
@@ -210,7 +212,6 @@ function joinLines(lines: readonly (OperationLine | FaultLine)[], fail: Fail): H
   return {
     operations: done.map((operation, index) => ({ index, ...operation })),
     faults: placeFaults(lines, ordered, isTimed),
-    positionCount: ordered.length,
     isTimed,
   };
 }
@@ -288,10 +289,6 @@ function positionOf(ordered: readonly OperationLine[], time: number): number {
     else high = middle;
   }
   return low;
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Undefined when the text is no JSON. */

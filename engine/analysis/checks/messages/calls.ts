@@ -1,5 +1,5 @@
 // Reads requests and answers from the lines of a recording, and joins the lines of one call.
-import { fieldOf, hasPreVoteFlag } from '../../model/message-body.ts';
+import { fieldOf, hasPreVoteFlag, integerIn } from '../../model/message-body.ts';
 import type { TapeLine } from '../../model/recording-line.ts';
 import type { Answer, Call, EntryRun, Moment, NodeFacts } from './facts.ts';
 
@@ -18,11 +18,6 @@ const PRE_VOTE = /pre.?vote/i;
 const HARMLESS_TYPE = /^(?:read|write|cas|error)(?:_ok)?$|pre.?vote|heart.?beat|timeout.?now/i;
 const OPEN_CALLS_MAX = 100_000;
 const LOST_CALLS_MAX = 5000;
-
-function integerIn(body: unknown, name: string): number | undefined {
-  const value = fieldOf(body, name);
-  return Number.isSafeInteger(value) ? (value as number) : undefined;
-}
 
 /** Whether a message cannot elect a leader or change a log. */
 export function isHarmless({ type = '', body, fields = {}, n, to }: TapeLine): boolean {

@@ -10,6 +10,7 @@ import {
   diskFaultWords,
 } from '../../../../engine/protocol/control/faults.ts';
 import { Button } from '../../components/button.tsx';
+import { Modal } from '../../components/modal.tsx';
 import { target } from '../../model/actions/action.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { useActions } from '../../store/panel-context.tsx';
@@ -92,79 +93,74 @@ export function AskFault({ nodeId, onClose }: { nodeId: number; onClose: () => v
   const { figure } = factsOf(draft.effect);
   const offered = EFFECT_NAMES.filter((name) => fits(name, draft.operation));
   return (
-    <Dialog.Root open onOpenChange={(open) => (open ? undefined : onClose())}>
-      <Dialog.Portal>
-        <Dialog.Overlay className="backdrop" />
-        <Dialog.Content className="dialog floating">
-          <Dialog.Title className="text-figure font-semibold">
-            Custom disk fault on {nodeName(nodeId)}
-          </Dialog.Title>
-          <Dialog.Description className="mt-1 text-dim">
-            The fault applies from the next matching call. To remove it, use the badge on the node.
-          </Dialog.Description>
-          <form
-            className="mt-4 grid grid-cols-[auto_1fr] items-center gap-x-4 gap-y-2"
-            onSubmit={(event) => {
-              event.preventDefault();
-              if (fault === null) return;
-              void actions.perform({ type: 'fault', target: target(nodeId), fault });
-              onClose();
-            }}
-          >
-            <Choice
-              label="Operation"
-              value={draft.operation}
-              options={DISK_OPERATIONS.map((name) => [name, name])}
-              onChange={(value) =>
-                change({ operation: DISK_OPERATIONS.find((name) => name === value) ?? 'write' })
-              }
-            />
-            <Choice
-              label="Effect"
-              value={draft.effect}
-              options={offered.map((name) => [name, labelOf(name)])}
-              onChange={(value) => change({ effect: offered.find((name) => name === value) ?? 'EIO' })}
-            />
-            {figure === undefined ? null : (
-              <Field
-                label={figure.label}
-                unit={figure.unit}
-                value={draft.figure}
-                onChange={(text) => change({ figure: text })}
-              />
-            )}
-            <Field
-              label="Probability"
-              unit="%"
-              value={draft.percent}
-              onChange={(percent) => change({ percent })}
-            />
-            <Field
-              label="Count"
-              unit="empty: until removed"
-              value={draft.countMax}
-              onChange={(countMax) => change({ countMax })}
-            />
-            <Field
-              label="Path contains"
-              unit="empty: all files"
-              placeholder=".snap"
-              value={draft.pathContains}
-              onChange={(pathContains) => change({ pathContains })}
-            />
-            <p className={`col-span-2 mt-1 ${fault === null ? 'text-bad' : 'text-dim'}`} aria-live="polite">
-              {fault === null ? 'A value is missing or out of range.' : sentence(fault)}
-            </p>
-            <div className="col-span-2 mt-3 flex justify-end gap-2">
-              <Button onClick={onClose}>Cancel</Button>
-              <Button type="submit" kind="primary" disabled={fault === null}>
-                Apply fault
-              </Button>
-            </div>
-          </form>
-        </Dialog.Content>
-      </Dialog.Portal>
-    </Dialog.Root>
+    <Modal onClose={onClose}>
+      <Dialog.Title className="text-figure font-semibold">
+        Custom disk fault on {nodeName(nodeId)}
+      </Dialog.Title>
+      <Dialog.Description className="mt-1 text-dim">
+        The fault applies from the next matching call. To remove it, use the badge on the node.
+      </Dialog.Description>
+      <form
+        className="mt-4 grid grid-cols-[auto_1fr] items-center gap-x-4 gap-y-2"
+        onSubmit={(event) => {
+          event.preventDefault();
+          if (fault === null) return;
+          void actions.perform({ type: 'fault', target: target(nodeId), fault });
+          onClose();
+        }}
+      >
+        <Choice
+          label="Operation"
+          value={draft.operation}
+          options={DISK_OPERATIONS.map((name) => [name, name])}
+          onChange={(value) =>
+            change({ operation: DISK_OPERATIONS.find((name) => name === value) ?? 'write' })
+          }
+        />
+        <Choice
+          label="Effect"
+          value={draft.effect}
+          options={offered.map((name) => [name, labelOf(name)])}
+          onChange={(value) => change({ effect: offered.find((name) => name === value) ?? 'EIO' })}
+        />
+        {figure === undefined ? null : (
+          <Field
+            label={figure.label}
+            unit={figure.unit}
+            value={draft.figure}
+            onChange={(text) => change({ figure: text })}
+          />
+        )}
+        <Field
+          label="Probability"
+          unit="%"
+          value={draft.percent}
+          onChange={(percent) => change({ percent })}
+        />
+        <Field
+          label="Count"
+          unit="empty: until removed"
+          value={draft.countMax}
+          onChange={(countMax) => change({ countMax })}
+        />
+        <Field
+          label="Path contains"
+          unit="empty: all files"
+          placeholder=".snap"
+          value={draft.pathContains}
+          onChange={(pathContains) => change({ pathContains })}
+        />
+        <p className={`col-span-2 mt-1 ${fault === null ? 'text-bad' : 'text-dim'}`} aria-live="polite">
+          {fault === null ? 'A value is missing or out of range.' : sentence(fault)}
+        </p>
+        <div className="col-span-2 mt-3 flex justify-end gap-2">
+          <Button onClick={onClose}>Cancel</Button>
+          <Button type="submit" kind="primary" disabled={fault === null}>
+            Apply fault
+          </Button>
+        </div>
+      </form>
+    </Modal>
   );
 }
 

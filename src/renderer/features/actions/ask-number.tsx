@@ -2,6 +2,7 @@
 import { Dialog } from 'radix-ui';
 import { useState } from 'react';
 import { Button } from '../../components/button.tsx';
+import { Modal } from '../../components/modal.tsx';
 import type { NumberQuestion } from '../../model/actions/number-question.ts';
 import { useActions } from '../../store/panel-context.tsx';
 
@@ -12,45 +13,40 @@ export function AskNumber({ question, onClose }: { question: NumberQuestion; onC
   const value = Number(text);
   const valid = text.trim() !== '' && Number.isFinite(value) && value >= min && value <= max;
   return (
-    <Dialog.Root open onOpenChange={(open) => (open ? undefined : onClose())}>
-      <Dialog.Portal>
-        <Dialog.Overlay className="backdrop" />
-        <Dialog.Content className="dialog floating">
-          <Dialog.Title className="text-figure font-semibold">{question.title}</Dialog.Title>
-          <Dialog.Description className="mt-1 text-dim">{question.description}</Dialog.Description>
-          <form
-            className="mt-4"
-            onSubmit={(event) => {
-              event.preventDefault();
-              if (!valid) return;
-              void perform(question.commandOf(value));
-              onClose();
-            }}
-          >
-            <label className="flex items-center gap-2">
-              <input
-                className="field max-w-32"
-                inputMode="decimal"
-                aria-label={question.title}
-                aria-invalid={!valid}
-                value={text}
-                onChange={(event) => setText(event.target.value)}
-                onFocus={(event) => event.target.select()}
-              />
-              <span className="text-dim">{unit}</span>
-            </label>
-            <p className={`mt-1 text-small ${valid ? 'text-faint' : 'text-bad'}`}>
-              From {min} to {max.toLocaleString('en-US')} {unit}.
-            </p>
-            <div className="mt-4 flex justify-end gap-2">
-              <Button onClick={onClose}>Cancel</Button>
-              <Button type="submit" kind="primary" disabled={!valid}>
-                {question.confirm}
-              </Button>
-            </div>
-          </form>
-        </Dialog.Content>
-      </Dialog.Portal>
-    </Dialog.Root>
+    <Modal onClose={onClose}>
+      <Dialog.Title className="text-figure font-semibold">{question.title}</Dialog.Title>
+      <Dialog.Description className="mt-1 text-dim">{question.description}</Dialog.Description>
+      <form
+        className="mt-4"
+        onSubmit={(event) => {
+          event.preventDefault();
+          if (!valid) return;
+          void perform(question.commandOf(value));
+          onClose();
+        }}
+      >
+        <label className="flex items-center gap-2">
+          <input
+            className="field max-w-32"
+            inputMode="decimal"
+            aria-label={question.title}
+            aria-invalid={!valid}
+            value={text}
+            onChange={(event) => setText(event.target.value)}
+            onFocus={(event) => event.target.select()}
+          />
+          <span className="text-dim">{unit}</span>
+        </label>
+        <p className={`mt-1 text-small ${valid ? 'text-faint' : 'text-bad'}`}>
+          From {min} to {max.toLocaleString('en-US')} {unit}.
+        </p>
+        <div className="mt-4 flex justify-end gap-2">
+          <Button onClick={onClose}>Cancel</Button>
+          <Button type="submit" kind="primary" disabled={!valid}>
+            {question.confirm}
+          </Button>
+        </div>
+      </form>
+    </Modal>
   );
 }

@@ -3,6 +3,7 @@ import { Dialog } from 'radix-ui';
 import { type FormEvent, useEffect, useState } from 'react';
 import type { AttachRequest } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
+import { Modal } from '../../components/modal.tsx';
 import { useActions, useInterface, usePanel } from '../../store/panel-context.tsx';
 import { recall, remember } from '../../store/remember.ts';
 
@@ -14,20 +15,16 @@ export function AttachDialog() {
   const { ui } = usePanel();
   const isOpen = useInterface((state) => state.overlay === 'attach');
   const close = () => ui.setState({ overlay: null });
+  if (!isOpen) return null;
   return (
-    <Dialog.Root open={isOpen} onOpenChange={(open) => (open ? undefined : close())}>
-      <Dialog.Portal>
-        <Dialog.Overlay className="backdrop" />
-        <Dialog.Content className="dialog floating">
-          <Dialog.Title className="text-figure font-semibold">Attach to a cluster</Dialog.Title>
-          <Dialog.Description className="mt-1 text-dim">
-            Enter the address of any member of a running Quorumlab or etcd cluster. The window asks before it
-            changes that cluster, and your local cluster keeps running.
-          </Dialog.Description>
-          <AttachForm onClose={close} />
-        </Dialog.Content>
-      </Dialog.Portal>
-    </Dialog.Root>
+    <Modal onClose={close}>
+      <Dialog.Title className="text-figure font-semibold">Attach to a cluster</Dialog.Title>
+      <Dialog.Description className="mt-1 text-dim">
+        Enter the address of any member of a running Quorumlab or etcd cluster. The window asks before it
+        changes that cluster, and your local cluster keeps running.
+      </Dialog.Description>
+      <AttachForm onClose={close} />
+    </Modal>
   );
 }
 

@@ -50,9 +50,7 @@ function LeadDialog({ nodeId, onClose }: { nodeId: number; onClose: () => void }
       confirmation={{
         title: `Transfer leadership to ${name}?`,
         description: `${nodeName(leaderId)} will step down. Writes are briefly unavailable during the transfer.`,
-        details: [],
         confirm: 'Transfer leadership',
-        cancel: 'Cancel',
         onConfirm: () => void actions.lead(nodeId, isMeasured ? key || PROBE_KEY : null),
       }}
       onClose={onClose}

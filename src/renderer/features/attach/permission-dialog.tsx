@@ -14,9 +14,7 @@ export function PermissionDialog() {
       confirmation={{
         title: 'Change this cluster?',
         description: `You are attached to ${attached?.target}. Other clients may depend on this cluster.`,
-        details: [],
         confirm: 'Apply the change',
-        cancel: 'Cancel',
         onConfirm: () => answer(true),
       }}
       onClose={() => {

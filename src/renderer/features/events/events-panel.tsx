@@ -52,8 +52,6 @@ export const EventsPanel = memo(function EventsPanel() {
         ) : null}
         {hidden.length > 0 ? <span className="text-small text-dim">Filtered</span> : null}
         <IconButton
-          kind="quiet"
-          size="small"
           name="Search and filter events"
           aria-expanded={isFiltering}
           icon={<ListFilter size={14} />}

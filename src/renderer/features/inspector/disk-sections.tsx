@@ -2,6 +2,7 @@
 
 import type { NodeView, RecoveryNote } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { DiskStatus, NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
+import { TableHead } from '../../components/table-head.tsx';
 import { target } from '../../model/actions/action.ts';
 import { alarmAdvice, alarmSentence } from '../../model/text/alarms.ts';
 import { nodeName } from '../../model/text/appearance.ts';
@@ -126,22 +127,7 @@ export function SnapshotsSection({ nodeId, disk }: { nodeId: number; disk: DiskS
           </p>
         ) : (
           <table className="w-full text-right">
-            <thead>
-              <tr className="text-small text-faint">
-                <th scope="col" className="text-left font-normal">
-                  Up to index
-                </th>
-                <th scope="col" className="font-normal">
-                  Term
-                </th>
-                <th scope="col" className="font-normal">
-                  Size
-                </th>
-                <th scope="col" className="font-normal">
-                  Taken
-                </th>
-              </tr>
-            </thead>
+            <TableHead columns={['Up to index', 'Term', 'Size', 'Taken']} />
             <tbody>
               {snapshots.map(({ index, term, sizeBytes }, position) => (
                 <tr key={index} className={position === 0 ? 'align-baseline' : 'align-baseline text-dim'}>

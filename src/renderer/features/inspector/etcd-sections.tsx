@@ -8,13 +8,12 @@ import type {
 } from '../../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
+import { TableHead } from '../../components/table-head.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, latency, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { WhyLeader } from '../why/why-leader.tsx';
+import { LATE_MS } from './raft-sections.tsx';
 import { Facts, Section } from './section.tsx';
-
-/** Under load a follower is always some entries behind; only staying behind is worth a colour. */
-const LATE_MS = 250;
 
 export function EtcdSections({
   status,
@@ -122,15 +121,7 @@ function Table(props: { title: string; aside: string; columns: readonly string[]
   return (
     <Section title={props.title} aside={props.aside}>
       <table className="w-full text-right">
-        <thead>
-          <tr className="text-small text-faint">
-            {props.columns.map((column, at) => (
-              <th key={column} scope="col" className={`font-normal ${at === 0 ? 'text-left' : ''}`}>
-                {column}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead columns={props.columns} />
         <tbody>{props.children}</tbody>
       </table>
     </Section>

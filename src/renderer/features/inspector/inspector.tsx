@@ -52,13 +52,7 @@ export function Inspector() {
     <aside className="flex h-full min-w-0 flex-col bg-surface" aria-label="Inspector" data-testid="inspector">
       <header className="flex shrink-0 items-center justify-between border-b border-line px-2">
         <NodePicker selected={why === null ? (node?.process.nodeId ?? 0) : 0} />
-        <IconButton
-          kind="quiet"
-          size="small"
-          name="Close the inspector"
-          icon={<X size={14} />}
-          onClick={() => closeInspector(ui)}
-        />
+        <IconButton name="Close the inspector" icon={<X size={14} />} onClick={() => closeInspector(ui)} />
       </header>
       <ScrollRegion
         // Another answer is read from its top.

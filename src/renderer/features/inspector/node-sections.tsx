@@ -5,6 +5,7 @@ import { diskFaultWords } from '../../../../engine/protocol/control/faults.ts';
 import type { LinkStatus, NodeStatus } from '../../../../engine/protocol/control/node-status.ts';
 import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
+import { TableHead } from '../../components/table-head.tsx';
 import { target } from '../../model/actions/action.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { linkFaultWords } from '../../model/text/faults.ts';
@@ -54,28 +55,7 @@ export function LinksSection({ links, isDown }: { links: readonly LinkStatus[]; 
   return (
     <Section title={isSimulated ? 'Simulated links' : 'Links'} aside="sent by this node">
       <table className="w-full text-right">
-        <thead>
-          <tr className="text-small text-faint">
-            <th scope="col" className="text-left font-normal">
-              To
-            </th>
-            <th scope="col" className="text-left font-normal">
-              State
-            </th>
-            <th scope="col" className="font-normal">
-              RTT
-            </th>
-            <th scope="col" className="font-normal">
-              Entries
-            </th>
-            <th scope="col" className="font-normal">
-              Bytes
-            </th>
-            <th scope="col" className="font-normal">
-              Dropped
-            </th>
-          </tr>
-        </thead>
+        <TableHead columns={['To', 'State', 'RTT', 'Entries', 'Bytes', 'Dropped']} textColumns={2} />
         <tbody>
           {links.map((link) => (
             <tr key={link.peer} className="align-baseline" title={`${bytes(link.queuedBytes)} queued`}>

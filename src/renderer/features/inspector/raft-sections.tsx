@@ -10,6 +10,7 @@ import type {
 } from '../../../../engine/protocol/control/node-status.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
+import { TableHead } from '../../components/table-head.tsx';
 import { briefName, nodeName } from '../../model/text/appearance.ts';
 import {
   bytes,
@@ -26,7 +27,7 @@ import { Progress } from './disk-sections.tsx';
 import { Facts, Section } from './section.tsx';
 
 /** Under load a follower is always some entries behind; only staying behind is worth a colour. */
-const LATE_MS = 250;
+export const LATE_MS = 250;
 
 export function PersistentStateSection({ status }: { status: NodeStatus }) {
   const { raft } = status;
@@ -83,28 +84,7 @@ export function ProgressSection({ raft }: { raft: RaftStatus }) {
   return (
     <Section title="Followers" aside="as tracked by this leader">
       <table className="w-full text-right [&_:is(td,th):not(:first-child)]:pl-1">
-        <thead>
-          <tr className="text-small text-faint">
-            <th scope="col" className="text-left font-normal">
-              Node
-            </th>
-            <th scope="col" className="text-left font-normal">
-              State
-            </th>
-            <th scope="col" className="font-normal">
-              Match
-            </th>
-            <th scope="col" className="font-normal">
-              Next
-            </th>
-            <th scope="col" className="font-normal">
-              In flight
-            </th>
-            <th scope="col" className="font-normal">
-              Lag
-            </th>
-          </tr>
-        </thead>
+        <TableHead columns={['Node', 'State', 'Match', 'Next', 'In flight', 'Lag']} textColumns={2} />
         <tbody>
           {raft.progress.map((follower) => (
             <FollowerRow key={follower.id} follower={follower} />

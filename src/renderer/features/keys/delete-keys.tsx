@@ -39,7 +39,6 @@ export function DeleteKeys({ list, onClose }: { list: KeyList; onClose: () => vo
           ),
         details: ['Keys that a client changes from now on are kept.'],
         confirm: 'Delete',
-        cancel: 'Cancel',
         onConfirm: () => void actions.deleteKeys({ filter, revision: revision ?? 0, total }),
       }}
       onClose={onClose}

@@ -88,8 +88,6 @@ function Head(props: { name: ByteString; record: KeyRecord | null; onEdit: () =>
           </Button>
           <IconButton
             name="Delete this key…"
-            size="small"
-            kind="quiet"
             icon={<Trash2 size={14} />}
             onClick={() => setToDelete(record)}
           />
@@ -100,9 +98,7 @@ function Head(props: { name: ByteString; record: KeyRecord | null; onEdit: () =>
           confirmation={{
             title: `Delete ${words}?`,
             description: 'The key is deleted on all nodes, unless another client changes it first.',
-            details: [],
             confirm: 'Delete',
-            cancel: 'Cancel',
             onConfirm: () => void remove(toDelete),
           }}
           onClose={() => setToDelete(null)}

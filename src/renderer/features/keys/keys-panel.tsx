@@ -176,21 +176,9 @@ function Head(props: HeadProps) {
         {isCounted ? `${count(total)} ${total === 1 ? 'key' : 'keys'}` : ''}
       </span>
       {props.onLookAgain === null ? null : (
-        <IconButton
-          name="Refresh"
-          size="small"
-          kind="quiet"
-          icon={<RotateCw size={14} />}
-          onClick={props.onLookAgain}
-        />
+        <IconButton name="Refresh" icon={<RotateCw size={14} />} onClick={props.onLookAgain} />
       )}
-      <IconButton
-        name="New key"
-        size="small"
-        kind="quiet"
-        icon={<Plus size={14} />}
-        onClick={props.onWrite}
-      />
+      <IconButton name="New key" icon={<Plus size={14} />} onClick={props.onWrite} />
       <MenuButton label="All keys" align="end" entries={entries}>
         <Button size="small" kind="quiet" data-shape="icon" aria-label="Back up, restore or delete keys">
           <Ellipsis size={14} />
@@ -218,7 +206,6 @@ function RestoreDialog() {
           'Existing keys with the same names are overwritten. Other keys are kept.',
         ],
         confirm: 'Restore',
-        cancel: 'Cancel',
         onConfirm: () => void actions.restoreKeys(checked),
       }}
       onClose={() => ui.setState({ checkedBackup: null })}
@@ -242,13 +229,7 @@ function WorkLine() {
         </Button>
       )}
       {stop === null ? (
-        <IconButton
-          name="Close"
-          size="small"
-          kind="quiet"
-          icon={<X size={13} />}
-          onClick={actions.closeKeyWork}
-        />
+        <IconButton name="Close" icon={<X size={13} />} onClick={actions.closeKeyWork} />
       ) : (
         <Button size="small" onClick={stop}>
           Stop

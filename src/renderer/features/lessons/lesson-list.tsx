@@ -4,6 +4,7 @@ import { Dialog } from 'radix-ui';
 import { useEffect, useRef, useState } from 'react';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
+import { Modal } from '../../components/modal.tsx';
 import { pickFile } from '../../store/files.ts';
 import { useActions, useCluster, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { takenLessons } from './taken-lessons.ts';
@@ -15,20 +16,16 @@ export function LessonList() {
   const open = useInterface((state) => state.overlay === 'lessons');
   const isPage = useMode().host === 'page';
   const close = () => ui.setState({ overlay: null });
+  if (!open) return null;
   return (
-    <Dialog.Root open={open} onOpenChange={(next) => (next ? undefined : close())}>
-      <Dialog.Portal>
-        <Dialog.Overlay className="backdrop" />
-        <Dialog.Content className="dialog floating lesson-list">
-          <Dialog.Title className="text-figure font-semibold">Lessons</Dialog.Title>
-          <Dialog.Description className="mt-1 text-dim">
-            The course follows the Raft paper in a simulated sandbox, one message at a time. The last section
-            injects faults into {isPage ? 'simulated nodes that run in real time' : 'real nodes'}.
-          </Dialog.Description>
-          <Lessons close={close} />
-        </Dialog.Content>
-      </Dialog.Portal>
-    </Dialog.Root>
+    <Modal onClose={close} className="lesson-list">
+      <Dialog.Title className="text-figure font-semibold">Lessons</Dialog.Title>
+      <Dialog.Description className="mt-1 text-dim">
+        The course follows the Raft paper in a simulated sandbox, one message at a time. The last section
+        injects faults into {isPage ? 'simulated nodes that run in real time' : 'real nodes'}.
+      </Dialog.Description>
+      <Lessons close={close} />
+    </Modal>
   );
 }
 

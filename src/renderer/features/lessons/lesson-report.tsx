@@ -26,7 +26,7 @@ export function LessonReport({ lesson: { title, lines, ended } }: { lesson: Less
       <header className="lesson-head">
         <h2 className="min-w-0 flex-1 truncate text-figure font-semibold">{title}</h2>
         <IconButton
-          kind="quiet"
+          size="normal"
           name="Close"
           hint="Close the report"
           icon={<X size={15} />}

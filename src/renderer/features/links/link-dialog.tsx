@@ -2,6 +2,7 @@
 import { Dialog } from 'radix-ui';
 import { createRoot } from 'react-dom/client';
 import { Button } from '../../components/button.tsx';
+import { Modal } from '../../components/modal.tsx';
 
 interface LinkMessage {
   title: string;
@@ -23,31 +24,23 @@ export function showLinkDialog({ title, text, link }: LinkMessage): void {
   const root = createRoot(document.createElement('div'));
   closeShown = () => root.unmount();
   root.render(
-    <Dialog.Root open onOpenChange={closeLinkDialog}>
-      <Dialog.Portal>
-        <Dialog.Overlay className="backdrop" />
-        <Dialog.Content
-          className="dialog floating"
-          onCloseAutoFocus={() => opener instanceof HTMLElement && opener.focus()}
-        >
-          <Dialog.Title className="text-figure font-semibold">{title}</Dialog.Title>
-          <Dialog.Description className="mt-1 wrap-anywhere text-text">{text}</Dialog.Description>
-          {link === undefined ? null : (
-            <input
-              className="field mt-3 w-full"
-              aria-label="Link"
-              readOnly
-              value={link}
-              onFocus={(event) => event.target.select()}
-            />
-          )}
-          <div className="mt-5 flex justify-end">
-            <Dialog.Close asChild>
-              <Button>Close</Button>
-            </Dialog.Close>
-          </div>
-        </Dialog.Content>
-      </Dialog.Portal>
-    </Dialog.Root>,
+    <Modal onClose={closeLinkDialog} onCloseAutoFocus={() => opener instanceof HTMLElement && opener.focus()}>
+      <Dialog.Title className="text-figure font-semibold">{title}</Dialog.Title>
+      <Dialog.Description className="mt-1 wrap-anywhere text-text">{text}</Dialog.Description>
+      {link === undefined ? null : (
+        <input
+          className="field mt-3 w-full"
+          aria-label="Link"
+          readOnly
+          value={link}
+          onFocus={(event) => event.target.select()}
+        />
+      )}
+      <div className="mt-5 flex justify-end">
+        <Dialog.Close asChild>
+          <Button>Close</Button>
+        </Dialog.Close>
+      </div>
+    </Modal>,
   );
 }

@@ -1,6 +1,7 @@
 // What an entry is and what has become of it, node by node.
 import type { EntryMoment } from '../../../../engine/protocol/control/entry-view.ts';
 import { NodeTag } from '../../components/node-tag.tsx';
+import { TableHead } from '../../components/table-head.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
@@ -157,7 +158,7 @@ function Life({ history, firstAt, isWhole }: { history: EntryHistory; firstAt: n
   const isSimulated = useIsSimulated();
   const isLate = history.rows.some(({ received }) => (received ?? firstAt) - firstAt > LATE_MS);
   return (
-    <table className="mt-3 w-full text-right">
+    <table className="mt-3 w-full text-right [&_th:not(:first-child)]:pl-1">
       <caption className="mb-1 text-left text-small text-faint">
         {isSimulated ? 'Simulated milliseconds' : 'Milliseconds'} since{' '}
         {isWhole ? 'the entry was proposed' : 'the earliest known step'}
@@ -165,18 +166,7 @@ function Life({ history, firstAt, isWhole }: { history: EntryHistory; firstAt: n
           ? '. For a node that received the entry late or twice, the times refer to its current copy'
           : ''}
       </caption>
-      <thead>
-        <tr className="text-small text-faint">
-          <th scope="col" className="text-left font-normal">
-            Node
-          </th>
-          {STEPS.map((step) => (
-            <th key={step} scope="col" className="pl-1 font-normal">
-              {step === 'acknowledged' ? 'acked' : step === 'synced' ? 'fsynced' : step}
-            </th>
-          ))}
-        </tr>
-      </thead>
+      <TableHead columns={['Node', 'sent', 'received', 'fsynced', 'acked', 'applied']} />
       <tbody>
         {history.rows.map((row) => (
           <tr key={row.nodeId}>

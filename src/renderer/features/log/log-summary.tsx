@@ -33,8 +33,6 @@ export function LogSummary({ logs, view, onGoTo }: { logs: Logs; view: LogView; 
       <div className="log-go-to">
         {view.isFollowing ? null : (
           <IconButton
-            kind="quiet"
-            size="small"
             name="Follow the newest entries"
             icon={<ChevronsRight size={13} />}
             onClick={view.follow}

@@ -80,32 +80,16 @@ export function MessagesPanel() {
           {pointer.over === null ? null : <Tip mark={pointer.over} isTimed={isTimed} width={size.width} />}
         </div>
         <div className="messages-tools">
-          <IconButton
-            name="Zoom in"
-            size="small"
-            kind="quiet"
-            icon={<ZoomIn size={14} />}
-            onClick={() => range.zoom(0.5)}
-          />
-          <IconButton
-            name="Zoom out"
-            size="small"
-            kind="quiet"
-            icon={<ZoomOut size={14} />}
-            onClick={() => range.zoom(2)}
-          />
+          <IconButton name="Zoom in" icon={<ZoomIn size={14} />} onClick={() => range.zoom(0.5)} />
+          <IconButton name="Zoom out" icon={<ZoomOut size={14} />} onClick={() => range.zoom(2)} />
           <IconButton
             name={verdict === null ? 'Back to the election' : 'Reset the view'}
-            size="small"
-            kind="quiet"
             disabled={!range.isChosen}
             icon={<Undo2 size={14} />}
             onClick={range.reset}
           />
           <IconButton
             name="Save as SVG"
-            size="small"
-            kind="quiet"
             icon={<Download size={14} />}
             onClick={() => saveDrawing(draw, size)}
           />

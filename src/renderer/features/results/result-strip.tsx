@@ -64,8 +64,6 @@ export function ResultStrip({ view }: { view: ClusterView }) {
         {partition ? <WhyLink episode={partition} label="Why?" /> : null}
         {key === undefined ? null : (
           <IconButton
-            kind="quiet"
-            size="small"
             data-no-image
             name="Dismiss the result"
             icon={<X size={14} />}

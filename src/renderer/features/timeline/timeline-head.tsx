@@ -31,6 +31,8 @@ export function PlaybackState({ isCompact }: { isCompact: boolean }) {
         <p className="text-accent">{state}</p>
       )}
       <IconButton
+        size="normal"
+        kind="plain"
         name={action}
         hint={state === 'Live' ? 'Pause playback to inspect the past. The cluster keeps running.' : action}
         icon={state === 'Paused' ? <Play size={14} /> : <Pause size={14} />}
@@ -155,6 +157,8 @@ function ReplayFailover({ isCompact }: { isCompact: boolean }) {
   if (isCompact) {
     return (
       <IconButton
+        size="normal"
+        kind="plain"
         name="Replay the last failover"
         hint={hint}
         icon={<RotateCcw size={14} />}

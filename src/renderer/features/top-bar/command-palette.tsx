@@ -5,6 +5,7 @@ import { Dialog } from 'radix-ui';
 import { useState } from 'react';
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { Mode } from '../../../shared/mode.ts';
+import { Modal } from '../../components/modal.tsx';
 import { allActions } from '../../model/actions/cluster-actions.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { pickFile } from '../../store/files.ts';
@@ -33,16 +34,12 @@ export function CommandPalette() {
   const open = useInterface((state) => state.overlay === 'palette');
   const hasView = useCluster(({ view }) => view !== null);
   const close = () => panel.ui.setState({ overlay: null });
+  if (!open || !hasView) return null;
   return (
-    <Dialog.Root open={open && hasView} onOpenChange={(next) => (next ? undefined : close())}>
-      <Dialog.Portal>
-        <Dialog.Overlay className="backdrop" />
-        <Dialog.Content className="dialog palette floating" aria-describedby={undefined}>
-          <Dialog.Title className="sr-only">Command palette</Dialog.Title>
-          <PaletteList close={close} />
-        </Dialog.Content>
-      </Dialog.Portal>
-    </Dialog.Root>
+    <Modal onClose={close} className="palette" aria-describedby={undefined}>
+      <Dialog.Title className="sr-only">Command palette</Dialog.Title>
+      <PaletteList close={close} />
+    </Modal>
   );
 }
 

@@ -1,6 +1,7 @@
 // The list of keyboard shortcuts.
 import { Dialog } from 'radix-ui';
 import { Button } from '../../components/button.tsx';
+import { Modal } from '../../components/modal.tsx';
 import { useCluster, useInterface, usePanel, useTape } from '../../store/panel-context.tsx';
 import { SHORTCUTS } from './shortcuts.ts';
 
@@ -8,35 +9,31 @@ export function ShortcutsDialog() {
   const { ui } = usePanel();
   const open = useInterface((state) => state.overlay === 'shortcuts');
   const hasLive = useTape((state) => state.hasLive);
+  if (!open) return null;
   return (
-    <Dialog.Root open={open} onOpenChange={(next) => (next ? undefined : ui.setState({ overlay: null }))}>
-      <Dialog.Portal>
-        <Dialog.Overlay className="backdrop" />
-        <Dialog.Content className="dialog floating" aria-describedby={undefined}>
-          <Dialog.Title className="mb-3 text-figure font-semibold">Keyboard shortcuts</Dialog.Title>
-          <dl className="grid gap-1.5">
-            {SHORTCUTS.filter(({ live }) => hasLive || !live).map(({ keys, does }) => (
-              <div key={does} className="flex items-center justify-between gap-4">
-                <dt className="text-dim">{does}</dt>
-                <dd className="flex gap-1">
-                  {keys.map((key) => (
-                    <kbd key={key} className="kbd">
-                      {key}
-                    </kbd>
-                  ))}
-                </dd>
-              </div>
-            ))}
-          </dl>
-          <About />
-          <div className="mt-5 flex justify-end">
-            <Dialog.Close asChild>
-              <Button>Close</Button>
-            </Dialog.Close>
+    <Modal onClose={() => ui.setState({ overlay: null })} aria-describedby={undefined}>
+      <Dialog.Title className="mb-3 text-figure font-semibold">Keyboard shortcuts</Dialog.Title>
+      <dl className="grid gap-1.5">
+        {SHORTCUTS.filter(({ live }) => hasLive || !live).map(({ keys, does }) => (
+          <div key={does} className="flex items-center justify-between gap-4">
+            <dt className="text-dim">{does}</dt>
+            <dd className="flex gap-1">
+              {keys.map((key) => (
+                <kbd key={key} className="kbd">
+                  {key}
+                </kbd>
+              ))}
+            </dd>
           </div>
-        </Dialog.Content>
-      </Dialog.Portal>
-    </Dialog.Root>
+        ))}
+      </dl>
+      <About />
+      <div className="mt-5 flex justify-end">
+        <Dialog.Close asChild>
+          <Button>Close</Button>
+        </Dialog.Close>
+      </div>
+    </Modal>
   );
 }
 

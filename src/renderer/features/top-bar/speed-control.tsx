@@ -79,7 +79,6 @@ function restartConfirmation(factor: number, onConfirm: () => void): Confirmatio
       'The nodes keep their data, and active faults are cleared. Writes are unavailable until a leader is elected.',
     ],
     confirm: 'Restart nodes',
-    cancel: 'Cancel',
     onConfirm,
   };
 }

@@ -1,7 +1,7 @@
 // The election countdown around a node's sign. Drawn frame by frame past React, from the node's own timer.
 import { useEffect, useRef } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
-import { useReducedMotion } from '../../components/use-reduced-motion.ts';
+import { useReducedMotion } from '../../components/media-queries.ts';
 import { countdownAt } from '../../model/cluster/countdown.ts';
 import { APPEARANCE_STYLES, type Appearance } from '../../model/text/appearance.ts';
 import { usePanel } from '../../store/panel-context.tsx';

@@ -3,7 +3,7 @@
 // cards have moved past its phase of the election.
 import { useEffect, useRef } from 'react';
 import type { ClusterItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import { useReducedMotion } from '../../components/use-reduced-motion.ts';
+import { useReducedMotion } from '../../components/media-queries.ts';
 import { linkStates } from '../../model/cluster/links.ts';
 import {
   type Box,

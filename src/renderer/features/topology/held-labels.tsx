@@ -3,7 +3,7 @@ import { ArrowRight } from 'lucide-react';
 import { useLayoutEffect, useMemo, useRef } from 'react';
 import { useStore } from 'zustand';
 import type { HeldMessage } from '../../../../engine/protocol/control/stepping.ts';
-import { useReducedMotion } from '../../components/use-reduced-motion.ts';
+import { useReducedMotion } from '../../components/media-queries.ts';
 import {
   type Box,
   type Point,

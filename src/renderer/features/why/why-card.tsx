@@ -35,8 +35,6 @@ export function WhyCard({ asked }: { asked: Question }) {
         <div className="flex items-start gap-1">
           <IconButton
             name="Back"
-            kind="quiet"
-            size="small"
             className="-ml-1.5"
             icon={<ArrowLeft size={14} />}
             onClick={() => ui.setState({ why: null })}

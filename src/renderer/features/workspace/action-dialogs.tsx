@@ -25,7 +25,7 @@ export function WarningDialog() {
   const isSimulated = useIsSimulated();
   if (warning === null) return null;
   return (
-    <Confirm confirmation={{ ...warning, cancel: 'Cancel' }} onClose={() => ui.setState({ warning: null })}>
+    <Confirm confirmation={warning} onClose={() => ui.setState({ warning: null })}>
       {!dataDir || isSimulated ? null : (
         <p className="selectable mt-3 rounded-md bg-sunken px-2.5 py-1.5 font-mono text-small break-all text-dim">
           {dataDir}
@@ -59,9 +59,7 @@ function CustomPartition({ onClose }: { onClose: () => void }) {
   const confirmation = {
     title: 'Custom partition',
     description: 'Select the nodes on one side. Their links to all other nodes are cut.',
-    details: [],
     confirm: 'Partition',
-    cancel: 'Cancel',
     onConfirm: () => void perform(partitionCommand(side)),
   };
   const refusal = side.length > 0 && others.length > 0 ? null : 'Each side needs at least one node.';
@@ -95,7 +93,6 @@ function RemoveNode({ nodeId, onClose }: { nodeId: NodeId; onClose: () => void }
     description: `${name} leaves the cluster configuration${isManaged ? ', and its process stops' : ''}. No keys are lost.`,
     details,
     confirm: `Remove ${name}`,
-    cancel: 'Cancel',
     onConfirm: () => void perform({ type: 'memberRemove', target: target(nodeId), folder }),
   };
   return (

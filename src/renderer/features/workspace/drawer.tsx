@@ -115,15 +115,11 @@ function DrawerButtons({ drawer, tab }: { drawer: DrawerState; tab: Tab }) {
   return (
     <div className="flex h-9 items-center">
       <IconButton
-        kind="quiet"
-        size="small"
         name={isMaximized ? 'Restore the drawer' : 'Maximize the drawer'}
         icon={isMaximized ? <Minimize2 size={13} /> : <Maximize2 size={13} />}
         onClick={() => ui.setState({ drawer: isMaximized ? 'open' : 'maximized' })}
       />
       <IconButton
-        kind="quiet"
-        size="small"
         name={isClosed ? 'Open the drawer' : 'Close the drawer'}
         icon={isClosed ? <ChevronUp size={15} /> : <ChevronDown size={15} />}
         onClick={() => (isClosed ? openTab(ui, tab) : ui.setState({ drawer: 'closed' }))}

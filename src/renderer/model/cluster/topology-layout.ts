@@ -1,4 +1,6 @@
 // Computes the positions of nodes, links and labels on the stage, in pixels.
+
+import { between } from '../../../../engine/analysis/diagram/message-arrows.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 
 export interface Point {
@@ -308,10 +310,6 @@ function pathBetweenRows(
 export function pointAt({ start, bend, end }: LinkPath, share: number): Point {
   if (bend === undefined) return between(start, end, share);
   return share < 0.5 ? between(start, bend, share * 2) : between(bend, end, share * 2 - 1);
-}
-
-function between(from: Point, to: Point, share: number): Point {
-  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
 }
 
 export function overlaps(one: Box, other: Box): boolean {

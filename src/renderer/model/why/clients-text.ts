@@ -2,6 +2,7 @@
 
 import type { FailoverFindings, FailoverGap } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { ElectionFacts } from '../../../../engine/analysis/timeline/election-facts.ts';
+import { counted } from '../../../shared/console/counted.ts';
 import { spanWords } from '../text/episodes.ts';
 import { atPace, count } from '../text/format.ts';
 import type { Context } from './explanation.ts';
@@ -32,9 +33,9 @@ export function clientsWords({ failover }: ElectionFacts, context: Context): str
 
 function waitedWords({ done, unknown, failed = 0 }: NonNullable<FailoverGap['writes']>): readonly string[] {
   return [
-    ...(done === 0 ? [] : [`${many(done, 'write')} waited and then succeeded.`]),
-    ...(unknown === 0 ? [] : [`${many(unknown, 'write')} timed out (outcome unknown).`]),
-    ...(failed === 0 ? [] : [`${many(failed, 'request')} failed without any effect.`]),
+    ...(done === 0 ? [] : [`${counted(done, 'write')} waited and then succeeded.`]),
+    ...(unknown === 0 ? [] : [`${counted(unknown, 'write')} timed out (outcome unknown).`]),
+    ...(failed === 0 ? [] : [`${counted(failed, 'request')} failed without any effect.`]),
   ];
 }
 
@@ -44,8 +45,4 @@ function lossWords({ acknowledged, lost, unknown }: FailoverFindings): readonly 
     `Acknowledged writes lost: ${count(lost)} of ${count(acknowledged)}. This count covers only the writer of Kill leader.`,
     ...(unknown.count === 0 ? [] : [there]),
   ];
-}
-
-export function many(number: number, what: string): string {
-  return `${count(number)} ${what}${number === 1 ? '' : 's'}`;
 }

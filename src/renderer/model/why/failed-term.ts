@@ -1,9 +1,9 @@
 // Describes the terms of an election for which no leader was recorded.
 
 import type { Campaign } from '../../../../engine/analysis/timeline/election-facts.ts';
+import { counted } from '../../../shared/console/counted.ts';
 import { nodeName } from '../text/appearance.ts';
 import { listed } from '../text/format.ts';
-import { many } from './clients-text.ts';
 import type { ElectionClaims } from './explanation.ts';
 
 /** Describes the first such term and counts the others. Returns null if there was none. */
@@ -16,7 +16,7 @@ export function failedTerm({ failedTerms }: ElectionClaims, campaigns: readonly 
       ? whyNobodyWon(campaigns.filter((other) => !other.preVote && other.term === term))
       : `a majority voted for ${nodeName(majorityFor)}, but no win was recorded`;
   const others =
-    more.length === 0 ? '' : `, and no leader was recorded in ${many(more.length, 'further term')}`;
+    more.length === 0 ? '' : `, and no leader was recorded in ${counted(more.length, 'further term')}`;
   return `In term ${term} ${outcome}${others}.`;
 }
 

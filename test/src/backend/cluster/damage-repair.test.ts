@@ -31,9 +31,9 @@ test.each([1, 2, 3])('healing repairs corruption on all of %i nodes without a lo
 
 test('a bit flip and a skipped fsync outlive their faults, unless the fault hit no write', async () => {
   const { supervisor, write, causes } = await start();
-  await supervisor.applyDisk(1, namedDiskFault('bit-flip'));
-  await supervisor.applyDisk(2, namedDiskFault('sync-lies'));
-  await supervisor.applyDisk(3, { ...namedDiskFault('bit-flip'), pathContains: 'snapshot' });
+  await supervisor.faults.applyDisk(1, namedDiskFault('bit-flip'));
+  await supervisor.faults.applyDisk(2, namedDiskFault('sync-lies'));
+  await supervisor.faults.applyDisk(3, { ...namedDiskFault('bit-flip'), pathContains: 'snapshot' });
   await write('e');
   await supervisor.heal();
   await write('f');
@@ -44,7 +44,7 @@ test('a bit flip and a skipped fsync outlive their faults, unless the fault hit 
 
 test('a discarding power cut loses every unsynced write, also on a paused node', async () => {
   const { supervisor, write, present } = await start();
-  for (const id of supervisor.nodeIds) await supervisor.applyDisk(id, namedDiskFault('sync-lies'));
+  for (const id of supervisor.nodeIds) await supervisor.faults.applyDisk(id, namedDiskFault('sync-lies'));
   await write('e', 'f');
   await supervisor.pause(3);
   await supervisor.powerCutAll(undefined, { discard: true });
@@ -54,7 +54,7 @@ test('a discarding power cut loses every unsynced write, also on a paused node',
 
 test('healing replaces the log of a diverged node', async () => {
   const { supervisor, write, causes, present } = await start();
-  for (const id of [1, 2]) await supervisor.applyDisk(id, namedDiskFault('sync-lies'));
+  for (const id of [1, 2]) await supervisor.faults.applyDisk(id, namedDiskFault('sync-lies'));
   await write('e', 'f');
   await supervisor.pause(3);
   await Promise.all([1, 2].map((id) => supervisor.powerCut(id, undefined, { discard: true })));

@@ -68,27 +68,27 @@ describe('faults', () => {
 
   it('are set, replaced by id, removed, and end with their process', async () => {
     await supervisor.startAll();
-    await supervisor.applyDisk(1, slow('a'));
-    await supervisor.applyDisk(1, slow('a'));
-    await supervisor.removeFault(1, 'a');
-    await expect(supervisor.removeFault(1, 'a')).rejects.toThrow(/no active fault "a"/);
-    await supervisor.applyDisk(1, slow('b'));
+    await supervisor.faults.applyDisk(1, slow('a'));
+    await supervisor.faults.applyDisk(1, slow('a'));
+    await supervisor.faults.remove(1, 'a');
+    await expect(supervisor.faults.remove(1, 'a')).rejects.toThrow(/no active fault "a"/);
+    await supervisor.faults.applyDisk(1, slow('b'));
     void supervisor.kill(1);
     await waitUntil('n1 is dead', () => view(1).state === 'crashed');
     expect(remarks).toContain('The faults on n1 were cleared when its process exited');
     await supervisor.restart(1);
-    await expect(supervisor.removeFault(1, 'b')).rejects.toThrow(/no active fault "b"/);
+    await expect(supervisor.faults.remove(1, 'b')).rejects.toThrow(/no active fault "b"/);
   });
 
   it('a partition cuts every link between its sides, and one side alone means the rest', async () => {
     await supervisor.startAll();
-    await supervisor.partition([[1]]);
+    await supervisor.faults.partition([[1]]);
     expect(remarks).toEqual(['Link n1 – n2 cut', 'Link n1 – n3 cut']);
     remarks.length = 0;
-    await supervisor.partition([[1], [2], [3]]);
+    await supervisor.faults.partition([[1], [2], [3]]);
     expect(remarks.length).toBe(3);
-    await expect(supervisor.partition([[1, 2, 3]])).rejects.toThrow(/needs at least two sides/);
-    await expect(supervisor.partition([[1], [7]])).rejects.toThrow(/no n7/);
+    await expect(supervisor.faults.partition([[1, 2, 3]])).rejects.toThrow(/needs at least two sides/);
+    await expect(supervisor.faults.partition([[1], [7]])).rejects.toThrow(/no n7/);
   });
 
   it('a partition that cannot be made whole cuts nothing', async () => {
@@ -96,7 +96,7 @@ describe('faults', () => {
     await supervisor.pause(1);
     await supervisor.pause(3);
     remarks.length = 0;
-    await expect(supervisor.partition([[1]])).rejects.toThrow(/Cannot cut the link n1–n3/);
+    await expect(supervisor.faults.partition([[1]])).rejects.toThrow(/Cannot cut the link n1–n3/);
     expect(remarks).toEqual([]);
   });
 
@@ -104,7 +104,7 @@ describe('faults', () => {
     await supervisor.setTiming({ pace: 10, timeouts: {} });
     remarks.length = 0;
     const effect = { kind: 'delay' as const, delayMs: 50, jitterMs: 2 };
-    await supervisor.applyLink(1, { id: 'slow', peer: 2, direction: 'both', effect });
+    await supervisor.faults.applyLink(1, { id: 'slow', peer: 2, direction: 'both', effect });
     expect(remarks).toEqual(['Link n1 – n2 slowed by 500 ms ± 20 ms']);
   });
 
@@ -118,12 +118,12 @@ describe('faults', () => {
 
   it('heal removes faults, wakes the paused and starts the dead', async () => {
     await supervisor.startAll();
-    await supervisor.applyDisk(1, slow('a'));
+    await supervisor.faults.applyDisk(1, slow('a'));
     await supervisor.pause(2);
     void supervisor.kill(3);
     await waitUntil('n3 is dead', () => view(3).state === 'crashed');
     await supervisor.heal();
     expect(supervisor.processes().map(({ state }) => state)).toEqual(['running', 'running', 'running']);
-    await expect(supervisor.removeFault(1, 'a')).rejects.toThrow();
+    await expect(supervisor.faults.remove(1, 'a')).rejects.toThrow();
   });
 });
