@@ -59,7 +59,7 @@ export async function createAttachedHost({
     now: wallClockMs,
     onTrouble: (message) => {
       const text = `Could not write the recording to disk, so only the last few minutes are kept in memory: ${message}`;
-      recorder.add({ type: 'userAction', at: wallClockMs(), text, nodeId: null });
+      recorder.notice(text, null);
     },
   });
   recorder.subscribe((batch) => tape.record(batch, recorder.view()));
@@ -139,10 +139,10 @@ interface Parts {
 
 function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
   const { attached, recorder, tape, client, info } = parts;
-  const addressOf = (nodeId: NodeId) => {
+  const clientAt = (nodeId: NodeId): Client => {
     const member = attached.cluster.members.find(({ process }) => process.nodeId === nodeId);
     if (member === undefined) throw new Error('There is no such member.');
-    return member.address;
+    return attached.connect({ at: member.address });
   };
   const mustBePermitted = <Asked extends Permitted>(asked: Asked): Asked => {
     if (asked.permitted === undefined) throw new Error(NOT_PERMITTED);
@@ -155,14 +155,11 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
   });
   const panelConsole = new PanelConsole({
     ...{ client: () => client, watches, view: () => recorder.view() },
-    clientAt: (nodeId) => attached.connect({ at: addressOf(nodeId) }),
+    clientAt,
     mode: () => modeOf(info, null),
     onAcknowledged: () => {},
   });
-  const keys = new KeyBrowser({
-    client: () => client,
-    clientAt: (nodeId) => attached.connect({ at: addressOf(nodeId) }),
-  }).handlers();
+  const keys = new KeyBrowser({ client: () => client, clientAt }).handlers();
   const transfers = new KeyTransfers(() => client).handlers();
   return {
     'app:info': () => info,

@@ -168,3 +168,14 @@ export interface RequestReply {
   ok: boolean;
   text: string;
 }
+
+export const BEFORE_FIRST_STOP: LessonStop = {
+  number: 0,
+  count: 0,
+  happened: null,
+  prompt: { kind: 'running' },
+  details: [],
+  upcoming: [],
+  canGoBack: false,
+  ownMoves: 0,
+};

@@ -59,7 +59,7 @@ export class Supervisor {
     this.stepper = new Stepper({
       cluster: () => this.#cluster,
       isOn: options.setRules !== undefined,
-      refusal: () => refusalToStep(options.folder.engine, this.outsiders),
+      refusal: () => refusalToStep(this.outsiders),
       onRemark: (text) => this.#tell(text, null),
     });
     const settings = (nodeId: NodeId) => panelSettings(nodeId, this.#timing, this.stepper);
@@ -273,7 +273,7 @@ export class Supervisor {
   /** Restarts all nodes with the most complete log, which can lose acknowledged writes. Resolves to a report. */
   async repair(): Promise<string> {
     this.mustNotReset();
-    const refusal = refusalToRepair(this.#options.folder.engine, this.outsiders);
+    const refusal = refusalToRepair(this.outsiders);
     if (refusal !== null) throw new Error(refusal);
     if (this.stepper.isOn && this.#options.setRules === undefined) await this.stepper.leave();
     const alive = this.#nodes.filter((node) => node.alive);

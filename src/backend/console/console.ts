@@ -76,7 +76,7 @@ export class PanelConsole {
     if (command.type === 'watch') return this.#watch(command);
     if (isKeyCommand(command)) return keyReply(this.#options.client(), command, this.#options);
     if (command.type === 'at') return this.#at(command);
-    return { ok: true, lines: await this.#other(command), receipt: null };
+    return succeeded(await this.#other(command));
   }
 
   async #watch(command: Extract<ConsoleCommand, { type: 'watch' }>): Promise<ConsoleReply> {

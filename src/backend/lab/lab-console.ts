@@ -137,11 +137,7 @@ async function request(
   const result = await cluster.call(asked, nodeId === undefined ? {} : { nodeId });
   if (result.type === 'ok') {
     const value = result.value === null ? '(nil)' : JSON.stringify(result.value);
-    return {
-      ok: true,
-      lines: asked.f === 'read' ? [{ tone: 'value', text: value }] : done('OK'),
-      receipt: null,
-    };
+    return succeeded(asked.f === 'read' ? [{ tone: 'value', text: value }] : done('OK'));
   }
   const effect = result.type === 'fail' ? 'The operation had no effect.' : 'The outcome is unknown.';
   const lines: ConsoleLine[] = [

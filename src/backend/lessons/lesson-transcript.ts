@@ -1,6 +1,11 @@
 // Everything that a lesson has said, asked and done so far, for its reader. It is part of the ClusterView, and so of the tape.
 
-import type { LessonLine, LessonStop, LessonView } from '../../../engine/analysis/model/lesson-view.ts';
+import {
+  BEFORE_FIRST_STOP,
+  type LessonLine,
+  type LessonStop,
+  type LessonView,
+} from '../../../engine/analysis/model/lesson-view.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { repliedLines } from '../../shared/lessons/replied-lines.ts';
@@ -23,16 +28,7 @@ export class LessonTranscript {
     this.#onChange = onChange;
     const nothing = { lines: [], waitsFor: null, ended: null };
     this.#view = { at: wallClockMs(), title, about, step: 1, steps: steps.length, ...nothing };
-    const stop: LessonStop = {
-      number: 0,
-      count: countStops(scriptOf(lesson)),
-      happened: null,
-      prompt: { kind: 'running' },
-      details: [],
-      upcoming: [],
-      canGoBack: false,
-      ownMoves: 0,
-    };
+    const stop: LessonStop = { ...BEFORE_FIRST_STOP, count: countStops(scriptOf(lesson)) };
     this.show({ ...(reader && { stop }), ...(reader?.name && { name: reader.name }) });
   }
 

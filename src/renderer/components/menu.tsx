@@ -101,15 +101,12 @@ export interface MenuProps {
 
 export interface MenuButtonProps extends MenuProps {
   align?: 'start' | 'center' | 'end';
-  /** Given together: someone else also opens the menu. */
-  open?: boolean;
-  onOpenChange?: (open: boolean) => void;
 }
 
 /** A menu behind a button, which is `children`. */
-export function MenuButton({ label, entries, children, align = 'start', ...control }: MenuButtonProps) {
+export function MenuButton({ label, entries, children, align = 'start' }: MenuButtonProps) {
   return (
-    <DropdownMenu.Root modal={false} {...control}>
+    <DropdownMenu.Root modal={false}>
       <DropdownMenu.Trigger asChild>{children}</DropdownMenu.Trigger>
       <DropdownMenu.Portal>
         <DropdownMenu.Content

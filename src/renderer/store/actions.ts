@@ -14,6 +14,7 @@ import { nodeName } from '../model/text/appearance.ts';
 import type { ClusterFeed } from './cluster-store.ts';
 import { CONSOLE_ENTRIES_MAX, lookForKeysAgain, openTab } from './interface-store.ts';
 import { keyActions } from './key-actions.ts';
+import type { KeyActionsOptions } from './key-work.ts';
 import { type Ask, lessonActions } from './lesson-actions.ts';
 import { LineQueue } from './line-queue.ts';
 import { createPermit, type Permit } from './permission.ts';
@@ -21,7 +22,7 @@ import { type RecordingActionsOptions, recordingActions } from './recording-acti
 
 export type Actions = ReturnType<typeof createActions>;
 
-interface ActionsOptions extends Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'tape' | 'notify'> {
+interface ActionsOptions extends RecordingActionsOptions {
   cluster: ClusterFeed;
 }
 
@@ -53,7 +54,7 @@ export function createActions(options: ActionsOptions) {
     return false;
   };
   const recordings = recordingActions({ bridge, ui, tape, notify });
-  const lessons = lessonActions({ ask, bridge, notify, messageOf });
+  const lessons = lessonActions({ ask, bridge, notify });
   const lines = consoleActions({ bridge, ui, attached }, permit, perform);
   return {
     /** Tells a person what could not be done, and why. */
@@ -75,7 +76,7 @@ export function createActions(options: ActionsOptions) {
     /** Sends a command, or opens its confirmation. Resolves to true if it has succeeded. */
     perform,
     ...lines,
-    ...keyActions({ bridge, ui, messageOf, permit, attached, clusterId }),
+    ...keyActions({ bridge, ui, permit, attached, clusterId }),
     ...attachActions(ask, bridge, attached),
     ...recordings,
     ...lessons,
@@ -96,20 +97,16 @@ function createAsk({ bridge, tape, notify }: ActionsOptions): Ask {
       onResult?.(result);
       return true;
     } catch (error) {
-      notify(`Could not ${what}`, messageOf(error));
+      notify(`Could not ${what}`, (error as Error).message);
       return false;
     }
   };
 }
 
-function attachActions(ask: Ask, bridge: Bridge, attached: RecordingActionsOptions['attached']) {
+function attachActions(ask: Ask, bridge: Bridge, attached: KeyActionsOptions['attached']) {
   return {
     /** Rejects with a sentence when no member can be reached. The window begins anew when one can. */
-    attach: async (request: AttachRequest): Promise<void> => {
-      await bridge.call('cluster:attach', request).catch((error: unknown) => {
-        throw new Error(messageOf(error));
-      });
-    },
+    attach: (request: AttachRequest) => bridge.call('cluster:attach', request),
     /** Also while the past is shown. Nothing happens when no attaching is under way. */
     giveUpAttaching: () => void bridge.call('cluster:attach', undefined).catch(() => {}),
     detach: () => ask('detach', 'cluster:detach', undefined),
@@ -124,7 +121,7 @@ function attachActions(ask: Ask, bridge: Bridge, attached: RecordingActionsOptio
 }
 
 function consoleActions(
-  { bridge, ui, attached }: Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'attached'>,
+  { bridge, ui, attached }: Pick<KeyActionsOptions, 'bridge' | 'ui' | 'attached'>,
   permit: Permit,
   perform: Perform,
 ) {
@@ -174,7 +171,7 @@ function consoleActions(
   };
   const queue: LineQueue = new LineQueue(
     async (line) => (line.trim() === CLEAR ? clearConsole() : await execute(line)),
-    () => ui.setState({ consoleWork: { waiting: queue.waiting, busy: queue.busy } }),
+    () => ui.setState({ waitingLines: queue.waiting }),
   );
   return {
     execute,
@@ -204,7 +201,7 @@ function shortCommandOf(line: string): ConsoleCommand | null {
 }
 
 /** Whether a line would change the keys of an attached cluster, or anything else there. */
-function changesOthers(line: string, attached: RecordingActionsOptions['attached']): boolean {
+function changesOthers(line: string, attached: KeyActionsOptions['attached']): boolean {
   // First, because a line may have millions of characters.
   if (attached() === null) return false;
   const parsed = parseConsoleLine(line);
@@ -212,11 +209,5 @@ function changesOthers(line: string, attached: RecordingActionsOptions['attached
 }
 
 function refusal(error: unknown): ConsoleReply {
-  return { ok: false, lines: [{ tone: 'error', text: messageOf(error) }], receipt: null };
-}
-
-function messageOf(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
-  // Electron puts the channel before the words of the one who refused.
-  return message.replace(/^Error invoking remote method '[^']*': (Error: )?/, '');
+  return { ok: false, lines: [{ tone: 'error', text: (error as Error).message }], receipt: null };
 }

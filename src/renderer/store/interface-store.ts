@@ -112,8 +112,8 @@ export interface InterfaceState {
   consoleLines: readonly string[];
   /** The line being written; kept while another tab is open. */
   consoleText: string;
-  /** Lines that wait for their turn, as after a paste, and whether one is being carried out. */
-  consoleWork: { waiting: number; busy: boolean };
+  /** Lines that wait for their turn, as after a paste. */
+  waitingLines: number;
   /** How keys of the list begin, or a pattern. */
   keyFilter: string;
   /** Rises whenever a list of keys that does not follow changes by itself is to be made anew. */
@@ -165,7 +165,7 @@ export function createInterfaceStore(): InterfaceStore {
     consoleEntries: [],
     consoleLines: recall('console-history', linesIn, []),
     consoleText: '',
-    consoleWork: { waiting: 0, busy: false },
+    waitingLines: 0,
     keyFilter: '',
     keyLooks: 0,
     selectedKey: null,

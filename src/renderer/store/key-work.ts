@@ -16,7 +16,6 @@ interface WorkOptions {
 export interface KeyActionsOptions {
   bridge: Bridge;
   ui: InterfaceStore;
-  messageOf: (error: unknown) => string;
   permit: Permit;
   attached: () => AttachedTo | null;
   clusterId: () => string | null;
@@ -24,7 +23,7 @@ export interface KeyActionsOptions {
 
 export type Perform = (work: Work, options?: WorkOptions) => Promise<void>;
 
-export function keyWork({ ui, messageOf, clusterId }: KeyActionsOptions): Perform {
+export function keyWork({ ui, clusterId }: KeyActionsOptions): Perform {
   /** `goOn`: for work that can do so when it ends early. It ends for good when `cluster` is there no more. */
   return async (work, { cluster = clusterId(), goOn } = {}) => {
     if (ui.getState().keyWork?.stop != null) return;
@@ -45,7 +44,7 @@ export function keyWork({ ui, messageOf, clusterId }: KeyActionsOptions): Perfor
       if (!isThere()) throw new Stopped();
       end(words);
     } catch (error) {
-      if (isThere()) end(`${reached} ${messageOf(error)}`, goOn && { goOn });
+      if (isThere()) end(`${reached} ${(error as Error).message}`, goOn && { goOn });
       else end(`${reached} The cluster was reset. Start the operation again.`);
     }
   };

@@ -16,20 +16,16 @@ interface LessonActionsOptions {
   ask: Ask;
   bridge: Bridge;
   notify: Notify;
-  messageOf: (error: unknown) => string;
 }
 
-export function lessonActions({ ask, bridge, notify, messageOf }: LessonActionsOptions) {
-  const explain = (error: unknown): never => {
-    throw new Error(messageOf(error));
-  };
+export function lessonActions({ ask, bridge, notify }: LessonActionsOptions) {
   return {
     /** The four actions of links reject with a message for the user. */
-    createLink: () => bridge.call('link:create', undefined).catch(explain),
-    loadSandbox: (link: string) => bridge.call('sandbox:load', { link }).catch(explain),
+    createLink: () => bridge.call('link:create', undefined),
+    loadSandbox: (link: string) => bridge.call('sandbox:load', { link }),
     loadLesson: (name: string, step: number | undefined) =>
-      bridge.call('lesson:start', { name, step, replace: true }).catch(explain),
-    lessonTexts: () => bridge.call('lesson:texts', undefined).catch(explain),
+      bridge.call('lesson:start', { name, step, replace: true }),
+    lessonTexts: () => bridge.call('lesson:texts', undefined),
     lessons: () => bridge.call('lesson:list', undefined),
     readLessonFile: (file: File) => readLessonFile(file, notify),
     startLesson: (which: CallArgument<'lesson:start'>) => ask('start the lesson', 'lesson:start', which),
@@ -45,7 +41,7 @@ export function lessonActions({ ask, bridge, notify, messageOf }: LessonActionsO
       try {
         saveFile('my.lesson.yaml', await bridge.call('lesson:draft', undefined));
       } catch (error) {
-        notify('There is no lesson to save', messageOf(error));
+        notify('There is no lesson to save', (error as Error).message);
       }
     },
     resolveLessonStall: (choice: 'retry' | 'skip') => ask('continue', 'lesson:resolve', { choice }),

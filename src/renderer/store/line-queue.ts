@@ -18,10 +18,6 @@ export class LineQueue {
     return this.#lines.length;
   }
 
-  get busy(): boolean {
-    return this.#busy;
-  }
-
   /** A line that was typed. */
   submit(line: string): void {
     if (isAboutKeys(line)) this.add([line]);
@@ -48,7 +44,6 @@ export class LineQueue {
       await this.#run(line);
     }
     this.#busy = false;
-    this.#onChange();
   }
 }
 

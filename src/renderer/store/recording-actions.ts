@@ -1,7 +1,7 @@
 // Recordings that people open and save: files of the public format (docs/reference/recording-format.md).
 import { brokenLinkOf } from '../../../engine/analysis/model/finding-view.ts';
 import { excerptOf, excerptParts } from '../../../engine/analysis/playback/trim-recording.ts';
-import type { AttachedTo, Bridge } from '../../shared/contract.ts';
+import type { Bridge } from '../../shared/contract.ts';
 import { PAGE_TAPE_BYTES_MAX, tapePage } from '../../shared/tape-page.ts';
 import type { Edges } from '../model/playback/time-range.ts';
 import { clockTime } from '../model/text/format.ts';
@@ -29,15 +29,9 @@ export interface RecordingActionsOptions {
   ui: InterfaceStore;
   tape: TapeCursor;
   notify: Notify;
-  /** The cluster that somebody else has started, if one is shown. */
-  attached: () => AttachedTo | null;
-  /** Of the live cluster. Another one after a reset. */
-  clusterId: () => string | null;
 }
 
-type RecordingOptions = Pick<RecordingActionsOptions, 'bridge' | 'ui' | 'tape' | 'notify'>;
-
-export function recordingActions({ bridge, ui, tape, notify }: RecordingOptions) {
+export function recordingActions({ bridge, ui, tape, notify }: RecordingActionsOptions) {
   let worksBegun = 0;
   /** Shows how far it is while it lasts. `goOn` hears that, from 0 to 1, and says whether the rest is wanted. */
   const shown = async (

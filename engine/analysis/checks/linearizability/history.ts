@@ -53,21 +53,9 @@ export interface Operation {
   readonly returnLine: number | null;
 }
 
-export interface FaultMark {
-  readonly name: string;
-  readonly target: string | null;
-  /** The fault happened just before the call or reply at this position. */
-  readonly position: number;
-  readonly untilPosition: number | null;
-  readonly time: number | null;
-  readonly until: number | null;
-  readonly line: number;
-}
-
 export interface History {
   /** In the order of their calls. */
   readonly operations: readonly Operation[];
-  readonly faults: readonly FaultMark[];
   /** Calls and replies are in the order of their times. Otherwise they are in the order of the lines. */
   readonly isTimed: boolean;
 }

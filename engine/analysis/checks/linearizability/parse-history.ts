@@ -3,7 +3,6 @@
 
 import { isRecord } from '../../model/message-body.ts';
 import {
-  type FaultMark,
   HISTORY_FUNCTIONS,
   type History,
   type HistoryEntry,
@@ -20,12 +19,9 @@ export type ParsedHistory =
 
 const ERRORS_MAX = 20;
 
-interface Line {
+interface OperationLine {
   readonly line: number;
   readonly time: number | null;
-}
-
-interface OperationLine extends Line {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   /** As JSON, so that process 1 and process "1" are different. */
   readonly processId: string;
@@ -34,13 +30,6 @@ interface OperationLine extends Line {
   readonly key: string;
   /** undefined when the line has none. */
   readonly value: JsonValue | undefined;
-}
-
-interface FaultLine extends Line {
-  readonly type: 'fault';
-  readonly name: string;
-  readonly target: string | null;
-  readonly until: number | null;
 }
 
 /** `text`: JSON Lines. Empty lines and a byte order mark are skipped. */
@@ -86,7 +75,7 @@ export function historyFromEntries(entries: Iterable<HistoryEntry>): ParsedHisto
 
 class HistoryReader {
   readonly #errors: HistoryError[] = [];
-  readonly #lines: (OperationLine | FaultLine)[] = [];
+  readonly #lines: OperationLine[] = [];
 
   fail(line: number, message: string): void {
     this.#errors.push({ line, message });
@@ -97,9 +86,9 @@ class HistoryReader {
       this.fail(line, `expected a JSON object, got ${show(entry)}`);
       return;
     }
-    const parsed = entry.type === 'fault' ? readFault(entry, line) : readOperation(entry, line);
+    const parsed = entry.type === 'fault' ? findFaultError(entry) : readOperation(entry, line);
     if (typeof parsed === 'string') this.fail(line, parsed);
-    else this.#lines.push(parsed);
+    else if (parsed !== null) this.#lines.push(parsed);
   }
 
   finish(): ParsedHistory {
@@ -150,7 +139,8 @@ function readOperation(fields: Readonly<Record<string, unknown>>, line: number):
   };
 }
 
-function readFault(fields: Readonly<Record<string, unknown>>, line: number): FaultLine | string {
+/** A fault does not affect the verdict, so its line is only validated. */
+function findFaultError(fields: Readonly<Record<string, unknown>>): string | null {
   const { name, target } = fields;
   if (typeof name !== 'string') return `"name" is ${show(name)}: expected a string that names the fault`;
   const time = readTime(fields, 'time');
@@ -159,13 +149,7 @@ function readFault(fields: Readonly<Record<string, unknown>>, line: number): Fau
   if (typeof until === 'string') return until;
   const problem = findUnsafePart(typeof target === 'object' ? target : null);
   if (problem !== null) return `"target" contains an unsupported value: expected ${problem}`;
-  const label =
-    target === undefined || target === null
-      ? null
-      : typeof target === 'object'
-        ? JSON.stringify(target)
-        : String(target);
-  return { line, time, type: 'fault', name, target: label, until };
+  return null;
 }
 
 function readTime(fields: Readonly<Record<string, unknown>>, name: string): number | null | string {
@@ -183,12 +167,11 @@ interface OpenCall {
 
 type Fail = (line: number, message: string) => void;
 
-function joinLines(lines: readonly (OperationLine | FaultLine)[], fail: Fail): History {
-  const operationLines = lines.filter((line) => line.type !== 'fault');
+function joinLines(lines: readonly OperationLine[], fail: Fail): History {
   // Sorts by time only when every line has one.
-  const isTimed = operationLines.length > 0 && operationLines.every((line) => line.time !== null);
+  const isTimed = lines.length > 0 && lines.every((line) => line.time !== null);
   // Array.sort is stable: lines of equal time keep their order.
-  const ordered = isTimed ? operationLines.toSorted((a, b) => (a.time ?? 0) - (b.time ?? 0)) : operationLines;
+  const ordered = isTimed ? lines.toSorted((a, b) => (a.time ?? 0) - (b.time ?? 0)) : lines;
 
   const open = new Map<string, OpenCall>();
   const done: Omit<Operation, 'index'>[] = [];
@@ -211,7 +194,6 @@ function joinLines(lines: readonly (OperationLine | FaultLine)[], fail: Fail): H
   done.sort((a, b) => a.callPosition - b.callPosition);
   return {
     operations: done.map((operation, index) => ({ index, ...operation })),
-    faults: placeFaults(lines, ordered, isTimed),
     isTimed,
   };
 }
@@ -253,42 +235,6 @@ function join(call: OpenCall, reply: OperationLine | null, position: number): Om
     callLine: line.line,
     returnLine: reply?.line ?? null,
   };
-}
-
-/** Finds the position of each fault: by its time if the history is sorted by time, otherwise by its line. */
-function placeFaults(
-  lines: readonly (OperationLine | FaultLine)[],
-  ordered: readonly OperationLine[],
-  isTimed: boolean,
-): FaultMark[] {
-  const marks: FaultMark[] = [];
-  let operationsSeen = 0;
-  let timeSeen: number | null = null;
-  for (const line of lines) {
-    if (line.type !== 'fault') {
-      operationsSeen++;
-      timeSeen = line.time;
-      continue;
-    }
-    const { name, target, until } = line;
-    const time = line.time ?? timeSeen;
-    const position = isTimed && time !== null ? positionOf(ordered, time) : operationsSeen;
-    const untilPosition = isTimed && until !== null ? positionOf(ordered, until) : null;
-    marks.push({ name, target, position, untilPosition, time, until, line: line.line });
-  }
-  return marks;
-}
-
-/** Number of lines with an earlier time. */
-function positionOf(ordered: readonly OperationLine[], time: number): number {
-  let low = 0;
-  let high = ordered.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((ordered[middle]?.time ?? 0) < time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** Undefined when the text is no JSON. */

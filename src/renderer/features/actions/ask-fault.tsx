@@ -13,6 +13,7 @@ import { Button } from '../../components/button.tsx';
 import { Modal } from '../../components/modal.tsx';
 import { target } from '../../model/actions/action.ts';
 import { nodeName } from '../../model/text/appearance.ts';
+import { capital } from '../../model/why/election-steps.ts';
 import { useActions } from '../../store/panel-context.tsx';
 
 type EffectName = 'EIO' | 'ENOSPC' | Exclude<DiskEffect['kind'], 'error'>;
@@ -151,7 +152,7 @@ export function AskFault({ nodeId, onClose }: { nodeId: number; onClose: () => v
           onChange={(pathContains) => change({ pathContains })}
         />
         <p className={`col-span-2 mt-1 ${fault === null ? 'text-bad' : 'text-dim'}`} aria-live="polite">
-          {fault === null ? 'A value is missing or out of range.' : sentence(fault)}
+          {fault === null ? 'A value is missing or out of range.' : `${capital(diskFaultWords(fault))}.`}
         </p>
         <div className="col-span-2 mt-3 flex justify-end gap-2">
           <Button onClick={onClose}>Cancel</Button>
@@ -162,11 +163,6 @@ export function AskFault({ nodeId, onClose }: { nodeId: number; onClose: () => v
       </form>
     </Modal>
   );
-}
-
-function sentence(fault: DiskFault): string {
-  const words = diskFaultWords(fault);
-  return `${words[0]?.toUpperCase() ?? ''}${words.slice(1)}.`;
 }
 
 function Choice({

@@ -15,8 +15,6 @@ export interface Prompt {
   chosen: number;
   /** Lines of a paste that still wait. */
   waiting: number;
-  /** A command is under way. */
-  busy: boolean;
   change(text: string, cursor: number): void;
   move(cursor: number): void;
   choose(position: number): void;
@@ -48,7 +46,7 @@ export function usePrompt(): Prompt {
   const [completing, setCompleting] = useState<Completing | null>(null);
   const [dismissed, setDismissed] = useState(false);
   const actions = useActions();
-  const { waiting, busy } = useInterface((state) => state.consoleWork);
+  const waiting = useInterface((state) => state.waitingLines);
   const lines = useInterface((state) => state.consoleLines);
   const history = useRef<ConsoleHistory>(historyOf(lines));
   useEffect(() => {
@@ -75,7 +73,6 @@ export function usePrompt(): Prompt {
     candidates: completing?.candidates ?? (dismissed || text.trim() === '' ? [] : offered.candidates),
     chosen: completing?.chosen ?? -1,
     waiting,
-    busy,
     change(next, at) {
       write(next, at);
       forget();

@@ -1,21 +1,14 @@
 // Moves through a lesson with buttons and keys. In a sandbox, Back undoes moves; on real nodes, it replays the recording.
 import { useEffect, useRef, useState } from 'react';
-import type { LessonStop, LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
+import {
+  BEFORE_FIRST_STOP,
+  type LessonStop,
+  type LessonView,
+} from '../../../../engine/analysis/model/lesson-view.ts';
 import { useActions, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
 import { motionStore, skipMotion, useIsMotionPlaying } from '../motion/motion-store.ts';
 import { pause } from '../step/play.ts';
 import { isTaken } from '../top-bar/shortcuts.ts';
-
-const BEFORE_FIRST_STOP: LessonStop = {
-  number: 0,
-  count: 0,
-  happened: null,
-  prompt: { kind: 'running' },
-  details: [],
-  upcoming: [],
-  canGoBack: false,
-  ownMoves: 0,
-};
 
 export interface Steps {
   /** While `isRunning`, this is the stop that the reader has just left. */

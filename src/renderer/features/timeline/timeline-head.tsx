@@ -53,38 +53,25 @@ export function TimelineHead({ marks }: { marks: Marks }) {
     const share = Math.min(1, Math.max(0, ((at ?? to) - from) / (to - from)));
     tape.showRange(zoomed(range, factor, share, tape.edges()));
   };
-  const controls = { kind: 'quiet', size: 'small' } as const;
   return (
     <div className="timeline-head">
       <Moment />
       <div className="flex items-center gap-0.5">
         <IconButton
-          {...controls}
           name="Previous marker"
           hint="Previous marker (,)"
           icon={<ChevronLeft size={15} />}
           onClick={() => step(-1)}
         />
         <IconButton
-          {...controls}
           name="Next marker"
           hint="Next marker (.)"
           icon={<ChevronRight size={15} />}
           onClick={() => step(1)}
         />
         <Speed />
-        <IconButton
-          {...controls}
-          name="Zoom in on the timeline"
-          icon={<ZoomIn size={14} />}
-          onClick={() => zoom(0.5)}
-        />
-        <IconButton
-          {...controls}
-          name="Zoom out of the timeline"
-          icon={<ZoomOut size={14} />}
-          onClick={() => zoom(2)}
-        />
+        <IconButton name="Zoom in on the timeline" icon={<ZoomIn size={14} />} onClick={() => zoom(0.5)} />
+        <IconButton name="Zoom out of the timeline" icon={<ZoomOut size={14} />} onClick={() => zoom(2)} />
       </div>
       <ReplayFailover isCompact={false} />
       <Failure className="truncate" />

@@ -16,7 +16,7 @@ import {
 } from '../../../../engine/protocol/control/process-view.ts';
 import { briefName, isDown } from '../../model/text/appearance.ts';
 import { count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
-import { badgeOf, catchUpOf, stageWords } from './member-text.ts';
+import { badgeOf, catchUpOf, STAGE_WORDS } from './member-text.ts';
 
 export interface Metric {
   label: string;
@@ -93,7 +93,7 @@ export function cardContent(view: ClusterView, node: NodeView, hasApplies = fals
         : other === 0
           ? 'no leader'
           : `follows ${briefName(other)}`,
-    membership: change?.failure === null ? stageWords(change) : badgeOf(view, node),
+    membership: change?.failure === null ? STAGE_WORDS[change.stage] : badgeOf(view, node),
     failure: change?.failure ?? null,
     catchUp: isDown(node) ? null : catchUpOf(view, nodeId),
   };

@@ -5,27 +5,20 @@ import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts
 import type { HostEvent, NodeEvent } from '../../../../engine/protocol/control/node-status.ts';
 import type { MessageType, NodeId, RaftEvent } from '../../../../engine/raft/types.ts';
 
-export type ElectionMessage =
-  | 'PreVote'
-  | 'PreVoteResponse'
-  | 'RequestVote'
-  | 'RequestVoteResponse'
-  | 'TimeoutNow';
-
-const ELECTION_MESSAGES: ReadonlySet<MessageType> = new Set<ElectionMessage>([
+const ELECTION_MESSAGES = [
   'PreVote',
   'PreVoteResponse',
   'RequestVote',
   'RequestVoteResponse',
   'TimeoutNow',
-]);
+] as const;
+
+export type ElectionMessage = (typeof ELECTION_MESSAGES)[number];
 
 export interface Flight {
-  id: number;
   from: NodeId;
   to: NodeId;
   message: ElectionMessage;
-  term: number;
   /** Of a response: what was answered, as the voter's own event said; null when it is no response or unknown. */
   granted: boolean | null;
   /** The window's monotonic clock, milliseconds. */
@@ -40,14 +33,13 @@ export const FLIGHTS_MAX = 48;
 
 /** What is remembered between batches. */
 export interface FlightPlan {
-  nextId: number;
   /** When the last flight to each node lands. */
   landings: ReadonlyMap<NodeId, number>;
   /** What nodes decided and have not sent yet: `voter>candidate>preVote`. A refusal is sent in the voter's own term. */
   votes: ReadonlyMap<string, boolean>;
 }
 
-export const EMPTY_PLAN: FlightPlan = { nextId: 1, landings: new Map(), votes: new Map() };
+export const EMPTY_PLAN: FlightPlan = { landings: new Map(), votes: new Map() };
 
 const VOTES_MAX = 64;
 
@@ -61,7 +53,6 @@ export function planFlights(
   const landings = new Map(plan.landings);
   const votes = new Map(plan.votes);
   const flights: Flight[] = [];
-  let nextId = plan.nextId;
   for (const { nodeId, event } of [...events].sort((left, right) => left.at - right.at)) {
     if (event.type === 'voteCast') {
       votes.set(voteKey(nodeId, event.candidate, event.preVote), event.granted);
@@ -74,17 +65,15 @@ export function planFlights(
     const startMs = Math.min(wanted, nowMs + FLIGHT_DELAY_MAX_MS);
     landings.set(event.peer, Math.max(landings.get(event.peer) ?? 0, startMs + FLIGHT_MS));
     flights.push({
-      id: nextId++,
       from: nodeId,
       to: event.peer,
       message: event.message,
-      term: event.term,
       granted: takeDecision(votes, nodeId, event),
       startMs,
       durationMs: FLIGHT_MS,
     });
   }
-  return { plan: { nextId, landings, votes }, flights };
+  return { plan: { landings, votes }, flights };
 }
 
 /**
@@ -114,7 +103,7 @@ export function isOutdated(
 }
 
 function isElectionMessage(message: MessageType): message is ElectionMessage {
-  return ELECTION_MESSAGES.has(message);
+  return ELECTION_MESSAGES.some((each) => each === message);
 }
 
 function voteKey(voter: NodeId, candidate: NodeId, preVote: boolean): string {

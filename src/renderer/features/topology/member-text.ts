@@ -20,22 +20,15 @@ import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count } from '../../model/text/format.ts';
 
 /** `null` where nothing has to be said: a voter in quiet times. */
-export function membershipBadge(membership: Membership): string | null {
-  switch (membership) {
-    case 'voter':
-      return null;
-    case 'incoming':
-      return 'becoming a voter';
-    case 'outgoing':
-      return 'leaving';
-    case 'learner':
-      return 'non-voting';
-    case 'outside':
-      return 'not a member';
-  }
-}
+const MEMBERSHIP_BADGES: Record<Membership, string | null> = {
+  voter: null,
+  incoming: 'becoming a voter',
+  outgoing: 'leaving',
+  learner: 'non-voting',
+  outside: 'not a member',
+};
 
-const STAGE_WORDS: Record<MemberChangeView['stage'], string> = {
+export const STAGE_WORDS: Record<MemberChangeView['stage'], string> = {
   starting: 'starting',
   joining: 'joining as a learner',
   catchingUp: 'catching up',
@@ -45,10 +38,6 @@ const STAGE_WORDS: Record<MemberChangeView['stage'], string> = {
   stopping: 'stopping',
   done: 'done',
 };
-
-export function stageWords({ stage, failure }: Pick<MemberChangeView, 'stage' | 'failure'>): string {
-  return failure ?? STAGE_WORDS[stage];
-}
 
 export interface CatchUp {
   /** 0 to 1. */
@@ -121,7 +110,7 @@ function spareWords(spare: number | null): string {
 
 export function badgeOf(view: Pick<ClusterView, 'nodes'>, node: NodeView): string | null {
   if (node.status === null && node.lastWords === null) return null;
-  return membershipBadge(membershipOf(membersOf(view), node.process.nodeId));
+  return MEMBERSHIP_BADGES[membershipOf(membersOf(view), node.process.nodeId)];
 }
 
 const NUMBERS = ['no', 'one', 'two', 'three'];

@@ -29,8 +29,6 @@ export interface LinkState {
   faults: readonly { nodeId: NodeId; fault: LinkFault }[];
   /** The better of both ends' smoothed round trips in milliseconds, to two figures; null while neither measured one. */
   roundTripMs: number | null;
-  /** Whether each end has a process that could suffer a fault, running or paused. */
-  hasProcess: { a: boolean; b: boolean };
   /** Whether each end runs, so that something can flow. */
   runs: { a: boolean; b: boolean };
   /** Either end says that its connection to the other stands. */
@@ -95,7 +93,6 @@ function linkState(left: NodeView, right: NodeView): LinkState {
     backward: laneState(b, a, faults),
     faults,
     roundTripMs: trips.length > 0 ? Number(Math.min(...trips).toPrecision(2)) : null,
-    hasProcess: { a: hasProcess(left), b: hasProcess(right) },
     runs: { a: left.process.state === 'running', b: right.process.state === 'running' },
     connected: isConnected(left, b) || isConnected(right, a),
   };
@@ -108,10 +105,6 @@ function laneState(from: NodeId, to: NodeId, faults: LinkState['faults']): LaneS
   );
   const effects = sumOfLinkEffects(inForce.map(({ fault }) => fault.effect));
   return { from, to, cut: effects.some(({ kind }) => kind === 'cut'), effects };
-}
-
-function hasProcess({ process }: NodeView): boolean {
-  return process.state === 'running' || process.state === 'paused';
 }
 
 function isConnected(node: NodeView, peer: NodeId): boolean {

@@ -15,7 +15,6 @@ function open() {
   const cluster = { id: 'first' };
   const actions = keyActions({
     ...{ bridge, ui, permit: async () => ({}), attached: () => null, clusterId: () => cluster.id },
-    messageOf: (error) => (error as Error).message,
   });
   return { bridge, ui, cluster, actions, work: () => ui.getState().keyWork };
 }

@@ -40,5 +40,5 @@ test("keys' commands and the lines of a paste keep their order", async () => {
   expect(begun()).toEqual(['set a 1', 'kill leader']);
   await end('kill leader');
   await end('get a');
-  expect(queue).toMatchObject({ waiting: 0, busy: false });
+  expect(queue).toMatchObject({ waiting: 0 });
 });

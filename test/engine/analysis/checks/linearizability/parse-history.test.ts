@@ -87,23 +87,13 @@ describe('what is read', () => {
     expect(operations[0]?.key).toBe('{"a":2,"b":1}');
   });
 
-  test('a fault is a mark and no operation', () => {
-    const { faults, operations } = parse(
+  test('a fault is not an operation', () => {
+    const { operations } = parse(
       { ...call, time: 10 },
       { type: 'fault', name: 'kill', target: 'n1', time: 12, until: 30 },
       { ...reply, time: 20 },
     );
     expect(operations).toHaveLength(1);
-    expect(faults).toEqual([
-      { name: 'kill', target: 'n1', position: 1, untilPosition: 2, time: 12, until: 30, line: 2 },
-    ]);
-  });
-
-  test('without times a fault stands where its line stands', () => {
-    expect(parse(call, { type: 'fault', name: 'cut' }, reply).faults[0]).toMatchObject({
-      position: 1,
-      time: null,
-    });
   });
 
   test('entries in memory are the same as text', () => {
