@@ -8,7 +8,6 @@ import { result, type Scene, STEP_MS, type Tenure, timeOnly } from './scene.ts';
 interface Follower {
   node: string;
   calls: Call[];
-  applied: Moment | undefined;
   /** The answer with which it accepted the entry. */
   accepted: Moment | undefined;
   /** The first accepted request after that which covers the entry and shows it as committed. */
@@ -83,7 +82,7 @@ function follow(run: Run, tenure: Tenure, entry: Entry, node: string): Follower 
   const learned = calls.find(
     ({ answer, commit = 0, end = 0 }) => answer?.isYes && commit >= index && end >= index,
   )?.answer;
-  return { node, calls, applied, accepted: accepted ?? applied, learned: (accepted && learned) ?? applied };
+  return { node, calls, accepted: accepted ?? applied, learned: (accepted && learned) ?? applied };
 }
 
 function latest(moments: readonly (Moment | undefined)[]): Moment | undefined {

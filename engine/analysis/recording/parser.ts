@@ -113,11 +113,6 @@ export class TapeParser {
     this.#times.checkLine(line, number);
   };
 
-  /** What is wrong with the last row so far, if that was passed over. */
-  get cutOff(): TapeError | null {
-    return this.#cutOff;
-  }
-
   get hasHeader(): boolean {
     return this.#header !== null;
   }

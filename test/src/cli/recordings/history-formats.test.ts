@@ -58,10 +58,9 @@ describe.each<[string, (read: number) => string]>([
   ['a JSON array', (read) => JSON.stringify(jsonEntries(read), null, 2)],
 ])('%s', (_name, historyOf) => {
   test('gives the verdict and keeps the nemesis as a fault', async () => {
-    expect(await check(historyOf(1))).toMatchObject({
-      result: 'ok',
-      history: { faults: [{ name: 'start' }] },
-    });
+    const checked = await check(historyOf(1));
+    expect(checked.result).toBe('ok');
+    expect([...(checkedTape(checked.rows, checked, 'title') ?? [])].join('')).toContain('"fault":"start');
   });
 
   test('marks the violation on the HTML page', async () => {

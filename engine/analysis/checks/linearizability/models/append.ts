@@ -24,7 +24,6 @@ const ELEMENT_SPAN = 2 ** 26;
  * unknown outcome whose element is not in the target need not have happened: no read shows it.
  */
 export class AppendModel implements Model {
-  readonly name: 'append' | 'mixed';
   readonly initial = 0;
   readonly returnToState: ReturnToState;
   readonly unknownMustBeSeen = false;
@@ -45,7 +44,6 @@ export class AppendModel implements Model {
 
   /** Without the target, the search places more operations before it gives up, which is better for an explanation. */
   constructor(name: 'append' | 'mixed', options: { readonly useTarget: boolean }) {
-    this.name = name;
     this.returnToState = name === 'append' ? 'never' : 'uncounted';
     this.#useTarget = options.useTarget && name === 'append';
   }

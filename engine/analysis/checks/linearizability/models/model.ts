@@ -39,7 +39,6 @@ export interface UnknownSupply {
 }
 
 export interface Model {
-  readonly name: ModelName;
   readonly initial: number;
   readonly returnToState: ReturnToState;
   /** An operation of unknown outcome is placed only right before one that sees its effect: see RegisterModel. */

@@ -19,7 +19,6 @@ import { ANY_STATE, type Effect, type Model, SAME_STATE, type UnknownSupply } fr
  *    cas can make out of v.
  */
 export class RegisterModel implements Model {
-  readonly name = 'register';
   readonly returnToState = 'byMakers';
   readonly unknownMustBeSeen = true;
   readonly initial: number;

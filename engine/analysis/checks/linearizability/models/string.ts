@@ -25,7 +25,6 @@ export function holdsStrings(operations: readonly Operation[]): boolean {
  * state, which saves the search from trying every order of the appends that a write overwrites.
  */
 export class StringModel implements Model {
-  readonly name = 'string';
   readonly initial = 0;
   readonly returnToState = 'uncounted';
   readonly unknownMustBeSeen = false;
