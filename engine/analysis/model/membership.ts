@@ -74,11 +74,6 @@ export function votingSides(view: Pick<ClusterView, 'nodes'>, members = membersO
   });
 }
 
-/** Whether enough voters are up to elect a leader and to commit. */
-export function hasMajority(view: Pick<ClusterView, 'nodes'>): boolean {
-  return votingSides(view).every(({ up, needed }) => up >= needed);
-}
-
 /** Returns the leader, unless a majority of the voters is already in a later term. */
 export function currentLeader(view: Pick<ClusterView, 'nodes'>): NodeView | null {
   const leader = leaderOf(view);

@@ -24,7 +24,6 @@ import { throwFailures } from './error-text.ts';
 import { FaultInjection, type FaultListener } from './fault-injection.ts';
 import { NodeChanges } from './node-changes.ts';
 import { panelSettings } from './panel-settings.ts';
-import { refusalToRepair, refusalToStep } from './refusals.ts';
 import { type Timing, timingWords, USUAL_TIMING, withoutPace, withPace } from './timing.ts';
 
 export interface SupervisorOptions
@@ -59,7 +58,7 @@ export class Supervisor {
     this.stepper = new Stepper({
       cluster: () => this.#cluster,
       isOn: options.setRules !== undefined,
-      refusal: () => refusalToStep(this.outsiders),
+      refusal: () => this.#unmanagedReason('its messages cannot be held'),
       onRemark: (text) => this.#tell(text, null),
     });
     const settings = (nodeId: NodeId) => panelSettings(nodeId, this.#timing, this.stepper);
@@ -273,7 +272,8 @@ export class Supervisor {
   /** Restarts all nodes with the most complete log, which can lose acknowledged writes. Resolves to a report. */
   async repair(): Promise<string> {
     this.mustNotReset();
-    const refusal = refusalToRepair(this.outsiders);
+    const advice = 'Stop all nodes and use "quorumlab wal repair" or "quorumlab recover".';
+    const refusal = this.#unmanagedReason('its log cannot be replaced', advice);
     if (refusal !== null) throw new Error(refusal);
     if (this.stepper.isOn && this.#options.setRules === undefined) await this.stepper.leave();
     const alive = this.#nodes.filter((node) => node.alive);
@@ -303,12 +303,8 @@ export class Supervisor {
 
   /** Restarts all nodes: they read their timing only at the start, and one that is faster would depose every leader. */
   async setTiming(timing: Timing): Promise<void> {
-    const [outsider] = this.outsiders;
-    if (outsider !== undefined && timing.pace !== 1) {
-      throw new Error(
-        `n${outsider} is not managed by this app, so its speed cannot be changed. Remove it from the cluster first.`,
-      );
-    }
+    const refusal = this.#unmanagedReason('its speed cannot be changed');
+    if (refusal !== null && timing.pace !== 1) throw new Error(refusal);
     return this.#startAnew(timingWords(timing), TIMING_RESTART, async () => {
       this.#timing = timing;
     });
@@ -403,6 +399,12 @@ export class Supervisor {
     if (node.view.state === 'paused') this.resume(node.nodeId);
     const { disk, links } = withoutPace(node.faults);
     if (disk.length + links.length > 0) await this.clearFaults(node.nodeId);
+  }
+
+  /** Returns null if this app manages every member. */
+  #unmanagedReason(limit: string, advice = 'Remove it from the cluster first.'): string | null {
+    const [nodeId] = this.outsiders;
+    return nodeId === undefined ? null : `n${nodeId} is not managed by this app, so ${limit}. ${advice}`;
   }
 
   #node(nodeId: NodeId): ManagedNode {

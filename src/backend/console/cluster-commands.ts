@@ -69,7 +69,7 @@ export class ClusterCommands {
         dismiss();
         return done('Dismissed');
       case 'repair':
-        return done(await supervisor.repair());
+        return [{ tone: 'note', text: await supervisor.repair() }];
       case 'powerCut': {
         const { discard = false } = command;
         if (command.target === null) {

@@ -9,7 +9,7 @@ import type {
   WriteLoss,
 } from '../../../engine/analysis/model/fault-result.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
-import { hasMajority } from '../../../engine/analysis/model/membership.ts';
+import { quorumState } from '../../../engine/analysis/model/quorum.ts';
 import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
 import { CommitMark } from './commit-mark.ts';
 import { type FaultOutcome, Incident } from './incident.ts';
@@ -317,5 +317,6 @@ function isStranded(view: ClusterView): boolean {
 
 /** A read during a failover can block all reads of etcd 3.4 for seconds. */
 function canRead(view: ClusterView): boolean {
-  return leaderOf(view) !== null && hasMajority(view) && view.failovers.at(-1)?.gapMs !== null;
+  const isMajorityUp = quorumState(view).obstacle?.kind !== 'down';
+  return leaderOf(view) !== null && isMajorityUp && view.failovers.at(-1)?.gapMs !== null;
 }

@@ -5,6 +5,7 @@ import type { LessonStop, LessonView } from '../../../../engine/analysis/model/l
 import { Button } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { SimulatedNote } from '../../components/simulated-note.tsx';
+import { useIsMotionPlaying } from '../../store/motion-store.ts';
 import {
   useActions,
   useCluster,
@@ -14,7 +15,6 @@ import {
   usePanel,
   useView,
 } from '../../store/panel-context.tsx';
-import { useIsMotionPlaying } from '../motion/motion-store.ts';
 import { pause } from '../step/play.ts';
 import { StepPanel } from '../step/step-panel.tsx';
 import { NextLessonButton } from './lesson-ending.tsx';

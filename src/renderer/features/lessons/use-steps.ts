@@ -5,8 +5,8 @@ import {
   type LessonStop,
   type LessonView,
 } from '../../../../engine/analysis/model/lesson-view.ts';
+import { motionStore, skipMotion, useIsMotionPlaying } from '../../store/motion-store.ts';
 import { useActions, useInterface, useMode, usePanel, useTape } from '../../store/panel-context.tsx';
-import { motionStore, skipMotion, useIsMotionPlaying } from '../motion/motion-store.ts';
 import { pause } from '../step/play.ts';
 import { isTaken } from '../top-bar/shortcuts.ts';
 

@@ -1,6 +1,6 @@
 // Skips motion on a click or a key, so that input always acts on the current state.
 import { useEffect } from 'react';
-import { motionStore, skipMotion } from './motion-store.ts';
+import { motionStore, skipMotion } from '../../store/motion-store.ts';
 
 const MODIFIERS = ['Shift', 'Control', 'Alt', 'Meta'];
 

@@ -5,9 +5,9 @@ import type { MovesView } from '../../../../engine/protocol/control/stepping.ts'
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { Button } from '../../components/button.tsx';
 import { count } from '../../model/text/format.ts';
+import { SPEED_MAX, SPEED_MIN, setMotionSpeed, useMotionSpeed } from '../../store/motion-store.ts';
 import { useActions, useMode, usePanel, useView } from '../../store/panel-context.tsx';
 import { CONSOLE_INPUT_ID } from '../console/focus-console.ts';
-import { SPEED_MAX, SPEED_MIN, setMotionSpeed, useMotionSpeed } from '../motion/motion-store.ts';
 import { pause, play, useIsPlaying } from './play.ts';
 import { useIsInChallenge } from './use-step.ts';
 

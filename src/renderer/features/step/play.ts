@@ -2,8 +2,8 @@
 import { create } from 'zustand';
 import type { MovesView } from '../../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { motionEnded, motionStore } from '../../store/motion-store.ts';
 import { type Panel, useView } from '../../store/panel-context.tsx';
-import { motionEnded, motionStore } from '../motion/motion-store.ts';
 
 /** At normal speed, one virtual millisecond between two moves takes this many real ones. */
 const SLOWDOWN = 12;

@@ -1,7 +1,7 @@
 // A lesson's step can make many moves. This hook keeps their most important outcome, which the last move would hide.
 import { useRef } from 'react';
 import { type Headline, isMilestone, moreImportant } from '../../model/text/headline.ts';
-import { useIsMotionPlaying } from '../motion/motion-store.ts';
+import { useIsMotionPlaying } from '../../store/motion-store.ts';
 
 interface Motion {
   /** The number of moves before the motion began, and in its latest frame. */

@@ -2,8 +2,8 @@
 import { useCallback, useEffect, useMemo, useState } from 'react';
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
+import { motionEnded } from '../../store/motion-store.ts';
 import { usePanel, useView } from '../../store/panel-context.tsx';
-import { motionEnded } from '../motion/motion-store.ts';
 import { latestRequestTo, type RequestKind, requestLine, type ShownRequest } from './node-requests.ts';
 
 interface NodeRequest {

@@ -12,9 +12,8 @@ import {
   type TopologyLayout,
 } from '../../model/cluster/topology-layout.ts';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
-import type { Fate } from '../../store/motion-store.ts';
+import { type Fate, motionStore } from '../../store/motion-store.ts';
 import { useActions, useMode } from '../../store/panel-context.tsx';
-import { motionStore } from '../motion/motion-store.ts';
 import { useSkipOnInput } from '../motion/use-skip-on-input.ts';
 import { angleOf, entryTerms, heldWords, type Lane, placeHeld } from './held-places.ts';
 import { signColour } from './sign.ts';

@@ -1,6 +1,7 @@
 // Members that come and go on the tape of another program.
 import { expect, test } from 'vitest';
-import { hasMajority, membersOf } from '../../../../engine/analysis/model/membership.ts';
+import { membersOf } from '../../../../engine/analysis/model/membership.ts';
+import { quorumState } from '../../../../engine/analysis/model/quorum.ts';
 import { Playback } from '../../../../engine/analysis/playback/playback.ts';
 import { readTape, TapeReader } from '../../../../engine/analysis/recording/reader.ts';
 
@@ -20,13 +21,13 @@ function lastView(lines: readonly object[]) {
 
 test('nodes that join vote', () => {
   expect(membersOf(lastView(GROWN)).voters).toEqual([1, 2, 3, 4, 5]);
-  expect(hasMajority(lastView(GROWN))).toBe(true);
+  expect(quorumState(lastView(GROWN)).obstacle).toBeNull();
 });
 
 test('`voters` says who does, also without a leader and beside dead nodes that knew others', () => {
   const view = lastView([...GROWN, { t: 3000, voters: ['3', '4', '5'] }, { t: 4000, n: '3', life: 'dead' }]);
   expect(membersOf(view).voters).toEqual([3, 4, 5]);
-  expect(hasMajority(view)).toBe(true);
+  expect(quorumState(view).obstacle).toBeNull();
 });
 
 test('a node may join without a vote', () => {

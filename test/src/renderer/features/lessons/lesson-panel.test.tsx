@@ -9,7 +9,7 @@ import type {
 } from '../../../../../engine/analysis/model/lesson-view.ts';
 import { type Episode, episodesOf } from '../../../../../engine/analysis/timeline/episodes.ts';
 import { App } from '../../../../../src/renderer/app.tsx';
-import { motionStore } from '../../../../../src/renderer/features/motion/motion-store.ts';
+import { motionStore } from '../../../../../src/renderer/store/motion-store.ts';
 import { notices, openPanel } from '../../open-panel.tsx';
 import { START } from '../../sample-view.ts';
 
