@@ -88,6 +88,8 @@ export interface InterfaceState {
   detailsId: string | null;
   /** The rule of the finding that the user chose. Null selects the first violation. */
   selectedRule: string | null;
+  /** The `key` of the result that the user has dismissed. */
+  dismissedResult: string;
   /** What the stage shows for third-party nodes. */
   stageView: StageView;
   tab: Tab;
@@ -150,6 +152,7 @@ export function createInterfaceStore(): InterfaceStore {
     why: null,
     detailsId: null,
     selectedRule: null,
+    dismissedResult: recall('dismissed-result', String, ''),
     stageView: 'nodes',
     drawer: recall('drawer', oneOf(DRAWER_STATES), 'closed'),
     tab: recall('tab', oneOf(TABS), 'console'),
@@ -181,6 +184,7 @@ export function createInterfaceStore(): InterfaceStore {
   store.subscribe((state, before) => {
     if (state.tab !== before.tab) remember('tab', state.tab);
     if (state.drawer !== before.drawer) remember('drawer', state.drawer);
+    if (state.dismissedResult !== before.dismissedResult) remember('dismissed-result', state.dismissedResult);
     if (state.theme !== before.theme) remember('theme', state.theme);
     if (state.consoleLines !== before.consoleLines) remember('console-history', state.consoleLines);
     if (state.begunRestore !== before.begunRestore) remember('restore', state.begunRestore);

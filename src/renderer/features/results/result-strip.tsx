@@ -6,7 +6,7 @@ import { ActionButton } from '../../components/action-button.tsx';
 import { IconButton } from '../../components/button.tsx';
 import { useNow } from '../../components/use-now.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
-import { recall, remember } from '../../store/remember.ts';
+import { useInterface, usePanel } from '../../store/panel-context.tsx';
 import { ElectionRow, WhyLink } from './election-sequence.tsx';
 import { stripOf } from './strip-content.ts';
 import type { Figure } from './verdict-text.ts';
@@ -16,8 +16,8 @@ const ICONS = { plain: null, good: CircleCheck, warn: TriangleAlert, bad: Circle
 const STORY_CHARS_MAX = 150;
 
 export function ResultStrip({ view }: { view: ClusterView }) {
-  const [dismissed, dismiss] = useState(() => recall('dismissed-result', String, ''));
-  useEffect(() => remember('dismissed-result', dismissed), [dismissed]);
+  const { ui } = usePanel();
+  const dismissed = useInterface((state) => state.dismissedResult);
   const now = useNow(250, view.failovers.at(-1)?.gapMs === null || outagesOf(view).at(-1)?.to === null);
   const strip = stripOf(view, dismissed, Math.max(now, view.at));
   const { kind, key, tone, headline, story, figures, remedies, gap } = strip;
@@ -67,7 +67,7 @@ export function ResultStrip({ view }: { view: ClusterView }) {
             data-no-image
             name="Dismiss the result"
             icon={<X size={14} />}
-            onClick={() => dismiss(key)}
+            onClick={() => ui.setState({ dismissedResult: key })}
           />
         )}
       </div>
