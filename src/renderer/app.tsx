@@ -19,6 +19,7 @@ import { followWatches } from './store/watch-lines.ts';
 const AttachDialog = deferred('AttachDialog');
 const LessonList = deferred('LessonList');
 const CommandPalette = deferred('CommandPalette');
+const CompareDialog = deferred('CompareDialog');
 
 export function App() {
   const theme = useTheme();
@@ -59,6 +60,7 @@ export function App() {
       <InputDialog />
       <WarningDialog />
       <ShortcutsDialog />
+      <CompareDialog />
       <CommandPalette />
       <LessonList />
       <AttachDialog />

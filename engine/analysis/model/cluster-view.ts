@@ -13,6 +13,8 @@ import type { FindingView } from './finding-view.ts';
 import type { LessonView } from './lesson-view.ts';
 
 export type { LessonLine, LessonStall, LessonTally, LessonView } from './lesson-view.ts';
+import { DEFAULT_TIMING, type ElectionTiming } from '../../protocol/control/election-timing.ts';
+import type { ResultSummary } from './result-history.ts';
 
 /** The load that the panel's own clients make. */
 export interface WorkloadStatus {
@@ -237,6 +239,8 @@ export interface ClusterView {
   experiment: FailoverExperiment | null;
   /** The current or last incident. Absent before the first fault, and in older recordings. */
   faultResult?: FaultResult | undefined;
+  /** The incidents since the launch, oldest first. A reset keeps them. Absent before the first. */
+  results?: readonly ResultSummary[] | undefined;
   /** Oldest first. Absent where only failovers are measured, so read it with `outagesOf`. */
   outages?: readonly Outage[] | undefined;
   dataLoss?: DataLoss | undefined;
@@ -294,4 +298,9 @@ export function outagesOf({
 /** So many times slower than it is was the cluster started. Undefined: at its own pace. */
 export function paceOf({ nodes }: Pick<ClusterView, 'nodes'>): number | undefined {
   return nodes[0]?.process.pace;
+}
+
+/** Returns the election settings of the Quorumlab nodes that the app has started. */
+export function timingOf({ nodes }: Pick<ClusterView, 'nodes'>): ElectionTiming {
+  return nodes[0]?.process.timing ?? DEFAULT_TIMING;
 }

@@ -5,6 +5,7 @@ import type { DiskFault, LinkFault } from '../../protocol/control/faults.ts';
 import type { Alarm } from '../../protocol/control/node-status.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { ExitCause } from './exit-cause.ts';
+import type { ElectionTiming } from '../../protocol/control/election-timing.ts';
 
 /**
  * One incident. It begins with a fault, and further faults join it until it has ended. The backend does not report
@@ -25,6 +26,18 @@ export interface FaultResult {
   /** The corrupted entries that have not been repaired. The incident does not end while there is one. */
   damage: readonly DamagedEntry[];
   verdict: FaultVerdict;
+  /** Absent in older recordings. */
+  setup?: IncidentSetup;
+}
+
+/** The cluster at the first fault of an incident. */
+export interface IncidentSetup {
+  nodes: number;
+  /** The leader's term or, without a leader, the highest term. */
+  term: number;
+  pace: number;
+  /** Null for etcd nodes. */
+  timing: ElectionTiming | null;
 }
 
 export const OBSERVATIONS_MAX = 60;

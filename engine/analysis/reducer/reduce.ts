@@ -18,6 +18,7 @@ import { FAILOVERS_MAX, FEED_MAX, RECOVERY_NOTES_MAX, SAMPLES_MAX } from '../mod
 import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
 import { isReplayedChange } from './replayed-change.ts';
 import { trimFeed } from './trim-feed.ts';
+import { withResult } from '../model/result-history.ts';
 
 export const IDLE_WORKLOAD: WorkloadStatus = {
   running: false,
@@ -80,6 +81,7 @@ export function reduceBatch(view: ClusterView, batch: ClusterBatch): ClusterView
     experiment: draft.experiment,
     lesson: draft.lesson,
     ...(draft.faultResult !== undefined && { faultResult: draft.faultResult }),
+    ...(draft.results !== undefined && { results: draft.results }),
     ...(draft.outages !== undefined && { outages: draft.outages }),
     ...(draft.dataLoss !== undefined && { dataLoss: draft.dataLoss }),
     ...(draft.judgement !== undefined && { judgement: draft.judgement }),
@@ -203,6 +205,7 @@ function applyItem(draft: Draft, item: ClusterItem): void {
       break;
     case 'faultResult':
       draft.faultResult = item.faultResult ?? undefined;
+      draft.results = withResult(draft.results, item.faultResult);
       break;
     case 'outages':
       draft.outages = item.outages;

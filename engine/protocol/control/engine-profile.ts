@@ -12,6 +12,7 @@ export type Capability =
   | 'entries'
   | 'members'
   | 'timeouts'
+  | 'timing'
   | 'steps'
   | 'sentinel';
 
@@ -69,6 +70,8 @@ export const ETCD_PROFILE = {
     entries: 'etcd does not expose its log entries',
     members: 'etcd membership cannot be changed from Quorumlab. Use etcdctl member add, promote or remove',
     timeouts: 'etcd randomizes its election timeouts, so they cannot be set per node',
+    timing:
+      'etcd nodes keep their own election settings. Only their speed can be changed, with Slow or "pace"',
     steps: 'etcd does not support step mode. Run "sandbox" to step through a cluster of Quorumlab nodes',
     wipe: 'etcd does not let a wiped member rejoin. Remove and add the member with etcdctl, or reset the cluster',
     sentinel:

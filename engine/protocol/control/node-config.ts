@@ -1,6 +1,7 @@
 // The configuration that a node is started with: its schema, defaults and errors.
 import { z } from 'zod';
 import { ADDRESS_FORMAT, addressParts, NODE_ID_MAX, PORT_MAX, STORABLE_ADDRESS } from './member-address.ts';
+import { DEFAULT_TIMING, TIMING_BOUNDS_MS } from './election-timing.ts';
 
 const port = z.number().int().min(0).max(PORT_MAX);
 const nodeId = z.number().int().min(1).max(NODE_ID_MAX);
@@ -92,8 +93,14 @@ const settingsSchema = z.strictObject({
    */
   join: z.boolean().default(false),
   /** Drawn from [min, max): Raft paper §9.3. */
-  electionTimeoutMs: z.tuple([count(20, 60_000), count(21, 120_000)]).default([150, 300]),
-  heartbeatIntervalMs: count(5, 10_000).default(50),
+  electionTimeoutMs: z
+    .tuple([count(...TIMING_BOUNDS_MS.electionMin), count(...TIMING_BOUNDS_MS.electionMax)])
+    .default([...DEFAULT_TIMING.electionTimeoutMs]),
+  heartbeatIntervalMs: count(...TIMING_BOUNDS_MS.heartbeat).default(DEFAULT_TIMING.heartbeatIntervalMs),
+  /** Whether a node asks if it could win before it increments its term. The default is true. [E6] */
+  preVote: z.boolean().optional(),
+  /** Whether a follower campaigns as soon as its connection to the leader closes. The default is true. [E9] */
+  fastFailover: z.boolean().optional(),
   /** The heartbeat interval of an idle leader, if it is longer than the usual one. */
   idleHeartbeatIntervalMs: count(0, 10_000).default(0),
   /**

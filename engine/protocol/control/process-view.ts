@@ -1,5 +1,6 @@
 // What a parent process knows about a node's process. Plain data.
 import type { NodeId } from '../../raft/types.ts';
+import type { ElectionTiming } from './election-timing.ts';
 
 /**
  * The state of a node's process. `crashed`: it exited unexpectedly. `unreachable`: a remote node does not respond and
@@ -42,6 +43,8 @@ export interface ProcessView {
   isSimulated?: true;
   /** The slowdown factor with which the node was started. The default is 1. */
   pace?: number;
+  /** The election settings with which the node was started, unless they are the default. */
+  timing?: ElectionTiming;
   /** Present until the node has repaired its files, also while it is down. Only set for nodes that the app manages. */
   damage?: NodeDamage;
   /** The number of restarts in this session. */

@@ -6,6 +6,7 @@ import { DEFAULT_RAFT_OPTIONS, type RaftOptions } from '../../raft/options.ts';
 import type { Configuration, NodeId } from '../../raft/types.ts';
 import type { Clock } from '../platform/clock.ts';
 import { createLeaseClock } from './lease-clock.ts';
+import { ALL_EXTENSIONS } from '../../raft/extensions.ts';
 
 /** At least this many heartbeats of an idle leader fit in the time for which a follower tolerates silence. */
 const IDLE_HEARTBEATS_MIN = 5;
@@ -24,6 +25,11 @@ export function raftOptionsOf(config: NodeConfig, clock: Clock, hasLostMemory = 
   const silenceMs = minMs + config.leaderPatienceMs;
   return {
     ...DEFAULT_RAFT_OPTIONS,
+    extensions: {
+      ...ALL_EXTENSIONS,
+      preVote: config.preVote ?? true,
+      fastFailover: config.fastFailover ?? true,
+    },
     nodeId: config.nodeId,
     configurationCodec,
     configuration: configurationOf(

@@ -1,9 +1,11 @@
 // The command "Kill leader": an ordinary kill with a writer that runs before and after it. The fault tracker produces the
 // verdict. This file records the progress as `experiment`, and removes the writer's keys.
-import type {
-  ClusterView,
-  FailoverExperiment,
-  FailoverFindings,
+import {
+  type ClusterView,
+  type FailoverExperiment,
+  type FailoverFindings,
+  paceOf,
+  timingOf,
 } from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { votingSides } from '../../../engine/analysis/model/membership.ts';
@@ -16,6 +18,8 @@ import { WriteChecker, type WriteCheckerClient, type WriteCheckerOptions } from 
 
 const PREFIX = 'quorumlab:kill-the-leader:';
 const FAILOVER_MS_MAX = 15_000;
+/** With long election timeouts, the test waits for this many of them instead. */
+const ELECTION_TIMEOUTS_MAX = 5;
 const LOOK_INTERVAL_MS = 25;
 /** After a stop without a majority, its keys are removed as soon as there is one again. */
 const CLEANING_MS_MAX = 600_000;
@@ -143,7 +147,10 @@ export class KillLeader {
 
   /** Polls `find`. Rejects if the run is stopped, loses its quorum or times out. */
   async #until<T>(run: Run, find: () => T | undefined): Promise<T> {
-    const endsAt = performance.now() + FAILOVER_MS_MAX;
+    const view = this.#options.view();
+    const timeoutMs = timingOf(view).electionTimeoutMs[1] * (paceOf(view) ?? 1);
+    const limitMs = Math.max(FAILOVER_MS_MAX, ELECTION_TIMEOUTS_MAX * timeoutMs);
+    const endsAt = performance.now() + limitMs;
     while (performance.now() <= endsAt) {
       this.#report(run);
       const found = find();
@@ -153,7 +160,7 @@ export class KillLeader {
         throw new Error(`Only ${short.up} of ${short.voters.length} nodes were up, which is not a quorum.`);
       await sleep(LOOK_INTERVAL_MS);
     }
-    throw new Error(`No write was acknowledged for ${FAILOVER_MS_MAX / 1000} s.`);
+    throw new Error(`No write was acknowledged for ${limitMs / 1000} s.`);
   }
 
   #report({ stopping, progress, writer }: Run): void {

@@ -24,7 +24,8 @@ import { throwFailures } from './error-text.ts';
 import { FaultInjection, type FaultListener } from './fault-injection.ts';
 import { NodeChanges } from './node-changes.ts';
 import { panelSettings } from './panel-settings.ts';
-import { type Timing, timingWords, USUAL_TIMING, withoutPace, withPace } from './timing.ts';
+import { type Timing, timingWords, USUAL_TIMING, withoutPace, withPace, withTiming } from './timing.ts';
+import { DEFAULT_TIMING, timingError } from '../../../engine/protocol/control/election-timing.ts';
 
 export interface SupervisorOptions
   extends Omit<LocalClusterOptions, 'settings'>,
@@ -301,10 +302,18 @@ export class Supervisor {
     });
   }
 
+  /** Throws if the nodes cannot restart with this timing now. */
+  checkTiming({ pace, election }: Timing): void {
+    this.mustNotReset();
+    const unmanaged = this.#unmanagedReason(`its ${election ? 'timing' : 'speed'} cannot be changed`);
+    const error =
+      timingError(election ?? DEFAULT_TIMING, pace) ?? (election || pace !== 1 ? unmanaged : null);
+    if (error !== null) throw new Error(error);
+  }
+
   /** Restarts all nodes: they read their timing only at the start, and one that is faster would depose every leader. */
   async setTiming(timing: Timing): Promise<void> {
-    const refusal = this.#unmanagedReason('its speed cannot be changed');
-    if (refusal !== null && timing.pace !== 1) throw new Error(refusal);
+    this.checkTiming(timing);
     return this.#startAnew(timingWords(timing), TIMING_RESTART, async () => {
       this.#timing = timing;
     });
@@ -418,8 +427,7 @@ export class Supervisor {
   }
 
   #report(process: ProcessView): void {
-    const { pace } = this.#timing;
-    this.#options.listener.onProcess(this.#withDamage(pace === 1 ? process : { ...process, pace }));
+    this.#options.listener.onProcess(this.#withDamage(withTiming(process, this.#timing)));
   }
 
   #tell(text: string, nodeId: NodeId | null): void {

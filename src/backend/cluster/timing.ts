@@ -7,12 +7,20 @@ import { type NodeConfigInput, nodeConfigSchema } from '../../../engine/protocol
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import {
+  DEFAULT_TIMING,
+  describeTiming,
+  type ElectionTiming,
+} from '../../../engine/protocol/control/election-timing.ts';
+import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
 
 export interface Timing {
   /** From 1, which is as fast as the machine, to PACE_MAX. */
   pace: number;
   /** Election timeouts in milliseconds, before the pace, of nodes that do not draw theirs at random. */
   timeouts: Readonly<Record<NodeId, number>>;
+  /** Absent for the default settings. */
+  election?: ElectionTiming | undefined;
 }
 
 export const USUAL_TIMING: Timing = { pace: 1, timeouts: {} };
@@ -25,19 +33,29 @@ const DELAY_MS_MAX = 60_000;
 /** Heartbeats are most of the CPU time that an idle cluster uses. */
 const IDLE_HEARTBEAT_MS = 200;
 
-export function timingSettings({ pace, timeouts }: Timing, nodeId: NodeId): Partial<NodeConfigInput> {
+export function timingSettings(
+  { pace, timeouts, election = DEFAULT_TIMING }: Timing,
+  nodeId: NodeId,
+): Partial<NodeConfigInput> {
   const usual = nodeConfigSchema.shape;
   const times = (ms: number) => ms * pace;
   const own = timeouts[nodeId];
-  const [min, max] = own === undefined ? usual.electionTimeoutMs.parse(undefined) : [own, own + 1];
+  const [min, max] = own === undefined ? election.electionTimeoutMs : [own, own + 1];
   return {
     electionTimeoutMs: [times(min), times(max)],
-    heartbeatIntervalMs: times(usual.heartbeatIntervalMs.parse(undefined)),
-    // In slow mode, the heartbeats are there to be watched.
-    idleHeartbeatIntervalMs: pace === 1 ? IDLE_HEARTBEAT_MS : 0,
-    leaderPatienceMs: times(usual.leaderPatienceMs.parse(undefined)),
+    heartbeatIntervalMs: times(election.heartbeatIntervalMs),
+    preVote: election.preVote,
+    fastFailover: election.fastDetection,
+    // In slow mode, the heartbeats are there to be watched. An interval that the user has chosen also applies when idle.
+    idleHeartbeatIntervalMs: pace === 1 && election === DEFAULT_TIMING ? IDLE_HEARTBEAT_MS : 0,
+    leaderPatienceMs: election.fastDetection ? times(usual.leaderPatienceMs.parse(undefined)) : 0,
     requestTimeoutMs: times(usual.requestTimeoutMs.parse(undefined)),
   };
+}
+
+/** Adds the settings that differ from the default to a process report. */
+export function withTiming(process: ProcessView, { pace, election }: Timing): ProcessView {
+  return { ...process, ...(pace !== 1 && { pace }), ...(election && { timing: election }) };
 }
 
 /** The same faults, and the delay of each message that this node sends. */
@@ -87,9 +105,13 @@ export function eventWithoutPace(told: NodeEvent, view: () => ClusterView): Node
   return isOther ? { ...told, event: { ...told.event, faults } } : null;
 }
 
-export function timingWords({ pace, timeouts }: Timing): string {
+export function timingWords({ pace, timeouts, election }: Timing): string {
   const own = Object.entries(timeouts).map(([id, ms]) => `the election timeout of n${id} is ${ms * pace} ms`);
   const speed =
     pace === 1 ? 'in real time' : `${pace} times slower, with a message delay of ${MESSAGE_MS * pace} ms`;
-  return [`Restarting all nodes to run ${speed}`, ...own].join('; ');
+  return [
+    `Restarting all nodes to run ${speed}`,
+    ...(election ? [describeTiming(election)] : []),
+    ...own,
+  ].join('; ');
 }

@@ -13,6 +13,15 @@ import type { Supervisor } from '../cluster/supervisor.ts';
 import { type ClusterCommand, done, nodeOf } from './console.ts';
 import { memberLines } from './console-status.ts';
 import { performFault } from './fault-commands.ts';
+import {
+  DEFAULT_TIMING,
+  describeTiming,
+  type ElectionTiming,
+  isSameTiming,
+  presetOf,
+  timingWarning,
+} from '../../../engine/protocol/control/election-timing.ts';
+import type { Timing } from '../cluster/timing.ts';
 
 export interface ClusterCommandsOptions {
   supervisor: Supervisor;
@@ -21,7 +30,7 @@ export interface ClusterCommandsOptions {
   loads: { start(request: WorkloadRequest): void; startDemo(): void; stop(): void };
   experiment: { start(): void; stop(): void };
   dismiss: () => void;
-  setPace: (pace: number) => Promise<void>;
+  setTiming: (timing: Timing) => Promise<void>;
   /** Resolves to the path of the old files, if they were kept. */
   reset: (keep?: boolean) => Promise<string | null>;
   heal: (repair?: boolean) => Promise<void>;
@@ -30,7 +39,7 @@ export interface ClusterCommandsOptions {
 type MemberCommand = Extract<ConsoleCommand, { type: 'memberAdd' | 'memberPromote' | 'memberRemove' }>;
 
 /** Of all nodes at once. */
-type WholeCommand = Extract<ConsoleCommand, { type: 'heal' | 'pace' | 'reset' }>;
+type WholeCommand = Extract<ConsoleCommand, { type: 'heal' | 'pace' | 'timing' | 'timingShow' | 'reset' }>;
 
 export class ClusterCommands {
   readonly #options: ClusterCommandsOptions;
@@ -51,6 +60,8 @@ export class ClusterCommands {
         throw new Error(COMMAND_TABLE.memberReplace.needsSandbox);
       case 'heal':
       case 'pace':
+      case 'timing':
+      case 'timingShow':
       case 'reset':
         return this.#everything(command);
       case 'partition':
@@ -113,7 +124,7 @@ export class ClusterCommands {
   }
 
   async #everything(command: WholeCommand): Promise<ConsoleLine[]> {
-    const { supervisor, setPace, reset, heal } = this.#options;
+    const { supervisor, setTiming, reset, heal } = this.#options;
     switch (command.type) {
       case 'heal': {
         await heal(command.repair);
@@ -128,17 +139,37 @@ export class ClusterCommands {
         if (command.factor === supervisor.timing.pace)
           return done(`The slowdown factor is already ${command.factor}`);
         this.#options.changes.mustBeIdle('Changing the speed restarts all nodes');
-        await setPace(command.factor);
+        await setTiming({ ...supervisor.timing, pace: command.factor });
         return done(
           command.factor === 1
             ? 'The cluster runs in real time'
             : `The cluster is ${command.factor} times slower. Run "pace 1" to return to real time`,
         );
+      case 'timing':
+        return this.#changeTiming(command.settings, command.pace ?? supervisor.timing.pace);
+      case 'timingShow':
+        return timingLines(supervisor.timing);
       case 'reset': {
         const path = await reset(command.keep);
         return done(`A new, empty cluster is up${path === null ? '' : `. The old files are in ${path}`}`);
       }
     }
+  }
+
+  async #changeTiming(settings: Partial<ElectionTiming>, pace: number): Promise<ConsoleLine[]> {
+    const { supervisor, changes, setTiming } = this.#options;
+    supervisor.mustNotReset();
+    const { election: active = DEFAULT_TIMING, pace: activePace, timeouts } = supervisor.timing;
+    const wanted = { ...active, ...settings };
+    if (pace !== activePace || !isSameTiming(wanted, active) || Object.keys(timeouts).length > 0) {
+      changes.mustBeIdle('Changing the timing restarts all nodes');
+      await setTiming({
+        pace,
+        timeouts: {},
+        election: isSameTiming(wanted, DEFAULT_TIMING) ? undefined : wanted,
+      });
+    }
+    return timingLines(supervisor.timing);
   }
 
   async #members(command: MemberCommand): Promise<ConsoleLine[]> {
@@ -216,4 +247,17 @@ export class ClusterCommands {
   #nodeOf(target: NodeTarget): NodeId {
     return nodeOf(this.#options.view(), target);
   }
+}
+
+function timingLines({ pace, timeouts, election = DEFAULT_TIMING }: Timing): ConsoleLine[] {
+  const name = `${presetOf(election)?.label ?? 'Custom'} timing${pace === 1 ? '' : `, slowed ${pace} times`}`;
+  const notes = Object.entries(timeouts).map(
+    ([id, ms]) => `The lesson fixes the timeout of n${id} at ${ms} ms`,
+  );
+  const warning = timingWarning(election);
+  if (warning !== null) notes.push(`${warning} Run "timing default" to restore the default`);
+  return [
+    ...done(`${name}: ${describeTiming(election)}`),
+    ...notes.map((text): ConsoleLine => ({ tone: 'note', text })),
+  ];
 }

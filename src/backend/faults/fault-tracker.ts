@@ -147,6 +147,13 @@ export class FaultTracker {
     if (stored.dataLoss) this.#options.record({ type: 'dataLoss', dataLoss: stored.dataLoss });
   }
 
+  /** Ends the incident before a change of timing, so that the restart does not count toward its result. */
+  interrupt(): void {
+    this.#update();
+    this.close();
+    this.#show(null);
+  }
+
   /** Call this before the cluster is reset. */
   forget(): void {
     this.close();

@@ -5,6 +5,7 @@ import {
   type ClusterView,
   type NodeView,
   paceOf,
+  timingOf,
 } from '../../../engine/analysis/model/cluster-view.ts';
 import { exitCause } from '../../../engine/analysis/model/exit-cause.ts';
 import {
@@ -12,13 +13,14 @@ import {
   type FaultAction,
   type FaultObservation,
   type FaultResult,
+  type IncidentSetup,
   type InjectedFault,
   OBSERVATIONS_MAX,
 } from '../../../engine/analysis/model/fault-result.ts';
 import { entriesBehind } from '../../../engine/analysis/model/lag.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { PowerCutLoss } from '../../../engine/cluster/local/power-cut-report.ts';
-import { reports } from '../../../engine/protocol/control/engine-profile.ts';
+import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -71,6 +73,7 @@ export class Incident {
   endedAt: number | null = null;
   /** Increases whenever something happens that calls for a new read-back. */
   phase = 0;
+  readonly #setup: IncidentSetup;
   #faults: TrackedFault[] = [];
   #observations: FaultObservation[] = [];
   readonly #processes = new Map<NodeId, ProcessView>();
@@ -78,6 +81,7 @@ export class Incident {
 
   constructor(view: View, startedAt: number) {
     this.startedAt = startedAt;
+    this.#setup = setupOf(view);
     for (const { process } of view.nodes) this.#processes.set(process.nodeId, process);
   }
 
@@ -154,6 +158,7 @@ export class Incident {
       lastIndexOf(nodeIn(view, fault.nodeId)) === lastIndex &&
       !this.#observations.some(({ nodeId, at }) => nodeId === fault.nodeId && at >= fault.at);
     return structuredClone({
+      setup: this.#setup,
       startedAt: this.startedAt,
       endedAt: this.endedAt,
       faults: this.#faults.filter(({ appliedAt }) => appliedAt !== null).map(({ fault }) => fault),
@@ -334,6 +339,17 @@ export class Incident {
       !tracked.wasSeen && node.process.state === 'running' && (node.status?.at ?? 0) <= appliedAt;
     return isListed || isEarly;
   }
+}
+
+function setupOf(view: View): IncidentSetup {
+  const statuses = view.nodes.flatMap(({ status, lastWords }) => status ?? lastWords ?? []);
+  const highestTerm = Math.max(0, ...statuses.map(({ raft }) => raft.currentTerm));
+  return {
+    nodes: view.nodes.length,
+    term: leaderOf(view)?.status?.raft.currentTerm ?? highestTerm,
+    pace: paceOf(view) ?? 1,
+    timing: statuses.some((status) => profileOf(status).unsupported.timing) ? null : timingOf(view),
+  };
 }
 
 function nodeIn(view: View, nodeId: NodeId): NodeView | undefined {

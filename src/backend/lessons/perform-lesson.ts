@@ -235,10 +235,10 @@ function clientOf({ view, dial, judge, timing }: PerformLessonOptions): Client {
   );
 }
 
-/** The lesson's timing. Null when it is the present one: another one restarts all nodes. */
-export function newTiming(lesson: Lesson, { pace, timeouts }: Timing): Timing | null {
+/** Returns the lesson's timing, which has the default election settings, or null if it is already in effect. */
+export function newTiming(lesson: Lesson, { pace, timeouts, election }: Timing): Timing | null {
   const wanted = { pace: lesson.pace ?? pace, timeouts: lesson.timeouts };
-  return JSON.stringify(wanted) === JSON.stringify({ pace, timeouts }) ? null : wanted;
+  return JSON.stringify(wanted) === JSON.stringify({ pace, timeouts, election }) ? null : wanted;
 }
 
 function clusterRequests(

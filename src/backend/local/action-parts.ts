@@ -77,7 +77,7 @@ export function createActionParts(context: Context): ActionParts {
     reset: context.reset,
     heal: (repair) => steps.heal(repair),
     dismiss: () => context.faults.dismiss(),
-    setPace: (pace) => setTiming(context, { ...supervisor.timing, pace }),
+    setTiming: (timing) => setTiming(context, timing),
   });
   const panelConsole: PanelConsole = new PanelConsole({
     client: clients.client,
@@ -210,7 +210,9 @@ function createLessons(
   });
 }
 
-async function setTiming({ stopwatch, supervisor }: Context, timing: Timing): Promise<void> {
+async function setTiming({ stopwatch, supervisor, faults }: Context, timing: Timing): Promise<void> {
+  supervisor.checkTiming(timing);
+  faults.interrupt();
   stopwatch.allRestart();
   await supervisor.setTiming(timing);
 }

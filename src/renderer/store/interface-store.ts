@@ -17,7 +17,7 @@ export type Tab = 'console' | 'keys' | 'members' | 'log' | 'messages' | 'charts'
 export type DrawerState = 'closed' | 'open' | 'maximized';
 export type StageView = 'nodes' | 'diagram' | 'table';
 export type Theme = 'system' | 'dark' | 'light';
-export type Overlay = 'palette' | 'shortcuts' | 'lessons' | 'attach' | null;
+export type Overlay = 'palette' | 'shortcuts' | 'lessons' | 'attach' | 'compare' | null;
 
 export interface ConsoleEntry {
   id: number;

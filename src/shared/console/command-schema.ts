@@ -44,6 +44,15 @@ export const commandSchema: z.ZodType<ConsoleCommand> = z.discriminatedUnion('ty
   of(['heal'], { repair: flag }),
   of(['reset'], { keep: flag }),
   of(['pace'], { factor: positive.max(PACE_MAX) }),
+  of(['timing'], {
+    settings: z.strictObject({
+      electionTimeoutMs: z.tuple([positive, positive]),
+      heartbeatIntervalMs: positive,
+      preVote: z.boolean(),
+      fastDetection: z.boolean(),
+    }),
+    pace: positive.max(PACE_MAX).optional(),
+  }),
   of(['load'], {
     ratePerSecond: z.number().min(0).max(1_000_000),
     valueBytes: z.int().min(0).max(1_048_576),

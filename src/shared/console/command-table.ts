@@ -91,6 +91,8 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   loadDemo: { needsTime: 'Load', isUndrafted: true, lab: true },
   loadStop: { lab: true },
   pace: { needsTime: 'Changing the speed', lab: LAB_LIMITS.pace },
+  timing: { needs: 'timing', needsTime: 'Changing the timing', lab: LAB_LIMITS.pace },
+  timingShow: { needs: 'timing', readsOnly: true, isUndrafted: true, lab: LAB_LIMITS.pace },
   step: STEP,
   hold: STEP,
   messages: { ...STEP, needsStepMode: true, readsOnly: true, isUndrafted: true },

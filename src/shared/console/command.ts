@@ -10,6 +10,7 @@ import type {
   TransactionRequest,
 } from '../../../engine/protocol/json-lines/client-operation.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ElectionTiming } from '../../../engine/protocol/control/election-timing.ts';
 
 /** One node, or the leader or a follower at the moment in which the command is carried out. */
 export type NodeTarget = { kind: 'node'; nodeId: NodeId } | { kind: 'leader' | 'follower' };
@@ -75,6 +76,9 @@ export type ConsoleCommand =
   | { type: 'at'; target: NodeTarget; command: ConsoleCommand }
   /** So many times slower than usual; 1: as usual. */
   | { type: 'pace'; factor: number }
+  /** Omitted settings keep their values. */
+  | { type: 'timing'; settings: Partial<ElectionTiming>; pace?: number | undefined }
+  | { type: 'timingShow' }
   /** `keep` saves a copy of the old data directories. */
   | { type: 'reset'; keep?: Flag };
 

@@ -4,6 +4,7 @@ import type { ArgumentHelp, CommandHelp } from './command.ts';
 import { KEY_COMMANDS } from './key-commands.ts';
 import { LOAD_OPTIONS, optionArguments } from './options.ts';
 import { STEP_COMMANDS } from './step-commands.ts';
+import { TIMING_HELP } from './timing-options.ts';
 
 export const FAULT_CHOICES = [...Object.keys(NAMED_DISK_FAULTS), 'clear'];
 
@@ -96,6 +97,7 @@ export const COMMAND_HELP: readonly CommandHelp[] = [
     summary: 'Slow down timers and messages between nodes by a factor; 1 is normal speed. All nodes restart.',
     examples: ['pace 20', 'pace 1'],
   },
+  TIMING_HELP,
   {
     name: 'reset',
     aliases: [],

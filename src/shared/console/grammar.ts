@@ -30,6 +30,7 @@ import { splitWords, type Word } from './line.ts';
 import { LOAD_OPTIONS } from './options.ts';
 import { parseStepCommand } from './step-grammar.ts';
 import { unknownCommand } from './unknown-command.ts';
+import { parseTiming } from './timing-grammar.ts';
 
 const SEED_MAX = 2 ** 32 - 1;
 /** Room for the largest bulk-set. */
@@ -172,6 +173,8 @@ function parseClusterCommand(help: CommandHelp, words: readonly Word[]): Console
       return parseLoad(help, words);
     case 'at':
       return parseAt(help, words);
+    case 'timing':
+      return parseTiming(help, words);
     case 'pace': {
       checkCount(help, words, 1, 1);
       const factor = Number(words[0]?.text);

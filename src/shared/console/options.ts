@@ -28,7 +28,7 @@ function text(takes: string, about: string): OptionHelp<string> {
   return { takes, expects: `a ${takes}`, about, read: (given) => given };
 }
 
-function whole(
+export function whole(
   takes: string,
   about: string,
   { min, max = Number.MAX_SAFE_INTEGER }: { min: number; max?: number },
@@ -41,7 +41,7 @@ function whole(
   return { takes, expects: `an integer ${range}`, about, read };
 }
 
-function oneOf<Word extends string>(choices: readonly Word[], about: string): OptionHelp<Word> {
+export function oneOf<Word extends string>(choices: readonly Word[], about: string): OptionHelp<Word> {
   const read = (given: string) => choices.find((choice) => choice === given) ?? null;
   return { takes: choices.join('|'), expects: choices.join(' or '), choices, about, read };
 }

@@ -64,6 +64,8 @@ function unsupportedReason(command: ConsoleCommand, mode: Mode): string | null {
   if (command.type === 'hold')
     return 'Holding a single message is available only for the programs of "quorumlab lab". Run "step on" to hold all messages.';
   if (mode.cluster === 'own') return engineRefusal(mode.engine, command) ?? needsSandbox ?? null;
+  if (command.type === 'timingShow')
+    return 'Timers do not run in a sandbox. Use "timeout" to fire one, and "rule" to switch pre-vote.';
   if (command.type === 'step' && !command.isOn)
     return 'A sandbox is always in step mode. Run "sandbox close" to return to your cluster.';
   return needsTime && !isMove ? needsTimeText(needsTime, mode) : null;

@@ -1,6 +1,11 @@
 // Finds what prevents a command in the present state of the nodes.
 
-import type { ClusterView, NodeView } from '../../../engine/analysis/model/cluster-view.ts';
+import {
+  type ClusterView,
+  type NodeView,
+  paceOf,
+  timingOf,
+} from '../../../engine/analysis/model/cluster-view.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { NODES_MAX } from '../../../engine/analysis/model/membership.ts';
 import { damagesMajority, needsRepair } from '../../../engine/analysis/model/quorum.ts';
@@ -11,6 +16,11 @@ import type { Mode } from '../mode.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { memberObstacle } from './member-obstacle.ts';
+import {
+  DEFAULT_TIMING,
+  isSameTiming,
+  timingError,
+} from '../../../engine/protocol/control/election-timing.ts';
 
 export const RULES_LOCKED =
   'The rules cannot be changed or reset during a challenge. Undo your moves, or close the lesson.';
@@ -53,7 +63,12 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
         return 'Step mode is not available while this lesson writes in the background. End the lesson first.';
       return unmanaged ?? changing ?? unless(!isTesting, TEST_RUNS);
     case 'pace':
-      return changing ?? (command.factor === 1 ? null : unmanaged);
+    case 'timing': {
+      const timing = { ...timingOf(view), ...(command.type === 'timing' && command.settings) };
+      const pace = command.type === 'pace' ? command.factor : (command.pace ?? paceOf(view) ?? 1);
+      const isDefault = pace === 1 && isSameTiming(timing, DEFAULT_TIMING);
+      return changing ?? timingError(timing, pace) ?? (isDefault ? null : unmanaged);
+    }
     case 'heal':
       if (!command.repair || mode.cluster !== 'own') return null;
       return unless(!needsRepair(view), 'A majority has lost data. Choose Repair or Start over.');

@@ -103,7 +103,7 @@ function cameTrue(
   const isTrue = (text: string, view: ClusterView) => holds(text, { view, now: view.at, since, pace });
   const within = (at: number) => `within ${deadline((at - to) / pace)}s`;
   // Another pace starts all nodes anew, and then any of them may lead.
-  const isNewPace = typeOf(line) === 'pace';
+  const isNewPace = typeOf(line) === 'pace' || typeOf(line) === 'timing';
   const known = isNewPace ? ['a leader', 'all level'] : ['new leader', 'all level', ...ALARMS];
   const open = new Set(known.filter((text) => isNewPace || !isTrue(text, before)));
   const cameTrueAt = new Map<string, number>();

@@ -27,7 +27,7 @@ const entries = (amount: number, adjective = ''): string =>
   `${count(amount)} ${adjective}${amount === 1 ? 'entry' : 'entries'}`;
 
 /** Names what broke, such as `Power cut on leader n1`. Equal faults on several nodes are named together. */
-export function faultHeadline({ faults }: FaultResult): string {
+export function faultHeadline({ faults }: Pick<FaultResult, 'faults'>): string {
   const groups = new Map<string, InjectedFault[]>();
   for (const fault of faults) {
     const key = faultLabel(fault, '');

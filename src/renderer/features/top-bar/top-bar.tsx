@@ -22,7 +22,7 @@ import { HoldControl } from '../step/lab-controls.tsx';
 import { HealthSummary } from './health.tsx';
 import { JudgementBadge } from './judgement-badge.tsx';
 import { MoreMenu } from './more-menu.tsx';
-import { PaceLabel, SpeedControl } from './speed-control.tsx';
+import { TimingControl, TimingLabel } from '../timing/timing-control.tsx';
 import { TestSummary } from './test-summary.tsx';
 
 export function TopBar() {
@@ -57,7 +57,7 @@ export function TopBar() {
         {isPresenting ? null : <CopyLink />}
         {time !== 'past' && !isPresenting && !hasLesson ? <SaveAsPage /> : null}
         {cluster === 'sandbox' && time !== 'past' && !isPresenting && isFull ? <RecordingsMenu /> : null}
-        {cluster === 'lab' ? <HoldControl /> : cluster === 'own' ? <SpeedControl /> : <PaceLabel />}
+        {cluster === 'lab' ? <HoldControl /> : cluster === 'own' ? <TimingControl /> : <TimingLabel />}
         {cluster === 'own' || cluster === 'sandbox' ? (
           <Button onClick={() => ui.setState({ overlay: 'lessons' })}>Lessons</Button>
         ) : null}

@@ -18,12 +18,14 @@ import { RulesPopover } from '../step/rules-popover.tsx';
 import { SandboxPanel } from '../step/sandbox-panel.tsx';
 import { StepPanel } from '../step/step-panel.tsx';
 import { CommandPalette } from '../top-bar/command-palette.tsx';
+import { CompareDialog } from '../results/compare-dialog.tsx';
 
 export const PARTS = {
   AttachDialog,
   CallTable,
   ChartsPanel,
   CommandPalette,
+  CompareDialog,
   ConsolePanel,
   EventsPanel,
   FindingsPanel,

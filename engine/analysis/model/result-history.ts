@@ -1,0 +1,23 @@
+// The results of the incidents since the launch, reduced to the values that a comparison needs.
+import type { FaultResult, IncidentSetup } from './fault-result.ts';
+
+export const RESULTS_MAX = 50;
+
+export interface ResultSummary extends Pick<FaultResult, 'id' | 'faults' | 'verdict'> {
+  setup: IncidentSetup;
+  /** How far the term advanced from the first fault to the last election that was won; null if none was won. */
+  terms: number | null;
+}
+
+/** Adds or updates the summary of `result`. A result without a setup, as in older recordings, is omitted. */
+export function withResult(
+  history: readonly ResultSummary[] | undefined,
+  result: FaultResult | null,
+): readonly ResultSummary[] | undefined {
+  if (result?.setup === undefined) return history;
+  const { id, faults, verdict, setup, observations } = result;
+  const election = observations.findLast((each) => each.kind === 'leaderElected');
+  const terms = election === undefined ? null : election.term - setup.term;
+  const others = (history ?? []).filter((each) => each.id !== id);
+  return [...others, { id, faults, verdict, setup, terms }].slice(-RESULTS_MAX);
+}

@@ -1,0 +1,52 @@
+// The Timing button of the top bar. Its label names every setting that differs from the default.
+import { ChevronDown } from 'lucide-react';
+import { Popover } from 'radix-ui';
+import { useState } from 'react';
+import { paceOf, timingOf } from '../../../../engine/analysis/model/cluster-view.ts';
+import { describeTiming, presetOf } from '../../../../engine/protocol/control/election-timing.ts';
+import { Button } from '../../components/button.tsx';
+import { useView } from '../../store/panel-context.tsx';
+import { TimingForm } from './timing-form.tsx';
+
+export function TimingControl() {
+  const [isOpen, setOpen] = useState(false);
+  const isStepping = useView(({ step }) => step !== undefined);
+  // The form starts again from the cluster's settings whenever they change.
+  const formKey = useView((view) => `${paceOf(view)} ${describeTiming(timingOf(view))}`);
+  return (
+    <Popover.Root open={isOpen} onOpenChange={setOpen}>
+      <Popover.Trigger asChild>
+        <Button data-testid="timing">
+          Timing {isStepping ? <span className="timing-label">Step</span> : <TimingLabel />}
+          <ChevronDown size={13} />
+        </Button>
+      </Popover.Trigger>
+      <Popover.Portal>
+        <Popover.Content
+          className="floating timing"
+          align="end"
+          sideOffset={6}
+          collisionPadding={8}
+          aria-label="Timing"
+        >
+          <TimingForm key={formKey} onDone={() => setOpen(false)} />
+        </Popover.Content>
+      </Popover.Portal>
+    </Popover.Root>
+  );
+}
+
+/** Names a changed timing, so that a slow failover is not taken for the default behavior. */
+export function TimingLabel() {
+  const pace = useView(paceOf);
+  const preset = useView((view) => presetOf(timingOf(view)));
+  const name = preset?.name === 'default' ? null : (preset?.label ?? 'Custom');
+  if (name === null && pace === undefined) return null;
+  return (
+    <span className="timing-label">
+      {name}
+      {name !== null && pace !== undefined ? ', ' : null}
+      {pace === undefined ? null : <span data-testid="pace">{pace}× slower</span>}
+    </span>
+  );
+}
