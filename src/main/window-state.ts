@@ -1,20 +1,19 @@
 // Where the desktop app's window was when it was closed, so that it opens there again.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BrowserWindow, type Rectangle, screen } from 'electron';
+import type { BrowserWindow } from 'electron';
 import { z } from 'zod';
 
 const place = z.object({
-  bounds: z.object({ x: z.int(), y: z.int(), width: z.int().positive(), height: z.int().positive() }),
+  bounds: z.object({ x: z.int32(), y: z.int32(), width: z.int32().positive(), height: z.int32().positive() }),
   isMaximized: z.boolean(),
 });
 const FILE = 'place.json';
 
-/** Null when no place is known, or it is on none of the present screens. To be called when the app is ready. */
+/** Returns the saved placement, which may be off screen, or null if there is none. */
 export function rememberedPlace(folder: string): z.infer<typeof place> | null {
   try {
-    const known = place.parse(JSON.parse(readFileSync(join(folder, FILE), 'utf8')));
-    return screen.getAllDisplays().some(({ workArea }) => overlap(workArea, known.bounds)) ? known : null;
+    return place.parse(JSON.parse(readFileSync(join(folder, FILE), 'utf8')));
   } catch {
     return null;
   }
@@ -27,13 +26,4 @@ export function rememberPlace(window: BrowserWindow, folder: string): void {
   } catch {
     // Then it opens in the middle of the screen.
   }
-}
-
-function overlap(one: Rectangle, other: Rectangle): boolean {
-  return (
-    one.x < other.x + other.width &&
-    other.x < one.x + one.width &&
-    one.y < other.y + other.height &&
-    other.y < one.y + one.height
-  );
 }

@@ -4,7 +4,7 @@ import { app, BrowserWindow, nativeTheme, protocol, screen, session } from 'elec
 import { contentSecurityPolicy, staticFile } from '../backend/web/static-files.ts';
 import type { SavedFile } from '../shared/contract.ts';
 import type { OpenedFiles } from './opened-files.ts';
-import { showWhenLoaded, windowSizes } from './show-window.ts';
+import { fitToWorkArea, showWhenLoaded, windowSizes } from './show-window.ts';
 import { rememberedPlace, rememberPlace } from './window-state.ts';
 
 const SCHEME = 'quorumlab';
@@ -71,8 +71,9 @@ export function createWindow(preloadPath: string, folder: string): BrowserWindow
   session.defaultSession.setPermissionCheckHandler((_contents, permission) => permission === PERMITTED);
   const window = new BrowserWindow({
     title: 'Quorumlab',
-    ...windowSizes(screen.getPrimaryDisplay().workAreaSize),
-    ...place?.bounds,
+    ...(place === null
+      ? windowSizes(screen.getPrimaryDisplay().workAreaSize)
+      : fitToWorkArea(place.bounds, screen.getDisplayMatching(place.bounds).workArea)),
     show: false,
     autoHideMenuBar: true,
     // Shown until the page has been painted.

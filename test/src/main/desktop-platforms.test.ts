@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { expect, test, vi } from 'vitest';
 import { extendSearchPath } from '../../../src/main/search-path.ts';
-import { showWhenLoaded, windowSizes } from '../../../src/main/show-window.ts';
+import { fitToWorkArea, showWhenLoaded, windowSizes } from '../../../src/main/show-window.ts';
 import { imitatePlatform } from '../../support/imitate-platform.ts';
 
 test.each(['ready-to-show', 'did-finish-load', 'did-fail-load'])(
@@ -46,4 +46,14 @@ test.each([
   const env = { PATH: '/usr/local/bin:/usr/bin' };
   extendSearchPath(env);
   expect(env.PATH).toBe(expected);
+});
+
+test('saved bounds are kept if they fit, and otherwise moved and resized into the work area', () => {
+  const area = { x: -1366, y: 24, width: 1366, height: 744 };
+  const inside = { x: -1300, y: 30, width: 1200, height: 720 };
+  expect(fitToWorkArea(inside, area)).toMatchObject(inside);
+  expect(fitToWorkArea({ x: -10, y: 20, width: 2400, height: 1300 }, area)).toMatchObject(area);
+  const small = { x: -10, y: -500, width: 5, height: 5 };
+  expect(fitToWorkArea(small, area)).toMatchObject({ x: -1100, y: 24, width: 1100, height: 700 });
+  expect(fitToWorkArea(inside, { x: 0, y: 0, width: 0, height: 0 })).toMatchObject({ width: 1440 });
 });
