@@ -127,7 +127,7 @@ export interface Client {
   /** Reads one page in key order. `cursor` is null on the last page. With `match`, earlier pages may be empty. */
   scanPage(
     options?: ScanOptions,
-  ): Promise<WithReceipt & { items: readonly ReplyItem[]; cursor: string | null }>;
+  ): Promise<WithReceipt & { items: readonly ReplyItem[]; cursor: string | null; digest?: string }>;
   /** Iterates over keys in order, one page at a time. The scan may observe writes made between pages. */
   scan(options?: ScanOptions): AsyncGenerator<ReplyItem, void, undefined>;
   /** Reads all keys at a single revision. A backup cannot resume after an error; start a new one. */

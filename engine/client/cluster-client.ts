@@ -240,8 +240,13 @@ export class ClusterClient implements Client {
     asOptions(options, "{ prefix: 'user:' }", SCAN_MEMBERS, 'scan');
     const { deadlineMs, consistency, prefix, match, start, end, limit, cursor } = options;
     const range = { prefix, match, start, end, limit, cursor };
-    const { reply, receipt } = await this.#read({ command: 'scan', ...range }, { deadlineMs, consistency });
-    return { items: reply.items ?? [], cursor: reply.cursor, receipt };
+    const preview = { value_bytes_max: options.valueBytesMax, known_digest: options.knownDigest };
+    const { reply, receipt } = await this.#read(
+      { command: 'scan', ...range, ...preview },
+      { deadlineMs, consistency },
+    );
+    const page = { items: reply.items ?? [], cursor: reply.cursor, receipt };
+    return typeof reply.fields.digest === 'string' ? { ...page, digest: reply.fields.digest } : page;
   }
 
   async *scan(options: ScanOptions = {}): AsyncGenerator<ReplyItem, void, undefined> {

@@ -136,6 +136,10 @@ export interface ScanOptions extends ReadOptions {
   limit?: number | undefined;
   /** The cursor returned with the previous page. */
   cursor?: string | undefined;
+  /** Truncates longer values, and adds a `digest` to the page. Older nodes ignore this option. */
+  valueBytesMax?: number | undefined;
+  /** The `digest` of an earlier page. If the new page has the same digest, its `items` is empty. */
+  knownDigest?: string | undefined;
 }
 
 /** The options that both reads and writes accept, so that one options object works for both. */
@@ -145,6 +149,8 @@ const SET_MEMBERS = ['ttlMs', 'expiresAt', 'keepTtl', 'onlyIf', 'returnPrevious'
 
 export const SCAN_MEMBERS = [
   ...['prefix', 'match', 'start', 'end', 'limit', 'cursor', 'consistency', 'deadlineMs'],
+  'valueBytesMax',
+  'knownDigest',
 ] as const satisfies readonly (keyof ScanOptions)[];
 
 /**

@@ -193,10 +193,11 @@ export class EtcdRequests {
         return readReply(id, result, revision);
       }
       case 'scan': {
-        const { match, range } = request;
+        const { match, range, preview } = request;
         const fits = match === null ? null : (key: ByteString) => match.matches(key);
-        const page = await this.#store.scan(range, { isStale, fits });
-        return scanReply(id, page, page.revision);
+        const cachesValues = (preview?.valueBytesMax ?? 0) > 0;
+        const page = await this.#store.scan(range, { isStale, fits, cachesValues });
+        return scanReply(id, page, page.revision, 0, preview);
       }
       case 'backup':
         return this.#backup(request);

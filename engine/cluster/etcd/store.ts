@@ -25,6 +25,7 @@ import {
   type TransactionAnswer,
   translate,
 } from './operations.ts';
+import { ValueCache } from './value-cache.ts';
 
 /** The result of a write, and where it stands: at a revision of its own only when it changed something. */
 export interface Written {
@@ -55,6 +56,8 @@ interface ScanHow {
   isStale?: boolean;
   revision?: number | null;
   fits?: ((key: ByteString) => boolean) | null;
+  /** Downloads only the values that changed since an earlier scan with this option. */
+  cachesValues?: boolean;
 }
 
 interface RangeAnswer {
@@ -88,6 +91,7 @@ export class EtcdStore {
   readonly #deadlineMs: number;
   readonly #leases: Leases;
   /** How many keys a page may have. By the last one, because etcd does not tell the sizes of values beforehand. */
+  readonly #values = new ValueCache();
   #pageKeysMax = PAGE_KEYS_FIRST;
 
   constructor(gateway: EtcdGateway, deadlineMs: number) {
@@ -148,7 +152,10 @@ export class EtcdStore {
    * `revision`: as the keys were then; null for now. `fits`: which keys are wanted; null for all. A page may have fewer than
    * `limit`, and not be the last.
    */
-  async scan(range: KeyRange, { isStale = false, revision = null, fits = null }: ScanHow): Promise<ReadPage> {
+  async scan(
+    range: KeyRange,
+    { isStale = false, revision = null, fits = null, cachesValues = false }: ScanHow,
+  ): Promise<ReadPage> {
     const first = range.after === null ? '' : `${range.after}\0`;
     const start = [range.start, range.prefix, first].reduce((last, key) => (key > last ? key : last));
     const ends = [range.end, prefixEnd(range.prefix)].filter((end) => end !== null);
@@ -166,10 +173,11 @@ export class EtcdStore {
       const limit = Math.min(range.limit, this.#pageKeysMax);
       try {
         const page =
-          fits === null
+          fits === null && !cachesValues
             ? await this.#page({ ...request, limit: String(limit) })
-            : await this.#matching(request, { limit, fits });
-        this.#pageKeysMax = pageKeysMaxAfter(page.items);
+            : await this.#matching(request, { limit, fits, cachesValues });
+        // The size of a single requested key does not predict the size of a page.
+        if (range.limit > 1) this.#pageKeysMax = pageKeysMaxAfter(page.items);
         return page;
       } catch (error) {
         // Also when it did not come in time: the client may ask again.
@@ -182,16 +190,17 @@ export class EtcdStore {
   /** The first keys that fit. Only their values and ends are read. The next page begins behind the last key that was looked at. */
   async #matching(
     request: object,
-    { limit, fits }: { limit: number; fits: (key: ByteString) => boolean },
+    { limit, fits, cachesValues }: ScanHow & { limit: number },
   ): Promise<ReadPage> {
-    const names = { ...request, keys_only: true, limit: String(MATCHED_KEYS_MAX) };
+    const names = { ...request, keys_only: true, limit: String(fits ? MATCHED_KEYS_MAX : limit) };
     const { kvs = [], more, count, header } = await this.#call<RangeAnswer>('/v3/kv/range', names);
-    const found = kvs.filter(({ key }) => fits(atob(key)));
+    const found = kvs.filter(({ key }) => fits?.(atob(key)) ?? true);
     const wanted = found.slice(0, limit);
     const revision = Number(header.revision ?? 0);
-    const items = await this.#itemsOf(
-      await this.#valuesOf(wanted, { ...request, revision: String(revision) }),
-    );
+    const download = (keys: readonly EtcdKeyValue[]) =>
+      this.#valuesOf(keys, { ...request, revision: String(revision) });
+    const values = await (cachesValues ? this.#values.resolve(wanted, download) : download(wanted));
+    const items = await this.#itemsOf(values);
     const last = found.length > limit ? wanted.at(-1) : more === true ? kvs.at(-1) : undefined;
     const next = last === undefined ? null : atob(last.key);
     return { items, next, revision, count: Number(count ?? 0) };

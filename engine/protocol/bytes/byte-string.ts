@@ -133,3 +133,10 @@ export function bytesFromByteString(value: ByteString): Uint8Array {
   writeByteString(bytes, 0, value);
   return bytes;
 }
+
+/** Returns at most `bytesMax` leading bytes, without splitting a UTF-8 character. */
+export function truncateBytes(bytes: ByteString, bytesMax: number): ByteString {
+  let end = bytesMax;
+  while (end > Math.max(0, bytesMax - 3) && /[\x80-\xbf]/.test(bytes.charAt(end))) end -= 1;
+  return bytes.slice(0, end);
+}

@@ -27,6 +27,8 @@ export type ClientCommand =
       end?: string | undefined;
       limit?: number | undefined;
       cursor?: string | undefined;
+      value_bytes_max?: number | undefined;
+      known_digest?: string | undefined;
       consistency?: Consistency | undefined;
     }
   | { command: 'backup'; cursor?: string | undefined }
@@ -69,6 +71,8 @@ export interface ReplyItem {
   /** The key. It is a Uint8Array only if it is not valid UTF-8. */
   key: ClientKey;
   value: ReplyValue;
+  /** The length of the whole value in bytes. Present only if `valueBytesMax` truncated `value`. */
+  valueBytes?: number;
   revision: number;
   /** The expiry as a Unix time in milliseconds, or null if the key has no TTL. */
   expiresAt: number | null;
@@ -157,7 +161,9 @@ function itemsOf(value: unknown, line: string, form: JsonForm): ReplyItem[] | nu
     const revision = numberOf(fields, 'revision');
     if (key === null || revision === null) return null;
     const expiresAt = numberOf(fields, 'expires_at');
-    items.push({ key, value: replyValue(fields, () => sourceAt(at), form), revision, expiresAt });
+    const item = { key, value: replyValue(fields, () => sourceAt(at), form), revision, expiresAt };
+    const valueBytes = numberOf(fields, 'value_bytes');
+    items.push(valueBytes === null ? item : { ...item, valueBytes });
   }
   return items;
 }

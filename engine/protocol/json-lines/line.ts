@@ -89,11 +89,20 @@ export interface ReadRequest extends Routed {
   consistency: Consistency;
 }
 
+/** The options that shorten the reply to a scan. */
+export interface ScanPreview {
+  /** Longer values are truncated. */
+  valueBytesMax: number;
+  /** The digest of the items that the client already has, or null. */
+  knownDigest: string | null;
+}
+
 export interface ScanRequest extends Routed {
   type: 'scan';
   range: KeyRange;
   /** The pattern that keys must match, or null for all keys in the range. */
   match: Glob | null;
+  preview?: ScanPreview | undefined;
   consistency: Consistency;
 }
 

@@ -2,12 +2,24 @@
 // that is faster than JSON.stringify.
 
 import type { NodeId, Role } from '../../raft/types.ts';
-import type { ByteString } from '../bytes/byte-string.ts';
+import {
+  type ByteString,
+  byteStringFromText,
+  bytesFromByteString,
+  truncateBytes,
+} from '../bytes/byte-string.ts';
+import { crc32 } from '../bytes/crc32.ts';
 import { LINE_TOO_LONG, type LineFault } from '../bytes/json-line-splitter.ts';
 import type { MemberStatus } from '../control/node-status.ts';
-import type { CommandResult, KeyValue, OperationResult, StoredValue } from '../operations/command.ts';
+import {
+  type CommandResult,
+  type KeyValue,
+  type OperationResult,
+  type StoredValue,
+  ValueKind,
+} from '../operations/command.ts';
 import { keyMembers, valueMembers } from '../operations/json-value.ts';
-import type { ErrorCode, RequestId } from './line.ts';
+import type { ErrorCode, RequestId, ScanPreview } from './line.ts';
 import { isTooLong, resultMembers, revisionMember, transactionMembers } from './result.ts';
 import { encodeCursor } from './scan-cursor.ts';
 
@@ -93,12 +105,26 @@ interface ListedItem extends KeyValue {
  * Expiries are kept in the cluster's time. `datesAhead`, in milliseconds, turns them into dates for the client; see
  * replica/requests/cluster-time.ts.
  */
-function itemsMember(items: readonly ListedItem[], datesAhead: number): string {
+function itemsMember(items: readonly ListedItem[], datesAhead: number, valueBytesMax = Infinity): string {
   const listed = items.map((item) => {
     const end = item.expiresAt === undefined ? '' : `,"expires_at":${item.expiresAt + datesAhead}`;
-    return `{${keyMembers(item.key)},${valueMembers(item)},"revision":${item.revision}${end}}`;
+    return `{${keyMembers(item.key)},${truncatedValueFields(item, valueBytesMax)},"revision":${item.revision}${end}}`;
   });
   return `"items":[${listed.join(',')}]`;
+}
+
+/** A truncated value is sent as bytes, because a prefix of a JSON value is not that value. */
+function truncatedValueFields(stored: StoredValue, bytesMax: number): string {
+  if (stored.value.length <= bytesMax) return valueMembers(stored);
+  const prefix = valueMembers({ value: truncateBytes(stored.value, bytesMax), kind: ValueKind.bytes });
+  return `${prefix},"value_bytes":${stored.value.length}`;
+}
+
+/** Adds the digest to the encoded items, and omits the items if the client already has them. */
+function withDigest(items: string, knownDigest: string | null): string {
+  const bytes = bytesFromByteString(byteStringFromText(items));
+  const digest = `${bytes.length.toString(36)}-${crc32(bytes).toString(36)}`;
+  return `${digest === knownDigest ? '"items":[]' : items},"digest":"${digest}"`;
 }
 
 /** Builds a page of a scan. `next` is the last key of the page if another page follows. */
@@ -107,9 +133,12 @@ export function scanReply(
   page: { items: readonly ListedItem[]; next: ByteString | null },
   index: number,
   datesAhead = 0,
+  preview?: ScanPreview,
 ): string {
+  const items = itemsMember(page.items, datesAhead, preview?.valueBytesMax);
+  const fields = preview === undefined ? items : withDigest(items, preview.knownDigest);
   const cursor = page.next === null ? 'null' : JSON.stringify(encodeCursor(page.next));
-  return `${opening(id)}"status":"ok",${itemsMember(page.items, datesAhead)},"cursor":${cursor},"index":${index}}\n`;
+  return `${opening(id)}"status":"ok",${fields},"cursor":${cursor},"index":${index}}\n`;
 }
 
 /**

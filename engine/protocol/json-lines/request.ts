@@ -38,6 +38,7 @@ import {
   type Request,
   type RequestId,
   SCAN_ITEMS_DEFAULT,
+  type ScanPreview,
   type WatchRequest,
   type WriteRequest,
 } from './line.ts';
@@ -100,6 +101,18 @@ function writeRequest(id: RequestId, body: Body, command: Command, context: Pars
 
 function consistencyOf(body: Body): Consistency {
   return wordOf(body, 'consistency', CONSISTENCIES);
+}
+
+function previewOf(body: Body): ScanPreview | undefined {
+  const { value_bytes_max: valueBytesMax = null, known_digest: knownDigest = null } = body;
+  if (knownDigest !== null && typeof knownDigest !== 'string') invalid('"known_digest" must be a string');
+  if (valueBytesMax === null) {
+    return knownDigest === null ? undefined : invalid('"known_digest" requires "value_bytes_max"');
+  }
+  if (typeof valueBytesMax !== 'number' || !Number.isSafeInteger(valueBytesMax) || valueBytesMax < 0) {
+    invalid('"value_bytes_max" must be a non-negative integer');
+  }
+  return { valueBytesMax, knownDigest };
 }
 
 function rangeOf(body: Body, limits: JsonLimits): KeyRange {
@@ -193,7 +206,15 @@ function requestOf(id: RequestId, name: unknown, body: Body, context: ParseConte
       // So that no key is looked at which cannot match.
       if (match?.prefix.startsWith(range.prefix)) range.prefix = match.prefix;
       const forward = flagOf(body, 'forward');
-      return { type: 'scan', id, forward, range, match, consistency: consistencyOf(body) };
+      return {
+        type: 'scan',
+        id,
+        forward,
+        range,
+        match,
+        preview: previewOf(body),
+        consistency: consistencyOf(body),
+      };
     }
     case 'backup': {
       const { cursor = null } = body;

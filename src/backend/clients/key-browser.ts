@@ -2,12 +2,14 @@
 // is, and ends it by not going on.
 
 import type { Client } from '../../../engine/client/client-api.ts';
+import type { ScanOptions } from '../../../engine/client/options.ts';
 import {
   type ByteString,
   byteStringFromText,
   bytesFromByteString,
   readByteString,
   textFromByteString,
+  truncateBytes,
 } from '../../../engine/protocol/bytes/byte-string.ts';
 import { JsonText } from '../../../engine/protocol/bytes/json-text.ts';
 import type { ReplyItem } from '../../../engine/protocol/json-lines/client.ts';
@@ -29,6 +31,15 @@ const PREVIEW_CHARACTERS_MAX = 160;
 const DEADLINE_MS = 3_000;
 /** Few enough for a busy node to go on with its other work between two batches. */
 const BATCH_KEYS = 2000;
+/** A UTF-16 code unit takes at most three bytes in UTF-8. */
+const ROW_BYTES_MAX = 3 * PREVIEW_CHARACTERS_MAX;
+/** The size of the first page, when it is not yet known whether the nodes truncate values. */
+const PROBE_KEYS = 8;
+/** The target size of a page from a node that does not truncate values. */
+const PAGE_BYTES = 1024 * 1024;
+const CACHED_PAGES_MAX = 32;
+
+type ScanPage = Awaited<ReturnType<Client['scanPage']>>;
 
 export interface KeyBrowserOptions {
   /** Gives JSON values as text. */
@@ -39,6 +50,10 @@ export interface KeyBrowserOptions {
 
 export class KeyBrowser {
   readonly #options: KeyBrowserOptions;
+  /** The latest page of each scan, least recently used first. */
+  readonly #pages = new Map<string, ScanPage>();
+  /** Null before the first page and after a failure. */
+  #pageKeysMax: number | null = null;
 
   constructor(options: KeyBrowserOptions) {
     this.#options = options;
@@ -56,18 +71,15 @@ export class KeyBrowser {
   }
 
   async list({ filter, after, limit }: CallArgument<'keys:list'>): Promise<CallResult<'keys:list'>> {
-    const { items, next } = await this.#page(filter, after, limit);
+    const { items, next } = await this.#page(filter, after, limit, ROW_BYTES_MAX);
     return { rows: items.map(rowOf), next };
   }
 
   async read({ key, nodeId }: CallArgument<'keys:read'>): Promise<KeyRecord | null> {
-    if (nodeId === null) {
-      const how = { consistency: 'linearizable', bytesMax: SHOWN_BYTES_MAX } as const;
-      return recordOf(this.#options.client(), key, how);
-    }
+    if (nodeId === null) return this.#record(this.#options.client(), key, null);
     const client = this.#options.clientAt(nodeId);
     try {
-      return await recordOf(client, key, { consistency: 'stale', bytesMax: PREVIEW_BYTES_MAX });
+      return await this.#record(client, key, nodeId);
     } finally {
       client.close();
     }
@@ -121,49 +133,85 @@ export class KeyBrowser {
     );
   }
 
-  async #page(filter: string, after: ByteString | null, limit: number) {
+  async #page(filter: string, after: ByteString | null, limit: number, valueBytesMax = 0) {
     const chosen = PATTERN_CHARACTERS.test(filter) ? { match: filter } : { prefix: filter };
     const cursor = after === null ? undefined : encodeCursor(after);
-    const page = await this.#options.client().scanPage({ ...chosen, cursor, limit, deadlineMs: DEADLINE_MS });
+    const page = await this.#boundedScan({ ...chosen, cursor, valueBytesMax }, limit);
     const next = page.cursor === null ? null : decodeCursor(page.cursor);
     return { items: page.items, next, index: page.receipt.index ?? 0, node: page.receipt.node };
   }
+
+  /** Reads up to `limit` keys, or fewer if the node sends large values whole. */
+  async #boundedScan(options: ScanOptions, limit: number): Promise<ScanPage> {
+    const isProbe = this.#pageKeysMax === null && limit > PROBE_KEYS;
+    const bounded = { ...options, limit: Math.min(limit, this.#pageKeysMax ?? PROBE_KEYS) };
+    const page = await this.#scan(this.#options.client(), bounded, null).catch((error: unknown) => {
+      this.#pageKeysMax = null;
+      throw error;
+    });
+    if (page.digest !== undefined) {
+      this.#pageKeysMax = Infinity;
+      if (isProbe && page.cursor !== null) return this.#boundedScan(options, limit);
+    } else if (page.items.length > 0) {
+      const bytes = page.items.reduce((sum, { value }) => sum + storedBytes(value).bytes.length, 1);
+      this.#pageKeysMax = Math.ceil((PAGE_BYTES * page.items.length) / bytes);
+    }
+    return page;
+  }
+
+  /** Reads a page. The node sends the items only if they differ from the previous result of the same scan. */
+  async #scan(client: Client, options: ScanOptions, nodeId: NodeId | null): Promise<ScanPage> {
+    const id = JSON.stringify([nodeId, options]);
+    const known = this.#pages.get(id);
+    const reply = await client.scanPage({ ...options, knownDigest: known?.digest, deadlineMs: DEADLINE_MS });
+    if (reply.digest === undefined) return reply;
+    const page = reply.digest === known?.digest ? { ...reply, items: known.items } : reply;
+    this.#pages.delete(id);
+    this.#pages.set(id, page);
+    for (const oldest of [...this.#pages.keys()].slice(0, -CACHED_PAGES_MAX)) this.#pages.delete(oldest);
+    return page;
+  }
+
+  async #record(client: Client, key: ByteString, nodeId: NodeId | null): Promise<KeyRecord | null> {
+    const consistency = nodeId === null ? 'linearizable' : 'stale';
+    const valueBytesMax = nodeId === null ? SHOWN_BYTES_MAX : PREVIEW_BYTES_MAX;
+    const prefix = textFromByteString(key);
+    // A key sorts before all other keys that start with it.
+    const [item] =
+      prefix === null
+        ? await readBinaryKey(client, key, consistency)
+        : (await this.#scan(client, { prefix, limit: 1, consistency, valueBytesMax }, nodeId)).items;
+    if (item === undefined || keyBytes(item.key) !== key) return null;
+    const stored = storedBytes(item.value);
+    const { valueBytes = stored.bytes.length, revision, expiresAt } = item;
+    const isJson = stored.isJson && valueBytes <= valueBytesMax;
+    return { bytes: truncateBytes(stored.bytes, valueBytesMax), isJson, valueBytes, revision, expiresAt };
+  }
 }
 
-/** Replaces the client's diagnostics for an unavailable cluster, which list addresses and roles, with the cause and the remedy. */
+/** Replaces the client's diagnostics for an unavailable cluster, which list addresses and roles, with the possible causes. */
 function explainRead(error: unknown): never {
   const code = error instanceof Error && 'code' in error ? error.code : null;
   if (code !== 'UNAVAILABLE' && code !== 'TIMEOUT') throw error;
   throw new Error(
-    `The read timed out after ${DEADLINE_MS / 1000} s. Heal any partition and restart nodes that are down.`,
+    `The read timed out after ${DEADLINE_MS / 1000} s. The cluster may be unavailable, or the connection too slow. Check the nodes and retry.`,
     { cause: error },
   );
 }
 
-async function recordOf(
+/** Reads the whole value of a key that is not UTF-8, which the client does not accept as the prefix of a scan. */
+async function readBinaryKey(
   client: Client,
   key: ByteString,
-  { consistency, bytesMax }: { consistency: 'linearizable' | 'stale'; bytesMax: number },
-): Promise<KeyRecord | null> {
+  consistency: ScanOptions['consistency'],
+): Promise<ReplyItem[]> {
   const name = bytesFromByteString(key);
   const how = { consistency, deadlineMs: DEADLINE_MS };
   const [{ found, value, revision }, { expiresAt }] = await Promise.all([
     client.get(name, how),
     client.ttl(name, how),
   ]);
-  if (!found) return null;
-  const stored = storedBytes(value);
-  const valueBytes = stored.bytes.length;
-  const shown =
-    valueBytes > bytesMax ? { bytes: beginningOf(stored.bytes, bytesMax), isJson: false } : stored;
-  return { ...shown, valueBytes, revision: revision ?? 0, expiresAt };
-}
-
-/** Up to so many bytes, without a part of a character of UTF-8 at the end. */
-function beginningOf(bytes: ByteString, bytesMax: number): ByteString {
-  let end = bytesMax;
-  while (end > bytesMax - 4 && /[\x80-\xbf]/.test(bytes.charAt(end))) end -= 1;
-  return bytes.slice(0, end);
+  return found ? [{ key: name, value, revision: revision ?? 0, expiresAt }] : [];
 }
 
 function keyBytes(key: ReplyItem['key']): ByteString {
@@ -181,10 +229,10 @@ function clientValue({ bytes, isJson }: StoredBytes): Uint8Array | JsonText {
   return text === null ? bytesFromByteString(bytes) : new JsonText(text);
 }
 
-function rowOf({ key, value, revision, expiresAt }: ReplyItem): KeyRow {
+function rowOf({ key, value, valueBytes, revision, expiresAt }: ReplyItem): KeyRow {
   const { bytes } = storedBytes(value);
   const preview = value instanceof Uint8Array ? hexOf(bytes) : String(value).slice(0, PREVIEW_CHARACTERS_MAX);
-  return { key: keyBytes(key), preview, valueBytes: bytes.length, revision, expiresAt };
+  return { key: keyBytes(key), preview, valueBytes: valueBytes ?? bytes.length, revision, expiresAt };
 }
 
 function hexOf(bytes: ByteString): string {

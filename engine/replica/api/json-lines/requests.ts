@@ -253,7 +253,7 @@ export class JsonRequests {
           const page = keyspace.scan(request.range, match === null ? undefined : (key) => match.matches(key));
           return match?.isTooSlow
             ? errorReply(id, 'TOO_LARGE', PATTERN_TOO_SLOW)
-            : scanReply(id, page, raft.lastApplied, time.datesAhead);
+            : scanReply(id, page, raft.lastApplied, time.datesAhead, request.preview);
         };
       case 'backup':
         return (_keyspace, client) =>

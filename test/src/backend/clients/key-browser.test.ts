@@ -155,5 +155,44 @@ test('an unavailable cluster is reported without addresses or roles', async () =
   const raw = Object.assign(new Error('127.0.0.1:7001: preCandidate in term 3'), { code: 'UNAVAILABLE' });
   vi.spyOn(client, 'scanPage').mockRejectedValueOnce(raw);
   const listing = browser.handlers()['keys:list']({ filter: '', after: null, limit: 1 });
-  await expect(listing).rejects.toThrow(/^The read timed out after 3 s\. Heal any partition/);
+  await expect(listing).rejects.toThrow(/^The read timed out after 3 s\. The cluster may be unavailable/);
+});
+
+test('only displayed bytes are transferred, and only after they change', async () => {
+  await client.set('big', { text: '語'.repeat(50_000) });
+  const scans = vi.spyOn(client, 'scanPage');
+  const received = () => JSON.stringify(scans.mock.settledResults.at(-1)?.value.items);
+  const list = () => browser.list({ filter: 'big', after: null, limit: 5 });
+  const read = () => browser.read({ key: 'big', nodeId: null });
+  const listed = await list();
+  expect(listed.rows).toMatchObject([{ preview: `{"text":"${'語'.repeat(151)}`, valueBytes: 150_011 }]);
+  expect(received().length).toBeLessThan(600);
+  const record = await read();
+  await client.set('unrelated', 1);
+  expect([await list(), received()]).toEqual([listed, '[]']);
+  expect([await read(), received()]).toEqual([record, '[]']);
+  expect(await browser.read({ key: 'bi', nodeId: null })).toBeNull();
+  await client.set('big', 'small');
+  expect((await list()).rows).toMatchObject([{ preview: 'small', valueBytes: 5 }]);
+  await Promise.all([client.delete('big'), client.delete('unrelated')]);
+  expect((await list()).rows).toEqual([]);
+  scans.mockRestore();
+});
+
+test('a node that does not truncate values is read in small pages', async () => {
+  const keys = Array.from({ length: 24 }, (_, at) => `old:${at}`);
+  await Promise.all(keys.map((key) => client.set(key, 'x'.repeat(100_000))));
+  const scanPage: Client['scanPage'] = (options) => client.scanPage({ ...options, valueBytesMax: undefined });
+  const connect = () => ({ scanPage }) as Client;
+  const older = new KeyBrowser({ client: connect, clientAt: connect });
+  const first = await older.list({ filter: 'old:', after: null, limit: 500 });
+  const second = await older.list({ filter: 'old:', after: first.next, limit: 500 });
+  expect([first.rows.length, second.rows.length]).toEqual([8, 11]);
+  expect((await older.read({ key: 'old:1', nodeId: null }))?.bytes).toHaveLength(SHOWN_BYTES_MAX);
+  await Promise.all(keys.map((key) => client.delete(key)));
+});
+
+test('invalid preview options are rejected', async () => {
+  await expect(client.scanPage({ valueBytesMax: -1 })).rejects.toThrow('must be a non-negative integer');
+  await expect(client.scanPage({ knownDigest: 'a' })).rejects.toThrow('requires "value_bytes_max"');
 });
