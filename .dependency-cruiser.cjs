@@ -101,7 +101,7 @@ const AREAS = {
 
 /** The parts of an area, lowest first. A part may import only parts in earlier groups. */
 const ORDERS = {
-  'engine/protocol': [['bytes', 'control'], ['operations'], ['peer', 'json-lines']],
+  'engine/protocol': [['bytes', 'control'], ['operations'], ['peer', 'json-lines', 'redis']],
   'engine/replica': [
     ['platform', 'kv'],
     ['storage', 'requests'],

@@ -9,6 +9,7 @@ import type {
 import type { TransactionResult } from '../../../engine/protocol/json-lines/client-result.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
+import { type Formatted, formatTtlResults, type ReplyFormat } from '../../shared/console/reply-format.ts';
 import { resultLine } from '../../shared/console/result-line.ts';
 import { type Answer, shownKey, shownValue } from './console-values.ts';
 
@@ -30,12 +31,12 @@ export function isKeyCommand(command: ConsoleCommand): command is KeyCommand {
   return KEY_TYPES.some((type) => type === command.type);
 }
 
-export async function answerKeyCommand(client: KeyClient, command: KeyCommand): Promise<Answer> {
+export async function answerKeyCommand(client: KeyClient, command: Formatted<KeyCommand>): Promise<Answer> {
   switch (command.type) {
     case 'operations':
       return command.operations.length > 1 && command.operations[0]?.command === 'get'
         ? readValues(client, command.operations)
-        : answerOperations(client, command.operations);
+        : answerOperations(client, command.operations, command.format);
     case 'txn':
       return answerTransaction(client, command.request);
     case 'scan':
@@ -50,14 +51,18 @@ export async function answerKeyCommand(client: KeyClient, command: KeyCommand): 
 async function answerOperations(
   client: KeyClient,
   operations: readonly TransactionOperation[],
+  format?: ReplyFormat,
 ): Promise<Answer> {
   const results = await Promise.all(operations.map((operation) => client.run(operation)));
+  const receipt = results.at(-1)?.receipt ?? null;
+  if (format !== undefined)
+    return { lines: [{ tone: 'value', text: formatTtlResults(results, format) }], receipt };
   const lines =
     operations.length === 1
       ? results.map((result) => resultLine(result, shownValue, operations[0]))
       : results.map((result, at) => lineOf(operations[at], result));
   const ok = results.every(({ success }) => success !== false);
-  return { ok, lines, receipt: results.at(-1)?.receipt ?? null };
+  return { ok, lines, receipt };
 }
 
 /** A few at a time: how long the values are shows only when they come. */
@@ -99,9 +104,14 @@ function lineOf(operation: TransactionOperation | undefined, result: Transaction
   return { tone: 'table', text: `${name}${of}: ${resultLine(result, shownValue, operation).text}` };
 }
 
+function prefixHint(prefix: string, found: number): string {
+  if (prefix === '0') return '. Here 0 is a key prefix, not a cursor; run "scan" to list all keys';
+  return found === 0 && prefix.includes('*') ? '. A * in a prefix is literal; use --match for patterns' : '';
+}
+
 async function scanKeys(
   client: KeyClient,
-  { type: _type, ...range }: Extract<KeyCommand, { type: 'scan' }>,
+  { type: _type, format, ...range }: Formatted<Extract<KeyCommand, { type: 'scan' }>>,
 ): Promise<Answer> {
   const { prefix, limit } = range;
   const lines: ConsoleLine[] = [];
@@ -114,20 +124,28 @@ async function scanKeys(
     });
     for (const { key, value } of page.items) {
       const text = `${shownKey(key)}  ${shownValue(value)}`;
-      lines.push({ tone: 'table', text });
+      lines.push({ tone: 'table', text: format === undefined ? text : shownKey(key) });
+      // Values count even if they are not shown, because a scan downloads them.
       chars += text.length;
     }
     if (page.cursor !== null && lines.length < limit && chars < ANSWER_CHARS_MAX) {
       cursor = page.cursor;
       continue;
     }
-    const way = lines.length < limit ? ALL_THAT_FIT : `use --limit ${limit * 10}`;
+    if (format === 'count') {
+      const text =
+        page.cursor === null
+          ? String(lines.length)
+          : `At least ${lines.length}; the console stopped counting`;
+      return { lines: [{ tone: 'value', text }], receipt: page.receipt };
+    }
+    const scan = format === 'keys' ? 'scan --match <pattern> ' : '';
+    const way = lines.length < limit ? ALL_THAT_FIT : `use ${scan}--limit ${limit * 10}`;
     const more = page.cursor === null ? '' : `; more keys exist: ${way}`;
-    const star =
-      lines.length === 0 && prefix.includes('*')
-        ? '. A * in a prefix is literal; use --match for patterns'
-        : '';
-    lines.push({ tone: 'note', text: `${counted(lines.length, 'key')}${more}${star}` });
+    lines.push({
+      tone: 'note',
+      text: `${counted(lines.length, 'key')}${more}${prefixHint(prefix, lines.length)}`,
+    });
     return { lines, receipt: page.receipt };
   }
 }

@@ -1,6 +1,6 @@
 // Runs the lines of the console. Commands on keys and pasted lines run one after another. Other typed commands run at once,
 // because the ones before may be waiting for just that, such as a `heal`.
-import { findCommand } from '../../shared/console/commands.ts';
+import { findAnyCommand } from '../../shared/console/dialects.ts';
 
 export class LineQueue {
   readonly #run: (line: string) => Promise<void>;
@@ -49,5 +49,6 @@ export class LineQueue {
 
 function isAboutKeys(line: string): boolean {
   const [name = ''] = line.trim().split(/\s/, 1);
-  return findCommand(name)?.group === 'keys' && name.toLowerCase() !== 'unwatch';
+  if (name.startsWith('{')) return true;
+  return findAnyCommand(name)?.group === 'keys' && name.toLowerCase() !== 'unwatch';
 }

@@ -2,8 +2,9 @@
 
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ArgumentHelp, CommandHelp } from './command.ts';
-import { argumentText, COMMAND_HELP, findCommand } from './commands.ts';
+import { argumentText, COMMAND_HELP } from './commands.ts';
 import { curlyQuoteIn } from './curly-quotes.ts';
+import { DIALECT_HELP, findAnyCommand } from './dialects.ts';
 import { splitWords, type Word } from './line.ts';
 
 export interface CompletionContext {
@@ -31,7 +32,7 @@ export interface Hint {
 export function completeConsoleLine(line: string, cursor: number, context: CompletionContext): Completion {
   const { word, index, words } = wordAt(line, cursor);
   const typed = line.slice(word.start, cursor).toLowerCase();
-  const options = optionsFor(words, index, context);
+  const options = index === 0 ? commandNames(typed) : optionsFor(words, index, context);
   const candidates = options.filter((option) => option.toLowerCase().startsWith(typed) && option !== typed);
   return { from: word.start, to: word.end, candidates };
 }
@@ -39,7 +40,7 @@ export function completeConsoleLine(line: string, cursor: number, context: Compl
 /** Null while the first word is not a command. */
 export function hintConsoleLine(line: string, cursor: number): Hint | null {
   const { words, index } = wordAt(line, cursor);
-  const command = findCommand(words[0]?.text ?? '');
+  const command = findAnyCommand(words[0]?.text ?? '');
   if (command === null) return null;
   // At the command's own word, the first argument is shown.
   const position = Math.max(index - 1, 0);
@@ -60,7 +61,7 @@ function wordAt(
   line: string,
   cursor: number,
 ): { word: Pick<Word, 'start' | 'end'>; index: number; words: Word[] } {
-  const words = splitWords(line);
+  const words = splitWords(line, Infinity, { json: true });
   const index = words.findIndex((word) => cursor >= word.start && cursor <= word.end);
   const word = words[index];
   if (word) return { word, index, words };
@@ -71,9 +72,14 @@ function wordAt(
   };
 }
 
+/** Offers the names of Redis and etcdctl only if none of the console's own names matches. */
+function commandNames(typed: string): string[] {
+  const isOwn = COMMAND_HELP.some(({ name }) => name.startsWith(typed));
+  return (isOwn ? COMMAND_HELP : DIALECT_HELP).map(({ name }) => name);
+}
+
 function optionsFor(words: readonly Word[], index: number, context: CompletionContext): readonly string[] {
-  if (index === 0) return COMMAND_HELP.map((help) => help.name);
-  const command = findCommand(words[0]?.text ?? '');
+  const command = findAnyCommand(words[0]?.text ?? '');
   if (command === null) return [];
   if (command.name === 'help') return COMMAND_HELP.map((help) => help.name);
   const active = activeArgument(command, index - 1);

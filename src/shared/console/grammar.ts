@@ -22,10 +22,13 @@ import {
   wrongArguments,
 } from './arguments.ts';
 import type { CommandHelp, ConsoleCommand, NodeTarget } from './command.ts';
+import { COMMAND_TABLE } from './command-table.ts';
 import { FAULT_CHOICES, findCommand, LOAD_DEFAULTS } from './commands.ts';
 import { curlyQuoteIn } from './curly-quotes.ts';
+import { parseDialect } from './dialects.ts';
+import { parseJsonRequest } from './json-request.ts';
 import { OPERATION_COMMANDS } from './key-commands.ts';
-import { parseOperations, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
+import { parseOperationCommand, parseScan, parseTransaction, parseWatch } from './key-grammar.ts';
 import { splitWords, type Word } from './line.ts';
 import { LOAD_OPTIONS } from './options.ts';
 import { parseStepCommand } from './step-grammar.ts';
@@ -35,8 +38,7 @@ import { parseTiming } from './timing-grammar.ts';
 const SEED_MAX = 2 ** 32 - 1;
 /** Room for the largest bulk-set. */
 const WORDS_MAX = 25_000;
-/** They are all sent at once. */
-const OPERATIONS_MAX = 1000;
+const AT_NEEDS_KEY_COMMAND = 'Expected a key command after the node, other than watch or unwatch.';
 
 /** The option of a command that sets the field of the same name. */
 const FLAGS: Readonly<Record<string, string>> = {
@@ -51,33 +53,21 @@ export type ParsedLine =
   | { ok: true; command: ConsoleCommand | null }
   | { ok: false; message: string; position?: number };
 
+/** The console's own grammar has priority. A line that it rejects may be in the form of Redis, etcdctl or JSON. */
 export function parseConsoleLine(line: string): ParsedLine {
   const words = splitWords(line, WORDS_MAX + 1);
-  const [first, ...rest] = words;
-  if (first === undefined || first.text.startsWith('#')) return { ok: true, command: null };
+  if (words[0] === undefined || words[0].text.startsWith('#')) return { ok: true, command: null };
+  const own = attempt(line, () => parseWords(checkWords(line, words)));
+  if (own.ok) return own;
+  const jsonWords = splitWords(line, WORDS_MAX + 1, { json: true });
+  const other = attempt(line, () => parseOtherForms(line, jsonWords));
+  if (other.ok || jsonWords.findIndex(({ json }) => json === 'invalid') < 1) return other;
+  return { ...other, message: `A value that starts with { or [ is not valid JSON. ${other.message}` };
+}
+
+function attempt(line: string, parse: () => ConsoleCommand): ParsedLine {
   try {
-    if (words.length > WORDS_MAX)
-      refuse(`The line exceeds the limit of ${WORDS_MAX} words. Split it, or put long values in quotes.`);
-    for (const word of words) {
-      const curly = curlyQuoteIn(line.slice(word.start, word.end));
-      if (curly !== null)
-        locatedAt(word, () =>
-          refuse(
-            `The command contains a curly quote (${curly}). Replace it with a straight quote ("), or put straight quotes around text that contains it.`,
-          ),
-        );
-    }
-    const open = words.find((word) => word.open);
-    if (open) locatedAt(open, () => refuse('Unterminated quote. Close it, or escape it as \\".'));
-    const glued = words.find(
-      (word, position) =>
-        position > 0 && word.start === words[position - 1]?.end && !/^;/.test(word.quoted ? '' : word.text),
-    );
-    if (glued)
-      locatedAt(glued, () => refuse(`Expected a space between the closing quote and "${glued.text}".`));
-    const help = findCommand(first.text);
-    if (help === null) return { ok: false, message: unknownCommand(first.text) };
-    return { ok: true, command: parseCommand(help, rest) };
+    return { ok: true, command: parse() };
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     const { message, position } = error;
@@ -85,13 +75,50 @@ export function parseConsoleLine(line: string): ParsedLine {
   }
 }
 
-function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
-  if (OPERATION_COMMANDS.includes(help)) {
-    const operations = parseOperations(help, words);
-    if (operations.length > OPERATIONS_MAX)
-      refuse(`${help.name} accepts at most ${OPERATIONS_MAX} keys per line.`);
-    return { type: 'operations', operations };
+function parseOtherForms(line: string, words: readonly Word[]): ConsoleCommand {
+  const help = findCommand(words[0]?.text ?? '');
+  const inner = help?.name === 'at' ? words.slice(2) : words;
+  const start = inner[0]?.start ?? line.length;
+  const command =
+    line[start] === '{' ? parseJsonRequest(line.slice(start)) : parseDialect(checkWords(line, inner));
+  if (command === null) return parseWords(checkWords(line, words));
+  if (help?.name !== 'at') return command;
+  const { isClient, isMove } = COMMAND_TABLE[command.type];
+  if (!isClient || !isMove) wrongArguments(help, AT_NEEDS_KEY_COMMAND);
+  return { type: 'at', target: targetOf(help, words[1]?.text), command };
+}
+
+/** Rejects too many words and misplaced quotes. */
+function checkWords(line: string, words: readonly Word[]): readonly Word[] {
+  if (words.length > WORDS_MAX)
+    refuse(`The line exceeds the limit of ${WORDS_MAX} words. Split it, or put long values in quotes.`);
+  for (const word of words) {
+    const curly = curlyQuoteIn(line.slice(word.start, word.end));
+    if (curly !== null)
+      locatedAt(word, () =>
+        refuse(
+          `The command contains a curly quote (${curly}). Replace it with a straight quote ("), or put straight quotes around text that contains it.`,
+        ),
+      );
   }
+  const open = words.find((word) => word.open);
+  if (open) locatedAt(open, () => refuse('Unterminated quote. Close it, or escape it as \\".'));
+  const glued = words.find(
+    (word, position) =>
+      position > 0 && word.start === words[position - 1]?.end && !/^;/.test(word.quoted ? '' : word.text),
+  );
+  if (glued)
+    locatedAt(glued, () => refuse(`Expected a space between the closing quote and "${glued.text}".`));
+  return words;
+}
+
+function parseWords([first, ...rest]: readonly Word[]): ConsoleCommand {
+  const name = first?.text ?? '';
+  return parseCommand(findCommand(name) ?? refuse(unknownCommand(name)), rest);
+}
+
+function parseCommand(help: CommandHelp, words: readonly Word[]): ConsoleCommand {
+  if (OPERATION_COMMANDS.includes(help)) return parseOperationCommand(help, words);
   if (help.group === 'steps') return parseStepCommand(help, words);
   const flag = FLAGS[help.name];
   const plain = words.filter(({ text }) => text.toLowerCase() !== `--${flag}`);
@@ -201,7 +228,7 @@ function parseClusterCommand(help: CommandHelp, words: readonly Word[]): Console
 function parseAt(help: CommandHelp, [node, name, ...words]: readonly Word[]): ConsoleCommand {
   const inner = findCommand(name?.text ?? '');
   if (inner === null || inner.group !== 'keys' || inner.name.endsWith('watch')) {
-    return wrongArguments(help, 'Expected a key command after the node, other than watch or unwatch.');
+    return wrongArguments(help, AT_NEEDS_KEY_COMMAND);
   }
   return { type: 'at', target: targetOf(help, node?.text), command: parseCommand(inner, words) };
 }

@@ -74,13 +74,16 @@ export const OPERATION_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'keys',
     arguments: [key, { name: 'duration', kind: 'text' }],
-    summary: 'Set the TTL of a key. The duration requires a unit, as in 500ms, 30s, 5m, 2h or 7d.',
+    summary: 'Set the TTL of a key to a duration such as 500ms, 30s, 5m, 2h or 7d.',
     examples: ['expire session:7 30s'],
   },
 ];
 
+const LISTED_FIRST = ['set', 'get', 'delete', 'incr', 'cas', 'bulk-set', 'expire', 'ttl', 'persist'];
+
 export const KEY_COMMANDS: readonly CommandHelp[] = [
-  ...OPERATION_COMMANDS,
+  ...LISTED_FIRST.flatMap((first) => OPERATION_COMMANDS.filter(({ name }) => name === first)),
+  ...OPERATION_COMMANDS.filter(({ name }) => !LISTED_FIRST.includes(name)),
   {
     name: 'scan',
     aliases: [],

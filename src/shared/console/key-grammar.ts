@@ -15,7 +15,7 @@ import {
   isRead,
   type KeyOperationName,
 } from '../../../engine/protocol/operations/command.ts';
-import { checkCount, locatedAt, Refusal, splitOptions, textOf, wrongArguments } from './arguments.ts';
+import { checkCount, locatedAt, Refusal, refuse, splitOptions, textOf, wrongArguments } from './arguments.ts';
 import type { CommandHelp, ConsoleCommand } from './command.ts';
 import { findCommand } from './commands.ts';
 import { parseDuration } from './durations.ts';
@@ -34,9 +34,26 @@ import {
 /** Of a transaction, between semicolons. */
 const PARTS_MAX = 25_000;
 const INT64_CHARS_MAX = String(-(2n ** 63n)).length;
+/** The operations of a line are sent concurrently. */
+const OPERATIONS_MAX = 1000;
 
-export function parseOperations(help: CommandHelp, words: readonly Word[]): TransactionOperation[] {
-  const { name } = help;
+/** `name` is the operation to parse, if `help` describes another name for it. */
+export function parseOperationCommand(
+  help: CommandHelp,
+  words: readonly Word[],
+  name = help.name,
+): ConsoleCommand {
+  const operations = parseOperations(help, words, name);
+  if (operations.length > OPERATIONS_MAX)
+    refuse(`${help.name} accepts at most ${OPERATIONS_MAX} keys per line.`);
+  return { type: 'operations', operations };
+}
+
+function parseOperations(
+  help: CommandHelp,
+  words: readonly Word[],
+  name = help.name,
+): TransactionOperation[] {
   if (isKeyOperation(name)) return parseKeyOperation(help, name, words);
   switch (name) {
     case 'set':

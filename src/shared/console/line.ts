@@ -1,5 +1,6 @@
 // Splits a console line into words. Quotes count only at the beginning of a word, or after the first `=` of an option of scan or of a
 // pair of bulk-set. Elsewhere they are plain characters, so that {"a":1} and name="bob" can be typed as they are.
+import { ParseBudget } from '../../../engine/protocol/bytes/json-source.ts';
 import { findCommand } from './commands.ts';
 
 export interface Word {
@@ -15,6 +16,8 @@ export interface Word {
   equals: number;
   /** A line end stands before it, as in a transaction from a file. */
   beginsLine?: true;
+  /** Set with the `json` option if the word starts like an object or array. Valid JSON counts as quoted. */
+  json?: 'valid' | 'invalid';
 }
 
 /** Plain characters are read by regular expressions, many at once, because a value may have millions of them. */
@@ -32,8 +35,12 @@ function runAt(line: string, position: number, run: RegExp): string {
 
 const ESCAPES: Record<string, string> = { n: '\n', r: '\r', t: '\t' };
 
-/** Never throws. When a quote is not closed, the last word is `open`. Text right after a closing quote is another word. */
-export function splitWords(line: string, wordsMax = Infinity): Word[] {
+/**
+ * Never throws. When a quote is not closed, the last word is `open`. Text right after a closing quote is another word.
+ * With `json`, a JSON object or array is one word, even if it contains spaces.
+ */
+export function splitWords(line: string, wordsMax = Infinity, { json = false } = {}): Word[] {
+  let budget = json ? new ParseBudget() : null;
   const words: Word[] = [];
   let position = runAt(line, 0, SPACE).length;
   let place: Place = { command: null, isTransaction: false };
@@ -45,7 +52,10 @@ export function splitWords(line: string, wordsMax = Infinity): Word[] {
     }
     if (beginsLine && place.isTransaction) place = { ...place, command: null };
     const isOption = place.command === 'scan' && line.startsWith('--', position);
-    const word = readWord(line, position, isOption || place.command === 'bulk-set');
+    const plain = readWord(line, position, isOption || place.command === 'bulk-set');
+    const word: Word = budget === null ? plain : extendOverJson(line, plain, place, budget);
+    // Searching again after each unclosed bracket would take quadratic time.
+    if (word.json === 'invalid') budget = null;
     // Quotes around its text do not make a text of the option.
     if (isOption) word.quoted = false;
     if (beginsLine) word.beginsLine = true;
@@ -105,6 +115,45 @@ function readWord(line: string, start: number, isPair: boolean): Word {
   }
   word.end = position;
   return word;
+}
+
+/** Extends a word to the end of the JSON object or array that starts it, or that is the value of its key=value pair. */
+function extendOverJson(line: string, word: Word, { command }: Place, budget: ParseBudget): Word {
+  const opens = (at: number): boolean => line[at] === '{' || line[at] === '[';
+  const equals = command === 'bulk-set' && !opens(word.start) ? word.equals : -1;
+  const start = word.start + equals + 1;
+  if (word.quoted || !opens(start)) return word;
+  const end = bracketsEnd(line, start);
+  // Text such as [1]a or {user}:name is a plain word.
+  if (end < word.end && line[end] !== ';') return word;
+  if (isJson(line.slice(start, end), budget))
+    return { ...word, text: line.slice(word.start, end), end, quoted: true, equals, json: 'valid' };
+  return end > word.end ? { ...word, json: 'invalid' } : word;
+}
+
+/** Returns the position after the bracket that closes the one at `start`, or the end of the line. */
+function bracketsEnd(line: string, start: number): number {
+  let depth = 0;
+  let isInString = false;
+  for (let at = start; at < line.length; at++) {
+    const character = line[at];
+    if (character === '\\') at++;
+    else if (character === '"') isInString = !isInString;
+    else if (isInString) continue;
+    else if (character === '{' || character === '[') depth++;
+    else if ((character === '}' || character === ']') && --depth === 0) return at + 1;
+  }
+  return line.length;
+}
+
+function isJson(text: string, budget: ParseBudget): boolean {
+  if (budget.refusal(text) !== null) return false;
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Pieces are joined in batches, because appending each of millions of escapes would take 32 bytes apiece. */

@@ -1,12 +1,15 @@
-// Writes the error for an unknown console command, with a suggestion if the name looks like a typing error.
+// Writes the error for an unknown console command, with its equivalent or a correction of a typing error.
 import { editDistance } from '../../../engine/protocol/bytes/edit-distance.ts';
 import { COMMAND_HELP } from './commands.ts';
+import { equivalentOf } from './equivalents.ts';
 
 const SHOWN_CHARS_MAX = 100;
 
 export function unknownCommand(name: string, commands = COMMAND_HELP): string {
-  const near = commands
-    .map((help) => help.name)
+  const names = commands.map((help) => help.name);
+  const equivalent = equivalentOf(name.toLowerCase(), names);
+  if (equivalent !== null) return `"${name}" is not a console command. ${equivalent}`;
+  const near = names
     .filter((known) => Math.abs(known.length - name.length) <= 2)
     .map((known) => ({ known, distance: typingDistance(name.toLowerCase(), known) }))
     .sort((a, b) => a.distance - b.distance)[0];

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
-import { RESP_COMMANDS } from '../../../engine/replica/api/redis/command-table.ts';
+import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
 import { PANEL_COMMANDS } from '../../../src/cli/panel-commands.ts';
 import { createProgram } from '../../../src/cli/program.ts';
 

@@ -1,7 +1,7 @@
 // Finds a command by the bytes of its name, in upper or lower case. Its own hash table, so that no string has to be made
 // for every command.
 
-import { RESP_COMMANDS, type RespCommandSpec } from './command-table.ts';
+import { RESP_COMMANDS, type RespCommandSpec } from '../../../protocol/redis/command-table.ts';
 import { COMMAND_COMMAND } from './commands/command.ts';
 import { CONNECTION_COMMANDS } from './commands/connection.ts';
 import { KEY_COMMANDS } from './commands/keys.ts';

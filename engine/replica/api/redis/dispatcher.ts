@@ -2,8 +2,8 @@
 // answers it at once.
 import type { ByteString } from '../../../protocol/bytes/byte-string.ts';
 import { refusalOfWrite } from '../../../protocol/operations/write-limits.ts';
+import { arityError, arityFits, subcommandError } from '../../../protocol/redis/command-table.ts';
 import type { CommandIndex } from './command-index.ts';
-import { arityError, arityFits, subcommandError } from './command-table.ts';
 import { abort, failWatch } from './commands/transactions.ts';
 import { unsupportedReason } from './errors.ts';
 import type { RespSink } from './handler.ts';

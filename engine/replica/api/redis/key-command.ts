@@ -1,7 +1,7 @@
 // What the commands on keys have in common: replies from results, and the limits of keys and values.
 import type { ByteString } from '../../../protocol/bytes/byte-string.ts';
 import type { OperationResult, ReadOperation } from '../../../protocol/operations/command.ts';
-import { keyPositions } from './command-table.ts';
+import { keyPositions } from '../../../protocol/redis/command-table.ts';
 import { failureReply } from './errors.ts';
 import type { RespNode } from './node.ts';
 import { error, nullArray } from './reply.ts';

@@ -8,13 +8,13 @@ import type {
   OperationResult,
   ReadOperation,
 } from '../../../protocol/operations/command.ts';
+import type { RespCommandSpec } from '../../../protocol/redis/command-table.ts';
 import { entryBytes } from '../../../raft/log.ts';
 import type { Entry } from '../../../raft/types.ts';
 import type { ClientConnection } from '../../requests/client-connection.ts';
 import { OwedReplies } from '../../requests/pending-replies.ts';
 import { replyBytesOf, valueBytesWritten } from '../../requests/reply-size.ts';
 import type { ReadServe, Requester, RequestFailure, WriteReply } from '../../requests/requester.ts';
-import type { RespCommandSpec } from './command-table.ts';
 import type { RespHandler } from './handler.ts';
 import type { RespNode } from './node.ts';
 import { readReplyBytes } from './read-reply-bytes.ts';

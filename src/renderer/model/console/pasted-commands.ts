@@ -6,6 +6,8 @@ const TRANSACTION = /^(?:at\s+\S+\s+)?txn\b/i;
 const CLAUSE = /^(then|else|and)\b/i;
 const UNFINISHED = /(^txn|(^|\s)(if|and|then|else))$/i;
 const SHOWN_CHARS_MAX = 60;
+/** Limits the memory that the search for JSON takes in a huge paste. */
+const JOINED_WORDS_MAX = 100_000;
 
 /** The window's own command, which empties the console. */
 export const CLEAR = 'clear';
@@ -19,7 +21,7 @@ interface Line {
 /** Without comments and blank lines. A string says why nothing is to be run. */
 export function pastedCommands(text: string): string[] | string {
   const commands: Line[][] = [];
-  for (const line of linesOf(text)) {
+  for (const line of linesOf(joinJsonLines(text))) {
     const last = commands.at(-1) ?? [];
     const place = placeOf(line, last);
     if (place === 'unclear') {
@@ -36,6 +38,18 @@ export function pastedCommands(text: string): string[] | string {
     if (!parsed.ok) return `${command.slice(0, SHOWN_CHARS_MAX)}: ${parsed.message}`;
   }
   return joined;
+}
+
+/** Puts each pretty-printed JSON value or request on one line. Valid JSON has no line break inside a string. */
+function joinJsonLines(text: string): string {
+  let joined = '';
+  let end = 0;
+  for (const word of splitWords(text, JOINED_WORDS_MAX, { json: true })) {
+    if (word.json !== 'valid') continue;
+    joined += text.slice(end, word.start) + word.text.replace(/[\r\n]\s*/g, ' ');
+    end = word.end;
+  }
+  return joined + text.slice(end);
 }
 
 function linesOf(pasted: string): Line[] {

@@ -1,7 +1,12 @@
 // COMMAND and its subcommands, from which clients learn arity, flags and key positions.
 import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
 import { Glob } from '../../../../protocol/bytes/glob.ts';
-import { arityFits, keyPositions, RESP_COMMANDS, type RespCommandSpec } from '../command-table.ts';
+import {
+  arityFits,
+  keyPositions,
+  RESP_COMMANDS,
+  type RespCommandSpec,
+} from '../../../../protocol/redis/command-table.ts';
 import { SYNTAX_ERROR } from '../errors.ts';
 import * as resp from '../reply.ts';
 import type { LocalCommand } from '../session.ts';

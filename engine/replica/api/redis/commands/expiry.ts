@@ -2,13 +2,12 @@
 
 import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
 import type { ExpireCondition, Expiry, OperationResult } from '../../../../protocol/operations/command.ts';
+import type { ExpiryUnit } from '../../../../protocol/redis/set-options.ts';
 import { NOT_INTEGER } from '../errors.ts';
 import { unexpected } from '../key-command.ts';
 import { parseInt64 } from '../numbers.ts';
 import { error, integer } from '../reply.ts';
 import type { ReadCommand, Refusal, WriteCommand } from '../session.ts';
-
-export type ExpiryUnit = 'seconds' | 'milliseconds' | 'secondsAt' | 'millisecondsAt';
 
 const INT64_MIN = -(2n ** 63n);
 /** Log entries hold milliseconds since 1970 in 48 bits: until the year 10889. */

@@ -5,17 +5,21 @@ import {
   type Expiry,
   type Operation,
   type OperationResult,
-  type Presence,
   type ReadOperation,
   ValueKind,
 } from '../../../../protocol/operations/command.ts';
+import {
+  type ExpiryUnit,
+  parseSetOptions,
+  type RedisSetOptions,
+} from '../../../../protocol/redis/set-options.ts';
 import { isDecimal } from '../../../kv/decimal.ts';
 import { NOT_FLOAT, NOT_INTEGER, SYNTAX_ERROR } from '../errors.ts';
 import { unexpected } from '../key-command.ts';
 import { parseInt64, parseWhole } from '../numbers.ts';
 import * as resp from '../reply.ts';
 import type { CommandBody, ReadCommand, Refusal, RespSession, WriteCommand } from '../session.ts';
-import { type ExpiryUnit, expiryFrom } from './expiry.ts';
+import { expiryFrom } from './expiry.ts';
 import { lcsCommand } from './lcs.ts';
 
 type Argv = readonly ByteString[];
@@ -43,53 +47,7 @@ function read(operation: ReadCommand['operation'], reply: ReadCommand['reply']):
   return { kind: 'read', operation, reply };
 }
 
-const UNITS: Readonly<Record<string, ExpiryUnit>> = {
-  EX: 'seconds',
-  PX: 'milliseconds',
-  EXAT: 'secondsAt',
-  PXAT: 'millisecondsAt',
-};
-
-interface Options {
-  when: Presence;
-  /** The new expiry. Null: no option asks for one. */
-  end: { unit: ExpiryUnit; text: ByteString } | 'keep' | 'persist' | null;
-  returnsPrevious: boolean;
-}
-
-/**
- * Parses the options of SET (`first` is 3) or GETEX (`first` is 2). Null: a syntax error. As in Redis, an option may come
- * twice.
- */
-function parseOptions(argv: Argv, first: number): Options | null {
-  const isSet = first === 3;
-  const options: Options = { when: 'always', end: null, returnsPrevious: false };
-  for (let at = first; at < argv.length; at++) {
-    const option = (argv[at] as string).toUpperCase();
-    const unit = UNITS[option];
-    const { end, when } = options;
-    if (unit !== undefined) {
-      const text = argv[++at];
-      if (text === undefined || typeof end === 'string' || (end !== null && end.unit !== unit)) return null;
-      options.end = { unit, text };
-    } else if (option === 'KEEPTTL' && isSet && (end === null || end === 'keep')) {
-      options.end = 'keep';
-    } else if (option === 'PERSIST' && !isSet && (end === null || end === 'persist')) {
-      options.end = 'persist';
-    } else if (option === 'NX' && isSet && when !== 'present') {
-      options.when = 'absent';
-    } else if (option === 'XX' && isSet && when !== 'absent') {
-      options.when = 'present';
-    } else if (option === 'GET' && isSet) {
-      options.returnsPrevious = true;
-    } else {
-      return null;
-    }
-  }
-  return options;
-}
-
-function expiryOf(end: Options['end'], name: string): Expiry | Refusal {
+function expiryOf(end: RedisSetOptions['end'], name: string): Expiry | Refusal {
   if (end === 'keep') return KEEP_EXPIRY;
   return end === null || end === 'persist' ? NO_EXPIRY : expiryFrom(end.text, end.unit, name);
 }
@@ -97,7 +55,7 @@ function expiryOf(end: Options['end'], name: string): Expiry | Refusal {
 function setOperation(argv: Argv): Operation | Refusal {
   const [, key = '', value = ''] = argv;
   if (argv.length === 3) return { type: 'set', key, value, kind };
-  const options = parseOptions(argv, 3);
+  const options = parseSetOptions(argv, 3);
   if (options === null) return SYNTAX_ERROR;
   const expiry = expiryOf(options.end, 'set');
   if (typeof expiry === 'string') return expiry;
@@ -156,7 +114,7 @@ function increment(sign: 1n | -1n): WriteCommand {
 /** Redis looks at the key first, so a wrong expiry is an error only if the key exists: see getexReply. */
 function getexOperation(argv: Argv): Operation | Refusal {
   const key = argv[1] as string;
-  const options = parseOptions(argv, 2);
+  const options = parseSetOptions(argv, 2);
   if (options === null) return SYNTAX_ERROR;
   const expiry = expiryOf(options.end, 'getex');
   return options.end === null || typeof expiry === 'string'
@@ -165,7 +123,7 @@ function getexOperation(argv: Argv): Operation | Refusal {
 }
 
 function getexReply(result: OperationResult, argv: Argv, session: RespSession): ByteString {
-  const expiry = expiryOf(parseOptions(argv, 2)?.end ?? null, 'getex');
+  const expiry = expiryOf(parseSetOptions(argv, 2)?.end ?? null, 'getex');
   const refused = typeof expiry === 'string' && result.type === 'value' && result.value !== null;
   return refused ? expiry : valueReply(result, argv, session);
 }

@@ -1,7 +1,7 @@
 // A command with subcommands, such as CLIENT ID. The dispatcher has already checked against the table that the subcommand
 // exists and has the right number of arguments.
 import type { ByteString } from '../../../../protocol/bytes/byte-string.ts';
-import { RESP_COMMANDS } from '../command-table.ts';
+import { RESP_COMMANDS } from '../../../../protocol/redis/command-table.ts';
 import { array, simple } from '../reply.ts';
 import type { LocalCommand, RespSession } from '../session.ts';
 

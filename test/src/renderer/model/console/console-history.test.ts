@@ -81,3 +81,10 @@ test('indentation says which pasted lines belong to a transaction, and where it 
   );
   expect(pastedCommands('txn if a = 9 then\nset b 1\n\ndelete a')).toMatch(/^delete a: indent this line/);
 });
+
+test('pasted JSON of several lines is one command', () => {
+  expect(pastedCommands('set u [\r\n  "a  b"\r\n]\n{\n  "command": "ping"\n}\n')).toEqual([
+    'set u [ "a  b" ]',
+    '{ "command": "ping" }',
+  ]);
+});

@@ -1,0 +1,51 @@
+// Parses the forms of redis-cli and etcdctl. They apply only to lines that the console's own grammar rejects.
+import { refuse } from './arguments.ts';
+import type { CommandHelp, ConsoleCommand } from './command.ts';
+import { findCommand } from './commands.ts';
+import { parseJsonRequest } from './json-request.ts';
+import { parseOperationCommand } from './key-grammar.ts';
+import type { Word } from './line.ts';
+import { optionArguments, SET_OPTIONS } from './options.ts';
+import { parseRedisCommand, REDIS_HELP } from './redis-grammar.ts';
+
+const PUT: CommandHelp = {
+  name: 'put',
+  aliases: [],
+  group: 'keys',
+  arguments: [
+    { name: 'key', kind: 'text' },
+    { name: 'value', kind: 'text' },
+    ...optionArguments(SET_OPTIONS),
+  ],
+  summary: "Sets the value of a key. This is etcdctl's name for set.",
+  examples: ['put color blue'],
+};
+
+/** These are not in COMMAND_HELP, whose names are reserved in lists of keys: `get a type` must read two keys. */
+export const DIALECT_HELP: readonly CommandHelp[] = [PUT, ...REDIS_HELP];
+
+/** The equivalents of etcdctl's --prefix option. */
+const PREFIX_ADVICE: Readonly<Record<string, string>> = {
+  get: 'Use "scan <prefix>".',
+  watch: 'Use "watch <prefix>".',
+  delete: 'List the keys with "scan <prefix>", then use "delete <key> …".',
+};
+
+/** Finds a command of the console, Redis or etcdctl. */
+export function findAnyCommand(name: string): CommandHelp | null {
+  const wanted = name.toLowerCase();
+  return findCommand(name) ?? DIALECT_HELP.find((help) => help.name === wanted) ?? null;
+}
+
+/** Returns null if the words are in no dialect. */
+export function parseDialect([first, ...words]: readonly Word[]): ConsoleCommand | null {
+  const name = first?.text.toLowerCase() ?? '';
+  if (name === 'put') return parseOperationCommand(PUT, words, 'set');
+  const ownName = findCommand(name)?.name ?? '';
+  const advice = PREFIX_ADVICE[ownName];
+  if (advice !== undefined && words.some(({ text, quoted }) => !quoted && text === '--prefix'))
+    refuse(`${name} has no --prefix option. ${advice}`);
+  if (ownName === 'bulk-set' && words.length === 1 && words[0]?.json === 'valid')
+    return parseJsonRequest(`{"command":"bulk_set","items":${words[0].text}}`);
+  return parseRedisCommand(name, words);
+}

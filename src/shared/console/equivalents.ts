@@ -1,0 +1,51 @@
+// Names the equivalents of Redis and etcdctl commands that the console does not run.
+import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
+
+/** Each row has the command names, the console command that the advice requires, and the advice. */
+const EQUIVALENTS: readonly [names: string, requires: string, advice: string][] = [
+  ['info role raft cluster endpoint alarm', 'status', 'Use "status".'],
+  ['multi exec discard eval evalsha fcall', 'txn', 'Use a transaction, such as "txn then incr a; incr b".'],
+  [
+    'rename renamenx',
+    'txn',
+    'Use "txn if <old> = <value> and <new> missing then set <new> <value>; delete <old>".',
+  ],
+  ['copy', 'set', 'Use "get <source>", then "set <destination> <value>".'],
+  ['setrange incrbyfloat', 'cas', 'Use "get <key>", then "cas <key> <expected> <new>".'],
+  ['lcs object', 'get', 'Use "get <key>" to read a value.'],
+  ['randomkey', 'scan', 'Use "scan --limit 1" for the first key.'],
+  [
+    'flushdb flushall',
+    'reset',
+    'Use "delete <key> …", or "reset" to replace a local cluster with an empty one.',
+  ],
+  ['subscribe psubscribe publish monitor', 'watch', 'Use "watch [prefix]" to follow changes to keys.'],
+  ['lease', 'expire', 'Use "set <key> <value> --ttl 30s" or "expire <key> 30s".'],
+  ['lock', 'expire', 'Use "set <key> <owner> --only-if absent --ttl 30s".'],
+  ['move-leader failover', 'step-down', 'Use "step-down leader [successor]".'],
+  ['save bgsave compact compaction defrag', 'snapshot', 'Use "snapshot <node>".'],
+  ['shutdown', 'stop', 'Use "stop <node>".'],
+  ['select', 'scan', 'There is one database. Use a key prefix and "scan <prefix>".'],
+  ['redis-cli etcdctl quorumlab', 'get', 'Omit the program name and its options, as in "get color".'],
+  [
+    'hset hmset lpush rpush sadd zadd xadd json.set',
+    'set',
+    'Only strings and JSON are stored. Use set, as in: set user {"name": "Ada"}',
+  ],
+  [
+    'hget hmget hgetall lrange lpop rpop smembers zrange json.get',
+    'get',
+    'Only strings and JSON are stored. Use "get <key>".',
+  ],
+];
+
+/** Returns advice for a lower-case command name, or null. `available` holds the names of the console's commands. */
+export function equivalentOf(name: string, available: readonly string[]): string | null {
+  const row = EQUIVALENTS.find(
+    ([names, requires]) => names.split(' ').includes(name) && available.includes(requires),
+  );
+  // Lab programs, which have no ping, do not serve the Redis protocol.
+  const isServed = RESP_COMMANDS.has(name) && available.includes('ping');
+  const served = isServed ? `Quorumlab nodes accept ${name.toUpperCase()} from redis-cli.` : '';
+  return `${row?.[2] ?? ''} ${served}`.trim() || null;
+}
