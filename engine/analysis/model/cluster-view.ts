@@ -17,6 +17,14 @@ import { DEFAULT_TIMING, type ElectionTiming } from '../../protocol/control/elec
 import type { ResultSummary } from './result-history.ts';
 
 /** The load that the panel's own clients make. */
+/** The node that the app's clients use, as their replies show. */
+export interface ClientRoute {
+  /** The node that sent the latest acknowledgement. */
+  nodeId: NodeId;
+  /** The clients have sent requests, and none has been acknowledged for a while. */
+  isWaiting: boolean;
+}
+
 export interface WorkloadStatus {
   running: boolean;
   /** The demo load is switched on. It is paused if `running` is false. */
@@ -30,6 +38,8 @@ export interface WorkloadStatus {
   acknowledged: number;
   failed: number;
   unknown: number;
+  /** Absent before the first acknowledgement, and in older recordings. */
+  route?: ClientRoute;
 }
 
 /** What a client saw during a failover. All times in milliseconds since the epoch, main's clock. */
@@ -268,6 +278,7 @@ export type FailoverExperiment =
       victim: NodeId;
       /** Writes so far. */
       acknowledged: number;
+      route?: ClientRoute;
     }
   | ({ stage: 'done' } & FailoverFindings)
   /** It came to no result. `why`: a sentence. */

@@ -14,6 +14,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import { findingsWords, killLeaderRefusal } from '../../shared/failover-experiment.ts';
 import type { FaultTracker } from '../faults/fault-tracker.ts';
 import { DEMO_RATE_PER_SECOND } from './demo-load.ts';
+import { RouteTracker } from './route-tracker.ts';
 import { WriteChecker, type WriteCheckerClient, type WriteCheckerOptions } from './write-checker.ts';
 
 const PREFIX = 'quorumlab:kill-the-leader:';
@@ -39,6 +40,7 @@ interface KillLeaderOptions extends Pick<WriteCheckerOptions, 'onAcknowledged'> 
 interface Run {
   client: WriteCheckerClient;
   writer: WriteChecker;
+  route: RouteTracker;
   stopping: AbortController;
   /** Null while the run only removes keys. */
   progress: { stage: 'writing' | 'electing' | 'checking'; victim: NodeId } | null;
@@ -94,13 +96,19 @@ export class KillLeader {
     this.abandon();
     const { connect, onAcknowledged } = this.#options;
     const client = connect();
+    const route = new RouteTracker();
     const writer = new WriteChecker({
       client,
       prefix: PREFIX,
       ratePerSecond: DEMO_RATE_PER_SECOND,
-      onAcknowledged,
+      onAcknowledged: (ack) => {
+        route.acknowledged(ack.nodeId);
+        // The writer sends continuously.
+        route.sent();
+        onAcknowledged(ack);
+      },
     });
-    this.#run = { client, writer, progress, stopping: new AbortController() };
+    this.#run = { client, writer, route, progress, stopping: new AbortController() };
     return this.#run;
   }
 
@@ -163,9 +171,10 @@ export class KillLeader {
     throw new Error(`No write was acknowledged for ${limitMs / 1000} s.`);
   }
 
-  #report({ stopping, progress, writer }: Run): void {
+  #report({ stopping, progress, writer, route }: Run): void {
     stopping.signal.throwIfAborted();
-    if (progress !== null) this.#options.onChange({ ...progress, acknowledged: writer.acknowledged });
+    if (progress !== null)
+      this.#options.onChange({ ...progress, ...route.report(), acknowledged: writer.acknowledged });
   }
 }
 

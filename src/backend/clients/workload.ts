@@ -11,6 +11,7 @@ import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { WorkloadRequest } from '../../shared/contract.ts';
 import { loadKey, loadKeysCount } from './load-keys.ts';
 import type { OwnCluster } from './panel-clients.ts';
+import { RouteTracker } from './route-tracker.ts';
 
 /** Clients beyond so many share connections: the panel's process has one thread for all of them. */
 const CONNECTIONS_MAX = 8;
@@ -122,6 +123,9 @@ class Run {
   #running = true;
   readonly ended: Promise<void>;
   readonly #counts = { acknowledged: 0, failed: 0, unknown: 0 };
+  readonly #route = new RouteTracker();
+  /** The highest term of an acknowledged write. */
+  #term = 0;
   /** Operations that may begin now. */
   #tokens = 0;
   #pacedAt = performance.now();
@@ -155,7 +159,12 @@ class Run {
   }
 
   #report(): void {
-    this.#options.onStatus({ ...this.#request, ...this.#counts, running: this.#running });
+    this.#options.onStatus({
+      ...this.#request,
+      ...this.#counts,
+      ...this.#route.report(),
+      running: this.#running,
+    });
   }
 
   #finish(): void {
@@ -184,12 +193,19 @@ class Run {
     const { random, keys } = this.#options;
     const number = Math.floor(random() * (keys?.length ?? loadKeysCount(this.#request.valueBytes)));
     const key = keys?.[number] ?? loadKey(number);
+    this.#route.sent();
     if (random() >= this.#request.writeRatio) {
-      await client.get(key);
+      this.#route.acknowledged((await client.get(key)).receipt.nodeId);
       return;
     }
     const startedAt = wallClockMs();
     const { receipt } = await client.set(key, this.#value);
+    this.#route.acknowledged(receipt.nodeId);
+    if (receipt.term !== null && receipt.term > this.#term) {
+      this.#term = receipt.term;
+      // Reported immediately, so that a slow replay shows when the clients reached the new leader.
+      this.#report();
+    }
     this.#options.onAcknowledged({
       startedAt,
       at: wallClockMs(),

@@ -153,8 +153,10 @@ function consoleActions(
     }));
     return entry.id;
   };
-  /** Adds the line and its reply to the console without opening it. Never rejects. */
-  const executeQuietly = async (line: string): Promise<ConsoleReply> => {
+  /** Adds the line and its reply to the console. Never rejects. */
+  const execute = async (line: string): Promise<ConsoleReply> => {
+    // Help is of no use as one line, but a presentation keeps its stage.
+    if (shortCommandOf(line)?.type === 'help' && !ui.getState().isPresenting) openTab(ui, 'console');
     const id = addEntry(line, null);
     ui.setState((state) => ({ consoleLines: remembered(historyOf(state.consoleLines), line).lines }));
     const reply = await run(line).catch(refusal);
@@ -163,19 +165,12 @@ function consoleActions(
     }));
     return reply;
   };
-  const execute = async (line: string): Promise<void> => {
-    const isQuiet = ui.getState().isConsoleQuiet && isChange(line);
-    if (!isQuiet) openTab(ui, 'console');
-    const { ok } = await executeQuietly(line);
-    if (isQuiet && !ok) openTab(ui, 'console');
-  };
   const queue: LineQueue = new LineQueue(
-    async (line) => (line.trim() === CLEAR ? clearConsole() : await execute(line)),
+    async (line) => (line.trim() === CLEAR ? clearConsole() : void (await execute(line))),
     () => ui.setState({ waitingLines: queue.waiting }),
   );
   return {
     execute,
-    executeQuietly,
     clearConsole,
     showReply: (line: string, reply: ConsoleReply): void => {
       addEntry(line, reply);
@@ -184,14 +179,13 @@ function consoleActions(
     /** A line that was typed. */
     submitLine: (line: string) => queue.submit(line),
     /** One after the other, behind those that wait already. */
-    submitLines: (lines: readonly string[]) => queue.add(lines),
+    submitLines: (lines: readonly string[]) => {
+      // The prompt shows only the last reply, which would hide an earlier error.
+      if (lines.length > 1) openTab(ui, 'console');
+      queue.add(lines);
+    },
     forgetLines: () => queue.clear(),
   };
-}
-
-function isChange(line: string): boolean {
-  const command = shortCommandOf(line);
-  return command !== null && !readsOnly(command);
 }
 
 /** Skips long lines, which may have millions of characters. */

@@ -108,8 +108,6 @@ export interface InterfaceState {
   isPresenting: boolean;
   /** When the running lesson waited for its reader. They stay while an earlier moment of it is shown. */
   lessonStops: readonly number[];
-  /** In a sandbox, the stage shows what a move did, so only errors and queries open the console. */
-  isConsoleQuiet: boolean;
   consoleEntries: readonly ConsoleEntry[];
   consoleLines: readonly string[];
   /** The line being written; kept while another tab is open. */
@@ -164,7 +162,6 @@ export function createInterfaceStore(): InterfaceStore {
     fileWork: null,
     isPresenting: false,
     lessonStops: [],
-    isConsoleQuiet: false,
     consoleEntries: [],
     consoleLines: recall('console-history', linesIn, []),
     consoleText: '',

@@ -9,7 +9,7 @@ import { createInterfaceStore } from '../../../src/renderer/store/interface-stor
 import { settled } from './hand-turned-host.ts';
 import { MemoryBridge } from './memory-bridge.ts';
 import { notices, openPanel } from './open-panel.tsx';
-import { failoverOf, killed, processOf, START, statusItem, viewAfter } from './sample-view.ts';
+import { killed, processOf, START, statusItem, viewAfter } from './sample-view.ts';
 
 const openWindow = (bridge?: MemoryBridge) => openPanel(<App />, bridge);
 
@@ -25,7 +25,6 @@ test('shows role, term, commit and state of each node', async () => {
   expect(card(1).dataset).toMatchObject({ role: 'leader', term: '4', state: 'running', commit: '118' });
   expect(card(2).dataset).toMatchObject({ role: 'follower', term: '4', state: 'running' });
   expect(screen.getByTestId('health').textContent).toBe('Healthy');
-  expect(screen.getByTestId('leader').textContent).toBe('n1, term 4');
 });
 
 test('before the first picture it says what is happening, and after a failure what can be done', async () => {
@@ -49,7 +48,6 @@ test('a killed leader is dead in the next frame, and no frame shows it leading',
   happen({ type: 'process', process: killed(1) });
   expect(card(1).dataset).toMatchObject({ role: 'crashed', state: 'crashed', term: '' });
   expect(card(1).textContent).toContain('SIGKILL');
-  expect(screen.getByTestId('leader').textContent).toBe('–');
   expect(screen.getByTestId('health').textContent).toBe('Electing…');
   expect(screen.getByRole('button', { name: 'Restart n1' })).toBeDefined();
   expect(screen.queryByRole('button', { name: 'Kill n1' })).toBeNull();
@@ -78,13 +76,6 @@ test('a status that was under way when its process died does not bring it back',
   happen(statusItem(1, { at: START + 5, raft: { role: 'leader' } }));
   expect(card(1).dataset.role).toBe('crashed');
   expect(document.querySelectorAll('[data-role="leader"]')).toHaveLength(0);
-});
-
-test('the failover gap is shown when clients can write again', async () => {
-  const { happen } = await openWindow();
-  expect(screen.getByTestId('failover-gap').textContent).toBe('–');
-  happen({ type: 'failover', failover: failoverOf() });
-  expect(screen.getByTestId('failover-gap').textContent).toBe('184 ms');
 });
 
 test.each([
@@ -180,6 +171,10 @@ test('the console shows the answer, its tone and its receipt, and remembers the 
     receipt: { node: 1, index: 121, term: 4, attempts: 1, elapsedMs: 1.5 },
   });
   const input = await typeLine('set greeting hello');
+  expect(screen.getByTestId('console-reply').textContent).toContain('OK');
+  expect(screen.getByTestId('drawer').dataset.state).toBe('closed');
+  fireEvent.keyDown(input, { key: 'Enter' });
+  await act(settled);
   const output = within(screen.getByTestId('console-output'));
   expect(output.getByText('OK').dataset.tone).toBe('ok');
   fireEvent.click(output.getByRole('button', { name: 'Show the receipt' }));
@@ -196,6 +191,8 @@ test('a console call that is refused is answered in the console', async () => {
     throw new Error('The panel is closing.');
   };
   await typeLine('get a');
+  fireEvent.click(screen.getByTestId('console-reply'));
+  await act(settled);
   const answer = screen.getByText('The panel is closing.');
   expect(answer.dataset.tone).toBe('error');
 });

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import type { ClusterItem } from '../../../engine/analysis/model/cluster-view.ts';
 import { TapeWriter } from '../../../engine/analysis/recording/writer.ts';
 import { OutlineBuilder } from '../../../engine/analysis/timeline/outline.ts';
+import { App } from '../../../src/renderer/app.tsx';
 import { Timeline } from '../../../src/renderer/features/timeline/timeline.tsx';
 import { JudgementBadge } from '../../../src/renderer/features/top-bar/judgement-badge.tsx';
 import { useShortcuts } from '../../../src/renderer/features/top-bar/shortcuts.ts';
@@ -31,7 +32,7 @@ function Window() {
 }
 
 /** n1 leads, dies after a second, and the window is opened nine seconds later. */
-async function afterADeath() {
+async function afterADeath(part = <Window />) {
   const bridge = new MemoryBridge(viewAfter());
   const writer = new TapeWriter(START);
   const death: ClusterItem = { type: 'process', process: killed(1, START + 1000) };
@@ -44,7 +45,7 @@ async function afterADeath() {
   bridge.answers['tape:chunk'] = () => ({ from: START, to: null, text });
   const outline = OutlineBuilder.from(viewAfter()).outline();
   bridge.answers['tape:outline'] = () => outline;
-  const panel = await openPanel(<Window />, bridge);
+  const panel = await openPanel(part, bridge);
   await act(() => panel.host.pass(1000));
   panel.happen(death);
   await act(() => panel.host.pass(9000));
@@ -160,4 +161,14 @@ test('it stays in sight in the recording of what the tape does not reach back to
   await waitFor(isThere);
   expect(tape.store.getState().recording).not.toBeNull();
   expect(alarm()).toBeTruthy();
+});
+
+test('a presentation has playback controls, and the timeline during a replay', async () => {
+  const { ui } = await afterADeath(<App />);
+  act(() => ui.setState({ isPresenting: true }));
+  expect(screen.queryByTestId('timeline')).toBeNull();
+  fireEvent.click(screen.getByRole('button', { name: 'Pause playback' }));
+  await screen.findByTestId('timeline');
+  expect(document.activeElement).toBe(screen.getByTestId('timeline'));
+  expect(screen.getByRole('button', { name: /^Speed/ })).toBeDefined();
 });

@@ -12,7 +12,7 @@ import { copyText } from '../../store/clipboard.ts';
 import type { ConsoleEntry } from '../../store/interface-store.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 
-const TONES: Record<ConsoleLine['tone'], string> = {
+export const TONES: Record<ConsoleLine['tone'], string> = {
   value: 'text-text',
   ok: 'text-good',
   error: 'text-bad',

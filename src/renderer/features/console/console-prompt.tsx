@@ -1,13 +1,16 @@
-// The prompt: the line being written, what could complete it, and the signature of its command.
+// The prompt: the line being written, what could complete it, the signature of its command and the latest reply.
 import { useId } from 'react';
 import { hintConsoleLine } from '../../../shared/console/completion.ts';
 import { pastedCommands } from '../../model/console/pasted-commands.ts';
 import { count } from '../../model/text/format.ts';
-import { useActions, useMode } from '../../store/panel-context.tsx';
+import { openTab } from '../../store/interface-store.ts';
+import { useActions, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { CONSOLE_INPUT_ID } from './focus-console.ts';
+import { ReplyLine } from './reply-line.tsx';
 import { type Prompt, usePrompt } from './use-prompt.ts';
 
 const CANDIDATES_SHOWN = 12;
+const ECHO_CHARS_MAX = 40;
 /** An input field gets slow with longer text. Pasted lines that end with a line break do not go through the field. */
 const PROMPT_CHARS_MAX = 100_000;
 
@@ -15,6 +18,11 @@ export function ConsolePrompt() {
   const prompt = usePrompt();
   const { notify } = useActions();
   const { cluster, time, host } = useMode();
+  const { ui } = usePanel();
+  const latest = useInterface(({ consoleEntries, consoleText, drawer, tab }) =>
+    consoleText === '' && (drawer === 'closed' || tab !== 'console') ? consoleEntries.at(-1) : undefined,
+  );
+  const echo = latest?.line.slice(0, ECHO_CHARS_MAX);
   const listId = useId();
   const hintId = useId();
   const shown = prompt.candidates.slice(0, CANDIDATES_SHOWN);
@@ -35,14 +43,14 @@ export function ConsolePrompt() {
           )}
         </p>
       </div>
-      <div className="flex items-center gap-2 px-4">
+      <div className="flex items-center gap-2 pr-2 pl-4">
         <span className="text-accent" aria-hidden="true">
           ›
         </span>
         <input
           ref={prompt.input}
           id={CONSOLE_INPUT_ID}
-          className="selectable h-9 min-w-0 flex-1 bg-transparent outline-none placeholder:text-faint"
+          className="selectable h-9 min-w-0 flex-1 bg-transparent text-ellipsis outline-none placeholder:text-faint"
           data-testid="console-input"
           data-takes-escape={prompt.text !== '' || prompt.waiting > 0}
           aria-label="Console"
@@ -56,13 +64,17 @@ export function ConsolePrompt() {
           autoComplete="off"
           autoCorrect="off"
           spellCheck={false}
-          placeholder={cluster === 'sandbox' ? 'set x 1' : 'set greeting hello'}
+          placeholder={echo ?? (cluster === 'sandbox' ? 'set x 1' : 'set greeting hello')}
+          style={echo === undefined ? undefined : { flex: `0 0 clamp(5ch, 35%, ${echo.length + 1}ch)` }}
           value={prompt.text}
           onChange={(event) =>
             prompt.change(event.target.value, event.target.selectionStart ?? event.target.value.length)
           }
           onSelect={(event) => prompt.move(event.currentTarget.selectionStart ?? 0)}
-          onKeyDown={(event) => onKey(event, prompt)}
+          onKeyDown={(event) => {
+            if (latest !== undefined && event.key === 'Enter' && !event.repeat) openTab(ui, 'console');
+            else onKey(event, prompt);
+          }}
           onDrop={(event) => {
             const { length } = event.dataTransfer.getData('text');
             if (length <= PROMPT_CHARS_MAX) return;
@@ -85,6 +97,9 @@ export function ConsolePrompt() {
             else prompt.runAll(commands);
           }}
         />
+        <div aria-live="polite" className="flex min-w-0">
+          {latest && <ReplyLine entry={latest} />}
+        </div>
       </div>
     </div>
   );

@@ -45,7 +45,7 @@ export function useNodeRequest(nodeId: NodeId): NodeRequest {
       const before = cluster.store.getState().view?.step;
       if (before === undefined) return;
       const line = requestLine(kind, nodeId, before);
-      const { ok, isPending, lines } = await actions.executeQuietly(line);
+      const { ok, isPending, lines } = await actions.execute(line);
       if (isPending) return;
       await motionEnded();
       const { view } = cluster.store.getState();

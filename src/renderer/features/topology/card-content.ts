@@ -31,12 +31,14 @@ export interface Tally {
 }
 
 export interface CardContent {
-  /** The commit index; the lag or the write rate; the fsync time or the cause of a crash. */
+  /** The commit index, the lag and the fsync time, in every role and state. */
   metrics: readonly [Metric, Metric, Metric];
   /** In step mode, the node's vote, commit index and last index, which replace the metrics. Otherwise null. */
   stepMetrics: readonly [Metric, Metric, Metric] | null;
   /** The same for a third-party node, which reports no rates or timings. Otherwise null. */
   stateMetrics: readonly [Metric, Metric, Metric] | null;
+  /** Why the node is down. Null if it is up, or if the cause is unknown. */
+  cause: string | null;
   tally: Tally | null;
   damage: NodeDamage | undefined;
   /** The node follows the leader, so it can receive entries that it has lost. */
@@ -77,9 +79,10 @@ export function cardContent(view: ClusterView, node: NodeView, hasApplies = fals
   return {
     metrics: [
       { label: 'Commit', value: commit === undefined ? UNKNOWN : fitted(commit) },
-      leader === node ? writeRate(view) : lagMetric(lag.get(nodeId) ?? null),
-      isDown(node) ? { label: 'Cause', value: causeOf(node.process) } : syncTime(node),
+      lagMetric(leader === node ? null : (lag.get(nodeId) ?? null)),
+      isDown(node) ? { label: 'fsync', value: UNKNOWN } : syncTime(node),
     ],
+    cause: isDown(node) && !isThirdParty && view.step === undefined ? causeOf(node.process) : null,
     stepMetrics: view.step === undefined ? null : stepMetricsOf(view, node),
     stateMetrics: isThirdParty ? stateMetricsOf(status, hasApplies) : null,
     tally: tallyOf(view, node),
@@ -145,16 +148,6 @@ export function fitted(value: number): string {
   return value < 1_000_000 ? count(value) : shortCount(value);
 }
 
-function writeRate({ samples, at }: ClusterView): Metric {
-  const recent = samples.slice(-40).filter((sample) => at - sample.at < 1500);
-  const durationMs = recent.reduce((sum, { intervalMs }) => sum + intervalMs, 0);
-  const weighted = recent.reduce(
-    (sum, { writesPerSecond, intervalMs }) => sum + writesPerSecond * intervalMs,
-    0,
-  );
-  return { label: 'Writes/s', value: durationMs === 0 ? UNKNOWN : count(weighted / durationMs) };
-}
-
 function lagMetric(lag: number | null): Metric {
   return { label: 'Lag', value: lag === null ? UNKNOWN : fitted(lag), isBad: (lag ?? 0) >= HIGH_LAG_ENTRIES };
 }
@@ -176,12 +169,12 @@ const EXIT_LABELS: Partial<Record<ExitCause, string>> = {
 };
 
 /** Names the cause in at most two words. The inspector has the full message. */
-function causeOf({ exit, state, isSimulated }: ProcessView): string {
-  if (state === 'unreachable') return 'Unknown';
-  if (exit === null) return state === 'stopped' ? 'Shutdown' : 'Unknown';
+function causeOf({ exit, state, isSimulated }: ProcessView): string | null {
+  if (state === 'unreachable') return null;
+  if (exit === null) return state === 'stopped' ? 'Shutdown' : null;
   if (exit.reason === WIPED) return 'Wiped';
   if (exit.signal !== null) return isSimulated ? 'Killed' : exit.signal;
-  return exit.code === null ? 'Unknown' : (EXIT_LABELS[exitCause(exit)] ?? `Exit ${exit.code}`);
+  return exit.code === null ? null : (EXIT_LABELS[exitCause(exit)] ?? `Exit ${exit.code}`);
 }
 
 function tallyOf(view: ClusterView, { process, status }: NodeView): Tally | null {

@@ -33,10 +33,13 @@ export function Links({
   view,
   states,
   layout,
+  reserved,
 }: {
   view: ClusterView;
   states: readonly LinkState[];
   layout: TopologyLayout;
+  /** Areas that no label may cover. */
+  reserved: readonly Box[];
 }) {
   const activity = usePanel().activity.getState();
   const [selected, select] = useState<string | null>(null);
@@ -53,7 +56,7 @@ export function Links({
     rates.current.set(id, summary.rate);
     return [{ id, link, place, summary }];
   });
-  const labels = placeLabels(drawn, layout);
+  const labels = placeLabels(drawn, layout, reserved);
   const active = view.nodes.flatMap(({ process, status }) =>
     status === null || status.raft.role === 'follower' ? [] : process.nodeId,
   );
@@ -107,6 +110,7 @@ export function Links({
 function placeLabels(
   links: readonly DrawnLink[],
   layout: TopologyLayout,
+  reserved: readonly Box[],
 ): Map<string, Box & { text: string | null }> {
   const labels = new Map<string, Box & { text: string | null }>();
   const rank = ({ summary }: DrawnLink) => PRIORITY.indexOf(summary.kind);
@@ -116,7 +120,7 @@ function placeLabels(
       // Every rate gets the same room, so that labels do not move when it changes.
       const size = text === null ? DOT : signSize(text.replace(/[\d.]+k?\/s/, '000/s'));
       const width = size.width + (text === null ? 0 : ICON_WIDTH);
-      const box = placeLabel(layout, place.path, { width, height: 24 }, [...labels.values()]);
+      const box = placeLabel(layout, place.path, { width, height: 24 }, [...reserved, ...labels.values()]);
       if (box === null) continue;
       labels.set(id, { ...box, text });
       break;

@@ -41,6 +41,9 @@ export function NodeBadges({ node, content, walledPeers }: NodeBadgesProps) {
   };
   return (
     <div className="node-badges">
+      {content.cause === null ? null : (
+        <Badge tone="bad" text={content.cause} title={node.process.exit?.reason ?? content.cause} />
+      )}
       {canResume ? (
         <button
           type="button"

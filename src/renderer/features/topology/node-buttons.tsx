@@ -43,6 +43,7 @@ export const NodeButtons = memo(function NodeButtons({
         <ActionButton
           size="small"
           kind={down ? 'primary' : 'danger'}
+          className="node-main"
           command={command}
           aria-label={`${label} ${name}`}
           title={description ?? (isBrief ? label : undefined)}

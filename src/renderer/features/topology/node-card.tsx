@@ -35,7 +35,7 @@ export interface NodeCardProps {
   card: CardSize;
 }
 
-const STEP_METRIC_COUNTS: Record<Density, number> = { full: 3, compact: 2, small: 2, tiny: 1 };
+const METRIC_COUNTS: Record<Density, number> = { full: 3, compact: 2, small: 2, tiny: 1 };
 
 export function NodeCard({ node, content, walledPeers, center, card }: NodeCardProps) {
   const { ui } = usePanel();
@@ -137,21 +137,12 @@ function Body({ node, content, density }: { node: NodeView; content: CardContent
       </div>
     );
   }
-  const [commit, lag, third] = metrics;
-  const down = isDown(node);
-  const urgent = down || third.isBad === true;
-  const brief = urgent
-    ? [third, lag]
-    : lag.label === 'Lag' || density === 'compact'
-      ? [commit, lag]
-      : [commit];
-  const shown =
-    (stepMetrics ?? stateMetrics)?.slice(0, STEP_METRIC_COUNTS[density]) ??
-    (density === 'full' ? metrics : density === 'tiny' ? [urgent ? third : lag] : brief);
+  const [commit] = metrics;
+  const shown = (stepMetrics ?? stateMetrics ?? metrics).slice(0, METRIC_COUNTS[density]);
   // A long commit index leaves no room for the full label of the vote.
   const isTight = density === 'tiny' || (density !== 'full' && commit.value.length > 3);
   return (
-    <dl className="node-figures" title={down ? exit?.reason : undefined}>
+    <dl className="node-figures" title={isDown(node) ? exit?.reason : undefined}>
       {shown.map(({ label, value, isBad }) => (
         <div key={label} data-metric={label}>
           <dt>{isTight && label === 'Voted for' ? 'Vote' : label}</dt>

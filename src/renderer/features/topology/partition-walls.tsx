@@ -1,9 +1,7 @@
 // The sides of a partition and the walls between them.
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
-import { HEAL_PARTITION } from '../../model/actions/action.ts';
 import { quorumOf, type Sides } from '../../model/cluster/partition-sides.ts';
 import type { TopologyLayout } from '../../model/cluster/topology-layout.ts';
-import { useActions, useRefusal } from '../../store/panel-context.tsx';
 
 export function PartitionWalls({
   view,
@@ -17,9 +15,6 @@ export function PartitionWalls({
   isolated: readonly number[];
   layout: TopologyLayout;
 }) {
-  const actions = useActions();
-  const canHeal = useRefusal(HEAL_PARTITION) === null;
-  const isRoomy = layout.card.density === 'full' || layout.card.density === 'compact';
   return layout.columns.map((column, position) => {
     const side = sides[position] ?? [];
     const { name, up, voters, hasQuorum } = quorumOf(view, side);
@@ -47,17 +42,7 @@ export function PartitionWalls({
             className="partition-wall"
             data-testid="partition-wall"
             style={{ left: (column.left + column.width + next.left) / 2 }}
-          >
-            {canHeal ? (
-              <button
-                type="button"
-                aria-label="Heal partition"
-                onClick={() => void actions.perform(HEAL_PARTITION)}
-              >
-                {isRoomy ? 'Heal partition' : 'Heal'}
-              </button>
-            ) : null}
-          </div>
+          />
         )}
       </div>
     );

@@ -1,8 +1,9 @@
-// The stage: the result strip, the nodes with their links and messages, and the cluster's key metrics.
+// The stage: the result strip, the nodes with their links and messages, the clients and the quorum.
 import { useMemo, useRef } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { SaveImageButton } from '../../components/save-image.tsx';
 import { useSize } from '../../components/use-size.ts';
+import { clientRouteOf, placeClients } from '../../model/cluster/clients-place.ts';
 import { linkCondition, linkStates, notableLinks } from '../../model/cluster/links.ts';
 import { partitionSides, withIsolatedTogether } from '../../model/cluster/partition-sides.ts';
 import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
@@ -13,6 +14,7 @@ import { LabStrip } from '../step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
 import { AttachedHead } from './attached-head.tsx';
 import { cardContent } from './card-content.ts';
+import { Clients } from './clients.tsx';
 import { ClusterFigures } from './cluster-figures.tsx';
 import { FlightLayer } from './flight-layer.tsx';
 import { HeldLabels } from './held-labels.tsx';
@@ -42,6 +44,8 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const sides = useStable(isThirdParty ? withIsolatedTogether(allSides) : allSides);
   const isStepping = step !== undefined;
   const layout = useMemo(() => layoutTopology(ids, size, sides, isStepping), [ids, size, sides, isStepping]);
+  const route = useStable(clientRouteOf(view));
+  const clients = useMemo(() => route && placeClients(layout, size, route.nodeId), [layout, size, route]);
   const faultLabels = useStable(
     layout.links
       .filter(
@@ -84,7 +88,9 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
           view={view}
           states={isThirdParty ? notableLinks(view, links, layout) : links}
           layout={layout}
+          reserved={clients === null ? [] : [clients.box]}
         />
+        {route && clients && <Clients route={route} place={clients} />}
         {step ? (
           <HeldLabels
             key={view.clusterId}

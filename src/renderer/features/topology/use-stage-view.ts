@@ -1,6 +1,7 @@
 // Limits how often the stage renders.
 import { useEffect, useState } from 'react';
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { clientRouteOf } from '../../model/cluster/clients-place.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 
 const METRICS_INTERVAL_MS = 500;
@@ -37,7 +38,9 @@ export function useStageView(): ClusterView {
   return shown;
 }
 
-function stateOf({ nodes, feed, failovers, changes, experiment, dataLoss, step }: ClusterView): unknown[] {
+function stateOf(view: ClusterView): unknown[] {
+  const { nodes, feed, failovers, changes, experiment, dataLoss, step } = view;
+  const served = clientRouteOf(view)?.nodeId;
   const ofNodes = nodes.flatMap(({ process, status, disk, links }) => [
     process,
     [...disk, ...links].map(({ id }) => id).join(),
@@ -50,5 +53,15 @@ function stateOf({ nodes, feed, failovers, changes, experiment, dataLoss, step }
     // In step mode, the metrics change only in response to the user.
     step && `${status?.raft.votedFor} ${status?.raft.commitIndex} ${status?.raft.lastIndex}`,
   ]);
-  return [nodes.length, feed.at(-1), failovers, changes, experiment?.stage, dataLoss, step, ...ofNodes];
+  return [
+    nodes.length,
+    feed.at(-1),
+    failovers,
+    changes,
+    experiment?.stage,
+    dataLoss,
+    step,
+    served,
+    ...ofNodes,
+  ];
 }

@@ -17,6 +17,7 @@ import {
 } from '../../store/panel-context.tsx';
 import { ConsolePrompt } from '../console/console-prompt.tsx';
 import { MoveControls } from '../step/move-controls.tsx';
+import { PlaybackState } from '../timeline/timeline-head.tsx';
 import { useTabs } from '../top-bar/use-tabs.ts';
 import { deferred } from './deferred.tsx';
 import { rememberedLayout } from './remembered-layout.ts';
@@ -41,11 +42,12 @@ export function Drawer({ children }: { children: ReactNode }) {
   const hasLive = useTape((state) => state.hasLive);
   const tabs = useTabs();
   const tab = useInterface((state) => tabs.find(({ id }) => id === state.tab) ?? tabs[0]);
-  const hasMoves = useMode().cluster !== 'recording' && moves !== undefined;
+  const { cluster, time } = useMode();
+  const hasMoves = cluster !== 'recording' && moves !== undefined;
   // A sandbox shows its logs on the board, so a request for the Log tab leaves the drawer closed.
   const drawer = useInterface((state) => (isSandbox && state.tab === 'log' ? 'closed' : state.drawer));
   useEffect(() => {
-    ui.setState(hasMoves ? { isConsoleQuiet: true, drawer: 'closed' } : { isConsoleQuiet: false });
+    if (hasMoves) ui.setState({ drawer: 'closed' });
   }, [ui, hasMoves]);
   const shown = drawer === 'closed' ? undefined : tab;
   return (
@@ -77,6 +79,11 @@ export function Drawer({ children }: { children: ReactNode }) {
       <div className="drawer-bar" data-testid="drawer" data-state={drawer} data-sandbox={isSandbox}>
         {hasMoves ? <MoveControls moves={moves} /> : null}
         <div className="drawer-prompt">{hasLive ? <ConsolePrompt /> : null}</div>
+        {isPresenting && !isSandbox && time !== 'past' ? (
+          <div className="flex h-9 px-2">
+            <PlaybackState isCompact />
+          </div>
+        ) : null}
         <Tabs.List aria-label="Panels" className="flex h-9" hidden={isPresenting && drawer === 'closed'}>
           {tabs.map(({ id, label }) => (
             <Tabs.Trigger

@@ -4,6 +4,7 @@ import { Group, Panel, Separator } from 'react-resizable-panels';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
 import { useInterface, useIsSimulated, useMode, useTape } from '../../store/panel-context.tsx';
+import { focusTimeline } from '../timeline/focus-timeline.ts';
 import { Timeline } from '../timeline/timeline.tsx';
 import { JudgementBadge } from '../top-bar/judgement-badge.tsx';
 import { TopBar } from '../top-bar/top-bar.tsx';
@@ -25,7 +26,11 @@ export function Workspace() {
     document.documentElement.dataset.layout = layout;
   }, [layout]);
   // A live sandbox has Undo and Redo in place of the timeline.
-  const hasTimeline = (time === 'past' || (cluster !== 'sandbox' && layout === 'full')) && !isPresenting;
+  const hasTimeline = time === 'past' || (cluster !== 'sandbox' && layout === 'full' && !isPresenting);
+  useLayoutEffect(() => {
+    // In a presentation, the button that starts a replay disappears, so the timeline takes the keyboard focus.
+    if (isPresenting && hasTimeline && document.activeElement === document.body) focusTimeline();
+  }, [isPresenting, hasTimeline]);
   if (!hasNodes) return <ClientHistory />;
   const board = (
     <Drawer>

@@ -39,7 +39,7 @@ export interface PlacedLink {
   isOnMainSide: boolean;
 }
 
-/** `full` has three metrics, `compact` and `small` have one line of text, and `tiny` has a menu in place of its buttons. */
+/** `full` has three metrics, `compact` and `small` have two, and `tiny` has one, beside its main button and its menu. */
 export type Density = 'full' | 'compact' | 'small' | 'tiny';
 
 export interface CardSize extends Size {
@@ -76,7 +76,7 @@ const NARROW_CARD_SHARE = 0.365;
 const NARROW_CARD_WIDTH_MAX = 140;
 
 const MARGIN = 14;
-const SIDE_HEADING_HEIGHT = 24;
+export const SIDE_HEADING_HEIGHT = 24;
 const CLEARANCE = 4;
 /** The minimum distance between neighboring cards. */
 const GAPS: Record<Density, Size> = {
@@ -322,7 +322,7 @@ export function overlaps(one: Box, other: Box): boolean {
 /** The badges of a card reach this far above it. */
 const BADGE_OVERHANG = 12;
 
-function coversCard({ nodes, card }: TopologyLayout, box: Box): boolean {
+export function coversCard({ nodes, card }: TopologyLayout, box: Box): boolean {
   const size = { width: card.width + CLEARANCE, height: card.height + CLEARANCE + BADGE_OVERHANG };
   return nodes.some(({ center: { x, y } }) => overlaps(box, { x, y: y - BADGE_OVERHANG / 2, ...size }));
 }

@@ -29,6 +29,7 @@ it('runs only while a window is visible, resumes at the next launch, and deletes
   await first.show();
   expect(await first.status()).toMatchObject({ running: true, isDemo: true, ratePerSecond: 100 });
   await expect.poll(first.hasKeys).toBe(true);
+  await expect.poll(first.status).toMatchObject({ route: { nodeId: 1, isWaiting: false } });
   await first.show(false);
   expect(await first.status()).toMatchObject({ running: false, isDemo: true });
   await first.host.close();

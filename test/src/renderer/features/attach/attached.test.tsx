@@ -54,7 +54,7 @@ it('what only reads is carried out, and what changes something shows its command
   expect(screen.getByRole('alertdialog').textContent).toContain('set colour blue');
   await click('Cancel');
   expect(bridge.asked('console:execute')).toHaveLength(1);
-  expect(screen.getByTestId('console-output').textContent).toContain('Nothing was changed.');
+  expect(screen.getByTestId('console-reply').textContent).toContain('Nothing was changed.');
   expect(ui.getState().keyLooks).toBe(0);
   await type('set colour red');
   await click('Apply the change');

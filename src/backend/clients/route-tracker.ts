@@ -1,0 +1,26 @@
+// Tracks which node acknowledges the requests of a group of clients.
+import type { ClientRoute } from '../../../engine/analysis/model/cluster-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+
+const WAITING_MS_MIN = 500;
+
+export class RouteTracker {
+  #nodeId: NodeId | null = null;
+  /** When the first request after the latest acknowledgement was sent. */
+  #sentAt: number | null = null;
+
+  sent(): void {
+    this.#sentAt ??= performance.now();
+  }
+
+  acknowledged(nodeId: NodeId | null): void {
+    this.#nodeId = nodeId ?? this.#nodeId;
+    this.#sentAt = null;
+  }
+
+  report(): { route?: ClientRoute } {
+    if (this.#nodeId === null) return {};
+    const isWaiting = this.#sentAt !== null && performance.now() - this.#sentAt >= WAITING_MS_MIN;
+    return { route: { nodeId: this.#nodeId, isWaiting } };
+  }
+}

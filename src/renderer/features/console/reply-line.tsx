@@ -1,0 +1,42 @@
+// The latest reply, as one line beside the prompt. A click opens the Console tab, which has the whole reply.
+import { count } from '../../model/text/format.ts';
+import { type ConsoleEntry, openTab } from '../../store/interface-store.ts';
+import { usePanel } from '../../store/panel-context.tsx';
+import { TONES } from './console-entry.tsx';
+import { focusConsole } from './focus-console.ts';
+
+const CHARS_MAX = 400;
+
+export function ReplyLine({ entry: { reply, watched } }: { entry: ConsoleEntry }) {
+  const { ui } = usePanel();
+  const lines = reply?.lines ?? [];
+  // The first row of a table is less useful than its summary.
+  const line =
+    watched.at(-1) ??
+    lines.find(({ tone }) => tone === 'error') ??
+    lines.find(({ tone }) => tone !== 'table') ??
+    lines[0];
+  const text = reply === null ? '…' : (line?.text.slice(0, CHARS_MAX) ?? '');
+  const more = lines.length + watched.length - 1;
+  if (text === '' && more <= 0) return null;
+  return (
+    <button
+      type="button"
+      className="reply-line"
+      data-testid="console-reply"
+      data-ok={reply?.ok ?? 'pending'}
+      title={`${text}\n\nClick, or press Enter at the empty prompt, to show the whole reply.`}
+      onClick={() => {
+        openTab(ui, 'console');
+        focusConsole();
+      }}
+    >
+      <span className={`reply-text ${TONES[line?.tone ?? 'note']}`}>{text}</span>{' '}
+      {more > 0 ? (
+        <span className="shrink-0 font-sans text-accent">
+          +{count(more)} {more === 1 ? 'line' : 'lines'}
+        </span>
+      ) : null}
+    </button>
+  );
+}

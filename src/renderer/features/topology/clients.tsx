@@ -1,0 +1,41 @@
+// The app's clients on the stage, with an arrow to the node that acknowledges their requests.
+import { memo } from 'react';
+import type { ClientRoute } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClientsPlace } from '../../model/cluster/clients-place.ts';
+import { nodeName } from '../../model/text/appearance.ts';
+
+export const Clients = memo(function Clients({ route, place }: { route: ClientRoute; place: ClientsPlace }) {
+  const { nodeId, isWaiting } = route;
+  const { box, start, end } = place;
+  const description = isWaiting
+    ? `The app's clients are waiting. Their last acknowledgement came from ${nodeName(nodeId)}.`
+    : `The app's clients use ${nodeName(nodeId)}.`;
+  return (
+    <>
+      {/* Waiting clients may be trying any node, so they have no arrow. */}
+      {isWaiting ? null : (
+        <div
+          className="clients-arrow"
+          style={{
+            left: start.x,
+            top: start.y,
+            width: Math.hypot(end.x - start.x, end.y - start.y) - 3,
+            rotate: `${Math.atan2(end.y - start.y, end.x - start.x)}rad`,
+          }}
+        />
+      )}
+      <div
+        role="img"
+        className="clients"
+        aria-label={description}
+        title={description}
+        data-testid="clients"
+        data-node={nodeId}
+        data-waiting={isWaiting}
+        style={{ left: Math.round(box.x), top: Math.round(box.y), width: box.width, height: box.height }}
+      >
+        Clients {isWaiting ? <small>waiting</small> : null}
+      </div>
+    </>
+  );
+});
