@@ -1,6 +1,6 @@
 // The right end of the log strip: the commit index, the scale, and the way to a given entry.
 import { ChevronsRight } from 'lucide-react';
-import { IconButton } from '../../components/button.tsx';
+import { Button } from '../../components/button.tsx';
 import { count, UNKNOWN } from '../../model/text/format.ts';
 import { IndexField } from './index-field.tsx';
 import { isCommitted, type Logs } from './node-logs.ts';
@@ -30,14 +30,12 @@ export function LogSummary({ logs, view, onGoTo }: { logs: Logs; view: LogView; 
       <p className="text-faint">
         {entriesPerCell === 1 ? '1 entry' : `${count(entriesPerCell)} entries`}/cell
       </p>
+      {view.isFollowing ? null : (
+        <Button size="small" kind="primary" className="log-follow" onClick={view.follow}>
+          Follow the newest entries <ChevronsRight size={13} />
+        </Button>
+      )}
       <div className="log-go-to">
-        {view.isFollowing ? null : (
-          <IconButton
-            name="Follow the newest entries"
-            icon={<ChevronsRight size={13} />}
-            onClick={view.follow}
-          />
-        )}
         <IndexField label="Go to entry" onIndex={goTo} />
       </div>
     </div>

@@ -1,4 +1,4 @@
-// Paints the logs as cells. Committed is solid, the rest is pale with an edge, and what a dead node held has a broken
+// Paints the logs as cells. Committed entries are tinted, the rest are outlined, and what a dead node held has a broken
 // edge. Unsynced entries are hatched, damaged ones crossed, and those under repair dotted. No state depends on color alone.
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { CANVAS_FONT } from '../../components/use-canvas.ts';
@@ -156,7 +156,7 @@ function paintPart(
     paintHatched(brush, box);
     return;
   }
-  brush.globalAlpha = part.committed ? (isDead ? 0.35 : 0.88) : 0.2;
+  brush.globalAlpha = part.committed ? (isDead ? 0.18 : 0.34) : 0;
   roundedPath(brush, box);
   brush.fill();
   brush.globalAlpha = 1;
@@ -242,7 +242,7 @@ function paintTerms(
       brush.lineWidth = 3;
       brush.strokeText(label, x, y);
     }
-    brush.fillStyle = colour(!hasHalo && from <= log.committedUpTo && !log.isDead ? '--surface' : '--text');
+    brush.fillStyle = colour('--text');
     brush.fillText(label, x, y);
     free = x + width / 2 + 2 * GAP_PX;
   }

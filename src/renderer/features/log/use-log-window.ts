@@ -31,11 +31,13 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
   const recording = useTape((state) => state.recording);
   const replays = useTape((state) => state.replays);
   const clusterId = useView((view) => view.clusterId);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: another tape has another log, and a replay is about its end.
+  const lessonTitle = useView((view) => view.lesson?.title);
+  const incidentId = useView((view) => view.faultResult?.id);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each of these changes makes the end of the log relevant again.
   useEffect(() => {
     setStay(null);
     setChosen(null);
-  }, [recording, clusterId, replays]);
+  }, [recording, clusterId, replays, lessonTitle, incidentId]);
   const entriesPerCell = useFollowScale(grid);
   const ends = endsOf(logs);
   // In the past the log may not reach so far yet.
@@ -58,7 +60,11 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
     setStay({ window: revealing(window, index, grid), isScrolled: stay?.isScrolled ?? false });
   };
   return {
-    ...{ window, ends, chosen, choose, isFollowing: stay === null || !stay.isScrolled },
+    window,
+    ends,
+    chosen,
+    choose,
+    isFollowing: stay === null,
     unchoose: () => {
       setChosen(null);
       if (stay?.isScrolled === false) setStay(null);
@@ -73,7 +79,7 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
     goTo: (next: Chosen) => {
       const index = Math.min(ends.lastIndex, Math.max(1, next.index));
       setChosen({ ...next, index });
-      setStay({ window: windowAround(index, grid), isScrolled: true });
+      setStay({ window: windowAround(index, grid), isScrolled: false });
     },
   };
 }

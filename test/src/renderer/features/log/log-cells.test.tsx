@@ -176,3 +176,14 @@ test('unsynced entries are marked only while the disk is impaired, and are not c
   fireEvent.submit(field);
   expect(screen.getByTestId('entry').textContent).toContain('Stored on n1 and n2. On n3: only in memory.');
 });
+
+test('Escape after Go to entry follows the newest entries again', async () => {
+  await openPanel(<Log />);
+  const follow = () => screen.queryByRole('button', { name: 'Follow the newest entries' });
+  const field = screen.getByRole('textbox', { name: 'Go to entry' });
+  fireEvent.change(field, { target: { value: '5' } });
+  fireEvent.submit(field);
+  expect(follow()).not.toBeNull();
+  fireEvent.keyDown(screen.getByRole('slider', { name: 'Entry' }), { key: 'Escape' });
+  expect(follow()).toBeNull();
+});
