@@ -3,7 +3,7 @@ import { clockTime } from '../model/text/format.ts';
 import { usePanel } from '../store/panel-context.tsx';
 
 /** `at`: milliseconds since 1970. */
-export function Moment({ at }: { at: number }) {
+export function Moment({ at, format = clockTime }: { at: number; format?: (at: number) => string }) {
   const { tape } = usePanel();
   const words = clockTime(at);
   return (
@@ -11,10 +11,10 @@ export function Moment({ at }: { at: number }) {
       type="button"
       className="moment"
       aria-label={`Show ${words}`}
-      title="Replay this moment"
+      title={`Replay from ${words}`}
       onClick={() => void tape.goTo(at)}
     >
-      <time dateTime={new Date(at).toISOString()}>{words}</time>
+      <time dateTime={new Date(at).toISOString()}>{format(at)}</time>
     </button>
   );
 }

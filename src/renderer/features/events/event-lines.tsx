@@ -2,7 +2,8 @@
 import { ChevronRight } from 'lucide-react';
 import { Moment } from '../../components/moment.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
-import { count } from '../../model/text/format.ts';
+import { withoutFileOffsets } from '../../model/text/events.ts';
+import { clockSeconds, count } from '../../model/text/format.ts';
 import { explainEvent } from '../../model/why/event-explanation.ts';
 import type { Question } from '../../model/why/explanation.ts';
 import { usePanel } from '../../store/panel-context.tsx';
@@ -11,14 +12,14 @@ import { type EpisodeRow, type EventRow, timeOf, type ViolationRow } from './eve
 
 export function IncidentLine({ row, onToggle }: { row: EpisodeRow; onToggle: () => void }) {
   const { episode, headline, isOpen } = row;
-  const [summary = '', ...details] = headline.text.split('. ');
+  const [summary = '', ...details] = withoutFileOffsets(headline.text).split('. ');
   // The chevron wraps together with the last word.
   const lastWordAt = summary.lastIndexOf(' ');
   if (isOpen && episode.items.some(({ isAfterGap }) => isAfterGap))
     details.push('Repeated events are omitted');
   return (
     <li className="feed-row" title={headline.text}>
-      <Moment at={timeOf(episode)} />
+      <Moment at={timeOf(episode)} format={clockSeconds} />
       <span className="feed-dot" data-tone={headline.tone} />
       <button type="button" aria-expanded={isOpen} className="min-w-0 text-left" onClick={onToggle}>
         {summary.slice(0, lastWordAt + 1)}
@@ -40,11 +41,11 @@ export function EventLine({ row }: { row: EventRow }) {
     name === null || (item.source === 'userAction' && sentence.text.split(/[\s:,'’]/).includes(name));
   return (
     <li className="feed-row" data-nested={isNested} title={sentence.text}>
-      <Moment at={item.at} />
+      <Moment at={item.at} format={clockSeconds} />
       <span className="feed-dot" data-tone={sentence.tone} />
       <span className="min-w-0">
         {isNamed ? null : <span className="font-semibold">{name}: </span>}
-        {sentence.text}
+        {withoutFileOffsets(sentence.text)}
         {times === 1 ? null : (
           <span className="text-faint"> · {isAtLeast ? 'repeatedly' : `${count(times)} times`}</span>
         )}
@@ -59,7 +60,7 @@ export function ViolationLine({ row }: { row: ViolationRow }) {
   const { at, text, finding } = row;
   return (
     <li className="feed-row">
-      <Moment at={at} />
+      <Moment at={at} format={clockSeconds} />
       <span className="feed-dot" data-tone="bad" />
       {finding === null ? (
         <span className="min-w-0 font-semibold text-bad">{text}</span>

@@ -47,6 +47,11 @@ export function sentenceOf(item: FeedItem): Sentence {
   }
 }
 
+/** Omits file positions, which nodes and recordings report only as part of a message. */
+export function withoutFileOffsets(text: string): string {
+  return text.replace(/ at offset \d+( of \S*\w)?/g, '');
+}
+
 /** Of a node's host around the core. */
 type HostFeedEvent = Extract<FeedEvent, HostEvent>;
 
@@ -217,7 +222,7 @@ export function logWords(lastIndex: number): string {
 function hostSentence(event: HostFeedEvent): Sentence {
   switch (event.type) {
     case 'started': {
-      const text = `Started with ${logWords(event.lastIndex)}, recovered in ${milliseconds(event.recoveryMs)}`;
+      const text = `Started with ${logWords(event.lastIndex)}`;
       return { text, kind: 'process', tone: 'good', rule: null };
     }
     case 'recovery': {
@@ -236,7 +241,7 @@ function hostSentence(event: HostFeedEvent): Sentence {
       return { text, kind: 'fault', tone: 'bad', rule: bareRule(event.rule) };
     }
     case 'snapshotTaken': {
-      const text = `Took a snapshot up to index ${count(event.index)}, ${bytes(event.sizeBytes)} in ${milliseconds(event.elapsedMs)}`;
+      const text = `Took a snapshot up to index ${count(event.index)}, ${bytes(event.sizeBytes)}`;
       return { text, kind: 'log', tone: 'plain', rule: bareRule(event.rule) };
     }
     case 'snapshotInstalled': {

@@ -81,6 +81,11 @@ export function clockTime(at: number): string {
   return `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}.${millis}`;
 }
 
+/** `14:03:27`. A recorded test keeps its milliseconds, because its findings cite them. */
+export function clockSeconds(at: number): string {
+  return origin === null ? clockTime(at).slice(0, 8) : clockTime(at);
+}
+
 /** `one`, `one and two`, `one, two and three` */
 export function listed(words: readonly string[]): string {
   if (words.length <= 1) return words.join('');

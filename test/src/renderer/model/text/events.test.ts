@@ -2,7 +2,7 @@
 // The feed's sentences: plain words, the rule beside them, and nothing left of the machine's names.
 import { expect, test } from 'vitest';
 import type { FeedEvent, FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
-import { isEcho, sentenceOf } from '../../../../../src/renderer/model/text/events.ts';
+import { isEcho, sentenceOf, withoutFileOffsets } from '../../../../../src/renderer/model/text/events.ts';
 import { failoverOf, killed, START } from '../../sample-view.ts';
 
 const logEnd = { index: 9, term: 1 };
@@ -138,4 +138,10 @@ test('a role that another event announces is an echo; falling back to follower i
 test('an event of a later version is named, and breaks nothing', () => {
   const sentence = sentenceOf(said({ type: 'tuned', term: 9 } as unknown as FeedEvent));
   expect(sentence.text).toBe('Reported the event "tuned", which this version does not support');
+});
+
+test('the event log omits file offsets and keeps the punctuation', () => {
+  expect(withoutFileOffsets('Truncated 9 bytes at offset 4096 of wal/0001.wal. Done')).toBe(
+    'Truncated 9 bytes. Done',
+  );
 });
