@@ -18,3 +18,4 @@ steps:
     say: $former is about to restart with its existing data directory. Watch its log catch up.
     do: heal
     expect: [all level within 15s, no election for 1s]
+    happened: $former rejoined as a follower and received the entries that it missed from $leader. Its return caused no election.

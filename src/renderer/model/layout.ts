@@ -31,7 +31,8 @@ function restingLayout({ time }: Mode, selection: Selection): Layout {
   const { hasLesson, hasReport, hasSteps, isSandbox, isPresenting } = selection;
   const upper = hasSteps ? 'steps' : 'charts';
   const lower = isPresenting ? null : 'events';
-  if (hasLesson) return { upper: null, lower: null };
+  if (hasLesson)
+    return { upper: isSandbox || hasSteps || selection.inspected ? null : 'charts', lower: null };
   if (isSandbox) return { upper, lower: 'sandbox' };
   if (!hasReport) return { upper, lower };
   // Held messages cannot be released in the past, so the findings keep their place there.

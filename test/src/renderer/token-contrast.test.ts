@@ -35,6 +35,7 @@ const TEXTS = [
   'follower',
   'pre-candidate',
   'candidate',
+  'warn',
   'dead',
   'paused',
 ];
@@ -56,10 +57,9 @@ for (const theme of ['dark', 'light'] as const) {
     );
   });
 
-  test(`${theme}: lines of nodes, cells of terms and focus rings stand out from what they lie on`, () => {
+  test(`${theme}: cells of terms and focus rings stand out from what they lie on`, () => {
     const tokens = themeOf(theme);
-    const nodes = [1, 2, 3, 4, 5, 6, 7].map((nodeId) => `node-${nodeId}`);
-    const lines = ['focus', ...nodes, ...[1, 2, 3, 4, 5, 6, 7, 8].map((term) => `term-${term}`)];
+    const lines = ['focus', ...[1, 2, 3, 4, 5, 6, 7, 8].map((term) => `term-${term}`)];
     for (const line of lines) {
       expect(contrast(tokens.get(line) ?? '', tokens.get('surface') ?? ''), line).toBeGreaterThanOrEqual(3);
     }

@@ -21,6 +21,9 @@ export interface ChartRow {
   [series: NodeKey]: number;
 }
 
+/** More points than this cannot be distinguished. */
+export const ROWS_MAX = 120;
+
 /** For recordings from before a figure was there. */
 const EMPTY_SAMPLE: RateSample = {
   ...{ at: 0, intervalMs: 0, writesPerSecond: 0, readsPerSecond: 0, writeP50Ms: 0, writeP99Ms: 0 },

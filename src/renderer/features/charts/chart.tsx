@@ -2,7 +2,6 @@
 import { memo, type ReactNode, useRef } from 'react';
 import { SaveImageButton } from '../../components/save-image.tsx';
 import { Plot, type PlotProps } from './plot.tsx';
-import type { Series } from './series.ts';
 
 interface ChartProps extends PlotProps {
   title: string;
@@ -37,17 +36,5 @@ export function Chart({ title, unit, testId, children, empty, ...plot }: ChartPr
       </figcaption>
       {emptyText ? <p className="chart-empty">{emptyText}</p> : <Plot {...plot} />}
     </figure>
-  );
-}
-
-export function LegendItem({ series: { name, colour, dash }, value }: { series: Series; value?: string }) {
-  return (
-    <span className="inline-flex items-center gap-1 text-small text-dim">
-      <svg width="12" height="6" aria-hidden="true">
-        <line x1="0" x2="12" y1="3" y2="3" stroke={colour} strokeWidth="2" strokeDasharray={dash} />
-      </svg>
-      {name}
-      {value === undefined ? null : <b className="font-semibold text-text">{value}</b>}
-    </span>
   );
 }

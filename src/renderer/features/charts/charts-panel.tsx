@@ -13,8 +13,8 @@ import {
   useRefusal,
   useView,
 } from '../../store/panel-context.tsx';
-import { Chart, LegendItem } from './chart.tsx';
-import { type ChartRow, currentRow } from './chart-data.ts';
+import { Chart } from './chart.tsx';
+import type { ChartRow } from './chart-data.ts';
 import { LATENCY, nodeSeries, READS, WRITES } from './series.ts';
 import { noLagReason, useChartData } from './use-chart-data.ts';
 
@@ -28,8 +28,7 @@ const TIMES = {
 
 export function ChartsPanel() {
   const data = useChartData(useInterface((state) => state.chartMinutes) * 60_000);
-  const { rows } = data;
-  const current = currentRow(data);
+  const { rows, current } = data;
   const canLoad = useRefusal({ type: 'loadDemo' }) === null;
   const hasLateReads = useView((view) => profilesIn(view).some(({ isPolled }) => isPolled));
   const noLag = useView(noLagReason);
@@ -37,7 +36,7 @@ export function ChartsPanel() {
     nodes.some(({ status }) => status !== null && reports(status, 'writeLatency')),
   );
   const isSimulated = useIsSimulated();
-  const lag = nodeSeries(rows, 'lag');
+  const lag = nodeSeries(data, 'lag');
   const times = [
     {
       ...TIMES,
@@ -46,7 +45,7 @@ export function ChartsPanel() {
       series: LATENCY,
       empty: noLatencyReason(rows, { canLoad, reportsLatency }),
     },
-    { ...TIMES, title: 'fsync time', unit: 'p99', series: nodeSeries(rows, 'sync') },
+    { ...TIMES, title: 'fsync time', unit: 'p99', series: nodeSeries(data, 'sync') },
   ];
   const charts = [
     // A simulated disk and network have no latency to measure.
@@ -65,21 +64,23 @@ export function ChartsPanel() {
       empty: lag.length > 0 ? null : noLag,
     },
   ];
+  const labeled = charts.find((chart) => !('empty' in chart && chart.empty));
   return (
     <div className="charts">
       <div className="charts-layout">
         <ChartsHead />
         <ScrollRegion label="Metrics" className="charts-grid">
           {charts.map((chart) => (
-            <Chart key={chart.title} {...chart} data={data}>
+            <Chart key={chart.title} {...chart} data={data} hasMarkerLabels={chart === labeled}>
               {chart.series.map((series) => {
                 const value = current?.[series.key];
                 return (
-                  <LegendItem
-                    key={series.key}
-                    series={series}
-                    value={typeof value === 'number' ? chart.format(value) : UNKNOWN}
-                  />
+                  <span key={series.key} className="text-small text-dim">
+                    {series.name}{' '}
+                    <b className="font-semibold text-text">
+                      {typeof value === 'number' ? chart.format(value) : UNKNOWN}
+                    </b>
+                  </span>
                 );
               })}
             </Chart>

@@ -3,7 +3,7 @@
 import { Fragment, type MouseEvent, useState } from 'react';
 import { Curve, getNiceTickValues, Surface } from 'recharts';
 import { useSize } from '../../components/use-size.ts';
-import { clockTime, milliseconds, UNKNOWN } from '../../model/text/format.ts';
+import { clockSeconds, clockTime, duration, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { type ChartRow, withWriteGaps } from './chart-data.ts';
 import {
@@ -13,6 +13,7 @@ import {
   placeLabels,
   rowsOfLine,
 } from './chart-markers.ts';
+import { endLabels, LINE_LABELS_PX, type Line, peakLabels } from './line-labels.ts';
 import type { Series } from './series.ts';
 import type { ChartData } from './use-chart-data.ts';
 
@@ -23,25 +24,30 @@ export interface PlotProps {
   axisFormat: (value: number) => string;
   /** The axis reaches at least this value, so that noise stays flat. */
   axisMin: number;
+  /** Charts that are shown together label their markers and their time axis once. */
+  hasMarkerLabels?: boolean;
+  hasTimeAxis?: boolean;
 }
 
 const MARKER_COLOURS: Record<ChartMarker['kind'], string> = {
   election: 'var(--leader)',
   kill: 'var(--dead)',
   fault: 'var(--warn)',
-  recovery: 'var(--accent)',
+  recovery: 'var(--dim)',
 };
 
 const LABEL_ROW_PX = 12;
 /** A lower plot has one row of marker labels instead of two. */
-const TWO_ROWS_MIN_PX = 96;
+const TWO_ROWS_MIN_PX = 64;
 const BOTTOM_PX = 16;
+/** A line is interrupted where samples are missing for this long, and for a visible part of the span. */
+const HOLE_MS = 30_000;
 const GAP_WIDTH_MIN_PX = 5;
 /** A pointer within this share of the time span from a marker or a gap refers to it. */
 const NEAR_SHARE = 0.02;
 
 export function Plot(props: PlotProps) {
-  const { data, series, axisFormat, axisMin } = props;
+  const { data, series, axisFormat, axisMin, hasMarkerLabels = false, hasTimeAxis = true } = props;
   const { from, to, markers, gaps } = data;
   const { tape } = usePanel();
   const { ref, size } = useSize<HTMLDivElement>();
@@ -52,11 +58,21 @@ export function Plot(props: PlotProps) {
   const highest = Math.max(axisMin, ...series.flatMap(({ key }) => rows.map((row) => row[key] ?? 0)));
   const ticks = getNiceTickValues([0, highest], height > 300 ? 5 : 3, true, 'snap125');
   const left = Math.max(32, ...ticks.map((tick) => axisFormat(tick).length * 6.5 + 6));
-  const labelRows = height < TWO_ROWS_MIN_PX ? 1 : 2;
-  const top = labelRows * LABEL_ROW_PX + 5;
-  const bottom = height - BOTTOM_PX;
-  const xOf = (at: number): number => left + ((at - from) / (to - from)) * (width - left);
+  const right = width - LINE_LABELS_PX;
+  const labelRows = hasMarkerLabels ? (height < TWO_ROWS_MIN_PX ? 1 : 2) : 0;
+  const top = labelRows * LABEL_ROW_PX + 6;
+  const bottom = height - (hasTimeAxis ? BOTTOM_PX : 6);
+  const xOf = (at: number): number => left + ((at - from) / (to - from)) * (right - left);
   const yOf = (value: number): number => bottom - (value / (ticks.at(-1) ?? highest)) * (bottom - top);
+  const lines = series.map((line) => ({
+    ...line,
+    points: rows.flatMap((row, index) => {
+      const value = row[line.key];
+      const point = { x: xOf(row.at), y: typeof value === 'number' ? yOf(value) : null };
+      const isAfterHole = row.at - (rows[index - 1] ?? row).at > Math.max(HOLE_MS, (to - from) / 20);
+      return isAfterHole ? [{ x: point.x, y: null }, point] : point;
+    }),
+  }));
   const labels = placeLabels(markers, { xOf, width, rows: labelRows });
   const markerPath = (id: number, x: number): string => {
     const from = `M${Math.round(x) - 0.5}`;
@@ -65,11 +81,11 @@ export function Plot(props: PlotProps) {
     );
     return `${from} ${top}V${bottom}${segments.join('')}`;
   };
-  const timeAt = (x: number): number => from + (Math.max(0, x - left) / (width - left)) * (to - from);
+  const timeAt = (x: number): number => from + (Math.max(0, x - left) / (right - left)) * (to - from);
   // Presentation mode zooms the page, so client pixels differ from the pixels of the drawing.
   const xOfEvent = ({ clientX, currentTarget }: MouseEvent): number => {
     const box = currentTarget.getBoundingClientRect();
-    return ((clientX - box.left) / box.width) * width;
+    return Math.min(right, ((clientX - box.left) / box.width) * width);
   };
   const goTo = (event: MouseEvent): void => {
     const at = timeAt(xOfEvent(event));
@@ -77,7 +93,7 @@ export function Plot(props: PlotProps) {
   };
   return (
     <div ref={ref} className="chart-plot">
-      {width > left && bottom > top ? (
+      {right > left && bottom > top ? (
         <Surface
           width={width}
           height={height}
@@ -87,7 +103,7 @@ export function Plot(props: PlotProps) {
           onMouseLeave={() => setPointerX(null)}
         >
           <path
-            d={ticks.map((tick) => `M${left} ${Math.round(yOf(tick)) + 0.5}H${width}`).join('')}
+            d={ticks.map((tick) => `M${left} ${Math.round(yOf(tick)) + 0.5}H${right}`).join('')}
             stroke="var(--line)"
           />
           <g fill="var(--faint)">
@@ -98,19 +114,14 @@ export function Plot(props: PlotProps) {
                 </text>
               ),
             )}
-            <text x={left} y={height - 2}>
-              {spanLabel(to - from)}
-            </text>
-            <text x={width} y={height - 2} textAnchor="end">
-              {data.isNow ? 'now' : clockTime(to).slice(0, 8)}
-            </text>
+            {hasTimeAxis ? <TimeAxis data={data} left={left} right={right} y={height - 2} /> : null}
           </g>
           {/* A nested viewport clips the lines at the left edge. */}
           <svg
             x={left}
-            width={width - left}
+            width={right - left}
             height={height}
-            viewBox={`${left} 0 ${width - left} ${height}`}
+            viewBox={`${left} 0 ${right - left} ${height}`}
             aria-hidden="true"
           >
             {(hasWrites ? gaps : []).map((gap) => {
@@ -137,28 +148,9 @@ export function Plot(props: PlotProps) {
                 strokeDasharray="3 3"
               />
             ))}
-            {series.map(({ key, colour, dash, isFilled }) => {
-              const points = rows.map((row) => {
-                const value = row[key];
-                return { x: xOf(row.at), y: typeof value === 'number' ? yOf(value) : null };
-              });
-              return (
-                <Fragment key={key}>
-                  {isFilled ? (
-                    <Curve points={points} baseLine={bottom} fill={colour} fillOpacity={0.12} />
-                  ) : null}
-                  <Curve
-                    points={points}
-                    fill="none"
-                    stroke={colour}
-                    strokeWidth={1.75}
-                    strokeLinejoin="round"
-                    strokeDasharray={dash ?? '0'}
-                  />
-                </Fragment>
-              );
-            })}
+            <Curves lines={lines} bottom={bottom} />
           </svg>
+          <LineLabels lines={lines} left={left} right={right} bottom={bottom} />
           <MarkerLabels labels={labels} xOf={xOf} top={top} />
           {pointerX === null ? null : (
             <path d={`M${pointerX} ${top}V${bottom}`} stroke="var(--line-strong)" />
@@ -174,6 +166,56 @@ export function Plot(props: PlotProps) {
         </div>
       )}
     </div>
+  );
+}
+
+function TimeAxis({ data, left, right, y }: { data: ChartData; left: number; right: number; y: number }) {
+  return (
+    <>
+      <text x={left} y={y}>
+        {spanLabel(data.to - data.from)}
+      </text>
+      <text x={right} y={y} textAnchor="end">
+        {data.isNow ? 'now' : clockSeconds(data.to)}
+      </text>
+    </>
+  );
+}
+
+function Curves({ lines, bottom }: { lines: readonly Line[]; bottom: number }) {
+  return lines.map(({ key, colour, dash, isFilled, points }) => (
+    <Fragment key={key}>
+      {isFilled ? <Curve points={points} baseLine={bottom} fill={colour} fillOpacity={0.12} /> : null}
+      <Curve
+        points={points}
+        fill="none"
+        stroke={colour}
+        strokeWidth={1.75}
+        strokeLinejoin="round"
+        strokeDasharray={dash ?? '0'}
+      />
+    </Fragment>
+  ));
+}
+
+function LineLabels({
+  lines,
+  left,
+  right,
+  bottom,
+}: {
+  lines: readonly Line[];
+  left: number;
+  right: number;
+  bottom: number;
+}) {
+  return [...endLabels(lines, right), ...peakLabels(lines, left, bottom)].map(
+    ({ text, colour, x, y, anchor }, position) => (
+      // biome-ignore lint/suspicious/noArrayIndexKey: labels have no state, and their texts can repeat
+      <text key={position} x={x} y={y + 4} textAnchor={anchor} fontWeight={500} fill={colour}>
+        {text}
+      </text>
+    ),
   );
 }
 
@@ -242,5 +284,5 @@ function nearest<T extends { at: number }>(items: readonly T[], at: number): T |
 
 function spanLabel(spanMs: number): string {
   const seconds = Math.round(spanMs / 1000);
-  return seconds % 60 === 0 ? `−${seconds / 60} min` : `−${seconds} s`;
+  return seconds % 60 === 0 ? `−${seconds / 60} min` : `−${duration(seconds * 1000)}`;
 }

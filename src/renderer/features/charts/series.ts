@@ -1,6 +1,7 @@
 // The lines of the charts.
-import { fittingName, nodeColour, nodeDash } from '../../model/text/appearance.ts';
+import { briefName } from '../../model/text/appearance.ts';
 import { type ChartRow, type NodeSeries, nodesOfSeries } from './chart-data.ts';
+import type { ChartData } from './use-chart-data.ts';
 
 export interface Series {
   key: Exclude<keyof ChartRow, 'at'>;
@@ -10,28 +11,30 @@ export interface Series {
   dash?: string;
   /** Whether the area below the line is shaded. */
   isFilled?: boolean;
+  isNode?: boolean;
 }
 
 export const WRITES: Series = {
   key: 'writes',
   name: 'writes',
-  colour: 'var(--series-write)',
+  colour: 'var(--good)',
   isFilled: true,
 };
-export const READS: Series = { key: 'reads', name: 'reads', colour: 'var(--series-read)', dash: '5 2' };
+export const READS: Series = { key: 'reads', name: 'reads', colour: 'var(--dim)', dash: '5 2' };
 
 export const LATENCY: readonly Series[] = [
-  { key: 'p50', name: 'p50', colour: 'var(--series-p50)' },
-  { key: 'p99', name: 'p99', colour: 'var(--series-p99)', dash: '5 2' },
+  { key: 'p50', name: 'p50', colour: 'var(--dim)' },
+  { key: 'p99', name: 'p99', colour: 'var(--text)', dash: '5 2' },
 ];
 
 /** Returns one line for each node that has a value in `rows`. */
-export function nodeSeries(rows: readonly ChartRow[], metric: NodeSeries): Series[] {
+export function nodeSeries({ rows, down }: ChartData, metric: NodeSeries): Series[] {
+  const colour = metric === 'lag' ? 'var(--follower)' : 'var(--dim)';
   return nodesOfSeries(rows, metric).map((nodeId) => ({
     key: `${metric}${nodeId}`,
-    name: fittingName(nodeId),
-    colour: nodeColour(nodeId),
-    dash: nodeDash(nodeId),
+    name: briefName(nodeId),
+    colour: down.includes(nodeId) ? 'var(--dead)' : colour,
+    isNode: true,
     isFilled: metric === 'lag',
   }));
 }

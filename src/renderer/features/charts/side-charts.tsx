@@ -1,16 +1,15 @@
-// The charts of the right column: throughput and replication lag over the last seconds.
+// The charts of the right column: throughput and replication lag over the last seconds, or since the latest incident.
 
 import { memo } from 'react';
 import { assess } from '../../../../engine/analysis/model/assessment.ts';
 import { type ClusterView, paceOf } from '../../../../engine/analysis/model/cluster-view.ts';
-import { fittingName, nodeColour } from '../../model/text/appearance.ts';
-import { axisCount, count, shortCount, UNKNOWN } from '../../model/text/format.ts';
+import { fittingName } from '../../model/text/appearance.ts';
+import { axisCount, count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
 import { useIsSimulated, useView } from '../../store/panel-context.tsx';
 import { fitted } from '../topology/card-content.ts';
 import { useStageView } from '../topology/use-stage-view.ts';
-import { Chart, LegendItem } from './chart.tsx';
-import { type ChartRow, currentRow } from './chart-data.ts';
-import { nodeSeries, READS, WRITES } from './series.ts';
+import { Chart } from './chart.tsx';
+import { nodeSeries, READS, type Series, WRITES } from './series.ts';
 import { type ChartData, noLagReason, useChartData } from './use-chart-data.ts';
 
 const SPAN_MS = 20_000;
@@ -24,43 +23,47 @@ const NORMAL_LAG_ENTRIES = 10;
 const READS_SHARE_MIN = 0.5;
 
 export const SideCharts = memo(function SideCharts() {
-  const data = useChartData(useView(paceOf) === undefined ? SPAN_MS : SLOW_SPAN_MS);
+  const data = useChartData(useView(paceOf) === undefined ? SPAN_MS : SLOW_SPAN_MS, { keepsIncident: true });
+  const lag = nodeSeries(data, 'lag');
   return (
     <div className="side-charts">
-      <ThroughputChart data={data} />
-      <LagChart data={data} />
+      <ThroughputChart data={data} hasTimeAxis={lag.length === 0} />
+      <LagChart data={data} series={lag} />
     </div>
   );
 });
 
-function ThroughputChart({ data }: { data: ChartData }) {
+function ThroughputChart({ data, hasTimeAxis }: { data: ChartData; hasTimeAxis: boolean }) {
   const fallback = useView(rateWithoutSample);
   const isSimulated = useIsSimulated();
   const loadHasReads = useView(({ workload }) => workload.running && workload.writeRatio < 1);
   const hasReads = loadHasReads || total(data, 'reads') > total(data, 'writes') * READS_SHARE_MIN;
   const series = hasReads ? [WRITES, READS] : [WRITES];
-  const { writes = 0, reads = 0 } = currentRow(data) ?? {};
+  const { writes = 0, reads = 0, p99 } = data.current ?? {};
+  // A simulated disk and network have no latency to measure.
+  const hasLatency = !isSimulated && data.rows.some((row) => row.p99 !== null);
   return (
     <Chart
       title={isSimulated ? 'Simulated throughput' : 'Throughput'}
-      unit={hasReads ? '' : 'ops/s'}
+      unit="ops/s"
       testId="chart-throughput"
       data={data}
       series={series}
       format={shortCount}
       axisFormat={axisCount}
       axisMin={10}
+      hasMarkerLabels
+      hasTimeAxis={hasTimeAxis}
     >
-      {hasReads ? (
-        <span className="chart-legend">
-          {series.map((line) => (
-            <LegendItem key={line.key} series={{ ...line, name: `${line.name}/s` }} />
-          ))}
-        </span>
-      ) : null}
       <b className="chart-value" data-testid="operations">
         {fallback ?? shortCount(Math.round(writes + (hasReads ? reads : 0)))}
       </b>
+      {hasLatency ? (
+        <span className="chart-latency" title="p99 write latency on the leader">
+          p99 latency{' '}
+          <b data-testid="latency">{fallback === null && writes > 0 ? latency(p99 ?? 0) : UNKNOWN}</b>
+        </span>
+      ) : null}
     </Chart>
   );
 }
@@ -77,10 +80,8 @@ function rateWithoutSample({ samples, at }: ClusterView): string | null {
   return at - sample.at > STALE_MS ? '0' : null;
 }
 
-function LagChart({ data }: { data: ChartData }) {
+function LagChart({ data, series }: { data: ChartData; series: readonly Series[] }) {
   const reason = useView(noLagReason);
-  // The header names the node that is furthest behind, so the lines need no dashes.
-  const series = nodeSeries(data.rows, 'lag').map((line) => ({ ...line, dash: '0' }));
   return (
     <Chart
       title="Replication lag"
@@ -93,16 +94,16 @@ function LagChart({ data }: { data: ChartData }) {
       axisMin={2 * NORMAL_LAG_ENTRIES}
       empty={series.length === 0 ? reason : null}
     >
-      <WorstLag row={data.rows.at(-1)} />
+      <WorstLag data={data} />
     </Chart>
   );
 }
 
-/** Reads the same view as the cards, so that both show one value. Only `row` has the lag of a restarting node. */
-function WorstLag({ row }: { row: ChartRow | undefined }) {
+/** Reads the same view as the cards, so that both show one value. Only `current` has the lag of a restarting node. */
+function WorstLag({ data: { current, down } }: { data: ChartData }) {
   const [worst] = [...assess(useStageView()).lag]
     .flatMap(([nodeId, lag]) => {
-      const entries = lag ?? row?.[`lag${nodeId}`];
+      const entries = lag ?? current?.[`lag${nodeId}`];
       return entries === undefined ? [] : { nodeId, entries };
     })
     .sort((left, right) => right.entries - left.entries);
@@ -111,7 +112,7 @@ function WorstLag({ row }: { row: ChartRow | undefined }) {
     <b
       className="chart-value"
       data-testid="lag"
-      style={isBehind ? { color: nodeColour(worst.nodeId) } : undefined}
+      style={isBehind && down.includes(worst.nodeId) ? { color: 'var(--dead)' } : undefined}
     >
       {isBehind ? <small>{fittingName(worst.nodeId)} </small> : null}
       {worst === undefined ? UNKNOWN : fitted(worst.entries)}

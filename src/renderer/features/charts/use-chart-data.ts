@@ -6,9 +6,11 @@ import type { Outage } from '../../../../engine/analysis/model/fault-result.ts';
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import { followedLeader } from '../../../../engine/analysis/model/membership.ts';
 import { SAMPLE_INTERVAL_MS } from '../../../../engine/analysis/reducer/rate-sampler.ts';
-import { useCluster, useTape, useView } from '../../store/panel-context.tsx';
-import { type ChartRow, chartRows, chartSpanMs, thinned } from './chart-data.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import { useCluster, useInterface, usePanel, useTape, useView } from '../../store/panel-context.tsx';
+import { type ChartRow, chartRows, chartSpanMs, currentRow, ROWS_MAX, thinned } from './chart-data.ts';
 import { type ChartMarker, chartMarkers } from './chart-markers.ts';
+import { type IncidentRows, incidentRows, incidentStart } from './incident-rows.ts';
 import { useRestingSamples } from './use-resting-samples.ts';
 
 export interface ChartData {
@@ -18,16 +20,23 @@ export interface ChartData {
   /** Whether the right edge is the present. */
   isNow: boolean;
   rows: readonly ChartRow[];
+  /** The values of the newest sample. A row may combine many samples. */
+  current: ChartRow | undefined;
+  /** The nodes that are down at the right edge. */
+  down: readonly NodeId[];
   markers: readonly ChartMarker[];
   gaps: readonly Outage[];
   /** The text to show while there are too few rows for a line. */
   empty: string | null;
 }
 
-/** More points than this cannot be distinguished. */
-const ROWS_MAX = 120;
+/** By cluster store. The rows outlive the charts, which an explanation or Present mode unmounts. */
+const liveIncidents = new WeakMap<object, IncidentRows>();
 
-export function useChartData(wantedMs: number): ChartData {
+/** Returns the last `wantedMs`. With `keepsIncident`, the span grows to include the incident of the result strip. */
+export function useChartData(wantedMs: number, { keepsIncident = false } = {}): ChartData {
+  const { store } = usePanel().cluster;
+  const dismissedKey = useInterface((state) => state.dismissedResult);
   const { samples, isResting } = useRestingSamples();
   const pastAt = useCluster((state) => state.pastAt);
   const feed = useView((view) => view.feed);
@@ -38,8 +47,18 @@ export function useChartData(wantedMs: number): ChartData {
   const markers = useMemo(() => chartMarkers(feed), [feed]);
   return useMemo(() => {
     const to = pastAt ?? samples.at(-1)?.at ?? 0;
-    const from = to - spanMs;
-    const rows = thinned(chartRows(samples, from - SAMPLE_INTERVAL_MS), spanMs / ROWS_MAX);
+    // Read without a subscription, so that the charts render once per sample and not once per batch.
+    const { view } = store.getState();
+    const startedAt = keepsIncident && view !== null ? incidentStart(view, dismissedKey) : null;
+    const previous = pastAt === null ? liveIncidents.get(store) : undefined;
+    const incident =
+      startedAt === null ? null : incidentRows(samples, { from: to - spanMs, to }, startedAt, previous);
+    if (incident !== null && pastAt === null) liveIncidents.set(store, incident);
+    const from = incident?.from ?? to - spanMs;
+    const since = from - SAMPLE_INTERVAL_MS;
+    const rows =
+      incident?.rows.filter(({ at }) => at >= since) ?? thinned(chartRows(samples, since), spanMs / ROWS_MAX);
+    const gaps = outagesOf({ outages, failovers }).filter((gap) => gap.from <= to && (gap.to ?? to) >= from);
     const waiting =
       pastAt === null ? 'Waiting for the first samples…' : 'No samples were recorded up to this time.';
     return {
@@ -48,10 +67,12 @@ export function useChartData(wantedMs: number): ChartData {
       isNow: pastAt === null && !isResting,
       rows,
       markers: markers.filter(({ at }) => at >= from && at <= to),
-      gaps: outagesOf({ outages, failovers }).filter((gap) => gap.from <= to && (gap.to ?? to) >= from),
+      gaps,
+      current: currentRow({ rows: chartRows(samples.slice(-2), since), gaps }),
+      down: view?.nodes.flatMap(({ process }) => (process.state === 'crashed' ? process.nodeId : [])) ?? [],
       empty: rows.length < 2 ? waiting : null,
     };
-  }, [samples, isResting, pastAt, spanMs, markers, outages, failovers]);
+  }, [samples, isResting, pastAt, spanMs, markers, outages, failovers, store, keepsIncident, dismissedKey]);
 }
 
 /** Explains why there is no lag to draw. */

@@ -104,14 +104,3 @@ export function fittingName(nodeId: NodeId): string {
   const name = nodeName(nodeId);
   return name.length <= NAME_CHARS_MAX ? name : briefName(nodeId);
 }
-
-/** The colour that means this node in charts and in the feed. */
-export function nodeColour(nodeId: NodeId): string {
-  return `var(--node-${((nodeId - 1) % 7) + 1})`;
-}
-
-/** Lines of different nodes differ by dash as well as by colour. */
-export function nodeDash(nodeId: NodeId): string {
-  const dashes = ['0', '9 2', '3 2', '9 2 3 2', '6 4', '12 4', '1 3'];
-  return dashes[(nodeId - 1) % dashes.length] ?? '0';
-}

@@ -15,6 +15,7 @@ test.each<[Mode['time'], Partial<Selection>, string | null, string | null]>([
   ['running', {}, 'charts', 'events'],
   ['running', { isPresenting: true }, 'charts', null],
   ['running', { inspected: 'why' }, null, 'inspector'],
+  ['running', { hasLesson: true }, 'charts', null],
   ['running', { hasLesson: true, inspected: 'details' }, null, 'details'],
   ['stepping', { isSandbox: true, hasSteps: true, hasReport: true }, 'steps', 'sandbox'],
   ['running', { hasSteps: true, hasReport: true }, 'steps', 'findings'],

@@ -20,6 +20,11 @@ import {
   rowsOfLine,
 } from '../../../../../src/renderer/features/charts/chart-markers.ts';
 import {
+  type IncidentRows,
+  incidentRows,
+} from '../../../../../src/renderer/features/charts/incident-rows.ts';
+import { endLabels, type Line, peakLabels } from '../../../../../src/renderer/features/charts/line-labels.ts';
+import {
   restingSamples,
   type ShownSamples,
 } from '../../../../../src/renderer/features/charts/use-resting-samples.ts';
@@ -204,4 +209,40 @@ test('nodes that exit together share one marker', () => {
     (nodeId, id): FeedItem => ({ id, at: START + id, source: 'process', nodeId, process: killed(nodeId) }),
   );
   expect(chartMarkers(feed).map(({ label }) => label)).toEqual(['n1, n2, n3 killed']);
+});
+
+test('an incident keeps its peak after its samples are evicted, until another incident replaces it', () => {
+  const all = Array.from({ length: 2000 }, (_, index) => ({
+    ...sample(index * 500, 100),
+    writeP99Ms: index === 61 ? 900 : 3,
+  }));
+  const show = (end: number, startedAt: number, previous?: IncidentRows) =>
+    incidentRows(all.slice(end - 50, end), { from: end * 500 - 20_000, to: end * 500 }, startedAt, previous);
+  let shown = show(70, 30_000);
+  for (let end = 80; end <= 2000; end += 10) shown = show(end, 30_000, shown);
+  expect(shown.from).toBeLessThan(30_000);
+  expect(shown.rows.filter(({ p99 }) => p99 === 900)).toHaveLength(1);
+  expect(shown.rows.length).toBeLessThan(130);
+  expect(show(2000, 999_000, shown).from).toBe(980_000);
+});
+
+test('nodes whose lines end together share a label, and a past peak gets its own', () => {
+  const lines = [
+    [99, 99],
+    [20, 100],
+    [60, 40],
+  ].map(
+    (ys, index): Line => ({
+      key: `lag${index + 1}`,
+      name: `n${index + 1}`,
+      colour: 'blue',
+      isNode: true,
+      points: ys.map((y, x) => ({ x: x * 200, y })),
+    }),
+  );
+  expect(endLabels(lines, 200)).toMatchObject([
+    { text: 'n1, n2', y: 100 },
+    { text: 'n3', y: 40 },
+  ]);
+  expect(peakLabels(lines, 0, 100)).toMatchObject([{ text: 'n2', y: 20 }]);
 });

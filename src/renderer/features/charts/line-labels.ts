@@ -1,0 +1,63 @@
+// Places the names of a chart's lines next to the lines.
+import type { Series } from './series.ts';
+
+export interface Line extends Series {
+  /** In pixels. A null `y` interrupts the line. */
+  points: { x: number; y: number | null }[];
+}
+
+interface LineLabel {
+  text: string;
+  colour: string;
+  x: number;
+  y: number;
+  anchor: 'start' | 'end';
+}
+
+/** The width of the labels to the right of a plot. */
+export const LINE_LABELS_PX = 48;
+const HEIGHT_PX = 11;
+const CHARACTERS_MAX = 7;
+
+/** Labels the lines at their right ends. Nodes whose lines end together share a label; other labels move apart. */
+export function endLabels(lines: readonly Line[], right: number): LineLabel[] {
+  const ends = lines.flatMap((line) => {
+    const y =
+      line.points.at(-1)?.y ?? (line.isNode ? null : line.points.findLast((point) => point.y !== null)?.y);
+    return typeof y === 'number' ? { line, y } : [];
+  });
+  const groups: { line: Line; y: number; names: string[] }[] = [];
+  for (const { line, y } of ends.sort((a, b) => b.y - a.y)) {
+    const group = groups.find(
+      (other) => line.isNode && other.line.colour === line.colour && other.y - y < HEIGHT_PX,
+    );
+    if (group === undefined) groups.push({ line, y, names: [line.name] });
+    else group.names.push(line.name);
+  }
+  let below = Number.POSITIVE_INFINITY;
+  return groups.map(({ line, y, names }, position) => {
+    const roomAbove = (groups.length - position - 0.5) * HEIGHT_PX;
+    below = Math.max(roomAbove, Math.min(y, below - HEIGHT_PX));
+    const joined = names.sort().join(', ');
+    const text = names.length > 1 && joined.length > CHARACTERS_MAX ? `${names.length} nodes` : joined;
+    return { text, colour: line.colour, x: right + 4, y: below, anchor: 'start' };
+  });
+}
+
+/** Labels the past peaks of nodes, which the label at the end of the line does not identify. Higher peaks win. */
+export function peakLabels(lines: readonly Line[], left: number, bottom: number): LineLabel[] {
+  const peaks = lines.flatMap(({ isNode, points, name, colour }): LineLabel[] => {
+    const visible = isNode ? points.filter(({ x }) => x >= left) : [];
+    const y = Math.min(...visible.map((point) => point.y ?? bottom));
+    const x = visible.find((point) => point.y === y)?.x;
+    if (x === undefined || (points.at(-1)?.y ?? bottom) - y < 1.5 * HEIGHT_PX) return [];
+    const fitsLeft = x - left > LINE_LABELS_PX;
+    return [{ text: name, colour, x: x + (fitsLeft ? -6 : 6), y, anchor: fitsLeft ? 'end' : 'start' }];
+  });
+  const labels: LineLabel[] = [];
+  for (const peak of peaks.sort((a, b) => a.y - b.y)) {
+    if (labels.every(({ x, y }) => Math.abs(x - peak.x) > LINE_LABELS_PX || peak.y - y >= HEIGHT_PX))
+      labels.push(peak);
+  }
+  return labels;
+}
