@@ -24,9 +24,8 @@ export interface PlotProps {
   axisFormat: (value: number) => string;
   /** The axis reaches at least this value, so that noise stays flat. */
   axisMin: number;
-  /** Charts that are shown together label their markers and their time axis once. */
+  /** Charts that are shown together label their markers once. */
   hasMarkerLabels?: boolean;
-  hasTimeAxis?: boolean;
 }
 
 const MARKER_COLOURS: Record<ChartMarker['kind'], string> = {
@@ -39,6 +38,8 @@ const MARKER_COLOURS: Record<ChartMarker['kind'], string> = {
 const LABEL_ROW_PX = 12;
 /** A lower plot has one row of marker labels instead of two. */
 const TWO_ROWS_MIN_PX = 64;
+/** With less room below the marker labels, the time axis is omitted. */
+const TIME_AXIS_MIN_PX = 50;
 const BOTTOM_PX = 16;
 /** A line is interrupted where samples are missing for this long, and for a visible part of the span. */
 const HOLE_MS = 30_000;
@@ -47,7 +48,7 @@ const GAP_WIDTH_MIN_PX = 5;
 const NEAR_SHARE = 0.02;
 
 export function Plot(props: PlotProps) {
-  const { data, series, axisFormat, axisMin, hasMarkerLabels = false, hasTimeAxis = true } = props;
+  const { data, series, axisFormat, axisMin, hasMarkerLabels = false } = props;
   const { from, to, markers, gaps } = data;
   const { tape } = usePanel();
   const { ref, size } = useSize<HTMLDivElement>();
@@ -61,6 +62,7 @@ export function Plot(props: PlotProps) {
   const right = width - LINE_LABELS_PX;
   const labelRows = hasMarkerLabels ? (height < TWO_ROWS_MIN_PX ? 1 : 2) : 0;
   const top = labelRows * LABEL_ROW_PX + 6;
+  const hasTimeAxis = height - top >= TIME_AXIS_MIN_PX;
   const bottom = height - (hasTimeAxis ? BOTTOM_PX : 6);
   const xOf = (at: number): number => left + ((at - from) / (to - from)) * (right - left);
   const yOf = (value: number): number => bottom - (value / (ticks.at(-1) ?? highest)) * (bottom - top);

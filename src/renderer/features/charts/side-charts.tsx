@@ -9,7 +9,7 @@ import { useIsSimulated, useView } from '../../store/panel-context.tsx';
 import { fitted } from '../topology/card-content.ts';
 import { useStageView } from '../topology/use-stage-view.ts';
 import { Chart } from './chart.tsx';
-import { nodeSeries, READS, type Series, WRITES } from './series.ts';
+import { nodeSeries, READS, WRITES } from './series.ts';
 import { type ChartData, noLagReason, useChartData } from './use-chart-data.ts';
 
 const SPAN_MS = 20_000;
@@ -24,16 +24,15 @@ const READS_SHARE_MIN = 0.5;
 
 export const SideCharts = memo(function SideCharts() {
   const data = useChartData(useView(paceOf) === undefined ? SPAN_MS : SLOW_SPAN_MS, { keepsIncident: true });
-  const lag = nodeSeries(data, 'lag');
   return (
     <div className="side-charts">
-      <ThroughputChart data={data} hasTimeAxis={lag.length === 0} />
-      <LagChart data={data} series={lag} />
+      <ThroughputChart data={data} />
+      <LagChart data={data} />
     </div>
   );
 });
 
-function ThroughputChart({ data, hasTimeAxis }: { data: ChartData; hasTimeAxis: boolean }) {
+function ThroughputChart({ data }: { data: ChartData }) {
   const fallback = useView(rateWithoutSample);
   const isSimulated = useIsSimulated();
   const loadHasReads = useView(({ workload }) => workload.running && workload.writeRatio < 1);
@@ -53,7 +52,6 @@ function ThroughputChart({ data, hasTimeAxis }: { data: ChartData; hasTimeAxis: 
       axisFormat={axisCount}
       axisMin={10}
       hasMarkerLabels
-      hasTimeAxis={hasTimeAxis}
     >
       <b className="chart-value" data-testid="operations">
         {fallback ?? shortCount(Math.round(writes + (hasReads ? reads : 0)))}
@@ -80,7 +78,8 @@ function rateWithoutSample({ samples, at }: ClusterView): string | null {
   return at - sample.at > STALE_MS ? '0' : null;
 }
 
-function LagChart({ data, series }: { data: ChartData; series: readonly Series[] }) {
+function LagChart({ data }: { data: ChartData }) {
+  const series = nodeSeries(data, 'lag');
   const reason = useView(noLagReason);
   return (
     <Chart

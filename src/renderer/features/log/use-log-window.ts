@@ -32,12 +32,11 @@ export function useLogWindow(logs: Logs, grid: CellGrid) {
   const replays = useTape((state) => state.replays);
   const clusterId = useView((view) => view.clusterId);
   const lessonTitle = useView((view) => view.lesson?.title);
-  const incidentId = useView((view) => view.faultResult?.id);
   // biome-ignore lint/correctness/useExhaustiveDependencies: each of these changes makes the end of the log relevant again.
   useEffect(() => {
     setStay(null);
     setChosen(null);
-  }, [recording, clusterId, replays, lessonTitle, incidentId]);
+  }, [recording, clusterId, replays, lessonTitle]);
   const entriesPerCell = useFollowScale(grid);
   const ends = endsOf(logs);
   // In the past the log may not reach so far yet.
