@@ -13,6 +13,7 @@ import type { FindingView } from './finding-view.ts';
 import type { LessonView } from './lesson-view.ts';
 
 export type { LessonLine, LessonStall, LessonTally, LessonView } from './lesson-view.ts';
+
 import { DEFAULT_TIMING, type ElectionTiming } from '../../protocol/control/election-timing.ts';
 import type { ResultSummary } from './result-history.ts';
 

@@ -1,11 +1,11 @@
 // The result of the faults that the user has injected: what was injected, what was observed afterwards, and the measured
 // verdict. It holds typed values only. All times are Unix times in milliseconds.
 
+import type { ElectionTiming } from '../../protocol/control/election-timing.ts';
 import type { DiskFault, LinkFault } from '../../protocol/control/faults.ts';
 import type { Alarm } from '../../protocol/control/node-status.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { ExitCause } from './exit-cause.ts';
-import type { ElectionTiming } from '../../protocol/control/election-timing.ts';
 
 /**
  * One incident. It begins with a fault, and further faults join it until it has ended. The backend does not report

@@ -16,9 +16,9 @@ import type {
 } from '../model/cluster-view.ts';
 import { FAILOVERS_MAX, FEED_MAX, RECOVERY_NOTES_MAX, SAMPLES_MAX } from '../model/cluster-view.ts';
 import { reconciled, withEntries, withTold } from '../model/log-progress.ts';
+import { withResult } from '../model/result-history.ts';
 import { isReplayedChange } from './replayed-change.ts';
 import { trimFeed } from './trim-feed.ts';
-import { withResult } from '../model/result-history.ts';
 
 export const IDLE_WORKLOAD: WorkloadStatus = {
   running: false,

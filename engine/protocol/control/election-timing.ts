@@ -105,12 +105,14 @@ export function timingError(timing: ElectionTiming, pace: number): string | null
 }
 
 /** Returns the likely drawback of a valid timing, or null. */
-export function timingWarning({
-  electionTimeoutMs: [min, max],
-  preVote,
-  fastDetection,
-}: ElectionTiming): string | null {
-  if (!preVote && max - min < 20) return 'With so little randomness, split votes can repeat for a long time.';
+export function timingWarning(
+  { electionTimeoutMs: [min, max], preVote, fastDetection }: ElectionTiming,
+  pace: number,
+): string | null {
+  // A slowed cluster also delays its messages, so candidates need a larger lead.
+  const spreadMsMin = pace === 1 ? 20 : 40;
+  if (!preVote && max - min < spreadMsMin)
+    return 'With so little randomness, split votes can repeat for a long time.';
   if (!fastDetection && min < 100)
     return 'With so short a timeout, a busy machine can depose a healthy leader.';
   return min >= 5000 ? 'With so long a timeout, requests can time out before a leader is elected.' : null;

@@ -1,7 +1,7 @@
 // The configuration that a node is started with: its schema, defaults and errors.
 import { z } from 'zod';
-import { ADDRESS_FORMAT, addressParts, NODE_ID_MAX, PORT_MAX, STORABLE_ADDRESS } from './member-address.ts';
 import { DEFAULT_TIMING, TIMING_BOUNDS_MS } from './election-timing.ts';
+import { ADDRESS_FORMAT, addressParts, NODE_ID_MAX, PORT_MAX, STORABLE_ADDRESS } from './member-address.ts';
 
 const port = z.number().int().min(0).max(PORT_MAX);
 const nodeId = z.number().int().min(1).max(NODE_ID_MAX);

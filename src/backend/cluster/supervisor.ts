@@ -6,6 +6,7 @@ import { LocalCluster, type LocalClusterOptions } from '../../../engine/cluster/
 import type { ManagedNode, ManagedNodeListener } from '../../../engine/cluster/local/managed-node.ts';
 import { Stepper } from '../../../engine/cluster/local/stepper.ts';
 import type { NodeAction } from '../../../engine/protocol/control/control.ts';
+import { DEFAULT_TIMING, timingError } from '../../../engine/protocol/control/election-timing.ts';
 import type { EntriesRead } from '../../../engine/protocol/control/entry-view.ts';
 import type { NodeFaults } from '../../../engine/protocol/control/faults.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
@@ -25,7 +26,6 @@ import { FaultInjection, type FaultListener } from './fault-injection.ts';
 import { NodeChanges } from './node-changes.ts';
 import { panelSettings } from './panel-settings.ts';
 import { type Timing, timingWords, USUAL_TIMING, withoutPace, withPace, withTiming } from './timing.ts';
-import { DEFAULT_TIMING, timingError } from '../../../engine/protocol/control/election-timing.ts';
 
 export interface SupervisorOptions
   extends Omit<LocalClusterOptions, 'settings'>,

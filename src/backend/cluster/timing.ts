@@ -2,17 +2,17 @@
 // watched: the settings with which they start, and a delay on every link.
 
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { LinkEffect, LinkFault, NodeFaults } from '../../../engine/protocol/control/faults.ts';
-import { type NodeConfigInput, nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
-import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
-import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
 import {
   DEFAULT_TIMING,
   describeTiming,
   type ElectionTiming,
 } from '../../../engine/protocol/control/election-timing.ts';
+import type { LinkEffect, LinkFault, NodeFaults } from '../../../engine/protocol/control/faults.ts';
+import { type NodeConfigInput, nodeConfigSchema } from '../../../engine/protocol/control/node-config.ts';
+import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import { PACE_FAULT } from '../../../engine/protocol/control/pace.ts';
 import type { ProcessView } from '../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
 
 export interface Timing {
   /** From 1, which is as fast as the machine, to PACE_MAX. */

@@ -2,17 +2,6 @@
 
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
-import type { NodeId } from '../../../engine/raft/types.ts';
-import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
-import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
-import { counted } from '../../shared/console/counted.ts';
-import type { WorkloadRequest } from '../../shared/contract.ts';
-import { campaign } from '../cluster/campaign.ts';
-import { END_IT, type MemberChanges } from '../cluster/member-changes.ts';
-import type { Supervisor } from '../cluster/supervisor.ts';
-import { type ClusterCommand, done, nodeOf } from './console.ts';
-import { memberLines } from './console-status.ts';
-import { performFault } from './fault-commands.ts';
 import {
   DEFAULT_TIMING,
   describeTiming,
@@ -21,7 +10,18 @@ import {
   presetOf,
   timingWarning,
 } from '../../../engine/protocol/control/election-timing.ts';
+import type { NodeId } from '../../../engine/raft/types.ts';
+import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
+import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
+import { counted } from '../../shared/console/counted.ts';
+import type { WorkloadRequest } from '../../shared/contract.ts';
+import { campaign } from '../cluster/campaign.ts';
+import { END_IT, type MemberChanges } from '../cluster/member-changes.ts';
+import type { Supervisor } from '../cluster/supervisor.ts';
 import type { Timing } from '../cluster/timing.ts';
+import { type ClusterCommand, done, nodeOf } from './console.ts';
+import { memberLines } from './console-status.ts';
+import { performFault } from './fault-commands.ts';
 
 export interface ClusterCommandsOptions {
   supervisor: Supervisor;
@@ -254,7 +254,7 @@ function timingLines({ pace, timeouts, election = DEFAULT_TIMING }: Timing): Con
   const notes = Object.entries(timeouts).map(
     ([id, ms]) => `The lesson fixes the timeout of n${id} at ${ms} ms`,
   );
-  const warning = timingWarning(election);
+  const warning = timingWarning(election, pace);
   if (warning !== null) notes.push(`${warning} Run "timing default" to restore the default`);
   return [
     ...done(`${name}: ${describeTiming(election)}`),

@@ -46,10 +46,10 @@ export const commandSchema: z.ZodType<ConsoleCommand> = z.discriminatedUnion('ty
   of(['pace'], { factor: positive.max(PACE_MAX) }),
   of(['timing'], {
     settings: z.strictObject({
-      electionTimeoutMs: z.tuple([positive, positive]),
-      heartbeatIntervalMs: positive,
-      preVote: z.boolean(),
-      fastDetection: z.boolean(),
+      electionTimeoutMs: z.tuple([positive, positive]).exactOptional(),
+      heartbeatIntervalMs: positive.exactOptional(),
+      preVote: z.boolean().exactOptional(),
+      fastDetection: z.boolean().exactOptional(),
     }),
     pace: positive.max(PACE_MAX).optional(),
   }),

@@ -32,8 +32,8 @@ import { parseOperationCommand, parseScan, parseTransaction, parseWatch } from '
 import { splitWords, type Word } from './line.ts';
 import { LOAD_OPTIONS } from './options.ts';
 import { parseStepCommand } from './step-grammar.ts';
-import { unknownCommand } from './unknown-command.ts';
 import { parseTiming } from './timing-grammar.ts';
+import { unknownCommand } from './unknown-command.ts';
 
 const SEED_MAX = 2 ** 32 - 1;
 /** Room for the largest bulk-set. */

@@ -9,6 +9,11 @@ import {
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import { NODES_MAX } from '../../../engine/analysis/model/membership.ts';
 import { damagesMajority, needsRepair } from '../../../engine/analysis/model/quorum.ts';
+import {
+  DEFAULT_TIMING,
+  isSameTiming,
+  timingError,
+} from '../../../engine/protocol/control/election-timing.ts';
 import { diskFaultCost, type LinkFault } from '../../../engine/protocol/control/faults.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { killLeaderRefusal } from '../failover-experiment.ts';
@@ -16,11 +21,6 @@ import type { Mode } from '../mode.ts';
 import { type ConsoleCommand, findTarget, type NodeTarget } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { memberObstacle } from './member-obstacle.ts';
-import {
-  DEFAULT_TIMING,
-  isSameTiming,
-  timingError,
-} from '../../../engine/protocol/control/election-timing.ts';
 
 export const RULES_LOCKED =
   'The rules cannot be changed or reset during a challenge. Undo your moves, or close the lesson.';

@@ -42,9 +42,11 @@ function Comparison() {
         </Dialog.Close>
       </div>
       <Dialog.Description className="text-dim">
-        {results.length < 2
-          ? 'Change the timing and repeat the fault to add a row.'
-          : 'Each row is one measurement, newest first. Results vary, so repeat a fault several times.'}
+        {results.length === 0
+          ? 'There are no results yet. Each fault on your own cluster adds one.'
+          : results.length === 1
+            ? 'Change the timing and repeat the fault to add a row.'
+            : 'Each row is one measurement, newest first. Results vary, so repeat a fault several times.'}
         {results.length === RESULTS_MAX ? ` Only the last ${RESULTS_MAX} are kept.` : null}
       </Dialog.Description>
       <table data-testid="comparison">
@@ -72,6 +74,7 @@ function Row({
   longestMs: number;
 }) {
   const { timing, pace, nodes } = result.setup;
+  const preset = timing && presetOf(timing);
   const share = outageMs(result) / longestMs;
   return (
     <tr>
@@ -80,7 +83,7 @@ function Row({
         {faultHeadline(result)} <small>{counted(nodes, 'node')}</small>
       </td>
       <td className="compare-timing">
-        {timing === null ? 'etcd nodes' : (presetOf(timing)?.label ?? 'Custom')}
+        {timing === null ? 'etcd nodes' : preset ? `${preset.label} preset` : 'Custom'}
         {pace === 1 ? null : `, ${pace}× slower`} <small>{timing && describeTiming(timing)}</small>
       </td>
       <td className="compare-outage">

@@ -2,12 +2,13 @@
 import { Button, type ButtonProps } from '../../components/button.tsx';
 import { usePanel, useView } from '../../store/panel-context.tsx';
 
-export function CompareButton({ size = 'small' }: Pick<ButtonProps, 'size'>) {
+export function CompareButton(props: Pick<ButtonProps, 'size' | 'onClickCapture'>) {
   const { ui } = usePanel();
   const hasResults = useView(({ results }) => results !== undefined);
   return hasResults ? (
     <Button
-      size={size}
+      size="small"
+      {...props}
       aria-haspopup="dialog"
       data-no-image
       onClick={() => ui.setState({ overlay: 'compare' })}

@@ -1,7 +1,7 @@
 // The Timing button of the top bar. Its label names every setting that differs from the default.
 import { ChevronDown } from 'lucide-react';
 import { Popover } from 'radix-ui';
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import { paceOf, timingOf } from '../../../../engine/analysis/model/cluster-view.ts';
 import { describeTiming, presetOf } from '../../../../engine/protocol/control/election-timing.ts';
 import { Button } from '../../components/button.tsx';
@@ -10,13 +10,16 @@ import { TimingForm } from './timing-form.tsx';
 
 export function TimingControl() {
   const [isOpen, setOpen] = useState(false);
+  const trigger = useRef<HTMLButtonElement>(null);
+  // The comparison closes the form, so it must return the focus to the trigger.
+  const focusTrigger = (): void => trigger.current?.focus();
   const isStepping = useView(({ step }) => step !== undefined);
   // The form starts again from the cluster's settings whenever they change.
   const formKey = useView((view) => `${paceOf(view)} ${describeTiming(timingOf(view))}`);
   return (
     <Popover.Root open={isOpen} onOpenChange={setOpen}>
       <Popover.Trigger asChild>
-        <Button data-testid="timing">
+        <Button ref={trigger} data-testid="timing">
           Timing {isStepping ? <span className="timing-label">Step</span> : <TimingLabel />}
           <ChevronDown size={13} />
         </Button>
@@ -29,7 +32,7 @@ export function TimingControl() {
           collisionPadding={8}
           aria-label="Timing"
         >
-          <TimingForm key={formKey} onDone={() => setOpen(false)} />
+          <TimingForm key={formKey} onCompare={focusTrigger} onDone={() => setOpen(false)} />
         </Popover.Content>
       </Popover.Portal>
     </Popover.Root>

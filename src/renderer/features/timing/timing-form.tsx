@@ -16,7 +16,7 @@ import { ElectionFields } from './election-fields.tsx';
 
 const SLOW_FACTOR = 20;
 
-export function TimingForm({ onDone }: { onDone: () => void }) {
+export function TimingForm({ onDone, onCompare }: { onDone: () => void; onCompare: () => void }) {
   const { perform } = useActions();
   const activePace = useView(paceOf) ?? 1;
   const activeTiming = useView(timingOf);
@@ -91,10 +91,10 @@ export function TimingForm({ onDone }: { onDone: () => void }) {
       <footer>
         <p>A change restarts all nodes and clears faults. Data is kept.</p>
         <output className={error === null ? 'text-warn' : 'text-bad'}>
-          {error ?? timingWarning(timing)}
+          {error ?? timingWarning(timing, pace)}
         </output>
         <div className="flex flex-wrap gap-2">
-          <CompareButton size="normal" />
+          <CompareButton size="normal" onClickCapture={onCompare} />
           <Button
             className="ml-auto"
             disabled={

@@ -146,6 +146,7 @@ function windowItems({ actions, ui, tape }: Panel, { cluster, time, host }: Mode
     hasLive && time === 'past' && item('Back to live', () => tape.live(), 'Esc'),
     hasLessons && item('Lessons…', open('lessons'), 'guided experiments'),
     hasLessons && item('Save as lesson', () => void actions.saveLesson(), 'from recent console commands'),
+    cluster === 'own' && item('Compare results', open('compare'), 'with their timing'),
     gap !== undefined && item('Replay the last failover slowly', () => void tape.replayFailover(gap)),
     item('Open a recording…', () => pickFile((file) => void actions.openRecording(file))),
     canSave && item('Save the last 10 minutes as a recording', save('recording')),

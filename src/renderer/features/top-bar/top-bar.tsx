@@ -19,10 +19,10 @@ import { SaveAsPage } from '../links/save-as-page.tsx';
 import { LoadControl } from '../load/load-control.tsx';
 import { RecordingsMenu } from '../recordings/recordings-menu.tsx';
 import { HoldControl } from '../step/lab-controls.tsx';
+import { TimingControl, TimingLabel } from '../timing/timing-control.tsx';
 import { HealthSummary } from './health.tsx';
 import { JudgementBadge } from './judgement-badge.tsx';
 import { MoreMenu } from './more-menu.tsx';
-import { TimingControl, TimingLabel } from '../timing/timing-control.tsx';
 import { TestSummary } from './test-summary.tsx';
 
 export function TopBar() {

@@ -14,11 +14,11 @@ import { LogPanel } from '../log/log-panel.tsx';
 import { MembersPanel } from '../members/members-panel.tsx';
 import { CallTable } from '../messages/call-table.tsx';
 import { MessagesPanel } from '../messages/messages-panel.tsx';
+import { CompareDialog } from '../results/compare-dialog.tsx';
 import { RulesPopover } from '../step/rules-popover.tsx';
 import { SandboxPanel } from '../step/sandbox-panel.tsx';
 import { StepPanel } from '../step/step-panel.tsx';
 import { CommandPalette } from '../top-bar/command-palette.tsx';
-import { CompareDialog } from '../results/compare-dialog.tsx';
 
 export const PARTS = {
   AttachDialog,

@@ -1,13 +1,13 @@
 import { fireEvent, screen } from '@testing-library/react';
 import { expect, test } from 'vitest';
-import { TimingControl } from '../../../../../src/renderer/features/timing/timing-control.tsx';
+import { App } from '../../../../../src/renderer/app.tsx';
 import { atPace } from '../../../../../src/renderer/model/text/format.ts';
 import { openPanel } from '../../open-panel.tsx';
 
 const click = (name: string) => fireEvent.click(screen.getByText(name, { selector: 'button' }));
 
 test('Slow restarts the nodes only when the form is submitted', async () => {
-  const { bridge } = await openPanel(<TimingControl />);
+  const { bridge } = await openPanel(<App />);
   for (const name of ['Timing', 'Slow']) click(name);
   expect(bridge.commands).toEqual([]);
   click('Restart nodes');
@@ -15,7 +15,7 @@ test('Slow restarts the nodes only when the form is submitted', async () => {
 });
 
 test('the form blocks an impossible timing, and only warns of a bad one', async () => {
-  const { bridge } = await openPanel(<TimingControl />);
+  const { bridge } = await openPanel(<App />);
   const setMaximum = (value: string) =>
     fireEvent.change(screen.getByLabelText(/^Maximum/), { target: { value } });
   for (const name of ['Timing', 'Raft paper']) click(name);
