@@ -75,7 +75,7 @@ function describeProcess(process: ProcessView, before?: ProcessState): Descripti
   const nodeIds = [nodeId];
   if (state === before) return null;
   if (exitedForTiming(process) && (state === 'crashed' || before === 'crashed'))
-    return state === 'crashed' ? { kind: 'recovery', label: 'speed changed' } : null;
+    return state === 'crashed' ? { kind: 'recovery', label: 'timing changed' } : null;
   const isKilled = exit !== null && exitCause(exit) === 'killed';
   if (state === 'crashed')
     return { kind: 'kill', nodeIds, label: isKilled ? 'killed' : exit?.code ? 'crashed' : 'down' };

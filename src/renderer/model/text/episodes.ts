@@ -235,7 +235,7 @@ function outageHeadline(episode: Episode): Headline {
     ends.length > 0 &&
     ends.every((item) => item.source === 'process' && exitedForTiming(item.process))
   )
-    return { text: `${names} restarted for a change of speed`, tone: 'plain' };
+    return { text: `${names} restarted for a change of timing`, tone: 'plain' };
   if (to === null) return { text: openOutageWords(episode), tone: 'bad' };
   const state = first?.process.state;
   const hasDied = items.some((item) => item.source === 'process' && item.process.state === 'crashed');

@@ -189,7 +189,7 @@ test('a change of speed gets one marker, and a later kill gets its own', () => {
     nodeId: process.nodeId,
     process,
   }));
-  expect(chartMarkers(feed as FeedItem[]).map(({ label }) => label)).toEqual(['speed changed', 'n2 killed']);
+  expect(chartMarkers(feed as FeedItem[]).map(({ label }) => label)).toEqual(['timing changed', 'n2 killed']);
 });
 
 test("a marker's line skips the row in which it would cross another label", () => {
