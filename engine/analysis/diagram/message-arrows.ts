@@ -131,7 +131,9 @@ function arrowOf(
   // Nothing is drawn over the names.
   const edges = { left: GUTTER_PX, right: input.width - RIGHT_PX };
   const [start, last] = [clipped(first, end, edges), clipped(end, first, edges)];
-  const colour = lost ? 'dead' : ROLE_COLOURS[roleAt(input.outline.spans, from, sentAt)];
+  const colour = lost
+    ? 'dead'
+    : (input.colourOf?.(message) ?? ROLE_COLOURS[roleAt(input.outline.spans, from, sentAt)]);
   // The line is solid when both nodes have reported the message.
   const isSolid = message.sentAt !== null && message.receivedAt !== null && !lost;
   const line: Shape = {

@@ -122,12 +122,12 @@ export interface FaultVerdict {
 
 /** Measured by the app's own clients. Without writes, the failover stopwatch measures a leader's loss with reads. */
 export type WriteAvailability =
-  /** No client wrote during the incident, or during its failovers, so nothing was measured. */
-  | { kind: 'noWrites' }
+  /** No client wrote during the incident, or during its failovers. `leaderlessMs` is the total duration of those. */
+  | { kind: 'noWrites'; leaderlessMs?: number }
   /** Writes were acknowledged throughout. `longestMs` is the longest time that a write waited while none was acknowledged. */
   | { kind: 'noGap'; longestMs: number }
-  /** The cluster has been unable to commit since `since`. */
-  | { kind: 'unavailable'; since: number }
+  /** The cluster has been unable to commit since `since`. `isIdle`: no write has been attempted meanwhile. */
+  | { kind: 'unavailable'; since: number; isIdle?: true }
   /** Writes were unavailable `count` times, for `totalMs` in total. */
   | { kind: 'gap'; totalMs: number; count: number };
 

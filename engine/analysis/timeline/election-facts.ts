@@ -243,7 +243,7 @@ function endOf(
     .filter(({ how }) => how !== 'handedOver' || !hasKept)
     .sort((left, right) => PRIORITY.indexOf(left.how) - PRIORITY.indexOf(right.how))[0];
   if (end !== undefined) {
-    const at = Math.min(end.at, noticedAt(end, campaigns, votes.length));
+    const at = Math.min(killedAt(end, cause) ?? end.at, noticedAt(end, campaigns, votes.length));
     if (end.how === 'lostQuorum') return { ...end, at, toldAt: end.at };
     // It was deposed by what the others did, and not before.
     if (end.how === 'deposed') return end;
@@ -264,6 +264,14 @@ function noticedAt({ how, at }: LeaderEnd, campaigns: readonly Campaign[], major
   const isBacked = ({ answers }: Campaign) =>
     answers.filter(({ granted }) => granted).length >= Math.max(1, majority - 1);
   return campaigns.find((campaign) => campaign.at >= since && isBacked(campaign))?.at ?? at;
+}
+
+/** Returns the time at which the user sent SIGKILL. The exit is reported later, often after the first campaign. */
+function killedAt(end: LeaderEnd, cause: Episode | null): number | undefined {
+  if (end.how !== 'died' || !end.isKilled) return undefined;
+  return cause?.items.findLast(
+    ({ source, at }) => source === 'userAction' && at <= end.at && end.at - at < LATE_MS,
+  )?.at;
 }
 
 /** The leader has chosen a successor, and has not stepped down. */

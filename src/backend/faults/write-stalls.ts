@@ -73,10 +73,11 @@ export class WriteStalls {
     const isDuring = ({ to }: Outage): boolean => to === null || to > startedAt;
     const [outages, gaps] = [this.outages.filter(isDuring), outagesOf({ failovers }).filter(isDuring)];
     const open = [...outages, ...gaps].find(({ to }) => to === null);
-    if (open !== undefined) return { kind: 'unavailable', since: open.from };
-    const totalMs = outages.reduce((sum, { from, to }) => sum + ((to ?? from) - from), 0);
-    if (outages.length > 0) return { kind: 'gap', count: outages.length, totalMs };
-    if (this.longestMs === null || gaps.length > 0) return { kind: 'noWrites' };
+    if (open !== undefined)
+      return { kind: 'unavailable', since: open.from, ...(gaps.includes(open) && { isIdle: true }) };
+    if (outages.length > 0) return { kind: 'gap', count: outages.length, totalMs: totalMsOf(outages) };
+    if (gaps.length > 0) return { kind: 'noWrites', leaderlessMs: totalMsOf(gaps) };
+    if (this.longestMs === null) return { kind: 'noWrites' };
     return { kind: 'noGap', longestMs: Math.ceil(this.longestMs) };
   }
 
@@ -106,6 +107,10 @@ function canCommit(view: View, hasFailed: boolean): boolean {
     return { ...node, status: { ...status, alarms: status.alarms.filter((alarm) => alarm !== 'diskHung') } };
   });
   return leaderOf(view) !== null && quorumState({ nodes }).obstacle === null;
+}
+
+function totalMsOf(periods: readonly Outage[]): number {
+  return periods.reduce((sum, { from, to }) => sum + ((to ?? from) - from), 0);
 }
 
 function merge(periods: readonly Outage[]): Outage[] {

@@ -9,6 +9,8 @@ export interface Selection {
   /** There are findings, or the outcome of a test. */
   hasReport: boolean;
   hasSteps: boolean;
+  /** There is an election that the result strip does not draw. */
+  hasElection: boolean;
   /** Also true for the recording of a sandbox. */
   isSandbox: boolean;
 }
@@ -16,7 +18,7 @@ export interface Selection {
 /** The panels of the right column. A lesson is shown below both. */
 interface Layout {
   upper: 'steps' | 'findings' | 'charts' | null;
-  lower: 'details' | 'inspector' | 'findings' | 'sandbox' | 'events' | null;
+  lower: 'details' | 'inspector' | 'findings' | 'sandbox' | 'election' | 'events' | null;
 }
 
 export function layoutOf(mode: Mode, selection: Selection): Layout {
@@ -30,7 +32,8 @@ export function layoutOf(mode: Mode, selection: Selection): Layout {
 function restingLayout({ time }: Mode, selection: Selection): Layout {
   const { hasLesson, hasReport, hasSteps, isSandbox, isPresenting } = selection;
   const upper = hasSteps ? 'steps' : 'charts';
-  const lower = isPresenting ? null : 'events';
+  const log = isPresenting ? null : 'events';
+  const lower = selection.hasElection ? 'election' : log;
   if (hasLesson)
     return { upper: isSandbox || hasSteps || selection.inspected ? null : 'charts', lower: null };
   if (isSandbox) return { upper, lower: 'sandbox' };

@@ -241,14 +241,14 @@ export class TapeCursor {
     this.store.setState({ plays: false });
   }
 
-  /** Shows what happened between two moments, so slowly that it can be followed, and stands still after it. */
-  async replaySlowly({ from, to }: Edges): Promise<void> {
+  /** Shows what happened between two moments, so slowly that it can be followed, and stands still after it. `startAt` omits the lead-in. */
+  async replaySlowly({ from, to }: Edges, startAt?: number): Promise<void> {
     const room = Math.max(20, (to - from) * 0.15);
     const spanMs = to - from + 2 * room;
     const slowest = SPEEDS[0];
     const speed = SPEEDS.findLast((each) => each <= 1 && spanMs / each >= REPLAY_MS) ?? slowest;
     this.pause();
-    await this.goTo(from - room);
+    await this.goTo(startAt ?? from - room);
     const { at } = this.store.getState();
     if (at === null) return;
     if (at > to) return this.store.setState({ failure: 'The recording no longer covers that time.' });

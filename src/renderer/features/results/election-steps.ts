@@ -3,7 +3,6 @@
 import type { FailoverGap, FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { TimedItem } from '../../../../engine/analysis/model/recording-line.ts';
 import {
-  type Answer,
   type Campaign,
   type ElectionFacts,
   electionFacts,
@@ -11,19 +10,26 @@ import {
 } from '../../../../engine/analysis/timeline/election-facts.ts';
 import { CLOCK_MS } from '../../../../engine/analysis/timeline/entry-timings.ts';
 import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
+import type { OutlineSpan } from '../../../../engine/analysis/timeline/outline.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import { listed } from '../../model/text/format.ts';
 import { electionSteps } from '../../model/why/election-steps.ts';
 
 interface ElectionStep {
   label: string;
-  /** A clause that the time completes. */
-  detail: string;
-  /** The Unix time in milliseconds. For votes, the time at which the last one was granted. */
+  nodeId: NodeId;
+  /** The Unix time in milliseconds. */
   at: number;
 }
+
+/** The campaigns that competed for one term. A candidate that asks again begins another round. */
+interface Round extends Pick<Campaign, 'at' | 'term' | 'preVote'> {
+  candidates: NodeId[];
+}
+
+/** More rounds are not legible in one drawing. */
+const ROUNDS_MAX = 6;
 
 export interface RecordedElection {
   episode: Episode;
@@ -33,62 +39,103 @@ export interface RecordedElection {
   electedAt: number;
   /** The first log index of the new term, if the leader reported it. */
   firstIndex: number | undefined;
-  /** The winner's steps in causal order. Votes are those of the winning round. */
+  term: number;
+  /** The end of the failover. */
+  endedAt: number;
+  /** The time at which the old leader's process failed, or null if it did not. */
+  downAt: number | null;
+  /** The loss of the old leader, the start of the winner's first campaign, and its win. */
   steps: readonly ElectionStep[];
+  /** The last ROUNDS_MAX rounds. */
+  rounds: readonly Round[];
+  omittedRounds: number;
+  /** Messages from before this time are not drawn. */
+  drawnFrom: number;
 }
 
 /** Returns the election that ended the gap, or null if the feed contains none. */
 export function recordedElection(feed: readonly FeedItem[], gap: FailoverGap): RecordedElection | null {
   const episode = episodesIn(feed).findLast(({ after }) => after?.term === gap.toTerm);
   const [win] = episode === undefined || gap.toTerm === gap.fromTerm ? [] : winsIn(episode);
-  if (episode === undefined || win === undefined) return null;
-  const { leaderId, firstIndex, votes, at } = win;
-  const leader = nodeName(leaderId);
+  if (!episode?.after || win === undefined) return null;
+  const { leaderId, firstIndex, at } = win;
   const facts = electionFacts(episode);
-  const own = facts.campaigns.filter((each) => each.candidate === leaderId && each.at <= at);
-  const [preVote, vote] = [true, false].map((is) =>
-    own.findLast((each) => each.preVote === is && each.term === gap.toTerm),
-  );
+  const campaigns = facts.campaigns.filter((each) => each.at <= at);
   const steps = [
-    triggerOf(own[0], facts),
-    grantsOf(
-      'Pre-votes',
-      leader,
-      preVote?.answers.filter((answer) => answer.at <= (vote?.at ?? at)),
-    ),
-    grantsOf(
-      'Votes',
-      leader,
-      vote?.answers.filter(({ voter }) => votes.includes(voter)),
-    ),
-    { label: `${leader} elected`, detail: `${leader} became the leader of term ${gap.toTerm}`, at },
+    lossOf(episode, facts),
+    triggerOf(campaigns.find(({ candidate }) => candidate === leaderId)),
+    { label: `${nodeName(leaderId)} elected`, nodeId: leaderId, at },
   ].filter((step) => step !== null);
   const originAt = electionSteps(episode, facts)[0]?.at ?? at;
-  return { episode, leaderId, originAt, electedAt: at, firstIndex, steps };
+  const allRounds = roundsOf(campaigns);
+  const rounds = allRounds.slice(-ROUNDS_MAX);
+  const omittedRounds = allRounds.length - rounds.length;
+  return {
+    episode,
+    leaderId,
+    term: episode.after.term,
+    originAt,
+    electedAt: at,
+    endedAt: Math.max(at, gap.firstAcknowledgedAt ?? at),
+    downAt: facts.end?.how === 'died' ? facts.end.at : null,
+    firstIndex,
+    steps,
+    rounds,
+    omittedRounds,
+    drawnFrom: facts.end?.how === 'handedOver' && omittedRounds === 0 ? originAt : (rounds[0]?.at ?? at),
+  };
+}
+
+function roundsOf(campaigns: readonly Campaign[]): Round[] {
+  const rounds: Round[] = [];
+  for (const { at, term, preVote, candidate } of campaigns) {
+    const round = rounds.findLast((each) => each.term === term && each.preVote === preVote);
+    if (round === undefined || round.candidates.includes(candidate))
+      rounds.push({ at, term, preVote, candidates: [candidate] });
+    else round.candidates.push(candidate);
+  }
+  return rounds;
+}
+
+/** Returns what happened to the old leader, or null if it is unknown. */
+function lossOf({ before, cause }: Episode, { end }: ElectionFacts): ElectionStep | null {
+  if (before === null || end === null) return null;
+  const nodeId = before.leaderId;
+  const name = nodeName(nodeId);
+  switch (end.how) {
+    case 'died':
+      return { label: `${name} ${end.isKilled ? 'killed' : 'crashed'}`, nodeId, at: end.at };
+    case 'stopped':
+    case 'paused':
+      return { label: `${name} ${end.how}`, nodeId, at: end.at };
+    case 'handedOver':
+      return { label: 'Transfer started', nodeId, at: end.at };
+    case 'lostQuorum':
+      return cause?.kind === 'fault'
+        ? { label: 'Fault injected', nodeId, at: cause.from }
+        : { label: `${name} stepped down`, nodeId, at: end.toldAt };
+    default:
+      return null;
+  }
 }
 
 /** Returns the cause of the winner's first campaign, or null if it is unknown. */
-function triggerOf(first: Campaign | undefined, { end }: ElectionFacts): ElectionStep | null {
-  if (end?.how === 'handedOver' && !end.isInVain)
-    return { label: 'Transfer started', detail: 'The leader started a leadership transfer', at: end.at };
+function triggerOf(first: Campaign | undefined): ElectionStep | null {
   if (first?.cause === undefined) return null;
-  const { at, candidate, cause } = first;
-  const name = nodeName(candidate);
-  if (cause.code === 'leaderConnectionClosed')
-    return { label: 'Connection closed', detail: `${name} reacted to the leader's closed connection`, at };
+  const { at, candidate: nodeId, cause } = first;
+  if (cause.code === 'leaderConnectionClosed') return { label: 'Connection closed', nodeId, at };
   const isTimeout = ['electionTimeout', 'preVoteRoundTimeout', 'voteRoundTimeout'].includes(cause.code);
-  return isTimeout
-    ? { label: `${name} timed out`, detail: `The election timer of ${name} expired`, at }
-    : null;
+  return isTimeout ? { label: `${nodeName(nodeId)} timed out`, nodeId, at } : null;
 }
 
-function grantsOf(label: string, leader: string, answers: readonly Answer[] = []): ElectionStep | null {
-  const grants = answers.filter(
-    ({ granted, isLost, voter }) => granted && !isLost && nodeName(voter) !== leader,
-  );
-  const voters = listed([...new Set(grants.map(({ voter }) => nodeName(voter)))]);
-  const at = grants.at(-1)?.at;
-  return at === undefined ? null : { label, detail: `${voters} had granted the request of ${leader}`, at };
+/** Ends the old leader's role at its failure, because its exit may be reported only after the election. */
+export function withLeaderDown(
+  spans: readonly OutlineSpan[],
+  { episode, downAt }: RecordedElection,
+): readonly OutlineSpan[] {
+  if (downAt === null) return spans;
+  const next = spans.find(({ nodeId, at }) => nodeId === episode.before?.leaderId && at >= downAt);
+  return spans.map((span) => (span === next && span.role === 'dead' ? { ...span, at: downAt } : span));
 }
 
 /** Returns the time at which the new leader committed the first entry of its term, or null if it was not recorded. */

@@ -26,19 +26,23 @@ type Observed<K extends Kind> = FaultObservation & { kind: K };
 const entries = (amount: number, adjective = ''): string =>
   `${count(amount)} ${adjective}${amount === 1 ? 'entry' : 'entries'}`;
 
-/** Names what broke, such as `Power cut on leader n1`. Equal faults on several nodes are named together. */
+const HEADLINE_FAULTS_MAX = 3;
+
+/** Names what broke, such as `Power cut on leader n1`. Consecutive equal faults on several nodes are named together. */
 export function faultHeadline({ faults }: Pick<FaultResult, 'faults'>): string {
-  const groups = new Map<string, InjectedFault[]>();
+  const groups: InjectedFault[][] = [];
   for (const fault of faults) {
-    const key = faultLabel(fault, '');
-    groups.set(key, [...(groups.get(key) ?? []), fault]);
+    const last = groups.at(-1);
+    if (last?.[0] && faultLabel(last[0], '') === faultLabel(fault, '')) last.push(fault);
+    else groups.push([fault]);
   }
-  const labels = [...groups.values()].flatMap(([first, ...others]) => {
+  const labels = groups.flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const names = [...new Set([first, ...others].map(({ nodeId }) => nodeName(nodeId)))];
     return faultLabel(first, `${faults.length === 1 && first.wasLeader ? 'leader ' : ''}${listed(names)}`);
   });
-  return capitalized(labels.join(', then '));
+  const newest = labels.slice(-HEADLINE_FAULTS_MAX).join(', then ');
+  return labels.length > HEADLINE_FAULTS_MAX ? `… ${newest}` : capitalized(newest);
 }
 
 export function sidesText(sides: readonly (readonly NodeId[])[]): string {

@@ -1,7 +1,12 @@
 // Chooses the result that the strip shows.
 import { assess, lossIn } from '../../../../engine/analysis/model/assessment.ts';
-import type { ClusterView, FailoverGap, FeedItem } from '../../../../engine/analysis/model/cluster-view.ts';
-import type { FaultVerdict } from '../../../../engine/analysis/model/fault-result.ts';
+import {
+  type ClusterView,
+  type FailoverGap,
+  type FeedItem,
+  outagesOf,
+} from '../../../../engine/analysis/model/cluster-view.ts';
+import type { FaultVerdict, WriteAvailability } from '../../../../engine/analysis/model/fault-result.ts';
 import { linkStates } from '../../model/cluster/links.ts';
 import { partitionSides } from '../../model/cluster/partition-sides.ts';
 import { nodeName } from '../../model/text/appearance.ts';
@@ -66,10 +71,8 @@ function failoverOf(view: ClusterView): Result | null {
   const gap = failovers.at(-1);
   if (gap === undefined || isOutdated(view, gap.firstAcknowledgedAt) || assess(view).obstacle !== null)
     return null;
-  const { id, fromLeader, fromTerm, toLeader, gapMs, lastAcknowledgedAt: since } = gap;
-  const verdict: Partial<FaultVerdict> = {
-    availability: gapMs === null ? { kind: 'unavailable', since } : { kind: 'gap', totalMs: gapMs, count: 1 },
-  };
+  const { id, fromLeader, fromTerm, toLeader, gapMs } = gap;
+  const verdict: Partial<FaultVerdict> = { availability: availabilityOf(view, gap) };
   if (experiment?.stage === 'done' && experiment.failoverId === id)
     verdict.loss = { kind: 'checked', lost: experiment.lost, acknowledged: experiment.acknowledged, at };
   const headline =
@@ -78,6 +81,15 @@ function failoverOf(view: ClusterView): Result | null {
       : `${nodeName(toLeader)} took over from ${nodeName(fromLeader)}`;
   const key = `${clusterId} ${fromTerm} ${id}`;
   return { kind: 'failover', key, headline, story: leadershipNow(view), verdict, gap };
+}
+
+function availabilityOf(
+  view: ClusterView,
+  { gapMs, lastAcknowledgedAt: since }: FailoverGap,
+): WriteAvailability {
+  const isIdle = !outagesOf(view).some(({ to }) => to === null || to > since);
+  if (gapMs === null) return { kind: 'unavailable', since, ...(isIdle && { isIdle }) };
+  return isIdle ? { kind: 'noWrites', leaderlessMs: gapMs } : { kind: 'gap', totalMs: gapMs, count: 1 };
 }
 
 /** A later fault or leadership transfer outdates a finished result. An election alone does not. */

@@ -7,7 +7,8 @@ import { IconButton } from '../../components/button.tsx';
 import { useNow } from '../../components/use-now.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
 import { useInterface, usePanel } from '../../store/panel-context.tsx';
-import { ElectionRow, WhyLink } from './election-sequence.tsx';
+import { CompareButton } from '../timing/compare-button.tsx';
+import { ElectionRow, WhyLink } from './election-row.tsx';
 import { stripOf } from './strip-content.ts';
 import type { Figure } from './verdict-text.ts';
 
@@ -23,6 +24,7 @@ export function ResultStrip({ view }: { view: ClusterView }) {
   const { kind, key, tone, headline, story, figures, remedies, gap } = strip;
   const abortReason = useAbortReason(view);
   const warning = strip.warning ?? (abortReason && `The failover test did not finish. ${abortReason}`);
+  const hasElection = warning === null && gap !== undefined && gap.firstAcknowledgedAt !== null;
   const Icon = ICONS[tone];
   const partition =
     kind === 'partition' && episodesIn(view.feed).findLast(({ linkTroubles }) => linkTroubles.length > 0);
@@ -62,6 +64,7 @@ export function ResultStrip({ view }: { view: ClusterView }) {
         </div>
         {figures.length === 0 ? null : <Figures figures={figures} />}
         {partition ? <WhyLink episode={partition} label="Why?" /> : null}
+        {warning !== null || kind === 'progress' ? null : <CompareButton />}
         {key === undefined ? null : (
           <IconButton
             data-no-image
@@ -72,7 +75,7 @@ export function ResultStrip({ view }: { view: ClusterView }) {
         )}
       </div>
       {warning === null ? (
-        gap && <ElectionRow view={view} gap={gap} />
+        hasElection && <ElectionRow view={view} gap={gap} />
       ) : (
         <p className="result-footer text-bad" title={warning}>
           <span className="truncate">{warning}</span>

@@ -16,8 +16,14 @@ export function availabilityFigure(
   now: number,
 ): Figure {
   const label = isSimulated ? 'Simulated outage' : 'Writes unavailable for';
+  const leaderless = (ms: number): Figure => ({
+    label: isSimulated ? 'No leader (simulated)' : 'Without a leader for',
+    value: milliseconds(Math.max(0, ms)),
+    note: 'this app tried no write',
+  });
   switch (availability.kind) {
     case 'noWrites':
+      if (availability.leaderlessMs !== undefined) return leaderless(availability.leaderlessMs);
       return { label, value: 'Not measured', note: 'this app tried no write', tone: 'unknown' };
     case 'noGap':
       return {
@@ -27,6 +33,7 @@ export function availabilityFigure(
         tone: 'good',
       };
     case 'unavailable':
+      if (availability.isIdle) return { ...leaderless(now - availability.since), tone: 'bad' };
       return {
         label,
         value: milliseconds(Math.max(0, now - availability.since)),

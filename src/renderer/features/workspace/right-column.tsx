@@ -4,6 +4,8 @@ import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { layoutOf } from '../../model/layout.ts';
 import { useDiagnosis, useFindings, useSelectedFinding } from '../../store/findings.ts';
 import { useInterface, useIsSandbox, useMode, useTape, useView } from '../../store/panel-context.tsx';
+import { ElectionPanel } from '../results/election-panel.tsx';
+import { useColumnElection } from '../results/election-place.ts';
 import { deferred } from './deferred.tsx';
 
 const SideCharts = deferred('SideCharts');
@@ -35,12 +37,14 @@ export function RightColumn() {
   const hasSelectedFinding = useSelectedFinding() !== undefined;
   const isTest = useTape(({ recording }) => recording?.isTest === true);
   const step = useView((view) => view.step);
+  const election = useColumnElection();
   const { upper, lower } = layoutOf(mode, {
     inspected,
     isPresenting,
     isSandbox,
     hasLesson: lesson !== null,
     hasReport: hasFindings || isTest,
+    hasElection: election !== null,
     hasSteps: step !== undefined,
   });
   const panels = {
@@ -50,6 +54,7 @@ export function RightColumn() {
     details: null,
     inspector: <Inspector />,
     sandbox: <SandboxPanel events={<EventsPanel />} />,
+    election: election && <ElectionPanel election={election} />,
     events: <EventsPanel />,
   };
   const reportKind = hasSelectedFinding || hasChain ? 'finding' : 'outcome';

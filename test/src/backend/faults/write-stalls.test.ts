@@ -71,5 +71,5 @@ it('reports no outage for a failover during which no client wrote', () => {
   stalls.take('sent', 500);
   stalls.take('acknowledged', 504);
   stalls.update(view, 600);
-  expect(stalls.measure(view, 0)).toEqual({ kind: 'noWrites' });
+  expect(stalls.measure(view, 0)).toEqual({ kind: 'noWrites', leaderlessMs: 122 });
 });
