@@ -8,12 +8,14 @@ const NOTHING: Selection = {
   hasLesson: false,
   hasReport: false,
   hasSteps: false,
+  hasElection: false,
   isSandbox: false,
 };
 
 test.each<[Mode['time'], Partial<Selection>, string | null, string | null]>([
   ['running', {}, 'charts', 'events'],
   ['running', { isPresenting: true }, 'charts', null],
+  ['running', { hasElection: true }, 'charts', 'election'],
   ['running', { inspected: 'why' }, null, 'inspector'],
   ['running', { hasLesson: true }, 'charts', null],
   ['running', { hasLesson: true, inspected: 'details' }, null, 'details'],

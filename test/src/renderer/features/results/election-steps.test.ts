@@ -1,9 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { drawElection } from '../../../../../engine/analysis/diagram/election-diagram.ts';
 import type { FeedItem } from '../../../../../engine/analysis/model/cluster-view.ts';
+import { electionContent } from '../../../../../src/renderer/features/results/election-messages.ts';
 import {
   firstCommitAt,
   recordedElection,
 } from '../../../../../src/renderer/features/results/election-steps.ts';
+import { recordedFeed } from '../../../../engine/analysis/recorded-feed.ts';
+import { splitVote } from '../../../../engine/analysis/split-vote.ts';
 import { failoverOf, START } from '../../sample-view.ts';
 
 const item = (ms: number, nodeId: number, event: object) =>
@@ -16,26 +20,99 @@ const won = (ms: number) =>
   item(ms, 2, { type: 'leaderElected', term: 5, leaderId: 2, votes: [2, 3], firstIndex: 40 });
 const stepsOf = (...feed: FeedItem[]) =>
   recordedElection(feed, failoverOf())?.steps.map(({ label, at }) => `${label} ${at - START}`);
+const textOf = ({ label, value }: { label: string; value: string }) => `${label} ${value}`;
 
-describe('the recorded steps of an election', () => {
-  it('start with the closed connection and include only the votes that counted', () => {
-    const closed = item(2, 2, { type: 'peerDisconnected', peer: 1 });
-    const preVotes = [
-      campaign(3, true, 'leaderConnectionClosed'),
-      vote(4, 4, true, false),
-      vote(5, 3, true),
-      vote(7, 5, true),
-    ];
-    const votes = [campaign(6, false, 'preVoteWon'), vote(9, 3, false), vote(10, 4, false)];
-    expect(stepsOf(won(12), closed, ...preVotes, ...votes)).toEqual([
-      'Connection closed 3',
-      'Pre-votes 5',
-      'Votes 9',
-      'n2 elected 12',
+describe('the drawing of an election', () => {
+  const message = (ms: number, type: string, from: number, to: number, body = {}) => ({
+    type,
+    from,
+    to,
+    body,
+    term: 5,
+    sentAt: START + ms,
+    receivedAt: START + ms + 1,
+    lost: false,
+    untold: 0,
+    delayMs: 0,
+  });
+  const election = recordedElection(
+    [campaign(0, true, 'electionTimeout'), campaign(3000, false, 'preVoteWon'), won(3006)],
+    failoverOf(),
+  );
+  const recorded = [
+    message(3000, 'RequestVote', 2, 3),
+    message(3002, 'RequestVoteResponse', 1, 2, { voteGranted: false }),
+    message(3004, 'RequestVoteResponse', 3, 2, { voteGranted: true }),
+    message(3006, 'Heartbeat', 2, 3),
+    message(3006, 'AppendEntries', 2, 3, { prevLogIndex: 39 }),
+    message(3007, 'AppendEntries', 2, 3, { prevLogIndex: 40 }),
+    message(3008, 'AppendEntriesResponse', 3, 2, { success: true, matchIndex: 40 }),
+    message(3009, 'AppendEntriesResponse', 3, 2, { success: true, matchIndex: 41 }),
+  ];
+  const draw = (width: number) =>
+    drawElection({
+      ...electionContent(election, recorded, START + 3010),
+      nodes: [1, 2, 3],
+      spans: [],
+      nameOf: String,
+      width,
+      height: 150,
+      measure: (text) => text.length * 7,
+    });
+
+  it('shows the votes and the first entry by their outcome, and omits other traffic', () => {
+    expect(draw(900).arrows.map(({ shapes }) => shapes[0].colour)).toEqual([
+      'dim',
+      'bad',
+      'good',
+      'dim',
+      'good',
     ]);
   });
 
-  it('start with the winner’s first timeout and take the pre-votes from the winning round', () => {
+  it('keeps messages legible after a long wait, and maps a click back to its time', () => {
+    const { arrows, timeAt } = draw(900);
+    expect(Math.min(...arrows.map(({ x1, x2 }) => x2 - x1))).toBeGreaterThan(30);
+    expect(timeAt((arrows[1].x1 + arrows[1].x2) / 2) - START).toBeCloseTo(3002.5);
+  });
+
+  it('omits a pre-vote caption before it lets captions overlap', () => {
+    const [first, second] = draw(200).captions.filter(({ until }) => until !== undefined);
+    expect(first.label).toBe('RequestVote');
+    expect(first.box.left + first.box.width).toBeLessThanOrEqual(second.box.left);
+    expect(second.box.left + second.box.width).toBeLessThanOrEqual(200);
+  });
+
+  it('names a split vote', () => {
+    const split = recordedElection(splitVote(), failoverOf({ fromTerm: 0, toTerm: 2 }));
+    expect(electionContent(split, [], null).rounds.map(textOf)).toEqual([
+      'PreVote term 1',
+      'Split vote term 1',
+      'PreVote term 2',
+      'RequestVote term 2',
+    ]);
+  });
+
+  it('counts the rounds that it omits', () => {
+    const rounds = Array.from({ length: 9 }, (_, round) => campaign(round * 100, true, 'electionTimeout'));
+    expect(recordedElection([...rounds, won(810)], failoverOf())).toMatchObject({
+      omittedRounds: 3,
+      drawnFrom: START + 300,
+    });
+  });
+});
+
+describe('the recorded steps of an election', () => {
+  it('count from the signal, although the exit is reported after the first campaign', () => {
+    const election = recordedElection(recordedFeed('leader-killed'), failoverOf({ fromTerm: 1, toTerm: 2 }));
+    expect(electionContent(election, [], null).steps.map(textOf)).toEqual([
+      'n3 killed 0 ms',
+      'Connection closed 132 ms',
+      'n1 elected 409 ms',
+    ]);
+  });
+
+  it('start with the winner’s first timeout', () => {
     const rounds = [
       { ...campaign(200, true, 'electionTimeout'), nodeId: 1 },
       campaign(300, true, 'electionTimeout'),
@@ -43,7 +120,7 @@ describe('the recorded steps of an election', () => {
       campaign(600, true, 'electionTimeout'),
       vote(601, 3, true),
     ];
-    expect(stepsOf(...rounds, won(610))).toEqual(['n2 timed out 300', 'Pre-votes 601', 'n2 elected 610']);
+    expect(stepsOf(...rounds, won(610))).toEqual(['n2 timed out 300', 'n2 elected 610']);
   });
 
   it('omit steps that were not recorded', () => {

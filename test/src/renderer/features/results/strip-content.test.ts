@@ -96,6 +96,20 @@ test('a later election keeps the result of a kill', () => {
   });
 });
 
+test('the headline lists a repeated fault in its order', () => {
+  const kill = { kind: 'kill', nodeId: 3, at: START };
+  const faults = [kill, { kind: 'pause', nodeId: 2, at: START }, kill];
+  expect(stripOf(viewAfter(incident({ faults }))).headline).toBe('n3 killed, then n2 paused, then n3 killed');
+});
+
+test('a failover without writes is not called an outage', () => {
+  const view = viewAfter(
+    { type: 'failover', failover: failoverOf({ gapMs: 184 }) },
+    { type: 'outages', outages: [] },
+  );
+  expect(stripOf(view).figures).toMatchObject([{ label: 'Without a leader for', value: '184 ms' }]);
+});
+
 test('exit code 66 is reported as a lost directory', () => {
   const observations = [{ kind: 'exited', nodeId: 3, at: START, cause: 'unusableData', code: 66 }];
   expect(stripOf(viewAfter(incident({ observations }))).story[0]).toMatch(/directory or log disappeared/);
