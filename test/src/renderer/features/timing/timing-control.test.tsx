@@ -20,10 +20,10 @@ test('the form blocks an impossible timing, and only warns of a bad one', async 
     fireEvent.change(screen.getByLabelText(/^Maximum/), { target: { value } });
   for (const name of ['Timing', 'Raft paper']) click(name);
   setMaximum('100');
-  expect(screen.getByRole('status').textContent).toContain('must exceed the minimum');
+  expect(screen.getByRole('dialog').textContent).toContain('must exceed the minimum');
   click('Restart nodes');
   setMaximum('151');
-  expect(screen.getByRole('status').textContent).toContain('split votes can repeat');
+  expect(screen.getByRole('dialog').textContent).toContain('split votes can repeat');
   click('Restart nodes');
   expect(bridge.commands).toMatchObject([
     { type: 'timing', settings: { electionTimeoutMs: [150, 151], preVote: false } },
