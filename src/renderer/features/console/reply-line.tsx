@@ -1,5 +1,5 @@
 // The latest reply, as one line beside the prompt. A click opens the Console tab, which has the whole reply.
-import { count } from '../../model/text/format.ts';
+import { count, milliseconds } from '../../model/text/format.ts';
 import { type ConsoleEntry, openTab } from '../../store/interface-store.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { TONES } from './console-entry.tsx';
@@ -35,6 +35,10 @@ export function ReplyLine({ entry: { reply, watched } }: { entry: ConsoleEntry }
       {more > 0 ? (
         <span className="shrink-0 font-sans text-accent">
           +{count(more)} {more === 1 ? 'line' : 'lines'}
+        </span>
+      ) : reply?.ok && reply.receipt ? (
+        <span className="shrink-0 font-sans text-small text-dim">
+          in {milliseconds(reply.receipt.elapsedMs)}
         </span>
       ) : null}
     </button>

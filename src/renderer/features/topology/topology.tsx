@@ -88,7 +88,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
           view={view}
           states={isThirdParty ? notableLinks(view, links, layout) : links}
           layout={layout}
-          reserved={clients === null ? [] : [clients.box]}
+          reserved={clients === null ? [] : [clients.box, clients.arrowBox]}
         />
         {route && clients && <Clients route={route} place={clients} />}
         {step ? (

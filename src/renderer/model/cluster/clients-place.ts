@@ -17,6 +17,7 @@ export interface ClientsPlace {
   /** The arrow, from the edge of the box to the edge of the card. */
   start: Point;
   end: Point;
+  arrowBox: Box;
 }
 
 const SIZE: Size = { width: 70, height: 34 };
@@ -30,6 +31,9 @@ const DIRECTIONS: readonly Point[] = [
 ];
 /** Positions along an edge of the card, as shares of its length from the middle. */
 const OFFSETS = [0, -0.3, 0.3];
+/** Takes the place of the middle on the top edge, whose right half has the badges. */
+const TOP_OFFSET = -0.22;
+const ARROW_WIDTH = 12;
 const LINK_SHARES = Array.from({ length: 41 }, (_, step) => step / 40);
 const LINK_CLEARANCE: Size = { width: 20, height: 20 };
 
@@ -63,7 +67,10 @@ export function placeClients(layout: TopologyLayout, stage: Size, nodeId: NodeId
   const onLinks = layout.links.flatMap(({ path, crossesWall }) =>
     crossesWall ? [] : LINK_SHARES.map((share) => ({ ...pointAt(path, share), ...LINK_CLEARANCE })),
   );
-  const covered = free.map(({ box }) => onLinks.filter((point) => overlaps(box, point)).length);
+  const covered = free.map(
+    ({ box, arrowBox }) =>
+      onLinks.filter((point) => overlaps(box, point) || overlaps(arrowBox, point)).length,
+  );
   return free[covered.indexOf(Math.min(...covered))] ?? null;
 }
 
@@ -71,13 +78,19 @@ function placesAround(center: Point, card: Size): ClientsPlace[] {
   return ARROW_LENGTHS.flatMap((length) =>
     OFFSETS.flatMap((offset) =>
       DIRECTIONS.map(({ x, y }) => {
+        const along = y < 0 && offset === 0 ? TOP_OFFSET : offset;
         const end = {
-          x: center.x + (x === 0 ? offset : x / 2) * card.width,
-          y: center.y + (y === 0 ? offset : y / 2) * card.height,
+          x: center.x + (x === 0 ? along : x / 2) * card.width,
+          y: center.y + (y === 0 ? along : y / 2) * card.height,
         };
         const start = { x: end.x + x * length, y: end.y + y * length };
         const box = { x: start.x + (x * SIZE.width) / 2, y: start.y + (y * SIZE.height) / 2, ...SIZE };
-        return { box, start, end };
+        const arrowBox = {
+          ...pointAt({ start, end }, 0.5),
+          width: x === 0 ? ARROW_WIDTH : length,
+          height: y === 0 ? ARROW_WIDTH : length,
+        };
+        return { box, start, end, arrowBox };
       }),
     ),
   );
