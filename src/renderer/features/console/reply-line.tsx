@@ -1,7 +1,7 @@
 // The latest reply, as one line beside the prompt. A click opens the Console tab, which has the whole reply.
 import { count, milliseconds } from '../../model/text/format.ts';
 import { type ConsoleEntry, openTab } from '../../store/interface-store.ts';
-import { usePanel } from '../../store/panel-context.tsx';
+import { useIsSimulated, usePanel } from '../../store/panel-context.tsx';
 import { TONES } from './console-entry.tsx';
 import { focusConsole } from './focus-console.ts';
 
@@ -9,6 +9,7 @@ const CHARS_MAX = 400;
 
 export function ReplyLine({ entry: { reply, watched } }: { entry: ConsoleEntry }) {
   const { ui } = usePanel();
+  const isSimulated = useIsSimulated();
   const lines = reply?.lines ?? [];
   // The first row of a table is less useful than its summary.
   const line =
@@ -36,7 +37,7 @@ export function ReplyLine({ entry: { reply, watched } }: { entry: ConsoleEntry }
         <span className="shrink-0 font-sans text-accent">
           +{count(more)} {more === 1 ? 'line' : 'lines'}
         </span>
-      ) : reply?.ok && reply.receipt ? (
+      ) : reply?.ok && reply.receipt && !isSimulated ? (
         <span className="shrink-0 font-sans text-small text-dim">
           in {milliseconds(reply.receipt.elapsedMs)}
         </span>
