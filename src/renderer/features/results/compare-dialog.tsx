@@ -112,7 +112,9 @@ function outageMs({ verdict: { availability } }: ResultSummary): number {
 
 function availabilityCell({ verdict: { availability } }: ResultSummary, isCurrent: boolean): Cell {
   if (availability.kind === 'unavailable') return isCurrent ? ONGOING : INTERRUPTED;
-  return availabilityFigure(availability, false, 0);
+  const figure = availabilityFigure(availability, false, 0);
+  const isLeaderless = availability.kind === 'noWrites' && availability.leaderlessMs !== undefined;
+  return isLeaderless ? { ...figure, note: `without a leader; ${figure.note}` } : figure;
 }
 
 function lossCell({ verdict: { loss, hasLostEntries } }: ResultSummary, isCurrent: boolean): Cell {
