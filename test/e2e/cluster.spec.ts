@@ -54,7 +54,6 @@ test('a failover appears in the charts, the explanations and a saved recording',
     await expect(window.getByTestId('health')).toContainText(`n${killed} is down`);
     await expect(window.getByTestId('write-gap').first()).toBeAttached();
     await expect(window.getByTestId('chart-throughput')).toContainText(`n${killed} killed`);
-    await expect(window.getByTestId('failover-gap')).toHaveText(/^[\d.,]+ (ms|s)$/);
     await expect(panel.button('Kill leader')).toBeFocused();
     await expect.poll(() => lagOf(window)).toBeGreaterThan(50);
     await expect(window.getByTestId('operations')).toHaveText(/^[1-9]/);

@@ -41,7 +41,6 @@ test('the first screen', async ({ window, desktop }) => {
     await expect(window.getByTestId('health')).toHaveText(/Healthy/);
     await expect(async () => {
       const leader = await panel.leader();
-      expect(await window.getByTestId('leader').textContent()).toBe(`n${leader.nodeId}, term ${leader.term}`);
       expect((await panel.cards()).map(({ term }) => term)).toEqual(Array(3).fill(leader.term));
     }).toPass({ timeout: 30_000 });
   });
@@ -82,12 +81,15 @@ test('the first screen', async ({ window, desktop }) => {
     await expect(window.getByTestId('timeline')).toBeVisible();
   });
 
-  await test.step('typed text goes to the console, whose drawer opens and is remembered', async () => {
+  await test.step('typed text goes to the console, which replies beside the prompt, and the drawer is remembered', async () => {
     const drawer = window.getByTestId('drawer');
     await window.keyboard.type('status');
     await expect(window.getByTestId('console-input')).toHaveValue('status');
     await expect(drawer).toHaveAttribute('data-state', 'closed');
     await window.keyboard.press('Enter');
+    await expect(window.getByTestId('console-reply')).toHaveAttribute('data-ok', 'true');
+    await expect(drawer).toHaveAttribute('data-state', 'closed');
+    await window.getByRole('tab', { name: 'Console' }).click();
     await expect(window.getByTestId('console-output')).toContainText(/leader|follower|candidate/i);
     await panel.button('Maximize the drawer').click();
     await window.reload();

@@ -42,7 +42,7 @@ test('a key survives a leader crash, a disk fault and a restart of the app', asy
   await test.step('the window shows the election, the outage and the lag of the killed node', async () => {
     const survivor = `n[${panel.followersOf(victim).join('')}]`;
     await expect(window.getByTestId('election-sequence')).toContainText(
-      new RegExp(`Votes.*${survivor} elected`),
+      new RegExp(`RequestVote.*${survivor} elected`),
     );
     await expect(result).toContainText(/Writes unavailable for\s*[\d.,]+ m?s/);
     await expect(result).toContainText(/Acknowledged writes lost\s*0 of [1-9]/);
@@ -85,6 +85,7 @@ test('Slow stretches an election on real nodes, and Step holds each of its messa
 
   await test.step('Slow restarts the nodes, and the stage shows a candidate before the leader', async () => {
     const rolesShown = await panel.recordRoles();
+    await window.getByTestId('timing').click();
     await panel.button('Slow').click();
     await panel.button('Restart nodes').click();
     await expect(window.getByTestId('pace')).toHaveText('20× slower');
@@ -95,6 +96,7 @@ test('Slow stretches an election on real nodes, and Step holds each of its messa
   });
 
   await test.step('Step holds a write until its messages are delivered', async () => {
+    await window.getByTestId('timing').click();
     await panel.button('Step').click();
     await expect(health).toContainText('Stepping');
     const { nodeId } = await panel.leader();
@@ -109,6 +111,7 @@ test('Slow stretches an election on real nodes, and Step holds each of its messa
   });
 
   await test.step('the key is readable after the return to real time', async () => {
+    await window.getByTestId('timing').click();
     await panel.button('Real time').click();
     await panel.button('Restart nodes').click();
     await expect(window.getByTestId('pace')).toHaveCount(0);

@@ -27,14 +27,13 @@ test('only the token opens the panel, and a key survives the death of the leader
   await page.getByLabel('Filter keys').fill('*viv?r');
   await page.getByRole('option', { name: 'survivor' }).click();
   await expect(page.getByTestId(`key-on-n${after.nodeId}`)).toHaveText('yes');
-  await expect(page.getByTestId('failover-gap')).toHaveText(/^[\d.,]+ (ms|s)$/);
   // Trouble, a gap and the load are the most that the top bar has to say.
   await page.setViewportSize({ width: 1100, height: 700 });
   await panel.run('load 100');
   await expect(panel.button('Load, running')).toBeVisible();
   await expect(panel.button('More actions')).toBeInViewport({ ratio: 1 });
   await panel.run('load stop');
-  // With the console open, the cards are too small for buttons, and the result strip offers the restart.
-  await page.getByTestId('experiment').getByText(`Restart n${killed}`, { exact: true }).click();
+  // The cards keep their buttons with the console open.
+  await panel.button(`Restart n${killed}`).click();
   await panel.ready();
 });

@@ -19,12 +19,12 @@ test('the buttons of the timeline play, stand still and step, and Messages leads
   page.on('request', (request) => protocols.push(new URL(request.url()).protocol));
   await page.goto(pathToFileURL(output).href);
   const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
-  const leader = page.getByTestId('leader');
-  await expect(leader).toHaveText(/term 1$/);
+  const leader = page.locator('[data-testid^="node-"][data-role="leader"]');
+  await expect(leader).toHaveAttribute('data-term', '1');
   await page.getByRole('tab', { name: 'Messages' }).click();
   await button('Go to the next election').click();
   await expect(page.getByText(/no messages/i)).toBeHidden();
-  await expect(leader).toHaveText(/term 2$/);
+  await expect(leader).toHaveAttribute('data-term', '2');
 
   const moment = page.getByTestId('moment');
   const elected = await moment.innerText();
