@@ -156,6 +156,7 @@ function createHandlers(parts: Parts): Partial<CallHandlers<CallChannel>> {
   const panelConsole = new PanelConsole({
     ...{ client: () => client, watches, view: () => recorder.view() },
     clientAt,
+    sendRedis: attached.sendRedis,
     mode: () => modeOf(info, null),
     onAcknowledged: () => {},
   });

@@ -3,7 +3,9 @@
 import { readFile } from 'node:fs/promises';
 import { type Client, createClient } from '../../client/client.ts';
 import { listedAddresses, splitAddress, UNSUPPORTED_SCHEME } from '../../client/dial.ts';
+import { type SendRedis, sendRedis } from '../../client/redis-request.ts';
 import type { Route } from '../../client/route.ts';
+import { createTlsDial, tcpDial } from '../../client/tcp-dial.ts';
 import { type ReadText, readTlsFiles, TlsFileError, type TlsFiles } from '../../client/tls/tls-files.ts';
 import {
   areTlsAddresses,
@@ -39,6 +41,7 @@ export interface Attached {
   cluster: AttachedCluster;
   /** Gives JSON values as text. `at`: the address of the only member that it shall use. The caller closes it. */
   connect(options?: { at?: string; deadlineMs?: number }): Client;
+  sendRedis: SendRedis;
   /** Returns the member with its address as a client would enter it, which is with tls:// if the connections use TLS. */
   withScheme(process: ProcessView): ProcessView;
   close(): void;
@@ -181,6 +184,13 @@ function attached(
         tls,
       });
     },
+    sendRedis: (address, argv) =>
+      sendRedis(address, argv, {
+        dial: tls ? createTlsDial(tls) : tcpDial,
+        deadlineMs: DEADLINE_MS,
+        route,
+        password,
+      }),
     withScheme: (process) =>
       tls === undefined || process.clientAddress === ''
         ? process

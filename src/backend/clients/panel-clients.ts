@@ -4,6 +4,7 @@ import type { Client } from '../../../engine/client/client-api.ts';
 import { ClusterClient } from '../../../engine/client/cluster-client.ts';
 import type { Dial } from '../../../engine/client/dial.ts';
 import type { ClientOptions } from '../../../engine/client/options.ts';
+import { type SendRedis, sendRedis } from '../../../engine/client/redis-request.ts';
 import { pacedDeadlineMs, type Timing } from '../cluster/timing.ts';
 
 const CONSOLE_DEADLINE_MS = 10_000;
@@ -34,6 +35,11 @@ export class PanelClients {
 
   readonly client = (): Client => this.#client;
   readonly probe = (): Client => this.#probe;
+  readonly sendRedis: SendRedis = (address, argv) =>
+    sendRedis(address, argv, {
+      dial: this.#dial,
+      deadlineMs: pacedDeadlineMs(CONSOLE_DEADLINE_MS, this.#timing()),
+    });
 
   /** Creates a client that the caller must close. */
   connect(options: ClientOptions): Client {

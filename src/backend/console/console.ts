@@ -6,6 +6,7 @@ import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts
 import type { Receipt } from '../../../engine/client/call.ts';
 import type { Client } from '../../../engine/client/client-api.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
+import type { SendRedis } from '../../../engine/client/redis-request.ts';
 import type { Acknowledgement } from '../../../engine/cluster/failover/failover-stopwatch.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -22,7 +23,9 @@ import type { ConsoleReply } from '../../shared/contract.ts';
 import type { Mode } from '../../shared/mode.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import { answerKeyCommand, isKeyCommand, type KeyClient, type KeyCommand } from './console-keys.ts';
+import { answerRedisCommand } from './console-redis.ts';
 import { memberLines, statusLines } from './console-status.ts';
+import type { Answer } from './console-values.ts';
 import type { ConsoleWatches } from './console-watches.ts';
 import { performLine, replyTo, succeeded } from './replies.ts';
 
@@ -34,6 +37,7 @@ export interface ConsoleOptions {
   client: () => Client;
   /** Creates a client that uses only this node. The caller must close it. */
   clientAt: (nodeId: NodeId) => Client;
+  sendRedis: SendRedis;
   watches: ConsoleWatches;
   view: () => ClusterView;
   /** Carries out what changes the cluster itself. Absent on an attached cluster. */
@@ -45,7 +49,9 @@ export interface ConsoleOptions {
 /** What is not about keys, and changes something. */
 export type ClusterCommand = Exclude<
   ConsoleCommand,
-  KeyCommand | SteppingCommand | { type: 'watch' | 'unwatch' | 'at' | 'help' | 'status' | 'memberList' }
+  | KeyCommand
+  | SteppingCommand
+  | { type: 'watch' | 'unwatch' | 'redis' | 'at' | 'help' | 'status' | 'memberList' }
 >;
 
 export class PanelConsole {
@@ -57,7 +63,7 @@ export class PanelConsole {
 
   /** Parses and performs a line of a lesson. */
   execute(line: string): Promise<ConsoleReply> {
-    return performLine(line, (command) => this.perform(command, line));
+    return performLine(line, 'stored', (command) => this.perform(command, line));
   }
 
   /** Never rejects: an error is a reply. A key command needs its `line`, which step mode shows and records. */
@@ -75,6 +81,7 @@ export class PanelConsole {
     if (isSteppingCommand(command)) throw new Error(NOT_WHEN_ATTACHED);
     if (command.type === 'watch') return this.#watch(command);
     if (isKeyCommand(command)) return keyReply(this.#options.client(), command, this.#options);
+    if (command.type === 'redis') return this.#redis(command);
     if (command.type === 'at') return this.#at(command);
     return succeeded(await this.#other(command));
   }
@@ -100,8 +107,15 @@ export class PanelConsole {
     }
   }
 
+  async #redis({ argv, target }: Extract<ConsoleCommand, { type: 'redis' }>): Promise<ConsoleReply> {
+    const { client, clientAt, view, sendRedis } = this.#options;
+    const pinned = target && clientAt(nodeOf(view(), target));
+    const answer = () => answerRedisCommand(pinned ?? client(), argv, sendRedis);
+    return replyOf(answer, this.#options).finally(() => pinned?.close());
+  }
+
   async #other(
-    command: Exclude<ConsoleCommand, KeyCommand | SteppingCommand | { type: 'watch' | 'at' }>,
+    command: Exclude<ConsoleCommand, KeyCommand | SteppingCommand | { type: 'watch' | 'redis' | 'at' }>,
   ): Promise<ConsoleLine[]> {
     switch (command.type) {
       case 'help':
@@ -123,15 +137,24 @@ export class PanelConsole {
   }
 }
 
+type ReplyOptions = Pick<ConsoleOptions, 'view'> & Partial<Pick<ConsoleOptions, 'onAcknowledged'>>;
+
 /** Executes a key command. An error of the cluster becomes a reply. */
-export async function keyReply(
+export function keyReply(
   client: KeyClient,
   command: KeyCommand,
-  { view, onAcknowledged }: Pick<ConsoleOptions, 'view'> & Partial<Pick<ConsoleOptions, 'onAcknowledged'>>,
+  options: ReplyOptions,
+): Promise<ConsoleReply> {
+  return replyOf(() => answerKeyCommand(client, command), options);
+}
+
+async function replyOf(
+  answer: () => Promise<Answer>,
+  { view, onAcknowledged }: ReplyOptions,
 ): Promise<ConsoleReply> {
   const startedAt = wallClockMs();
   try {
-    const { lines, receipt, ok = true } = await answerKeyCommand(client, command);
+    const { lines, receipt, ok = true } = await answer();
     // Reads have no term.
     if (receipt !== null && receipt.term !== null) {
       const { nodeId, term } = receipt;

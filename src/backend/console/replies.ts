@@ -1,7 +1,9 @@
 // Builds the replies to commands, and routes both command channels to a backend's `perform`.
+
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import { ClientError } from '../../../engine/client/client-error.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { prefixOptionHint } from '../../shared/console/dialects.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import { modeRefusalOf } from '../../shared/console/refusal.ts';
 import type { ConsoleReply, Permitted } from '../../shared/contract.ts';
@@ -17,15 +19,21 @@ export type Perform = (
 export function commandHandlers(perform: Perform): CallHandlers<'command' | 'console:execute'> {
   return {
     command: ({ command, permitted }) => perform(command, { permitted }),
-    'console:execute': (source) => performLine(source.line, (command) => perform(command, source)),
+    'console:execute': (source) =>
+      performLine(source.line, 'typed', async (command) => {
+        const reply = await perform(command, source);
+        const text = reply.ok ? prefixOptionHint(command) : null;
+        return text === null ? reply : { ...reply, lines: [...reply.lines, { tone: 'note', text }] };
+      }),
   };
 }
 
 export async function performLine(
   line: string,
+  origin: 'stored' | 'typed',
   perform: (command: ConsoleCommand) => Promise<ConsoleReply>,
 ): Promise<ConsoleReply> {
-  const parsed = parseConsoleLine(line);
+  const parsed = parseConsoleLine(line, origin);
   if (!parsed.ok) return failed('SYNTAX', parsed.message);
   return parsed.command === null ? succeeded([]) : perform(parsed.command);
 }

@@ -80,6 +80,7 @@ export function createActionParts(context: Context): ActionParts {
     setTiming: (timing) => setTiming(context, timing),
   });
   const panelConsole: PanelConsole = new PanelConsole({
+    sendRedis: clients.sendRedis,
     client: clients.client,
     watches,
     view: () => recorder.view(),

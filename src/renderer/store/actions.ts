@@ -198,7 +198,7 @@ function shortCommandOf(line: string): ConsoleCommand | null {
 function changesOthers(line: string, attached: KeyActionsOptions['attached']): boolean {
   // First, because a line may have millions of characters.
   if (attached() === null) return false;
-  const parsed = parseConsoleLine(line);
+  const parsed = parseConsoleLine(line, 'typed');
   return parsed.ok && parsed.command !== null && !readsOnly(parsed.command);
 }
 

@@ -1,6 +1,8 @@
 // What each command requires and does. Every classification of commands reads this table.
+
 import type { Capability } from '../../../engine/protocol/control/engine-profile.ts';
 import { isRead } from '../../../engine/protocol/operations/command.ts';
+import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
 import { LAB_LIMITS } from '../lab.ts';
 import type { ConsoleCommand, SteppingCommand } from './command.ts';
 
@@ -50,6 +52,7 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   operations: { ...KEYS, lab: true },
   at: { ...KEYS, lab: true },
   txn: KEYS,
+  redis: { isClient: true, lab: LAB_LIMITS.keys },
   scan: { ...KEYS, readsOnly: true },
   ping: { ...KEYS, ...QUERY },
   watch: { ...QUERY, needsTime: 'A new watch', lab: LAB_LIMITS.keys },
@@ -124,6 +127,7 @@ export function isSteppingCommand(command: ConsoleCommand): command is SteppingC
 /** Returns whether the command leaves the cluster and its keys unchanged. */
 export function readsOnly(command: ConsoleCommand): boolean {
   if (command.type === 'at') return readsOnly(command.command);
+  if (command.type === 'redis') return RESP_COMMANDS.get(command.argv[0])?.flags.includes('write') === false;
   if (command.type === 'operations') return command.operations.every((each) => isRead(each.command));
   if (command.type !== 'txn') return COMMAND_TABLE[command.type].readsOnly === true;
   const { success = [], failure = [] } = command.request;

@@ -36,6 +36,8 @@ export type ConsoleCommand =
   | SteppingCommand
   /** One after the other, and not as one transaction. */
   | { type: 'operations'; operations: readonly TransactionOperation[] }
+  /** Runs on a node's Redis API. `argv` starts with the name in lower case. */
+  | { type: 'redis'; argv: readonly [string, ...string[]]; target?: NodeTarget }
   | { type: 'txn'; request: TransactionRequest }
   /** Watches all keys when both `prefix` and `key` are null. `fromRevision` null: from now on. */
   | { type: 'watch'; prefix: string | null; key: string | null; fromRevision: number | null }

@@ -31,6 +31,14 @@ const PREFIX_ADVICE: Readonly<Record<string, string>> = {
   delete: 'List the keys with "scan <prefix>", then use "delete <key> …".',
 };
 
+/** Returns a hint for `get --prefix foo`, which is a valid read of two keys, and null for other commands. */
+export function prefixOptionHint(command: ConsoleCommand): string | null {
+  if (command.type === 'at') return prefixOptionHint(command.command);
+  const [first, second] = command.type === 'operations' ? command.operations : [];
+  if (second === undefined || first?.command !== 'get' || first.key !== '--prefix') return null;
+  return `Here --prefix is a key, because get has no such option. ${PREFIX_ADVICE.get}`;
+}
+
 /** Finds a command of the console, Redis or etcdctl. */
 export function findAnyCommand(name: string): CommandHelp | null {
   const wanted = name.toLowerCase();

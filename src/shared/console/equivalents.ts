@@ -1,4 +1,4 @@
-// Names the equivalents of Redis and etcdctl commands that the console does not run.
+// Names the equivalents of Redis and etcdctl commands that the console does not run, or not in every mode.
 import { RESP_COMMANDS } from '../../../engine/protocol/redis/command-table.ts';
 
 /** Each row has the command names, the console command that the advice requires, and the advice. */
@@ -38,6 +38,12 @@ const EQUIVALENTS: readonly [names: string, requires: string, advice: string][] 
     'Only strings and JSON are stored. Use "get <key>".',
   ],
 ];
+
+/** Returns the error for a Redis command that cannot run in this `place`, such as "on etcd". */
+export function redisUnavailable(name: string, place: string): string {
+  const advice = EQUIVALENTS.find(([names]) => names.split(' ').includes(name))?.[2];
+  return `${name.toUpperCase()} is not available ${place}. ${advice}`;
+}
 
 /** Returns advice for a lower-case command name, or null. `available` holds the names of the console's commands. */
 export function equivalentOf(name: string, available: readonly string[]): string | null {

@@ -53,9 +53,12 @@ export type ParsedLine =
   | { ok: true; command: ConsoleCommand | null }
   | { ok: false; message: string; position?: number };
 
-/** The console's own grammar has priority. A line that it rejects may be in the form of Redis, etcdctl or JSON. */
-export function parseConsoleLine(line: string): ParsedLine {
-  const words = splitWords(line, WORDS_MAX + 1);
+/**
+ * The console's own grammar has priority. A line that it rejects may be in the form of Redis, etcdctl or JSON.
+ * `del --prefix job` is rejected if it is typed, but deletes two keys in a stored lesson or link.
+ */
+export function parseConsoleLine(line: string, origin: 'stored' | 'typed' = 'stored'): ParsedLine {
+  const words = splitWords(line, WORDS_MAX + 1).map((word) => ({ ...word, isStored: origin === 'stored' }));
   if (words[0] === undefined || words[0].text.startsWith('#')) return { ok: true, command: null };
   const own = attempt(line, () => parseWords(checkWords(line, words)));
   if (own.ok) return own;
@@ -83,6 +86,7 @@ function parseOtherForms(line: string, words: readonly Word[]): ConsoleCommand {
     line[start] === '{' ? parseJsonRequest(line.slice(start)) : parseDialect(checkWords(line, inner));
   if (command === null) return parseWords(checkWords(line, words));
   if (help?.name !== 'at') return command;
+  if (command.type === 'redis') return { ...command, target: targetOf(help, words[1]?.text) };
   const { isClient, isMove } = COMMAND_TABLE[command.type];
   if (!isClient || !isMove) wrongArguments(help, AT_NEEDS_KEY_COMMAND);
   return { type: 'at', target: targetOf(help, words[1]?.text), command };

@@ -115,10 +115,10 @@ const NO_FURTHER_KEY = /^(#|\/\/|--|;|[<>!&|]|(and|or|then|else)$)|=/i;
 /** Behind a first key: what begins a comment, an option, a condition or another command. `delete` would take all of it for keys. */
 function refuseWhatIsNoKey(help: CommandHelp, words: readonly Word[]): void {
   const isOperation = (text: string) => OPERATION_COMMANDS.some((each) => each === findCommand(text));
-  for (const [at, { text, quoted }] of words.entries()) {
+  for (const [at, { text, quoted, isStored }] of words.entries()) {
     const goesOn = at < words.length - 1 && /[;,]$/.test(text);
     const beginsOther = at > 0 && (NO_FURTHER_KEY.test(text) || CONDITION.test(text) || isOperation(text));
-    const isOption = words.length > 1 && !isRead(help.name) && text.startsWith('--');
+    const isOption = !isStored && words.length > 1 && !isRead(help.name) && text.startsWith('--');
     if (!quoted && (isOption || goesOn || beginsOther))
       wrongArguments(help, `${help.name} accepts only keys. If "${text}" is a key, put it in quotes.`);
   }

@@ -4,6 +4,8 @@ import { ParseBudget } from '../../../engine/protocol/bytes/json-source.ts';
 import { findCommand } from './commands.ts';
 
 export interface Word {
+  /** The word is from a lesson or link, where the first of several keys may start with `--`. */
+  isStored?: boolean;
   text: string;
   /** The word's characters in the line are those from `start` to before `end`. */
   start: number;

@@ -1,4 +1,5 @@
 // Translates Redis commands into console commands, so that they also work on etcd and in a sandbox, and are checked.
+// Commands that have no translation are passed to a node's Redis API.
 import type {
   ExpireCommand,
   ExpiryOptions,
@@ -65,6 +66,14 @@ const TRANSLATIONS: Readonly<Record<string, [usage: string, example: string, tra
   pttl: ['key', 'lock', alias('ttl', 'milliseconds')],
   expiretime: ['key', 'lock', alias('ttl', 'secondsAt')],
   pexpiretime: ['key', 'lock', alias('ttl', 'millisecondsAt')],
+  rename: ['key new-key', 'color shade', passToNode],
+  renamenx: ['key new-key', 'color shade', passToNode],
+  copy: ['source destination REPLACE?', 'color shade', passToNode],
+  setrange: ['key offset value', 'greeting 6 Ada', passToNode],
+  incrbyfloat: ['key amount', 'price 0.5', passToNode],
+  lcs: ['key1 key2 LEN|IDX?', 'a b', passToNode],
+  randomkey: ['', '', passToNode],
+  object: ['subcommand key?', 'encoding color', passToNode],
 };
 
 export const REDIS_HELP: readonly CommandHelp[] = Object.entries(TRANSLATIONS).map(
@@ -104,6 +113,10 @@ export function parseRedisCommand(name: string, words: readonly Word[]): Console
     ({ text, quoted, equals }, at) => (at % 2 === 0 && equals >= 0) || (!quoted && /^--|;$/.test(text)),
   );
   return name === 'mset' && !isOwnForm ? single({ command: 'bulk_set', items: pairsOf(args, help) }) : null;
+}
+
+function passToNode(args: readonly string[], { name }: CommandHelp): ConsoleCommand {
+  return { type: 'redis', argv: [name, ...args] };
 }
 
 function single(operation: TransactionOperation): ConsoleCommand {

@@ -1,4 +1,5 @@
 // Decides whether a command can run, for the backend and the window alike.
+
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import {
   type ClusterEngine,
@@ -9,6 +10,7 @@ import { LAB_LIMITS } from '../lab.ts';
 import type { Mode } from '../mode.ts';
 import type { ConsoleCommand } from './command.ts';
 import { COMMAND_TABLE } from './command-table.ts';
+import { redisUnavailable } from './equivalents.ts';
 import { stateObstacle } from './state-obstacle.ts';
 
 export interface Refusal {
@@ -32,6 +34,8 @@ export function modeRefusalOf(command: ConsoleCommand, mode: Mode): Refusal | nu
   if (reason !== null) return { code: 'UNSUPPORTED', reason };
   if (mode.time === 'past')
     return { code: 'REPLAY', reason: 'The window shows a replay. Press Esc to return to the live cluster.' };
+  if (command.type === 'redis' && mode.time === 'stepping')
+    return { code: 'STEP_MODE', reason: redisUnavailable(command.argv[0], 'in step mode') };
   if (mode.cluster !== 'own') return null;
   const { needsTime, needsStepMode } = COMMAND_TABLE[command.type];
   if (needsTime && mode.time === 'stepping')
@@ -51,6 +55,8 @@ export function needsTimeText(subject: string, { cluster }: Mode): string {
 /** Returns why the engine does not support the command, without a full stop. */
 export function engineRefusal(engine: ClusterEngine, command: ConsoleCommand): string | null {
   if (command.type === 'link') return linkRefusal(PROFILES[engine], command.effect);
+  if (command.type === 'redis' && engine === 'etcd')
+    return redisUnavailable(command.argv[0], 'on etcd').slice(0, -1);
   const { needs } = COMMAND_TABLE[command.type];
   return (needs && PROFILES[engine].unsupported[needs]) ?? null;
 }
@@ -59,6 +65,7 @@ function unsupportedReason(command: ConsoleCommand, mode: Mode): string | null {
   const { isClient, isMove, needsSandbox, needsTime, lab = LAB_LIMITS.other } = COMMAND_TABLE[command.type];
   if (mode.cluster === 'recording') return 'A recording cannot be changed.';
   if (mode.cluster === 'lab') return lab === true ? null : lab;
+  if (command.type === 'redis' && mode.cluster !== 'sandbox') return engineRefusal(mode.engine, command);
   if (mode.cluster === 'attached')
     return isClient || (command.type === 'sandboxOpen' && mode.hasOwnCluster) ? null : NOT_WHEN_ATTACHED;
   if (command.type === 'hold')

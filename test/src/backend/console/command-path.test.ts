@@ -7,6 +7,7 @@ import { COMMAND_HELP } from '../../../../src/shared/console/commands.ts';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 import { modeRefusalOf, refusalOf } from '../../../../src/shared/console/refusal.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
+import { encodeSandbox } from '../../../../src/shared/link-format.ts';
 import { type Mode, modeOf } from '../../../../src/shared/mode.ts';
 import { openSandbox } from '../steps/sandbox.ts';
 
@@ -26,6 +27,8 @@ test.each<[string, Partial<Mode>, string | undefined]>([
   ['load demo', { time: 'stepping' }, 'STEP_MODE'],
   ['load demo', { cluster: 'sandbox', time: 'stepping' }, 'UNSUPPORTED'],
   ['member add', { cluster: 'sandbox', time: 'stepping' }, undefined],
+  ['at n1 rename a b', { cluster: 'sandbox', time: 'stepping' }, 'STEP_MODE'],
+  ['rename a b', { cluster: 'attached', engine: 'etcd' }, 'UNSUPPORTED'],
   ['kill n1', { time: 'past' }, 'REPLAY'],
   ['lose n1 n2 5', { engine: 'etcd' }, 'UNSUPPORTED'],
   ['sandbox', { cluster: 'attached', engine: 'etcd' }, undefined],
@@ -65,10 +68,22 @@ test('link faults are replaced and removed in single moves', async () => {
   expect(await after('heal links, kill n1, cut n1 n2 --one-way')).toBe('2:cut-from-n1');
 });
 
-test('delete rejects an option before the first key', () => {
-  expect(parseConsoleLine('del --prefix job').ok).toBe(false);
-  expect(parseConsoleLine('del "--prefix" job').ok).toBe(true);
-});
+test.each(['del --prefix job', 'at n1 txn then del --prefix job'])(
+  '"%s" is rejected at the prompt, but deletes two keys in a lesson or link',
+  async (line) => {
+    const { host, run } = await openSandbox();
+    expect(commandOf(line)).toEqual(commandOf(line.replace('--prefix', '"--prefix"')));
+    const lines = ['timeout n1', 'settle', line, 'settle'];
+    expect(() =>
+      parseLesson(JSON.stringify({ title: 'x', sandbox: true, steps: [{ do: lines }] })),
+    ).not.toThrow();
+    await host.call('sandbox:load', {
+      link: encodeSandbox({ nodes: 3, moves: lines.map((line) => ({ line, ok: true })) }),
+    });
+    expect(await host.call('console:execute', { line })).toMatchObject({ code: 'SYNTAX' });
+    expect(await run('get --prefix job')).toContain('scan <prefix>');
+  },
+);
 
 test('start leaves a running node alone, but restarts it in a lesson with a warning', async () => {
   const { host, run, view } = await openSandbox();

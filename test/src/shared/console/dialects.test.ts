@@ -52,15 +52,15 @@ test.each([
   expect(() => commandOf(line)).toThrow(message);
 });
 
-test('every string and key command of the nodes is accepted or names an equivalent', () => {
+test('every string and key command of the nodes is accepted', () => {
   for (const { name, firstKey } of RESP_COMMANDS.values())
-    if (firstKey > 0 && findAnyCommand(name) === null) expect(() => commandOf(name)).toThrow('Use "');
+    if (firstKey > 0) expect(findAnyCommand(name), name).not.toBeNull();
 });
 
 test('only the reads of Redis count as read-only, so an attached cluster asks before the others', () => {
   for (const { name, examples } of DIALECT_HELP)
     expect(readsOnly(commandOf(examples[0] ?? '')), name).toBe(
-      RESP_COMMANDS.get(name)?.flags.includes('readonly') ?? false,
+      name === 'object' || (RESP_COMMANDS.get(name)?.flags.includes('readonly') ?? false),
     );
 });
 

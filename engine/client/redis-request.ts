@@ -1,0 +1,61 @@
+// Sends one command to a node's Redis API. It is never retried, because that API has no sessions.
+import { type Dial, dialRouted } from './dial.ts';
+import type { Route } from './route.ts';
+
+/** Resolves to the RESP2 reply without its final line break. */
+export type SendRedis = (address: string, argv: readonly string[]) => Promise<string>;
+
+interface RedisOptions {
+  dial: Dial;
+  deadlineMs: number;
+  route?: Route;
+  password?: string | undefined;
+}
+
+const QUIT_REPLY = '\r\n+OK\r\n';
+
+/** A connection decodes UTF-8, so byte counts cannot delimit the reply. QUIT and the end of the connection do. */
+export function sendRedis(
+  address: string,
+  argv: readonly string[],
+  { dial, deadlineMs, route = (same) => same, password }: RedisOptions,
+): Promise<string> {
+  return new Promise((resolve, reject) => {
+    let reply = '';
+    let isSent = false;
+    const send = (): void => {
+      reply = '';
+      isSent = true;
+      connection.write(encode(argv) + encode(['QUIT']));
+    };
+    const closed = (reason: string): void => {
+      clearTimeout(timer);
+      const outcome = isSent
+        ? 'The outcome is unknown; read the key before you retry'
+        : 'The command was not sent';
+      if (reply.startsWith('-')) resolve(reply.replace(/\r\n.*/s, ''));
+      else if (reply.endsWith(QUIT_REPLY)) resolve(reply.slice(0, -QUIT_REPLY.length));
+      else reject(new Error(`${address}: ${reason}. ${outcome}.`));
+      connection.destroy();
+    };
+    const connection = dialRouted(
+      address,
+      { dial, route },
+      {
+        opened: () => (password ? connection.write(encode(['AUTH', password])) : send()),
+        received: (text) => {
+          reply += text;
+          // If AUTH failed and the node requires it, the command fails with NOAUTH.
+          if (!isSent && reply.endsWith('\r\n')) send();
+        },
+        closed,
+      },
+    );
+    const timer = setTimeout(() => closed(`no reply within ${deadlineMs} ms`), deadlineMs);
+  });
+}
+
+function encode(argv: readonly string[]): string {
+  const parts = argv.map((text) => `$${new TextEncoder().encode(text).length}\r\n${text}\r\n`);
+  return `*${argv.length}\r\n${parts.join('')}`;
+}
