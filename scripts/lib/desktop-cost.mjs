@@ -112,7 +112,7 @@ async function measureWindow(app, page, seconds) {
   const tab = page.getByRole('tab', { name: 'Charts' });
   await tab.or(page.getByTestId('chart-throughput')).first().waitFor();
   if ((await tab.count()) > 0) await tab.click();
-  await call(page, 'command', { command: { type: 'loadStop' } });
+  await execute(page, 'load stop');
   await sleep(SETTLE_MS);
   for (const [kind, percent] of await cpuPercent(app, seconds))
     metrics.set(`Idle: CPU of ${kind}, % of a core`, percent);
