@@ -1,7 +1,8 @@
 // Menus as data, drawn as a drop-down behind a button or as a context menu, so that both always offer the same.
 import { ChevronRight } from 'lucide-react';
 import { ContextMenu, DropdownMenu } from 'radix-ui';
-import type { KeyboardEvent, ReactNode } from 'react';
+import { type KeyboardEvent, type ReactNode, useLayoutEffect } from 'react';
+import { createStore, useStore } from 'zustand';
 
 export type MenuEntry =
   | {
@@ -43,7 +44,17 @@ const CONTENT = {
   },
 };
 
+const openMenuCount = createStore(() => 0);
+
+export function useIsAnyMenuOpen(): boolean {
+  return useStore(openMenuCount, (count) => count > 0);
+}
+
 function Entries({ entries, of }: { entries: readonly MenuEntry[]; of: Primitives }) {
+  useLayoutEffect(() => {
+    openMenuCount.setState((count) => count + 1);
+    return () => openMenuCount.setState((count) => count - 1);
+  }, []);
   return entries.map((entry) => <Entry key={keyOf(entry)} entry={entry} of={of} />);
 }
 

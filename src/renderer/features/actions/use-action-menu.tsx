@@ -17,10 +17,12 @@ import {
   ZapOff,
 } from 'lucide-react';
 import { useMemo } from 'react';
+import { useShallow } from 'zustand/react/shallow';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
-import type { MenuEntry } from '../../components/menu.tsx';
+import { type MenuEntry, useIsAnyMenuOpen } from '../../components/menu.tsx';
 import { type ActionEntry, type ActionList, actionsIn, offered } from '../../model/actions/action.ts';
 import { type Panel, useMode, usePanel, useView } from '../../store/panel-context.tsx';
+import { stateOf } from '../../store/view-updates.ts';
 
 /** A submenu has the icon of its last action. */
 const ICONS: Partial<Record<ConsoleCommand['type'], LucideIcon>> = {
@@ -41,11 +43,20 @@ const ICONS: Partial<Record<ConsoleCommand['type'], LucideIcon>> = {
   memberRemove: LogOut,
 };
 
-/** Returns the same array until an entry changes, so that a menu is not rendered with every status report. */
+/**
+ * Returns the same array until an entry changes. The lists have hundreds of actions, so while all menus are closed, they
+ * are rebuilt only when `list`, the mode or the state of the cluster changes, and not with every status report.
+ */
 export function useActionMenu(list: ActionList, hasIcons = false): MenuEntry[] {
   const panel = usePanel();
   const mode = useMode();
-  const json = useView((view) => JSON.stringify(offered(list(mode, view), mode, view)));
+  const isOpen = useIsAnyMenuOpen();
+  const inputs = useView(useShallow((view) => (isOpen ? [view] : [...stateOf(view), view.workload.running])));
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `inputs` determines when the view is read again.
+  const json = useMemo(() => {
+    const { view } = panel.cluster.store.getState();
+    return JSON.stringify(view === null ? [] : offered(list(mode, view), mode, view));
+  }, [panel, list, mode, inputs]);
   return useMemo(() => menuOf(JSON.parse(json), panel, hasIcons), [json, panel, hasIcons]);
 }
 

@@ -6,6 +6,7 @@ import { profilesIn } from '../../../../engine/analysis/model/reported.ts';
 import { SAFETY_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import type { ClusterFeed } from '../../store/cluster-store.ts';
 import { usePanel, useView } from '../../store/panel-context.tsx';
+import { subscribeThrottled } from '../../store/view-updates.ts';
 import { type Logs, logsOf, loneWords } from './node-logs.ts';
 
 /** Whether the nodes report their logs. */
@@ -18,8 +19,8 @@ export interface ShownLogs extends Logs {
   unreplicated: string;
 }
 
-/** While live logs grow faster than one entry per interval, they are read once per interval. */
-const INTERVAL_MS = 250;
+/** Up to this many writes per second, each change of a log is shown immediately. */
+const IMMEDIATE_RATE_MAX = 4;
 
 /** Returns the same object until a log has changed, so that a status alone does not cause a repaint. */
 export function useLogs(): ShownLogs {
@@ -40,26 +41,18 @@ function shownLogs(view: Pick<ClusterView, 'nodes' | 'step' | 'faultResult'> | n
 function logSource(store: ClusterFeed['store']) {
   let logs = shownLogs(store.getState().view);
   const subscribe = (onChange: () => void) => {
-    let timer: ReturnType<typeof setTimeout> | undefined;
     const read = () => {
-      clearTimeout(timer);
-      timer = undefined;
       const next = shownLogs(store.getState().view);
       if (JSON.stringify(next) === JSON.stringify(logs)) return;
       logs = next;
       onChange();
     };
     read();
-    const unsubscribe = store.subscribe(({ view, pastAt }, before) => {
-      const isLive = pastAt === null && before.pastAt === null;
-      const rate = view?.samples.at(-1)?.writesPerSecond ?? 0;
-      if (isLive && rate > 1000 / INTERVAL_MS) timer ??= setTimeout(read, INTERVAL_MS);
-      else read();
-    });
-    return () => {
-      unsubscribe();
-      clearTimeout(timer);
-    };
+    return subscribeThrottled(
+      store,
+      read,
+      ({ samples }) => (samples.at(-1)?.writesPerSecond ?? 0) <= IMMEDIATE_RATE_MAX,
+    );
   };
   return { subscribe, current: () => logs };
 }

@@ -1,9 +1,9 @@
 // The menus of a node's card. In step mode, they begin with the node's client requests and its timer.
 import { Repeat } from 'lucide-react';
 import { useMemo } from 'react';
-import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { MenuEntry } from '../../components/menu.tsx';
-import { target } from '../../model/actions/action.ts';
+import { type ActionList, target } from '../../model/actions/action.ts';
 import { diskActions } from '../../model/actions/disk-actions.ts';
 import { nodeActions } from '../../model/actions/node-actions.ts';
 import { isDown } from '../../model/text/appearance.ts';
@@ -23,8 +23,15 @@ export function useNodeMenu(node: NodeView, send: (kind: RequestKind) => void): 
   const { perform } = useActions();
   const { cluster } = useMode();
   const platform = useCluster(({ info }) => info?.platform);
-  const entries = useActionMenu((mode, view) => nodeActions(mode, view, node, platform), true);
-  const diskEntries = useActionMenu((mode, view) => diskActions(mode, view, node));
+  const lists = useMemo((): Record<'all' | 'disk', ActionList> => {
+    const own = ({ nodes }: ClusterView) => nodes.filter(({ process }) => process.nodeId === nodeId);
+    return {
+      all: (mode, view) => own(view).flatMap((current) => nodeActions(mode, view, current, platform)),
+      disk: (mode, view) => own(view).flatMap((current) => diskActions(mode, view, current)),
+    };
+  }, [nodeId, platform]);
+  const entries = useActionMenu(lists.all, true);
+  const diskEntries = useActionMenu(lists.disk);
   const refusal = useRefusal({ type: 'timeout', target: target(nodeId) });
   const hasSteps =
     useView(({ step }) => step !== undefined) && !isDown(node) && refusal?.code !== 'UNSUPPORTED';

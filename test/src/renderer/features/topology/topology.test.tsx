@@ -152,3 +152,14 @@ test.each([
   happen(statusItem(2, { alarms: [] }));
   expect(button('Kill leader').getAttribute('aria-disabled')).toBe('false');
 });
+
+test('an open menu follows the metrics, including changes while it was closed', async () => {
+  const { happen } = await openPanel(<Stage />);
+  const applied = (lastApplied: number) => statusItem(2, { raft: { lastApplied, lastIncludedIndex: 100 } });
+  const obstacle = () => screen.getByRole('menuitem', { name: /Snapshot now/ }).title;
+  happen(applied(100));
+  fireEvent.keyDown(button('More for n2'), { key: 'Enter' });
+  expect(obstacle()).toContain('no applied entry');
+  happen(applied(101));
+  expect(obstacle()).toBe('');
+});
