@@ -13,7 +13,7 @@ import { runInForeground } from './lib/processes.mjs';
 import { runMain, step } from './lib/terminal.mjs';
 
 const LIMIT_MS = 60_000;
-const SIZE = { width: 1280, height: 800 };
+const SIZE = { width: 1440, height: 900 };
 const FRAME_MS = 200;
 const MOTION_FRAME_MS = 80;
 const READING_MS = 2000;
@@ -71,7 +71,7 @@ async function filmFigure8(page) {
   return shots;
 }
 
-/** Kills the leader, replays the election slowly, and restarts the node. @param {Page} page */
+/** Kills the leader, waits while the election is drawn, and restarts the node. @param {Page} page */
 async function filmFailover(page) {
   /** @type {Shot[]} */
   const shots = [];
@@ -89,11 +89,9 @@ async function filmFailover(page) {
   await page.waitForTimeout(WARM_UP_MS);
   await record(600);
   await click(/^Kill leader/);
-  await record(6000);
+  await record(10_000);
   await click(/^Restart n/);
   await record(4500);
-  await click(/^Replay slowly/);
-  await record(12_000);
   return shots;
 }
 
