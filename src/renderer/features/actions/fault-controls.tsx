@@ -4,6 +4,7 @@ import { ChevronDown } from 'lucide-react';
 import type { ClusterView, NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { currentLeader } from '../../../../engine/analysis/model/membership.ts';
 import type { Mode } from '../../../shared/mode.ts';
+import { wayOutOf } from '../../../shared/way-out.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button, dropSecondClick } from '../../components/button.tsx';
 import { MenuButton, type MenuEntry } from '../../components/menu.tsx';
@@ -15,7 +16,11 @@ import { useMode, useView } from '../../store/panel-context.tsx';
 import { useActionMenu } from './use-action-menu.tsx';
 
 export function FaultControls() {
-  const isLab = useMode().cluster === 'lab';
+  const { cluster } = useMode();
+  const isLab = cluster === 'lab';
+  const needsHealing = useView(
+    (view) => cluster === 'own' && view.lesson?.ended !== null && wayOutOf(view)[0]?.command.type === 'heal',
+  );
   const partitions = useActionMenu(partitionActions);
   const disks = useActionMenu(diskMenu);
   const label = useView((view) => {
@@ -27,7 +32,7 @@ export function FaultControls() {
   return (
     <div className="flex items-center gap-1.5 empty:hidden">
       <ActionButton
-        kind="primary"
+        kind={needsHealing ? 'plain' : 'primary'}
         command={{ type: 'killLeader' }}
         title={`Kill the leader${isLab ? "'s process" : ' during writes, then verify every acknowledged write'}`}
         onClickCapture={dropSecondClick}
@@ -39,6 +44,7 @@ export function FaultControls() {
         <Dropdown label="Disk fault" entries={[{ kind: 'label', label }, ...disks]} />
       )}
       <ActionButton
+        kind={needsHealing ? 'primary' : 'plain'}
         command={HEAL_ALL}
         title={`Remove all faults, resume paused nodes and ${isLab ? 'release held messages' : 'restart nodes that are down or damaged'}`}
       >

@@ -22,12 +22,13 @@ export function ConsolePrompt() {
   const latest = useInterface(({ consoleEntries, consoleText, drawer, tab }) =>
     consoleText === '' && (drawer === 'closed' || tab !== 'console') ? consoleEntries.at(-1) : undefined,
   );
+  const isUsed = useInterface(({ consoleEntries }) => consoleEntries.length > 0);
   const echo = latest?.line.slice(0, ECHO_CHARS_MAX);
   const listId = useId();
   const hintId = useId();
   const shown = prompt.candidates.slice(0, CANDIDATES_SHOWN);
   return (
-    <div className="font-mono">
+    <div className="font-mono" data-used={isUsed}>
       <div className="prompt-help" hidden={prompt.text === '' && prompt.waiting === 0}>
         {time === 'past' ? (
           <p role="status" className="px-4 py-1 font-sans text-small text-accent">

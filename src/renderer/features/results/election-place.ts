@@ -38,19 +38,25 @@ export function useColumnElection(): RecordedElection | null {
 const STRIP_PX = 110;
 /** The height at which the cards keep their buttons during a partition, including the stage's footer. */
 const CARDS_PX = 280;
+/** The height that full-size cards need. The drawing shrinks if that makes them fit. */
+const FULL_CARDS_PX = 366;
 const STAGE_WIDTH_MIN = 560;
 
-/** Returns the drawing's height in the strip that contains `ref`: 0 if the cards need the room, and null until measured. */
+/** Returns the drawing's height on the stage that contains `ref`: 0 if the cards need the room, and null until measured. */
 export function useDrawingHeight(ref: RefObject<HTMLElement | null>, nodeCount: number): number | null {
   const [height, setHeight] = useState<number | null>(null);
   useLayoutEffect(() => {
     const stage = ref.current?.closest('.topology');
     if (!stage || typeof ResizeObserver === 'undefined') return;
     const [least, most] = [60 + 17 * nodeCount, 105 + 17 * nodeCount];
-    const observer = new ResizeObserver(() => {
-      const room = stage.clientHeight - STRIP_PX - CARDS_PX;
-      setHeight(room < least || stage.clientWidth < STAGE_WIDTH_MIN ? 0 : Math.min(room, most));
-    });
+    const measure = (): void => {
+      const room = stage.clientHeight - STRIP_PX;
+      const fits = room - CARDS_PX >= least && stage.clientWidth >= STAGE_WIDTH_MIN;
+      const cards = room - FULL_CARDS_PX >= least ? FULL_CARDS_PX : CARDS_PX;
+      setHeight(fits ? Math.min(room - cards, most) : 0);
+    };
+    measure();
+    const observer = new ResizeObserver(measure);
     observer.observe(stage);
     return () => observer.disconnect();
   }, [ref, nodeCount]);

@@ -35,7 +35,7 @@ export function ElectionRow({ view, gap }: { view: ClusterView; gap: FailoverGap
   return (
     <>
       {election && height ? (
-        <div className="flex-none border-t border-line bg-surface px-1" style={{ height }}>
+        <div className="election-row flex-none border-t border-line bg-surface px-1" style={{ height }}>
           <ElectionDrawing election={election} />
         </div>
       ) : null}

@@ -44,19 +44,25 @@ export function ResultStrip({ view }: { view: ClusterView }) {
               {headline}
             </p>
             {tone === 'good' ? <span className="fault-ended">Recovered</span> : null}
-            {remedies.map(({ label, command }, position) => (
-              <ActionButton
-                key={label}
-                command={command}
-                kind={position === 0 && kind !== 'progress' ? 'primary' : 'plain'}
-                size="small"
-                data-no-image
-                aria-label={kind === 'progress' ? label : `Next step: ${label}`}
-                onClickCapture={guardRemedy}
-              >
-                {label}
-              </ActionButton>
-            ))}
+            {remedies.map(({ label, command }, position) =>
+              command.type === 'heal' ? (
+                <span key={label} className="ml-1.5 flex-none text-small text-accent" data-no-image>
+                  Choose <b>{label}</b> above
+                </span>
+              ) : (
+                <ActionButton
+                  key={label}
+                  command={command}
+                  kind={position === 0 && kind !== 'progress' ? 'primary' : 'plain'}
+                  size="small"
+                  data-no-image
+                  aria-label={kind === 'progress' ? label : `Next step: ${label}`}
+                  onClickCapture={guardRemedy}
+                >
+                  {label}
+                </ActionButton>
+              ),
+            )}
           </div>
           <p className="fault-story" data-testid="fault-story" title={story.join(' ')}>
             {newest(story)}

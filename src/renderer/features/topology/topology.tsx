@@ -9,6 +9,7 @@ import { partitionSides, withIsolatedTogether } from '../../model/cluster/partit
 import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
+import { ElectionSlot } from '../results/election-slot.tsx';
 import { ResultStrip } from '../results/result-strip.tsx';
 import { LabStrip } from '../step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
@@ -76,6 +77,7 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
           )}
         </div>
       ) : null}
+      {cluster === 'own' && !isPast && !step ? <ElectionSlot ids={ids} /> : null}
       {step && !hasHeadline ? <ViolationStrip violations={step.violations} /> : null}
       <div ref={ref} className="topology-stage">
         <PartitionWalls

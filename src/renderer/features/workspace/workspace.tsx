@@ -1,5 +1,5 @@
 // The layout of the window: top bar, stage, log strip, drawer, right column and timeline.
-import { useLayoutEffect } from 'react';
+import { useLayoutEffect, useRef } from 'react';
 import { Group, Panel, Separator } from 'react-resizable-panels';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
@@ -27,10 +27,7 @@ export function Workspace() {
   }, [layout]);
   // A live sandbox has Undo and Redo in place of the timeline.
   const hasTimeline = time === 'past' || (cluster !== 'sandbox' && layout === 'full' && !isPresenting);
-  useLayoutEffect(() => {
-    // In a presentation, the button that starts a replay disappears, so the timeline takes the keyboard focus.
-    if (isPresenting && hasTimeline && document.activeElement === document.body) focusTimeline();
-  }, [isPresenting, hasTimeline]);
+  useReplayFocus(time === 'past');
   if (!hasNodes) return <ClientHistory />;
   const board = (
     <Drawer>
@@ -71,6 +68,18 @@ export function Workspace() {
       {hasTimeline ? <Timeline aside={<JudgementBadge />} /> : null}
     </div>
   );
+}
+
+/** Restores the keyboard focus if the control that started or ended a replay has disappeared. */
+function useReplayFocus(isPast: boolean): void {
+  const wasPast = useRef(isPast);
+  useLayoutEffect(() => {
+    if (wasPast.current === isPast) return;
+    wasPast.current = isPast;
+    if (document.activeElement !== document.body) return;
+    if (isPast) focusTimeline();
+    else document.querySelector<HTMLElement>('.experiment.result')?.focus({ preventScroll: true });
+  }, [isPast]);
 }
 
 function SimulationNotice() {

@@ -122,7 +122,7 @@ function electionHeadline(episode: Episode): Headline {
     before === null || end === null ? '' : `. ${nodeName(before.leaderId)} ${endWords(end, cause)}${later}`;
   if (after !== null) {
     const gapMs = failover?.measuredFrom === 'acknowledgement' ? failover.gapMs : null;
-    const gap = gapMs === null ? '' : `. Writes resumed after ${spanWords(gapMs)}${atPace(failover ?? {})}`;
+    const gap = gapMs === null ? '' : `. Writable again after ${spanWords(gapMs)}${atPace(failover ?? {})}`;
     return {
       text: `${nodeName(after.leaderId)} elected leader (term ${after.term})${after.leaderId === before?.leaderId ? why.replace('. ', '. Earlier, ') : why}${gap}`,
       tone: 'good',

@@ -332,7 +332,7 @@ function failoverSentence(failover: FailoverGap): Sentence {
     return { text: `Writes are unavailable (${cause})`, kind: 'election', tone: 'bad', rule: null };
   }
   // When no client was writing, the gap is measured from the loss of the leader, and no client had to wait.
-  const what = measuredFrom === 'loss' ? 'No leader could accept writes for' : 'Writes resumed after';
+  const what = measuredFrom === 'loss' ? 'No leader could accept writes for' : 'Writable again after';
   const goesOn = toLeader === fromLeader && toTerm === fromTerm ? 'is still the leader' : 'is the leader';
   const now =
     toLeader === null

@@ -121,12 +121,10 @@ test('a candidate shows its votes, and the badge of a fault removes it', async (
   ]);
 });
 
-test('without a majority, the strip offers to heal the cluster', async () => {
-  const { bridge, happen } = await openPanel(<Stage />);
+test('without a majority, the strip points to Heal all', async () => {
+  const { happen } = await openPanel(<Stage />);
   happen({ type: 'process', process: killed(2) }, { type: 'process', process: killed(3) });
-  expect(strip()).toMatch(/^n2 and n3 are down.*Writes are unavailable/);
-  await press('Next step: Heal all');
-  expect(bridge.commands).toEqual([{ type: 'heal', repair: true }]);
+  expect(strip()).toMatch(/^n2 and n3 are down.*Choose Heal all above.*Writes are unavailable/);
 });
 
 test('when a majority has lost entries, the strip explains how to recover [E11]', async () => {

@@ -64,7 +64,7 @@ test('a failover tells the gap that clients saw, and while it lasts that they ca
   const failover = failoverOf();
   const over: FeedItem = { id: 1, at: START, source: 'failover', nodeId: null, failover };
   expect(sentenceOf(over).text).toBe(
-    'Writes resumed after 184 ms (n1: killed by SIGKILL). n2 is the leader in term 5',
+    'Writable again after 184 ms (n1: killed by SIGKILL). n2 is the leader in term 5',
   );
   const open: FeedItem = { ...over, failover: { ...failover, gapMs: null, toLeader: null, toTerm: null } };
   expect(sentenceOf(open)).toMatchObject({

@@ -579,7 +579,7 @@ test('a leader that was back before anybody missed it has no part in the next el
     ['n1 was not replaced and remains the leader', 'outage'],
     ['n1 was not replaced and remains the leader', 'outage'],
     [
-      'n2 elected leader (term 2). n1 transferred leadership to n2: disk stalled. Writes resumed after 192 ms',
+      'n2 elected leader (term 2). n1 transferred leadership to n2: disk stalled. Writable again after 192 ms',
       'fault',
     ],
   ]);
