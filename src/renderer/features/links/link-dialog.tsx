@@ -20,11 +20,10 @@ export function closeLinkDialog(): void {
 
 export function showLinkDialog({ title, text, link }: LinkMessage): void {
   closeLinkDialog();
-  const opener = document.activeElement;
   const root = createRoot(document.createElement('div'));
   closeShown = () => root.unmount();
   root.render(
-    <Modal onClose={closeLinkDialog} onCloseAutoFocus={() => opener instanceof HTMLElement && opener.focus()}>
+    <Modal onClose={closeLinkDialog}>
       <Dialog.Title className="text-figure font-semibold">{title}</Dialog.Title>
       <Dialog.Description className="mt-1 wrap-anywhere text-text">{text}</Dialog.Description>
       {link === undefined ? null : (

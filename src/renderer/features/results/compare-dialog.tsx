@@ -1,6 +1,5 @@
 // Lists the results of this launch with the settings under which they were measured.
 import { Dialog } from 'radix-ui';
-import { useState } from 'react';
 import { RESULTS_MAX, type ResultSummary } from '../../../../engine/analysis/model/result-history.ts';
 import { describeTiming, presetOf } from '../../../../engine/protocol/control/election-timing.ts';
 import { counted } from '../../../shared/console/counted.ts';
@@ -27,14 +26,9 @@ function Comparison() {
   const results = useCluster(({ view }) => view?.results) ?? [];
   const currentId = useCluster(({ view }) => view?.faultResult?.id);
   const outage = useIsSimulated() ? 'Simulated outage' : 'Writes unavailable for';
-  const [opener] = useState(() => document.activeElement);
   const longestMs = Math.max(1, ...results.map(outageMs));
   return (
-    <Modal
-      className="compare"
-      onClose={() => ui.setState({ overlay: null })}
-      onCloseAutoFocus={() => opener instanceof HTMLElement && opener.focus()}
-    >
+    <Modal className="compare" onClose={() => ui.setState({ overlay: null })}>
       <div className="flex items-center justify-between">
         <Dialog.Title className="text-figure font-semibold">Compare results</Dialog.Title>
         <Dialog.Close asChild>

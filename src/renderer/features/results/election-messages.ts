@@ -21,11 +21,14 @@ export function electionContent(
   committedAt: number | null,
 ): ElectionContent {
   const { leaderId, originAt, electedAt, drawnFrom, term, firstIndex = 0 } = election;
+  const downId = election.downAt === null ? null : election.episode.before?.leaderId;
   const acknowledged = new Set<number>();
   const messages = recorded.filter((message) => {
     const { type, from, body } = message;
     const at = beginOf(message);
     if (at < drawnFrom - CLOCK_MS || at > (committedAt ?? electedAt)) return false;
+    // The lane shows that the node is down, and the cross would cover a delivered message of the same broadcast.
+    if (message.lost && message.to === downId) return false;
     if (VOTING.includes(type)) return true;
     if (message.term !== term) return false;
     if (type === 'AppendEntries') return Number(body.prevLogIndex) < firstIndex;

@@ -40,7 +40,7 @@ const STRIP_PX = 110;
 const CARDS_PX = 280;
 /** The height that full-size cards need. The drawing shrinks if that makes them fit. */
 const FULL_CARDS_PX = 366;
-const STAGE_WIDTH_MIN = 560;
+const STAGE_WIDTH_MIN = 620;
 
 /** Returns the drawing's height on the stage that contains `ref`: 0 if the cards need the room, and null until measured. */
 export function useDrawingHeight(ref: RefObject<HTMLElement | null>, nodeCount: number): number | null {

@@ -13,7 +13,9 @@ export function ElectionSlot({ ids }: { ids: readonly NodeId[] }) {
         <div data-no-image>
           <p>The election appears here after the next failover.</p>
           {ids.map((id) => (
-            <span key={id}>{nodeName(id)}</span>
+            <span key={id} className="election-lane">
+              {nodeName(id)}
+            </span>
           ))}
         </div>
       )}

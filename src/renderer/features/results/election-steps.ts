@@ -67,7 +67,7 @@ export function recordedElection(feed: readonly FeedItem[], gap: FailoverGap): R
     { label: `${nodeName(leaderId)} elected`, nodeId: leaderId, at },
   ].filter((step) => step !== null);
   const originAt = electionSteps(episode, facts)[0]?.at ?? at;
-  const allRounds = roundsOf(campaigns);
+  const allRounds = roundsOf(campaigns, leaderId);
   const rounds = allRounds.slice(-ROUNDS_MAX);
   const omittedRounds = allRounds.length - rounds.length;
   return {
@@ -86,7 +86,8 @@ export function recordedElection(feed: readonly FeedItem[], gap: FailoverGap): R
   };
 }
 
-function roundsOf(campaigns: readonly Campaign[]): Round[] {
+/** The winner's round is the last, even if another node starts a campaign before the votes arrive. */
+function roundsOf(campaigns: readonly Campaign[], winner: NodeId): Round[] {
   const rounds: Round[] = [];
   for (const { at, term, preVote, candidate } of campaigns) {
     const round = rounds.findLast((each) => each.term === term && each.preVote === preVote);
@@ -94,7 +95,8 @@ function roundsOf(campaigns: readonly Campaign[]): Round[] {
       rounds.push({ at, term, preVote, candidates: [candidate] });
     else round.candidates.push(candidate);
   }
-  return rounds;
+  const last = rounds.findLastIndex(({ candidates }) => candidates.includes(winner));
+  return last < 0 ? rounds : rounds.slice(0, last + 1);
 }
 
 /** Returns what happened to the old leader, or null if it is unknown. */

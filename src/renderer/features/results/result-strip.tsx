@@ -46,7 +46,7 @@ export function ResultStrip({ view }: { view: ClusterView }) {
             {tone === 'good' ? <span className="fault-ended">Recovered</span> : null}
             {remedies.map(({ label, command }, position) =>
               command.type === 'heal' ? (
-                <span key={label} className="ml-1.5 flex-none text-small text-accent" data-no-image>
+                <span key={label} className="ml-1.5 flex-none text-small" data-no-image>
                   Choose <b>{label}</b> above
                 </span>
               ) : (

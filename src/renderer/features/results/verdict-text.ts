@@ -16,14 +16,15 @@ export function availabilityFigure(
   now: number,
 ): Figure {
   const label = isSimulated ? 'Simulated outage' : 'Writes unavailable for';
-  const leaderless = (ms: number): Figure => ({
+  const leaderless = (ms: number, prefix = ''): Figure => ({
     label: isSimulated ? 'No leader (simulated)' : 'Without a leader for',
-    value: milliseconds(Math.max(0, ms)),
+    value: `${prefix}${milliseconds(Math.max(0, ms))}`,
     note: 'this app tried no write',
   });
   switch (availability.kind) {
     case 'noWrites':
-      if (availability.leaderlessMs !== undefined) return leaderless(availability.leaderlessMs);
+      // The gap can start at an earlier write, and it ends with a probe after the election.
+      if (availability.leaderlessMs !== undefined) return leaderless(availability.leaderlessMs, '≤ ');
       return { label, value: 'Not measured', note: 'this app tried no write', tone: 'unknown' };
     case 'noGap':
       return {

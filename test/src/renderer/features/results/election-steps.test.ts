@@ -93,6 +93,12 @@ describe('the drawing of an election', () => {
     ]);
   });
 
+  it('keeps the winning votes in their round when an isolated node asks for pre-votes', () => {
+    const isolated = { ...campaign(5, true, 'electionTimeout'), nodeId: 1 };
+    const contested = recordedElection([campaign(0, false, 'preVoteWon'), isolated, won(9)], failoverOf());
+    expect(electionContent(contested, [], null).rounds.map(textOf)).toEqual(['RequestVote term 5']);
+  });
+
   it('counts the rounds that it omits', () => {
     const rounds = Array.from({ length: 9 }, (_, round) => campaign(round * 100, true, 'electionTimeout'));
     expect(recordedElection([...rounds, won(810)], failoverOf())).toMatchObject({

@@ -107,7 +107,7 @@ test('a failover without writes is not called an outage', () => {
     { type: 'failover', failover: failoverOf({ gapMs: 184 }) },
     { type: 'outages', outages: [] },
   );
-  expect(stripOf(view).figures).toMatchObject([{ label: 'Without a leader for', value: '184 ms' }]);
+  expect(stripOf(view).figures).toMatchObject([{ label: 'Without a leader for', value: '≤ 184 ms' }]);
 });
 
 test('exit code 66 is reported as a lost directory', () => {
