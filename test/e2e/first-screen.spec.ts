@@ -68,9 +68,11 @@ test('the first screen', async ({ window, desktop }) => {
   });
 
   await test.step('Present enlarges the stage and keeps the logs, the charts, Lessons and the prompt', async () => {
-    const normal = await box(panel.node(nodeId));
+    // The cards can become compact to leave room for the election, so the test measures a button on one.
+    const kill = panel.button(`Kill n${nodeId}`);
+    const normal = await box(kill);
     await panel.button('Present').click();
-    await expect.poll(async () => (await box(panel.node(nodeId))).width).toBeGreaterThan(normal.width * 1.15);
+    await expect.poll(async () => (await box(kill)).width).toBeGreaterThan(normal.width * 1.15);
     await expect(window.locator('.topology')).toContainText('Leader');
     for (const id of ['log', 'chart-throughput', 'chart-lag', 'console-input'])
       await expectOnScreen(window.getByTestId(id));

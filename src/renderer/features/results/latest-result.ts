@@ -85,9 +85,11 @@ function failoverOf(view: ClusterView): Result | null {
 
 function availabilityOf(
   view: ClusterView,
-  { gapMs, lastAcknowledgedAt: since }: FailoverGap,
+  { id, gapMs, lastAcknowledgedAt: since }: FailoverGap,
 ): WriteAvailability {
-  const isIdle = !outagesOf(view).some(({ to }) => to === null || to > since);
+  // The failover test has its own writer.
+  const isTest = view.experiment?.stage === 'done' && view.experiment.failoverId === id;
+  const isIdle = !isTest && !outagesOf(view).some(({ to }) => to === null || to > since);
   if (gapMs === null) return { kind: 'unavailable', since, ...(isIdle && { isIdle }) };
   return isIdle ? { kind: 'noWrites', leaderlessMs: gapMs } : { kind: 'gap', totalMs: gapMs, count: 1 };
 }
