@@ -58,7 +58,7 @@ export class WriteStalls {
       const isWaiting = this.#hasServed && this.#pending > 0 && now - this.#waitingSince >= stallMs;
       if (isWaiting || this.#hasFailed) this.#stalledSince ??= this.#waitingSince;
     }
-    const gaps = outagesOf({ failovers: view.failovers.filter((gap) => this.#wasAttempted(gap)) });
+    const gaps = outagesOf({ failovers: view.failovers.filter((gap) => this.#wasAttempted(gap, now)) });
     const open = this.#stalledSince === null ? [] : [{ from: this.#stalledSince, to: null }];
     // The stopwatch is more precise, so its gap replaces a stall that covers about the same period.
     const stalls = [...this.#stalls, ...open].filter(
@@ -81,10 +81,13 @@ export class WriteStalls {
     return { kind: 'noGap', longestMs: Math.ceil(this.longestMs) };
   }
 
-  #wasAttempted({ id, lastAcknowledgedAt, gapMs }: FailoverGap): boolean {
+  #wasAttempted({ id, lastAcknowledgedAt, gapMs, measuredFrom }: FailoverGap, now: number): boolean {
     const isAttempted =
       this.#attempts.get(id) ?? (this.#pending > 0 || this.#lastAttemptAt > lastAcknowledgedAt);
-    if (isAttempted || gapMs !== null) this.#attempts.set(id, isAttempted);
+    // A failover can fit between two writes of a steady client, so the decision waits for its next write.
+    const graceMs = measuredFrom === 'acknowledgement' ? STALL_MS_MIN : 0;
+    const isDecided = gapMs !== null && now >= lastAcknowledgedAt + graceMs;
+    if (isAttempted || isDecided) this.#attempts.set(id, isAttempted);
     this.#attempts.delete(id - FAILOVERS_MAX);
     return isAttempted;
   }

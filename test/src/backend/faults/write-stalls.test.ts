@@ -73,3 +73,13 @@ it('reports no outage for a failover during which no client wrote', () => {
   stalls.update(view, 600);
   expect(stalls.measure(view, 0)).toEqual({ kind: 'noWrites', leaderlessMs: 122 });
 });
+
+it('measures a failover that fits between two writes of a steady client', () => {
+  const [gap] = afterFailover(10, 18).failovers;
+  const view = { ...healthy, failovers: [{ ...gap, measuredFrom: 'acknowledgement' }] };
+  const stalls = new WriteStalls();
+  stalls.update(view, 19);
+  stalls.take('sent', 20);
+  stalls.update(view, 21);
+  expect(stalls.measure(view, 0)).toEqual({ kind: 'gap', count: 1, totalMs: 8 });
+});
