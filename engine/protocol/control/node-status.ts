@@ -4,6 +4,7 @@ import type { Configuration, MessageType, NodeId, RaftEvent, Role } from '../../
 import type { EntryBatch, EntrySteps } from './entry-view.ts';
 import type { NodeFaults } from './faults.ts';
 import type { RecordedMessage } from './recorded-message.ts';
+import type { RecoveryStatus } from './recovery-report.ts';
 
 export const NODE_STATUS_VERSION = 2;
 
@@ -221,6 +222,8 @@ export interface NodeStatus {
   faults: NodeFaults;
   /** Present if an injected fault has flipped a bit in this process's files, or has left acknowledged data unsynced. */
   injectedDamage?: 'bitFlip' | 'unsynced';
+  /** The recovery at this process's start. Absent after a first start, for etcd and in recordings. */
+  recovery?: RecoveryStatus;
   alarms: readonly Alarm[];
   /** Present only for etcd. `reports` in engine-profile.ts says which of the other fields hold real values. */
   etcd?: EtcdFigures;

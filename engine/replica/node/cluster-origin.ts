@@ -38,7 +38,7 @@ export function isRecoveredClusterId(clusterId: string): boolean {
 
 /** Throws an error that says what to do when the snapshot at `path` in a node's folder has another origin than that node. */
 export function refuseForeignSnapshot(
-  markers: DirectoryMarkers,
+  markers: Pick<DirectoryMarkers, 'readOwner'>,
   path: string,
   origin = ORIGIN_UNKNOWN,
 ): void {

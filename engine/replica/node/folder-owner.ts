@@ -7,7 +7,7 @@ import type { Logger } from '../platform/log.ts';
 import type { ClockNote } from '../requests/cluster-time.ts';
 import { hasLegacyMarker } from '../storage/log/legacy-log.ts';
 import { isRecoveredClusterId } from './cluster-origin.ts';
-import type { DirectoryMarkers } from './directory-markers.ts';
+import type { DirectoryMarkers, NodeOwner } from './directory-markers.ts';
 
 /**
  * The voters with which a log begins that names none, as far as the folder knows them; null: as the settings say. Options change
@@ -72,11 +72,7 @@ export function claimFolder(
     });
     return;
   }
-  if (owner.clusterId !== clusterId || owner.nodeId !== nodeId) {
-    throw new Error(
-      `${dataDir} belongs to n${owner.nodeId} of cluster ${owner.clusterId}, not to n${nodeId} of cluster ${clusterId}. Choose another data directory`,
-    );
-  }
+  requireOwner(owner, config);
   const { founders } = owner;
   // What runs a cluster on one machine knows its members, and names nodes that are about to join, too.
   if (joins || wasMember || founders.length === 0) return;
@@ -93,6 +89,18 @@ export function claimFolder(
   throw new Error(
     `${dataDir} belongs to a cluster whose initial members are ${names(founders)}. List those in --peers, and add other nodes with "quorumlab member add". If the membership changed while this node was down, list the current members and add --join. For a new cluster, choose another data directory`,
   );
+}
+
+/** Throws if the directory belongs to another node or cluster. */
+export function requireOwner(
+  owner: NodeOwner,
+  { clusterId, nodeId, dataDir }: Pick<NodeConfig, 'clusterId' | 'nodeId' | 'dataDir'>,
+): void {
+  if (owner.clusterId !== clusterId || owner.nodeId !== nodeId) {
+    throw new Error(
+      `${dataDir} belongs to n${owner.nodeId} of cluster ${owner.clusterId}, not to n${nodeId} of cluster ${clusterId}. Choose another data directory`,
+    );
+  }
 }
 
 /** Keeps a recovered cluster apart from its predecessor when a directory has no node.json. [W15] */

@@ -34,6 +34,8 @@ export interface RecoveryVerdict {
   file: string;
   offsetBytes: number;
   lostBytes: number;
+  /** Set for corruption that affects no entry after the snapshot. */
+  isCovered?: true;
   message: string;
 }
 

@@ -56,7 +56,7 @@ export interface FileLogOptions {
   idleMarkMs?: number | undefined;
   /** Milliseconds between two attempts to write to a full disk. */
   retryMs?: number | undefined;
-  clock: Clock;
+  clock: Pick<Clock, 'now' | 'random' | 'after'>;
 }
 
 /** Rejects with a LogStoreError: `ELOCKED` when another process has the folder, or the disk's own error. */

@@ -426,7 +426,11 @@ class Recovery {
   }
 
   #sayCovered(segment: SegmentFile, hole: Hole, endBytes: number): void {
-    const range = { offsetBytes: hole.offsetBytes, lostBytes: endBytes - hole.offsetBytes };
+    const range = {
+      offsetBytes: hole.offsetBytes,
+      lostBytes: endBytes - hole.offsetBytes,
+      isCovered: true,
+    } as const;
     const why =
       this.#snapshot.index === 0 ? 'that range contained no entries' : 'the snapshot covers that range';
     this.#say('corruption', segment.name, range, [
@@ -446,7 +450,7 @@ class Recovery {
   #say(
     kind: RecoveryVerdict['kind'],
     file: string,
-    range: { offsetBytes: number; lostBytes: number },
+    range: Pick<RecoveryVerdict, 'offsetBytes' | 'lostBytes' | 'isCovered'>,
     words: readonly string[],
   ): void {
     this.#found.verdicts.push({ kind, file, ...range, message: words.join(' ') });
