@@ -46,11 +46,25 @@ const filePiece = z.strictObject({
 
 const restorePoint = z.strictObject({ done: z.int().min(0), began: z.int().min(0) });
 
+const DISK_RECORDS_MAX = 1000;
+const place = z.object({
+  file: z.string().regex(/^\w[\w.-]{0,254}$/, 'must be the name of a file in the data directory'),
+  offsetBytes: z.int().min(0),
+});
+const anchor = z.discriminatedUnion('kind', [
+  z.strictObject({ kind: z.literal('newest') }),
+  z.strictObject({ kind: z.enum(['before', 'from', 'around']), place }),
+  z.strictObject({ kind: z.literal('index'), index: entryIndex }),
+]);
+
 /** The schema of each channel's argument. */
 export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument<C>> } = {
   'app:info': nothing,
   'cluster:view': nothing,
   'node:entries': z.strictObject({ nodeId, from: entryIndex, count: z.int().min(1).max(ENTRIES_READ_MAX) }),
+  'disk:page': z.strictObject({ nodeId, anchor, limit: z.int().min(1).max(DISK_RECORDS_MAX) }),
+  'disk:record': z.strictObject({ nodeId, place }),
+  'disk:recovery': z.strictObject({ nodeId }),
   'node:lead': z.strictObject({ nodeId, probeKey: z.string().min(1).max(1000).nullable(), permitted }),
   'cluster:attach': z
     .strictObject({

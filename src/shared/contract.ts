@@ -6,10 +6,13 @@ import type { ConsoleLine } from '../../engine/analysis/model/console-line.ts';
 import type { TapeChunk } from '../../engine/analysis/playback/trim-recording.ts';
 import type { Outline } from '../../engine/analysis/timeline/outline.ts';
 import type { ByteString } from '../../engine/protocol/bytes/byte-string.ts';
+import type { DiskAnchor, DiskPlace, RecordDetail } from '../../engine/protocol/control/disk-page.ts';
 import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
 import type { EntriesRead } from '../../engine/protocol/control/entry-view.ts';
+import type { RecoveryReport } from '../../engine/protocol/control/recovery-report.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 import type { ConsoleCommand } from './console/command.ts';
+import type { DiskView } from './disk-view.ts';
 import type { KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
 
 export interface ConsoleReply {
@@ -122,6 +125,12 @@ export interface Calls {
   'cluster:view': [undefined, ClusterView];
   /** Reads entries of the node's log, from index `from` on, at most ENTRIES_READ_MAX. Refused when the node does not run. */
   'node:entries': [{ nodeId: NodeId; from: number; count: number }, EntriesRead];
+  /** Reads at most `limit` records from the node's files, also while it is down. The disk calls require `hasDiskFiles`. */
+  'disk:page': [{ nodeId: NodeId; anchor: DiskAnchor; limit: number }, DiskView];
+  /** Reads the record that contains the byte at `place`. Null if there is none. */
+  'disk:record': [{ nodeId: NodeId; place: DiskPlace }, RecordDetail | null];
+  /** Predicts the node's next start. The result is cached until its files change. Null unless the node is down. */
+  'disk:recovery': [{ nodeId: NodeId }, RecoveryReport | null];
   /**
    * Asks the leader of an attached cluster to hand over to this member. With a key that nobody uses, the gap in writes is measured
    * by writing it, and is in the view as `failover`.

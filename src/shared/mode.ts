@@ -44,3 +44,8 @@ function clusterOf(info: AppInfo | null): Mode['cluster'] {
   if (info?.lab) return 'lab';
   return info?.isSandbox ? 'sandbox' : 'own';
 }
+
+/** Returns whether the backend can read the nodes' log files, which may be simulated. */
+export function hasDiskFiles({ cluster, engine }: Mode): boolean {
+  return (cluster === 'own' || cluster === 'sandbox') && engine === 'quorumlab';
+}

@@ -1,6 +1,7 @@
 // The result of the faults that the user has injected: what was injected, what was observed afterwards, and the measured
 // verdict. It holds typed values only. All times are Unix times in milliseconds.
 
+import type { DiskPlace } from '../../protocol/control/disk-page.ts';
 import type { ElectionTiming } from '../../protocol/control/election-timing.ts';
 import type { DiskFault, LinkFault } from '../../protocol/control/faults.ts';
 import type { Alarm } from '../../protocol/control/node-status.ts';
@@ -58,6 +59,10 @@ export type InjectedFault = FaultAction & {
   at: number;
   /** Whether the node was the leader when the fault was injected. */
   wasLeader: boolean;
+  /** The byte with the flipped bit, or the start of the write that failed or was not synced, if it is known. */
+  place?: DiskPlace;
+  /** For a disk fault or a power cut: the last entry that the node had reported before it. */
+  lastIndex?: number;
   /** When the fault was removed or used up, or the node ran again, or the entry was repaired; null until then. */
   endedAt: number | null;
 };

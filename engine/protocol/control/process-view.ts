@@ -1,5 +1,6 @@
 // What a parent process knows about a node's process. Plain data.
 import type { NodeId } from '../../raft/types.ts';
+import type { DiskPlace } from './disk-page.ts';
 import type { ElectionTiming } from './election-timing.ts';
 
 /**
@@ -25,6 +26,8 @@ export interface NodeDamage {
   isDetected: boolean;
   /** The corrupted entry, if it is known. */
   index?: number | undefined;
+  /** The byte with the flipped bit, or the first byte that was not synced, if it is known. */
+  place?: DiskPlace;
 }
 
 export interface ProcessView {

@@ -11,7 +11,9 @@ import { replayLink } from '../steps/replay-link.ts';
 import type { Parts } from './parts.ts';
 
 /** The other calls switch clusters, or apply only to an attached cluster. */
-type Handlers = CallHandlers<Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead'>>;
+type Handlers = CallHandlers<
+  Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead' | `disk:${string}`>
+>;
 
 function needLinkTarget(): never {
   throw new Error('A link needs a built-in lesson or a sandbox. Open one first.');
