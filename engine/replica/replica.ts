@@ -24,6 +24,7 @@ import { NodeMembers } from './driver/node-members.ts';
 import { NodeSnapshots, type SnapshotSizes } from './driver/node-snapshots.ts';
 import { tickIntervalMsOf } from './driver/raft-options.ts';
 import { recoveryEvent } from './driver/recovery-event.ts';
+import { RecoveryTracker } from './driver/recovery-tracker.ts';
 import { buildStatus, type OriginStatus, statusReplyOf } from './driver/status-builder.ts';
 import { StepMode } from './driver/step-mode.ts';
 import { Ticker } from './driver/ticker.ts';
@@ -39,6 +40,7 @@ import { CLIENT_LIMITS_DEFAULT, type ClientLimits } from './requests/client-limi
 import { ClientPort } from './requests/client-port.ts';
 import { type ClockNote, ClusterTime } from './requests/cluster-time.ts';
 import { RequestQueue } from './requests/request-queue.ts';
+import { listRecoverySteps } from './storage/recovery-steps.ts';
 import type { SnapshotStore } from './storage/snapshots/snapshot-store.ts';
 import type { LogStore, Recovered } from './storage/types.ts';
 
@@ -112,6 +114,7 @@ export class Replica {
   readonly #resp: RespServer;
   readonly #snapshots: NodeSnapshots;
   readonly #watchdog: Watchdog;
+  readonly #recovery: RecoveryTracker;
   #peers: PeerTransport | null = null;
   #addresses = NO_ADDRESSES;
   #faults: NodeFaults = NO_FAULTS;
@@ -130,6 +133,7 @@ export class Replica {
     });
     this.#alarms = new Alarms(this.#events);
     this.#entryTimes = new EntryTimes(clock, raft);
+    this.#recovery = new RecoveryTracker(raft, listRecoverySteps(recovered));
     this.#ticker = new Ticker({
       clock,
       intervalMs: tickIntervalMsOf(config),
@@ -177,6 +181,7 @@ export class Replica {
     this.#loop = new HostLoop(
       {
         ticker: this.#ticker,
+        recovery: this.#recovery,
         ...{ clock, raft, store, queue: this.#queue, json: this.#json, resp: this.#resp },
         ...{ clients: this.clients, history: new HistoryCheck(raft, keyspace) },
         ...{ time: this.#time, entryTimes: this.#entryTimes, events: this.#events },
@@ -226,6 +231,7 @@ export class Replica {
   }
 
   record(event: RaftEvent | HostEvent): void {
+    if (event.type === 'snapshotInstalled') this.#recovery.snapshotInstalled(event.index, event.from);
     this.#events.record(event);
   }
 
@@ -347,7 +353,8 @@ export class Replica {
 
   status(): NodeStatus {
     const { config, clock, process, raft, store, keyspace } = this.#parts;
-    return buildStatus({
+    const recovery = this.#recovery.status();
+    const status = buildStatus({
       ...{ config, clock, process, counters: this.#counters, lag: this.#lag, snapshots: this.#snapshots },
       members: this.members.addresses.list(),
       tickIntervalMs: tickIntervalMsOf(config),
@@ -364,6 +371,7 @@ export class Replica {
       clientAddress: this.#addresses.client,
       peerAddress: this.#addresses.peer,
     });
+    return recovery === undefined ? status : { ...status, recovery };
   }
 
   /** Throws ActionRefused for a range that makes no sense. */

@@ -222,7 +222,7 @@ export interface NodeStatus {
   faults: NodeFaults;
   /** Present if an injected fault has flipped a bit in this process's files, or has left acknowledged data unsynced. */
   injectedDamage?: 'bitFlip' | 'unsynced';
-  /** The recovery at this process's start. Absent after a first start, for etcd and in recordings. */
+  /** The recovery at this process's start. Absent after a first start, for etcd and in older recordings. */
   recovery?: RecoveryStatus;
   alarms: readonly Alarm[];
   /** Present only for etcd. `reports` in engine-profile.ts says which of the other fields hold real values. */

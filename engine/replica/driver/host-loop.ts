@@ -23,6 +23,7 @@ import type { NodeMembers } from './node-members.ts';
 import type { NodeSnapshots } from './node-snapshots.ts';
 import { Pacer } from './pacer.ts';
 import { PendingWrites } from './pending-writes.ts';
+import type { RecoveryTracker } from './recovery-tracker.ts';
 import type { Ticker } from './ticker.ts';
 
 /** What the loop needs of the parts of a replica. */
@@ -46,6 +47,7 @@ export interface HostLoopParts {
     requests: Pick<MemberRequests, 'handleEvents' | 'leadershipLost'>;
   };
   snapshots: Pick<NodeSnapshots, 'carryOut' | 'answered'>;
+  recovery?: Pick<RecoveryTracker, 'beforeStep' | 'afterStep'>;
   counters: Pick<ClientCounters, 'leaderChangesTotal'>;
 }
 
@@ -135,7 +137,9 @@ export class HostLoop {
     for (const message of messages) {
       time.heard(message);
       if (message.type === 'Propose') message.entries = time.admit(message.entries);
+      this.#parts.recovery?.beforeStep(message);
       raft.step(message);
+      this.#parts.recovery?.afterStep(message);
       if (message.type === 'Heartbeat') history.heard(message);
       if (message.type === 'InstallSnapshotResponse') snapshots.answered(message);
     }

@@ -16,7 +16,7 @@ const ORDER: Record<RecoveryStep['kind'], number> = {
   suspendVoting: 9,
 };
 
-/** Lists what `openStorage` kept and discarded. Call it before the Raft core takes over the entries. */
+/** Lists what `openStorage` kept and discarded. */
 export function listRecoverySteps(recovered: Recovered): RecoveryStep[] {
   const { lastIncludedIndex, lastDurableIndexKnown, hardState, hasLostMemory } = recovered;
   const lastIndex = lastIncludedIndex + recovered.entries.length;

@@ -1,0 +1,96 @@
+// Reports what a node recovered from its disk, and observes what it receives from the leader until it has caught up.
+import type { CatchUp, RecoveryStatus, RecoveryStep } from '../../protocol/control/recovery-report.ts';
+import type { Raft } from '../../raft/raft.ts';
+import type { Entry, Message, NodeId } from '../../raft/types.ts';
+
+export class RecoveryTracker {
+  readonly #raft: Raft;
+  readonly #steps: readonly RecoveryStep[];
+  readonly #catchUp: CatchUp = {
+    state: 'waiting',
+    sources: [],
+    snapshotIndex: 0,
+    entries: null,
+    truncated: null,
+  };
+  readonly #recoveredIndex: number;
+  /** The highest index that a leader has reported as committed. */
+  #targetIndex = 0;
+  /** The first entry of the current message that the log did not have. */
+  #firstMissing: Entry | undefined;
+
+  constructor(raft: Raft, steps: readonly RecoveryStep[]) {
+    this.#raft = raft;
+    this.#steps = steps;
+    this.#recoveredIndex = raft.log.lastIndex;
+  }
+
+  /** Returns undefined after a first start, which recovers nothing. */
+  status(): RecoveryStatus | undefined {
+    if (this.#steps[0]?.kind === 'startEmpty') return undefined;
+    // A single voter is elected without receiving a message.
+    this.#checkElected();
+    return { steps: this.#steps, catchUp: { ...this.#catchUp } };
+  }
+
+  beforeStep(message: Message): void {
+    if (this.#isDone) return;
+    this.#firstMissing =
+      message.type === 'AppendEntries' ? message.entries.find((entry) => !this.#has(entry)) : undefined;
+  }
+
+  afterStep(message: Message): void {
+    if (this.#isDone) return;
+    const raft = this.#raft;
+    const missing = this.#firstMissing;
+    this.#firstMissing = undefined;
+    this.#checkElected();
+    if (message.from !== raft.leaderId || message.term !== raft.currentTerm) return;
+    const isFirstContact = this.#catchUp.state === 'waiting';
+    this.#catchUp.state = 'fetching';
+    if (message.type !== 'AppendEntries' && message.type !== 'Heartbeat') return;
+    if (missing !== undefined && this.#has(missing)) this.#addEntries(missing.index, message.from);
+    this.#targetIndex = Math.max(this.#targetIndex, message.leaderCommit);
+    if (message.type === 'Heartbeat') {
+      // A heartbeat's commit index is limited to what this node has. The leader sends the rest after the response. [C5]
+      this.#targetIndex = Math.max(this.#targetIndex, message.applied?.index ?? 0);
+      if (isFirstContact) return;
+    }
+    if (raft.isRefetching || raft.commitIndex < this.#targetIndex) return;
+    // A new leader's commit index may be outdated, but its first entry follows all committed ones.
+    if (raft.status().lastLogTerm === message.term) this.#catchUp.state = 'complete';
+  }
+
+  snapshotInstalled(index: number, source: NodeId): void {
+    if (this.#isDone) return;
+    this.#catchUp.snapshotIndex = index;
+    this.#catchUp.entries = null;
+    this.#addSource(source);
+  }
+
+  get #isDone(): boolean {
+    return this.#catchUp.state === 'complete' || this.#catchUp.state === 'elected';
+  }
+
+  #checkElected(): void {
+    if (!this.#isDone && this.#raft.role === 'leader') this.#catchUp.state = 'elected';
+  }
+
+  #has({ index, term }: Entry): boolean {
+    const { log } = this.#raft;
+    return index < log.firstIndex || (index <= log.lastIndex && log.entryAt(index)?.term === term);
+  }
+
+  #addEntries(firstIndex: number, source: NodeId): void {
+    const catchUp = this.#catchUp;
+    const from = Math.min(firstIndex, catchUp.entries?.from ?? firstIndex);
+    catchUp.entries = { from, to: this.#raft.log.lastIndex };
+    if (from <= this.#recoveredIndex) catchUp.truncated = { from, to: this.#recoveredIndex };
+    this.#addSource(source);
+  }
+
+  #addSource(source: NodeId): void {
+    const { sources } = this.#catchUp;
+    if (!sources.includes(source)) this.#catchUp.sources = [...sources, source];
+  }
+}
