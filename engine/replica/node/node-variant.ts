@@ -1,12 +1,15 @@
 // The behavior in which a node may differ from a production node. Only engine/sandbox defines another variant: no setting,
 // flag or request selects one.
 import type { RaftOptions } from '../../raft/options.ts';
+import type { Recovered } from '../storage/types.ts';
 import type { NodeDisk } from './node-disk.ts';
 
 export interface NodeVariant {
   /** Returns overrides for the core. `raiseDiverged` emits an `alarmRaised` event, and throws while the core is being created. */
   raftOptions(raiseDiverged: (message: string) => void): Partial<RaftOptions>;
   wrapDisk(disk: NodeDisk): NodeDisk;
+  /** Adds the entries that `wrapDisk` restores from a simulated page cache. */
+  withCachedEntries?(recovered: Recovered): Recovered;
   transfersLeadershipOnStop: boolean;
   /** Whether the leader appends an entry when a key is due to expire. [K8] */
   advancesTime: boolean;

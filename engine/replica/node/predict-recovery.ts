@@ -8,6 +8,7 @@ import { listRecoverySteps } from '../storage/recovery-steps.ts';
 import { refuseForeignSnapshot } from './cluster-origin.ts';
 import type { NodeOwner } from './directory-markers.ts';
 import { requireOwner } from './folder-owner.ts';
+import type { NodeVariant } from './node-variant.ts';
 
 /** The settings of the next start. See NodeConfig. */
 export interface PredictionRequest {
@@ -30,6 +31,7 @@ export async function predictRecovery(
   fs: FileSystem,
   { folder, clusterId, nodeId, wasMember }: PredictionRequest,
   owner: NodeOwner | null,
+  variant?: Pick<NodeVariant, 'withCachedEntries'>,
 ): Promise<RecoveryReport> {
   try {
     const { log, recovered } = await openStorage({
@@ -48,7 +50,10 @@ export async function predictRecovery(
     });
     await log.close();
     if (owner !== null) requireOwner(owner, { clusterId, nodeId, dataDir: folder });
-    return { outcome: 'recovered', steps: listRecoverySteps(recovered) };
+    return {
+      outcome: 'recovered',
+      steps: listRecoverySteps(variant?.withCachedEntries?.(recovered) ?? recovered),
+    };
   } catch (error) {
     return { outcome: 'failed', message: error instanceof Error ? error.message : String(error) };
   }

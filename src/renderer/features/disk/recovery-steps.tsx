@@ -51,7 +51,11 @@ function useLiveRecovery(nodeId: number): RecoveryStatus | undefined {
       setRecovery(current);
     };
     update();
-    return cluster.onLiveItems(update);
+    // A reloaded view arrives without items.
+    const stops = [cluster.onLiveItems(update), cluster.store.subscribe(update)];
+    return () => {
+      for (const stop of stops) stop();
+    };
   }, [cluster, nodeId]);
   return recovery;
 }
