@@ -11,6 +11,8 @@ export interface Selection {
   hasSteps: boolean;
   /** There is an election that the result strip does not draw. */
   hasElection: boolean;
+  /** The Disk tab is open beside the column. */
+  hasDisk: boolean;
   /** Also true for the recording of a sandbox. */
   isSandbox: boolean;
 }
@@ -18,7 +20,7 @@ export interface Selection {
 /** The panels of the right column. A lesson is shown below both. */
 interface Layout {
   upper: 'steps' | 'findings' | 'charts' | null;
-  lower: 'details' | 'inspector' | 'findings' | 'sandbox' | 'election' | 'events' | null;
+  lower: 'details' | 'inspector' | 'findings' | 'sandbox' | 'election' | 'disk' | 'events' | null;
 }
 
 export function layoutOf(mode: Mode, selection: Selection): Layout {
@@ -33,7 +35,8 @@ function restingLayout({ time }: Mode, selection: Selection): Layout {
   const { hasLesson, hasReport, hasSteps, isSandbox, isPresenting } = selection;
   const upper = hasSteps ? 'steps' : 'charts';
   const log = isPresenting ? null : 'events';
-  const lower = selection.hasElection ? 'election' : log;
+  const history = selection.hasElection ? 'election' : log;
+  const lower = selection.hasDisk ? 'disk' : history;
   if (hasLesson)
     return { upper: isSandbox || hasSteps || selection.inspected ? null : 'charts', lower: null };
   if (isSandbox) return { upper, lower: 'sandbox' };

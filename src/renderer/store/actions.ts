@@ -5,7 +5,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { readsOnly } from '../../shared/console/command-table.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
-import type { AttachRequest, Bridge, ConsoleReply } from '../../shared/contract.ts';
+import type { AttachRequest, Bridge, CallArgument, ConsoleReply } from '../../shared/contract.ts';
 import { isLesson } from '../../shared/openable.ts';
 import { confirmationOf } from '../model/actions/confirmation.ts';
 import { historyOf, remembered } from '../model/console/console-history.ts';
@@ -73,6 +73,9 @@ export function createActions(options: ActionsOptions) {
       if (tape.store.getState().recording !== null) throw new Error('Recordings do not contain log entries.');
       return await bridge.call('node:entries', { nodeId, ...range });
     },
+    readDiskPage: (request: CallArgument<'disk:page'>) => bridge.call('disk:page', request),
+    readDiskRecord: (request: CallArgument<'disk:record'>) => bridge.call('disk:record', request),
+    predictRecovery: (nodeId: NodeId) => bridge.call('disk:recovery', { nodeId }),
     /** Sends a command, or opens its confirmation. Resolves to true if it has succeeded. */
     perform,
     ...lines,

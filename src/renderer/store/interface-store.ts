@@ -2,6 +2,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
 import type { ByteString } from '../../../engine/protocol/bytes/byte-string.ts';
+import type { DiskAnchor } from '../../../engine/protocol/control/disk-page.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { LOAD_DEFAULTS } from '../../shared/console/commands.ts';
 import type { CallResult, ConsoleReply, WorkloadRequest } from '../../shared/contract.ts';
@@ -13,7 +14,7 @@ import type { ValueForm } from '../model/text/keys.ts';
 import type { Question } from '../model/why/explanation.ts';
 import { recall, remember } from './remember.ts';
 
-export type Tab = 'console' | 'keys' | 'members' | 'log' | 'messages' | 'charts';
+export type Tab = 'console' | 'keys' | 'members' | 'log' | 'disk' | 'messages' | 'charts';
 export type DrawerState = 'closed' | 'open' | 'maximized';
 export type StageView = 'nodes' | 'diagram' | 'table';
 export type Theme = 'system' | 'dark' | 'light';
@@ -94,6 +95,8 @@ export interface InterfaceState {
   stageView: StageView;
   tab: Tab;
   drawer: DrawerState;
+  /** The place that the Disk tab shows next. The tab clears it. */
+  diskRequest: { nodeId: NodeId | null; anchor: DiskAnchor } | null;
   theme: Theme;
   overlay: Overlay;
   /** The action for which a dialog asks for input. */
@@ -137,7 +140,7 @@ export const WATCH_LINES_MAX = 200;
 export const CHART_MINUTES = [1, 2, 5] as const;
 
 export const THEMES: readonly Theme[] = ['system', 'dark', 'light'];
-const TABS: readonly Tab[] = ['console', 'keys', 'members', 'log', 'messages', 'charts'];
+const TABS: readonly Tab[] = ['console', 'keys', 'members', 'log', 'disk', 'messages', 'charts'];
 const DRAWER_STATES: readonly DrawerState[] = ['closed', 'open', 'maximized'];
 const KINDS: readonly EventKind[] = ['election', 'members', 'vote', 'log', 'process', 'fault', 'you'];
 
@@ -155,6 +158,7 @@ export function createInterfaceStore(): InterfaceStore {
     drawer: recall('drawer', oneOf(DRAWER_STATES), 'closed'),
     tab: recall('tab', oneOf(TABS), 'console'),
     theme: recall('theme', oneOf(THEMES), 'system'),
+    diskRequest: null,
     overlay: null,
     asked: null,
     warning: null,
@@ -195,6 +199,17 @@ export function createInterfaceStore(): InterfaceStore {
 /** Shows a tab of the drawer, and opens the drawer if it is closed. */
 export function openTab(ui: InterfaceStore, tab: Tab): void {
   ui.setState(({ drawer }) => ({ tab, drawer: drawer === 'closed' ? 'open' : drawer }));
+}
+
+/** Opens the Disk tab at a place in a node's log. Without a node, the tab chooses one. */
+export function showOnDisk(
+  ui: InterfaceStore,
+  nodeId: NodeId | null,
+  anchor: DiskAnchor = { kind: 'newest' },
+): void {
+  closeInspector(ui);
+  ui.setState({ diskRequest: { nodeId, anchor } });
+  openTab(ui, 'disk');
 }
 
 /** Returns the right column to the event log or the lesson. */

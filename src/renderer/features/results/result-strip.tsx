@@ -2,11 +2,13 @@
 import { CircleAlert, CircleCheck, TriangleAlert, X } from 'lucide-react';
 import { type MouseEvent, useEffect, useState } from 'react';
 import { type ClusterView, outagesOf } from '../../../../engine/analysis/model/cluster-view.ts';
+import { hasDiskFiles } from '../../../shared/mode.ts';
 import { ActionButton } from '../../components/action-button.tsx';
-import { IconButton } from '../../components/button.tsx';
+import { Button, IconButton } from '../../components/button.tsx';
 import { useNow } from '../../components/use-now.ts';
 import { episodesIn } from '../../model/playback/feed-episodes.ts';
-import { useInterface, usePanel } from '../../store/panel-context.tsx';
+import { showOnDisk } from '../../store/interface-store.ts';
+import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { CompareButton } from '../timing/compare-button.tsx';
 import { ElectionRow, WhyLink } from './election-row.tsx';
 import { stripOf } from './strip-content.ts';
@@ -22,6 +24,7 @@ export function ResultStrip({ view }: { view: ClusterView }) {
   const now = useNow(250, view.failovers.at(-1)?.gapMs === null || outagesOf(view).at(-1)?.to === null);
   const strip = stripOf(view, dismissed, Math.max(now, view.at));
   const { kind, key, tone, headline, story, figures, remedies, gap } = strip;
+  const onDisk = hasDiskFiles(useMode()) ? strip.onDisk : null;
   const abortReason = useAbortReason(view);
   const warning = strip.warning ?? (abortReason && `The failover test did not finish. ${abortReason}`);
   const hasElection = warning === null && gap !== undefined && gap.firstAcknowledgedAt !== null;
@@ -70,7 +73,14 @@ export function ResultStrip({ view }: { view: ClusterView }) {
         </div>
         {figures.length === 0 ? null : <Figures figures={figures} />}
         {partition ? <WhyLink episode={partition} label="Why?" /> : null}
-        {warning !== null || kind === 'progress' ? null : <CompareButton />}
+        <div className="flex flex-none flex-col gap-1 empty:hidden">
+          {onDisk && (
+            <Button size="small" data-no-image onClick={() => showOnDisk(ui, onDisk.nodeId, onDisk.anchor)}>
+              Show on disk
+            </Button>
+          )}
+          {warning !== null || kind === 'progress' ? null : <CompareButton />}
+        </div>
         {key === undefined ? null : (
           <IconButton
             data-no-image

@@ -1,6 +1,8 @@
 // Combines the latest result with the assessment into everything that the result strip shows.
 import { type Assessment, assess, lossIn } from '../../../../engine/analysis/model/assessment.ts';
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { DiskAnchor } from '../../../../engine/protocol/control/disk-page.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
 import { killLeaderRefusal } from '../../../shared/failover-experiment.ts';
 import { type Remedy, wayOutOf } from '../../../shared/way-out.ts';
 import { describeProblems } from '../../model/cluster/health.ts';
@@ -18,6 +20,8 @@ export interface StripContent extends Result {
   /** Why writes are unavailable, or which entries were lost. */
   warning: string | null;
   remedies: readonly Remedy[];
+  /** The place of the latest disk fault, or of damage that has not been repaired. */
+  onDisk: { nodeId: NodeId; anchor: DiskAnchor } | null;
 }
 
 const LAST_RESORTS =
@@ -41,6 +45,7 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
     figures: figures.flatMap((figure) => figure ?? []),
     warning: phase === 'blocked' ? `Writes are unavailable: ${describeObstacle(view)?.reason}.` : null,
     remedies: remediesOf(result, view),
+    onDisk: diskPlaceOf(result, view),
   };
   if (loss === null) return content;
   const isCause = result.kind === 'fault' && lossIn(view.faultResult) !== null;
@@ -54,6 +59,19 @@ export function stripOf(view: ClusterView, dismissedKey: string | null = null, n
     story: [context, ...content.story],
     warning: content.warning ?? (loss.finding && capitalized(loss.finding)),
   };
+}
+
+function diskPlaceOf({ kind }: Result, { faultResult, nodes }: ClusterView): StripContent['onDisk'] {
+  const faults = kind === 'fault' ? faultResult?.faults : undefined;
+  const fault = faults?.findLast((each) => ['disk', 'corrupt', 'powerCut', 'wipe'].includes(each.kind));
+  const damaged = nodes.find(({ process }) => process.damage !== undefined)?.process;
+  const nodeId = (fault ?? damaged)?.nodeId;
+  if (nodeId === undefined) return null;
+  const place = (fault ?? damaged?.damage)?.place;
+  if (place) return { nodeId, anchor: { kind: 'around', place } };
+  // An active fault affects the end of the log.
+  const index = fault ? fault.endedAt !== null && fault.lastIndex : damaged?.damage?.index;
+  return { nodeId, anchor: index ? { kind: 'index', index } : { kind: 'newest' } };
 }
 
 function lossHeadline({ writes }: NonNullable<Assessment['loss']>): string {

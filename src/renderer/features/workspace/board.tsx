@@ -1,17 +1,20 @@
 // The stage and the logs below it.
 import { useIsSandbox } from '../../store/panel-context.tsx';
+import { useIsDiskOpen } from '../disk/disk-slot.tsx';
 import { LargeLogs } from '../log/large-logs.tsx';
 import { LogCells } from '../log/log-cells.tsx';
 import { Stage } from './stage.tsx';
 
 export function Board() {
   const isSandbox = useIsSandbox();
+  const isDiskOpen = useIsDiskOpen();
+  const logs = isSandbox ? <LargeLogs /> : <LogCells />;
   return (
     <div className="board">
       <div className="min-h-0 flex-1">
         <Stage />
       </div>
-      {isSandbox ? <LargeLogs /> : <LogCells />}
+      {isDiskOpen ? null : logs}
     </div>
   );
 }

@@ -3,6 +3,7 @@ import { AttachDialog } from '../attach/attach-dialog.tsx';
 import { ChartsPanel } from '../charts/charts-panel.tsx';
 import { SideCharts } from '../charts/side-charts.tsx';
 import { ConsolePanel } from '../console/console-panel.tsx';
+import { DiskPanel } from '../disk/disk-panel.tsx';
 import { EventsPanel } from '../events/events-panel.tsx';
 import { FindingsPanel } from '../findings/findings-panel.tsx';
 import { Inspector } from '../inspector/inspector.tsx';
@@ -27,6 +28,7 @@ export const PARTS = {
   CommandPalette,
   CompareDialog,
   ConsolePanel,
+  DiskPanel,
   EventsPanel,
   FindingsPanel,
   Inspector,

@@ -27,10 +27,15 @@ const BODIES: Record<Tab, ComponentType> = {
   console: deferred('ConsolePanel'),
   keys: deferred('KeysPanel'),
   log: deferred('LogPanel'),
+  disk: deferred('DiskPanel'),
   messages: deferred('MessagesPanel'),
   members: deferred('MembersPanel'),
   charts: deferred('ChartsPanel'),
 };
+
+const DEFAULT_SIZE = { id: 'tabs-panel', layout: 'drawer-rows', height: '32%' };
+/** The Disk tab also takes the place of the log strip, so it has its own height. */
+const DISK_SIZE = { id: 'disk-panel', layout: 'disk-rows', height: '54%' };
 
 /** `children` is the stage, which the drawer shrinks or covers. */
 export function Drawer({ children }: { children: ReactNode }) {
@@ -50,6 +55,7 @@ export function Drawer({ children }: { children: ReactNode }) {
     if (hasMoves) ui.setState({ drawer: 'closed' });
   }, [ui, hasMoves]);
   const shown = drawer === 'closed' ? undefined : tab;
+  const size = shown?.id === 'disk' ? DISK_SIZE : DEFAULT_SIZE;
   return (
     <Tabs.Root
       value={shown?.id ?? ''}
@@ -60,7 +66,7 @@ export function Drawer({ children }: { children: ReactNode }) {
       <Group
         orientation="vertical"
         className="min-h-0 flex-1"
-        {...(drawer === 'open' && rememberedLayout('drawer-rows'))}
+        {...(drawer === 'open' && rememberedLayout(size.layout))}
       >
         {drawer === 'maximized' ? null : (
           <Panel id="topology-panel" minSize={240}>
@@ -69,7 +75,12 @@ export function Drawer({ children }: { children: ReactNode }) {
         )}
         {drawer === 'open' ? <Separator className="handle" aria-label="Height of the drawer" /> : null}
         {shown === undefined ? null : (
-          <Panel id="tabs-panel" defaultSize={drawer === 'open' ? '32%' : '100%'} minSize={120}>
+          <Panel
+            key={size.id}
+            id={size.id}
+            defaultSize={drawer === 'open' ? size.height : '100%'}
+            minSize={120}
+          >
             <Tabs.Content value={shown.id} className="relative h-full bg-surface" tabIndex={-1}>
               {createElement(BODIES[shown.id])}
             </Tabs.Content>
@@ -90,7 +101,7 @@ export function Drawer({ children }: { children: ReactNode }) {
               key={id}
               value={id}
               className="tab"
-              hidden={hasMoves && id !== 'console' && id !== shown?.id}
+              hidden={hasMoves && id !== 'console' && id !== 'disk' && id !== shown?.id}
               {...(id !== shown?.id && { 'aria-controls': undefined })}
             >
               {label}

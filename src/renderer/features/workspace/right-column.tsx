@@ -1,9 +1,11 @@
 // The right column, with the panels that `layoutOf` chooses.
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
+import { useLayout } from '../../components/use-layout.ts';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { layoutOf } from '../../model/layout.ts';
 import { useDiagnosis, useFindings, useSelectedFinding } from '../../store/findings.ts';
 import { useInterface, useIsSandbox, useMode, useTape, useView } from '../../store/panel-context.tsx';
+import { DiskSlot, useIsDiskOpen } from '../disk/disk-slot.tsx';
 import { ElectionPanel } from '../results/election-panel.tsx';
 import { useColumnElection } from '../results/election-place.ts';
 import { deferred } from './deferred.tsx';
@@ -38,6 +40,8 @@ export function RightColumn() {
   const isTest = useTape(({ recording }) => recording?.isTest === true);
   const step = useView((view) => view.step);
   const election = useColumnElection();
+  const isDiskOpen = useIsDiskOpen();
+  const isStacked = useLayout() === 'stacked';
   const { upper, lower } = layoutOf(mode, {
     inspected,
     isPresenting,
@@ -45,6 +49,7 @@ export function RightColumn() {
     hasLesson: lesson !== null,
     hasReport: hasFindings || isTest,
     hasElection: election !== null,
+    hasDisk: isDiskOpen && !isStacked,
     hasSteps: step !== undefined,
   });
   const panels = {
@@ -55,6 +60,7 @@ export function RightColumn() {
     inspector: <Inspector />,
     sandbox: <SandboxPanel events={<EventsPanel />} />,
     election: election && <ElectionPanel election={election} />,
+    disk: <DiskSlot />,
     events: <EventsPanel />,
   };
   const reportKind = hasSelectedFinding || hasChain ? 'finding' : 'outcome';

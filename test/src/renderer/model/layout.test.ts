@@ -9,6 +9,7 @@ const NOTHING: Selection = {
   hasReport: false,
   hasSteps: false,
   hasElection: false,
+  hasDisk: false,
   isSandbox: false,
 };
 
@@ -19,6 +20,8 @@ test.each<[Mode['time'], Partial<Selection>, string | null, string | null]>([
   ['running', { inspected: 'why' }, null, 'inspector'],
   ['running', { hasLesson: true }, 'charts', null],
   ['running', { hasLesson: true, inspected: 'details' }, null, 'details'],
+  ['running', { hasDisk: true, hasElection: true }, 'charts', 'disk'],
+  ['running', { hasDisk: true, hasLesson: true }, 'charts', null],
   ['stepping', { isSandbox: true, hasSteps: true, hasReport: true }, 'steps', 'sandbox'],
   ['running', { hasSteps: true, hasReport: true }, 'steps', 'findings'],
   ['past', { hasSteps: true, hasReport: true }, 'findings', 'events'],

@@ -1,0 +1,56 @@
+// Describes records, files and durability for the Disk tab.
+import type { DiskDamage, DiskFile, DiskRecord } from '../../../../engine/protocol/control/disk-page.ts';
+import type { DiskView } from '../../../shared/disk-view.ts';
+import { bytes, count } from '../../model/text/format.ts';
+
+export const DAMAGE_LABELS: Record<DiskDamage, string> = {
+  torn: 'torn',
+  corrupt: 'corrupt',
+  writing: 'being written',
+};
+
+export function recordTitle(record: DiskRecord): string {
+  if (record.kind === 'segmentHeader') return `Header of segment ${count(record.sequence)}`;
+  if (record.kind === 'batch') return `Head of batch ${count(record.batchSequence)}`;
+  return record.index === null ? 'Record' : `Entry ${count(record.index)}`;
+}
+
+export function recordText(record: DiskRecord): string {
+  if (record.kind === 'bad') return DAMAGE_LABELS[record.damage];
+  return record.kind === 'entry' ? record.text : '';
+}
+
+/** Returns why a record in a file is not part of the log, or null if it is. */
+export function removalOf(record: DiskRecord): 'discarded' | 'superseded' | null {
+  if (record.isDiscarded) return 'discarded';
+  return record.kind === 'entry' && record.isSuperseded ? 'superseded' : null;
+}
+
+function rangeText({ first, last }: { first: number; last: number }): string {
+  return first === last ? `entry ${count(first)}` : `entries ${count(first)}–${count(last)}`;
+}
+
+/** Summarizes the state of the batches on a page. */
+export function pageNote({ page, durable }: DiskView): { text: string; tone?: 'warn' | 'bad' } {
+  const current = page.batches.filter(({ records }) => records.some(({ isDiscarded }) => !isDiscarded));
+  if (current.some(({ damage }) => damage === 'corrupt')) return { text: 'corrupt record', tone: 'bad' };
+  if (current.some(({ damage }) => damage === 'torn')) return { text: 'torn write', tone: 'bad' };
+  if (durable?.cached) return { text: `${rangeText(durable.cached)} in the page cache`, tone: 'warn' };
+  if (page.batches.length === 0) return { text: '' };
+  if (current.length === 0) return { text: 'discarded' };
+  if (durable === null) return { text: 'durability unknown' };
+  if (durable.batches >= page.batches.length) return { text: 'fsynced' };
+  return durable.rest === 'skipped'
+    ? { text: 'not durable: fsync did not write', tone: 'warn' }
+    : { text: 'fsync not confirmed' };
+}
+
+export function describeFile(file: DiskFile): { label: string; size: string } {
+  const size = bytes(file.sizeBytes);
+  if (file.kind === 'snapshot') return { label: `Snapshot up to ${count(file.index)}`, size };
+  if (file.kind === 'partialSnapshot') return { label: 'Incomplete snapshot', size };
+  if (file.kind !== 'segment') return { label: file.name, size };
+  const label = `Segment ${count(file.sequence)}${file.entries ? `: ${rangeText(file.entries)}` : ''}`;
+  if (file.state !== 'log') return { label, size: file.state };
+  return { label, size: file.usedBytes === null ? size : `${bytes(file.usedBytes)} used` };
+}

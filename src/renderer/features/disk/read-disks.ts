@@ -1,0 +1,127 @@
+// Reads the content of the Disk tab: a page of each node's log, and the bytes of the selected record.
+import type { NodeView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type {
+  DiskAnchor,
+  DiskPlace,
+  DiskRecord,
+  RecordDetail,
+} from '../../../../engine/protocol/control/disk-page.ts';
+import type { ProcessView } from '../../../../engine/protocol/control/process-view.ts';
+import type { NodeId } from '../../../../engine/raft/types.ts';
+import type { DiskView } from '../../../shared/disk-view.ts';
+import { isDown } from '../../model/text/appearance.ts';
+import type { Actions } from '../../store/actions.ts';
+
+export const NEWEST: DiskAnchor = { kind: 'newest' };
+
+export interface DiskSelection {
+  /** Null selects a node that is damaged or down, or else the one that exited last, or else the leader. */
+  nodeId: NodeId | null;
+  anchor: DiskAnchor;
+  /** The pages that stay in place. Any other node shows the same entries as the selected node. */
+  pinned?: ReadonlyMap<NodeId, DiskAnchor>;
+  record?: DiskPlace;
+}
+
+export interface NodeDisk {
+  process: ProcessView;
+  view: DiskView | null;
+  error: string | null;
+}
+
+export interface Disks {
+  rows: NodeDisk[];
+  selected: NodeDisk;
+  detail: RecordDetail | null;
+  /** The log does not contain the requested record. */
+  isMissing: boolean;
+}
+
+interface DisksRequest {
+  nodes: readonly NodeView[];
+  selection: DiskSelection;
+  limit: number;
+  hasLoad: boolean;
+}
+
+export async function readDisks(
+  actions: Pick<Actions, 'readDiskPage' | 'readDiskRecord'>,
+  { nodes, selection, limit, hasLoad }: DisksRequest,
+): Promise<Disks | null> {
+  const node = nodes.find(({ process }) => process.nodeId === selection.nodeId) ?? defaultNode(nodes);
+  if (node === undefined) return null;
+  const read = ({ process }: NodeView, anchor: DiskAnchor): Promise<NodeDisk> =>
+    actions
+      .readDiskPage({
+        nodeId: process.nodeId,
+        anchor: selection.pinned?.get(process.nodeId) ?? anchor,
+        limit,
+      })
+      .then(
+        (view) => ({ process, view, error: null }),
+        (error: Error) => ({ process, view: null, error: error.message }),
+      );
+  const { anchor, record } = selection;
+  const reading = read(node, anchor);
+  const aligned = anchor.kind === 'newest' ? NEWEST : alignedWith(await reading);
+  const rows = await Promise.all(nodes.map((each) => (each === node ? reading : read(each, aligned))));
+  const selected = await reading;
+  const isRequested = record !== undefined || anchor.kind === 'around' || anchor.kind === 'index';
+  const isMoving = hasLoad && anchor.kind === 'newest' && !isDown(node);
+  const place = isRequested ? (record ?? selected.view?.page.target) : defaultRecord(selected, isMoving);
+  const detail =
+    place && selected.view ? await actions.readDiskRecord({ nodeId: node.process.nodeId, place }) : null;
+  return { rows, selected, detail, isMissing: isRequested && selected.view !== null && detail === null };
+}
+
+function defaultNode(nodes: readonly NodeView[]): NodeView | undefined {
+  const exitedAt = ({ process }: NodeView): number => process.exit?.at ?? 0;
+  const latestFirst = nodes.toSorted((a, b) => exitedAt(b) - exitedAt(a));
+  return (
+    nodes.find(({ process }) => process.damage !== undefined) ??
+    latestFirst.find(isDown) ??
+    latestFirst.find((node) => exitedAt(node) > 0 || node.status?.raft.role === 'leader') ??
+    nodes[0]
+  );
+}
+
+/** Prefers damage. The last entry of a moving log changes too often to be read. */
+function defaultRecord(disk: NodeDisk, isMoving: boolean): DiskPlace | undefined {
+  const records = recordsOf(disk).filter(({ isDiscarded }) => !isDiscarded);
+  const { damage } = disk.process;
+  return (
+    records.find((record) => record.kind === 'bad' && record.damage !== 'writing') ??
+    (damage?.cause === 'unsynced' ? undefined : damage?.place) ??
+    (isMoving ? undefined : records.findLast(({ kind }) => kind === 'entry'))
+  );
+}
+
+function alignedWith(disk: NodeDisk): DiskAnchor {
+  const entries = recordsOf(disk).filter(indexOf);
+  const middle =
+    entries.find((record) => isAt(record, disk.view?.page.target)) ?? entries[entries.length >> 1];
+  const index = middle && indexOf(middle);
+  return index ? { kind: 'index', index } : NEWEST;
+}
+
+/** Selects a record and keeps every row on its current page. */
+export function selectRecord(rows: readonly NodeDisk[], nodeId: NodeId, record: DiskPlace): DiskSelection {
+  const pinned = new Map<NodeId, DiskAnchor>();
+  for (const row of rows) {
+    const [place] = recordsOf(row);
+    if (place) pinned.set(row.process.nodeId, { kind: 'from', place });
+  }
+  return { nodeId, anchor: { kind: 'around', place: record }, pinned, record };
+}
+
+export function recordsOf({ view }: NodeDisk): DiskRecord[] {
+  return view?.page.batches.flatMap(({ records }) => records) ?? [];
+}
+
+export function indexOf(record: DiskRecord): number | null {
+  return 'index' in record ? record.index : null;
+}
+
+export function isAt(a: DiskPlace, b: DiskPlace | null | undefined): boolean {
+  return a.file === b?.file && a.offsetBytes === b.offsetBytes;
+}
