@@ -5,6 +5,7 @@ import type { Proposal } from '../../../engine/protocol/operations/command.ts';
 import { decodeProposal } from '../../../engine/protocol/operations/command-codec.ts';
 import { commandMembers, describeCommand } from '../../../engine/protocol/operations/command-text.ts';
 import { sessionName } from '../../../engine/protocol/operations/session-name.ts';
+import { describeEntry } from '../../../engine/replica/storage/log/entry-text.ts';
 import { hexView, type InspectedRecord } from '../../../engine/replica/storage/log/log-inspect.ts';
 import { pc } from '../common/colours.ts';
 
@@ -46,7 +47,7 @@ function describeRecord(record: InspectedRecord): string {
       return `batch ${batchSequence}, ${batchBytes} bytes: term ${currentTerm}, ${vote}, commit ${commitIndex}${refetch}`;
     }
     case 'entry':
-      return `entry ${record.index}, term ${record.term}: ${describeEntry(record)}`;
+      return `entry ${record.index}, term ${record.term}: ${describeEntry(record, describeProposal)}`;
     case 'bad':
       return `BAD, ${record.lengthBytes} bytes from 0x${record.offsetBytes.toString(16)}: ${record.reason}`;
     case 'blank':
@@ -62,17 +63,9 @@ function identityOf({ session, client }: Proposal): Record<string, string | numb
   return { client: hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'), seq: client.sequence };
 }
 
-function describeEntry({ entryKind, data }: RecordOf<'entry'>): string {
-  if (entryKind === 'noop') return 'no-op entry';
-  if (entryKind === 'configuration') return `configuration, ${data.length} bytes`;
-  try {
-    const proposal = decodeProposal(data);
-    const by = Object.entries(identityOf(proposal)).flat().join(' ');
-    return `${describeCommand(proposal.command)}${by === '' ? '' : ` · ${by}`}`;
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    return `${data.length}-byte command that this version cannot decode (${error.message})`;
-  }
+function describeProposal(proposal: Proposal): string {
+  const by = Object.entries(identityOf(proposal)).flat().join(' ');
+  return `${describeCommand(proposal.command)}${by === '' ? '' : ` · ${by}`}`;
 }
 
 /** The members of a line of JSON. Sizes and offsets are in bytes. */

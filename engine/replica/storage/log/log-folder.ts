@@ -48,19 +48,28 @@ export interface LogFolder {
   closingMark: ClosingMark | null;
 }
 
-type Found = SegmentFile & { reading: ReturnType<typeof readSegmentHeader> };
+export type FoundSegment = SegmentFile & { reading: ReturnType<typeof readSegmentHeader> };
 
 export async function readLogFolder(
   fs: FileSystem,
   folder: string,
   snapshotIndex: number,
 ): Promise<LogFolder> {
-  const found: Found[] = [];
+  const found: FoundSegment[] = [];
   const names = await fs.readdir(folder);
   for (const name of names) {
     const sequence = sequenceOfSegmentName(name);
-    if (sequence !== null) found.push(await readOne(fs, folder, sequence));
+    if (sequence !== null) found.push(await readSegmentFile(fs, folder, sequence));
   }
+  const closingMark = names.includes(CLOSING_MARK_NAME) ? await readClosingMark(fs, folder) : null;
+  return linkSegments(found, { names, closingMark, snapshotIndex });
+}
+
+/** Determines which segments make up the log. Sorts `found` by sequence number. */
+export function linkSegments(
+  found: FoundSegment[],
+  { names, closingMark, snapshotIndex }: Pick<LogFolder, 'names' | 'closingMark'> & { snapshotIndex: number },
+): LogFolder {
   found.sort((left, right) => left.sequence - right.sequence);
   const whole = new Map<number, ChainedSegment>();
   for (const { reading, ...file } of found) {
@@ -87,11 +96,17 @@ export async function readLogFolder(
     orphans: orphans.map((file) => file.name),
     headless: orphans.filter((file) => file.reading.status === 'bad'),
     highestSequence: found.at(-1)?.sequence ?? 0,
-    closingMark: names.includes(CLOSING_MARK_NAME) ? await readClosingMark(fs, folder) : null,
+    closingMark,
   };
 }
 
-async function readOne(fs: FileSystem, folder: string, sequence: number): Promise<Found> {
+/** Reads a segment's header. With `trustsHeader`, a blank header counts as a blank file without reading the rest. */
+export async function readSegmentFile(
+  fs: FileSystem,
+  folder: string,
+  sequence: number,
+  trustsHeader = false,
+): Promise<FoundSegment> {
   const name = segmentName(sequence);
   const handle = await fs.open(joinPath(folder, name), 'read');
   try {
@@ -107,7 +122,7 @@ async function readOne(fs: FileSystem, folder: string, sequence: number): Promis
     }
     const sizeBytes = (await fs.stat(joinPath(folder, name)))?.sizeBytes ?? 0;
     // If the header is zeros but the rest is not, the header was lost.
-    const lostHeader = reading.status === 'blank' && !(await isBlank(handle, sizeBytes));
+    const lostHeader = reading.status === 'blank' && !trustsHeader && !(await isBlank(handle, sizeBytes));
     const sound = reading.status !== 'whole' || hasFirstHead(start, reading.header);
     return { name, sequence, sizeBytes, reading: lostHeader || !sound ? { status: 'bad' } : reading };
   } finally {

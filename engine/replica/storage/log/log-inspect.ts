@@ -10,7 +10,7 @@ import {
 import { type EntryKind, EntryKind as EntryKinds, type HardState } from '../../../raft/types.ts';
 import { type FileSystem, joinPath } from '../files/file-system.ts';
 import type { RecoveryVerdict } from '../types.ts';
-import { readLogFolder } from './log-folder.ts';
+import { type LogFolder, readLogFolder } from './log-folder.ts';
 import { findMemoryLoss } from './memory-mark.ts';
 import { recoverLog } from './recovery.ts';
 import {
@@ -55,7 +55,7 @@ export type InspectedRecord = Located &
  * FileSystemError, and with a LogStoreError `EVERSION` for a log of a later version.
  */
 export async function* inspectLog(fs: FileSystem, folder: string): AsyncGenerator<InspectedRecord> {
-  const ends = await countedEnds(fs, folder);
+  const ends = countedEnds(await readLogFolder(fs, folder, 0));
   const names = (await fs.readdir(folder)).filter((name) => sequenceOfSegmentName(name) !== null);
   for (const name of names.sort()) {
     const path = joinPath(folder, name);
@@ -66,31 +66,38 @@ export async function* inspectLog(fs: FileSystem, folder: string): AsyncGenerato
     } finally {
       await handle.close();
     }
-    yield* inspectSegment(name, bytes, ends.get(name));
+    yield* inspectSegment(bytes, { file: name, start: 0, logId: null, countedEnd: ends.get(name) });
   }
 }
 
 /** For each segment with a successor: the offset up to which it is part of the log; 0 if a snapshot has replaced it. */
-async function countedEnds(fs: FileSystem, folder: string): Promise<Map<string, number>> {
-  const { chain, orphans, headless } = await readLogFolder(fs, folder, 0);
+export function countedEnds({ chain, orphans, headless }: LogFolder): Map<string, number> {
   const ends = new Map<string, number>();
   for (const name of orphans) if (!headless.some((file) => file.name === name)) ends.set(name, 0);
   for (const { header } of chain) ends.set(segmentName(header.previousSequence), header.previousEndBytes);
   return ends;
 }
 
-/** All records of one segment in order. Together they cover all of its bytes. */
-function* inspectSegment(
-  file: string,
+interface SegmentPart {
+  file: string;
+  /** The offset of the bytes in the file: 0, or that of a batch head. */
+  start: number;
+  /** The log ID, for a part without the segment header. */
+  logId: Uint8Array | null;
+  countedEnd: number | undefined;
+}
+
+/** Yields the records of a segment, or of a part of it, in order. Together they cover all of `bytes`. */
+export function* inspectSegment(
   bytes: Uint8Array,
-  countedEnd = Number.POSITIVE_INFINITY,
+  { file, start, logId: knownId, countedEnd = Number.POSITIVE_INFINITY }: SegmentPart,
 ): Generator<InspectedRecord> {
   const sequence = sequenceOfSegmentName(file) ?? 0;
   const locate = (offsetBytes: number, lengthBytes: number): Located => ({
     file,
-    offsetBytes,
+    offsetBytes: start + offsetBytes,
     lengthBytes,
-    givenUp: offsetBytes >= countedEnd,
+    givenUp: start + offsetBytes >= countedEnd,
   });
   const reading = readSegmentHeader(bytes);
   let offset = 0;
@@ -100,7 +107,7 @@ function* inspectSegment(
     yield { ...located, kind: 'segmentHeader', sequence, previousSequence, previousEndBytes, baseIndex };
     offset = SEGMENT_HEADER_BYTES;
   }
-  const logId = reading.status === 'whole' ? reading.header.logId : null;
+  const logId = reading.status === 'whole' ? reading.header.logId : knownId;
   while (offset < bytes.length) {
     if (isZero(bytes, offset, bytes.length)) {
       yield { ...locate(offset, bytes.length - offset), kind: 'blank' };
@@ -108,7 +115,7 @@ function* inspectSegment(
     }
     const record = recordAt(bytes, offset);
     if (typeof record !== 'string') {
-      yield { ...locate(offset, record.lengthBytes), ...record };
+      yield Object.assign(locate(offset, record.lengthBytes), record);
       offset += record.lengthBytes;
       continue;
     }
