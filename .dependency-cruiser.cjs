@@ -137,7 +137,7 @@ const ORDERS = {
   'engine/harness': [['simulator'], ['chaos', 'bench']],
   'src/backend': [
     ['backend.ts', 'app-paths.ts', 'read-lines.ts'],
-    ['faults'],
+    ['faults', 'disk'],
     ['cluster', 'web'],
     ['clients', 'console'],
     ['recorder'],

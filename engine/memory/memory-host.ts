@@ -4,6 +4,7 @@ import { NO_LOG_TO_CORRUPT, parseCorruptionRequest } from '../protocol/control/c
 import type { NodeConfig } from '../protocol/control/node-config.ts';
 import { corruptLog } from '../replica/node/corrupt-log.ts';
 import type { NodeVariant } from '../replica/node/node-variant.ts';
+import { type PredictionRequest, predictRecovery } from '../replica/node/predict-recovery.ts';
 import type { Clock } from '../replica/platform/clock.ts';
 import { Random } from '../replica/platform/random.ts';
 import { repairClusterLogs } from '../replica/storage/repair-cluster-logs.ts';
@@ -108,6 +109,11 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
       for (const folder of folders) options.onRewrite?.(openDirectory(folder));
       const logs = folders.map((folder) => ({ fs: openDirectory(folder).fs, folder }));
       return JSON.stringify(await repairClusterLogs(logs, clock, JSON.parse(current)));
+    }
+    if (task === '--predict-recovery') {
+      const start: PredictionRequest = JSON.parse(args[0] ?? '');
+      const stopped = directories.get(start.folder) ?? new MemoryDirectory();
+      return JSON.stringify(await predictRecovery(stopped.fs, start, stopped.readOwner()));
     }
     if (task !== '--corrupt-record') throw new Error(`a node in memory has no task ${task}`);
     const request = parseCorruptionRequest(args[0] ?? '');

@@ -1,5 +1,5 @@
 // The program of a node's process. It runs a node with the given settings, and carries out the messages of its parent process.
-// With --corrupt-record or --repair-logs, it runs that task on data directories and exits.
+// With one of TASK_FLAGS, it runs that task on data directories and exits.
 import { ExitCode } from '../protocol/control/control.ts';
 import type { NodeConfig } from '../protocol/control/node-config.ts';
 import { openControlChannel } from './control/control-channel.ts';
@@ -7,6 +7,8 @@ import { fail, protocolOn, readConfig, say, serveNode } from './control/serve-pa
 import { startNode } from './node.ts';
 import { installHostCodecs } from './process/host-codecs.ts';
 import { exitOnInternalError } from './process/internal-errors.ts';
+
+const TASK_FLAGS: readonly string[] = ['--corrupt-record', '--repair-logs', '--predict-recovery'];
 
 /** Writes the result to standard output, as one line of JSON. */
 async function runTask(args: readonly string[]): Promise<void> {
@@ -33,7 +35,7 @@ async function configFrom(settings: unknown): Promise<NodeConfig> {
 }
 
 async function main(): Promise<void> {
-  const taskFlag = process.argv.findIndex((flag) => flag === '--corrupt-record' || flag === '--repair-logs');
+  const taskFlag = process.argv.findIndex((flag) => TASK_FLAGS.includes(flag));
   if (taskFlag !== -1) return runTask(process.argv.slice(taskFlag));
   const channel = openControlChannel();
   // When the parent is gone, the node must end at once, also when its disk hangs. Nobody reads its exit code, and everything

@@ -66,6 +66,11 @@ export function sandboxDisk(disk: NodeDisk, cache: PageCache, syncsBeforeReply: 
       health: () => store.health(),
       close: () => store.close(),
     },
+    injectedPlaces: () => {
+      const first = unsynced[0]?.index;
+      const cached = first !== undefined && { first, last: first + unsynced.length - 1 };
+      return { ...disk.injectedPlaces(), ...(cached && { cached }) };
+    },
     powerCut: (seed) => {
       cache.entries = [];
       return disk.powerCut(seed);

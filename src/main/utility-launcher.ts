@@ -9,12 +9,19 @@ import { logProcess } from '../../engine/cluster/local/process-log.ts';
 
 export function createUtilityLauncher({ entryPath }: { entryPath: string }): NodeLauncher {
   return {
-    runTask(args) {
+    runTask(args, signal) {
       const child = utilityProcess.fork(entryPath, [...args], {
         serviceName: 'quorumlab task',
         stdio: ['ignore', 'pipe', 'pipe'],
       });
-      return finishTask({ out: child.stdout, error: child.stderr }, (onExit) => child.on('exit', onExit));
+      // A utility process cannot be killed before it has spawned.
+      child.once('spawn', () => signal?.aborted && child.kill());
+      signal?.addEventListener('abort', () => child.kill());
+      return finishTask(
+        { out: child.stdout, error: child.stderr },
+        (onExit) => child.on('exit', onExit),
+        signal,
+      );
     },
     launch(launch) {
       const { settings, logPath, listener } = launch;

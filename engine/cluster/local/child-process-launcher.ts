@@ -23,12 +23,20 @@ export function createChildProcessLauncher({
   pauseMethod,
 }: ChildProcessLauncherOptions): NodeLauncher {
   return {
-    runTask(args) {
-      const child = fork(entryPath, [...args], { execArgv: [], stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
-      return finishTask({ out: child.stdout, error: child.stderr }, (onExit) => {
-        child.on('exit', (code) => onExit(code ?? -1));
-        child.on('error', () => onExit(-1));
+    runTask(args, signal) {
+      const child = fork(entryPath, [...args], {
+        execArgv: [],
+        signal,
+        stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       });
+      return finishTask(
+        { out: child.stdout, error: child.stderr },
+        (onExit) => {
+          child.on('exit', (code) => onExit(code ?? -1));
+          child.on('error', () => onExit(-1));
+        },
+        signal,
+      );
     },
     launch(launch) {
       const { settings, logPath, listener } = launch;

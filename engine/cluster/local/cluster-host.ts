@@ -5,6 +5,7 @@ import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
 import type { FolderFate } from '../../protocol/control/process-view.ts';
 import type { SandboxRules } from '../../protocol/control/stepping.ts';
 import type { NodeId } from '../../raft/types.ts';
+import type { LogPager } from '../../replica/storage/log/log-pager.ts';
 import type { NodeLauncher } from './node-launcher.ts';
 
 export const HOST = '127.0.0.1';
@@ -71,6 +72,13 @@ export interface ClusterFolder {
   close(): Promise<void>;
 }
 
+/** Read-only access to a data directory, which may be in use or missing. It holds no open files. */
+export interface DirectoryReader {
+  readonly log: Pick<LogPager, 'page' | 'record'>;
+  /** Returns a value that changes when a file changes. Absent if no other program can reach the files. */
+  readVersion?(): Promise<string>;
+}
+
 export interface ClusterHost {
   /** True if the nodes, their disks and their network are simulated in this process. */
   readonly isInMemory: boolean;
@@ -87,6 +95,7 @@ export interface ClusterHost {
   moved(): readonly NodePorts[];
   /** Resolves when the nodes in memory have done all work that is due. Resolves immediately for processes. */
   idle(): Promise<void>;
+  openReader(dataDir: string): DirectoryReader;
   /** Present only in a sandbox. The rules apply to running, paused and future nodes. */
   readonly setRules?: ((rules: SandboxRules) => void) | undefined;
 }

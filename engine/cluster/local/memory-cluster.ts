@@ -6,6 +6,8 @@ import type { RealTime } from '../../memory/scheduler.ts';
 import type { NodeMessage } from '../../protocol/control/control.ts';
 import { DEFAULT_RULES, type SandboxRules } from '../../protocol/control/stepping.ts';
 import type { NodeId } from '../../raft/types.ts';
+import { createMemoryFileSystem } from '../../replica/storage/files/memory-file-system.ts';
+import { LogPager } from '../../replica/storage/log/log-pager.ts';
 import { createSandboxHost } from '../../sandbox/sandbox-host.ts';
 import {
   type ClusterFolder,
@@ -76,6 +78,9 @@ export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptio
     idle: () => host.idle(),
     connect: (address) => host.dial(address),
     fileSystemOf: (dataDir) => host.fileSystemOf(dataDir),
+    openReader: (dataDir) => ({
+      log: new LogPager(host.fileSystemOf(dataDir) ?? createMemoryFileSystem(), dataDir),
+    }),
     setRules: isSandbox ? setRules : undefined,
   };
 }

@@ -86,6 +86,6 @@ export interface NodeLauncher {
   /** Set if its nodes run in memory. */
   readonly isSimulated?: true;
   launch(launch: NodeLaunch): NodeProcess;
-  /** Runs the node's program for a single task. Resolves to its output; rejects with what it wrote to standard error. */
-  runTask(args: readonly string[]): Promise<string>;
+  /** Runs the node's program for a single task, until `signal` aborts. Resolves to its output, or rejects with its error. */
+  runTask(args: readonly string[], signal?: AbortSignal): Promise<string>;
 }

@@ -13,9 +13,11 @@ interface TaskStreams {
 export async function finishTask(
   { out, error }: TaskStreams,
   listen: (onExit: (code: number) => void) => void,
+  signal?: AbortSignal,
 ): Promise<string> {
   const [output, errorText] = [collect(out), collect(error)];
   const code = await new Promise<number>((resolve) => listen(resolve));
+  signal?.throwIfAborted();
   output.listen();
   errorText.listen();
   let timer: NodeJS.Timeout | undefined;

@@ -1,6 +1,7 @@
 // What a node tells its parent process and its /status page about itself: a status several times a second, and events as
 // they happen. Plain data that survives JSON and structured cloning.
 import type { Configuration, MessageType, NodeId, RaftEvent, Role } from '../../raft/types.ts';
+import type { DiskPlace } from './disk-page.ts';
 import type { EntryBatch, EntrySteps } from './entry-view.ts';
 import type { NodeFaults } from './faults.ts';
 import type { RecordedMessage } from './recorded-message.ts';
@@ -198,6 +199,18 @@ export interface EtcdFigures {
   errors: readonly string[];
 }
 
+/** Where injected faults have hit the log since this process started. */
+export interface InjectedPlaces {
+  /** The byte with the most recently flipped bit. */
+  bitFlip?: DiskPlace;
+  /** The first byte that is not durable although its fsync succeeded. */
+  unsynced?: DiskPlace;
+  /** The start of the last batch whose write or fsync failed. */
+  failed?: DiskPlace;
+  /** The entries that exist only in a sandbox's simulated page cache. */
+  cached?: { first: number; last: number };
+}
+
 export interface NodeStatus {
   version: typeof NODE_STATUS_VERSION;
   nodeId: NodeId;
@@ -222,6 +235,7 @@ export interface NodeStatus {
   faults: NodeFaults;
   /** Present if an injected fault has flipped a bit in this process's files, or has left acknowledged data unsynced. */
   injectedDamage?: 'bitFlip' | 'unsynced';
+  injectedPlaces?: InjectedPlaces;
   /** The recovery at this process's start. Absent after a first start, for etcd and in older recordings. */
   recovery?: RecoveryStatus;
   alarms: readonly Alarm[];
@@ -234,7 +248,7 @@ export type HostEvent =
   | { type: 'started'; clientAddress: string; peerAddress: string; lastIndex: number; recoveryMs: number }
   | { type: 'recovery'; message: string; lostBytes: number; rule: string }
   | { type: 'stopping'; reason: string }
-  | { type: 'diskFailed'; operation: string; code: string; message: string; rule: string }
+  | { type: 'diskFailed'; operation: string; code: string; message: string; rule: string; place?: DiskPlace }
   | { type: 'snapshotTaken'; index: number; sizeBytes: number; elapsedMs: number; rule: string }
   | { type: 'snapshotInstalled'; index: number; sizeBytes: number; from: NodeId; rule: string }
   | { type: 'snapshotSent'; index: number; sizeBytes: number; to: NodeId; rule: string }

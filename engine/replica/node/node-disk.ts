@@ -11,7 +11,7 @@ import type { LogStore, LogStoreError, Recovered } from '../storage/types.ts';
 import { refuseForeignSnapshot } from './cluster-origin.ts';
 import type { LostFile, NodePlatform } from './node-platform.ts';
 
-export interface NodeDisk extends Pick<FaultyFileSystem, 'injectedDamage'> {
+export interface NodeDisk extends Pick<FaultyFileSystem, 'injectedDamage' | 'injectedPlaces'> {
   store: LogStore;
   snapshots: SnapshotStore;
   recovered: Recovered;
@@ -67,6 +67,7 @@ export async function openNodeDisk(platform: NodePlatform, options: NodeDiskOpti
     forgetLoss: () => void forgetLoss(fs, folder),
     setFaults: (faults) => fs.setFaults(faults),
     injectedDamage: () => fs.injectedDamage(),
+    injectedPlaces: () => fs.injectedPlaces(),
     powerCut: async (seed) => JSON.stringify(await fs.powerCut(seed)),
     close: () => {
       stopWatch();

@@ -259,7 +259,12 @@ export class RunningNode {
   status(): NodeStatus {
     const status = this.#replica.status();
     const injectedDamage = this.#disk.injectedDamage();
-    return injectedDamage === undefined ? status : { ...status, injectedDamage };
+    const injectedPlaces = this.#disk.injectedPlaces();
+    return {
+      ...status,
+      ...(injectedDamage && { injectedDamage }),
+      ...(Object.keys(injectedPlaces).length > 0 && { injectedPlaces }),
+    };
   }
 
   /** Replaces all faults. */
@@ -298,7 +303,15 @@ export class RunningNode {
 
   diskFailed({ operation, code, message }: LogStoreError): void {
     if (this.#isStopping) return;
-    this.#replica.record({ type: 'diskFailed', operation, code, message, rule: 'W10' });
+    const place = this.#disk.injectedPlaces().failed;
+    this.#replica.record({
+      type: 'diskFailed',
+      operation,
+      code,
+      message,
+      rule: 'W10',
+      ...(place && { place }),
+    });
     this.#fail();
     this.#host.fatal(
       ExitCode.diskFailed,

@@ -3,6 +3,7 @@
 import type { CorruptedRecord } from '../../../engine/cluster/local/corrupt-record.ts';
 import type { LocalCluster } from '../../../engine/cluster/local/local-cluster.ts';
 import type { ManagedNode } from '../../../engine/cluster/local/managed-node.ts';
+import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import type { DamageTracker } from './damage-tracker.ts';
 import type { FaultInjection, FaultListener } from './fault-injection.ts';
 import type { NodeChanges } from './node-changes.ts';
@@ -13,6 +14,10 @@ interface InjectionParts {
   faults: FaultInjection;
   changes: NodeChanges;
   listener: FaultListener;
+}
+
+function placeOf({ file, offsetBytes }: CorruptedRecord): DiskPlace {
+  return { file, offsetBytes };
 }
 
 export class DamageInjection {
@@ -30,11 +35,14 @@ export class DamageInjection {
       changes.run(nodeId, async (mustGoOn) => {
         const flipped = await node.corruptRecord({ index, seed });
         mustGoOn();
-        damage.corrupted(nodeId, flipped.index);
+        damage.corrupted(nodeId, flipped.index, placeOf(flipped));
         return flipped;
       });
     const record = await faults
-      .run({ kind: 'corrupt', nodeId, index: index ?? 0 }, flip, (done) => done)
+      .run({ kind: 'corrupt', nodeId, index: index ?? 0 }, flip, (done) => ({
+        index: done.index,
+        place: placeOf(done),
+      }))
       .catch((error: Error) => {
         throw new Error(`Could not corrupt a record on ${name}: ${error.message}`);
       });

@@ -1,5 +1,7 @@
 // Tracks the damage of each node's files until the node has repaired it. Nothing is stored: a node checks its files at
 // every start, so after a new launch it reports the remaining damage itself.
+
+import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeDamage } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -19,8 +21,8 @@ export class DamageTracker {
     return this.#damage.get(nodeId);
   }
 
-  corrupted(nodeId: NodeId, index: number): void {
-    const damage: NodeDamage = { cause: 'corruption', isDetected: false, index };
+  corrupted(nodeId: NodeId, index: number, place?: DiskPlace): void {
+    const damage: NodeDamage = { cause: 'corruption', isDetected: false, index, ...(place && { place }) };
     this.#unread.set(nodeId, damage);
     if (!this.of(nodeId)?.isDetected) this.#set(nodeId, damage);
   }
@@ -72,7 +74,14 @@ export class DamageTracker {
     return this.hasMajority(all, (id) => id !== nodeId && isComplete(this.of(id)));
   }
 
-  #damageAfter({ nodeId, raft, alarms, faults, injectedDamage }: NodeStatus): NodeDamage | undefined {
+  #damageAfter({
+    nodeId,
+    raft,
+    alarms,
+    faults,
+    injectedDamage,
+    injectedPlaces,
+  }: NodeStatus): NodeDamage | undefined {
     if (alarms.includes('diverged')) return { cause: 'diverged', isDetected: true };
     if (raft.refetching !== null || alarms.includes('refetching')) {
       const known = this.of(nodeId);
@@ -81,9 +90,10 @@ export class DamageTracker {
     if (this.#unread.has(nodeId) || injectedDamage === undefined) return this.#unread.get(nodeId);
     // Unsynced data is part of the fault while the fault is active.
     const isLying = faults.disk.some(({ effect }) => effect.kind === 'lyingSync');
+    const place = injectedPlaces?.[injectedDamage];
     return injectedDamage === 'unsynced' && isLying
       ? undefined
-      : { cause: injectedDamage, isDetected: false };
+      : { cause: injectedDamage, isDetected: false, ...(place && { place }) };
   }
 
   #set(nodeId: NodeId, damage: NodeDamage | undefined): void {

@@ -3,6 +3,7 @@
 import { CLUSTER_ENGINES, ENGINES } from '../../../engine/cluster/engines.ts';
 import { FolderInUse, openClusterFolder, panelFolder } from '../../../engine/cluster/local/cluster-folder.ts';
 import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
+import { openDirectoryReader } from '../../../engine/cluster/local/directory-reader.ts';
 import type { NodeLauncher } from '../../../engine/cluster/local/node-launcher.ts';
 import { chooseNodePorts, choosePorts, type NodePorts } from '../../../engine/cluster/local/node-ports.ts';
 import type { ClusterEngine, EngineProfile } from '../../../engine/protocol/control/engine-profile.ts';
@@ -68,6 +69,7 @@ export async function openCluster({
         const [chosen] = (await chooseNodePorts([nodeId], { ...wishes, reserved: folder.nodes })).ports;
         return { nodeId, client: chosen?.client ?? 0, peer: chosen?.peer ?? 0 };
       },
+      openReader: openDirectoryReader,
       notes: () => notes,
       idle: () => Promise.resolve(),
       moved: () => folder.nodes.filter(({ nodeId }) => moved.has(nodeId)),

@@ -20,10 +20,12 @@ import {
 import { entriesBehind } from '../../../engine/analysis/model/lag.ts';
 import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { PowerCutLoss } from '../../../engine/cluster/local/power-cut-report.ts';
+import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
-import type { NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { InjectedPlaces, NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
+import { findPlace } from './fault-place.ts';
 
 const LAG_MS_MIN = 150;
 /** A growing lag is updated at this interval, because each update is drawn and recorded. */
@@ -39,6 +41,7 @@ type Observed<Kind> = Extract<FaultObservation, { kind: Kind }>;
 export interface FaultOutcome {
   /** The entry that was corrupted. */
   index?: number;
+  place?: DiskPlace;
   powerCut?: PowerCutLoss | null;
 }
 
@@ -48,6 +51,7 @@ export interface TrackedFault {
   appliedAt: number | null;
   /** The node's last index when the fault was injected. */
   lastIndex: number;
+  placesBefore: InjectedPlaces | undefined;
   wasSeen: boolean;
 }
 
@@ -93,8 +97,11 @@ export class Incident {
   begin(action: FaultAction, view: View, at: number): TrackedFault {
     const wasLeader = leaderOf(view)?.process.nodeId === action.nodeId;
     const lastIndex = lastIndexOf(nodeIn(view, action.nodeId));
-    const fault = { ...action, at, wasLeader, endedAt: null };
-    const tracked = { fault, appliedAt: null, lastIndex, wasSeen: false };
+    const fault: InjectedFault = { ...action, at, wasLeader, endedAt: null };
+    if (action.kind === 'disk' || action.kind === 'powerCut') fault.lastIndex = lastIndex;
+    const placesBefore = nodeIn(view, action.nodeId)?.status?.injectedPlaces;
+    if (action.kind === 'powerCut' && placesBefore?.unsynced) fault.place = placesBefore.unsynced;
+    const tracked = { fault, appliedAt: null, lastIndex, placesBefore, wasSeen: false };
     this.#faults.push(tracked);
     return tracked;
   }
@@ -104,7 +111,7 @@ export class Incident {
     this.#faults = this.#faults.filter((other) => other !== tracked);
   }
 
-  applied(tracked: TrackedFault, { index, powerCut }: FaultOutcome, at: number): void {
+  applied(tracked: TrackedFault, { index, place, powerCut }: FaultOutcome, at: number): void {
     const { fault } = tracked;
     const { nodeId } = fault;
     tracked.appliedAt = at;
@@ -113,6 +120,7 @@ export class Incident {
       if (other !== tracked && isReplaced(other.fault, fault)) other.fault.endedAt ??= at;
     }
     if (fault.kind === 'corrupt' && index !== undefined) fault.index = index;
+    if (place) fault.place = place;
     if (fault.kind === 'wipe') {
       this.#recovery(nodeId).wasWiped = true;
       delete this.#recovery(nodeId).powerCut;
@@ -127,6 +135,10 @@ export class Incident {
   take(item: ClusterItem, view: View): void {
     if (item.type === 'process') this.#takeProcess(item.process, view);
     if (item.type === 'event') this.#takeEvent(item.event);
+    for (const { fault, placesBefore } of this.#faults) {
+      const place = findPlace(fault, placesBefore, item);
+      if (place) fault.place ??= place;
+    }
   }
 
   /** Ends the faults that are over, and the incident once every node has recovered. */

@@ -11,9 +11,7 @@ import { replayLink } from '../steps/replay-link.ts';
 import type { Parts } from './parts.ts';
 
 /** The other calls switch clusters, or apply only to an attached cluster. */
-type Handlers = CallHandlers<
-  Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead' | `disk:${string}`>
->;
+type Handlers = CallHandlers<Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead'>>;
 
 function needLinkTarget(): never {
   throw new Error('A link needs a built-in lesson or a sandbox. Open one first.');
@@ -34,6 +32,10 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
   return {
     ...usual,
     'cluster:view': () => moves.inTurn(() => recorder.view()),
+    // An undo replays the moves, whose intermediate files must not be shown.
+    'disk:page': (request) => moves.inTurn(() => usual['disk:page'](request)),
+    'disk:record': (request) => moves.inTurn(() => usual['disk:record'](request)),
+    'disk:recovery': (request) => moves.inTurn(() => usual['disk:recovery'](request)),
     'sandbox:load': async ({ link }) => {
       await replayLink(decodeSandbox(link), moves, () => recorder.view());
       return undefined;
@@ -83,6 +85,9 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     'app:info': () => info,
     'cluster:view': () => recorder.view(),
     'node:entries': ({ nodeId, from, count }) => supervisor.readEntries(nodeId, from, count),
+    'disk:page': ({ nodeId, anchor, limit }) => parts.disks.readPage(nodeId, anchor, limit),
+    'disk:record': ({ nodeId, place }) => parts.disks.readRecord(nodeId, place),
+    'disk:recovery': ({ nodeId }) => parts.disks.predictRecovery(nodeId),
     'sandbox:load': () => Promise.reject(new Error('A link can be loaded only into a sandbox.')),
     'link:create': () => lessonFragment(parts) ?? needLinkTarget(),
     ...commandHandlers((command, source) => parts.lessons.asReader(() => perform(command, source))),

@@ -44,6 +44,7 @@ const RESET: Record<keyof Parts, ResetSteps> = {
     between: ({ stopwatch }) => stopwatch.forget(),
   },
   clients: { between: ({ clients }) => clients.renew() },
+  disks: { between: ({ disks }) => disks.reset() },
   judge: { between: ({ judge }) => judge.forget() },
   steps: { between: ({ steps }) => steps.forget() },
   changes: { between: ({ changes }) => changes.forget() },
@@ -110,6 +111,7 @@ export async function closeParts(parts: Parts, folder: ClusterFolder): Promise<v
   parts.demoLoad.setPaused('closing', true);
   parts.experiment.abandon();
   parts.faults.close();
+  parts.disks.close();
   const lessonEnds = parts.lessons.abandon();
   parts.changes.close();
   parts.outsiders.close();

@@ -7,6 +7,7 @@ import { PROFILES } from '../../../engine/protocol/control/engine-profile.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { Supervisor } from '../cluster/supervisor.ts';
 import { Outsiders } from '../cluster/unmanaged-members.ts';
+import { DiskBrowser } from '../disk/disk-browser.ts';
 import type { FaultOutcome } from '../faults/incident.ts';
 import { Emitter } from './emitter.ts';
 import { type PanelHostOptions, randomOf } from './options.ts';
@@ -32,12 +33,11 @@ export interface ProcessParts {
   events: ProcessEvents;
   supervisor: Supervisor;
   outsiders: Outsiders;
+  disks: DiskBrowser;
 }
 
-export function createProcessParts(
-  options: PanelHostOptions,
-  { folder, ports, choosePorts, launcher, setRules }: ClusterHost,
-): ProcessParts {
+export function createProcessParts(options: PanelHostOptions, host: ClusterHost): ProcessParts {
+  const { folder, ports, choosePorts, launcher, setRules } = host;
   const events: ProcessEvents = new Emitter();
   const nodes: AttachedListener = {
     onProcess: (process) => events.emit('process', process),
@@ -64,5 +64,10 @@ export function createProcessParts(
       onCluster: (clusterId) => events.emit('cluster', clusterId),
     },
   });
-  return { events, supervisor, outsiders };
+  const disks = new DiskBrowser(host, () => supervisor.processes());
+  events.on('process', (process) => disks.observeProcess(process));
+  events.on('status', (status) => disks.observeStatus(status));
+  events.on('fault', (action, outcome) => disks.observeFault(action, outcome));
+  events.on('gone', (nodeId) => disks.remove(nodeId));
+  return { events, supervisor, outsiders, disks };
 }

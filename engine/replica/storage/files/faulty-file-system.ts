@@ -1,7 +1,9 @@
 // Wraps a file system to inject faults while it is in use: errors, delays, hangs, short writes, flipped bits, syncs that do
 // nothing, and a power cut. It always notes what is not synced yet, which a power cut can take back.
+
+import type { DiskPlace } from '../../../protocol/control/disk-page.ts';
 import type { DiskFault, DiskOperation } from '../../../protocol/control/faults.ts';
-import type { NodeStatus } from '../../../protocol/control/node-status.ts';
+import type { InjectedPlaces, NodeStatus } from '../../../protocol/control/node-status.ts';
 import { type Clock, wait } from '../../platform/clock.ts';
 import { FaultInjector, type InjectedFault } from './fault-injector.ts';
 import {
@@ -24,6 +26,7 @@ export interface FaultyFileSystem extends FileSystem {
   /** The faults in force. One with a `countMax` removes itself. */
   faults(): readonly DiskFault[];
   injectedDamage(): NodeStatus['injectedDamage'];
+  injectedPlaces(): InjectedPlaces;
   /**
    * From now on no call returns, and a part of what is not synced is lost or torn; `seed` decides which. The process must
    * end right after. Two changes are never undone: a removed file, and a file that a rename replaced.
@@ -53,6 +56,9 @@ class Faulty implements FaultyFileSystem {
   readonly random: Random;
   readonly ledger = new UnsyncedWrites();
   hasFlippedBit = false;
+  readonly places: InjectedPlaces = {};
+  /** The files that were opened for durable writes: the log's segments, oldest first. */
+  readonly #logPaths = new Set<string>();
   readonly #injector: FaultInjector;
   readonly #wait: (ms: number) => Promise<void>;
   readonly #locks = new Set<FolderLock>();
@@ -91,6 +97,14 @@ class Faulty implements FaultyFileSystem {
   injectedDamage(): NodeStatus['injectedDamage'] {
     if (this.hasFlippedBit) return 'bitFlip';
     return this.ledger.hasSkippedSync ? 'unsynced' : undefined;
+  }
+
+  injectedPlaces(): InjectedPlaces {
+    for (const path of this.ledger.hasSkippedSync ? this.#logPaths : []) {
+      const offset = this.ledger.firstSkippedOffset(path);
+      if (offset !== null) return { ...this.places, unsynced: placeOf(path, offset) };
+    }
+    return { ...this.places };
   }
 
   async powerCut(seed: number | null): Promise<PowerCutReport> {
@@ -146,6 +160,7 @@ class Faulty implements FaultyFileSystem {
   open(path: string, mode: OpenMode, options?: OpenOptions): Promise<FileHandle> {
     return this.run(['open'], path, async () => {
       const handle = await this.inner.open(path, mode, options);
+      if (options?.durableWrites) this.#logPaths.add(path);
       if (mode === 'create') this.ledger.created(path);
       const sizeBytes = mode === 'write' ? ((await this.inner.stat(path))?.sizeBytes ?? 0) : 0;
       return new FaultyFileHandle(this, handle, { ...options, sizeBytes });
@@ -164,6 +179,7 @@ class Faulty implements FaultyFileSystem {
     return this.run(['unlink'], path, async () => {
       await this.inner.unlink(path);
       this.ledger.removed(path);
+      this.#logPaths.delete(path);
     });
   }
 
@@ -236,7 +252,10 @@ class FaultyFileHandle implements FileHandle {
     if (this.#layer.hasFaults || this.#layer.isCut) {
       this.#writeDurableWithFaults(buffers, position).then(
         () => done(null),
-        (error: FileSystemError) => done(error),
+        (error: FileSystemError) => {
+          this.#layer.places.failed = placeOf(this.path, position);
+          done(error);
+        },
       );
       return;
     }
@@ -293,7 +312,7 @@ class FaultyFileHandle implements FileHandle {
     let taken = bytes;
     if (injected?.bitFlip === true) {
       taken = bytes.slice();
-      flipBit(taken, this.#layer.random);
+      this.#layer.places.bitFlip = placeOf(this.path, position + flipBit(taken, this.#layer.random));
       this.#layer.hasFlippedBit = true;
     }
     if (injected?.shortWrite === true) taken = taken.subarray(0, Math.floor(taken.length / 2));
@@ -333,11 +352,17 @@ function failure(injected: InjectedFault, path: string): FileSystemError {
   return new FileSystemError({ operation: failed, code: error ?? 'EIO', path, detail: 'injected' });
 }
 
-function flipBit(bytes: Uint8Array, random: Random): void {
-  if (bytes.length === 0) return;
+function placeOf(path: string, offsetBytes: number): DiskPlace {
+  return { file: path.slice(path.lastIndexOf('/') + 1), offsetBytes };
+}
+
+/** Returns the offset of the changed byte. */
+function flipBit(bytes: Uint8Array, random: Random): number {
+  if (bytes.length === 0) return 0;
   const bit = Math.floor(random() * bytes.length * 8);
   const at = bit >> 3;
   bytes[at] = (bytes[at] as number) ^ (1 << (bit & 7));
+  return at;
 }
 
 function never(): Promise<never> {

@@ -31,6 +31,15 @@ export class UnsyncedWrites {
     return lists.some((changes) => changes.some((change) => this.#skipped.has(change)));
   }
 
+  /** Returns the first offset of the file that a skipped fsync left unsynced, or null. An unsynced name counts as offset 0. */
+  firstSkippedOffset(path: string): number | null {
+    if (this.#names.some((change) => pathOf(change) === path && this.#skipped.has(change))) return 0;
+    const skipped = (this.#ranges.get(path) ?? []).filter((range) => this.#skipped.has(range));
+    return skipped.length === 0
+      ? null
+      : skipped.reduce((first, { start }) => Math.min(first, start), Infinity);
+  }
+
   /** Records that an fsync of this file or directory succeeded without writing. */
   skippedSync(path: string): void {
     for (const range of this.#ranges.get(path) ?? []) this.#skipped.add(range);
