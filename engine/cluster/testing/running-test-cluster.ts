@@ -255,7 +255,9 @@ export class RunningTestCluster implements TestCluster {
 function canLead({ view, faults }: ManagedNode): boolean {
   const isCutOff = faults.links.some(({ effect }) => effect.kind === 'cut');
   return (
-    view.state === 'running' && !isCutOff && faults.disk.every((fault) => diskFaultCost(fault) === 'time')
+    view.state === 'running' &&
+    !isCutOff &&
+    faults.disk.every((fault) => ['time', 'snapshot'].includes(diskFaultCost(fault)))
   );
 }
 

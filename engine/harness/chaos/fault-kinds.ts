@@ -119,9 +119,9 @@ export function isChaosFault(name: string): name is ChaosFault {
 export function describeFault(kind: ChaosFault): FaultDescription {
   if (!isNamedDiskFault(kind)) return CLUSTER_FAULTS[kind];
   const fault = namedDiskFault(kind);
-  const cost = ({ time: 'nuisance', service: 'node', process: 'node', data: 'memory' } as const)[
-    diskFaultCost(fault)
-  ];
+  const cost = (
+    { time: 'nuisance', snapshot: 'nuisance', service: 'node', process: 'node', data: 'memory' } as const
+  )[diskFaultCost(fault)];
   return {
     cost,
     weight: 1,

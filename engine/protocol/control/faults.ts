@@ -37,11 +37,12 @@ export type DiskEffect =
 /**
  * The effect of a write or fsync fault on a node:
  * - `time`: the node continues more slowly.
+ * - `snapshot`: the node continues, but cannot take a snapshot.
  * - `service`: the node cannot write until the fault is removed.
  * - `process`: the node exits immediately with code 74.
  * - `data`: the node loses acknowledged data. A cluster cannot tolerate this on a majority.
  */
-export type DiskFaultCost = 'time' | 'service' | 'process' | 'data';
+export type DiskFaultCost = 'time' | 'snapshot' | 'service' | 'process' | 'data';
 
 interface EffectFacts<Effect> {
   /** Describes the effect, such as "fails with EIO". */
@@ -118,6 +119,9 @@ export interface DiskFault {
   probability?: number | undefined;
 }
 
+/** The suffix of a snapshot file that a node is writing. */
+const NEW_SNAPSHOT = '.snap.tmp';
+
 function factsOf({ kind }: DiskEffect): EffectFacts<DiskEffect> {
   return DISK_EFFECTS[kind] as EffectFacts<DiskEffect>;
 }
@@ -129,20 +133,28 @@ export function diskOperationName(operation: string): string {
 }
 
 /** Describes a fault, such as `fsync fails with EIO, once`. */
-export function diskFaultWords({ operations, effect, countMax, probability: odds = 1 }: DiskFault): string {
+export function diskFaultWords(fault: DiskFault): string {
+  const { operations, effect, countMax, probability: odds = 1 } = fault;
+  const file = fault.pathContains === NEW_SNAPSHOT ? 'snapshot ' : '';
   const { words } = factsOf(effect);
   const often = countMax === undefined ? '' : countMax === 1 ? ', once' : `, ${countMax} times`;
   const share = odds < 1 ? `, ${Math.round(odds * 100)}% of calls` : '';
-  return `${operations.map(diskOperationName).join(', ')} ${words(effect)}${often}${share}`;
+  return `${file}${operations.map(diskOperationName).join(', ')} ${words(effect)}${often}${share}`;
 }
 
 /** Returns a short label for a fault, such as `slow fsync`. */
-export function diskFaultName({ effect, operations }: DiskFault): string {
+export function diskFaultName(fault: DiskFault): string {
+  if (diskFaultCost(fault) === 'snapshot') return 'failing snapshot';
+  const { effect, operations } = fault;
   const [only] = operations.length === 1 ? operations : [];
   return factsOf(effect).name(effect, only === undefined ? 'disk' : diskOperationName(only));
 }
 
-export function diskFaultCost({ effect }: Pick<DiskFault, 'effect'>): DiskFaultCost {
+export function diskFaultCost({
+  effect,
+  pathContains,
+}: Pick<DiskFault, 'effect' | 'pathContains'>): DiskFaultCost {
+  if (effect.kind === 'error' && pathContains === NEW_SNAPSHOT) return 'snapshot';
   return factsOf(effect).costs(effect);
 }
 
@@ -184,6 +196,11 @@ export const NAMED_DISK_FAULTS = {
     ...{ label: 'Flip a bit in the next write', hint: 'once' },
     fault: { operations: ['write'], effect: { kind: 'bitFlip' }, countMax: 1 },
   },
+  'snapshot-fails': {
+    label: 'Every snapshot fails',
+    hint: 'EIO',
+    fault: { operations: ['write'], effect: { kind: 'error', code: 'EIO' }, pathContains: NEW_SNAPSHOT },
+  },
 } as const satisfies Record<string, { label: string; hint: string; fault: Omit<DiskFault, 'id'> }>;
 export type NamedDiskFault = keyof typeof NAMED_DISK_FAULTS;
 
@@ -203,9 +220,9 @@ export function namedDiskFault(name: NamedDiskFault, figure?: number): DiskFault
   return { id: name, ...fault, ...(isOther && { effect: factsOf(fault.effect).of(figure) }) };
 }
 
-/** The faults that a cluster must tolerate on any node. Randomized tests choose from these. */
+/** The faults of the log that a cluster must tolerate on any node. Randomized tests choose from these. */
 export const BEARABLE_DISK_FAULTS = (Object.keys(NAMED_DISK_FAULTS) as NamedDiskFault[]).filter(
-  (name) => diskFaultCost(NAMED_DISK_FAULTS[name].fault) !== 'data',
+  (name) => !['data', 'snapshot'].includes(diskFaultCost(NAMED_DISK_FAULTS[name].fault)),
 );
 
 export type LinkEffect =

@@ -10,6 +10,7 @@ export function lessonRefusal(engine: ClusterEngine, { steps, timeouts, sandbox 
   const { unsupported } = PROFILES[engine];
   if (unsupported.steps !== undefined && sandbox) return unsupported.steps;
   if (unsupported.timeouts !== undefined && Object.keys(timeouts).length > 0) return unsupported.timeouts;
+  if (unsupported.disks !== undefined && steps.some(({ show }) => show === 'disk')) return unsupported.disks;
   for (const line of steps.flatMap((step) => step.do)) {
     // Whom a $name means does not matter here.
     const parsed = parseConsoleLine(line.replace(/\$[a-z]+/g, 'n1'));

@@ -81,7 +81,7 @@ export class ClusterLesson {
     };
     const perform = async () => {
       this.#hasBegun = true;
-      this.#ownsLoadKeys = !(await mayHoldLoadKeys(options));
+      this.#ownsLoadKeys = !lesson.isolated && !(await mayHoldLoadKeys(options));
       signal.throwIfAborted();
       return performLesson(lesson, { ...options, signal, reader }, (event) => this.#tell(event)).finally(
         async () => {

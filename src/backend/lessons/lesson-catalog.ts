@@ -18,6 +18,14 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   'Snapshots and membership': ['snapshot', 'joint-consensus'],
   Availability: ['pre-vote', 'flapping-leaders'],
   Challenges: SAFETY_RULES.map((rule) => `challenge-${rule}`),
+  Storage: [
+    'write-ahead-log',
+    'group-commit',
+    'torn-bulk-write',
+    'lost-update',
+    'failed-snapshot',
+    'lying-fsync',
+  ],
 };
 const OTHER_SECTION = 'Failures on real nodes';
 const COURSE = Object.values(SECTIONS).flat();

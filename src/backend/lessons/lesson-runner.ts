@@ -21,6 +21,8 @@ export interface LessonRunnerOptions extends ClusterLessonOptions {
   lessons: LessonSource;
   engine: ClusterEngine;
   isSandbox: boolean;
+  /** Whether the cluster was created for one lesson and is deleted with it. */
+  isTemporary: boolean;
   onChange: (lesson: LessonView | null) => void;
 }
 
@@ -33,6 +35,7 @@ interface Started {
 }
 
 const NO_LESSON = 'No lesson is open. Start one first.';
+const NEEDS_EMPTY_CLUSTER = 'This lesson needs a new, empty cluster.';
 export const ANOTHER_LESSON = 'Another lesson is running. End it first.';
 
 /** The lesson cannot run on this cluster, but it can on a new one with `nodes` nodes. */
@@ -127,6 +130,11 @@ export class LessonRunner {
     if (started === null) throw new Error(NO_LESSON);
     if (run instanceof SandboxLesson) return run.restart();
     if (run === null || run.isAtNotice) return;
+    if (started.lesson.isolated) {
+      void this.abandon();
+      this.#options.onChange(null);
+      throw new NeedsNewCluster(started.lesson, NEEDS_EMPTY_CLUSTER);
+    }
     const ended = this.#end();
     // The new transcript replaces the old one while the cluster is healed.
     new LessonTranscript(started.lesson, this.#options.onChange, started).close();
@@ -233,6 +241,7 @@ export class LessonRunner {
 function mismatchOf(lesson: Lesson, options: LessonRunnerOptions): string | null {
   if (lesson.sandbox !== options.isSandbox)
     return lesson.sandbox ? 'This lesson needs a sandbox.' : 'This lesson cannot run in a sandbox.';
+  if (lesson.isolated && !options.isTemporary) return NEEDS_EMPTY_CLUSTER;
   const view = options.view();
   if (!lesson.sandbox && isStepping(view)) return 'This lesson cannot start in step mode.';
   const unmanaged = view.nodes.find(({ process }) => process.isElsewhere)?.process.nodeId;

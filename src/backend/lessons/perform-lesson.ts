@@ -68,7 +68,7 @@ export interface PerformLessonOptions {
 export interface LessonEnd {
   /** True when every expectation held, and no write was lost that the lesson does not mean to lose. */
   held: boolean;
-  /** Absent in a sandbox, which has no background writer. */
+  /** Absent if the lesson has no background writer. */
   tally?: LessonTally;
 }
 
@@ -119,7 +119,7 @@ export async function performLesson(
     },
   };
   try {
-    await prepareLesson({ cluster, writeChecker, reader, signal });
+    await prepareLesson({ cluster, writeChecker: lesson.isolated ? null : writeChecker, reader, signal });
     const startedAt = cluster.now();
     const wasAsExpected = await runLesson(
       lesson,
@@ -128,6 +128,7 @@ export async function performLesson(
       reader && restingReader(reader, writeChecker),
     );
     if (isStepping(view())) await panelConsole.execute('step off');
+    if (lesson.isolated) return { held: wasAsExpected };
     const endedAt = cluster.now();
     const stops = outagesOf(view())
       .filter(({ to }) => (to ?? endedAt) > startedAt)
@@ -150,7 +151,7 @@ export async function performLesson(
     if (!isLed) client.close();
     // Otherwise writes that are under way would come after the removal.
     await stopped;
-    if (isLed) await writeChecker.removeKeys(CLEANING_MS_MAX * pace()).catch(() => {});
+    if (isLed && !lesson.isolated) await writeChecker.removeKeys(CLEANING_MS_MAX * pace()).catch(() => {});
     client.close();
   }
 }
@@ -262,7 +263,8 @@ function clusterRequests(
         return await differenceOf(view(), dial);
       } finally {
         // Another expectation may have seen the end of the lesson first.
-        if (!signal?.aborted && !isStepping(view())) writeChecker.start();
+        if (writeChecker.lastAcknowledged !== null && !signal?.aborted && !isStepping(view()))
+          writeChecker.start();
       }
     },
   };

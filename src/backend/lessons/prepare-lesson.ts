@@ -13,7 +13,8 @@ const RETRY_MS = 200;
 
 interface Preparation {
   cluster: LessonCluster;
-  writeChecker: WriteChecker;
+  /** Null if the lesson has no background writer. */
+  writeChecker: WriteChecker | null;
   reader: LessonReader | undefined;
   /** Aborts when the lesson has ended. */
   signal: AbortSignal;
@@ -61,6 +62,7 @@ async function startWriting({ cluster, writeChecker, reader, signal }: Preparati
   };
   const isUp = (): boolean => leaderOf(cluster.view()) !== null && areAllUp(cluster);
   await waitUntil(isUp, LEADER_WITHIN_MS, 'The lesson cannot start: a node is down, or there is no leader.');
+  if (writeChecker === null) return;
   for (;;) {
     try {
       await writeChecker.removeKeys();

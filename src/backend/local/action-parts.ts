@@ -196,6 +196,7 @@ function createLessons(
     lessons: context.platform.lessons,
     dial: context.platform.dial,
     isSandbox: options.sandbox === true,
+    isTemporary: options.isStandIn === true,
     engine: cluster.folder.engine,
     workload,
     panelConsole,

@@ -9,6 +9,7 @@ import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
 import { unitMs } from '../console/durations.ts';
 import { describeReply, type Reply, repliesIn } from './replies.ts';
+import { SPEED_EXPECTATIONS } from './speed-expectations.ts';
 import { type Condition, STATE_EXPECTATIONS } from './state-expectations.ts';
 
 export interface Expectation {
@@ -297,6 +298,7 @@ export const EXPECTATIONS: readonly Kind[] = [
       requests.compareValue(node, key ?? absentKey, value),
     ...NO_PROBLEM,
   },
+  ...SPEED_EXPECTATIONS,
   ...STATE_EXPECTATIONS,
 ];
 

@@ -4,7 +4,7 @@ import type { SandboxRule } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
 /** The tabs of the drawer, and `stage`, which closes the drawer and the inspector. */
-export const VIEWS = ['stage', 'console', 'keys', 'log', 'messages', 'members', 'metrics'] as const;
+export const VIEWS = ['stage', 'console', 'keys', 'log', 'disk', 'messages', 'members', 'metrics'] as const;
 
 export interface Lesson {
   title: string;
@@ -20,6 +20,8 @@ export interface Lesson {
   loses: boolean;
   /** The lesson runs in a new sandbox, which starts in step mode and has no background writer. */
   sandbox: boolean;
+  /** The lesson runs in real time on a new temporary cluster, and has no background writer. */
+  isolated?: true;
   steps: readonly Step[];
 }
 

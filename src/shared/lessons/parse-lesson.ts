@@ -39,7 +39,17 @@ const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/;
 const NODES_MAX = 7;
 const SANDBOX_NODES_MIN = 3;
 export const TIMEOUT_MS: readonly [min: number, max: number] = [100, 1000];
-export const LESSON_FIELDS = ['title', 'about', 'nodes', 'pace', 'timeouts', 'loses', 'sandbox', 'steps'];
+export const LESSON_FIELDS = [
+  'title',
+  'about',
+  'nodes',
+  'pace',
+  'timeouts',
+  'loses',
+  'sandbox',
+  'isolated',
+  'steps',
+];
 const QUESTION_FIELDS = ['options', 'answer', 'because'];
 const CHALLENGE_FIELDS = ['rule', 'hints', 'solution'];
 export const STEP_FIELDS = [
@@ -130,6 +140,7 @@ class Reader {
   readonly #source: string;
   readonly #warn: Warn;
   #isSandbox = false;
+  #isIsolated = false;
 
   constructor(lines: LineCounter, source: string, warn: Warn) {
     this.#source = source;
@@ -143,6 +154,7 @@ class Reader {
     if (!isSeq(steps) || steps.items.length === 0)
       this.#refuse(steps ?? map, '"steps" must list at least one step');
     this.#isSandbox = this.#flag(map, 'sandbox');
+    this.#isIsolated = this.#flag(map, 'isolated') && !this.#isSandbox;
     const timing = ['pace', 'timeouts'].find((field) => map.has(field));
     if (this.#isSandbox && timing !== undefined)
       this.#refuse(
@@ -158,6 +170,7 @@ class Reader {
       timeouts: this.#timeouts(map.get('timeouts', true), nodes),
       loses: this.#flag(map, 'loses'),
       sandbox: this.#isSandbox,
+      ...(this.#isIsolated && { isolated: true }),
       steps: isSeq(steps) ? steps.items.map((item) => this.#step(item)) : [],
     };
   }
@@ -297,6 +310,8 @@ class Reader {
     const parsed = parseExpectation(sample);
     const asWritten = (message: string) => message.replace(sample, () => text);
     if ('error' in parsed) this.#refuse(place, asWritten(parsed.error));
+    if (this.#isIsolated && parsed.needsClient)
+      this.#refuse(place, `"${text}" needs the lesson's own client. Remove "isolated: true"`);
     if (this.#isSandbox && parsed.needsClient)
       this.#refuse(
         place,

@@ -1,8 +1,9 @@
 // Expectations about the state of Figure 2 of the Raft paper, pending requests and the checkers' findings.
 import { RULES } from '../../../engine/analysis/checks/recording/rules.ts';
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { RaftStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { NodeStatus, RaftStatus } from '../../../engine/protocol/control/node-status.ts';
 import { HOLDABLE_TYPES } from '../../../engine/protocol/control/stepping.ts';
+import { counted } from '../console/counted.ts';
 
 /** One form of expectation, which is evaluated on a `Seen`. */
 export interface Condition<Seen = { view: ClusterView }> {
@@ -38,6 +39,19 @@ export const STATE_EXPECTATIONS: readonly Condition[] = [
     'n1 has snapshot index 5',
     'has snapshot index \\d+',
     ({ lastIncludedIndex }) => `has snapshot index ${lastIncludedIndex}`,
+  ),
+  nodeState(
+    'n1 has 2 snapshots',
+    'has (?:1 snapshot|(?!1 )\\d+ snapshots)',
+    (_, { disk }) => `has ${counted(disk.snapshots.length, 'snapshot')}`,
+  ),
+  nodeState(
+    'n1 has 1 failed snapshot',
+    'has (?:1 failed snapshot|(?!1 )\\d+ failed snapshots)',
+    (_, { snapshots }) =>
+      snapshots
+        ? `has ${counted(snapshots.failedTotal, 'failed snapshot')}`
+        : 'does not report failed snapshots',
   ),
   nodeState(
     'n1 has voters n1 n2 n3',
@@ -90,13 +104,17 @@ export const STATE_EXPECTATIONS: readonly Condition[] = [
 ];
 
 /** Creates an expectation that holds if `describe` returns the written predicate for each of the named nodes. */
-function nodeState(example: string, predicate: string, describe: (raft: RaftStatus) => string): Condition {
+function nodeState(
+  example: string,
+  predicate: string,
+  describe: (raft: RaftStatus, status: NodeStatus) => string,
+): Condition {
   const mismatches = (view: ClusterView, [, names = '', written = '']: RegExpExecArray): string[] =>
     names.split(' ').flatMap((name) => {
       const node = view.nodes.find(({ process }) => `n${process.nodeId}` === name);
       if (node === undefined) return `there is no ${name}`;
-      const raft = (node.status ?? node.lastWords)?.raft;
-      const actual = raft === undefined ? 'has not reported its state' : describe(raft);
+      const status = node.status ?? node.lastWords;
+      const actual = status ? describe(status.raft, status) : 'has not reported its state';
       return actual === written.replace(/^have/, 'has') ? [] : `${name} ${actual}`;
     });
   return {

@@ -8,6 +8,7 @@ import type { NodeStatus } from '../../../engine/protocol/control/node-status.ts
 import type { ProcessState } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { highestTerm, type Observation, roleOf } from './expectation.ts';
+import { writeRate } from './speed-expectations.ts';
 
 interface Name {
   means: string;
@@ -78,6 +79,13 @@ export const NAMES: Readonly<Record<string, Name>> = {
           : `${Math.round(gapMs)} ms`;
     },
   },
+  rate: {
+    means: 'the writes per second over the last 2 s',
+    value: ({ view }) => {
+      const rate = writeRate(view);
+      return rate === null ? UNKNOWN : count(Math.round(rate));
+    },
+  },
   acknowledged: {
     means: "the number of writes acknowledged to the lesson's client",
     value: ({ writes }) => count(writes.acknowledged),
@@ -103,6 +111,8 @@ export function fillText(text: string, seen: Observation): string {
 /** The same for a command, which takes one node: the first of several that are dead or paused. */
 export function fillCommand(text: string, seen: Observation): string {
   return replaceNames(text, (name) => {
+    // A command of an existing lesson may store the text `$rate`.
+    if (name === 'rate') return '$rate';
     const value = NAMES[name]?.value(seen) ?? '';
     return NODE_NAMES.includes(name) ? value.replace(/\W.*$/, '') : value;
   });
@@ -111,7 +121,13 @@ export function fillCommand(text: string, seen: Observation): string {
 /** The text as it may be once its names are filled in: whether it makes sense can be told before anything has happened. */
 export function sampleText(text: string): string {
   return replaceNames(text, (name) =>
-    NODE_NAMES.includes(name) ? 'n1' : NODES_NAMES.includes(name) ? 'n1 and n2' : `<${name}>`,
+    name === 'rate'
+      ? '$rate'
+      : NODE_NAMES.includes(name)
+        ? 'n1'
+        : NODES_NAMES.includes(name)
+          ? 'n1 and n2'
+          : `<${name}>`,
   );
 }
 

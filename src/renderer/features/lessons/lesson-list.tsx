@@ -21,8 +21,9 @@ export function LessonList() {
     <Modal onClose={close} className="lesson-list">
       <Dialog.Title className="text-figure font-semibold">Lessons</Dialog.Title>
       <Dialog.Description className="mt-1 text-dim">
-        The course follows the Raft paper in a simulated sandbox, one message at a time. The last section
-        injects faults into {isPage ? 'simulated nodes that run in real time' : 'real nodes'}.
+        The course follows the Raft paper in a simulated sandbox, one message at a time. The last two sections
+        cover storage and failures, mostly on{' '}
+        {isPage ? 'simulated nodes that run in real time' : 'real nodes'}.
       </Dialog.Description>
       <Lessons close={close} />
     </Modal>

@@ -61,6 +61,9 @@ it.each([
   ['n1 has commit index 3', 'n1 has commit index 2'],
   ['N1 stores Color = Dark blue', '["n1","Color","Dark blue"]'],
   ['n1 stores no x', '["n1","x",null]'],
+  ['n1 has 2 snapshots', 'n1 has 0 snapshots'],
+  ['takes at least 5ms', 'the commands took 0 ms'],
+  ['under 5 writes per second', 'measuring the throughput takes about 3 s'],
   ['pending', null],
   ['nothing pending', 'still pending: set x 1'],
   ['no leader', 'n1 is the leader in term 4'],
@@ -82,6 +85,7 @@ it.each([
   ['sandbox: true', 'expect: writes', "needs the lesson's own client"],
   ['sandbox: true', 'expect: violates luck', 'Valid rules: oneLeaderATerm'],
   ['sandbox: true', 'do: sandbox close', 'cannot open or close a sandbox'],
+  ['isolated: true', 'expect: nothing lost', 'Remove "isolated: true"'],
   ['nodes: 3', 'do: rule one-vote off', 'Add "sandbox: true"'],
 ])('rejects %j with %j', (head, step, message) => {
   expect(() => parseLesson(`title: x\n${head}\nsteps:\n  - ${step}`)).toThrow(message);
