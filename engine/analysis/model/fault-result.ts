@@ -74,7 +74,7 @@ export type FaultObservation = { at: number; nodeId: NodeId } & (
   | { kind: 'alarmRaised' | 'alarmCleared'; alarm: Alarm }
   /** The leader `nodeId` began to transfer its leadership. */
   | { kind: 'leadershipTransfer'; to: NodeId }
-  | { kind: 'steppedDown' }
+  | { kind: 'steppedDown' | 'snapshotFailed' }
   | { kind: 'leaderElected'; term: number }
   /** The follower fell behind. `entries` is the largest lag that was observed before it caught up. */
   | { kind: 'lagging'; entries: number }

@@ -22,6 +22,7 @@ import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { PowerCutLoss } from '../../../engine/cluster/local/power-cut-report.ts';
 import type { DiskPlace } from '../../../engine/protocol/control/disk-page.ts';
 import { profileOf, reports } from '../../../engine/protocol/control/engine-profile.ts';
+import { diskFaultCost } from '../../../engine/protocol/control/faults.ts';
 import type { InjectedPlaces, NodeEvent, NodeStatus } from '../../../engine/protocol/control/node-status.ts';
 import { type ProcessView, WIPED } from '../../../engine/protocol/control/process-view.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
@@ -166,6 +167,7 @@ export class Incident {
     const isWriting = view.workload.running && view.workload.writeRatio > 0;
     const waits = ({ fault, lastIndex }: TrackedFault): boolean =>
       fault.kind === 'disk' &&
+      diskFaultCost(fault.fault) !== 'snapshot' &&
       fault.endedAt === null &&
       lastIndexOf(nodeIn(view, fault.nodeId)) === lastIndex &&
       !this.#observations.some(({ nodeId, at }) => nodeId === fault.nodeId && at >= fault.at);
@@ -223,6 +225,9 @@ export class Incident {
       case 'alarmRaised':
       case 'alarmCleared':
         this.#observe({ kind: event.type, nodeId, at, alarm: event.alarm });
+        break;
+      case 'snapshotFailed':
+        this.#observe({ kind: event.type, nodeId, at });
         break;
       case 'transferStarted':
         this.#observe({ kind: 'leadershipTransfer', nodeId, at, to: event.target });

@@ -2,7 +2,7 @@
 import { useEffect } from 'react';
 import type { LessonView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { VIEWS } from '../../../shared/lessons/lesson.ts';
-import { closeInspector, type InterfaceStore, openTab } from '../../store/interface-store.ts';
+import { closeInspector, type InterfaceStore, openTab, showOnDisk } from '../../store/interface-store.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 
 /** Outlives the panel, which is mounted again when Present mode changes, so that a closed view stays closed. */
@@ -22,6 +22,7 @@ function openView(ui: InterfaceStore, name: string): void {
   closeInspector(ui);
   const view = VIEWS.find((known) => known === name);
   if (view === 'stage') ui.setState({ drawer: 'closed' });
+  else if (view === 'disk') showOnDisk(ui, null);
   else if (view !== undefined) openTab(ui, view === 'metrics' ? 'charts' : view);
   else if (/^n\d+$/.test(name)) ui.setState({ selectedNode: Number(name.slice(1)) });
 }

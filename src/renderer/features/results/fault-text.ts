@@ -10,6 +10,7 @@ import type {
 } from '../../../../engine/analysis/model/fault-result.ts';
 import { quorumState } from '../../../../engine/analysis/model/quorum.ts';
 import {
+  diskFaultCost,
   diskFaultName,
   diskOperationName,
   linkEffectWords,
@@ -142,6 +143,8 @@ function sentenceOf(
       if (observation.alarm === 'noSpace') return `${name} could not append entries and raised an alarm.`;
       if (observation.alarm === 'diskHung') return `${name} reported a stalled disk.`;
       return observation.alarm === 'diverged' ? `${alarmSentence('diverged', name)}.` : null;
+    case 'snapshotFailed':
+      return `${name} aborted a snapshot after an error.`;
     case 'alarmCleared':
       return null;
     case 'leadershipTransfer':
@@ -247,11 +250,15 @@ export function damageNow(view: ClusterView): string[] {
   );
 }
 
-function diskEffects({ needsWrites, faults }: FaultResult, view: ClusterView): string[] {
+function diskEffects({ needsWrites, faults, observations }: FaultResult, view: ClusterView): string[] {
   if (needsWrites) return ['The fault has no effect until a client writes.'];
   const ofDisks = faults.flatMap((fault) => {
-    if (fault.kind !== 'disk' || fault.fault.effect.kind !== 'delay') return [];
+    if (fault.kind !== 'disk') return [];
     const name = nodeName(fault.nodeId);
+    const isPending = fault.endedAt === null && !find(observations, 'snapshotFailed', fault.nodeId);
+    if (isPending && diskFaultCost(fault.fault) === 'snapshot')
+      return `The fault has no effect until ${name} takes a snapshot.`;
+    if (fault.fault.effect.kind !== 'delay') return [];
     if (fault.endedAt !== null) return `${name}'s disk is no longer delayed.`;
     if (view.nodes.some(({ process }) => process.isSimulated)) return [];
     const p50Ms = view.samples.at(-1)?.sync.find(({ nodeId }) => nodeId === fault.nodeId)?.p50Ms ?? 0;

@@ -32,7 +32,7 @@ it.concurrent("starts and restarts on an empty cluster, and keeps the user's key
   onTestFinished,
 }) => {
   const own = await openMemoryBackend();
-  const host = createSwitchableHost(own);
+  const host = createSwitchableHost({ own, attach: () => Promise.reject(new Error('unused')) });
   onTestFinished(() => host.close());
   await own.started;
   const run = async (line: string) => JSON.stringify((await host.call('console:execute', { line })).lines);
