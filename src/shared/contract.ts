@@ -31,6 +31,8 @@ export interface ConsoleReply {
     term: number | null;
     attempts: number;
     elapsedMs: number;
+    /** Set for a write outside step mode. `elapsedMs` starts at `sentAt`, a Unix time in milliseconds. */
+    write?: { clusterId: string; sentAt: number };
   } | null;
 }
 

@@ -1,8 +1,8 @@
 // When each entry of the log was received, sent, synced, acknowledged, committed and applied. Nothing is kept for an
-// entry: twice a turn, each of these figures is noted with the time if it has risen.
+// entry: each of these indexes is recorded with the time whenever it has risen.
 import type { EntryBatch, EntryLife, EntryMoment, EntrySteps } from '../../protocol/control/entry-view.ts';
 import type { Raft } from '../../raft/raft.ts';
-import type { NodeId, RaftEvent } from '../../raft/types.ts';
+import type { Entry, NodeId, RaftEvent } from '../../raft/types.ts';
 import type { Clock } from '../platform/clock.ts';
 import { wallOffsetOf } from './wall-offset.ts';
 
@@ -156,16 +156,28 @@ export class EntryTimes {
     }
   }
 
-  /** To be called when a turn begins, before other nodes can hear of what has come, and when it ends. */
+  /** Records all indexes. Call it when an iteration begins, and before its replies are sent. */
   note(): void {
-    const { log, role, currentTerm, followers } = this.#raft;
     const now = this.#clock.now();
+    this.noteReplication(now);
+    this.#applied.note(this.#raft.log.lastApplied, now);
+  }
+
+  /** Records that a batch is durable up to its last entry. Call it before the acknowledgement is sent. */
+  noteSynced({ index, term }: Entry): void {
+    const now = this.#clock.now();
+    this.noteReplication(now);
+    if (this.#raft.log.entryAt(index)?.term === term) this.#synced.note(index, now);
+  }
+
+  /** Records all indexes except the applied index. Call it before entries are sent or written. */
+  noteReplication(now: number = this.#clock.now()): void {
+    const { log, role, currentTerm, followers } = this.#raft;
     // A snapshot may have replaced a longer log.
     if (log.lastIndex < this.#received.last) this.#truncate(log.lastIndex);
     this.#received.note(log.lastIndex, now);
     this.#synced.note(log.stableIndex, now);
     this.#committed.note(log.commitIndex, now);
-    this.#applied.note(log.lastApplied, now);
     if (role !== 'leader') return;
     if (currentTerm !== this.#leaderTerm) this.#followers.clear();
     this.#leaderTerm = currentTerm;

@@ -41,7 +41,7 @@ export interface HostLoopParts {
   clients: Pick<ClientPort, 'expectFlush' | 'flush' | 'isAccepting'>;
   time: Pick<ClusterTime, 'turnBegins' | 'tell' | 'heard' | 'admit'>;
   history: Pick<HistoryCheck, 'tell' | 'heard' | 'compare'>;
-  entryTimes: Pick<EntryTimes, 'note' | 'happened'>;
+  entryTimes: Pick<EntryTimes, 'note' | 'noteReplication' | 'noteSynced' | 'happened'>;
   events: Pick<EventRecorder, 'record' | 'recordSent' | 'recordReceived'>;
   members: Pick<NodeMembers, 'follow'> & {
     requests: Pick<MemberRequests, 'handleEvents' | 'leadershipLost'>;
@@ -172,16 +172,17 @@ export class HostLoop {
     this.#writes.saveVoteIfFull();
     queue.turnEnds();
     resp.turnEnds(startedAt);
-    clients.flush();
     entryTimes.note();
+    clients.flush();
     this.#parts.ticker.plan();
   }
 
   #carryOut(ready: Ready): void {
-    const { queue, members, snapshots } = this.#parts;
+    const { queue, members, snapshots, entryTimes } = this.#parts;
     // Before any message to new members is sent. [M1]
     if (ready.configuration !== null) members.follow();
     if (ready.events.length > 0) this.#tell(ready.events.map(withReasonText));
+    if (ready.messages.length > 0 || ready.entries.length > 0) entryTimes.noteReplication();
     if (ready.messages.length > 0) this.send(ready.messages);
     this.#writes.add(ready);
     if (ready.proposed !== null) queue.proposed(ready.proposed);

@@ -5,6 +5,7 @@ import type { Raft } from '../../raft/raft.ts';
 import type { Ready } from '../../raft/ready.ts';
 import type { HardState, Message } from '../../raft/types.ts';
 import type { LogStore } from '../storage/types.ts';
+import type { EntryTimes } from './entry-times.ts';
 
 /** Above this many messages for one batch, only the newest of each type and recipient is kept. Raft tolerates the loss. */
 const MESSAGES_MAX = 64;
@@ -20,6 +21,7 @@ interface Batch {
 export class PendingWrites {
   readonly #raft: Raft;
   readonly #store: LogStore;
+  readonly #entryTimes: Pick<EntryTimes, 'noteSynced'>;
   readonly #send: (messages: readonly Message[]) => void;
   readonly #onAdvanced: () => void;
   /** The batches that were submitted and are not durable yet, oldest first. */
@@ -35,12 +37,13 @@ export class PendingWrites {
 
   /** `onAdvanced` is called after the core has learned of a completed write. */
   constructor(
-    parts: { raft: Raft; store: LogStore },
+    parts: { raft: Raft; store: LogStore; entryTimes: Pick<EntryTimes, 'noteSynced'> },
     send: (messages: readonly Message[]) => void,
     onAdvanced: () => void,
   ) {
     this.#raft = parts.raft;
     this.#store = parts.store;
+    this.#entryTimes = parts.entryTimes;
     this.#send = send;
     this.#onAdvanced = onAdvanced;
   }
@@ -128,6 +131,8 @@ export class PendingWrites {
   readonly #durable = (): void => {
     const batch = this.#batches.shift();
     if (batch === undefined) return;
+    const last = batch.ready.entries.at(-1);
+    if (last !== undefined) this.#entryTimes.noteSynced(last);
     const deferred = this.#deferred;
     this.#deferred = null;
     if (deferred !== null) this.#submit(deferred);

@@ -155,16 +155,19 @@ async function replyOf(
   const startedAt = wallClockMs();
   try {
     const { lines, receipt, ok = true } = await answer();
-    // Reads have no term.
-    if (receipt !== null && receipt.term !== null) {
-      const { nodeId, term } = receipt;
-      onAcknowledged?.({ startedAt, at: wallClockMs(), nodeId, term });
+    const at = wallClockMs();
+    const shown = receipt && shownReceipt(receipt);
+    // Reads have no term. Step mode has no `onAcknowledged`, because it does not run in real time.
+    if (shown !== null && receipt?.term != null && onAcknowledged !== undefined) {
+      onAcknowledged({ startedAt, at, nodeId: receipt.nodeId, term: receipt.term });
+      shown.elapsedMs = at - startedAt;
+      shown.write = { clusterId: view().clusterId, sentAt: startedAt };
     }
     return {
       ok,
       ...(!ok && { code: 'FAILED' }),
       lines,
-      receipt: receipt === null ? null : shownReceipt(receipt),
+      receipt: shown,
     };
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;

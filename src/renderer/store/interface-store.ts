@@ -112,6 +112,8 @@ export interface InterfaceState {
   /** When the running lesson waited for its reader. They stay while an earlier moment of it is shown. */
   lessonStops: readonly number[];
   consoleEntries: readonly ConsoleEntry[];
+  /** The receipt of the console write whose waterfall is in the inspector. */
+  shownWrite: ConsoleReply['receipt'];
   consoleLines: readonly string[];
   /** The line being written; kept while another tab is open. */
   consoleText: string;
@@ -167,6 +169,7 @@ export function createInterfaceStore(): InterfaceStore {
     isPresenting: false,
     lessonStops: [],
     consoleEntries: [],
+    shownWrite: null,
     consoleLines: recall('console-history', linesIn, []),
     consoleText: '',
     waitingLines: 0,

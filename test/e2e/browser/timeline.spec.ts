@@ -51,7 +51,7 @@ test('kill the leader, drag back to when it led, see its death slowly, and retur
   await page.getByTestId('timeline').press('Escape');
   await page.getByLabel('Go to entry').fill('5');
   await page.getByLabel('Go to entry').press('Enter');
-  await expect(page.getByTestId('entry')).toContainText('Milliseconds since the earliest known step');
+  await expect(page.getByTestId('entry')).toContainText('starts at the earliest known step');
   // The card asks nothing, so typed text is the console's.
   await page.keyboard.type('get colour');
   await expect(page.getByTestId('console-input')).toHaveValue('get colour');

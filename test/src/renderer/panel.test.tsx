@@ -185,6 +185,31 @@ test('the console shows the answer, its tone and its receipt, and remembers the 
   expect(createInterfaceStore().getState().consoleLines).toEqual(['set greeting hello']);
 });
 
+test('a reply links to its write only while that cluster is shown', async () => {
+  const { bridge, cluster } = await openWindow();
+  const send = (clusterId: string) => {
+    const write = { clusterId, sentAt: 1000 };
+    const receipt = { node: 1, index: 100, term: 4, attempts: 1, elapsedMs: 4, write };
+    bridge.answers['console:execute'] = () => ({ ok: true, lines: [], receipt });
+    return typeLine('set a 1');
+  };
+  const followers = [{ id: 2, sent: 1001, acknowledged: 1003 }];
+  const life = { received: 1001, synced: 1002, committed: 1003, applied: 1003.5, followers };
+  const entry = { index: 100, term: 4, kind: 'command', sizeBytes: 9, fields: {}, words: '', life } as const;
+  bridge.answers['node:entries'] = ({ nodeId }) => ({
+    entries: nodeId === 1 ? [entry] : [],
+    firstIndex: 1,
+    lastIndex: 120,
+  });
+  await send(cluster.clusterId ?? '');
+  fireEvent.click(screen.getByTestId('write-link'));
+  expect((await screen.findByTestId('waterfall')).textContent).toMatch(
+    /Client to n1 1.00 ms.*Reply 0.50 ms.*n2's ack completed the majority/,
+  );
+  await send('another cluster');
+  expect(screen.queryByTestId('write-link')).toBeNull();
+});
+
 test('a console call that is refused is answered in the console', async () => {
   const { bridge } = await openWindow();
   bridge.answers['console:execute'] = () => {

@@ -11,6 +11,7 @@ import { count, milliseconds, UNKNOWN } from '../../model/text/format.ts';
 import { copyText } from '../../store/clipboard.ts';
 import type { ConsoleEntry } from '../../store/interface-store.ts';
 import { usePanel } from '../../store/panel-context.tsx';
+import { WriteLink } from '../log/write-details.tsx';
 
 export const TONES: Record<ConsoleLine['tone'], string> = {
   value: 'text-text',
@@ -41,6 +42,7 @@ export const ConsoleEntryView = memo(function ConsoleEntryView({ entry }: { entr
         <span className="min-w-0 flex-1 break-all whitespace-pre-wrap">
           <LongText text={line} charsMax={SHOWN_CHARS_MAX} />
         </span>
+        {reply?.receipt?.write && <WriteLink receipt={reply.receipt} />}
         {reply?.receipt == null ? null : <Receipt receipt={reply.receipt} />}
       </div>
       {reply === null ? <p className="pl-4 text-faint">…</p> : <Answer lines={reply.lines} />}

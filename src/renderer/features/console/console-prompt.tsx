@@ -5,6 +5,7 @@ import { pastedCommands } from '../../model/console/pasted-commands.ts';
 import { count } from '../../model/text/format.ts';
 import { openTab } from '../../store/interface-store.ts';
 import { useActions, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
+import { WriteDetails, WriteLink } from '../log/write-details.tsx';
 import { CONSOLE_INPUT_ID } from './focus-console.ts';
 import { ReplyLine } from './reply-line.tsx';
 import { type Prompt, usePrompt } from './use-prompt.ts';
@@ -101,7 +102,9 @@ export function ConsolePrompt() {
         <div aria-live="polite" className="flex min-w-0">
           {latest && <ReplyLine entry={latest} />}
         </div>
+        {latest?.reply?.receipt && <WriteLink receipt={latest.reply.receipt} />}
       </div>
+      <WriteDetails />
     </div>
   );
 }

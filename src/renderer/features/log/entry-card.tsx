@@ -1,31 +1,18 @@
 // What an entry is and what has become of it, node by node.
-import type { EntryMoment } from '../../../../engine/protocol/control/entry-view.ts';
-import { NodeTag } from '../../components/node-tag.tsx';
-import { TableHead } from '../../components/table-head.tsx';
+import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
-import {
-  useAttached,
-  useCluster,
-  useIsSandbox,
-  useIsSimulated,
-  useTape,
-} from '../../store/panel-context.tsx';
+import { useAttached, useCluster, useIsSandbox, useTape, useView } from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { riskAt, riskText } from './durability.ts';
-import {
-  commitMs,
-  type EntryHistory,
-  historyAt,
-  isFromBeginning,
-  type LifeRow,
-  withoutGuesses,
-} from './entry-life.ts';
-import { committedWords, isCommitted, type Logs, termAt } from './node-logs.ts';
+import { commitMs, historyAt, timedLeader, withoutGuesses } from './entry-life.ts';
+import { committedWords, isCommitted, type Logs, type NodeLog, termAt } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
 import { useCommands } from './use-commands.ts';
 import { useEntry, usePastHistory } from './use-entry.ts';
+import { Waterfall } from './waterfall.tsx';
+import type { ClientSpan } from './write-stages.ts';
 
 export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; chosen: Chosen }) {
   const log = logs.nodes.find((other) => other.nodeId === nodeId);
@@ -39,43 +26,33 @@ export function EntryCard({ logs, chosen: { nodeId, index } }: { logs: Logs; cho
       </p>
     );
   }
-  const holders = logs.nodes.filter((other) => termAt(other, index) === term).map((other) => other.nodeId);
-  const atRisk = logs.nodes.flatMap((other) => {
-    const risk = holders.includes(other.nodeId) ? riskAt(other, index) : undefined;
-    return risk === undefined ? [] : { nodeId: other.nodeId, text: riskText(risk, other) };
-  });
   return (
     <>
-      <p className="font-medium">
+      <p className="mb-2 font-medium">
         Entry {count(index)} on {nodeName(nodeId)}
         {term === 0 ? '' : `, term ${term}`}
       </p>
-      <Facts
-        {...{ index, term, holders }}
-        atRisk={atRisk}
-        keepers={[...holders, ...logs.nodes.flatMap((each) => (index < each.firstIndex ? each.nodeId : []))]}
-        nodeIds={logs.nodes.map((each) => each.nodeId)}
-        isCommitted={isCommitted(logs, log, index)}
-      />
+      <EntryFacts key={`${index} ${term}`} logs={logs} log={log} index={index} term={term} />
     </>
   );
 }
 
-interface FactsProps {
+interface EntryFactsProps {
+  logs: Logs;
+  /** A log that contains the entry. */
+  log: NodeLog;
   index: number;
   term: number;
-  holders: readonly number[];
-  /** The holders that do not have the entry safely on disk, and why. */
-  atRisk: readonly { nodeId: number; text: string }[];
-  /** With those that have it in a snapshot. */
-  keepers: readonly number[];
-  /** All are asked: in the past, those that held it then may have it only in their snapshots by now. */
-  nodeIds: readonly number[];
-  isCommitted: boolean | null;
+  client?: ClientSpan;
 }
 
-function Facts({ index, term, holders, atRisk, keepers, nodeIds, isCommitted }: FactsProps) {
+export function EntryFacts({ logs, log, index, term, client }: EntryFactsProps) {
+  const nodeIds = logs.nodes.map((each) => each.nodeId);
+  const holders = logs.nodes.filter((other) => termAt(other, index) === term).map((other) => other.nodeId);
+  const keepers = [...holders, ...logs.nodes.flatMap((each) => (index < each.firstIndex ? each.nodeId : []))];
   const at = useCluster(({ pastAt }) => pastAt);
+  const areVotersKnown = useView((view) => hasSameVotersSince(view, index));
+  // The nodes that held the entry in the past may have compacted it since, so all nodes are queried.
   const entry = useEntry((at === null ? holders : nodeIds).join(' '), index, term);
   const past = usePastHistory(holders, index);
   const silence = useSilence();
@@ -93,21 +70,16 @@ function Facts({ index, term, holders, atRisk, keepers, nodeIds, isCommitted }: 
   const tookMs = history ? commitMs(history, author) : null;
   // Newer than what the nodes say of their logs ten times a second.
   const { committed, rows = [] } = past ?? said ?? {};
-  const isDone = isCommitted || committed !== undefined;
+  const isDone = committed !== undefined || isCommitted(logs, log, index);
   const after = isDone && tookMs !== null && !isSandbox ? ` after ${milliseconds(tookMs)}` : '';
   const having = rows.flatMap(({ nodeId, received }) => (received === undefined ? [] : nodeId));
-  const stored = [...new Set([...holders, ...having])]
-    .filter((id) => !atRisk.some(({ nodeId }) => nodeId === id))
-    .sort((a, b) => a - b);
-  const facts = [
-    `${committedWords(isDone || isCommitted)}${after}.`,
-    ...(stored.length === 0 ? [] : [`Stored on ${listed(stored.map(nodeName))}.`]),
-    ...atRisk.map(({ nodeId, text }) => `On ${nodeName(nodeId)}: ${text}.`),
-  ].join(' ');
+  const facts = [`${committedWords(isDone)}${after}.`, ...storageFacts(logs, index, holders, having)].join(
+    ' ',
+  );
   return (
     <>
       {words !== undefined ? (
-        <p className="selectable my-2 max-h-40 rounded bg-sunken p-2 overflow-y-auto font-mono break-words">
+        <p className="selectable mb-2 max-h-40 rounded bg-sunken p-2 overflow-y-auto font-mono break-words">
           {words}
         </p>
       ) : null}
@@ -122,14 +94,43 @@ function Facts({ index, term, holders, atRisk, keepers, nodeIds, isCommitted }: 
       history === null ? null : firstAt === null ? (
         <p className="mt-2 text-dim">{SUMMED_UP}</p>
       ) : (
-        <Life
-          history={{ ...history, rows: history.rows.filter(({ nodeId }) => nodeIds.includes(nodeId)) }}
+        <Waterfall
+          history={history}
           firstAt={firstAt}
-          isWhole={isFromBeginning(history, author)}
+          leaderId={timedLeader(history, author)}
+          nodeIds={logs.nodeIds}
+          voters={areVotersKnown ? logs.voters : null}
+          client={client}
         />
       )}
     </>
   );
+}
+
+/** `receivers` have reported the entry since their last status. */
+function storageFacts(
+  logs: Logs,
+  index: number,
+  holders: readonly number[],
+  receivers: readonly number[],
+): string[] {
+  const atRisk = logs.nodes.flatMap((other) => {
+    const risk = holders.includes(other.nodeId) ? riskAt(other, index) : undefined;
+    return risk === undefined ? [] : { nodeId: other.nodeId, text: riskText(risk, other) };
+  });
+  const stored = [...new Set([...holders, ...receivers])]
+    .filter((id) => !atRisk.some(({ nodeId }) => nodeId === id))
+    .sort((a, b) => a - b);
+  return [
+    ...(stored.length === 0 ? [] : [`Stored on ${listed(stored.map(nodeName))}.`]),
+    ...atRisk.map(({ nodeId, text }) => `On ${nodeName(nodeId)}: ${text}.`),
+  ];
+}
+
+function hasSameVotersSince({ nodes }: ClusterView, index: number): boolean {
+  return nodes
+    .flatMap(({ status }) => status?.raft ?? [])
+    .every((raft) => raft.configurationIndex <= index && raft.configuration.votersOutgoing.length === 0);
 }
 
 /** What to say of an entry whose words nobody has told. */
@@ -148,45 +149,3 @@ const NOT_RECORDED = 'Recordings do not include the content of entries.';
 const NOT_SENT = 'The recorded messages do not include the content of this entry.';
 const SUMMED_UP =
   'Timings are unavailable for this entry. Nodes keep them for one minute or until a restart. Recordings keep them for one second after an election or a fault.';
-
-const STEPS = ['sent', 'received', 'synced', 'acknowledged', 'applied'] as const satisfies (keyof LifeRow)[];
-
-/** Sooner than this no node has lost its folder and is back. */
-const LATE_MS = 500;
-
-function Life({ history, firstAt, isWhole }: { history: EntryHistory; firstAt: number; isWhole: boolean }) {
-  const isSimulated = useIsSimulated();
-  const isLate = history.rows.some(({ received }) => (received ?? firstAt) - firstAt > LATE_MS);
-  return (
-    <table className="mt-3 w-full text-right [&_th:not(:first-child)]:pl-1">
-      <caption className="mb-1 text-left text-small text-faint">
-        {isSimulated ? 'Simulated milliseconds' : 'Milliseconds'} since{' '}
-        {isWhole ? 'the entry was proposed' : 'the earliest known step'}
-        {isLate
-          ? '. For a node that received the entry late or twice, the times refer to its current copy'
-          : ''}
-      </caption>
-      <TableHead columns={['Node', 'sent', 'received', 'fsynced', 'acked', 'applied']} />
-      <tbody>
-        {history.rows.map((row) => (
-          <tr key={row.nodeId}>
-            <td className="text-left">
-              <NodeTag nodeId={row.nodeId} />
-            </td>
-            {STEPS.map((step) => (
-              <td key={step}>{momentWords(row[step], firstAt)}</td>
-            ))}
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  );
-}
-
-/** Empty when it has not happened, `yes` when its time is unknown, or else milliseconds after the first. */
-function momentWords(moment: EntryMoment | undefined, firstAt: number): string {
-  if (moment === undefined) return '';
-  if (moment === null) return 'yes';
-  const ms = moment - firstAt;
-  return ms >= 100 ? count(ms) : ms.toFixed(ms >= 10 ? 1 : 2);
-}

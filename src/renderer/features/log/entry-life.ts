@@ -25,6 +25,8 @@ export interface EntryHistory {
   firstAt: number | null;
   /** It is not committed yet, or not applied by every node. */
   isUnderWay: boolean;
+  /** The largest amount by which a time was moved so that no step precedes its cause. */
+  adjustedMs: number;
 }
 
 export type KnownEntry = EntryHistory & Pick<EntryView, 'words' | 'sizeBytes'>;
@@ -50,6 +52,13 @@ export function knownEntry(
 
 /** What several nodes say of one entry. */
 export function historyOf(said: readonly NodeLife[]): EntryHistory {
+  let adjustedMs = 0;
+  // The clocks of two processes differ slightly, and recordings merge the times within one millisecond.
+  const noLater = (moment: EntryMoment | undefined, next: EntryMoment | undefined) => {
+    if (typeof moment !== 'number' || typeof next !== 'number') return moment;
+    adjustedMs = Math.max(adjustedMs, moment - next);
+    return Math.min(moment, next);
+  };
   const followers = said.flatMap(({ life }) => life.followers);
   const ids = [
     ...new Set([...said, ...followers.map(({ id }) => ({ nodeId: id }))].map(({ nodeId }) => nodeId)),
@@ -64,7 +73,9 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
       const life = isSecondCopy(own?.received, acknowledged) ? UNTIMED : own;
       const synced = noLater(life?.synced, acknowledged);
       const received = noLater(life?.received, synced);
-      const sent = noLater(firstOf(heard.map((follower) => follower.sent)), received);
+      const noted = firstOf(heard.map((follower) => follower.sent));
+      // The leader records a probe as sent only when it is acknowledged, so its time is unknown.
+      const sent = typeof noted === 'number' && noted === acknowledged ? null : noLater(noted, received);
       return { nodeId, sent, received, synced, acknowledged, applied: life?.applied };
     });
   const sent = firstOf(told.map((row) => row.sent));
@@ -86,7 +97,10 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
   );
   const firstAt = isForgotten ? null : firstOf(rows.flatMap((row) => [row.sent, row.received]));
   return {
-    ...{ rows, committed, firstAt: firstAt ?? null },
+    rows,
+    committed,
+    adjustedMs,
+    firstAt: firstAt ?? null,
     forgetful: said.flatMap(({ nodeId, life }) => (life.committed === null ? nodeId : [])),
     isUnderWay: committed === undefined || said.some(({ life }) => life.applied === undefined),
   };
@@ -96,14 +110,20 @@ export function historyOf(said: readonly NodeLife[]): EntryHistory {
  * Whether `firstAt` is when the entry was proposed. `author`: who led its term; undefined where that is not known. Others have
  * got it later, and hear later of its commit. So has an author that lost it and got it again.
  */
-export function isFromBeginning(
-  { rows, firstAt, committed }: EntryHistory,
-  author: NodeId | undefined,
-): boolean {
+function isFromBeginning({ rows, firstAt, committed }: EntryHistory, author: NodeId | undefined): boolean {
   // It came as committed, from somebody who had it before.
   if (typeof committed === 'number' && firstAt !== null && committed <= firstAt) return false;
   const own = rows.find(({ nodeId }) => nodeId === author);
   return author === undefined || (firstAt !== null && own?.received === firstAt && own.sent === undefined);
+}
+
+/** Returns the leader that appended the entry, or null if its times are unknown. */
+export function timedLeader(history: EntryHistory, author: NodeId | undefined): NodeId | null {
+  const { rows, firstAt, forgetful } = history;
+  const first = rows.find(({ sent, received }) => sent === undefined && received === firstAt);
+  const wasSent = rows.some(({ sent }) => typeof sent === 'number');
+  const id = author ?? (wasSent ? first?.nodeId : undefined);
+  return id !== undefined && isFromBeginning(history, id) && !forgetful.includes(id) ? id : null;
 }
 
 /** Milliseconds from its proposal to its commit; null unless its author has told. */
@@ -151,11 +171,6 @@ function isSecondCopy(received: EntryMoment | undefined, acknowledged: EntryMome
   return (
     typeof received === 'number' && typeof acknowledged === 'number' && received - acknowledged > TURN_MS_MAX
   );
-}
-
-/** What a node does in a turn of its event loop is noted at the end. The next step may have begun on another node by then. */
-function noLater(moment: EntryMoment | undefined, next: EntryMoment | undefined): EntryMoment | undefined {
-  return typeof moment === 'number' && typeof next === 'number' ? Math.min(moment, next) : moment;
 }
 
 /** Undefined when none of them has happened, null when no time is known. */

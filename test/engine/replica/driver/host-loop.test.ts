@@ -52,7 +52,7 @@ function hosted(
     clients: { isAccepting: () => false, expectFlush: () => {}, flush: () => {} },
     time: { turnBegins: () => {}, tell: () => {}, heard: () => {}, admit: (entries) => [...entries] },
     history: { tell: () => {}, heard: () => {}, compare: () => {} },
-    entryTimes: { note: () => {}, happened: () => {} },
+    entryTimes: { note: () => {}, noteReplication: () => {}, noteSynced: () => {}, happened: () => {} },
     events: {
       record: () => {},
       recordSent: () => {},

@@ -36,7 +36,7 @@ test('nothing is received before it was sent, nor acknowledged before it was syn
   const leader = answer(1, { received: 1018, followers: [{ id: 2, sent: 1018, acknowledged: 1050 }] });
   const known = knownEntry([leader, answer(2, { received: 1000, synced: 1061 })], { index: 9, term: 5 });
   expect(known?.rows).toMatchObject([{ received: 1000 }, { sent: 1000, received: 1000, synced: 1050 }]);
-  expect(known?.firstAt).toBe(1000);
+  expect(known).toMatchObject({ firstAt: 1000, adjustedMs: 18 });
   const told = answer(1, { received: 1000.9, synced: 1000.5 });
   expect(knownEntry([told], { index: 9, term: 5 })?.rows).toMatchObject([
     { received: 1000.5, synced: 1000.5 },

@@ -56,7 +56,7 @@ test('an entry says what it holds and what has become of it, also when some node
   fireEvent.submit(field);
   await screen.findByText('set "colour" = "black"');
   expect(screen.getByTestId('entry').textContent).toContain('committed after 2.00 ms');
-  expect(screen.getByRole('row', { name: /n1/ }).textContent).toContain('1.50');
+  expect(screen.getByRole('list', { name: 'Stages of the write' }).textContent).toContain('1.50');
 });
 
 test('in the past, an entry tells nothing of what came later', async () => {
@@ -71,7 +71,7 @@ test('in the past, an entry tells nothing of what came later', async () => {
   fireEvent.submit(field);
   await screen.findByText('set x');
   expect(screen.getByTestId('entry').textContent).toContain('not committed. Stored on');
-  expect(screen.getByRole('row', { name: /n1/ }).textContent).toBe('n10.001.00');
+  expect(screen.getByRole('list', { name: 'Stages of the write' }).textContent).toBe('n1 fsync 1.00 ms');
 });
 
 /** Opens a recording in which n1 tells this of its entries. */
@@ -140,7 +140,7 @@ test('a recording knows the times of an entry around an election, and says where
   };
   expect(await card('50')).toContain('Timings are unavailable');
   await card('119');
-  expect(screen.getByRole('row', { name: /n1/ }).textContent).toBe('n10.002.50');
+  expect(screen.getByRole('list', { name: 'Stages of the write' }).textContent).toBe('n1 fsync 2.50 ms');
 });
 
 test('any entry is found by its number', async () => {
