@@ -164,7 +164,7 @@ export class EntryTimes {
   }
 
   /** Records that a batch is durable up to its last entry. Call it before the acknowledgement is sent. */
-  noteSynced({ index, term }: Entry): void {
+  noteSynced({ index, term }: Pick<Entry, 'index' | 'term'>): void {
     const now = this.#clock.now();
     this.noteReplication(now);
     if (this.#raft.log.entryAt(index)?.term === term) this.#synced.note(index, now);

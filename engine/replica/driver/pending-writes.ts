@@ -132,7 +132,7 @@ export class PendingWrites {
     const batch = this.#batches.shift();
     if (batch === undefined) return;
     const last = batch.ready.entries.at(-1);
-    if (last !== undefined) this.#entryTimes.noteSynced(last);
+    if (last !== undefined && batch.messages.length > 0) this.#entryTimes.noteSynced(last);
     const deferred = this.#deferred;
     this.#deferred = null;
     if (deferred !== null) this.#submit(deferred);

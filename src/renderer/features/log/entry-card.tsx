@@ -1,9 +1,19 @@
 // What an entry is and what has become of it, node by node.
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import { hasDiskFiles } from '../../../shared/mode.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { bytes, count, listed, milliseconds } from '../../model/text/format.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
-import { useAttached, useCluster, useIsSandbox, useTape, useView } from '../../store/panel-context.tsx';
+import { showOnDisk } from '../../store/interface-store.ts';
+import {
+  useAttached,
+  useCluster,
+  useIsSandbox,
+  useMode,
+  usePanel,
+  useTape,
+  useView,
+} from '../../store/panel-context.tsx';
 import { showsOwnCluster } from '../../store/tape-cursor.ts';
 import { riskAt, riskText } from './durability.ts';
 import { commitMs, historyAt, timedLeader, withoutGuesses } from './entry-life.ts';
@@ -67,7 +77,8 @@ export function EntryFacts({ logs, log, index, term, client }: EntryFactsProps) 
   const author = useTape(
     ({ outline }) => outline?.spans.findLast((span) => span.role === 'leader' && span.term === term)?.nodeId,
   );
-  const tookMs = history ? commitMs(history, author) : null;
+  // With a client, the waterfall counts from the request, so a time since the append would contradict it.
+  const tookMs = history && client === undefined ? commitMs(history, author) : null;
   // Newer than what the nodes say of their logs ten times a second.
   const { committed, rows = [] } = past ?? said ?? {};
   const isDone = committed !== undefined || isCommitted(logs, log, index);
@@ -103,7 +114,22 @@ export function EntryFacts({ logs, log, index, term, client }: EntryFactsProps) 
           client={client}
         />
       )}
+      <DiskLink nodeId={log.nodeId} index={index} />
     </>
+  );
+}
+
+function DiskLink({ nodeId, index }: Chosen) {
+  const { ui } = usePanel();
+  if (!hasDiskFiles(useMode())) return null;
+  return (
+    <button
+      type="button"
+      className="min-h-6 rounded-sm text-accent hover:underline"
+      onClick={() => showOnDisk(ui, nodeId, { kind: 'index', index })}
+    >
+      Show on disk
+    </button>
   );
 }
 

@@ -128,6 +128,22 @@ describe('reading entries', () => {
     });
   });
 
+  test('an fsync is timed when it completes, unless its entry has been replaced', () => {
+    const clock = new FakeClock(1000);
+    const node = new SingleNode();
+    const times = new EntryTimes(clock, node.raft);
+    node.becomeLeader();
+    node.raft.propose([proposed(set)]);
+    node.take();
+    times.noteSynced({ index: 2, term: 7 });
+    clock.pass(5);
+    times.noteSynced({ index: 2, term: 1 });
+    clock.pass(5);
+    node.sync();
+    times.note();
+    expect(times.lifeOf(2).synced).toBe(1005);
+  });
+
   test('what a follower gets in a snapshot was not sent to it at any time', () => {
     const node = new SingleNode();
     const times = new EntryTimes(new FakeClock(1000), node.raft);
