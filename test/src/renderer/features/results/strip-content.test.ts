@@ -46,6 +46,20 @@ const lossyLink = statusItem(2, {
 });
 const dataLoss = { type: 'dataLoss', dataLoss: { at: START, writes: null, finding: 'entry 7 was lost' } };
 
+const place = { file: 'segment-000000000001.log', offsetBytes: 300 };
+const faultOn2 = (fault: object) =>
+  incident({ faults: [{ nodeId: 2, at: START, endedAt: START, ...fault }] });
+
+test.each([
+  ['a kill', incident(), null],
+  ['a corruption', faultOn2({ kind: 'corrupt', index: 4, place }), { kind: 'around', place }],
+  ['an active fault', faultOn2({ kind: 'powerCut', lastIndex: 7, endedAt: null }), { kind: 'newest' }],
+  ['a past fault', faultOn2({ kind: 'powerCut', lastIndex: 7 }), { kind: 'index', index: 7 }],
+  ['earlier damage', node(2, { damage: { cause: 'corruption', index: 4 } }), { kind: 'index', index: 4 }],
+])('the link to the disk after %s', (_, item, anchor) => {
+  expect(stripOf(viewAfter(item)).onDisk).toEqual(anchor && { nodeId: 2, anchor });
+});
+
 test.each([
   ['a healthy cluster', [], []],
   ['one damaged node', [damaged(2)], ['Restart n2']],

@@ -1,0 +1,47 @@
+// The Disk tab on the files of real nodes.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect } from '@playwright/test';
+import { test } from './fixtures.ts';
+import { PanelPage } from './panel-page.ts';
+
+test('a corruption can be followed from the button to the bit and its repair', async ({ window }) => {
+  const panel = new PanelPage(window);
+  const [nodeId] = panel.followersOf((await panel.ready()).nodeId);
+  const row = window.getByTestId(`disk-row-${nodeId}`);
+  const selected = row.getByRole('option', { selected: true });
+  const bytes = window.getByTestId('record-bytes');
+  const recovery = window.getByTestId('recovery-steps');
+  await panel.setLoad(false);
+  for (const key of 'abcdef') await panel.run(`set ${key} <b>1</b>`);
+  const dataDir = (await panel.processes()).find((process) => process.nodeId === nodeId)?.dataDir ?? '';
+  const segment = join(dataDir, 'segment-000000000001.log');
+  await expect.poll(async () => (await readFile(segment)).includes('f\b<b>1</b>')).toBe(true);
+  const intact = await readFile(segment);
+
+  await panel.choose(nodeId, 'Disk fault', /^Corrupt record/);
+  await panel.button('Show on disk').click();
+  await expect(selected).toContainText('corrupt');
+  await expect(bytes).toContainText('The checksum does not match');
+  const title = await bytes.getByRole('heading').innerText();
+  const flip = await window.getByTestId('flipped-bit').innerText();
+  const [bit = 0, offset = 0] = flip.replaceAll(',', '').match(/\d+/g)?.map(Number) ?? [];
+  expect((await readFile(segment)).readUInt8(offset) ^ intact.readUInt8(offset)).toBe(1 << bit);
+  expect(await panel.barriers()).toEqual([]);
+
+  await panel.run(`kill n${nodeId}`);
+  await expect(recovery).toContainText('Discard the log from the first corrupt');
+  await panel.button(`Next step: Restart n${nodeId}`).click();
+  await expect(recovery).toContainText(/Discarded the log.*Fetched entr.*The log is repaired/);
+  await panel.button('Find its replacement').click();
+  await expect(bytes).toContainText('The checksum matches');
+  await expect(bytes.getByRole('heading')).toHaveText(title);
+
+  await panel.run('set last <i>2</i>');
+  await panel.button('Follow the end').click();
+  await expect(selected).toContainText('<i>2</i>');
+  await row.getByRole('listbox').press('ArrowLeft');
+  await expect(bytes).toContainText('Head of batch');
+  await panel.button('Older').click();
+  await expect(row).not.toContainText('<i>2</i>');
+});
