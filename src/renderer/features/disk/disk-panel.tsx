@@ -8,14 +8,7 @@ import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { useSize } from '../../components/use-size.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { count } from '../../model/text/format.ts';
-import {
-  useCluster,
-  useInterface,
-  useIsSimulated,
-  useMode,
-  usePanel,
-  useView,
-} from '../../store/panel-context.tsx';
+import { useCluster, useInterface, useIsSimulated, useMode, usePanel } from '../../store/panel-context.tsx';
 import { DiskRow } from './disk-row.tsx';
 import { useDiskSlot } from './disk-slot.tsx';
 import { NodeFiles } from './node-files.tsx';
@@ -45,10 +38,9 @@ function ClusterDisks() {
   }, [ui, request]);
   const { ref, size } = useSize<HTMLDivElement>();
   const limit = Math.max(RECORDS_MIN, Math.floor((size.width - ROW_MARGIN_PX) / RECORD_PX));
-  const hasLoad = useView(({ workload }) => workload.running);
   const read = useCallback(
-    () => readDisks(actions, { nodes: cluster.liveNodes, selection, limit, hasLoad }),
-    [actions, cluster, selection, limit, hasLoad],
+    () => readDisks(actions, { nodes: cluster.liveNodes, selection, limit }),
+    [actions, cluster, selection, limit],
   );
   const { value: disks, error } = usePolled(size.width > 0 ? read : null);
   const navigate = (anchor: DiskAnchor): void =>
@@ -108,7 +100,7 @@ function Toolbar({ disks, anchor, onNavigate }: Navigation & { disks: Disks | nu
         <p className="font-medium text-warn">These are the current files, not those of the replay.</p>
       ) : (
         <p className="disk-legend">
-          A frame is one batch, stored by one fsync. <span>End of durable data</span>
+          Each frame is one batch. <span>End of durable data</span>
         </p>
       )}
       <div className="ml-auto flex gap-1.5">

@@ -32,12 +32,12 @@ function rangeText({ first, last }: { first: number; last: number }): string {
 
 /** Summarizes the state of the batches on a page. */
 export function pageNote({ page, durable }: DiskView): { text: string; tone?: 'warn' | 'bad' } {
-  const current = page.batches.filter(({ records }) => records.some(({ isDiscarded }) => !isDiscarded));
+  const current = page.batches.filter(({ records }) => records.every(({ isDiscarded }) => !isDiscarded));
   if (current.some(({ damage }) => damage === 'corrupt')) return { text: 'corrupt record', tone: 'bad' };
   if (current.some(({ damage }) => damage === 'torn')) return { text: 'torn write', tone: 'bad' };
   if (durable?.cached) return { text: `${rangeText(durable.cached)} in the page cache`, tone: 'warn' };
   if (page.batches.length === 0) return { text: '' };
-  if (current.length === 0) return { text: 'discarded' };
+  if (current.at(-1) !== page.batches.at(-1)) return { text: 'discarded records' };
   if (durable === null) return { text: 'durability unknown' };
   if (durable.batches >= page.batches.length) return { text: 'fsynced' };
   return durable.rest === 'skipped'

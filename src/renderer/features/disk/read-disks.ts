@@ -41,12 +41,11 @@ interface DisksRequest {
   nodes: readonly NodeView[];
   selection: DiskSelection;
   limit: number;
-  hasLoad: boolean;
 }
 
 export async function readDisks(
   actions: Pick<Actions, 'readDiskPage' | 'readDiskRecord'>,
-  { nodes, selection, limit, hasLoad }: DisksRequest,
+  { nodes, selection, limit }: DisksRequest,
 ): Promise<Disks | null> {
   const node = nodes.find(({ process }) => process.nodeId === selection.nodeId) ?? defaultNode(nodes);
   if (node === undefined) return null;
@@ -67,8 +66,7 @@ export async function readDisks(
   const rows = await Promise.all(nodes.map((each) => (each === node ? reading : read(each, aligned))));
   const selected = await reading;
   const isRequested = record !== undefined || anchor.kind === 'around' || anchor.kind === 'index';
-  const isMoving = hasLoad && anchor.kind === 'newest' && !isDown(node);
-  const place = isRequested ? (record ?? selected.view?.page.target) : defaultRecord(selected, isMoving);
+  const place = isRequested ? (record ?? selected.view?.page.target) : defaultRecord(selected);
   const detail =
     place && selected.view ? await actions.readDiskRecord({ nodeId: node.process.nodeId, place }) : null;
   return { rows, selected, detail, isMissing: isRequested && selected.view !== null && detail === null };
@@ -85,14 +83,14 @@ function defaultNode(nodes: readonly NodeView[]): NodeView | undefined {
   );
 }
 
-/** Prefers damage. The last entry of a moving log changes too often to be read. */
-function defaultRecord(disk: NodeDisk, isMoving: boolean): DiskPlace | undefined {
+/** Returns the damaged record, or else the last entry of the page. */
+function defaultRecord(disk: NodeDisk): DiskPlace | undefined {
   const records = recordsOf(disk).filter(({ isDiscarded }) => !isDiscarded);
   const { damage } = disk.process;
   return (
     records.find((record) => record.kind === 'bad' && record.damage !== 'writing') ??
     (damage?.cause === 'unsynced' ? undefined : damage?.place) ??
-    (isMoving ? undefined : records.findLast(({ kind }) => kind === 'entry'))
+    records.findLast(({ kind }) => kind === 'entry')
   );
 }
 

@@ -6,6 +6,7 @@ import type { ClusterView, FailoverGap } from '../../../../engine/analysis/model
 import type { Episode } from '../../../../engine/analysis/timeline/episodes.ts';
 import { briefName } from '../../model/text/appearance.ts';
 import { usePanel } from '../../store/panel-context.tsx';
+import { useDiskSlot } from '../disk/disk-slot.tsx';
 import { ElectionDrawing, ElectionLegend } from './election-drawing.tsx';
 import { useDrawingHeight, useElectionPlace } from './election-place.ts';
 import { recordedElection } from './election-steps.ts';
@@ -13,13 +14,18 @@ import { recordedElection } from './election-steps.ts';
 const LINK = 'flex items-center gap-1 font-medium text-accent hover:underline';
 
 export function ElectionRow({ view, gap }: { view: ClusterView; gap: FailoverGap }) {
-  const { tape } = usePanel();
+  const { tape, ui } = usePanel();
   const election = useMemo(() => recordedElection(view.feed, gap), [view.feed, gap]);
   const { lastAcknowledgedAt: from, firstAcknowledgedAt: to } = gap;
   const footer = useRef<HTMLDivElement>(null);
   const height = useDrawingHeight(footer, view.nodes.length);
   const aside = height === 0 ? election : null;
   const isClosed = useElectionPlace(({ closedAt }) => closedAt === aside?.electedAt);
+  const isCovered = useDiskSlot(({ slot }) => slot !== null && aside !== null);
+  const show = (): void => {
+    useElectionPlace.setState({ closedAt: null });
+    if (isCovered) ui.setState({ drawer: 'closed' });
+  };
   useLayoutEffect(() => {
     useElectionPlace.setState({ aside });
     return () => useElectionPlace.setState({ aside: null });
@@ -44,12 +50,8 @@ export function ElectionRow({ view, gap }: { view: ClusterView; gap: FailoverGap
           {election && height ? <ElectionLegend election={election} /> : null}
         </div>
         <div className="result-actions" data-no-image>
-          {isClosed ? (
-            <button
-              type="button"
-              className={LINK}
-              onClick={() => useElectionPlace.setState({ closedAt: null })}
-            >
+          {isClosed || isCovered ? (
+            <button type="button" className={LINK} onClick={show}>
               Show the election
             </button>
           ) : null}

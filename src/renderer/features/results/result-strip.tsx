@@ -75,8 +75,13 @@ export function ResultStrip({ view }: { view: ClusterView }) {
         {partition ? <WhyLink episode={partition} label="Why?" /> : null}
         <div className="flex flex-none flex-col gap-1 empty:hidden">
           {onDisk && (
-            <Button size="small" data-no-image onClick={() => showOnDisk(ui, onDisk.nodeId, onDisk.anchor)}>
-              Show on disk
+            <Button
+              size="small"
+              aria-label="Show on disk"
+              data-no-image
+              onClick={() => showOnDisk(ui, onDisk.nodeId, onDisk.anchor)}
+            >
+              On disk
             </Button>
           )}
           {warning !== null || kind === 'progress' ? null : <CompareButton />}
