@@ -16,6 +16,8 @@ export class RecoveryTracker {
   readonly #recoveredIndex: number;
   /** The highest index that a leader has reported as committed. */
   #targetIndex = 0;
+  /** The last entry that a leader is known to have. A new leader's commit index alone may be outdated. */
+  #leaderEnd = { leaderTerm: 0, index: 0, term: 0 };
   /** The first entry of the current message that the log did not have. */
   #firstMissing: Entry | undefined;
 
@@ -55,10 +57,16 @@ export class RecoveryTracker {
       // A heartbeat's commit index is limited to what this node has. The leader sends the rest after the response. [C5]
       this.#targetIndex = Math.max(this.#targetIndex, message.applied?.index ?? 0);
       if (isFirstContact) return;
+    } else {
+      const { index, term } = message.entries.at(-1) ?? {
+        index: message.prevLogIndex,
+        term: message.prevLogTerm,
+      };
+      if (message.term > this.#leaderEnd.leaderTerm || index > this.#leaderEnd.index)
+        this.#leaderEnd = { leaderTerm: message.term, index, term };
     }
     if (raft.isRefetching || raft.commitIndex < this.#targetIndex) return;
-    // A new leader's commit index may be outdated, but its first entry follows all committed ones.
-    if (raft.status().lastLogTerm === message.term) this.#catchUp.state = 'complete';
+    if (this.#has(this.#leaderEnd)) this.#catchUp.state = 'complete';
   }
 
   snapshotInstalled(index: number, source: NodeId): void {
@@ -76,7 +84,7 @@ export class RecoveryTracker {
     if (!this.#isDone && this.#raft.role === 'leader') this.#catchUp.state = 'elected';
   }
 
-  #has({ index, term }: Entry): boolean {
+  #has({ index, term }: Pick<Entry, 'index' | 'term'>): boolean {
     const { log } = this.#raft;
     return index < log.firstIndex || (index <= log.lastIndex && log.entryAt(index)?.term === term);
   }
