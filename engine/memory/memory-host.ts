@@ -113,7 +113,9 @@ export function createMemoryHost(options: MemoryHostOptions = {}): MemoryHost {
     if (task === '--predict-recovery') {
       const start: PredictionRequest = JSON.parse(args[0] ?? '');
       const stopped = directories.get(start.folder) ?? new MemoryDirectory();
-      return JSON.stringify(await predictRecovery(stopped.fs, start, stopped.readOwner()));
+      return JSON.stringify(
+        await predictRecovery(stopped.fs, start, stopped.readOwner(), options.variantOf?.(stopped)),
+      );
     }
     if (task !== '--corrupt-record') throw new Error(`a node in memory has no task ${task}`);
     const request = parseCorruptionRequest(args[0] ?? '');

@@ -2,7 +2,7 @@
 // The cache survives the end of the process but not a power cut. Terms and votes are always synced.
 import type { Entry } from '../raft/types.ts';
 import type { NodeDisk } from '../replica/node/node-disk.ts';
-import type { LogBatch, LogStore, LogStoreStatus } from '../replica/storage/types.ts';
+import type { LogBatch, LogStore, LogStoreStatus, Recovered } from '../replica/storage/types.ts';
 
 /** The entries of one data directory that were acknowledged without an fsync. */
 export interface PageCache {
@@ -55,7 +55,7 @@ export function sandboxDisk(disk: NodeDisk, cache: PageCache, syncsBeforeReply: 
 
   return {
     ...disk,
-    recovered: { ...recovered, entries: overwrite(recovered.entries, unsynced) },
+    recovered: withCachedEntries(recovered, cache),
     store: {
       append,
       status,
@@ -76,6 +76,12 @@ export function sandboxDisk(disk: NodeDisk, cache: PageCache, syncsBeforeReply: 
       return disk.powerCut(seed);
     },
   };
+}
+
+/** Adds the cached entries to those recovered from the files. */
+export function withCachedEntries(recovered: Recovered, cache: PageCache): Recovered {
+  const cached = cache.entries.filter(({ index }) => index > recovered.lastIncludedIndex);
+  return { ...recovered, entries: overwrite(recovered.entries, cached) };
 }
 
 /** In Figure 2 the commit index is volatile. */

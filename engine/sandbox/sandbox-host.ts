@@ -4,7 +4,7 @@ import { createMemoryHost, type MemoryHost, type MemoryHostOptions } from '../me
 import type { SandboxRules } from '../protocol/control/stepping.ts';
 import type { NodeVariant } from '../replica/node/node-variant.ts';
 import { sandboxRaftOptions } from './rules.ts';
-import { type PageCache, sandboxDisk } from './sandbox-disk.ts';
+import { type PageCache, sandboxDisk, withCachedEntries } from './sandbox-disk.ts';
 
 /** Nodes call `rules` for each decision, so a change applies immediately to running, paused and future nodes. */
 export function createSandboxHost(
@@ -29,6 +29,7 @@ function sandboxVariant(rules: () => SandboxRules, cache: PageCache): NodeVarian
   return {
     raftOptions: (raiseDiverged) => sandboxRaftOptions(rules, raiseDiverged),
     wrapDisk: (disk) => sandboxDisk(disk, cache, () => rules()['fsync-before-reply']),
+    withCachedEntries: (recovered) => withCachedEntries(recovered, cache),
     transfersLeadershipOnStop: false,
     advancesTime: false,
     // Two leaders of one term would draw two UIDs.

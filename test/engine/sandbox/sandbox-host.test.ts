@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createMemoryHost } from '../../../engine/memory/memory-host.ts';
 import { DEFAULT_RULES } from '../../../engine/protocol/control/stepping.ts';
 import { createSandboxHost } from '../../../engine/sandbox/sandbox-host.ts';
-import { MemoryCluster } from '../memory/memory-cluster.ts';
+import { dataDirOf, MemoryCluster } from '../memory/memory-cluster.ts';
 
 /** Returns a sandbox in step mode in which n1 leads. */
 async function sandbox(switches = {}) {
@@ -39,6 +39,16 @@ test('without fsync, an entry survives a kill but not a power cut, and the term 
   expect(lastIndex).toBeGreaterThan(0);
   expect(await restart(cluster, 2, 'kill')).toMatchObject({ lastIndex, currentTerm: 1 });
   expect(await restart(cluster, 2, 'powerCut')).toMatchObject({ lastIndex: 0, currentTerm: 1 });
+});
+
+test('the predicted recovery includes the entries in the page cache', async () => {
+  const { cluster } = await sandbox({ 'fsync-before-reply': false });
+  await write(cluster, 'SET x 1');
+  const { lastIndex } = cluster.node(2).status.raft;
+  cluster.node(2).process.kill();
+  const request = { folder: dataDirOf(2), clusterId: 'memory', nodeId: 2, wasMember: true };
+  const report = await cluster.host.launcher.runTask(['--predict-recovery', JSON.stringify(request)]);
+  expect(JSON.parse(report).steps).toContainEqual({ kind: 'readLog', entries: { from: 1, to: lastIndex } });
 });
 
 test('an fsync covers earlier unsynced entries, and the commit index is volatile', async () => {
