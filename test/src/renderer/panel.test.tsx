@@ -206,6 +206,8 @@ test('a reply links to its write only while that cluster is shown', async () => 
   expect((await screen.findByTestId('waterfall')).textContent).toMatch(
     /Client to n1 1.00 ms.*Reply 0.50 ms.*n2's ack completed the majority/,
   );
+  fireEvent.keyDown(document.body, { key: 'Escape' });
+  expect(screen.queryByTestId('waterfall')).toBeNull();
   await send('another cluster');
   expect(screen.queryByTestId('write-link')).toBeNull();
 });

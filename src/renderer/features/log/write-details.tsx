@@ -47,12 +47,13 @@ export function WriteDetails() {
   const { ui } = usePanel();
   const receipt = useInterface(({ shownWrite }) => shownWrite);
   const write = useWrite(receipt);
+  // `InInspector` calls this from a store listener, so an unconditional update would recurse.
+  const close = (): void => {
+    if (ui.getState().shownWrite !== null) ui.setState({ shownWrite: null });
+  };
   if (receipt === null) return null;
   return (
-    <InInspector
-      title={`One write: entry ${count(receipt.index ?? 0)}`}
-      onClose={() => ui.setState({ shownWrite: null })}
-    >
+    <InInspector title={`One write: entry ${count(receipt.index ?? 0)}`} onClose={close}>
       <div data-testid="entry">
         {write === null ? (
           <p className="text-dim">This write belongs to a cluster that is not shown.</p>

@@ -20,7 +20,7 @@ export interface Stage {
   endMs: number;
 }
 
-/** `pending`: no fsync was reported. `untimed`: the node stored the entry, but the duration is unknown. */
+/** `pending`: neither the node nor the leader reports an fsync. `untimed`: the node's times are unknown. */
 export interface Gap {
   kind: 'pending' | 'untimed';
   nodeId: NodeId;
@@ -88,7 +88,7 @@ export function writeStages(facts: WriteFacts): WriteStages {
   const lastMs = Math.max(commitMs ?? 0, ...stages.map(({ endMs }) => endMs));
   return {
     stages,
-    gaps: rows.flatMap(gapOf),
+    gaps: rows.flatMap((row) => gapOf(row, leaderId !== null)),
     axisMs: Math.min(lastMs, AXIS_FACTOR_MAX * (completion.at(-1)?.endMs || lastMs)),
     commitMs,
     decisive: committed === null ? [] : decisiveNodes(facts.voters?.map(rowOf) ?? [], leaderId, committed),
@@ -96,9 +96,11 @@ export function writeStages(facts: WriteFacts): WriteStages {
   };
 }
 
-function gapOf({ nodeId, received, synced, acknowledged }: LifeRow): Gap[] {
+function gapOf({ nodeId, received, synced, acknowledged }: LifeRow, hasLeader: boolean): Gap[] {
   if (typeof received === 'number' && typeof synced === 'number') return [];
-  return [{ kind: synced === undefined && acknowledged === undefined ? 'pending' : 'untimed', nodeId }];
+  return [
+    { kind: hasLeader && synced === undefined && acknowledged === undefined ? 'pending' : 'untimed', nodeId },
+  ];
 }
 
 /** Compares only times that the leader measured: its own fsync and the arrival of each acknowledgement. */
