@@ -150,7 +150,8 @@ export function isZero(bytes: Uint8Array, start: number, end: number): boolean {
   let at = start;
   // Four bytes at a time: every start checks some 16 MiB.
   while (at < end && (bytes.byteOffset + at) % 4 !== 0) if (bytes[at++] !== 0) return false;
-  const words = new Int32Array(bytes.buffer, bytes.byteOffset + at, Math.max(0, (end - at) >> 2));
+  if (at >= end) return true;
+  const words = new Int32Array(bytes.buffer, bytes.byteOffset + at, (end - at) >> 2);
   for (let word = 0; word < words.length; word++) if (words[word] !== 0) return false;
   for (at += words.length * 4; at < end; at++) if (bytes[at] !== 0) return false;
   return true;

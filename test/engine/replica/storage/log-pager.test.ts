@@ -168,6 +168,14 @@ describe('log pages', () => {
     expect(await read(new LogPager(fs, '/missing'), NEWEST)).toMatchObject({ files: [], batches: [] });
   });
 
+  it('reads a file that ends in one zero at an unaligned offset', async () => {
+    const fs = (await write(singles(1, 21))).fs.afterKill();
+    const last = (await dump(fs)).at(-1) as InspectedRecord;
+    const handle = await fs.open(`${FOLDER}/${last.file}`, 'write');
+    await handle.truncate(last.offsetBytes + last.lengthBytes + 1);
+    await expectPagesEqualDump(fs);
+  });
+
   it('locates a flipped bit in every byte of a record', async () => {
     const { fs, pager } = await write(singles(3, 80));
     const start = (await read(pager, FIRST_ENTRY)).target as DiskPlace;
