@@ -8,6 +8,7 @@ import { findEtcd } from '../../../engine/cluster/find-etcd.ts';
 import { compare, SHAPES } from '../../../engine/harness/bench/comparison.ts';
 import { measureFailovers } from '../../../engine/harness/bench/failover.ts';
 import { measureLab } from '../../../engine/harness/bench/lab.ts';
+import { measureLogPages } from '../../../engine/harness/bench/log-pages.ts';
 import { median } from '../../../engine/harness/bench/median.ts';
 import { measureProfile } from '../../../engine/harness/bench/profile.ts';
 import { measureRecovery, recoveryItem } from '../../../engine/harness/bench/recovery.ts';
@@ -52,6 +53,7 @@ const TOPICS = [
   'profile',
   'lab',
   'tls',
+  'disk',
 ] as const;
 type Topic = (typeof TOPICS)[number];
 const VALUE_BYTES = 100;
@@ -96,6 +98,7 @@ For tls, it uses only writes.
   profile                CPU time per operation, by stage (not in "all")
   lab                    recording overhead and checking time of "quorumlab lab"; needs Go and a checkout (not in "all")
   tls                    writes from 64 clients with and without TLS, also for Redis; needs openssl (not in "all")
+  disk                   time to read the newest records of a 50 MB and a 500 MB log (not in "all")
 
 Examples:
   quorumlab bench writes --seconds 5
@@ -193,6 +196,7 @@ async function measure(topic: Topic, flags: BenchFlags): Promise<BenchFigures> {
     });
   }
   if (topic === 'profile') figures.profile = await measureProfile({ entry, durationMs, onStep: remark });
+  if (topic === 'disk') figures.disk = await measureLogPages(rounds, remark);
   if (topic === 'lab') {
     figures.lab = await measureLab({ entry, rounds, onStep: remark }).catch((error: Error) => {
       throw new UnavailableError(`bench lab: ${error.message}`);

@@ -1,6 +1,7 @@
 // Prints the figures of `quorumlab bench` as tables.
 import type { Comparison, ComparisonRow } from '../../../engine/harness/bench/comparison.ts';
 import type { LabResult } from '../../../engine/harness/bench/lab.ts';
+import type { LogPageResult } from '../../../engine/harness/bench/log-pages.ts';
 import type { ProfileRow } from '../../../engine/harness/bench/profile.ts';
 import { STAGES } from '../../../engine/harness/bench/profile-stages.ts';
 import type { RecoveryResult } from '../../../engine/harness/bench/recovery.ts';
@@ -18,11 +19,21 @@ export function printBench(figures: BenchFigures): void {
   if (figures.volume !== undefined) printVolume(figures.volume);
   if (figures.lab !== undefined) printLab(figures.lab);
   if (figures.tls !== undefined) printTls(figures.tls);
+  if (figures.disk !== undefined) printLogPages(figures.disk);
   const facts = [...failoverFacts(figures), ...recoveryFacts(figures), ...watchedFacts(figures)];
   if (facts.length > 0) printLine(plainTable(['', ''], facts));
   for (const row of figures.profile ?? []) printProfile(row);
   const { cores, model, node } = figures.machine;
   remark(`${cores} cores, ${model}, Node.js ${node}`);
+}
+
+function printLogPages(results: readonly LogPageResult[]): void {
+  const rows = results.map(({ megabytes, firstMs, refreshMs }): Cell[] => [
+    `${megabytes} MB`,
+    firstMs.toFixed(1),
+    refreshMs.toFixed(1),
+  ]);
+  printLine(plainTable(['log', 'first page, ms', 'refresh, ms'], rows));
 }
 
 function printProfile({ shape, perSecond, leader, follower }: ProfileRow): void {
@@ -267,6 +278,7 @@ export interface BenchFigures {
   profile?: readonly ProfileRow[];
   volume?: VolumeResult;
   lab?: LabResult;
+  disk?: LogPageResult[];
   tls?: TlsResult;
 }
 
