@@ -81,7 +81,7 @@ it('predicts again after a corruption and after a wipe', async () => {
   await run('corrupt n2 1');
   expect(await predict()).toContain('discardCorrupt');
   await run('wipe n2');
-  expect(await predict()).toContain('startEmpty');
+  expect(await predict()).toContain('{"kind":"suspendVoting","entries":null}');
   expect(await readKeys(2)).toEqual({ durable: [], volatile: [] });
 });
 
