@@ -12,7 +12,10 @@ test('a corruption can be followed from the button to the bit and its repair', a
   const selected = row.getByRole('option', { selected: true });
   const bytes = window.getByTestId('record-bytes');
   const recovery = window.getByTestId('recovery-steps');
-  await panel.setLoad(false);
+  const submit = async (line: string): Promise<void> => {
+    await window.getByTestId('console-input').fill(line);
+    await window.keyboard.press('Enter');
+  };
   for (const key of 'abcdef') await panel.run(`set ${key} <b>1</b>`);
   const dataDir = (await panel.processes()).find((process) => process.nodeId === nodeId)?.dataDir ?? '';
   const segment = join(dataDir, 'segment-000000000001.log');
@@ -29,7 +32,7 @@ test('a corruption can be followed from the button to the bit and its repair', a
   expect((await readFile(segment)).readUInt8(offset) ^ intact.readUInt8(offset)).toBe(1 << bit);
   expect(await panel.barriers()).toEqual([]);
 
-  await panel.run(`kill n${nodeId}`);
+  await submit(`kill n${nodeId}`);
   await expect(recovery).toContainText('Discard the log from the first corrupt');
   await panel.button(`Next step: Restart n${nodeId}`).click();
   await expect(recovery).toContainText(/Discarded the log.*Fetched entr.*The log is repaired/);
@@ -37,7 +40,7 @@ test('a corruption can be followed from the button to the bit and its repair', a
   await expect(bytes).toContainText('The checksum matches');
   await expect(bytes.getByRole('heading')).toHaveText(title);
 
-  await panel.run('set last <i>2</i>');
+  await submit('set last <i>2</i>');
   await panel.button('Follow the end').click();
   await expect(selected).toContainText('<i>2</i>');
   await row.getByRole('listbox').press('ArrowLeft');

@@ -66,7 +66,7 @@ export async function readDisks(
   const rows = await Promise.all(nodes.map((each) => (each === node ? reading : read(each, aligned))));
   const selected = await reading;
   const isRequested = record !== undefined || anchor.kind === 'around' || anchor.kind === 'index';
-  const place = isRequested ? (record ?? selected.view?.page.target) : defaultRecord(selected);
+  const place = isRequested ? (record ?? targetOf(selected)) : defaultRecord(selected);
   const detail =
     place && selected.view ? await actions.readDiskRecord({ nodeId: node.process.nodeId, place }) : null;
   return { rows, selected, detail, isMissing: isRequested && selected.view !== null && detail === null };
@@ -92,6 +92,12 @@ function defaultRecord(disk: NodeDisk): DiskPlace | undefined {
     (damage?.cause === 'unsynced' ? undefined : damage?.place) ??
     records.findLast(({ kind }) => kind === 'entry')
   );
+}
+
+/** Returns the requested record. A torn write is located by its start, so its invalid record takes precedence. */
+function targetOf({ view }: NodeDisk): DiskPlace | null | undefined {
+  const torn = view?.page.batches.find((batch) => batch.damage === 'torn' && isAt(batch, view.page.target));
+  return torn?.records.find(({ kind }) => kind === 'bad') ?? view?.page.target;
 }
 
 function alignedWith(disk: NodeDisk): DiskAnchor {

@@ -15,6 +15,7 @@ interface RecordBytesProps {
 export function RecordBytes({ name, detail, onNavigate }: RecordBytesProps) {
   const { record, fields, flippedBit } = detail;
   const isDamaged = record.kind === 'bad' && record.damage !== 'writing';
+  const restBytes = fields.reduce((rest, field) => rest - field.lengthBytes, record.lengthBytes);
   const removal = removalOf(record);
   const index = indexOf(record);
   return (
@@ -45,6 +46,9 @@ export function RecordBytes({ name, detail, onNavigate }: RecordBytesProps) {
           />
         ))}
       </dl>
+      {isDamaged && restBytes > 0 ? (
+        <p className="text-dim">The {count(restBytes)} bytes after this record are not decoded.</p>
+      ) : null}
     </div>
   );
 }
