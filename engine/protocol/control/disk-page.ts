@@ -85,7 +85,7 @@ export interface RecordField {
   /** From the start of the file. */
   offsetBytes: number;
   lengthBytes: number;
-  /** The first bytes of the field, at most 32. A flipped bit is always among the bytes of some field. */
+  /** The first bytes of the field, at most 96. A flipped bit is always among the bytes of some field. */
   bytes: number[];
 }
 

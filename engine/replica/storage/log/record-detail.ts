@@ -17,7 +17,7 @@ import { EntryKind } from '../../../raft/types.ts';
 import { findFlippedBit } from './flipped-bit.ts';
 import { frameLength } from './segment-reader.ts';
 
-const SHOWN_BYTES_MAX = 32;
+const SHOWN_BYTES_MAX = 96;
 const ITEMS_MAX = 8;
 
 /** A field begins where the previous one ends. */

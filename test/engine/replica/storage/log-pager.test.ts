@@ -177,9 +177,9 @@ describe('log pages', () => {
   });
 
   it('locates a flipped bit in every byte of a record', async () => {
-    const { fs, pager } = await write(singles(3, 80));
+    const { fs, pager } = await write(singles(3, 120));
     const start = (await read(pager, FIRST_ENTRY)).target as DiskPlace;
-    for (let at = 0; at < 104; at++) {
+    for (let at = 0; at < 144; at++) {
       const place = shifted(start, at);
       await flip(fs, place, at % 8);
       const detail = await pager.record(place, true);
