@@ -78,7 +78,10 @@ export function recordDetail(record: DiskRecord, bytes: Uint8Array): RecordDetai
   const spans = spansOf(bytes.subarray(0, end)).filter((span) => span.end <= written);
   spans.push({
     role: 'data',
-    label: record.kind === 'entry' && spans.at(-1)?.role !== 'data' ? record.text : 'Data',
+    label:
+      record.kind === 'entry' && spans.at(-1)?.role !== 'data'
+        ? record.text
+        : dataLabel(bytes.subarray(spans.at(-1)?.end ?? 0, written)),
     end: written,
   });
   if (isCut && record.damage !== 'corrupt') spans.push({ role: 'zeros', label: 'Zeros or not written', end });
@@ -107,6 +110,12 @@ export function recordDetail(record: DiskRecord, bytes: Uint8Array): RecordDetai
     checksum: fits ? { stored: readU32(bytes, 4), computed: crc32(bytes, 8, length) } : null,
     flippedBit: flipped === null ? null : { offsetBytes: record.offsetBytes + flippedAt, bit: flipped & 7 },
   };
+}
+
+/** Shows undecoded bytes as ASCII, with a dot for each unprintable byte. */
+function dataLabel(data: Uint8Array): string {
+  const text = String.fromCharCode(...data.subarray(0, SHOWN_BYTES_MAX)).replace(/[^ -~]/g, '·');
+  return `Data ${text}${data.length > SHOWN_BYTES_MAX ? '…' : ''}`;
 }
 
 function flippedBitOf(record: DiskRecord, bytes: Uint8Array): number | null {

@@ -40,9 +40,12 @@ export function pageNote({ page, durable }: DiskView): { text: string; tone?: 'w
   if (current.at(-1) !== page.batches.at(-1)) return { text: 'discarded records' };
   if (durable === null) return { text: 'durability unknown' };
   if (durable.batches >= page.batches.length) return { text: 'fsynced' };
+  const hasPendingEntries = page.batches
+    .slice(durable.batches)
+    .some(({ entries, damage }) => entries > 0 || damage !== null);
   return durable.rest === 'skipped'
     ? { text: 'not durable: fsync did not write', tone: 'warn' }
-    : { text: 'fsync not confirmed' };
+    : { text: hasPendingEntries || durable.batches === 0 ? 'fsync not confirmed' : 'entries fsynced' };
 }
 
 export function describeFile(file: DiskFile): { label: string; size: string } {

@@ -108,6 +108,7 @@ function adviceOf(view: ClusterView): Result {
   const headline = `${capitalized(describeProblems(view)[0] ?? normal)}.`;
   const damage = damageNow(view);
   if (phase === 'blocked' || loss !== null || damage.length > 0) return advice(headline, ...damage);
+  if (view.lesson?.ended === null) return advice(headline);
   return advice(
     headline,
     killLeaderRefusal(view) ??
