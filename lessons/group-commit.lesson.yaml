@@ -18,9 +18,8 @@ steps:
     do: load max --clients 64
     expect: over 200 writes per second within 30s
     happened: 64 clients get $rate writes per second. The batches now hold many records.
-  - show: metrics
-    say: >-
-      The charts show that throughput rose while the fsync time stayed the same. A write may wait for the previous
+  - say: >-
+      Throughput rose, although each disk still completes at most 20 fsyncs per second. A write may wait for the previous
       batch as well as its own. Next, the load stops.
     do: [load stop, heal]
     expect: all level within 20s
