@@ -93,3 +93,15 @@ it('reports Kill leader and a second kill as one incident', async () => {
   expect(view.faultResult.faults.map(({ nodeId }) => nodeId)).toEqual([victim, second]);
   expect(view.dataLoss).toBeUndefined();
 });
+
+it('reports a snapshot fault when a snapshot fails, and does not wait for writes', async () => {
+  await write(1);
+  const nodeId = leaderId();
+  await run(`fault n${nodeId} snapshot-fails`);
+  await until('the fault is reported', () => view.faultResult?.faults.length === 1);
+  expect(view.faultResult.needsWrites).toBe(false);
+  await host.call('console:execute', { line: `snapshot n${nodeId}` });
+  await until('the failure is reported', () => observed('snapshotFailed').length === 1);
+  await write(1);
+  expect(observed('exited')).toEqual([]);
+});
