@@ -1,5 +1,5 @@
 title: A lost update
-about: Two clients read and write one balance. Only a transaction keeps both deposits.
+about: Two clients read and write one balance. Transactions keep both deposits.
 isolated: true
 steps:
   - show: disk
@@ -10,7 +10,7 @@ steps:
     expect: answer 100
     happened: Both clients read 100. The reads added no record to the log.
   - ask: Each client adds its deposit to the value that it read. A writes first, then B. What is the balance?
-    options: ["110", "120", "130"]
+    options: [It is 110, It is 120, It is 130]
     answer: 2
     because: >-
       B overwrote the deposit of A. Raft orders single requests, and nothing in the record of B shows that it depends on
@@ -25,7 +25,7 @@ steps:
     expect: answer 110
     happened: The balance is 110. The condition and the write are in one record.
   - ask: B sends a transaction that writes 120 if the balance is still 100. What is the balance afterward?
-    options: ["110", "120", "130"]
+    options: [It is 110, It is 120, It is 130]
     answer: 1
     because: >-
       Each node checks the condition when it applies the record, and no other write can run between the check and the

@@ -13,9 +13,9 @@ steps:
       three disks do so. Then the client sets balance to 500.
     do: [fault n1 sync-lies, fault n2 sync-lies, fault n3 sync-lies, set balance 500]
     expect: [n1 stores balance = 500, n2 stores balance = 500, n3 stores balance = 500]
-    happened: The write was acknowledged, and all three nodes applied it. But its record lies beyond the end of the durable data.
+    happened: The write was acknowledged, but its record is not durable on any node.
   - ask: A simulated power cut hits all nodes and empties the caches. What is the balance after they restart?
-    options: ["500, because it was committed", "100", The nodes detect the loss and do not start]
+    options: [It is 500, It is 100, The nodes do not start]
     answer: 2
     because: >-
       Raft assumes that fsynced data survives. Each log is valid and merely ends earlier, so no checksum fails, and no
