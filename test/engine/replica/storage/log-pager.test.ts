@@ -212,7 +212,7 @@ describe('log pages', () => {
       const detail = await pager.record(start, false);
       expect(detail).toMatchObject({ record: { damage: 'torn', index: 1 }, flippedBit: null });
       expect(detail?.fields.map(({ label }) => label).join('|')).toBe(
-        'Length 45|Checksum|Index 1|Term 1|Command|bulk-set|Time|Count 2|"a" = "5@"|Data ··b·5|Zeros or not written',
+        `Length 45|Checksum|Index 1|Term 1|Command|bulk-set|Time|Count 2|"a" = "5@"|Data ${'··b·5@'.slice(0, -missing)}|Zeros or not written`,
       );
     }
   });
