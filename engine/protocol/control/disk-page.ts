@@ -18,6 +18,8 @@ export interface DiskPageRequest {
   limit: number;
   /** Whether a process may be writing the log: the node is running or paused. */
   isLive: boolean;
+  /** The byte that the fault injector changed. Its batch is corrupt even if it is the newest of a live node. */
+  bitFlip?: DiskPlace | undefined;
 }
 
 /**

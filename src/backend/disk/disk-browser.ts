@@ -34,7 +34,9 @@ export class DiskBrowser {
   }
 
   async readPage(nodeId: NodeId, anchor: DiskAnchor, limit: number): Promise<DiskView> {
-    const page = await this.#read(nodeId, ({ reader }, isLive) => reader.log.page({ anchor, limit, isLive }));
+    const page = await this.#read(nodeId, ({ reader }, isLive) =>
+      reader.log.page({ anchor, limit, isLive, bitFlip: this.#bitFlipOf(nodeId) }),
+    );
     const process = this.#processOf(nodeId);
     const durable = deriveDurablePosition(page, {
       status: this.#statuses.get(nodeId) ?? null,
@@ -45,7 +47,9 @@ export class DiskBrowser {
   }
 
   readRecord(nodeId: NodeId, place: DiskPlace): Promise<RecordDetail | null> {
-    return this.#read(nodeId, ({ reader }, isLive) => reader.log.record(place, isLive));
+    return this.#read(nodeId, ({ reader }, isLive) =>
+      reader.log.record(place, isLive, this.#bitFlipOf(nodeId)),
+    );
   }
 
   /** Runs as a node task, because recovery reads the entire log. Resolves to null unless the node is down. */
@@ -135,6 +139,10 @@ export class DiskBrowser {
   #invalidate(nodeId: NodeId): void {
     this.#directories.get(nodeId)?.invalidation.abort();
     this.#directories.delete(nodeId);
+  }
+
+  #bitFlipOf(nodeId: NodeId): DiskPlace | undefined {
+    return this.#statuses.get(nodeId)?.injectedPlaces?.bitFlip;
   }
 
   #processOf(nodeId: NodeId): ProcessView {

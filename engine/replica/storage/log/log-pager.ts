@@ -59,8 +59,8 @@ export class LogPager {
   }
 
   /** Returns the newest page, without a target, if the log does not contain the requested record. */
-  page({ anchor, limit, isLive }: DiskPageRequest): Promise<DiskPage> {
-    return this.#withView(isLive, async (view) => {
+  page({ anchor, limit, isLive, bitFlip }: DiskPageRequest): Promise<DiskPage> {
+    return this.#withView({ isLive, bitFlip }, async (view) => {
       const target = await findTarget(view, anchor);
       const rows = await selectRows(view, { anchor, target, limit: Math.max(1, limit) });
       const first = rows[0]?.record;
@@ -82,8 +82,8 @@ export class LogPager {
   }
 
   /** Returns the fields of the record that contains `place`, or null if there is none. */
-  record(place: DiskPlace, isLive: boolean): Promise<RecordDetail | null> {
-    return this.#withView(isLive, async (view) => {
+  record(place: DiskPlace, isLive: boolean, bitFlip?: DiskPlace): Promise<RecordDetail | null> {
+    return this.#withView({ isLive, bitFlip }, async (view) => {
       const row = await findPlace(view, place);
       const segment = view.segments.find(({ file }) => file.name === place.file);
       if (row === null || segment === undefined) return null;
@@ -98,10 +98,13 @@ export class LogPager {
   }
 
   /** Starts over if compaction or recovery removes a file during the read. */
-  async #withView<T>(isLive: boolean, read: (view: LogView) => Promise<T>): Promise<T> {
+  async #withView<T>(
+    { isLive, bitFlip }: Pick<LogView, 'isLive' | 'bitFlip'>,
+    read: (view: LogView) => Promise<T>,
+  ): Promise<T> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await read(await this.#view(isLive));
+        return await read({ ...(await this.#view(isLive)), bitFlip });
       } catch (error) {
         if (!isMissing(error) || attempt === ATTEMPTS_MAX) throw error;
       }

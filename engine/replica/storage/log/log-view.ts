@@ -25,6 +25,8 @@ export interface LogView {
   isLive: boolean;
   /** A segment that was durable according to `newest-segments`, and is unreadable. */
   lostSegment: string | null;
+  /** See DiskPageRequest. */
+  bitFlip?: DiskPlace | undefined;
 }
 
 export function isBefore(left: DiskPlace, right: DiskPlace): boolean {
@@ -72,7 +74,9 @@ export async function damageOf(view: LogView, batch: StoredBatch): Promise<DiskD
       batch.head === null ? !isDiscarded : later.head.batchSequence > batch.head.batchSequence;
     return wasDurable ? 'corrupt' : 'torn';
   }
-  return view.isLive ? 'writing' : 'torn';
+  if (!view.isLive) return 'torn';
+  const { bitFlip } = view;
+  return bitFlip?.file === batch.file && !isBefore(bitFlip, batch) ? 'corrupt' : 'writing';
 }
 
 function precedesClosingMark({ closingMark, logId }: LogFolder, batch: StoredBatch): boolean {

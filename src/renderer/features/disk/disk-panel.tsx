@@ -137,5 +137,7 @@ function Details({
 function missingText(name: string, anchor: DiskAnchor): string | null {
   if (anchor.kind === 'index') return `The log of ${name} does not contain entry ${count(anchor.index)}.`;
   if (anchor.kind !== 'around') return null;
+  if (anchor.place.file.startsWith('snapshot-'))
+    return `The fault affected a snapshot of ${name}, at offset ${count(anchor.place.offsetBytes)}. This tab shows only the bytes of the log.`;
   return `The log of ${name} has no record at offset ${count(anchor.place.offsetBytes)} of ${anchor.place.file}.`;
 }

@@ -6,7 +6,7 @@ import { isDown, nodeName } from '../../model/text/appearance.ts';
 import { describeDamage } from '../../model/text/damage.ts';
 import { count } from '../../model/text/format.ts';
 import { pageNote, recordText, recordTitle, removalOf } from './disk-text.ts';
-import { indexOf, isAt, type NodeDisk, recordsOf } from './read-disks.ts';
+import { damagePlaceOf, indexOf, isAt, type NodeDisk, recordsOf } from './read-disks.ts';
 
 interface DiskRowProps {
   disk: NodeDisk;
@@ -134,10 +134,11 @@ function BatchSize({ batch }: { batch: DiskBatch }) {
   );
 }
 
-function RowNote({ disk: { process, view }, onNavigate }: Pick<DiskRowProps, 'disk' | 'onNavigate'>) {
+function RowNote({ disk, onNavigate }: Pick<DiskRowProps, 'disk' | 'onNavigate'>) {
+  const { process, view } = disk;
   const note = view && pageNote(view);
   const { damage } = process;
-  const place = damage?.place;
+  const place = damagePlaceOf(disk);
   return damage && place && !note?.tone ? (
     <button
       type="button"

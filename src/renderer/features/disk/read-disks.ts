@@ -89,7 +89,7 @@ function defaultRecord(disk: NodeDisk): DiskPlace | undefined {
   const { damage } = disk.process;
   return (
     records.find((record) => record.kind === 'bad' && record.damage !== 'writing') ??
-    (damage?.cause === 'unsynced' ? undefined : damage?.place) ??
+    (damage?.cause === 'unsynced' ? undefined : damagePlaceOf(disk)) ??
     records.findLast(({ kind }) => kind === 'entry')
   );
 }
@@ -98,6 +98,14 @@ function defaultRecord(disk: NodeDisk): DiskPlace | undefined {
 function targetOf({ view }: NodeDisk): DiskPlace | null | undefined {
   const torn = view?.page.batches.find((batch) => batch.damage === 'torn' && isAt(batch, view.page.target));
   return torn?.records.find(({ kind }) => kind === 'bad') ?? view?.page.target;
+}
+
+/** Returns the place of the injected damage, unless a power cut or compaction has removed it from the log. */
+export function damagePlaceOf({ process, view }: NodeDisk): DiskPlace | undefined {
+  const place = process.damage?.place;
+  const file = view?.page.files.find(({ name }) => name === place?.file);
+  if (place === undefined || file?.kind !== 'segment') return undefined;
+  return place.offsetBytes < (file.usedBytes ?? file.sizeBytes) ? place : undefined;
 }
 
 function alignedWith(disk: NodeDisk): DiskAnchor {

@@ -64,6 +64,15 @@ it.each(['corrupt n1 2', 'fault n1 bit-flip'])('links the result of "%s" to the 
   expect(node(1).process.damage?.place).toEqual(place);
 });
 
+it('reports a flipped bit in the newest batch of a running node as corruption', async () => {
+  await open({ sandbox: true }, 'timeout n1, settle, fault n2 bit-flip, set key1 a, deliver all');
+  const { page } = await host.call('disk:page', { nodeId: 2, anchor: { kind: 'newest' }, limit: 100 });
+  expect(page.batches.at(-1)?.damage).toBe('corrupt');
+  const place = await vi.waitUntil(() => node(2).process.damage?.place, 10_000);
+  const detail = await host.call('disk:record', { nodeId: 2, place });
+  expect(detail?.flippedBit?.offsetBytes).toBe(place.offsetBytes);
+});
+
 it('links the result of a torn write to the batch that recovery will discard', async () => {
   await open({}, 'set key1 a, fault n1 torn-write, set key2 b');
   const { place } = await readFaultRecord();
