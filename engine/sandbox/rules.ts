@@ -58,6 +58,18 @@ function switchedExtensions(rules: () => SandboxRules): Extensions {
     get leaderNoop() {
       return rules()['leader-noop'];
     },
+    get pipelining() {
+      return rules().pipelining;
+    },
+    get heartbeatMessages() {
+      return rules()['heartbeat-messages'];
+    },
+    get forwarding() {
+      return rules().forwarding;
+    },
+    get rejectionHints() {
+      return rules()['rejection-hints'];
+    },
     preVoteTieBreak: false,
     preVoteRetry: false,
     earlyConcession: false,

@@ -1,5 +1,7 @@
 // What answers a window: the panel's own cluster, or one that somebody else has started.
+
 import type { ClusterBatch } from '../../engine/analysis/model/cluster-view.ts';
+import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
 import type { AppInfo, CallArgument, CallChannel, CallResult } from '../shared/contract.ts';
 import { CALL_SCHEMAS, parseCallArgument } from '../shared/contract-schemas.ts';
 import type { Answer } from '../shared/wire-messages.ts';
@@ -20,7 +22,7 @@ export interface WindowHost {
    * Starts a temporary cluster of the same engine beside this one, and resolves when its nodes have started. Closing
    * either host stops it and deletes its data. A sandbox always consists of Quorumlab nodes.
    */
-  openTemporary?(nodes: number, options?: { sandbox?: boolean }): Promise<WindowHost>;
+  openTemporary?(nodes: number, options?: { sandbox?: SandboxKind | false }): Promise<WindowHost>;
   /** Stops what was started, and closes connections and files. Safe to call twice. */
   close(): Promise<void>;
   /** For the last moment of a process: SIGKILL to all nodes that were started, without waiting. */

@@ -1,6 +1,7 @@
 // The backend of a cluster that it runs itself, as processes or in memory. It uses no Node.js API.
 
 import type { ClusterHost } from '../../engine/cluster/local/cluster-host.ts';
+import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
 import type { AppInfo } from '../shared/contract.ts';
 import { answerCall, type WindowHost } from './backend.ts';
 import type { LessonRunner } from './lessons/lesson-runner.ts';
@@ -23,7 +24,7 @@ interface Environment {
   platform: BackendPlatform;
   /** The value of `AppInfo.platform`. */
   system: string;
-  openTemporary: (nodes: number, isSandbox: boolean) => Promise<PanelHost>;
+  openTemporary: (nodes: number, sandbox: SandboxKind | undefined) => Promise<PanelHost>;
 }
 
 /** Starts the nodes of the cluster. Closing the backend closes the cluster's directory. */
@@ -41,7 +42,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
     for (const text of cluster.notes()) parts.recorder.notice(text, null);
     return parts.changes.announceMoved(cluster.moved());
   });
-  const handlers = createHandlers(parts, info);
+  const handlers = createHandlers(parts, info, options.sandbox);
   const temporaries = new TemporaryClusters(openTemporary);
   const windows = new Set<unknown>();
   let closing: Promise<void> | null = null;
@@ -67,7 +68,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
         if (windows.size === 0) parts.demoLoad.forgetWindows();
       };
     },
-    openTemporary: (nodes, how) => temporaries.open(nodes, how?.sandbox === true),
+    openTemporary: (nodes, how) => temporaries.open(nodes, how?.sandbox || undefined),
     close: () => {
       closing ??= closeAll();
       return closing;

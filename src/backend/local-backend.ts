@@ -34,12 +34,12 @@ export async function createPanelHost(options: LocalBackendOptions): Promise<Pan
       cluster,
       platform: nodePlatform(path, lessonsDir),
       system,
-      openTemporary: (nodes, isSandbox) =>
+      openTemporary: (nodes, sandbox) =>
         createPanelHost({
           ...options,
           nodes,
           engine,
-          sandbox: isSandbox || undefined,
+          sandbox,
           dataDir: null,
           ports: 'any',
           isStandIn: true,

@@ -1,6 +1,7 @@
 // The backend of a cluster in memory. Nothing that this file imports uses a Node.js API.
 
 import { openMemoryCluster } from '../../engine/cluster/local/memory-cluster.ts';
+import { initialRules } from '../../engine/protocol/control/stepping.ts';
 import { SANDBOX_NODES } from '../shared/console/step-commands.ts';
 import { createClusterBackend, type PanelHost } from './cluster-backend.ts';
 import type { LessonSource } from './lessons/lesson-catalog.ts';
@@ -21,12 +22,13 @@ export async function createMemoryBackend(options: MemoryBackendOptions): Promis
   const { min, max } = SANDBOX_NODES;
   if (sandbox && !(Number.isInteger(nodes) && nodes >= min && nodes <= max))
     throw new Error(`A sandbox has ${min} to ${max} nodes.`);
-  const cluster = openMemoryCluster({ nodes, isSandbox: sandbox === true, seed });
+  const cluster = openMemoryCluster({ nodes, isSandbox: sandbox !== undefined, seed });
+  if (sandbox) cluster.setRules?.(initialRules(sandbox));
   return createClusterBackend(options, {
     cluster,
     platform: memoryPlatform(cluster.connect, lessons),
     system,
-    openTemporary: (count, isSandbox) =>
-      createMemoryBackend({ ...options, nodes: count, sandbox: isSandbox || undefined, isStandIn: true }),
+    openTemporary: (count, kind) =>
+      createMemoryBackend({ ...options, nodes: count, sandbox: kind, isStandIn: true }),
   });
 }

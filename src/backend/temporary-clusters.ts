@@ -1,21 +1,22 @@
 // Tracks the temporary clusters of a backend, so that none outlives it, including those that are starting or stopping.
+import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
 import type { WindowHost } from './backend.ts';
 
 type StartingHost = WindowHost & { readonly started: Promise<void> };
 
 export class TemporaryClusters {
-  readonly #create: (nodes: number, isSandbox: boolean) => Promise<StartingHost>;
+  readonly #create: (nodes: number, sandbox: SandboxKind | undefined) => Promise<StartingHost>;
   readonly #opening = new Set<Promise<unknown>>();
   readonly #hosts = new Set<WindowHost>();
   #isClosed = false;
 
-  constructor(create: (nodes: number, isSandbox: boolean) => Promise<StartingHost>) {
+  constructor(create: (nodes: number, sandbox: SandboxKind | undefined) => Promise<StartingHost>) {
     this.#create = create;
   }
 
-  async open(nodes: number, isSandbox: boolean): Promise<WindowHost> {
+  async open(nodes: number, sandbox: SandboxKind | undefined): Promise<WindowHost> {
     this.#mustBeOpen();
-    const opening = this.#create(nodes, isSandbox).then((host) => {
+    const opening = this.#create(nodes, sandbox).then((host) => {
       this.#hosts.add(host);
       return host;
     });

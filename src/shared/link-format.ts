@@ -1,6 +1,8 @@
 // Writes and reads the fragment of a playground link. docs/reference/link-format.md specifies the format.
+
 import { z } from 'zod';
 import { crc32 } from '../../engine/protocol/bytes/crc32.ts';
+import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
 import { MOVES_MAX, SANDBOX_NODES } from './console/step-commands.ts';
 import type { SavedMove } from './lessons/draft-sandbox-lesson.ts';
 
@@ -13,12 +15,13 @@ declare const URLSearchParams: new (
 
 /** The moves are not compressed, so this also bounds their decoded size. */
 export const LINK_CHARACTERS_MAX = 64_000;
-const VERSION = '1';
 /** Precedes a move that failed after it had changed the state. */
 const FAILED = '!';
 const DAMAGED = 'The link is truncated or damaged. Ask its sender for the complete link.';
 
 export interface SandboxLink {
+  /** Stored as the version: 2 for `paper`, and otherwise 1. */
+  kind: SandboxKind;
   /** The number of nodes before the first move. */
   nodes: number;
   moves: readonly SavedMove[];
@@ -54,12 +57,12 @@ export function formatFragment(target: LinkTarget): string {
 }
 
 /** Throws if the link would be too long to open. */
-export function encodeSandbox({ nodes, moves }: SandboxLink): string {
+export function encodeSandbox({ kind, nodes, moves }: SandboxLink): string {
   const json = JSON.stringify([nodes, ...moves.map(({ line, ok }) => (ok ? line : FAILED + line))]);
   const bytes = new TextEncoder().encode(json);
   const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
   const payload = base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-  const link = `${VERSION}.${checksumOf(payload)}.${payload}`;
+  const link = `${kind === 'paper' ? 2 : 1}.${checksumOf(payload)}.${payload}`;
   if (link.length > LINK_CHARACTERS_MAX)
     throw new Error(
       `The moves need more than the ${LINK_CHARACTERS_MAX} characters of a link. Undo long moves, or save the sandbox as a lesson.`,
@@ -72,11 +75,11 @@ export function decodeSandbox(link: string): SandboxLink {
   if (link.length > LINK_CHARACTERS_MAX)
     throw new Error(`The link is longer than the limit of ${LINK_CHARACTERS_MAX} characters.`);
   const version = /^(\d{1,6})\./.exec(link)?.[1];
-  if (version !== undefined && version !== VERSION)
+  if (version !== undefined && version !== '1' && version !== '2')
     throw new Error(
-      `The link has format version ${version}, and this page reads version ${VERSION}. Open it in a newer playground.`,
+      `The link has format version ${version}, and this page reads versions 1 and 2. Open it in a newer playground.`,
     );
-  const [, checksum, payload] = /^1\.([0-9a-f]{8})\.([\w-]+)$/.exec(link) ?? [];
+  const [, checksum, payload] = /^[12]\.([0-9a-f]{8})\.([\w-]+)$/.exec(link) ?? [];
   if (payload === undefined || checksum !== checksumOf(payload)) throw new Error(DAMAGED);
   const [nodes, ...lines] = contentOf(payload);
   const { min, max } = SANDBOX_NODES;
@@ -87,7 +90,7 @@ export function decodeSandbox(link: string): SandboxLink {
   const moves = lines.map((line) =>
     line.startsWith(FAILED) ? { line: line.slice(1), ok: false } : { line, ok: true },
   );
-  return { nodes, moves };
+  return { kind: version === '2' ? 'paper' : true, nodes, moves };
 }
 
 function contentOf(payload: string): z.infer<typeof content> {

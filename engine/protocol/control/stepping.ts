@@ -10,7 +10,16 @@ export const SAFETY_RULES = [
   'fsync-before-reply',
   'read-confirmation',
 ] as const;
-export const EXTENSIONS = ['pre-vote', 'check-quorum', 'fast-failover', 'leader-noop', 'sessions'] as const;
+/** The extensions that change how messages flow. The kind of a sandbox decides whether they start on or off. */
+export const OPTIMIZATIONS = ['pipelining', 'heartbeat-messages', 'forwarding', 'rejection-hints'] as const;
+export const EXTENSIONS = [
+  'pre-vote',
+  'check-quorum',
+  'fast-failover',
+  'leader-noop',
+  'sessions',
+  ...OPTIMIZATIONS,
+] as const;
 export type SandboxRule = (typeof SAFETY_RULES)[number] | (typeof EXTENSIONS)[number];
 export type SandboxRules = Readonly<Record<SandboxRule, boolean>>;
 
@@ -27,7 +36,20 @@ export const DEFAULT_RULES: SandboxRules = {
   'fast-failover': false,
   'leader-noop': false,
   sessions: true,
+  pipelining: false,
+  'heartbeat-messages': false,
+  forwarding: false,
+  'rejection-hints': false,
 };
+
+/** The value of `sandbox` in a lesson. `paper` starts with DEFAULT_RULES, and `true` also has the OPTIMIZATIONS on. */
+export type SandboxKind = true | 'paper';
+
+/** Returns the rules at the start and after a reset. Stored lessons and links depend on them. */
+export function initialRules(kind: SandboxKind): SandboxRules {
+  if (kind === 'paper') return DEFAULT_RULES;
+  return { ...DEFAULT_RULES, ...Object.fromEntries(OPTIMIZATIONS.map((rule) => [rule, true])) };
+}
 
 export interface HeldMessage {
   /** Counted from 1, in the order in which the messages were held. */
@@ -155,7 +177,7 @@ export interface StepView {
   moves?: MovesView;
   /** Null outside a sandbox. */
   rules: SandboxRules | null;
-  /** What the checkers have found since the last reset. `allowedBy`: the safety rules that were off by then. */
+  /** What the checkers have found since the last reset. `allowedBy`: the safety rules whose absence had changed a decision by then. */
   violations: readonly { rule: string; message: string; allowedBy: readonly SandboxRule[] }[];
   /** The messages that will be held. Present only for the programs of `quorumlab lab`, whose timers keep running. */
   holds?: { all: boolean; next: readonly NextMessage[] };

@@ -20,7 +20,7 @@ export interface LessonRunnerOptions extends ClusterLessonOptions {
   /** The built-in lessons. */
   lessons: LessonSource;
   engine: ClusterEngine;
-  isSandbox: boolean;
+  sandbox: Lesson['sandbox'];
   /** Whether the cluster was created for one lesson and is deleted with it. */
   isTemporary: boolean;
   onChange: (lesson: LessonView | null) => void;
@@ -41,7 +41,7 @@ export const ANOTHER_LESSON = 'Another lesson is running. End it first.';
 /** The lesson cannot run on this cluster, but it can on a new one with `nodes` nodes. */
 export class NeedsNewCluster extends Error {
   readonly nodes: number;
-  readonly sandbox: boolean;
+  readonly sandbox: Lesson['sandbox'];
 
   constructor({ nodes, sandbox }: Lesson, message: string) {
     super(message);
@@ -64,7 +64,7 @@ export class LessonRunner {
 
   /** Removes what an earlier panel could not, because nobody led when it closed. Lessons wait for that. */
   clean(started: Promise<void>): void {
-    this.#ending = this.#options.isSandbox ? started : started.then(() => removeLessonKeys(this.#options));
+    this.#ending = this.#options.sandbox ? started : started.then(() => removeLessonKeys(this.#options));
   }
 
   async list(): Promise<LessonBrief[]> {
@@ -82,7 +82,7 @@ export class LessonRunner {
           title,
           about,
           nodes,
-          sandbox,
+          sandbox: sandbox !== false,
           steps: steps.length,
           refusal,
         };
@@ -239,8 +239,10 @@ export class LessonRunner {
 
 /** Returns why the lesson does not fit the cluster, or null if it does. */
 function mismatchOf(lesson: Lesson, options: LessonRunnerOptions): string | null {
-  if (lesson.sandbox !== options.isSandbox)
-    return lesson.sandbox ? 'This lesson needs a sandbox.' : 'This lesson cannot run in a sandbox.';
+  if (lesson.sandbox !== options.sandbox)
+    return lesson.sandbox
+      ? 'This lesson needs a sandbox of its own.'
+      : 'This lesson cannot run in a sandbox.';
   if (lesson.isolated && !options.isTemporary) return NEEDS_EMPTY_CLUSTER;
   const view = options.view();
   if (!lesson.sandbox && isStepping(view)) return 'This lesson cannot start in step mode.';

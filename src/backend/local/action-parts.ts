@@ -195,7 +195,7 @@ function createLessons(
   return new LessonRunner({
     lessons: context.platform.lessons,
     dial: context.platform.dial,
-    isSandbox: options.sandbox === true,
+    sandbox: options.sandbox ?? false,
     isTemporary: options.isStandIn === true,
     engine: cluster.folder.engine,
     workload,

@@ -1,5 +1,6 @@
 // Maps each call of src/shared/contract.ts to a part of the local backend.
 
+import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import { needsTimeText, refusalOf } from '../../shared/console/refusal.ts';
 import type { AppInfo, CallChannel } from '../../shared/contract.ts';
 import { decodeSandbox, encodeSandbox, formatFragment } from '../../shared/link-format.ts';
@@ -24,11 +25,11 @@ function lessonFragment({ recorder }: Parts): string | null {
   return formatFragment({ kind: 'lesson', name: lesson.name, step: lesson.stop?.number || undefined });
 }
 
-export function createHandlers(parts: Parts, info: AppInfo): Handlers {
+export function createHandlers(parts: Parts, info: AppInfo, kind: SandboxKind | undefined): Handlers {
   const { steps, recorder } = parts;
   const { moves } = steps;
   const usual = usualHandlers(parts, info);
-  if (moves === null) return usual;
+  if (moves === null || kind === undefined) return usual;
   return {
     ...usual,
     'cluster:view': () => moves.inTurn(() => recorder.view()),
@@ -37,7 +38,9 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
     'disk:record': (request) => moves.inTurn(() => usual['disk:record'](request)),
     'disk:recovery': (request) => moves.inTurn(() => usual['disk:recovery'](request)),
     'sandbox:load': async ({ link }) => {
-      await replayLink(decodeSandbox(link), moves, () => recorder.view());
+      const decoded = decodeSandbox(link);
+      if (decoded.kind !== kind) throw new Error('The link needs a new sandbox with other initial rules.');
+      await replayLink(decoded, moves, () => recorder.view());
       return undefined;
     },
     'link:create': () =>
@@ -45,12 +48,15 @@ export function createHandlers(parts: Parts, info: AppInfo): Handlers {
         const { nodes } = moves.madeSince(0)[0]?.before ?? recorder.view();
         return (
           lessonFragment(parts) ??
-          formatFragment({ kind: 'sandbox', link: encodeSandbox({ nodes: nodes.length, moves: moves.list }) })
+          formatFragment({
+            kind: 'sandbox',
+            link: encodeSandbox({ kind, nodes: nodes.length, moves: moves.list }),
+          })
         );
       }),
     'lesson:draft': async () => {
       const { draftSandboxLesson } = await import('../../shared/lessons/draft-sandbox-lesson.ts');
-      return moves.inTurn(() => draftSandboxLesson(moves.list, recorder.view()));
+      return moves.inTurn(() => draftSandboxLesson(moves.list, recorder.view(), kind));
     },
   };
 }

@@ -46,7 +46,7 @@ export function createObserverParts(
   // The stopwatch probes with a client, the checker observes the clients, and it reports failed writes to the stopwatch.
   const stopwatch = createStopwatch(folder, recorder, () => clients.probe());
   const faults = new FaultTracker({
-    isEnabled: options.sandbox !== true,
+    isEnabled: options.sandbox === undefined,
     createLedger: () =>
       PROFILES[folder.engine].replyIndex === 'index'
         ? new WriteLedger()
@@ -63,7 +63,7 @@ export function createObserverParts(
     record: (item) => recorder.add(item),
   });
   const judge = new LiveJudge((item) => recorder.add(item), stopwatch, folder.engine, {
-    isSandbox: options.sandbox === true,
+    isSandbox: options.sandbox !== undefined,
     writes: faults,
   });
   const clients: PanelClients = new PanelClients(

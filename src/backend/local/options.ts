@@ -1,4 +1,5 @@
 import type { MemberSource } from '../../../engine/cluster/attach/member-source.ts';
+import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import { Random } from '../../../engine/replica/platform/random.ts';
 import type { AppInfo } from '../../shared/contract.ts';
 import type { TapeLimits } from '../recorder/recording-ring.ts';
@@ -6,7 +7,7 @@ import type { TapeLimits } from '../recorder/recording-ring.ts';
 /** The options that do not depend on where the nodes run. */
 export interface PanelHostOptions {
   /** Runs sandbox nodes, which are always in memory and in step mode. */
-  sandbox?: true | undefined;
+  sandbox?: SandboxKind | undefined;
   /** Reads the members that were started elsewhere. Absent in memory, where no other program can join. */
   openMemberSource?: (clusterId: string) => MemberSource;
   host: AppInfo['host'];

@@ -1,6 +1,7 @@
 // The parts of the local backend that implement step mode and the sandbox.
 
 import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
+import { initialRules } from '../../../engine/protocol/control/stepping.ts';
 import type { DemoLoad } from '../clients/demo-load.ts';
 import type { Workload } from '../clients/workload.ts';
 import type { MemberChanges } from '../cluster/member-changes.ts';
@@ -50,7 +51,8 @@ export function createStepParts(context: Context): { steps: StepMode; stepConsol
       })
     : null;
   const steps: StepMode = new StepMode({
-    isSandbox: options.sandbox === true,
+    isSandbox: options.sandbox !== undefined,
+    initialRules: initialRules(options.sandbox ?? true),
     supervisor,
     recorder,
     judge,

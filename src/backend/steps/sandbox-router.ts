@@ -1,5 +1,6 @@
 // Opens a sandbox in place of the cluster that the window shows, and returns to the user's cluster when it is closed.
 
+import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
 import type { CallChannel, ConsoleReply } from '../../shared/contract.ts';
@@ -33,16 +34,17 @@ export class SandboxRouter {
   handle(channel: CallChannel, argument: unknown): Promise<ConsoleReply | undefined> | null {
     if (channel === 'sandbox:load') {
       const { link } = parseCallArgument(channel, argument);
-      return this.#open(decodeSandbox(link).nodes, link);
+      const { nodes, kind } = decodeSandbox(link);
+      return this.#open(nodes, kind, link);
     }
     const command = commandIn(channel, argument);
     if (command?.type === 'sandboxOpen')
-      return replyAfter(this.#open(command.nodes), `Opened a sandbox of ${command.nodes} nodes`);
+      return replyAfter(this.#open(command.nodes, 'paper'), `Opened a sandbox of ${command.nodes} nodes`);
     return command?.type === 'sandboxClose' ? replyAfter(this.#close(), 'Closed the sandbox') : null;
   }
 
   /** The moves of a `link` are made before the sandbox is shown, so the window does not animate them. */
-  async #open(nodes: number, link?: string): Promise<undefined> {
+  async #open(nodes: number, kind: SandboxKind, link?: string): Promise<undefined> {
     const { own, current, show } = this.#hosts;
     if (own.openTemporary === undefined)
       throw new Error('A sandbox is not available, because Quorumlab was started for an attached cluster.');
@@ -52,7 +54,7 @@ export class SandboxRouter {
       const before = current();
       const { lesson } = await before.call('cluster:view', undefined);
       if (lesson?.ended === null && link === undefined) throw new Error('A lesson is running. End it first.');
-      const sandbox = await own.openTemporary(nodes, { sandbox: true });
+      const sandbox = await own.openTemporary(nodes, { sandbox: kind });
       try {
         if (link !== undefined) {
           await sandbox.call('sandbox:load', { link });

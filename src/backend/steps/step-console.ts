@@ -88,7 +88,7 @@ export class StepConsole {
     if (command.type === 'ruleList') return succeeded(Object.entries(steps.rules()).map(ruleLine));
     if (command.type === 'retry') return requests.retry(command.target, requestId);
     if (command.type === 'sandboxOpen' || command.type === 'sandboxClose')
-      throw new Error('Only the window can open or close a sandbox. In a lesson, set "sandbox: true".');
+      throw new Error('Only the window can open or close a sandbox. In a lesson, set "sandbox: paper".');
     if (members !== null && isMemberChange(command)) return members.change(command, line, requestId);
     if (steps.moves !== null && command.type === 'snapshot')
       return this.#snapshot(nodeOf(view(), command.target), () => run(command));

@@ -3,7 +3,6 @@
 import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
 import {
-  DEFAULT_RULES,
   SAFETY_RULES,
   type SandboxRule,
   type SandboxRules,
@@ -39,6 +38,8 @@ type NodeStep = Exclude<StepCommand, { type: 'hold' }>;
 
 export interface StepModeOptions {
   isSandbox: boolean;
+  /** The rules of a sandbox at its start and after a reset. */
+  initialRules: SandboxRules;
   supervisor: Supervisor;
   recorder: Recorder;
   judge: LiveJudge;
@@ -63,7 +64,7 @@ export class StepMode {
   #latest: Pick<StepView, 'action' | 'hasNewViolation'> = {};
   #isMoving = false;
   readonly #logs: StepLogs;
-  #rules: SandboxRules = DEFAULT_RULES;
+  #rules: SandboxRules;
   /** The safety rules that have been off since the last reset. */
   readonly #turnedOff = new Set<SandboxRule>();
   #violations: StepView['violations'] = [];
@@ -75,6 +76,7 @@ export class StepMode {
 
   constructor(options: StepModeOptions) {
     this.#options = options;
+    this.#rules = options.initialRules;
     this.#logs = new StepLogs(options.supervisor);
     options.supervisor.stepper.onChange(() => this.publishSoon());
     this.publish();
@@ -200,8 +202,8 @@ export class StepMode {
     this.#logs.clear();
     this.#violations = [];
     this.#turnedOff.clear();
-    this.#rules = DEFAULT_RULES;
-    if (this.#options.isSandbox) void this.#options.supervisor.setRules(DEFAULT_RULES).catch(console.error);
+    this.#rules = this.#options.initialRules;
+    if (this.#options.isSandbox) void this.#options.supervisor.setRules(this.#rules).catch(console.error);
   }
 
   close(): void {

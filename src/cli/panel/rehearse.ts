@@ -169,7 +169,7 @@ async function takeLesson(
     },
     ...{ host: 'browser', version: VERSION, runtime: `Node.js ${process.versions.node}`, ports: 'any' },
     ...{ lessonsDir: flags.lessonsDir, seed, engine: flags.engine },
-    ...(lesson.sandbox && { sandbox: true }),
+    ...(lesson.sandbox && { sandbox: lesson.sandbox }),
   });
   process.once('exit', host.killNow);
   const stop = () => void host.close().finally(() => process.exit(130));

@@ -1,6 +1,8 @@
 // Writes the moves of a sandbox as a lesson that expects the state in which they ended.
+
 import { stringify } from 'yaml';
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import { parseLesson } from './parse-lesson.ts';
 import { sampleText } from './texts.ts';
 
@@ -17,7 +19,11 @@ interface DraftStep {
 }
 
 /** Returns the text of the file. Throws if there is no move, or if a lesson cannot contain one of the moves. */
-export function draftSandboxLesson(moves: readonly SavedMove[], end: ClusterView): string {
+export function draftSandboxLesson(
+  moves: readonly SavedMove[],
+  end: ClusterView,
+  sandbox: SandboxKind,
+): string {
   if (moves.length === 0) throw new Error('The sandbox has no moves to save. Make a move first.');
   const steps: DraftStep[] = [];
   let lines: string[] = [];
@@ -37,7 +43,7 @@ export function draftSandboxLesson(moves: readonly SavedMove[], end: ClusterView
     title: 'My lesson',
     about,
     nodes: end.nodes.length - countAdded(moves),
-    sandbox: true,
+    sandbox,
     steps,
   };
   const text = stringify(lesson, { lineWidth: 0 });

@@ -1,6 +1,6 @@
 // A lesson as data. The window takes its reader through the steps, and `quorumlab rehearse` runs them as a test, both on a real
 // cluster.
-import type { SandboxRule } from '../../../engine/protocol/control/stepping.ts';
+import type { SandboxKind, SandboxRule } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 
 /** The tabs of the drawer, and `stage`, which closes the drawer and the inspector. */
@@ -19,7 +19,7 @@ export interface Lesson {
   /** It is about lost writes. Otherwise one that is lost fails the lesson. */
   loses: boolean;
   /** The lesson runs in a new sandbox, which starts in step mode and has no background writer. */
-  sandbox: boolean;
+  sandbox: SandboxKind | false;
   /** The lesson runs in real time on a new temporary cluster, and has no background writer. */
   isolated?: true;
   steps: readonly Step[];

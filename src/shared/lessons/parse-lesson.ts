@@ -153,7 +153,10 @@ class Reader {
     const steps = map.get('steps', true);
     if (!isSeq(steps) || steps.items.length === 0)
       this.#refuse(steps ?? map, '"steps" must list at least one step');
-    this.#isSandbox = this.#flag(map, 'sandbox');
+    const sandbox = map.get('sandbox') ?? false;
+    if (typeof sandbox !== 'boolean' && sandbox !== 'paper')
+      this.#refuse(map.get('sandbox', true), '"sandbox" must be paper, true or false');
+    this.#isSandbox = sandbox !== false;
     this.#isIsolated = this.#flag(map, 'isolated') && !this.#isSandbox;
     const timing = ['pace', 'timeouts'].find((field) => map.has(field));
     if (this.#isSandbox && timing !== undefined)
@@ -169,7 +172,7 @@ class Reader {
       pace: this.#whole(map, 'pace', [1, PACE_MAX]),
       timeouts: this.#timeouts(map.get('timeouts', true), nodes),
       loses: this.#flag(map, 'loses'),
-      sandbox: this.#isSandbox,
+      sandbox,
       ...(this.#isIsolated && { isolated: true }),
       steps: isSeq(steps) ? steps.items.map((item) => this.#step(item)) : [],
     };
@@ -212,7 +215,7 @@ class Reader {
       refuseKey(CHALLENGE_FIELDS, 'is part of a challenge, but "goal" is missing');
       return null;
     }
-    if (!this.#isSandbox) refuseKey(['goal'], 'works only in a sandbox. Add "sandbox: true" to the lesson');
+    if (!this.#isSandbox) refuseKey(['goal'], 'works only in a sandbox. Add "sandbox: paper" to the lesson');
     refuseKey(['do', 'ask'], 'cannot be part of a challenge. Move it to a step before the one with "goal"');
     const rule = SAFETY_RULES.find((known) => known === map.get('rule')) ?? null;
     if (rule === null) refuseKey(['rule'], `must be one of ${SAFETY_RULES.join(', ')}`);
@@ -299,9 +302,9 @@ class Reader {
     if (parsed.command?.type === 'reset')
       this.#refuse(place, 'a lesson cannot reset the cluster, because a reset ends the lesson');
     if (parsed.command?.type === 'sandboxOpen' || parsed.command?.type === 'sandboxClose')
-      this.#refuse(place, 'a lesson cannot open or close a sandbox. Add "sandbox: true" to the lesson');
+      this.#refuse(place, 'a lesson cannot open or close a sandbox. Add "sandbox: paper" to the lesson');
     if (!this.#isSandbox && parsed.command && COMMAND_TABLE[parsed.command.type].needsSandbox)
-      this.#refuse(place, `"${text}" works only in a sandbox. Add "sandbox: true" to the lesson`);
+      this.#refuse(place, `"${text}" works only in a sandbox. Add "sandbox: paper" to the lesson`);
     return text;
   }
 

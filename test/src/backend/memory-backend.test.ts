@@ -83,7 +83,7 @@ const sandboxLessons = readdirSync('lessons')
   .filter(({ lesson }) => lesson.sandbox);
 
 it.each(sandboxLessons)('meets every expectation of $name', async ({ lesson }) => {
-  const { host } = await open({ sandbox: true, nodes: lesson.nodes });
+  const { host } = await open({ sandbox: lesson.sandbox || undefined, nodes: lesson.nodes });
   const outcomes: { held: boolean }[] = [];
   const end = await host.rehearse(lesson, (event) => {
     if (event.type === 'expected') outcomes.push(event.outcome);

@@ -38,8 +38,8 @@ export function persistentMemoryCluster(
         cluster: { ...cluster, folder, ports: await cluster.choosePorts() },
         platform: platform(),
         system: OPTIONS.system,
-        openTemporary: (count, isSandbox) =>
-          createMemoryBackend({ ...OPTIONS, nodes: count, sandbox: isSandbox || undefined, isStandIn: true }),
+        openTemporary: (count, sandbox) =>
+          createMemoryBackend({ ...OPTIONS, nodes: count, sandbox, isStandIn: true }),
       },
     );
   };

@@ -16,7 +16,7 @@ export async function openLink(panel: Panel, fragment: string): Promise<void> {
     await open(panel, target);
   } catch (error) {
     showLinkDialog({ title: 'The link cannot be opened', text: (error as Error).message });
-    const empty = encodeSandbox({ nodes: SANDBOX_NODES.usual, moves: [] });
+    const empty = encodeSandbox({ kind: 'paper', nodes: SANDBOX_NODES.usual, moves: [] });
     await panel.actions
       .loadSandbox(empty)
       .catch(({ message }: Error) => panel.actions.notify('Could not open an empty sandbox', message));

@@ -64,6 +64,27 @@ export const RULE_TEXTS: Record<SandboxRule, RuleText> = {
     source: '§8',
     effect: 'A write carries a client ID and a serial number, so that a retry is not applied twice.',
   },
+  pipelining: {
+    label: 'Pipelining',
+    source: 'thesis §10.2.2',
+    effect:
+      'The leader advances nextIndex when it sends entries. Until it finds where a log matches, it sends that follower one request at a time.',
+  },
+  'heartbeat-messages': {
+    label: 'Separate heartbeats',
+    source: 'etcd',
+    effect: 'A heartbeat is a message of its own type, without the consistency check of AppendEntries.',
+  },
+  forwarding: {
+    label: 'Request forwarding',
+    source: 'thesis §6.2',
+    effect: 'A follower forwards a request to the leader instead of redirecting the client.',
+  },
+  'rejection-hints': {
+    label: 'Rejection hints',
+    source: '§5.3',
+    effect: 'A rejection reports where the logs may match, so nextIndex can decrease by more than one.',
+  },
 };
 
 export const SANDBOX_SIZES = [3, 4, 5, 6, 7] as const;

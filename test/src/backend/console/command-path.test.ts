@@ -78,7 +78,7 @@ test.each(['del --prefix job', 'at n1 txn then del --prefix job'])(
       parseLesson(JSON.stringify({ title: 'x', sandbox: true, steps: [{ do: lines }] })),
     ).not.toThrow();
     await host.call('sandbox:load', {
-      link: encodeSandbox({ nodes: 3, moves: lines.map((line) => ({ line, ok: true })) }),
+      link: encodeSandbox({ kind: 'paper', nodes: 3, moves: lines.map((line) => ({ line, ok: true })) }),
     });
     expect(await host.call('console:execute', { line })).toMatchObject({ code: 'SYNTAX' });
     expect(await run('get --prefix job')).toContain('scan <prefix>');

@@ -13,7 +13,7 @@ async function take(steps: string) {
   const stop = async () => (await lesson()).stop;
   const call = (name: string) => host.call(`lesson:${name}`, undefined).then(stop);
   const next = (choice?: number) => host.call('lesson:next', { choice }).then(stop);
-  await host.call('lesson:start', { text: `title: A\nsandbox: true\nsteps:${steps}` });
+  await host.call('lesson:start', { text: `title: A\nsandbox: paper\nsteps:${steps}` });
   await next();
   return { ...sandbox, lesson, stop, call, next };
 }
@@ -189,7 +189,7 @@ describe('challenges', () => {
     ['timeout n1', false],
   ])('runs the solution "%s" without a reader', async (solution, held) => {
     const { host } = await openSandbox();
-    const lesson = parseLesson(`title: A\nsandbox: true\nsteps:${TWO_LEADERS.replace(SOLUTION, solution)}`);
+    const lesson = parseLesson(`title: A\nsandbox: paper\nsteps:${TWO_LEADERS.replace(SOLUTION, solution)}`);
     expect(await host.rehearse(lesson, () => {})).toEqual({ held });
   });
 
@@ -201,7 +201,7 @@ describe('challenges', () => {
     ['goal: A, rule: pre-vote', 'must be one of one-vote'],
     ['goal: A, solution: sandbox reset', 'a solution cannot use'],
   ])('rejects { %s }', (step, message) => {
-    expect(() => parseLesson(`{ title: A, sandbox: true, steps: [{ ${step} }] }`)).toThrow(message);
+    expect(() => parseLesson(`{ title: A, sandbox: paper, steps: [{ ${step} }] }`)).toThrow(message);
   });
 });
 

@@ -9,7 +9,7 @@ const VERSION_1 =
   '1.0fdbfea9.WzMsInRpbWVvdXQgbjEiLCJzZXR0bGUiLCJzZXQgeCBcIsOpIDxiPlwiIiwic2V0dGxlIiwia2lsbCBuMyIsInRpbWVvdXQgbjIiLCJkZWxpdmVyIG4yIG4xIl0';
 
 const linkOf = (lines: string[], nodes = 3) =>
-  encodeSandbox({ nodes, moves: lines.map((line) => ({ line, ok: true })) });
+  encodeSandbox({ kind: 'paper', nodes, moves: lines.map((line) => ({ line, ok: true })) });
 
 async function openWindow() {
   const { host: own } = await openSandbox();

@@ -147,7 +147,7 @@ describe('lessons', () => {
     ['old', true],
     ['new', false],
   ])('shows the result of a pending read, and checks "answer %s" against it', async (value, held) => {
-    const lesson = await rehearse(`{ title: A, about: B, sandbox: true, steps: [
+    const lesson = await rehearse(`{ title: A, about: B, sandbox: paper, steps: [
       { do: [timeout n1, settle, set x old, settle, get x, settle, undo], expect: pending },
       { do: redo, expect: answer ${value} }] }`);
     expect(lesson.held).toBe(held);
@@ -158,7 +158,7 @@ describe('lessons', () => {
 
   it('keeps the recording across a reset', async () => {
     const { host, events } = await rehearse(
-      '{ title: A, about: B, sandbox: true, steps: [{ do: [timeout n1, settle, messages, sandbox reset] }] }',
+      '{ title: A, about: B, sandbox: paper, steps: [{ do: [timeout n1, settle, messages, sandbox reset] }] }',
     );
     const [at = 0] = events.flatMap((event) =>
       event.type === 'done' && event.line === 'messages' ? event.at : [],

@@ -1,13 +1,15 @@
 // A sandbox for tests, driven through the window's calls.
+
 import { onTestFinished } from 'vitest';
 import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+import type { SandboxKind } from '../../../../engine/protocol/control/stepping.ts';
 import { lessonFiles } from '../../../../src/backend/lessons/lesson-files.ts';
 import { createMemoryBackend } from '../../../../src/backend/memory-backend.ts';
 
 export type Sandbox = Awaited<ReturnType<typeof openSandbox>>;
 
 /** The sandbox is closed when the test ends. */
-export async function openSandbox(nodes = 3) {
+export async function openSandbox(nodes = 3, sandbox: SandboxKind = 'paper') {
   const host = await createMemoryBackend({
     lessons: lessonFiles('lessons'),
     system: 'test',
@@ -15,7 +17,7 @@ export async function openSandbox(nodes = 3) {
     version: '0.0.0',
     runtime: 'test',
     nodes,
-    sandbox: true,
+    sandbox,
   });
   onTestFinished(() => host.close());
   await host.started;

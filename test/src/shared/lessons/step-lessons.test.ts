@@ -80,13 +80,14 @@ it('matches a finding that is not the first, and reports it', async () => {
 });
 
 it.each([
+  ['sandbox: Paper', 'say: a', '"sandbox" must be paper, true or false'],
   ['sandbox: true\nnodes: 2', 'say: a', '"nodes" must be an integer from 3 to 7'],
   ['sandbox: true\npace: 2', 'say: a', '"pace" has no effect in a sandbox'],
   ['sandbox: true', 'expect: writes', "needs the lesson's own client"],
   ['sandbox: true', 'expect: violates luck', 'Valid rules: oneLeaderATerm'],
   ['sandbox: true', 'do: sandbox close', 'cannot open or close a sandbox'],
   ['isolated: true', 'expect: nothing lost', 'Remove "isolated: true"'],
-  ['nodes: 3', 'do: rule one-vote off', 'Add "sandbox: true"'],
+  ['nodes: 3', 'do: rule one-vote off', 'Add "sandbox: paper"'],
 ])('rejects %j with %j', (head, step, message) => {
   expect(() => parseLesson(`title: x\n${head}\nsteps:\n  - ${step}`)).toThrow(message);
 });
