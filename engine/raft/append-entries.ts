@@ -1,4 +1,4 @@
-// The receiver of AppendEntries in Figure 2 of the Raft paper (§5.3), and of heartbeats, which are a separate message here.
+// The receiver of AppendEntries in Figure 2 of the Raft paper (§5.3), and of the separate Heartbeat message.
 import { entriesTruncated, entryAppended } from './active-configuration.ts';
 import type { Core, Outgoing } from './core.ts';
 import { fenceIfDiverged } from './divergence.ts';
@@ -13,6 +13,7 @@ import {
   type Heartbeat,
   type NodeId,
   type Reason,
+  type RpcContext,
 } from './types.ts';
 
 /**
@@ -168,34 +169,55 @@ function acknowledge(core: Core, message: AppendEntries, matchIndex: number): vo
   ) {
     // One answer for all messages of a turn is enough: the highest index covers the others.
     last.matchIndex = Math.max(last.matchIndex, matchIndex);
+    repeatContext(core, last, message.rpc);
     return;
   }
-  reply(core, {
-    type: 'AppendEntriesResponse',
-    to: message.from,
-    success: true,
-    matchIndex,
-    prevLogIndex: message.prevLogIndex,
-    conflictIndex: 0,
-    conflictTerm: 0,
-  });
+  reply(
+    core,
+    {
+      type: 'AppendEntriesResponse',
+      to: message.from,
+      success: true,
+      matchIndex,
+      prevLogIndex: message.prevLogIndex,
+      conflictIndex: 0,
+      conflictTerm: 0,
+    },
+    message.rpc,
+  );
 }
 
 /** The log differs at `prevLogIndex`: tells the leader where it may still agree. [L2] [L5] */
 function refuse(core: Core, message: AppendEntries): void {
   const hint = core.log.findConflictByTerm(message.prevLogIndex, message.prevLogTerm);
-  reply(core, {
-    type: 'AppendEntriesResponse',
-    to: message.from,
-    success: false,
-    matchIndex: 0,
-    prevLogIndex: message.prevLogIndex,
-    conflictIndex: hint.index,
-    conflictTerm: hint.term,
-  });
+  reply(
+    core,
+    {
+      type: 'AppendEntriesResponse',
+      to: message.from,
+      success: false,
+      matchIndex: 0,
+      prevLogIndex: message.prevLogIndex,
+      conflictIndex: hint.index,
+      conflictTerm: hint.term,
+    },
+    message.rpc,
+  );
 }
 
-function reply(core: Core, response: Extract<Outgoing, { type: 'AppendEntriesResponse' }>): void {
+type Response = Extract<Outgoing, { type: 'AppendEntriesResponse' }>;
+
+function repeatContext(core: Core, response: Response, rpc: RpcContext | undefined): void {
+  if (rpc !== undefined) response.rpc = { ...rpc, isUnable: cannotVoteOrWrite(core) };
+}
+
+function cannotVoteOrWrite(core: Core): boolean {
+  return core.isRefetching || !core.disk.isWritable;
+}
+
+function reply(core: Core, response: Response, rpc?: RpcContext): void {
+  repeatContext(core, response, rpc);
+  if (!response.success && !core.options.extensions.rejectionHints) response.hasNoHint = true;
   if (mustSyncBeforeReply(response)) core.sendAfterSync(response);
   else core.send(response);
 }
@@ -205,7 +227,7 @@ export function handleHeartbeat(core: Core, message: Heartbeat): void {
   core.log.commitTo(Math.min(message.leaderCommit, core.heartbeatCommitMax));
   const { from: to, readRound } = message;
   const promiseMs = promise(core, message);
-  const isUnable = core.isRefetching || !core.disk.isWritable;
+  const isUnable = cannotVoteOrWrite(core);
   core.send({
     type: 'HeartbeatResponse',
     to,

@@ -26,6 +26,17 @@ export interface Extensions {
   readonly termOrderCheck: boolean;
   /** A follower whose committed entries differ from the leader's fences itself instead of reporting a violation. [L12] */
   readonly divergenceFence: boolean;
+  /**
+   * A leader probes a follower with one request at a time, then advances `nextIndex` as it sends. Otherwise only a reply
+   * changes `nextIndex`, and every request carries the entries from there on. Thesis §10.2.2 [L6]
+   */
+  readonly pipelining: boolean;
+  /** A heartbeat is a separate message without the consistency check. Otherwise it is an AppendEntries. [C5] */
+  readonly heartbeatMessages: boolean;
+  /** A follower forwards writes and read index requests to the leader. Otherwise it redirects the client. [L11] [R4] */
+  readonly forwarding: boolean;
+  /** A rejection reports where the logs may agree. Otherwise `nextIndex` decreases by one. Paper §5.3 [L5] */
+  readonly rejectionHints: boolean;
 }
 
 export const ALL_EXTENSIONS: Extensions = Object.freeze({
@@ -41,4 +52,8 @@ export const ALL_EXTENSIONS: Extensions = Object.freeze({
   committedPrefixShortcut: true,
   termOrderCheck: true,
   divergenceFence: true,
+  pipelining: true,
+  heartbeatMessages: true,
+  forwarding: true,
+  rejectionHints: true,
 });

@@ -3,6 +3,7 @@
 import type { Core } from './core.ts';
 import { noteHeartbeatRound } from './lease.ts';
 import type { Progress } from './progress.ts';
+import { askForPosition, sendAppend } from './send-append.ts';
 
 /** A heartbeat is overdue when it is this many ticks late. */
 const HEARTBEAT_LATE_TICKS = 2;
@@ -41,7 +42,13 @@ export function sendHeartbeat(core: Core, progress: Progress): void {
   // A follower may commit only what the leader knows it to have: behind that, its log may differ. [C5]
   const leaderCommit = Math.min(progress.matchIndex, core.volatile.commitIndex);
   progress.toldCommitIndex = Math.max(progress.toldCommitIndex, leaderCommit);
-  core.send({ type: 'Heartbeat', to: progress.id, leaderCommit, readRound: core.reads.round });
+  if (core.options.extensions.heartbeatMessages) {
+    core.send({ type: 'Heartbeat', to: progress.id, leaderCommit, readRound: core.reads.round });
+    return;
+  }
+  // An AppendEntries serves as the heartbeat, and also repeats a lost request.
+  progress.probeSent = false;
+  if (!sendAppend(core, progress)) askForPosition(core, progress);
 }
 
 /** Leader: immediately sends the commit index to a follower whose clients are waiting for it. */

@@ -11,6 +11,7 @@ import type { NodeId } from './types.ts';
  */
 export function startPacingInterval(core: Core, previousIndex: number): void {
   stopPacing(core);
+  if (!core.options.extensions.pipelining) return;
   const { log, configuration } = core;
   if (core.role !== 'leader' || log.stableIndex < previousIndex) return;
   if (core.isJoint || core.configurations.latestIndex > core.volatile.commitIndex) return;

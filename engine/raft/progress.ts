@@ -125,6 +125,11 @@ export class Progress {
     this.nextIndex = Math.max(this.matchIndex + 1, probed, afterSnapshot);
   }
 
+  /** Enters the `probe` state without changing `nextIndex`. */
+  probeAtNextIndex(): void {
+    this.#reset('probe');
+  }
+
   becomeReplicate(): void {
     this.#reset('replicate');
     this.nextIndex = this.matchIndex + 1;

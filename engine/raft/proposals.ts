@@ -29,9 +29,9 @@ export function refusalOf(core: Core, entries: readonly Entry[]): ProposeRefusal
  */
 const REQUEST_IDS_PER_LIFE = 2 ** 24;
 
-/** Follower: sends the entries to the leader. False when no leader is known or this node was removed. */
+/** Follower: sends the entries to the leader. False if forwarding is off, no leader is known or this node was removed. */
 export function passOn(core: Core, entries: readonly Entry[]): boolean {
-  if (!core.hasLeader || core.role !== 'follower') return false;
+  if (!core.options.extensions.forwarding || !core.hasLeader || core.role !== 'follower') return false;
   if (core.forwarding.proposalId === 0) {
     core.forwarding.proposalId =
       Math.floor(core.options.random() * REQUEST_IDS_PER_LIFE) * REQUEST_IDS_PER_LIFE;

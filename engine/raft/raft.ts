@@ -24,7 +24,7 @@ import { readIndex } from './reads.ts';
 import type { Ready } from './ready.ts';
 import { advance, hasReady, takeReady } from './ready-cycle.ts';
 import { askWhenReachable } from './rejoin.ts';
-import { appendAsLeader, sendAppend } from './replication.ts';
+import { appendAsLeader, followerConnected } from './replication.ts';
 import { type InstalledSnapshot, installSnapshot, snapshotFailed } from './snapshots.ts';
 import { type CoreStatus, statusOf } from './status.ts';
 import { step } from './step.ts';
@@ -107,7 +107,7 @@ export class Raft {
 
   /**
    * Follower: passes the entries on to the leader. Where they stand is told in `Ready.proposed`; if the term ends first,
-   * never. Call it again only after one of the two. False, without any effect, unless `hasLeader`.
+   * never. Call it again only after one of the two. False, without any effect, unless `hasLeader` and `forwarding`.
    */
   passOn(entries: readonly Entry[]): boolean {
     return passOn(this.#core, entries);
@@ -165,9 +165,7 @@ export class Raft {
     askWhenConnected(core, peer);
     askWhenReachable(core, peer);
     const progress = core.leader.progress.get(peer);
-    if (progress === undefined) return;
-    progress.becomeProbe();
-    sendAppend(core, progress);
+    if (progress !== undefined) followerConnected(core, progress);
   }
 
   /** Leader: why the voters could not decide anything without this one now; null when they could. [M8] */

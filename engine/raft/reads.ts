@@ -52,7 +52,7 @@ export function startReadRound(core: Core): void {
 function forwardReads(core: Core): void {
   const origins = core.reads.waiting;
   core.reads.waiting = [];
-  if (core.leaderId === 0) {
+  if (core.leaderId === 0 || !core.options.extensions.forwarding) {
     for (const origin of origins) answer(core, origin, 0);
     return;
   }
@@ -68,7 +68,7 @@ function forwardReads(core: Core): void {
 }
 
 /** Leader: records a response, which proves that the follower accepted this leader after the round started. [R2] */
-export function confirmReadRound(core: Core, message: HeartbeatResponse): void {
+export function confirmReadRound(core: Core, message: Pick<HeartbeatResponse, 'from' | 'readRound'>): void {
   const progress = core.leader.progress.get(message.from);
   if (progress === undefined || message.readRound <= progress.readRound) return;
   progress.readRound = message.readRound;

@@ -2,12 +2,12 @@
 // unanswered messages per follower and hints that skip whole terms. The follower's side is in append-entries.ts.
 
 import { entryAppended } from './active-configuration.ts';
-import { assert } from './assert.ts';
 import type { Core } from './core.ts';
 import { tellProposer } from './heartbeats.ts';
 import { entryBytes } from './log.ts';
 import type { Progress } from './progress.ts';
 import { quorumValue } from './quorum.ts';
+import { askForPosition, sendAppend, sendEntries } from './send-append.ts';
 import { wantSnapshot } from './snapshots.ts';
 import type { AppendEntriesResponse, Entry, HeartbeatResponse, InstallSnapshotResponse } from './types.ts';
 import { EntryKind } from './types.ts';
@@ -51,45 +51,6 @@ export function resumeFollower(core: Core, progress: Progress): void {
   sendEntries(core, progress);
 }
 
-/** Sends the entries that the follower is missing, as far as its window allows. */
-export function sendEntries(core: Core, progress: Progress): void {
-  while (progress.nextIndex <= core.log.lastIndex) {
-    if (!sendAppend(core, progress)) return;
-  }
-}
-
-/** Sends one AppendEntries, possibly without entries. False when the window is full or the follower needs a snapshot. */
-export function sendAppend(core: Core, progress: Progress): boolean {
-  if (progress.isPaused) return false;
-  const prevLogIndex = progress.nextIndex - 1;
-  const prevLogTerm = core.log.termAt(prevLogIndex);
-  if (prevLogTerm === null) {
-    wantSnapshot(core, progress);
-    return false;
-  }
-  const entries =
-    progress.nextIndex > core.log.lastIndex
-      ? []
-      : core.log.slice(progress.nextIndex, core.options.messageBytesMax);
-  let bytes = 0;
-  for (const entry of entries) bytes += entryBytes(entry);
-  core.send({
-    type: 'AppendEntries',
-    to: progress.id,
-    prevLogIndex,
-    prevLogTerm,
-    entries,
-    leaderCommit: core.volatile.commitIndex,
-    // Told until the follower has those entries, and so has received this with them. [L11]
-    placed: progress.matchIndex < progress.proposedIndex ? progress.placed : null,
-  });
-  progress.sent(prevLogIndex + entries.length, entries.length, bytes);
-  progress.sentAtTick = core.tickCount;
-  const vouchedIndex = Math.min(core.volatile.commitIndex, prevLogIndex + entries.length);
-  progress.toldCommitIndex = Math.max(progress.toldCommitIndex, vouchedIndex);
-  return true;
-}
-
 /** Leader: handles a follower's response to AppendEntries. */
 export function handleAppendEntriesResponse(core: Core, message: AppendEntriesResponse): void {
   const progress = core.leader.progress.get(message.from);
@@ -101,11 +62,9 @@ export function handleAppendEntriesResponse(core: Core, message: AppendEntriesRe
     return;
   }
   progress.heardAtTick = core.tickCount;
+  if (message.rpc !== undefined) progress.isAble = message.rpc.isUnable !== true;
   if (!message.success) {
-    const hint = core.log.findConflictByTerm(message.conflictIndex, message.conflictTerm);
-    if (!progress.refuse(message.prevLogIndex, hint.index)) return;
-    if (progress.state === 'replicate') progress.becomeProbe();
-    sendAppend(core, progress);
+    handleRejection(core, progress, message);
     return;
   }
   const hasRisen = progress.acknowledge(message.matchIndex);
@@ -121,8 +80,40 @@ export function handleAppendEntriesResponse(core: Core, message: AppendEntriesRe
     // The quorum needed this follower, so another member is slow. [L13]
     if (core.volatile.commitIndex > commitIndex) progress.isDeferred = false;
   }
-  if (!progress.isDeferred) sendEntries(core, progress);
+  // Without pipelining, a repeated acknowledgement would only repeat a request.
+  if (!progress.isDeferred && (hasRisen || core.options.extensions.pipelining)) sendEntries(core, progress);
   tellProposer(core, progress);
+}
+
+/** Lowers `nextIndex` and retries, unless the rejection is stale. [L5] */
+function handleRejection(core: Core, progress: Progress, message: AppendEntriesResponse): void {
+  const { prevLogIndex, rpc } = message;
+  if (!core.options.extensions.pipelining) {
+    // A request that was rejected for its term has no context.
+    if (rpc === undefined || progress.state === 'snapshot') return;
+    // The follower has acknowledged this entry since the request was sent.
+    if (rpc.matchIndex < prevLogIndex && prevLogIndex <= progress.matchIndex) return;
+    if (progress.nextIndex <= core.log.lastIncludedIndex) {
+      wantSnapshot(core, progress);
+      return;
+    }
+    if (prevLogIndex !== progress.nextIndex - 1) return;
+    progress.probeAtNextIndex();
+  }
+  const hintIndex = message.hasNoHint
+    ? prevLogIndex - 1
+    : core.log.findConflictByTerm(message.conflictIndex, message.conflictTerm).index;
+  if (!progress.refuse(prevLogIndex, hintIndex)) return;
+  if (progress.state === 'replicate') progress.becomeProbe();
+  sendAppend(core, progress);
+}
+
+/** Leader: handles a new connection to a follower. Without pipelining, the next heartbeat repeats any lost request. */
+export function followerConnected(core: Core, progress: Progress): void {
+  if (core.options.extensions.pipelining) {
+    progress.becomeProbe();
+    sendAppend(core, progress);
+  } else progress.probeAtNextIndex();
 }
 
 /**
@@ -151,20 +142,6 @@ export function handleHeartbeatResponse(core: Core, message: HeartbeatResponse):
   if (mustWait && (core.tickCount - progress.sentAtTick) * 2 < core.options.heartbeatTicks) return;
   progress.probeSent = false;
   if (!sendAppend(core, progress) && progress.state === 'replicate') askForPosition(core, progress);
-}
-
-/**
- * The window is full, perhaps of messages that were all lost. A message without entries that follows on them tells: a
- * follower that is only slow acknowledges it, one that has a gap refuses it. [L9]
- */
-function askForPosition(core: Core, progress: Progress): void {
-  // If the log was compacted beyond that, its beginning. A follower without that entry refuses, and gets a snapshot.
-  const prevLogIndex = Math.max(progress.nextIndex - 1, core.log.lastIncludedIndex);
-  const prevLogTerm = core.log.termAt(prevLogIndex);
-  assert(prevLogTerm !== null, `no term at ${prevLogIndex}, where the log begins`);
-  progress.sentAtTick = core.tickCount;
-  const { commitIndex: leaderCommit } = core.volatile;
-  core.send({ type: 'AppendEntries', to: progress.id, prevLogIndex, prevLogTerm, entries: [], leaderCommit });
 }
 
 /**

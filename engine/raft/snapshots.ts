@@ -18,7 +18,9 @@ export function wantSnapshot(core: Core, progress: Progress): void {
 /** Leader: records an aborted snapshot transfer. It is retried after the next heartbeat response. */
 export function snapshotFailed(core: Core, follower: NodeId): void {
   const progress = core.leader.progress.get(follower);
-  if (progress?.state === 'snapshot') progress.becomeProbe();
+  if (progress?.state !== 'snapshot') return;
+  if (core.options.extensions.pipelining) progress.becomeProbe();
+  else progress.probeAtNextIndex();
 }
 
 /** Follower: handles a snapshot chunk from the current leader. [S8] */

@@ -105,6 +105,7 @@ function dispatch(core: Core, message: Message): void {
     case 'AppendEntriesResponse':
       if (core.role !== 'leader') return;
       handleAppendEntriesResponse(core, message);
+      if (message.rpc) confirmReadRound(core, { from: message.from, readRound: message.rpc.readRound });
       continueChange(core);
       dismissDeparted(core);
       continueTransfer(core, message.from);

@@ -3,8 +3,8 @@ import type { Core } from './core.ts';
 import { startElection } from './elections.ts';
 import type { Progress } from './progress.ts';
 import { voteResult } from './quorum.ts';
-import { sendEntries } from './replication.ts';
 import { becomeFollower, endTransfer } from './roles.ts';
+import { sendEntries } from './send-append.ts';
 import type { NodeId } from './types.ts';
 
 export type TransferRefusal = 'notLeader' | 'notVoter' | 'alreadyLeader';

@@ -118,6 +118,17 @@ export interface RequestVoteResponse extends Addressed {
   clocks?: Clocks;
 }
 
+/**
+ * The leader's state when it sent an AppendEntries. The response repeats it, which pairs the two as the paper's RPCs do.
+ * It is sent only without `pipelining` or `heartbeatMessages`, and is not part of the wire format.
+ */
+export interface RpcContext {
+  readRound: number;
+  matchIndex: number;
+  /** Only in a response; see HeartbeatResponse. */
+  isUnable?: boolean;
+}
+
 export interface AppendEntries extends Addressed {
   type: 'AppendEntries';
   prevLogIndex: number;
@@ -126,6 +137,7 @@ export interface AppendEntries extends Addressed {
   leaderCommit: number;
   /** The position of the receiver's last `Propose` in the leader's log. Sent until the receiver has those entries. [L11] */
   placed?: ProposalPlace | null;
+  rpc?: RpcContext;
 }
 
 /**
@@ -141,6 +153,9 @@ export interface AppendEntriesResponse extends Addressed {
   prevLogIndex: number;
   conflictIndex: number;
   conflictTerm: number;
+  /** Set on a rejection without `rejectionHints`. It is not part of the wire format. */
+  hasNoHint?: true;
+  rpc?: RpcContext;
 }
 
 /** The last command that the sender applied, and a checksum of all commands up to it. The core does not read it. [L12] */

@@ -4,6 +4,7 @@ import type { CapturedMessage } from '../../protocol/control/step-request.ts';
 import { decodeMessage } from '../../protocol/peer/decoder.ts';
 import { encodeMessage } from '../../protocol/peer/frames.ts';
 import type { Entry, Message } from '../../raft/types.ts';
+import { type UnframedFields, unframedFieldsOf } from '../../raft/unframed-fields.ts';
 import { joinBuffers } from '../storage/files/file-system.ts';
 
 const ENTRIES_SHOWN_MAX = 4;
@@ -12,18 +13,22 @@ export function capture(message: Message): CapturedMessage {
   const { from, to, type, term } = message;
   const chunks: Uint8Array[] = [];
   encodeMessage(message, chunks);
+  const frame = btoa(readByteString(joinBuffers(chunks)));
+  const unframed = unframedFieldsOf(message);
   return {
     from,
     to,
     type,
     term,
     fields: fieldsOf(message),
-    frame: btoa(readByteString(joinBuffers(chunks))),
+    frame: unframed === null ? frame : `${frame} ${JSON.stringify(unframed)}`,
   };
 }
 
 export function messageOf(frame: string): Message {
-  return decodeMessage(bytesFromByteString(atob(frame)));
+  const [base64 = '', unframed] = frame.split(' ');
+  const message = decodeMessage(bytesFromByteString(atob(base64)));
+  return unframed === undefined ? message : Object.assign(message, JSON.parse(unframed) as UnframedFields);
 }
 
 /** Request IDs and clocks are left out: they differ from run to run. */
@@ -45,6 +50,7 @@ function fieldsOf(message: Message): CapturedMessage['fields'] {
     }
     case 'AppendEntriesResponse': {
       const { success, matchIndex, conflictIndex, conflictTerm } = message;
+      if (message.hasNoHint) return { success };
       return success ? { success, matchIndex } : { success, conflictIndex, conflictTerm };
     }
     case 'Heartbeat':

@@ -227,7 +227,7 @@ describe('candidates', () => {
 describe('leaders', () => {
   test('a leader sends heartbeats when elected and while idle', () => {
     const node = candidate();
-    const heartbeats = [2, 3].map((to) => ({ type: 'Heartbeat', to, term: 3 }));
+    const heartbeats = [2, 3].map((to) => ({ type: 'AppendEntries', to, term: 3, entries: [] }));
     expect(node.say({ type: 'RequestVoteResponse', from: 2, term: 3, voteGranted: true })).toMatchObject(
       heartbeats,
     );
@@ -264,8 +264,8 @@ describe('leaders', () => {
       ...acknowledgement(0),
       success: false,
       prevLogIndex: 2,
-      conflictIndex: 1,
-      conflictTerm: 1,
+      hasNoHint: true as const,
+      rpc: { readRound: 0, matchIndex: 0 },
     };
     const retries = ofType(node.say(rejection), 'AppendEntries');
     expect(retries).toMatchObject([{ to: 2, prevLogIndex: 1, entries: [entry(2, 2)] }]);

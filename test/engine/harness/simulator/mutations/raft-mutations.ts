@@ -318,7 +318,7 @@ export const RAFT_MUTATIONS: readonly Mutation[] = [
     rule: 'L11',
     edits: [
       {
-        file: 'raft/replication.ts',
+        file: 'raft/send-append.ts',
         from: 'placed: progress.matchIndex < progress.proposedIndex ? progress.placed : null,',
         to: 'placed: core.volatile.commitIndex >= progress.proposedIndex ? progress.placed : null,',
       },
