@@ -1,10 +1,13 @@
 // The core options of a sandbox node: Figure 2 of the Raft paper, with switches for safety rules and extensions.
 // The `fsync-before-reply` switch is not here, because it acts on the node's disk.
-import type { SandboxRules } from '../protocol/control/stepping.ts';
+import type { SafetyRule, SandboxRules } from '../protocol/control/stepping.ts';
 import type { ViolationHandler } from '../raft/assert.ts';
 import type { Extensions } from '../raft/extensions.ts';
 import { PRODUCTION_VARIANT, type RaftOptions, type RaftVariant } from '../raft/options.ts';
 import { RAFT_SAFETY_RULES, type SafetyRules } from '../raft/safety-rules.ts';
+
+/** Called when a node does something that the rule would have prevented. */
+export type BypassListener = (rule: SafetyRule) => void;
 
 /**
  * Returns the overrides for one incarnation of a sandbox node. `rules` is called for every decision, so switches can
@@ -13,11 +16,12 @@ import { RAFT_SAFETY_RULES, type SafetyRules } from '../raft/safety-rules.ts';
 export function sandboxRaftOptions(
   rules: () => SandboxRules,
   reportViolation: (message: string) => void,
+  onBypass: BypassListener,
 ): Partial<RaftOptions> {
   return {
-    safetyRules: switchedSafetyRules(rules),
+    safetyRules: switchedSafetyRules(rules, onBypass),
     extensions: switchedExtensions(rules),
-    explainGrantedVote,
+    explainGrantedVote: grantedVoteExplainer(onBypass),
     onViolation: reportOnce(reportViolation),
     // One entry per AppendEntries.
     messageBytesMax: 0,
@@ -26,21 +30,26 @@ export function sandboxRaftOptions(
   };
 }
 
-function switchedSafetyRules(rules: () => SandboxRules): SafetyRules {
+function switchedSafetyRules(rules: () => SandboxRules, onBypass: BypassListener): SafetyRules {
   const paper = RAFT_SAFETY_RULES;
+  const bypass = (rule: SafetyRule): boolean => {
+    if (rules()[rule]) return false;
+    onBypass(rule);
+    return true;
+  };
   return {
     // Even without the check, a log has no gaps.
     logMatches: (log, prevLogIndex, prevLogTerm) =>
-      rules()['consistency-check']
-        ? paper.logMatches(log, prevLogIndex, prevLogTerm)
-        : prevLogIndex <= log.lastIndex,
+      paper.logMatches(log, prevLogIndex, prevLogTerm) ||
+      (prevLogIndex <= log.lastIndex && bypass('consistency-check')),
+    // Another rule can still reject the vote, so these two report a bypass only when it is granted.
     mayVoteFor: (votedFor, candidateId) => !rules()['one-vote'] || paper.mayVoteFor(votedFor, candidateId),
     isCandidateUpToDate: (log, lastLogIndex, lastLogTerm) =>
       !rules()['election-restriction'] || paper.isCandidateUpToDate(log, lastLogIndex, lastLogTerm),
     mayCommit: (log, majorityIndex, currentTerm) =>
-      !rules()['current-term-commit'] || paper.mayCommit(log, majorityIndex, currentTerm),
+      paper.mayCommit(log, majorityIndex, currentTerm) || bypass('current-term-commit'),
     // A lease proves nothing in a sandbox, where the user fires the timers.
-    mustConfirmLeadership: () => rules()['read-confirmation'],
+    mustConfirmLeadership: () => !bypass('read-confirmation'),
   };
 }
 
@@ -82,15 +91,18 @@ function switchedExtensions(rules: () => SandboxRules): Extensions {
 }
 
 /** Names the switch that allowed a vote which the paper's rules forbid. */
-const explainGrantedVote: RaftVariant['explainGrantedVote'] = (request, votedFor, log) => {
-  if (!RAFT_SAFETY_RULES.mayVoteFor(votedFor, request.from)) {
-    return { cause: { code: 'oneVoteOff', votedFor }, rule: 'E3' };
-  }
-  if (!RAFT_SAFETY_RULES.isCandidateUpToDate(log, request.lastLogIndex, request.lastLogTerm)) {
-    return { cause: { code: 'electionRestrictionOff' }, rule: 'E5' };
-  }
-  return PRODUCTION_VARIANT.explainGrantedVote(request, votedFor, log);
-};
+function grantedVoteExplainer(onBypass: BypassListener): RaftVariant['explainGrantedVote'] {
+  return (request, votedFor, log) => {
+    const isBehind = !RAFT_SAFETY_RULES.isCandidateUpToDate(log, request.lastLogIndex, request.lastLogTerm);
+    if (isBehind) onBypass('election-restriction');
+    if (!RAFT_SAFETY_RULES.mayVoteFor(votedFor, request.from)) {
+      onBypass('one-vote');
+      return { cause: { code: 'oneVoteOff', votedFor }, rule: 'E3' };
+    }
+    if (isBehind) return { cause: { code: 'electionRestrictionOff' }, rule: 'E5' };
+    return PRODUCTION_VARIANT.explainGrantedVote(request, votedFor, log);
+  };
+}
 
 function reportOnce(report: (message: string) => void): ViolationHandler {
   const reported = new Set<string>();

@@ -7,6 +7,8 @@ import type { LogBatch, LogStore, LogStoreStatus, Recovered } from '../replica/s
 /** The entries of one data directory that were acknowledged without an fsync. */
 export interface PageCache {
   entries: readonly Entry[];
+  /** Loses the entries, as a power cut does. */
+  discard(): void;
 }
 
 export function sandboxDisk(disk: NodeDisk, cache: PageCache, syncsBeforeReply: () => boolean): NodeDisk {
@@ -72,7 +74,7 @@ export function sandboxDisk(disk: NodeDisk, cache: PageCache, syncsBeforeReply: 
       return { ...disk.injectedPlaces(), ...(cached && { cached }) };
     },
     powerCut: (seed) => {
-      cache.entries = [];
+      cache.discard();
       return disk.powerCut(seed);
     },
   };

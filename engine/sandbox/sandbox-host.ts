@@ -3,31 +3,48 @@ import type { MemoryDirectory } from '../memory/memory-directory.ts';
 import { createMemoryHost, type MemoryHost, type MemoryHostOptions } from '../memory/memory-host.ts';
 import type { SandboxRules } from '../protocol/control/stepping.ts';
 import type { NodeVariant } from '../replica/node/node-variant.ts';
-import { sandboxRaftOptions } from './rules.ts';
+import { type BypassListener, sandboxRaftOptions } from './rules.ts';
 import { type PageCache, sandboxDisk, withCachedEntries } from './sandbox-disk.ts';
+
+interface SandboxHostOptions extends Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime'> {
+  onBypass?: BypassListener;
+}
 
 /** Nodes call `rules` for each decision, so a change applies immediately to running, paused and future nodes. */
 export function createSandboxHost(
   rules: () => SandboxRules,
-  options: Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime'> = {},
+  { onBypass = () => {}, ...options }: SandboxHostOptions = {},
 ): MemoryHost {
   const caches = new WeakMap<MemoryDirectory, PageCache>();
   return createMemoryHost({
     ...options,
     // A snapshot is taken only on request, and replaces every applied entry, as in Figure 12.
     configure: (config) => ({ ...config, snapshotLogBytes: 0, snapshotTrailingBytes: 0 }),
-    onRewrite: (directory) => void caches.delete(directory),
+    onRewrite: (directory) => {
+      caches.get(directory)?.discard();
+      caches.delete(directory);
+    },
     variantOf: (directory) => {
-      const cache = caches.get(directory) ?? { entries: [] };
+      const cache = caches.get(directory) ?? emptyCache(onBypass);
       caches.set(directory, cache);
-      return sandboxVariant(rules, cache);
+      return sandboxVariant(rules, cache, onBypass);
     },
   });
 }
 
-function sandboxVariant(rules: () => SandboxRules, cache: PageCache): NodeVariant {
+function emptyCache(onBypass: BypassListener): PageCache {
   return {
-    raftOptions: (raiseDiverged) => sandboxRaftOptions(rules, raiseDiverged),
+    entries: [],
+    discard() {
+      if (this.entries.length > 0) onBypass('fsync-before-reply');
+      this.entries = [];
+    },
+  };
+}
+
+function sandboxVariant(rules: () => SandboxRules, cache: PageCache, onBypass: BypassListener): NodeVariant {
+  return {
+    raftOptions: (raiseDiverged) => sandboxRaftOptions(rules, raiseDiverged, onBypass),
     wrapDisk: (disk) => sandboxDisk(disk, cache, () => rules()['fsync-before-reply']),
     withCachedEntries: (recovered) => withCachedEntries(recovered, cache),
     transfersLeadershipOnStop: false,

@@ -3,9 +3,11 @@
 import type { ClusterHost } from '../../engine/cluster/local/cluster-host.ts';
 import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
 import type { AppInfo } from '../shared/contract.ts';
+import type { Lesson } from '../shared/lessons/lesson.ts';
+import type { LessonEvent } from '../shared/lessons/run-lesson.ts';
 import { answerCall, type WindowHost } from './backend.ts';
-import type { LessonRunner } from './lessons/lesson-runner.ts';
-
+import type { LessonEnd } from './lessons/perform-lesson.ts';
+import type { ComparisonListener } from './lessons/rehearse-sandbox.ts';
 import { createHandlers } from './local/handlers.ts';
 import type { PanelHostOptions } from './local/options.ts';
 import { closeParts, createParts } from './local/parts.ts';
@@ -16,7 +18,11 @@ export interface PanelHost extends WindowHost {
   /** Resolves when every node serves or has failed. */
   readonly started: Promise<void>;
   /** Runs a lesson without a reader. */
-  rehearse: LessonRunner['rehearse'];
+  rehearse(
+    lesson: Lesson,
+    tell: (event: LessonEvent) => void,
+    onComparison?: ComparisonListener,
+  ): Promise<LessonEnd>;
 }
 
 interface Environment {
@@ -58,7 +64,8 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
       if (closing !== null) throw new Error('Quorumlab is closing.');
       return answerCall(handlers, channel, argument);
     },
-    rehearse: (lesson, tell) => parts.lessons.rehearse(lesson, tell),
+    rehearse: (lesson, tell, onComparison) =>
+      parts.lessons.rehearse(lesson, parts.steps.moves, tell, onComparison),
     onBatch: (listener) => {
       const unsubscribe = parts.recorder.subscribeWindow(listener);
       windows.add(listener);

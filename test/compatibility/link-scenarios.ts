@@ -2,6 +2,8 @@
 
 export interface LinkScenario {
   nodes: number;
+  /** Set for a version 2 link. */
+  kind?: 'paper';
   /** Console lines, separated by commas. A line that starts with "!" must fail. */
   script: string[];
 }

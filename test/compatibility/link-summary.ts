@@ -16,7 +16,10 @@ export interface ExpectedLink {
 }
 
 /** Executes the commands of a scenario and returns the link to the result. */
-export function createLink({ nodes, script }: LinkScenario, backend?: CreateBackend): Promise<string> {
+export function createLink(
+  { nodes, kind = true, script }: LinkScenario,
+  backend?: CreateBackend,
+): Promise<string> {
   const create = async (sandbox: ReleaseSandbox) => {
     for (const line of script.flatMap((lines) => lines.split(', '))) {
       const error = await sandbox.execute(line.replace(/^!/, ''));
@@ -24,17 +27,17 @@ export function createLink({ nodes, script }: LinkScenario, backend?: CreateBack
     }
     return sandbox.createLink();
   };
-  return withSandbox(nodes, create, backend);
+  return withSandbox({ nodes, kind }, create, backend);
 }
 
 /** Lists each move of a link, followed by the messages that it caused and the node states that it changed. */
 export function transcribeLink(link: string, backend?: CreateBackend): Promise<string[]> {
-  const { nodes: nodeCount, moves } = decodeSandbox(link);
+  const decoded = decodeSandbox(link);
   const transcribe = async (sandbox: ReleaseSandbox) => {
     const transcript: string[] = [];
     let states = (await sandbox.view()).nodes.map(describeNode);
     let lastId = 0;
-    for (const { line } of moves) {
+    for (const { line } of decoded.moves) {
       transcript.push((await sandbox.execute(line)) === null ? line : `!${line}`);
       if (line === 'sandbox reset') lastId = 0;
       const { nodes, step } = await sandbox.view();
@@ -51,7 +54,7 @@ export function transcribeLink(link: string, backend?: CreateBackend): Promise<s
     }
     return transcript;
   };
-  return withSandbox(nodeCount, transcribe, backend);
+  return withSandbox(decoded, transcribe, backend);
 }
 
 /** Opens a link as the playground does, and returns the final state. */
@@ -74,7 +77,7 @@ export function openLink(link: string, backend?: CreateBackend): Promise<Expecte
       violations: step.violations.map(({ rule }) => rule),
     };
   };
-  return withSandbox(decodeSandbox(link).nodes, open, backend);
+  return withSandbox(decodeSandbox(link), open, backend);
 }
 
 function describeMessage({ id, from, to, type, term, fields }: HeldMessage): string {

@@ -1,10 +1,12 @@
 // Opens a sandbox of the current source or of a release. The pinned links reach the backend only through this file.
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ClusterView } from '../../engine/analysis/model/cluster-view.ts';
 import { lessonFiles } from '../../src/backend/lessons/lesson-files.ts';
 import { createMemoryBackend } from '../../src/backend/memory-backend.ts';
+import type { SandboxLink } from '../../src/shared/link-format.ts';
 
 export type CreateBackend = typeof createMemoryBackend;
 
@@ -26,7 +28,7 @@ export async function backendOf(checkout: string): Promise<CreateBackend> {
 
 /** Calls `use` with a new sandbox, and then closes the sandbox. */
 export async function withSandbox<Result>(
-  nodes: number,
+  { nodes, kind }: Pick<SandboxLink, 'nodes' | 'kind'>,
   use: (sandbox: ReleaseSandbox) => Promise<Result>,
   createBackend = createMemoryBackend,
 ): Promise<Result> {
@@ -37,7 +39,7 @@ export async function withSandbox<Result>(
     version: '0.0.0',
     runtime: 'test',
     nodes,
-    sandbox: true,
+    sandbox: kind,
   });
   try {
     await backend.started;

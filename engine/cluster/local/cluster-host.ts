@@ -3,7 +3,7 @@
 
 import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
 import type { FolderFate } from '../../protocol/control/process-view.ts';
-import type { SandboxRules } from '../../protocol/control/stepping.ts';
+import type { SafetyRule, SandboxRules } from '../../protocol/control/stepping.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { LogPager } from '../../replica/storage/log/log-pager.ts';
 import type { NodeLauncher } from './node-launcher.ts';
@@ -98,6 +98,8 @@ export interface ClusterHost {
   openReader(dataDir: string): DirectoryReader;
   /** Present only in a sandbox. The rules apply to running, paused and future nodes. */
   readonly setRules?: ((rules: SandboxRules) => void) | undefined;
+  /** The safety rules whose absence has changed a decision or lost an entry since the last reset. */
+  readonly bypassedRules?: ReadonlySet<SafetyRule>;
 }
 
 /** The records of a new cluster's nodes, n1 and up. They keep the ports that they had. */

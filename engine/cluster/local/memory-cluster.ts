@@ -4,7 +4,7 @@ import { movedTo } from '../../analysis/model/recording-line.ts';
 import { createMemoryHost, type MemoryHost } from '../../memory/memory-host.ts';
 import type { RealTime } from '../../memory/scheduler.ts';
 import type { NodeMessage } from '../../protocol/control/control.ts';
-import { DEFAULT_RULES, type SandboxRules } from '../../protocol/control/stepping.ts';
+import { DEFAULT_RULES, type SafetyRule, type SandboxRules } from '../../protocol/control/stepping.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { createMemoryFileSystem } from '../../replica/storage/files/memory-file-system.ts';
 import { LogPager } from '../../replica/storage/log/log-pager.ts';
@@ -43,9 +43,10 @@ interface MemoryCluster extends ClusterHost {
 
 export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptions): MemoryCluster {
   let rules = DEFAULT_RULES;
+  const bypassedRules = new Set<SafetyRule>();
   const create = (): MemoryHost =>
     isSandbox
-      ? createSandboxHost(() => rules)
+      ? createSandboxHost(() => rules, { onBypass: (rule) => bypassedRules.add(rule) })
       : createMemoryHost({
           realTime: REAL_TIME,
           epochMs: Date.now(),
@@ -58,6 +59,7 @@ export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptio
     () => host,
     () => {
       void host.close();
+      bypassedRules.clear();
       host = create();
     },
   );
@@ -82,6 +84,7 @@ export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptio
       log: new LogPager(host.fileSystemOf(dataDir) ?? createMemoryFileSystem(), dataDir),
     }),
     setRules: isSandbox ? setRules : undefined,
+    bypassedRules,
   };
 }
 

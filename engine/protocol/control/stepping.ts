@@ -20,7 +20,8 @@ export const EXTENSIONS = [
   'sessions',
   ...OPTIMIZATIONS,
 ] as const;
-export type SandboxRule = (typeof SAFETY_RULES)[number] | (typeof EXTENSIONS)[number];
+export type SafetyRule = (typeof SAFETY_RULES)[number];
+export type SandboxRule = SafetyRule | (typeof EXTENSIONS)[number];
 export type SandboxRules = Readonly<Record<SandboxRule, boolean>>;
 
 /** The rules of Figure 2 of the Raft paper, and the client sessions of §8. */

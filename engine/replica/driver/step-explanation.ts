@@ -36,7 +36,7 @@ const RULES = {
   heartbeat: 'Heartbeats prevent elections (§5.2)',
   consistency: 'Consistency check (§5.3)',
   conflict: "The leader's entries replace conflicting ones (§5.3)",
-  commit: 'An entry is committed when a majority stores it (§5.3)',
+  commit: "An entry of the leader's term is committed when a majority stores it (§5.3, §5.4.2)",
   joint: 'Joint consensus needs a majority of each configuration (§6)',
   restriction: 'Election restriction (§5.4.1)',
   currentTerm: 'Only entries of the current term are committed by counting replicas (§5.4.2)',
@@ -101,9 +101,13 @@ function timerResult({ nodeId, before, after, events, sent }: StepFacts): Explan
     if (change?.cause?.code === 'quorumLost')
       return say(`${name} stepped down, because it has not heard from a majority.`, 'checkQuorum');
     if (change !== undefined) return say(`${name} stepped down: ${eventReasonText(change)}.`);
-    return sent.some(({ type }) => type === 'Heartbeat')
-      ? say(`The heartbeat interval of ${name} elapsed, and it sent heartbeats.`, 'heartbeat')
-      : say(`The heartbeat interval of ${name} elapsed, and it sent no heartbeat.`);
+    const elapsed = `The heartbeat interval of ${name} elapsed, and it sent`;
+    const types = new Set(sent.map(({ type }) => type));
+    if (types.has('Heartbeat')) return say(`${elapsed} heartbeats.`, 'heartbeat');
+    const requests = (['AppendEntries', 'InstallSnapshot'] as const).filter((type) => types.has(type));
+    return requests.length > 0
+      ? say(`${elapsed} ${requests.join(' and ')}.`, 'heartbeat')
+      : say(`${elapsed} no heartbeat.`);
   }
   if (!events.some(({ type }) => type === 'electionStarted'))
     return say(
@@ -321,6 +325,7 @@ function appendResult(message: AppendEntries, { before, after, events, sent }: S
       : `${name} accepted the AppendEntries, which has no ${entries.length > 0 ? 'new ' : ''}entries`;
   if (ownTerm !== null && ownTerm !== prevLogTerm)
     return despite(`${did}, although ${mismatch}.`, 'consistency');
+  if (entries.length === 0) return say(`${did}, and reset its election timer.`, 'heartbeat');
   return say(`${did}.`, cut === undefined ? 'consistency' : 'conflict');
 }
 
@@ -351,7 +356,10 @@ function acknowledgementResult(message: AppendEntriesResponse, facts: StepFacts)
     return say(
       `${name} kept matchIndex ${kept} for ${peer}, because this late reply confirms only index ${message.matchIndex}.`,
     );
-  const recorded = `${name} recorded that ${peer} stores the log up to index ${message.matchIndex}.`;
+  const recorded =
+    message.matchIndex === 0
+      ? `${name} recorded that ${peer} accepts it as the leader.`
+      : `${name} recorded that ${peer} stores the log up to index ${message.matchIndex}.`;
   const isJoint = before.configuration.votersOutgoing.length > 0;
   const [majority, rule] = isJoint
     ? (['majority of each configuration', 'joint'] as const)

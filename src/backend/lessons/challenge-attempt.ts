@@ -27,7 +27,7 @@ export function attemptReply({ moves }: Attempt): Reply | null {
 
 /** Leaves the sandbox after the first move whose result differs, or after the last move. */
 export async function repeatWithRule(
-  attempt: Attempt,
+  attempt: Pick<Attempt, 'start' | 'moves'>,
   rule: SandboxRule,
   { moves, cluster }: { moves: SandboxMoves; cluster: Pick<LessonCluster, 'execute' | 'view'> },
 ): Promise<ComparisonPrompt['difference']> {

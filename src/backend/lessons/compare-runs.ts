@@ -24,7 +24,9 @@ export function compareMove(off: MadeMove, on: MadeMove): Omit<Difference, 'move
     }),
     ...messageChanges(off.after.step?.held ?? [], on.after.step?.held ?? []),
   ];
-  return changes.length === 0 ? null : { line: off.line, changes, outcome: outcomeOf(off, on, changes) };
+  // A missing fsync has no consequence until a power cut, so the runs continue to that point.
+  if (changes.every(({ kind }) => kind === 'syncedIndex')) return null;
+  return { line: off.line, changes, outcome: outcomeOf(off, on, changes) };
 }
 
 /** The reply to the move's own command, without the checkers' findings. */

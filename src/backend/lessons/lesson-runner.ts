@@ -13,7 +13,14 @@ import type { SandboxMoves } from '../steps/sandbox-moves.ts';
 import { ClusterLesson, type ClusterLessonOptions, nodeIdsOf } from './cluster-lesson.ts';
 import { type LessonSource, lessonGroup, lessonNames, lessonSection, readLesson } from './lesson-catalog.ts';
 import { LessonTranscript } from './lesson-transcript.ts';
-import { type LessonEnd, newTiming, performLesson, removeLessonKeys } from './perform-lesson.ts';
+import {
+  type LessonEnd,
+  newTiming,
+  performLesson,
+  removeLessonKeys,
+  sandboxCluster,
+} from './perform-lesson.ts';
+import { type ComparisonListener, rehearseSandbox } from './rehearse-sandbox.ts';
 import { SandboxLesson } from './sandbox-lesson.ts';
 
 export interface LessonRunnerOptions extends ClusterLessonOptions {
@@ -217,14 +224,30 @@ export class LessonRunner {
   }
 
   /** Runs a lesson without a reader, so it does not wait between the steps. */
-  async rehearse(lesson: Lesson, tell: (event: LessonEvent) => void): Promise<LessonEnd> {
+  async rehearse(
+    lesson: Lesson,
+    moves: SandboxMoves | null,
+    tell: (event: LessonEvent) => void,
+    onComparison?: ComparisonListener,
+  ): Promise<LessonEnd> {
     this.#mustMakeSense(lesson);
     await this.#ending;
     const transcript = new LessonTranscript(lesson, this.#options.onChange);
-    const end = await performLesson(lesson, this.#options, (event) => {
+    const report = (event: LessonEvent): void => {
       transcript.add(event);
       tell(event);
-    });
+    };
+    const end =
+      moves === null
+        ? await performLesson(lesson, this.#options, report)
+        : {
+            held: await rehearseSandbox(
+              lesson,
+              { cluster: sandboxCluster(this.#options), moves },
+              report,
+              onComparison,
+            ),
+          };
     transcript.show({ ended: { ...end, why: null } });
     return end;
   }

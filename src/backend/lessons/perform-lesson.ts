@@ -27,7 +27,6 @@ import {
   type LessonEvent,
   type LessonReader,
   runLesson,
-  type Tell,
 } from '../../shared/lessons/run-lesson.ts';
 import { holdsLoadKeys, removeLoadKeys } from '../clients/load-keys.ts';
 import { WriteChecker, type WriteCheckerOptions } from '../clients/write-checker.ts';
@@ -36,7 +35,7 @@ import type { Timing } from '../cluster/timing.ts';
 import type { PanelConsole } from '../console/console.ts';
 import { shownValue } from '../console/console-values.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
-import { awaitSandbox, prepareLesson } from './prepare-lesson.ts';
+import { prepareLesson } from './prepare-lesson.ts';
 
 export const LESSON_PREFIX = 'lesson:';
 const CLEANING_MS_MAX = 10_000;
@@ -78,7 +77,6 @@ export async function performLesson(
   options: PerformLessonOptions,
   tell: (event: LessonEvent) => void | Promise<void>,
 ): Promise<LessonEnd> {
-  if (lesson.sandbox) return performInSandbox(lesson, options, tell);
   mustBeWhole(options.view());
   const timing = newTiming(lesson, options.timing());
   if (timing !== null) await options.setTiming(timing);
@@ -154,16 +152,6 @@ export async function performLesson(
     if (isLed && !lesson.isolated) await writeChecker.removeKeys(CLEANING_MS_MAX * pace()).catch(() => {});
     client.close();
   }
-}
-
-async function performInSandbox(
-  lesson: Lesson,
-  options: PerformLessonOptions,
-  tell: Tell,
-): Promise<LessonEnd> {
-  const cluster = sandboxCluster(options);
-  await awaitSandbox(cluster);
-  return { held: await runLesson(lesson, cluster, tell) };
 }
 
 /** Has no client of its own, so that the logs contain only the lesson's entries. */

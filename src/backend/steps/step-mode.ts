@@ -4,6 +4,7 @@ import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
 import {
   SAFETY_RULES,
+  type SafetyRule,
   type SandboxRule,
   type SandboxRules,
   type StepCommand,
@@ -13,6 +14,7 @@ import {
 import type { Supervisor } from '../cluster/supervisor.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
 import type { Recorder } from '../recorder/recorder.ts';
+import { allowedBy } from './allowed-by.ts';
 import { findDifferingEntries } from './differing-entries.ts';
 import { executeOnMessages, type StepResult, summarized } from './message-commands.ts';
 import type { PendingRequests } from './pending-requests.ts';
@@ -40,6 +42,7 @@ export interface StepModeOptions {
   isSandbox: boolean;
   /** The rules of a sandbox at its start and after a reset. */
   initialRules: SandboxRules;
+  bypassedRules: ReadonlySet<SafetyRule>;
   supervisor: Supervisor;
   recorder: Recorder;
   judge: LiveJudge;
@@ -337,9 +340,10 @@ export class StepMode {
       // The checkers read the nodes' reports when the recorder flushes them.
       recorder.flush();
       judge.flush();
-      const allowedBy = SAFETY_RULES.filter((rule) => this.#turnedOff.has(rule));
-      const found = judge.findings.slice(this.#violations.length);
-      this.#violations = [...this.#violations, ...found.map((finding) => ({ ...finding, allowedBy }))];
+      const found = judge.findings
+        .slice(this.#violations.length)
+        .map((finding) => ({ ...finding, allowedBy: allowedBy(finding.rule, this.#options.bypassedRules) }));
+      this.#violations = [...this.#violations, ...found];
       if (found.length > 0) this.#latest = { ...this.#latest, hasNewViolation: true };
     } else [this.#outcomes, this.#latest] = [[], {}];
     if (this.moves?.isReplaying) return;

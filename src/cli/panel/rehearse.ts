@@ -4,16 +4,19 @@ import { randomInt } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tallyWords } from '../../../engine/analysis/model/lesson-text.ts';
+import type { ComparisonPrompt } from '../../../engine/analysis/model/lesson-view.ts';
 import { excerptOf } from '../../../engine/analysis/playback/trim-recording.ts';
 import { createChildProcessLauncher } from '../../../engine/cluster/local/child-process-launcher.ts';
 import { wallClockMs } from '../../../engine/cluster/local/wall-clock.ts';
 import type { ClusterEngine } from '../../../engine/protocol/control/engine-profile.ts';
+import type { HeldMessage } from '../../../engine/protocol/control/stepping.ts';
 import { VERSION } from '../../../engine/protocol/control/version.ts';
 import { lessonRefusal } from '../../backend/cluster/unsupported.ts';
 import { lessonGroup, lessonNames, readLesson } from '../../backend/lessons/lesson-files.ts';
 import { createPanelHost } from '../../backend/local-backend.ts';
 import { readText } from '../../backend/read-lines.ts';
 import { counted } from '../../shared/console/counted.ts';
+import { changeRow } from '../../shared/lessons/change-row.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';
 import { repliedLines } from '../../shared/lessons/replied-lines.ts';
@@ -181,7 +184,7 @@ async function takeLesson(
   try {
     await host.started;
     const paced = { ...lesson, pace: flags.pace ?? lesson.pace };
-    const { held, tally } = await host.rehearse(paced, (event) => {
+    const onEvent = (event: LessonEvent): void => {
       startedAt ||= beginOf(event) - AROUND_MS;
       if (event.type === 'expected' && event.outcome.held) note(times, event);
       // An answer belongs to an earlier step.
@@ -190,6 +193,11 @@ async function takeLesson(
       }
       if (flags.json) printJson({ lesson: name, event: event.type, ...event, type: undefined });
       else if (!isQuiet) printLine(eventText(event));
+    };
+    const { held, tally } = await host.rehearse(paced, onEvent, (comparison) => {
+      const { rule, moves, difference } = comparison;
+      if (flags.json) printJson({ lesson: name, event: 'comparison', rule, moves, difference });
+      else if (!isQuiet) printLine(comparisonText(comparison));
     });
     if (isQuiet && !held && !flags.json) for (const event of lastStep) printLine(eventText(event));
     if (tally && flags.json) printJson({ lesson: name, event: 'tally', ...tally });
@@ -251,6 +259,25 @@ function eventText(event: LessonEvent): string {
       return `  ${pc.red('✗')} ${text}: ${when}, ${instead}`;
     }
   }
+}
+
+function comparisonText({ rule, moves, difference }: ComparisonPrompt): string {
+  const rerun = `\nThe solution ran again with the rule ${rule} on.`;
+  if (difference === null) return `${rerun} Every move had the same result.`;
+  const { move, line, changes, outcome } = difference;
+  const rows = changes.map((change) => changeRow(change, messagesText));
+  return [
+    `${rerun} The rule made the difference at move ${move} of ${moves.length}, "${line}".`,
+    ...(outcome === null ? [] : [outcome.on.text]),
+    ...rows.map(([name, off, on]) => `${name}\n    rule off: ${off}\n    rule on:  ${on}`),
+  ].join('\n  ');
+}
+
+function messagesText(messages: readonly HeldMessage[]): string {
+  const texts = messages.map(({ from, to, type, fields }) =>
+    [`n${from} → n${to}`, type, ...Object.entries(fields).map((field) => field.join('='))].join(' '),
+  );
+  return texts.join('; ') || 'none';
 }
 
 function printSpread(name: string, times: Times, { json }: RehearseFlags): void {

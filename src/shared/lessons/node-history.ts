@@ -7,7 +7,7 @@ import type { NodeId } from '../../../engine/raft/types.ts';
 export class NodeHistory {
   /** Who leads, or led last. Null before the first leader. */
   leader: NodeId | null = null;
-  /** Who led before that. */
+  /** The leader before `leader`. If there was none, it is `leader` itself while no node leads. */
   former: NodeId | null = null;
   /** Without one that was added, the highest id. */
   newest: NodeId | null = null;
@@ -20,8 +20,10 @@ export class NodeHistory {
   }
 
   observe(view: ClusterView): void {
-    const leader = leaderOf(view)?.process.nodeId ?? this.leader;
-    if (leader !== this.leader) [this.former, this.leader] = [this.leader, leader];
+    const leader = leaderOf(view)?.process.nodeId;
+    if (leader === undefined) this.former ??= this.leader;
+    else if (leader !== this.leader) [this.former, this.leader] = [this.leader, leader];
+    else if (leader === this.former) this.former = null;
     const nodeIds = view.nodes.map(({ process }) => process.nodeId);
     this.newest = nodeIds.findLast((id) => !this.#nodeIds.includes(id)) ?? this.newest;
     this.#nodeIds = nodeIds;

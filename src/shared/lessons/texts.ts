@@ -24,7 +24,7 @@ const nodes = (ids: readonly number[]) =>
 export const NAMES: Readonly<Record<string, Name>> = {
   leader: { means: 'the current leader', value: ({ view }) => nodes(leadersOf(view)) },
   former: {
-    means: 'the previous leader',
+    means: 'the leader before the latest one, or the only leader so far once it no longer leads',
     value: ({ former }) => (former === null ? 'nobody' : `n${former}`),
   },
   term: { means: 'the highest term', value: ({ view }) => count(highestTerm(view)) },

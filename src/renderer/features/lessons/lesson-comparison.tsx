@@ -1,18 +1,11 @@
 // The moves of a solved challenge with the rule on, and the move at which the two runs differ.
-import type { ComparisonPrompt, StateChange } from '../../../../engine/analysis/model/lesson-view.ts';
+
+import type { ComparisonPrompt } from '../../../../engine/analysis/model/lesson-view.ts';
 import type { HeldMessage } from '../../../../engine/protocol/control/stepping.ts';
-import { nodeName } from '../../model/text/appearance.ts';
+import { changeRow } from '../../../shared/lessons/change-row.ts';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { Part } from './lesson-part.tsx';
-
-const VALUE_NAMES = {
-  process: 'state',
-  role: 'role',
-  term: 'term',
-  commitIndex: 'commit index',
-  syncedIndex: 'last fsynced index',
-} as const;
 
 export function Comparison({ prompt: { rule, solvedBy, moves, difference } }: { prompt: ComparisonPrompt }) {
   const { label, source } = RULE_TEXTS[rule];
@@ -51,41 +44,20 @@ export function Comparison({ prompt: { rule, solvedBy, moves, difference } }: { 
           </tr>
         </thead>
         <tbody>
-          {changes.map(rowOf).map(([name, off, on], position) => (
-            // biome-ignore lint/suspicious/noArrayIndexKey: the list is replaced as a whole
-            <tr key={position}>
-              <th scope="row">{name}</th>
-              <td>{off}</td>
-              <td>{on}</td>
-            </tr>
-          ))}
+          {changes
+            .map((change) => changeRow(change, messagesText))
+            .map(([name, off, on], position) => (
+              // biome-ignore lint/suspicious/noArrayIndexKey: the list is replaced as a whole
+              <tr key={position}>
+                <th scope="row">{name}</th>
+                <td>{off}</td>
+                <td>{on}</td>
+              </tr>
+            ))}
         </tbody>
       </table>
     </>
   );
-}
-
-function rowOf(change: StateChange): [name: string, off: string, on: string] {
-  const row = <T,>(name: string, { off, on }: { off: T; on: T }, text: (value: T) => string) =>
-    [name, text(off), text(on)] satisfies [string, string, string];
-  switch (change.kind) {
-    case 'vote':
-      return row(`${nodeName(change.nodeId)} voted for`, change, (id) =>
-        id === null ? 'no node' : nodeName(id),
-      );
-    case 'log':
-      return row(
-        `Terms in the log of ${nodeName(change.nodeId)}`,
-        change,
-        (terms) => terms.join(' ') || 'empty',
-      );
-    case 'messages':
-      return ['Messages', messagesText(change.off, change.on), messagesText(change.on, change.off)];
-    case 'reply':
-      return row(`Reply to ${change.line}`, change, (reply) => reply?.text ?? 'pending');
-    default:
-      return [`${nodeName(change.nodeId)} ${VALUE_NAMES[change.kind]}`, `${change.off}`, `${change.on}`];
-  }
 }
 
 /** Names each message. If the other run has the same kind of message on that link, adds the fields that differ. */

@@ -1,12 +1,10 @@
 // Shows the function that implements a safety rule. The bundler reads its text from the core's source file.
 import { Code2 } from 'lucide-react';
 import { Dialog } from 'radix-ui';
-import type { SAFETY_RULES } from '../../../../engine/protocol/control/stepping.ts';
+import type { SafetyRule } from '../../../../engine/protocol/control/stepping.ts';
 import SOURCE from '../../../../engine/raft/safety-rules.ts?raw';
 import { Button } from '../../components/button.tsx';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
-
-type SafetyRule = (typeof SAFETY_RULES)[number];
 
 const FUNCTIONS: Record<SafetyRule, { name: string; whenOff: string }> = {
   'one-vote': { name: 'mayVoteFor', whenOff: 'the sandbox uses true in place of its result.' },

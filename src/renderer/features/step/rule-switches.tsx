@@ -3,6 +3,8 @@ import { Switch } from 'radix-ui';
 import type { ReactNode } from 'react';
 import {
   EXTENSIONS,
+  initialRules,
+  OPTIMIZATIONS,
   SAFETY_RULES,
   type SandboxRule,
   type SandboxRules,
@@ -12,6 +14,8 @@ import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { useActions, useMode, useView } from '../../store/panel-context.tsx';
 import { RuleSource } from './rule-source.tsx';
 import { useIsInChallenge } from './use-step.ts';
+
+const OTHER_EXTENSIONS = EXTENSIONS.filter((rule) => !OPTIMIZATIONS.some((other) => other === rule));
 
 export function RuleSwitches() {
   const rules = useView(({ step }) => step?.rules ?? null);
@@ -31,7 +35,11 @@ export function RuleSwitches() {
         </RuleSwitch>
       ))}
       <h2 className="mt-1 font-semibold">Extensions</h2>
-      {EXTENSIONS.map((rule) => (
+      {OTHER_EXTENSIONS.map((rule) => (
+        <RuleSwitch key={rule} rule={rule} rules={rules} isLocked={isLocked} />
+      ))}
+      <h2 className="mt-1 font-semibold">Optimizations</h2>
+      {OPTIMIZATIONS.map((rule) => (
         <RuleSwitch key={rule} rule={rule} rules={rules} isLocked={isLocked} />
       ))}
     </ScrollRegion>
@@ -54,7 +62,8 @@ function RuleSwitch({ rule, rules, isLocked, children }: RuleSwitchProps) {
       <Switch.Root
         id={`rule-${rule}`}
         className="switch"
-        checked={rules[rule]}
+        // A recording lacks the switches that were added after it was made.
+        checked={rules[rule] ?? initialRules(true)[rule]}
         disabled={disabled || isLocked}
         onCheckedChange={(isOn) => perform({ type: 'rule', rule, isOn })}
       >

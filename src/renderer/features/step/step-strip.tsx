@@ -145,7 +145,7 @@ function Cause({ allowedBy }: StepView['violations'][number]): string {
   const liars = useView(({ feed }) => listed(liarsIn(episodesIn(feed)).map(nodeName)));
   if (allowedBy.length === 0 && liars !== '')
     return `Earlier, fsync succeeded without writing on ${liars}. Raft relies on fsync.`;
-  if (allowedBy.length === 0) return 'No safety rule was turned off. The cause is unknown.';
+  if (allowedBy.length === 0) return 'No safety rule was bypassed. The cause is unknown.';
   const names = allowedBy.map((rule) => `"${RULE_TEXTS[rule].label}" (${RULE_TEXTS[rule].source})`);
   return `Allowed by turning off ${listed(names)}.`;
 }

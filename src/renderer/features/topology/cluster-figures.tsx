@@ -5,6 +5,7 @@ import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import {
   DEFAULT_RULES,
   EXTENSIONS,
+  OPTIMIZATIONS,
   SAFETY_RULES,
   type SandboxRules,
 } from '../../../../engine/protocol/control/stepping.ts';
@@ -30,9 +31,13 @@ export function ClusterFigures({ view }: { view: ClusterView }) {
 /** Names the switches of a sandbox that differ from their defaults, because a lesson hides the switches. */
 function ChangedRules({ rules }: { rules: SandboxRules | null }) {
   if (rules === null) return null;
+  // A recording that lacks these switches was made with all of them on.
+  const isOptimized = OPTIMIZATIONS.every((rule) => rules[rule] !== false);
+  const grouped: readonly string[] = isOptimized ? OPTIMIZATIONS : [];
   const text = [...SAFETY_RULES, ...EXTENSIONS]
-    .filter((rule) => rules[rule] !== DEFAULT_RULES[rule])
+    .filter((rule) => rules[rule] !== DEFAULT_RULES[rule] && !grouped.includes(rule))
     .map((rule) => `${RULE_TEXTS[rule].label}: ${rules[rule] ? 'on' : 'off'}`)
+    .concat(isOptimized ? ['Optimizations: on'] : [])
     .join(', ');
   return text === '' ? null : (
     <p className="max-w-1/2 truncate font-semibold text-warn" title={text} data-testid="changed-rules">

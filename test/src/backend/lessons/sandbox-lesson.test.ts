@@ -193,6 +193,26 @@ describe('challenges', () => {
     expect(await host.rehearse(lesson, () => {})).toEqual({ held });
   });
 
+  it('compares past a missing fsync without a reader, and continues from the solution', async () => {
+    const { host } = await openSandbox();
+    const lesson = parseLesson(`title: A\nsandbox: paper\nsteps:
+  - goal: Lose an entry.
+    rule: fsync-before-reply
+    solution: [timeout n1, settle, set x 1, power-cut n1, restart n1]
+    expect: n1 has an empty log
+  - expect: $former has an empty log`);
+    const differences: unknown[] = [];
+    const end = await host.rehearse(
+      lesson,
+      () => {},
+      ({ difference }) => differences.push(difference),
+    );
+    expect(end).toEqual({ held: true });
+    expect(differences).toMatchObject([
+      { line: 'restart n1', changes: expect.arrayContaining([{ kind: 'log', nodeId: 1, off: [], on: [1] }]) },
+    ]);
+  });
+
   it.each([
     ['goal: A, expect: pending', 'needs a "solution"'],
     ['goal: A, solution: settle', 'needs "expect"'],

@@ -69,13 +69,30 @@ test('a link reproduces played moves, random damage, a failed move and an added 
   expect(await receiver.state()).toEqual(await sender.state());
 });
 
+test.each([
+  ['a new sandbox', 'console:execute', { line: 'sandbox' }, 'paper'],
+  ['a version 2 link', 'sandbox:load', { link: linkOf([]) }, 'paper'],
+  ['a version 1 link', 'sandbox:load', { link: VERSION_1 }, true],
+] as const)(
+  '%s keeps its behavior after Reset and Undo, in its link and as a lesson',
+  async (_, channel, argument, kind) => {
+    const { host, view } = await openWindow();
+    await host.call(channel, argument);
+    for (const line of ['sandbox reset', 'timeout n1', 'settle', 'kill n1', 'undo', 'timeout n1'])
+      await host.call('console:execute', { line });
+    expect((await view()).step?.held[0]?.type).toBe(kind === 'paper' ? 'AppendEntries' : 'Heartbeat');
+    expect(await host.call('link:create', undefined)).toContain(`sandbox=${kind === 'paper' ? 2 : 1}.`);
+    expect(await host.call('lesson:draft', undefined)).toContain(`sandbox: ${kind}`);
+  },
+);
+
 test('every truncation of a link is detected', () => {
   for (let length = 0; length < VERSION_1.length; length++)
     expect(() => decodeSandbox(VERSION_1.slice(0, length))).toThrow('truncated or damaged');
 });
 
 test('a link beyond the limits or of another version is rejected', () => {
-  expect(() => decodeSandbox(`2${VERSION_1.slice(1)}`)).toThrow('format version 2');
+  expect(() => decodeSandbox(`3${VERSION_1.slice(1)}`)).toThrow('format version 3');
   expect(() => decodeSandbox(VERSION_1.padEnd(64_001, 'A'))).toThrow('longer than');
   expect(() => decodeSandbox(linkOf([], 99))).toThrow('99 nodes');
   expect(() => decodeSandbox(linkOf(Array(2001).fill('heal')))).toThrow('2001 moves');

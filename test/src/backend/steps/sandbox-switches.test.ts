@@ -49,6 +49,8 @@ const VIOLATIONS: Record<
 
 interface Effect {
   moves: string;
+  /** A last line, which may be rejected. */
+  request?: string;
   observe: (view: ClusterView) => unknown;
   off: unknown;
   on: unknown;
@@ -82,6 +84,31 @@ const EFFECTS: Record<(typeof EXTENSIONS)[number], Effect> = {
     off: '2',
     on: '1',
   },
+  pipelining: {
+    moves: `${N1_LEADS}, set x 1, settle, set x 2`,
+    observe: (view) => raftOf(view, 1)?.progress.find(({ id }) => id === 2)?.nextIndex,
+    off: 2,
+    on: 3,
+  },
+  'heartbeat-messages': {
+    moves: `${N1_LEADS}, timeout n1`,
+    observe: ({ step }) => step?.held[0]?.type,
+    off: 'AppendEntries',
+    on: 'Heartbeat',
+  },
+  forwarding: {
+    moves: `${N1_LEADS}, timeout n1, settle`,
+    request: 'at n2 set x 1',
+    observe: ({ step }) => step?.held.some(({ type }) => type === 'Propose'),
+    off: false,
+    on: true,
+  },
+  'rejection-hints': {
+    moves: `${N1_LEADS}, set x 1, set x 2, set x 3, drop all, restart n1, timeout n1, deliver all, deliver all, deliver all, deliver all`,
+    observe: (view) => raftOf(view, 1)?.progress.find(({ id }) => id === 2)?.nextIndex,
+    off: 3,
+    on: 1,
+  },
 };
 
 it.each(SAFETY_RULES)('a schedule violates safety only while %s is off', async (rule) => {
@@ -95,12 +122,23 @@ it.each(SAFETY_RULES)('a schedule violates safety only while %s is off', async (
   );
 });
 
-it.each(EXTENSIONS)('%s changes the result of a schedule', async (rule) => {
-  const { moves, observe, off, on } = EFFECTS[rule];
+it('does not attribute a violation to rules that played no part in it', async () => {
   const { run, view } = await openSandbox();
+  await run(SAFETY_RULES.map((rule) => `rule ${rule} off`).join(', '));
+  await run(
+    `${N1_LEADS}, set x 1, deliver n1 n2, deliver n2 n1, get x, drop all, kill n1, timeout n3, settle`,
+  );
+  expect((await view()).step?.violations[0]?.allowedBy).toEqual(['election-restriction']);
+});
+
+it.each(EXTENSIONS)('%s changes the result of a schedule', async (rule) => {
+  const { moves, request, observe, off, on } = EFFECTS[rule];
+  const { run, execute, view } = await openSandbox();
   await run(`rule ${rule} off, ${moves}`);
+  if (request) await execute(request);
   expect(observe(await view())).toBe(off);
   await run(`sandbox reset, rule ${rule} on, ${moves}`);
+  if (request) await execute(request);
   expect(observe(await view())).toBe(on);
 });
 

@@ -1,0 +1,43 @@
+// Runs a sandbox lesson without a reader.
+import type { ComparisonPrompt } from '../../../engine/analysis/model/lesson-view.ts';
+import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { type LessonCluster, LessonRun, type Tell } from '../../shared/lessons/run-lesson.ts';
+import { scriptOf } from '../../shared/lessons/script.ts';
+import type { SandboxMoves } from '../steps/sandbox-moves.ts';
+import { repeatWithRule } from './challenge-attempt.ts';
+import { awaitSandbox } from './prepare-lesson.ts';
+
+export type ComparisonListener = (comparison: ComparisonPrompt) => void;
+
+/**
+ * Resolves to true if the lesson reached its end. The solution of each challenge is repeated with its rule on, and the
+ * lesson then continues from the end of the solution.
+ */
+export async function rehearseSandbox(
+  lesson: Lesson,
+  sandbox: { cluster: LessonCluster; moves: SandboxMoves },
+  tell: Tell,
+  onComparison?: ComparisonListener,
+): Promise<boolean> {
+  const { cluster, moves } = sandbox;
+  await awaitSandbox(cluster);
+  const run = new LessonRun(cluster, tell, undefined);
+  let start = moves.mark();
+  for (const instruction of scriptOf(lesson)) {
+    if (instruction.type === 'challenge') start = moves.mark();
+    if (!(await run.perform(instruction))) return false;
+    const rule = lesson.steps[instruction.step - 1]?.challenge?.rule;
+    if (instruction.type !== 'compare' || !rule) continue;
+    const [solved, solution] = [moves.mark(), moves.madeSince(start.position)];
+    const difference = await repeatWithRule({ start, moves: solution }, rule, sandbox);
+    onComparison?.({
+      kind: 'comparison',
+      rule,
+      solvedBy: 'solution',
+      moves: solution.map(({ line }) => line),
+      difference,
+    });
+    await moves.restore(solved);
+  }
+  return true;
+}
