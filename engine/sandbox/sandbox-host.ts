@@ -5,6 +5,7 @@ import type { SandboxRules } from '../protocol/control/stepping.ts';
 import type { NodeVariant } from '../replica/node/node-variant.ts';
 import { type BypassListener, sandboxRaftOptions } from './rules.ts';
 import { type PageCache, sandboxDisk, withCachedEntries } from './sandbox-disk.ts';
+import { previewState } from './state-preview.ts';
 
 interface SandboxHostOptions extends Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime'> {
   onBypass?: BypassListener;
@@ -47,6 +48,7 @@ function sandboxVariant(rules: () => SandboxRules, cache: PageCache, onBypass: B
     raftOptions: (raiseDiverged) => sandboxRaftOptions(rules, raiseDiverged, onBypass),
     wrapDisk: (disk) => sandboxDisk(disk, cache, () => rules()['fsync-before-reply']),
     withCachedEntries: (recovered) => withCachedEntries(recovered, cache),
+    previewState,
     transfersLeadershipOnStop: false,
     advancesTime: false,
     // Two leaders of one term would draw two UIDs.

@@ -100,14 +100,14 @@ test('Slow stretches an election on real nodes, and Step holds each of its messa
     await panel.button('Step').click();
     await expect(health).toContainText('Stepping');
     const { nodeId } = await panel.leader();
-    const request = panel.node(nodeId).getByTestId('request');
+    const request = window.getByTestId('request').last();
     await panel.button(`Write to n${nodeId}`).click();
     await expect(
       window.getByTestId('held-message').filter({ hasText: 'AppendEntries' }).first(),
     ).toBeVisible();
-    await expect(request).toHaveText('x←1: pending');
+    await expect(request).toHaveText(`x←1 waiting for n${nodeId}`);
     await panel.button('Settle').click();
-    await expect(request).toHaveText('x←1: OK');
+    await expect(request).toHaveText(`x←1 OK from n${nodeId}`);
   });
 
   await test.step('the key is readable after the return to real time', async () => {

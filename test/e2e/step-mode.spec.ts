@@ -97,20 +97,20 @@ test('a sandbox elects, writes, reads, undoes and plays without the console', as
   await expect(health).toHaveText('Stepping: 0 messages in flight');
 
   const entry = (nodeId: number) => window.getByTestId(`log-${nodeId}`).getByRole('button');
-  const request = (nodeId: number) => panel.node(nodeId).getByTestId('request');
+  const request = window.getByTestId('request').last();
   await panel.button('Write to n1').press('Enter');
-  await expect(request(1)).toHaveText('x←1: pending');
+  await expect(request).toHaveText('x←1 waiting for n1');
   await expect(entry(1)).toHaveAccessibleName('n1, entry 1: term 1, x←1, not known to be committed');
   await expect(window.getByTestId('log-2')).toContainText('matchIndex 0');
   expect(await panel.barriers()).toEqual([]);
   await panel.button('Settle').click();
-  await expect(request(1)).toHaveText('x←1: OK');
+  await expect(request).toHaveText('x←1 OK from n1');
   await expect(entry(1)).toHaveAttribute('data-committed', 'true');
   await expect(window.getByTestId('log-2')).toContainText('matchIndex 1, nextIndex 2');
 
   await window.keyboard.press('Control+z');
   await expect(entry(2)).toHaveCount(0);
-  await expect(request(1)).toHaveText('x←1: pending');
+  await expect(request).toHaveText('x←1 waiting for n1');
   await window.keyboard.press('Control+Shift+z');
   await expect(entry(2)).toHaveCount(1);
   await panel.button('Undo').click();
@@ -119,17 +119,17 @@ test('a sandbox elects, writes, reads, undoes and plays without the console', as
   await expect(entry(2)).toHaveCount(1);
 
   await panel.button('Read from n1').click();
-  await expect(request(1)).toHaveText('Read x: pending');
+  await expect(request).toHaveText('Read x waiting for n1');
   await panel.button('Play').click();
-  await expect(request(1)).toHaveText('Read x: "1"');
+  await expect(request).toHaveText('Read x "1" from n1');
   await panel.button('Pause').click();
   await expect(panel.button('Save as lesson')).toBeEnabled();
 
   await window.getByRole('switch', { name: 'Confirm leadership on reads' }).click();
   await panel.button('Write to n1').click();
-  await expect(request(1)).toHaveText('x←2: pending');
+  await expect(request).toHaveText('x←2 waiting for n1');
   await panel.button('Read from n1').click();
-  await expect(request(1)).toHaveText('Read x: "1"');
+  await expect(request).toHaveText('Read x "1" from n1');
 
   await panel.button('Source of One vote per term').click();
   await expect(window.getByRole('dialog').locator('pre')).toHaveText(/^function mayVoteFor\(.*\}$/s);

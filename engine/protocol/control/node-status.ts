@@ -167,12 +167,17 @@ export interface ProcessStatus {
   dataDir: string;
 }
 
+/** The first few keys in byte order, with their values. Long keys and values are shortened. */
+export type StatePreview = readonly (readonly [key: string, value: string])[];
+
 export interface KeyspaceStatus {
   keys: number;
   /** The total size of keys and values. */
   bytes: number;
   /** Index of the last entry that changed a key. */
   revision: number;
+  /** Present only in a sandbox. */
+  preview?: StatePreview;
 }
 
 /** A cluster member, as currently known to this node. */

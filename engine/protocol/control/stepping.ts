@@ -1,6 +1,7 @@
 // Step mode, in which Raft time is stopped and every peer message is held until the user decides, and the rules that a
 // sandbox can turn off. Plain data.
 import type { MessageType, NodeId } from '../../raft/types.ts';
+import type { KeyspaceStatus } from './node-status.ts';
 
 export const SAFETY_RULES = [
   'one-vote',
@@ -122,6 +123,8 @@ export interface StepLog {
   nodeId: NodeId;
   /** The last index that a snapshot has replaced, or 0. */
   snapshotIndex: number;
+  /** The state machine at `snapshotIndex`, if a node has reported it. */
+  snapshotState?: KeyspaceStatus;
   entries: readonly StepEntry[];
 }
 
@@ -157,6 +160,23 @@ export interface FinishedRequest {
   text: string;
 }
 
+export type RequestResult =
+  /** `lost`: the connection closed before a reply arrived. */
+  | { kind: 'pending' | 'lost' }
+  | { kind: 'ok' | 'error'; text: string }
+  | { kind: 'redirect'; leaderId: NodeId | null };
+
+/** A console line that the client has sent to a node. */
+export interface ClientRequest {
+  /** Increases in the order of sending. */
+  number: number;
+  nodeId: NodeId;
+  line: string;
+  /** The identity by which the state machine recognizes a repeated write (§8). */
+  identity?: { clientId: number; serial: number };
+  result: RequestResult;
+}
+
 export interface StepView {
   /** Oldest first. */
   held: readonly HeldMessage[];
@@ -174,6 +194,8 @@ export interface StepView {
   pending: readonly string[];
   /** The latest results of requests that were pending, oldest first. Absent if there are none. */
   finished?: readonly FinishedRequest[];
+  /** The pending requests and the latest finished ones. The request that was sent or finished last is at the end. */
+  requests?: readonly ClientRequest[];
   /** Present only in a sandbox. */
   moves?: MovesView;
   /** Null outside a sandbox. */

@@ -1,6 +1,8 @@
 // The behavior in which a node may differ from a production node. Only engine/sandbox defines another variant: no setting,
 // flag or request selects one.
+import type { StatePreview } from '../../protocol/control/node-status.ts';
 import type { RaftOptions } from '../../raft/options.ts';
+import type { Keyspace } from '../kv/keyspace.ts';
 import type { Recovered } from '../storage/types.ts';
 import type { NodeDisk } from './node-disk.ts';
 
@@ -10,6 +12,8 @@ export interface NodeVariant {
   wrapDisk(disk: NodeDisk): NodeDisk;
   /** Adds the entries that `wrapDisk` restores from a simulated page cache. */
   withCachedEntries?(recovered: Recovered): Recovered;
+  /** Returns the values to include in the node's status. A production node reports none. */
+  previewState?(keyspace: Keyspace): StatePreview;
   transfersLeadershipOnStop: boolean;
   /** Whether the leader appends an entry when a key is due to expire. [K8] */
   advancesTime: boolean;

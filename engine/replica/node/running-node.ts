@@ -93,6 +93,7 @@ export class RunningNode {
   readonly #host: NodeHost;
   readonly #platform: NodePlatform;
   readonly #variant: NodeVariant;
+  readonly #keyspace: Keyspace;
   readonly #disk: NodeDisk;
   readonly #replica: Replica;
   readonly #raft: Raft;
@@ -109,6 +110,7 @@ export class RunningNode {
     this.#host = host;
     this.#platform = platform;
     this.#variant = variant;
+    this.#keyspace = keyspace;
     this.#disk = disk;
     const { recovered, store, snapshots } = disk;
     const isTold =
@@ -258,10 +260,12 @@ export class RunningNode {
 
   status(): NodeStatus {
     const status = this.#replica.status();
+    const preview = this.#variant.previewState?.(this.#keyspace);
     const injectedDamage = this.#disk.injectedDamage();
     const injectedPlaces = this.#disk.injectedPlaces();
     return {
       ...status,
+      ...(preview && { keyspace: { ...status.keyspace, preview } }),
       ...(injectedDamage && { injectedDamage }),
       ...(Object.keys(injectedPlaces).length > 0 && { injectedPlaces }),
     };

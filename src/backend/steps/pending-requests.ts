@@ -4,13 +4,18 @@ import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts
 import type { Dial } from '../../../engine/client/dial.ts';
 import { sleep } from '../../../engine/client/timer.ts';
 import type { ClusterHost } from '../../../engine/cluster/local/cluster-host.ts';
-import type { FinishedRequest } from '../../../engine/protocol/control/stepping.ts';
+import type {
+  ClientRequest,
+  FinishedRequest,
+  RequestResult,
+} from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import { errorReply } from '../console/replies.ts';
 import { StepConnection } from './step-connection.ts';
 
 const PENDING_MAX = 32;
+const RECENT_RESULTS_MAX = 3;
 const SHOWN_CHARS_MAX = 100;
 /** The view is sent and recorded after every move, so it has only the start of a long result. */
 const RESULT_CHARS_MAX = 1000;
@@ -51,6 +56,7 @@ export class PendingRequests {
   readonly #open = new Set<Request>();
   #sent = 0;
   #results: readonly Result[] = [];
+  #recent: readonly ClientRequest[] = [];
 
   constructor(options: PendingRequestsOptions) {
     this.#options = options;
@@ -71,11 +77,20 @@ export class PendingRequests {
     return this.#results.map(({ shown }) => shown);
   }
 
-  /** Sends a request on a connection of its own. `flush` then waits until the node has read it. */
+  /** See `StepView.requests`. */
+  get recent(): readonly ClientRequest[] {
+    return this.#recent;
+  }
+
+  /**
+   * Sends a request on a connection of its own. `flush` then waits until the node has read it.
+   * `listsRejection`: `recent` keeps the request even if it fails immediately, which makes it a move in a sandbox.
+   */
   async send(
     nodeId: NodeId,
     line: string,
     execute: (connection: StepConnection) => Promise<ConsoleReply>,
+    listsRejection = false,
   ): Promise<Request> {
     if (this.#open.size >= PENDING_MAX)
       throw new Error(`${PENDING_MAX} requests are already pending. Run "settle" to let them finish.`);
@@ -92,16 +107,22 @@ export class PendingRequests {
     const text = line.length > SHOWN_CHARS_MAX ? `${line.slice(0, SHOWN_CHARS_MAX)}…` : line;
     const request: Request = { text: text.trim(), connection, id: null, reply: null };
     this.#open.add(request);
-    void execute(connection)
-      .catch(errorReply)
-      .then((reply) => {
-        request.reply = reply;
-        const isCanceled = !this.#open.delete(request);
-        connection.close();
-        if (request.id === null) return;
-        if (!isCanceled) this.#remember(request.id, request.text, reply);
-        this.#options.onResult(request.id, reply);
-      });
+    const replied = execute(connection);
+    const listed = this.#list(request);
+    void replied.catch(errorReply).then((reply) => {
+      request.reply = reply;
+      const isCanceled = !this.#open.delete(request);
+      this.#recent = this.#recent.filter((each) => each !== listed);
+      if (!isCanceled && (reply.ok || request.id !== null || listsRejection))
+        this.#listResult(
+          listed,
+          connection.interruption ?? { kind: reply.ok ? 'ok' : 'error', text: textOf(reply) },
+        );
+      connection.close();
+      if (request.id === null) return;
+      if (!isCanceled) this.#remember(request.id, request.text, reply);
+      this.#options.onResult(request.id, reply);
+    });
     return request;
   }
 
@@ -165,19 +186,43 @@ export class PendingRequests {
     for (const { connection } of this.#open) connection.close();
     this.#open.clear();
     this.#results = [];
+    this.#recent = [];
+  }
+
+  #list({ text, connection: { nodeId, identity } }: Request): ClientRequest {
+    const number = Math.max(0, ...this.#recent.map((each) => each.number)) + 1;
+    const listed: ClientRequest = {
+      number,
+      nodeId,
+      line: text,
+      ...(identity && { identity }),
+      result: { kind: 'pending' },
+    };
+    this.#recent = [...this.#recent, listed];
+    return listed;
+  }
+
+  #listResult(request: ClientRequest, result: RequestResult): void {
+    this.#recent = [...this.#recent, { ...request, result }].filter(
+      (each, position, { length }) =>
+        each.result.kind === 'pending' || position >= length - RECENT_RESULTS_MAX,
+    );
   }
 
   #remember(id: number, line: string, reply: ConsoleReply): void {
     const number = (this.#results.at(-1)?.shown.number ?? 0) + 1;
-    const whole = reply.lines.map((each) => each.text).join(' ');
-    const text = whole.length > RESULT_CHARS_MAX ? `${whole.slice(0, RESULT_CHARS_MAX)}…` : whole;
-    const shown = { number, line, ok: reply.ok, text };
+    const shown = { number, line, ok: reply.ok, text: textOf(reply) };
     this.#results = [...this.#results, { id, reply, shown }].slice(-PENDING_MAX);
   }
 
   #processOf(nodeId: NodeId): ClusterView['nodes'][number]['process'] | undefined {
     return this.#options.view().nodes.find(({ process }) => process.nodeId === nodeId)?.process;
   }
+}
+
+function textOf({ lines }: ConsoleReply): string {
+  const whole = lines.map(({ text }) => text).join(' ');
+  return whole.length > RESULT_CHARS_MAX ? `${whole.slice(0, RESULT_CHARS_MAX)}…` : whole;
 }
 
 /** A failure is ignored here, because the request itself then fails with the reason. */

@@ -294,5 +294,5 @@ function stateOf({ nodes, step }: ClusterView): string {
     const { role, currentTerm, lastIndex, commitIndex } = status?.raft ?? {};
     return [process.state, process.pid, role, currentTerm, lastIndex, commitIndex, disk, links];
   });
-  return JSON.stringify([states, step?.held, step?.pending, step?.violations]);
+  return JSON.stringify([states, step?.held, step?.pending, step?.requests, step?.violations]);
 }

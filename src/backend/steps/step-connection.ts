@@ -5,6 +5,7 @@ import type { Receipt, Settled } from '../../../engine/client/call.ts';
 import { ClientError, type ClientErrorDetails } from '../../../engine/client/client-error.ts';
 import type { Dial } from '../../../engine/client/dial.ts';
 import { NodeLink } from '../../../engine/client/node-link.ts';
+import type { ClientRequest, RequestResult } from '../../../engine/protocol/control/stepping.ts';
 import {
   type ClientCommand,
   encodeRequest,
@@ -24,8 +25,12 @@ const LINK_OPTIONS = {
   route: (address: string) => address,
 };
 
+const SERIAL_NUMBER = 1;
+
 export class StepConnection implements KeyClient {
   readonly nodeId: NodeId;
+  /** Set once the node has redirected a request, or the connection has closed before a reply. */
+  interruption: RequestResult | null = null;
   readonly #link: NodeLink;
   readonly #onSend: () => void;
   /** Resolves when the connection is open or has failed. */
@@ -82,6 +87,10 @@ export class StepConnection implements KeyClient {
     this.#identity = { line, writes: 0 };
   }
 
+  get identity(): ClientRequest['identity'] {
+    return this.#identity === null ? undefined : { clientId: this.#identity.line, serial: SERIAL_NUMBER };
+  }
+
   /** Whether the node has yet to reply to something that was sent. */
   get isAwaitingReply(): boolean {
     return this.#link.awaitingCount > 0;
@@ -101,7 +110,7 @@ export class StepConnection implements KeyClient {
     if (this.#identity === null) return {};
     const line = String(this.#identity.line).padStart(8, '0');
     const write = String(this.#identity.writes++).padStart(12, '0');
-    return { client: `${line}-0000-4000-8000-${write}`, seq: 1 };
+    return { client: `${line}-0000-4000-8000-${write}`, seq: SERIAL_NUMBER };
   }
 
   #wakeWaiters(): void {
@@ -125,18 +134,22 @@ export class StepConnection implements KeyClient {
             session: null,
           }),
         );
-      const lost = (wasSent: boolean): void =>
+      const lost = (wasSent: boolean): void => {
+        this.interruption = { kind: 'lost' };
         fail(`the connection to n${nodeId} was closed before the reply arrived`, {
           code: 'UNAVAILABLE',
           outcome: wasSent && isWrite ? 'unknown' : 'definite',
         });
+      };
       const answered = (reply: Reply): void => {
         if (reply.status === 'ok') {
           const { index, term } = reply;
           const receipt: Receipt = { node, nodeId, index, term, attempts: 1, elapsedMs: elapsedMs() };
           resolve({ reply, receipt });
         } else if (reply.status === 'redirect') {
-          const message = `n${nodeId} is not the leader and could not forward the request`;
+          const { leaderId } = reply;
+          this.interruption = { kind: 'redirect', leaderId };
+          const message = `n${nodeId} is not the leader and ${leaderId === null ? 'knows no leader' : `redirected the client to n${leaderId}`}`;
           fail(message, { code: 'UNAVAILABLE', outcome: 'definite' });
         } else fail(reply.message, reply);
       };

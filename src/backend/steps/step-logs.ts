@@ -2,7 +2,7 @@
 import type { NodeView } from '../../../engine/analysis/model/cluster-view.ts';
 import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import type { EntryView } from '../../../engine/protocol/control/entry-view.ts';
-import type { RaftStatus } from '../../../engine/protocol/control/node-status.ts';
+import type { KeyspaceStatus, RaftStatus } from '../../../engine/protocol/control/node-status.ts';
 import type { StepLog } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
@@ -21,13 +21,15 @@ export class StepLogs {
   readonly #seen = new Map<NodeId, string>();
   /** The synced index at the last refresh. The status that a node sends as it loses power can overstate it. */
   readonly #synced = new Map<NodeId, number>();
+  /** The state in each snapshot, by `nodeId index`. While all safety rules hold, the index alone is also a key. */
+  readonly #snapshots = new Map<string | number, KeyspaceStatus>();
 
   constructor(supervisor: Pick<Supervisor, 'readEntries'>) {
     this.#supervisor = supervisor;
   }
 
   clear(): void {
-    for (const map of [this.#shared, this.#own, this.#seen, this.#synced]) map.clear();
+    for (const map of [this.#shared, this.#own, this.#seen, this.#synced, this.#snapshots]) map.clear();
   }
 
   /** Reads the commands of new entries. `mayDiffer`: entries with the same index and term can have different commands. */
@@ -36,6 +38,12 @@ export class StepLogs {
       if (process.state !== 'running' || status === null) continue;
       const { nodeId, pid } = process;
       this.#synced.set(nodeId, status.disk.syncedIndex);
+      const { lastApplied, lastIncludedIndex } = status.raft;
+      if (lastApplied > 0 && lastApplied === lastIncludedIndex) {
+        this.#snapshots.set(`${nodeId} ${lastApplied}`, status.keyspace);
+        if (mayDiffer) this.#snapshots.delete(lastApplied);
+        else this.#snapshots.set(lastApplied, status.keyspace);
+      }
       const state = `${pid} ${status.raft.lastIndex} ${status.raft.logTerms}`;
       if (this.#seen.get(nodeId) === state) continue;
       this.#seen.set(nodeId, state);
@@ -63,10 +71,14 @@ export class StepLogs {
           this.#own.get(`${nodeId} ${keyOf(entry)}`) ?? this.#shared.get(keyOf(entry)) ?? UNKNOWN_COMMAND,
         isSynced: entry.index <= known.disk.syncedIndex,
       }));
+      const snapshotIndex = known.raft.firstIndex - 1;
+      const snapshotState =
+        this.#snapshots.get(`${nodeId} ${snapshotIndex}`) ?? this.#snapshots.get(snapshotIndex);
       const hasLostPower = status === null && exit?.code === ExitCode.powerCut;
       return {
         nodeId,
-        snapshotIndex: known.raft.firstIndex - 1,
+        snapshotIndex,
+        ...(snapshotState && { snapshotState }),
         entries: hasLostPower
           ? entries.filter(({ index }) => index <= (this.#synced.get(nodeId) ?? 0))
           : entries,

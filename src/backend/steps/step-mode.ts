@@ -106,6 +106,7 @@ export class StepMode {
       ...(this.#isMoving && { isMoving: true }),
       ...(isSandbox && { logs: this.#logs.view(recorder.view().nodes) }),
       pending: requests.lines,
+      requests: requests.recent,
       ...(finished.length > 0 && { finished }),
       ...(moves !== null && { moves: moves.view() }),
       rules: isSandbox ? this.#rules : null,

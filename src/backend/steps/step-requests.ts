@@ -49,8 +49,8 @@ export class StepRequests {
     const attempt = { command, line, identity, isRetry: false };
     const logsBefore = lastIndexesOf(view());
     const reply = await this.#attempt(attempt, target, requestId);
-    // A write that was rejected without an entry is not a move, so a replay would not know it.
-    if (isRetriable && (reply.ok || lastIndexesOf(view()) !== logsBefore)) {
+    // A replay would not know a write that is not a move.
+    if (isRetriable && (reply.ok || this.#listsRejections() || lastIndexesOf(view()) !== logsBefore)) {
       this.#lastWrite = attempt;
       this.#writeCount += 1;
     }
@@ -73,6 +73,12 @@ export class StepRequests {
     this.#writeCount = 0;
   }
 
+  /** A sandbox that forwards requests does not count a rejection as a move, and its links and lessons depend on that. */
+  #listsRejections(): boolean {
+    const { steps } = this.#options;
+    return steps.moves === null || !steps.rules().forwarding;
+  }
+
   async #attempt(
     { command, line, identity, isRetry }: Attempt,
     target: NodeTarget | null,
@@ -81,10 +87,15 @@ export class StepRequests {
     const { steps, requests, view, observe } = this.#options;
     const request = await steps.inTurn(() => {
       const nodeId = target === null ? defaultNode(view(), command) : nodeOf(view(), target);
-      return requests.send(nodeId, line, (connection) => {
-        if (identity !== null) connection.identifyWrites(identity);
-        return keyReply(observe(connection, isRetry), command, { view });
-      });
+      return requests.send(
+        nodeId,
+        line,
+        (connection) => {
+          if (identity !== null) connection.identifyWrites(identity);
+          return keyReply(observe(connection, isRetry), command, { view });
+        },
+        this.#listsRejections(),
+      );
     });
     return requests.replyTo(request, requestId);
   }

@@ -3,6 +3,7 @@ import type { ClusterView } from '../../../../engine/analysis/model/cluster-view
 import { leaderOf } from '../../../../engine/analysis/model/leader.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { nodeName } from '../../model/text/appearance.ts';
+import { stateText } from '../../model/text/state-text.ts';
 import { type RiskKind, riskAt, riskText } from './durability.ts';
 import { type Logs, termAt } from './node-logs.ts';
 
@@ -28,6 +29,8 @@ export interface LargeRow {
   isDown: boolean;
   /** The last index that is only in the snapshot, or 0. */
   compactedIndex: number;
+  /** The values in the snapshot, or null if they are unknown. */
+  snapshotValues: string | null;
   cells: readonly LargeCell[];
   /** What the leader with the highest term knows about this node. */
   progress: { matchIndex: number; nextIndex: number } | undefined;
@@ -48,7 +51,7 @@ export function largeRowsOf(view: ClusterView, logs: Logs): LargeRows {
   const rows = view.nodes.map(({ process: { nodeId }, status, lastWords }): LargeRow => {
     const log = logs.nodes.find((each) => each.nodeId === nodeId);
     const commitIndex = (status ?? lastWords)?.raft.commitIndex ?? 0;
-    const entries = view.step?.logs?.find((each) => each.nodeId === nodeId)?.entries ?? [];
+    const { entries = [], snapshotState } = view.step?.logs?.find((each) => each.nodeId === nodeId) ?? {};
     const cells: LargeCell[] = [];
     for (let index = Math.max(firstIndex, log?.firstIndex ?? 1); log && index <= log.lastIndex; index++) {
       const entry = entries.find((each) => each.index === index);
@@ -71,6 +74,7 @@ export function largeRowsOf(view: ClusterView, logs: Logs): LargeRows {
       isLeader,
       isDown: log?.isDead ?? status === null,
       compactedIndex: (log?.firstIndex ?? 1) - 1,
+      snapshotValues: stateText(snapshotState),
       cells,
       progress: nodeId === leader?.nodeId ? undefined : leader?.raft.progress.find(({ id }) => id === nodeId),
     };

@@ -65,6 +65,7 @@ interface RowProps {
 
 function Row({ row, indexes, onChoose }: RowProps) {
   const { nodeId, isLeader, isDown, compactedIndex, cells, progress } = row;
+  const values = row.snapshotValues === null ? '' : `: ${row.snapshotValues}`;
   const [first = 1] = indexes;
   // The first grid column holds the name.
   const columnOf = (index: number): number => index - first + 2;
@@ -79,9 +80,12 @@ function Row({ row, indexes, onChoose }: RowProps) {
         <span
           className="large-snapshot"
           style={{ gridColumn: `2 / ${columnOf(compactedIndex) + 1}` }}
-          title={`A snapshot has replaced the entries up to index ${compactedIndex}`}
+          title={`A snapshot has replaced the entries up to index ${compactedIndex}${values}`}
         >
-          <span className="truncate">Snapshot to {compactedIndex}</span>
+          <span className="truncate">
+            Snapshot to {compactedIndex}
+            {values}
+          </span>
         </span>
       )}
       {cells.map(({ index, term, command, isCommitted, risk, description }) => (

@@ -1,20 +1,19 @@
-// The reads and writes of step mode, as the cards of the nodes send and show them.
-import type { StepView } from '../../../../engine/protocol/control/stepping.ts';
+// The reads and writes of step mode, as the nodes' cards send them and the client's card shows them.
+import type { ClientRequest, StepView } from '../../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { parseConsoleLine } from '../../../shared/console/grammar.ts';
+import { nodeName } from '../../model/text/appearance.ts';
 
 export type RequestKind = 'write' | 'read' | 'retry';
 
-export interface ShownRequest {
+interface ShownRequest {
   line: string;
   state: 'pending' | 'ok' | 'failed';
   reply: string;
 }
 
-type Requests = Pick<StepView, 'pending' | 'finished'>;
-
-const RESULTS_SHOWN_MAX = 3;
+type Requests = Pick<StepView, 'pending' | 'finished' | 'requests'>;
 
 function commandOf(line: string): ConsoleCommand | null {
   const parsed = parseConsoleLine(line);
@@ -31,11 +30,15 @@ function operationOf(line: string) {
 }
 
 /** Returns the console line of a card's button. A write uses a number above those of the recent writes. */
-export function requestLine(kind: RequestKind, nodeId: NodeId, { pending, finished = [] }: Requests): string {
+export function requestLine(
+  kind: RequestKind,
+  nodeId: NodeId,
+  { requests = [], finished = [] }: Requests,
+): string {
   if (kind === 'read') return `at n${nodeId} get x`;
   if (kind === 'retry') return `retry n${nodeId}`;
-  const values = [...pending, ...finished.map(({ line }) => line)]
-    .map(operationOf)
+  const values = [...requests, ...finished]
+    .map(({ line }) => operationOf(line))
     .map((operation) => (operation?.command === 'set' ? Number(operation.value) : 0))
     .filter((value) => Number.isSafeInteger(value));
   return `at n${nodeId} set x ${Math.max(0, ...values) + 1}`;
@@ -51,25 +54,39 @@ export function requestsOf({ pending, finished = [] }: Requests): ShownRequest[]
   ];
 }
 
-/** Returns the node's latest request. A result disappears after a few newer ones, and an error after the next. */
-export function latestRequestTo(
-  nodeId: NodeId,
-  { pending, finished = [] }: Requests,
-): ShownRequest | undefined {
-  const recent = finished.slice(-RESULTS_SHOWN_MAX).filter((each) => each.ok || each === finished.at(-1));
-  return requestsOf({ pending, finished: recent }).findLast((request) => isAddressedTo(nodeId, request));
-}
-
-function isAddressedTo(nodeId: NodeId, { line }: ShownRequest): boolean {
-  // A pending retry is listed with the write that it repeats, as in `retry n2 (incr x)`.
-  if (`${line} `.startsWith(`retry n${nodeId} `)) return true;
-  const command = commandOf(line);
-  return command?.type === 'at' && command.target.kind === 'node' && command.target.nodeId === nodeId;
-}
-
 /** Returns a text such as `x←3: OK` or `Read x: pending`. */
 export function requestText({ line, reply }: ShownRequest): string {
+  return `${requestLabel(line)}: ${reply}`;
+}
+
+/** Returns a request in the notation of the log entries, such as `x←3`. */
+export function requestLabel(line: string): string {
+  // A retry is listed with the write that it repeats, as in `retry n2 (incr x)`.
+  const repeated = /^retry n\d+ \((.*)\)$/s.exec(line)?.[1];
+  if (repeated !== undefined) return `Retry ${requestLabel(repeated)}`;
   const operation = operationOf(line);
-  if (operation?.command === 'set') return `${String(operation.key)}←${String(operation.value)}: ${reply}`;
-  return `${operation?.command === 'get' ? `Read ${String(operation.key)}` : line}: ${reply}`;
+  if (operation?.command === 'set') return `${String(operation.key)}←${String(operation.value)}`;
+  if (operation?.command === 'incr') return `${String(operation.key)}+=${operation.by ?? 1}`;
+  return operation?.command === 'get' ? `Read ${String(operation.key)}` : line.replace(/^at\s+\S+\s+/i, '');
+}
+
+/** A longer reply is shown only as a tooltip. */
+const REPLY_CHARS_MAX = 16;
+
+export function resultText({ nodeId, result }: ClientRequest): string {
+  const name = nodeName(nodeId);
+  switch (result.kind) {
+    case 'pending':
+      return `waiting for ${name}`;
+    case 'lost':
+      return `no reply from ${name}`;
+    case 'redirect':
+      return result.leaderId === null
+        ? `${name} knows no leader`
+        : `${name} redirects to ${nodeName(result.leaderId)}`;
+    case 'error':
+      return `error from ${name}`;
+    case 'ok':
+      return `${result.text.length > REPLY_CHARS_MAX ? 'reply' : result.text} from ${name}`;
+  }
 }

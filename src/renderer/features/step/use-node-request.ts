@@ -1,63 +1,24 @@
-// Sends a read or write to one node in step mode, and follows that node's latest request.
-import { useCallback, useEffect, useMemo, useState } from 'react';
-import type { ClusterView } from '../../../../engine/analysis/model/cluster-view.ts';
+// Sends a read or write to one node in step mode.
+import { useCallback } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { motionEnded } from '../../store/motion-store.ts';
-import { usePanel, useView } from '../../store/panel-context.tsx';
-import { latestRequestTo, type RequestKind, requestLine, type ShownRequest } from './node-requests.ts';
+import { usePanel } from '../../store/panel-context.tsx';
+import { type RequestKind, requestLine } from './node-requests.ts';
 
-interface NodeRequest {
-  latest: ShownRequest | undefined;
-  send: (kind: RequestKind) => void;
-}
-
-/** The view lists only requests that had to wait, so an immediate reply is kept here until the view changes. */
-interface ImmediateReply {
-  request: ShownRequest;
-  moves: number;
-  context: string;
-}
-
-function contextOf({ clusterId, step, nodes }: ClusterView, nodeId: NodeId): string {
-  if (step === undefined) return '';
-  const node = nodes.find(({ process }) => process.nodeId === nodeId);
-  return JSON.stringify([
-    clusterId,
-    node?.process.state,
-    node?.status?.raft.role,
-    step.pending,
-    step.finished,
-  ]);
-}
-
-export function useNodeRequest(nodeId: NodeId): NodeRequest {
+export function useNodeRequest(nodeId: NodeId): (kind: RequestKind) => void {
   const { actions, cluster } = usePanel();
-  const step = useView((view) => view.step);
-  const context = useView((view) => contextOf(view, nodeId));
-  const [immediate, setImmediate] = useState<ImmediateReply | null>(null);
-  const isCurrent = immediate?.context === context && immediate.moves <= (step?.moves?.count ?? 0);
-  useEffect(() => {
-    if (!isCurrent) setImmediate((known) => (known === immediate ? null : known));
-  }, [isCurrent, immediate]);
-  const listed = useMemo(() => step && latestRequestTo(nodeId, step), [step, nodeId]);
-  const request = useCallback(
-    async (kind: RequestKind): Promise<void> => {
+  return useCallback(
+    async (kind) => {
       const before = cluster.store.getState().view?.step;
       if (before === undefined) return;
-      const line = requestLine(kind, nodeId, before);
-      const { ok, isPending, lines } = await actions.execute(line);
-      if (isPending) return;
+      const { ok, lines } = await actions.execute(requestLine(kind, nodeId, before));
+      if (ok) return;
       await motionEnded();
-      const { view } = cluster.store.getState();
-      if (view === null) return;
-      setImmediate({
-        request: { line, state: ok ? 'ok' : 'failed', reply: lines[0]?.text ?? '' },
-        moves: view.step?.moves?.count ?? 0,
-        context: contextOf(view, nodeId),
-      });
+      const after = cluster.store.getState().view?.step;
+      // The client's card omits a request that was not sent, or whose rejection is not a move.
+      if (after?.requests?.at(-1)?.number === before.requests?.at(-1)?.number)
+        actions.notify(`Could not ${kind}`, lines.map(({ text }) => text).join(' '));
     },
     [actions, cluster, nodeId],
   );
-  const send = useCallback((kind: RequestKind) => void request(kind), [request]);
-  return { latest: isCurrent ? immediate.request : listed, send };
 }

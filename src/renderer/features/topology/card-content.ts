@@ -16,6 +16,7 @@ import {
 } from '../../../../engine/protocol/control/process-view.ts';
 import { briefName, isDown } from '../../model/text/appearance.ts';
 import { count, latency, shortCount, UNKNOWN } from '../../model/text/format.ts';
+import { stateText } from '../../model/text/state-text.ts';
 import { badgeOf, catchUpOf, STAGE_WORDS } from './member-text.ts';
 
 export interface Metric {
@@ -37,6 +38,8 @@ export interface CardContent {
   stepMetrics: readonly [Metric, Metric, Metric] | null;
   /** The same for a third-party node, which reports no rates or timings. Otherwise null. */
   stateMetrics: readonly [Metric, Metric, Metric] | null;
+  /** The values in the state machine. Null outside a sandbox. */
+  applied: { text: string; hasValues: boolean } | null;
   /** Why the node is down. Null if it is up, or if the cause is unknown. */
   cause: string | null;
   tally: Tally | null;
@@ -85,6 +88,7 @@ export function cardContent(view: ClusterView, node: NodeView, hasApplies = fals
     cause: isDown(node) && !isThirdParty && view.step === undefined ? causeOf(node.process) : null,
     stepMetrics: view.step === undefined ? null : stepMetricsOf(view, node),
     stateMetrics: isThirdParty ? stateMetricsOf(status, hasApplies) : null,
+    applied: appliedOf(node),
     tally: tallyOf(view, node),
     damage: damageOf(view, node),
     isFollowing: leader !== null && node.status?.raft.leaderId === leader.process.nodeId,
@@ -100,6 +104,14 @@ export function cardContent(view: ClusterView, node: NodeView, hasApplies = fals
     failure: change?.failure ?? null,
     catchUp: isDown(node) ? null : catchUpOf(view, nodeId),
   };
+}
+
+function appliedOf(node: NodeView): CardContent['applied'] {
+  const keyspace = (node.status ?? node.lastWords)?.keyspace;
+  const text = stateText(keyspace);
+  if (text === null) return null;
+  // The state machine is in memory, so a node that is down has none.
+  return isDown(node) ? { text: 'unavailable', hasValues: false } : { text, hasValues: keyspace?.keys !== 0 };
 }
 
 function stepMetricsOf(

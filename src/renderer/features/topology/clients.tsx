@@ -2,7 +2,22 @@
 import { memo } from 'react';
 import type { ClientRoute } from '../../../../engine/analysis/model/cluster-view.ts';
 import type { ClientsPlace } from '../../model/cluster/clients-place.ts';
+import type { LinkPath } from '../../model/cluster/topology-layout.ts';
 import { nodeName } from '../../model/text/appearance.ts';
+
+export function ClientArrow({ start, end }: LinkPath) {
+  return (
+    <div
+      className="clients-arrow"
+      style={{
+        left: start.x,
+        top: start.y,
+        width: Math.hypot(end.x - start.x, end.y - start.y) - 3,
+        rotate: `${Math.atan2(end.y - start.y, end.x - start.x)}rad`,
+      }}
+    />
+  );
+}
 
 export const Clients = memo(function Clients({ route, place }: { route: ClientRoute; place: ClientsPlace }) {
   const { nodeId, isWaiting } = route;
@@ -13,17 +28,7 @@ export const Clients = memo(function Clients({ route, place }: { route: ClientRo
   return (
     <>
       {/* Waiting clients may be trying any node, so they have no arrow. */}
-      {isWaiting ? null : (
-        <div
-          className="clients-arrow"
-          style={{
-            left: start.x,
-            top: start.y,
-            width: Math.hypot(end.x - start.x, end.y - start.y) - 3,
-            rotate: `${Math.atan2(end.y - start.y, end.x - start.x)}rad`,
-          }}
-        />
-      )}
+      {isWaiting ? null : <ClientArrow start={start} end={end} />}
       <div
         role="img"
         className="clients"

@@ -25,7 +25,6 @@ import { CountdownRing } from './countdown-ring.tsx';
 import { NodeBadges } from './node-badges.tsx';
 import { NodeButtons } from './node-buttons.tsx';
 import { useNodeMenu } from './node-menu.tsx';
-import { RequestChip } from './node-step-buttons.tsx';
 
 export interface NodeCardProps {
   node: NodeView;
@@ -33,24 +32,43 @@ export interface NodeCardProps {
   walledPeers: readonly NodeId[];
   center: Point;
   card: CardSize;
+  /** The buttons appear only on hover, focus or touch. */
+  isQuiet: boolean;
 }
 
 const METRIC_COUNTS: Record<Density, number> = { full: 3, compact: 2, small: 2, tiny: 1 };
 
-export function NodeCard({ node, content, walledPeers, center, card }: NodeCardProps) {
+export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: NodeCardProps) {
   const { ui } = usePanel();
   const { process, status } = node;
   const name = nodeName(process.nodeId);
   const selected = useInterface(({ selectedNode }) => selectedNode === process.nodeId);
   const appearance = appearanceOf(node);
   const { word, colour } = APPEARANCE_STYLES[appearance];
-  const request = useNodeRequest(process.nodeId);
-  const menu = useNodeMenu(node, request.send);
+  const menu = useNodeMenu(node, useNodeRequest(process.nodeId));
   const isStepping = content.stepMetrics !== null;
   const isWide = card.width >= LABELED_STEP_CARD_WIDTH_MIN;
   const term = status?.raft.currentTerm ?? null;
   const lastTerm = term ?? node.lastWords?.raft.currentTerm ?? null;
   const isFull = card.density === 'full';
+  const { applied } = content;
+  const sharesRow = applied !== null && (card.density === 'tiny' || !(isQuiet || card.hasStateRow));
+  const body = (
+    <>
+      <Body node={node} content={content} density={card.density} isNarrow={sharesRow && !isWide} />
+      {applied === null ? null : (
+        <p
+          className="node-state"
+          data-testid="node-state"
+          data-values={applied.hasValues}
+          title={`State machine of ${name}: ${applied.text}`}
+        >
+          <span className={sharesRow ? 'sr-only' : undefined}>State</span>{' '}
+          <b className="truncate">{applied.text}</b>
+        </p>
+      )}
+    </>
+  );
   const select = () => ui.setState({ selectedNode: process.nodeId, why: null });
   const selectByBody = ({ target, currentTarget }: MouseEvent): void => {
     // Clicks in the card's menus and dialogs also bubble here, through their portals.
@@ -73,6 +91,7 @@ export function NodeCard({ node, content, walledPeers, center, card }: NodeCardP
         data-stale={content.isStaleLeader}
         data-superseded={content.isSuperseded}
         data-labeled-steps={isStepping && isWide}
+        data-quiet={isQuiet}
         data-density={card.density}
         data-membership={content.membership ?? 'voter'}
         style={{
@@ -104,7 +123,7 @@ export function NodeCard({ node, content, walledPeers, center, card }: NodeCardP
             </span>
           )}
         </header>
-        <Body node={node} content={content} density={card.density} />
+        {sharesRow ? <div className="node-body">{body}</div> : body}
         <NodeButtons
           process={process}
           entries={menu.entries}
@@ -113,13 +132,17 @@ export function NodeCard({ node, content, walledPeers, center, card }: NodeCardP
           hasLabels={isWide}
         />
         <NodeBadges node={node} content={content} walledPeers={walledPeers} />
-        {isStepping ? <RequestChip request={request.latest} /> : null}
       </article>
     </MenuArea>
   );
 }
 
-function Body({ node, content, density }: { node: NodeView; content: CardContent; density: Density }) {
+interface BodyProps extends Pick<NodeCardProps, 'node' | 'content'> {
+  density: Density;
+  isNarrow: boolean;
+}
+
+function Body({ node, content, density, isNarrow }: BodyProps) {
   const { catchUp, metrics, stepMetrics, stateMetrics } = content;
   const { state, exit } = node.process;
   if (state === 'unreachable' && exit !== null) {
@@ -140,7 +163,7 @@ function Body({ node, content, density }: { node: NodeView; content: CardContent
   const [commit] = metrics;
   const shown = (stepMetrics ?? stateMetrics ?? metrics).slice(0, METRIC_COUNTS[density]);
   // A long commit index leaves no room for the full label of the vote.
-  const isTight = density === 'tiny' || (density !== 'full' && commit.value.length > 3);
+  const isTight = isNarrow || density === 'tiny' || (density !== 'full' && commit.value.length > 3);
   return (
     <dl className="node-figures" title={isDown(node) ? exit?.reason : undefined}>
       {shown.map(({ label, value, isBad }) => (

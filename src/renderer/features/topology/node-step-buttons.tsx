@@ -1,10 +1,10 @@
-// The buttons that a node's card has in step mode, and the chip with its latest client request.
+// The buttons that a node's card has in step mode.
 import { Eye, Pencil, Timer } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { Button } from '../../components/button.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
-import { type RequestKind, requestText, type ShownRequest } from '../step/node-requests.ts';
+import type { RequestKind } from '../step/node-requests.ts';
 
 export interface StepAction {
   label: string;
@@ -64,24 +64,5 @@ export function StepButton({ action, hasLabel }: { action: StepAction; hasLabel:
     >
       {hasLabel ? label : icon}
     </Button>
-  );
-}
-
-const TONES = { pending: 'warn', ok: 'info', failed: 'bad' } as const;
-
-export function RequestChip({ request }: { request: ShownRequest | undefined }) {
-  return (
-    <div className="node-request" aria-live="polite">
-      {request === undefined ? null : (
-        <span
-          className="chip"
-          data-testid="request"
-          data-tone={TONES[request.state]}
-          title={requestText(request)}
-        >
-          <span className="truncate">{requestText(request)}</span>
-        </span>
-      )}
-    </div>
   );
 }

@@ -2,10 +2,12 @@
 import { useMemo, useRef } from 'react';
 import type { NodeId } from '../../../../engine/raft/types.ts';
 import { SaveImageButton } from '../../components/save-image.tsx';
+import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { useSize } from '../../components/use-size.ts';
 import { clientRouteOf, placeClients } from '../../model/cluster/clients-place.ts';
 import { linkCondition, linkStates, notableLinks } from '../../model/cluster/links.ts';
 import { partitionSides, withIsolatedTogether } from '../../model/cluster/partition-sides.ts';
+import { layoutWithClient } from '../../model/cluster/step-layout.ts';
 import { layoutTopology, pointAt } from '../../model/cluster/topology-layout.ts';
 import { useIsThirdParty } from '../../store/findings.ts';
 import { useCluster, useMode, useTape } from '../../store/panel-context.tsx';
@@ -13,6 +15,7 @@ import { ElectionSlot } from '../results/election-slot.tsx';
 import { ResultStrip } from '../results/result-strip.tsx';
 import { LabStrip } from '../step/lab-controls.tsx';
 import { StepStrip, ViolationStrip } from '../step/step-strip.tsx';
+import { useIsInChallenge } from '../step/use-step.ts';
 import { AttachedHead } from './attached-head.tsx';
 import { cardContent } from './card-content.ts';
 import { Clients } from './clients.tsx';
@@ -24,6 +27,7 @@ import { NodeCard } from './node-card.tsx';
 import { PartitionWalls } from './partition-walls.tsx';
 import { PastHead } from './past-head.tsx';
 import { PastMessages } from './past-messages.tsx';
+import { StepClient } from './step-client.tsx';
 import { useStageView } from './use-stage-view.ts';
 
 const FAULT_LABEL = { width: 72, height: 24 };
@@ -44,7 +48,20 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
   const allSides = partitionSides(view, links);
   const sides = useStable(isThirdParty ? withIsolatedTogether(allSides) : allSides);
   const isStepping = step !== undefined;
-  const layout = useMemo(() => layoutTopology(ids, size, sides, isStepping), [ids, size, sides, isStepping]);
+  const hasLesson = useOpenLesson() !== null;
+  const isInChallenge = useIsInChallenge();
+  const isQuiet = isStepping && hasLesson && !isInChallenge;
+  // A quiet card shows its values in place of its buttons.
+  const kind = !isStepping ? 'live' : step.logs === undefined || isQuiet ? 'step' : 'state';
+  const requests = step?.requests;
+  const hasClient = requests !== undefined;
+  const { layout, client } = useMemo(
+    () =>
+      hasClient
+        ? layoutWithClient(ids, size, sides, kind)
+        : { layout: layoutTopology(ids, size, sides, kind), client: null },
+    [ids, size, sides, kind, hasClient],
+  );
   const route = useStable(clientRouteOf(view));
   const clients = useMemo(() => route && placeClients(layout, size, route.nodeId), [layout, size, route]);
   const faultLabels = useStable(
@@ -57,6 +74,8 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
       )
       .map(({ path }) => ({ ...pointAt(path, 0.5), ...FAULT_LABEL })),
   );
+  const reserved = useMemo(() => (client ? [...faultLabels, client] : faultLabels), [faultLabels, client]);
+  const stepClient = requests && <StepClient requests={requests} layout={layout} box={client} />;
   const hasHeadline = hasHead && !isPast && isStepping && step.holds === undefined;
   const walledPeers = (id: NodeId) =>
     (isThirdParty && layout.columns.length === 0 ? [] : allSides).filter((side) => !side.includes(id)).flat();
@@ -93,13 +112,14 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
           reserved={clients === null ? [] : [clients.box, clients.arrowBox]}
         />
         {route && clients && <Clients route={route} place={clients} />}
+        {client === null ? null : stepClient}
         {step ? (
           <HeldLabels
             key={view.clusterId}
             held={step.held}
             layout={layout}
             stage={size}
-            reserved={faultLabels}
+            reserved={reserved}
           />
         ) : (
           <>
@@ -118,11 +138,13 @@ export function Topology({ hasHead = true }: { hasHead?: boolean }) {
               walledPeers={walledPeers(nodeId)}
               center={placed.center}
               card={layout.card}
+              isQuiet={isQuiet}
             />
           );
         })}
       </div>
-      <div className="topology-foot">
+      <div className="topology-foot" data-client={hasClient}>
+        {client === null ? stepClient : null}
         <ClusterFigures view={view} />
         <SaveImageButton target={section} subject="stage" />
       </div>

@@ -36,6 +36,8 @@ const BODIES: Record<Tab, ComponentType> = {
 const DEFAULT_SIZE = { id: 'tabs-panel', layout: 'drawer-rows', height: '32%' };
 /** The Disk tab also takes the place of the log strip, so it has its own height. */
 const DISK_SIZE = { id: 'disk-panel', layout: 'disk-rows', height: '54%' };
+/** Two rows of cards keep their buttons at this height. */
+const STEP_STAGE_HEIGHT_MIN = 294;
 
 /** `children` is the stage, which the drawer shrinks or covers. */
 export function Drawer({ children }: { children: ReactNode }) {
@@ -69,7 +71,7 @@ export function Drawer({ children }: { children: ReactNode }) {
         {...(drawer === 'open' && rememberedLayout(size.layout))}
       >
         {drawer === 'maximized' ? null : (
-          <Panel id="topology-panel" minSize={240}>
+          <Panel id="topology-panel" minSize={isSandbox && size === DISK_SIZE ? STEP_STAGE_HEIGHT_MIN : 240}>
             {children}
           </Panel>
         )}

@@ -44,6 +44,7 @@ export type Density = 'full' | 'compact' | 'small' | 'tiny';
 
 export interface CardSize extends Size {
   density: Density;
+  hasStateRow?: true;
 }
 
 /** The horizontal extent of one side of a partition. */
@@ -108,22 +109,38 @@ const STEP_PREFERENCES: typeof PREFERENCES = [
   [TINY, inRing],
 ];
 
-/** Uses the largest cards that fit. `sides` are the groups of a partition, from left to right. */
+const STATE_ROW_HEIGHT = 20;
+
+/** `state` is a step card that has a row for the applied values if there is room. */
+export type CardKind = 'live' | 'step' | 'state';
+
+const PREFERENCES_BY_KIND: Record<CardKind, typeof PREFERENCES> = {
+  live: PREFERENCES,
+  step: STEP_PREFERENCES,
+  state: STEP_PREFERENCES.flatMap(([card, arrange]) => {
+    const taller: CardSize = { ...card, height: card.height + STATE_ROW_HEIGHT, hasStateRow: true };
+    const sizes = card === TINY ? [card] : card === STEP_LARGE ? [taller] : [taller, card];
+    return sizes.map((size) => [size, arrange] as const);
+  }),
+};
+
+/** Uses the largest cards that fit to the right of `inset`. `sides` are the groups of a partition, from left to right. */
 export function layoutTopology(
   ids: readonly NodeId[],
   area: Size,
   sides: readonly (readonly NodeId[])[] = [],
-  isStepping = false,
+  kind: CardKind = 'live',
+  inset = 0,
 ): TopologyLayout {
-  const preferences = isStepping ? STEP_PREFERENCES : PREFERENCES;
+  const preferences = PREFERENCES_BY_KIND[kind];
   for (const card of new Set(sides.length > 1 ? preferences.map(([size]) => size) : [])) {
-    const layout = layoutSides(sides, area, card);
+    const layout = layoutSides(sides, area, card, inset);
     if (layout !== null) return layout;
   }
   const region = {
-    x: area.width / 2,
+    x: (area.width + inset) / 2,
     y: area.height / 2,
-    width: area.width - 2 * MARGIN,
+    width: area.width - inset - 2 * MARGIN,
     height: area.height - 2 * MARGIN,
   };
   const narrowWidth = Math.min(NARROW_CARD_WIDTH_MAX, Math.floor(region.width * NARROW_CARD_SHARE));
@@ -139,18 +156,19 @@ function layoutSides(
   sides: readonly (readonly NodeId[])[],
   area: Size,
   card: CardSize,
+  inset: number,
 ): TopologyLayout | null {
   const isRoomy = card.density === 'full' || card.density === 'compact';
   const wall = isRoomy ? 64 : 34;
   const padding = isRoomy ? 22 : 7;
   const gap = GAPS[card.density].width;
   const needed = sides.map(({ length }) => Math.ceil(length / 2) * (card.width + gap) - gap + 2 * padding);
-  const available = area.width - 2 * MARGIN - wall * (sides.length - 1);
+  const available = area.width - inset - 2 * MARGIN - wall * (sides.length - 1);
   const scale = available / needed.reduce((sum, width) => sum + width);
   if (scale < 1) return null;
   const columns: Column[] = [];
   const groups: PlacedNode[][] = [];
-  let left = MARGIN;
+  let left = inset + MARGIN;
   for (const [position, ids] of sides.entries()) {
     const width = (needed[position] ?? 0) * scale;
     const region = {

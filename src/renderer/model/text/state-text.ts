@@ -1,0 +1,16 @@
+// Formats the keys and values of a sandbox node's state machine or snapshot.
+import type { KeyspaceStatus } from '../../../../engine/protocol/control/node-status.ts';
+import { count } from './format.ts';
+
+/** Returns a text such as `x = 0, y = 9`, or null if the values were not reported. */
+export function stateText(keyspace: KeyspaceStatus | undefined): string | null {
+  if (keyspace?.preview === undefined) return null;
+  const { preview, keys } = keyspace;
+  const pairs = preview.map((pair) => pair.map(quotedIfAmbiguous).join(' = '));
+  const rest = keys > pairs.length ? [`${count(keys - pairs.length)} more`] : [];
+  return [...pairs, ...rest].join(', ') || 'empty';
+}
+
+function quotedIfAmbiguous(text: string): string {
+  return /^[^\s,="]+$/.test(text) ? text : JSON.stringify(text);
+}
