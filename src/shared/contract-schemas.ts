@@ -74,6 +74,8 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
     .optional(),
   'cluster:detach': nothing,
   'sandbox:load': z.strictObject({ link: z.string().max(LINK_CHARACTERS_MAX) }),
+  'sandbox:progress': nothing,
+  'sandbox:cancel': nothing,
   'link:create': nothing,
   command: z.strictObject({ command: commandSchema, permitted }),
   'console:execute': z.strictObject({ line: z.string().max(CONSOLE_LINE_CHARACTERS_MAX), permitted }),

@@ -10,6 +10,7 @@ import type { DiskAnchor, DiskPlace, RecordDetail } from '../../engine/protocol/
 import type { ClusterEngine } from '../../engine/protocol/control/engine-profile.ts';
 import type { EntriesRead } from '../../engine/protocol/control/entry-view.ts';
 import type { RecoveryReport } from '../../engine/protocol/control/recovery-report.ts';
+import type { ReplayProgress } from '../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../engine/raft/types.ts';
 import type { ConsoleCommand } from './console/command.ts';
 import type { DiskView } from './disk-view.ts';
@@ -150,6 +151,10 @@ export interface Calls {
    * keeps its cluster.
    */
   'sandbox:load': [{ link: string }, undefined];
+  /** The progress of the link that is loading, or of the replay after a jump. Null if there is neither. */
+  'sandbox:progress': [undefined, ReplayProgress | null];
+  /** Cancels a pending `sandbox:load`, which then resolves. The window keeps its cluster. */
+  'sandbox:cancel': [undefined, undefined];
   /** The fragment of a link to the open built-in lesson and its stop, or else to the moves of the sandbox. */
   'link:create': [undefined, string];
   /** Performs a command. A rejected command resolves to a failed reply. */

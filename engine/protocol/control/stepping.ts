@@ -136,12 +136,31 @@ export interface PlayedMove {
   atMs: number;
 }
 
+/** An event that a move caused. Moves are counted from 1. */
+export interface MoveMarker {
+  move: number;
+  kind: 'election' | 'commit' | 'violation';
+  /** The winner and the term of an election. */
+  nodeId?: NodeId;
+  term?: number;
+  /** The highest commit index after a commit. */
+  index?: number;
+}
+
+/** The number of moves that a replay has executed, and the number at which it ends. */
+export interface ReplayProgress {
+  done: number;
+  total: number;
+}
+
 /** The list of moves of a sandbox, and the state of its scheduler. */
 export interface MovesView {
   /** The number of moves in effect. */
   count: number;
   canUndo: boolean;
   canRedo: boolean;
+  /** A jump can reach the moves from `floor` to `total`, which includes undone moves. Absent in older recordings. */
+  history?: { total: number; floor: number; markers: readonly MoveMarker[] };
   /** The virtual time in milliseconds since the last reset. */
   timeMs: number;
   /** One for each running node. `remaining` is the fraction of the timer that is left at `timeMs`, from 0 to 1. */

@@ -12,7 +12,9 @@ import { replayLink } from '../steps/replay-link.ts';
 import type { Parts } from './parts.ts';
 
 /** The other calls switch clusters, or apply only to an attached cluster. */
-type Handlers = CallHandlers<Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'node:lead'>>;
+type Handlers = CallHandlers<
+  Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'sandbox:cancel' | 'node:lead'>
+>;
 
 function needLinkTarget(): never {
   throw new Error('A link needs a built-in lesson or a sandbox. Open one first.');
@@ -32,11 +34,15 @@ export function createHandlers(parts: Parts, info: AppInfo, kind: SandboxKind | 
   if (moves === null || kind === undefined) return usual;
   return {
     ...usual,
-    'cluster:view': () => moves.inTurn(() => recorder.view()),
-    // An undo replays the moves, whose intermediate files must not be shown.
-    'disk:page': (request) => moves.inTurn(() => usual['disk:page'](request)),
-    'disk:record': (request) => moves.inTurn(() => usual['disk:record'](request)),
-    'disk:recovery': (request) => moves.inTurn(() => usual['disk:recovery'](request)),
+    'cluster:view': () => moves.windowView(),
+    // An undo replays the moves, whose intermediate logs and files must not be shown.
+    'disk:page': (request) => moves.read(() => usual['disk:page'](request)),
+    'disk:record': (request) => moves.read(() => usual['disk:record'](request)),
+    'disk:recovery': (request) => moves.read(() => usual['disk:recovery'](request)),
+    'node:entries': (request) => moves.read(() => usual['node:entries'](request)),
+    'tape:outline': (request) => moves.read(() => usual['tape:outline'](request)),
+    'tape:chunk': (request) => moves.read(() => usual['tape:chunk'](request)),
+    'lesson:start': (request) => moves.replay.idle().then(() => usual['lesson:start'](request)),
     'sandbox:load': async ({ link }) => {
       const decoded = decodeSandbox(link);
       if (decoded.kind !== kind) throw new Error('The link needs a new sandbox with other initial rules.');
@@ -83,7 +89,7 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     const refusal = command.type === 'step' && refusalOf(command, modeOf(info, null), recorder.view());
     if (refusal) return failed(refusal.code, refusal.reason);
     return (
-      needlessStart(command, () => recorder.view()) ??
+      needlessStart(command, () => recorder.windowView()) ??
       (line === undefined ? parts.panelConsole.perform(command) : parts.typed.perform(command, line))
     );
   };
@@ -95,6 +101,7 @@ function usualHandlers(parts: Parts, info: AppInfo): Handlers {
     'disk:record': ({ nodeId, place }) => parts.disks.readRecord(nodeId, place),
     'disk:recovery': ({ nodeId }) => parts.disks.predictRecovery(nodeId),
     'sandbox:load': () => Promise.reject(new Error('A link can be loaded only into a sandbox.')),
+    'sandbox:progress': () => parts.steps.moves?.replay.progress ?? null,
     'link:create': () => lessonFragment(parts) ?? needLinkTarget(),
     ...commandHandlers((command, source) => parts.lessons.asReader(() => perform(command, source))),
     ...inRealTime('The key browser', parts.keys.handlers()),

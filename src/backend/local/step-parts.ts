@@ -48,6 +48,7 @@ export function createStepParts(context: Context): { steps: StepMode; stepConsol
         requests,
         execute: (command, line, requestId) => stepConsole.execute(command, line, requestId),
         publish: () => steps.publish(),
+        stepView: () => steps.view(),
       })
     : null;
   const steps: StepMode = new StepMode({
@@ -73,7 +74,14 @@ export function createStepParts(context: Context): { steps: StepMode; stepConsol
   context.events.on('cluster', () => stepRequests.forget());
   const members: SandboxMembers | null =
     moves && new SandboxMembers({ steps, requests, view, supervisor, host: cluster });
-  const stepConsole: StepConsole = new StepConsole({ steps, requests: stepRequests, members, view, run });
+  const stepConsole: StepConsole = new StepConsole({
+    steps,
+    requests: stepRequests,
+    members,
+    view,
+    windowView: () => recorder.windowView(),
+    run,
+  });
   return { steps, stepConsole };
 }
 

@@ -44,8 +44,8 @@ export class Recorder {
   readonly #sampler = new RateSampler();
   readonly #listeners = new Set<(batch: ClusterBatch) => void>();
   readonly #windows = new Set<(batch: ClusterBatch) => void>();
-  /** Not null while the windows receive no batches. Holds the resets that happen meanwhile. */
-  #withheld: ClusterItem[] | null = null;
+  /** Not null while the windows receive no batches: their view, and the resets that have happened meanwhile. */
+  #held: { view: ClusterView; resets: ClusterItem[] } | null = null;
   #view: ClusterView;
   #items: ClusterItem[] = [];
   #eventsCount = 0;
@@ -80,29 +80,32 @@ export class Recorder {
     return () => void this.#windows.delete(listener);
   }
 
-  /**
-   * Runs `work`, applies the changes that it returns, and sends the windows only the resulting view. `work` must finish
-   * in microtasks: a window that fetched the view meanwhile would get a sequence number that is used again.
-   */
-  async publishOnce(work: () => Promise<Partial<ClusterView>>): Promise<void> {
-    const sequence = this.view().sequence + 1;
-    const items: ClusterItem[] = [];
-    let changes: Partial<ClusterView> = {};
-    this.#withheld = items;
-    try {
-      changes = await work();
-    } finally {
-      const view = { ...this.view(), ...changes, sequence };
-      this.#view = view;
-      this.#withheld = null;
-      const batch: ClusterBatch = {
-        sequence,
-        at: view.at,
-        dropped: 0,
-        items: [...items, { type: 'view', view }],
-      };
-      for (const listener of [...this.#windows]) listener(batch);
-    }
+  /** Returns the view that the windows have. It differs from `view()` between `hold` and `release`. */
+  windowView(): ClusterView {
+    return this.#held?.view ?? this.view();
+  }
+
+  /** Stops the batches to the windows until `release`. The windows keep their view, or receive `shown` instead. */
+  hold(shown?: ClusterView): void {
+    this.#held ??= { view: this.view(), resets: [] };
+    if (shown === undefined) return;
+    this.#held.view = { ...shown, at: this.#now(), sequence: this.#held.view.sequence + 1 };
+    this.#sendView(this.#held.view, []);
+  }
+
+  /** Applies `changes` to the current view, sends it to the windows, and resumes their batches. */
+  release(changes: Partial<ClusterView> = {}): void {
+    if (this.#held === null) return;
+    const { view, resets } = this.#held;
+    this.#view = { ...this.view(), ...changes, at: this.#now(), sequence: view.sequence + 1 };
+    this.#held = null;
+    this.#sendView(this.#view, resets);
+  }
+
+  #sendView(view: ClusterView, resets: readonly ClusterItem[]): void {
+    const { sequence, at } = view;
+    const batch: ClusterBatch = { sequence, at, dropped: 0, items: [...resets, { type: 'view', view }] };
+    for (const listener of [...this.#windows]) listener(batch);
   }
 
   add(said: ClusterItem): void {
@@ -167,7 +170,7 @@ export class Recorder {
     this.#view = reduceBatch(this.#view, batch);
     const hasNews = this.#frameDelayMs < NO_NEWS_MS;
     for (const listener of [...this.#listeners]) listener(batch);
-    if (this.#withheld !== null) this.#withheld.push(...batch.items.filter(({ type }) => type === 'cluster'));
+    if (this.#held !== null) this.#held.resets.push(...batch.items.filter(({ type }) => type === 'cluster'));
     else for (const listener of [...this.#windows]) listener(hasNews ? batch : withLastStatuses(batch));
   }
 

@@ -7,8 +7,6 @@ import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
 import type { SandboxLink } from '../../shared/link-format.ts';
 import type { SandboxMoves } from './sandbox-moves.ts';
 
-/** No further move is started after this time. */
-const REPLAY_MS_MAX = 30_000;
 const SHOWN_CHARS_MAX = 60;
 const REASON_CHARS_MAX = 300;
 
@@ -20,28 +18,27 @@ export async function replayLink(
 ): Promise<void> {
   if (moves.position > 0 || view().nodes.length !== link.nodes)
     throw new Error(`The link needs a new sandbox of ${link.nodes} nodes.`);
-  const endsAt = performance.now() + REPLAY_MS_MAX;
-  for (const [index, move] of link.moves.entries()) {
-    if (performance.now() > endsAt)
-      throw new Error(
-        `The replay reached its limit of ${REPLAY_MS_MAX / 1000} seconds after ${index} of ${link.moves.length} moves. Ask the sender for a shorter scenario.`,
-      );
-    await replayMove(move, moves).catch(({ message }: Error) => {
+  await moves.load(link.moves, (move, index, make) =>
+    replayMove(move, moves, make).catch(({ message }: Error) => {
       const line = shortened(move.line, SHOWN_CHARS_MAX);
       throw new Error(
         `Move ${index + 1}, "${line}", cannot be replayed: ${shortened(message, REASON_CHARS_MAX)}`,
       );
-    });
-  }
+    }),
+  );
 }
 
-async function replayMove({ line, ok }: SavedMove, moves: SandboxMoves): Promise<void> {
+async function replayMove(
+  { line, ok }: SavedMove,
+  moves: SandboxMoves,
+  make: SandboxMoves['make'],
+): Promise<void> {
   const parsed = parseConsoleLine(line);
   if (!parsed.ok) throw new Error(parsed.message);
   if (parsed.command === null || !COMMAND_TABLE[parsed.command.type].isMove)
     throw new Error('A link can contain only sandbox moves.');
   const { position } = moves;
-  const failure = await moves.make(parsed.command, line).then(
+  const failure = await make(parsed.command, line).then(
     (reply) => (reply.ok ? null : reply.lines.map(({ text }) => text).join(' ')),
     (error: Error) => error.message,
   );

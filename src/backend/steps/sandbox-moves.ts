@@ -1,7 +1,13 @@
-// A sandbox as a list of moves. Undo resets the nodes and replays a prefix of the list.
+// A sandbox as a list of moves. A jump shows the saved view of a position, and the nodes catch up by replaying moves.
 
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
-import type { MovesView, PlayedMove, StepOutcome } from '../../../engine/protocol/control/stepping.ts';
+import type {
+  MoveMarker,
+  MovesView,
+  PlayedMove,
+  StepOutcome,
+  StepView,
+} from '../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { counted } from '../../shared/console/counted.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
@@ -9,9 +15,10 @@ import { RULES_LOCKED } from '../../shared/console/state-obstacle.ts';
 import { MOVES_MAX } from '../../shared/console/step-commands.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
-import type { Recorder } from '../recorder/recorder.ts';
+import { type JumpCommand, jumpTarget } from './jump-target.ts';
 import { moveLine } from './move-line.ts';
-import type { PendingRequests } from './pending-requests.ts';
+import { listMarkers, markersOf } from './move-markers.ts';
+import { MoveReplay, type MoveReplayOptions } from './move-replay.ts';
 import {
   advanceSchedule,
   beginSchedule,
@@ -23,8 +30,7 @@ import {
 /** It is a constant, so that `play` in a lesson makes the same moves in every run. */
 const PLAY_SEED = 1;
 
-const AT_FLOOR =
-  'There is no move of your own to undo. Choose Back to return to the previous step of the lesson.';
+const AT_LIMIT = `The sandbox has reached its limit of ${counted(MOVES_MAX, 'move')}.`;
 
 export interface MoveResult {
   reply: ConsoleReply;
@@ -32,13 +38,11 @@ export interface MoveResult {
   outcomes?: readonly StepOutcome[];
 }
 
-export interface SandboxMovesOptions {
-  recorder: Pick<Recorder, 'view' | 'publishOnce'>;
-  requests: Pick<PendingRequests, 'duringReplay'>;
+export interface SandboxMovesOptions extends MoveReplayOptions {
   /** Resolves when the nodes are idle. If a request becomes pending, it reuses `requestId`. */
   execute: (command: ConsoleCommand, line: string, requestId?: number) => Promise<MoveResult>;
-  /** Updates `step` in the view. */
-  publish: () => void;
+  /** Returns the current state, which is not published during a replay. */
+  stepView: () => StepView;
 }
 
 /** A move with its result when it was first made. */
@@ -56,7 +60,7 @@ export type MoveState = Pick<ClusterView, 'nodes' | 'step'>;
 export interface MovesMark {
   readonly position: number;
   readonly moves: readonly Move[];
-  readonly identities: readonly Identity[];
+  readonly views: readonly ClusterView[];
 }
 
 /** What a lesson allows its reader. */
@@ -70,28 +74,30 @@ interface Move extends MadeMove {
   requestId: number | undefined;
   /** The schedule after this move. */
   schedule: Schedule;
+  markers: readonly MoveMarker[];
 }
 
-/** What a replay cannot reproduce, because it contains wall-clock times or unique IDs. */
-type Identity = Pick<ClusterView, 'clusterId' | 'feed'>;
-
 export class SandboxMoves {
+  readonly replay: MoveReplay;
   readonly #options: SandboxMovesOptions;
   #moves: Move[] = [];
   /** By position, as it was when the sandbox left that position. */
-  #identities: Identity[] = [];
+  #views: ClusterView[] = [];
+  #markers: readonly MoveMarker[] = [];
   /** The number of moves in effect. The others can be redone. */
   #position = 0;
-  #isReplaying = false;
+  /** The position of the nodes while they catch up. Infinity if they have executed moves that are not in the list. */
+  #replayed = 0;
   #limits: MoveLimits | null = null;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(options: SandboxMovesOptions) {
     this.#options = options;
+    this.replay = new MoveReplay(options);
   }
 
   get isReplaying(): boolean {
-    return this.#isReplaying;
+    return this.replay.isRunning;
   }
 
   /** The moves in effect, oldest first. */
@@ -114,33 +120,54 @@ export class SandboxMoves {
   }
 
   mark(): MovesMark {
-    this.#keepIdentity();
-    return { position: this.#position, moves: [...this.#moves], identities: [...this.#identities] };
+    this.#saveView();
+    return { position: this.#position, moves: [...this.#moves], views: [...this.#views] };
   }
 
   /** Later moves cannot be redone afterwards. */
-  restore({ position, moves, identities }: MovesMark): Promise<void> {
+  restore({ position, moves, views }: MovesMark): Promise<void> {
     return this.inTurn(async () => {
       const isOnPath = this.list.every((move, index) => move === moves[index]);
       this.#moves = [...moves];
-      this.#identities = [...identities];
-      if (isOnPath && position === this.#position) this.#options.publish();
-      else await this.#show(position, !isOnPath || position < this.#position);
+      this.#views = [...views];
+      this.#markers = listMarkers(moves);
+      const from = isOnPath ? this.#position : Infinity;
+      this.#position = position;
+      if (from === position) this.#options.publish();
+      else await this.#catchUp(from);
     });
   }
 
   view(): MovesView {
     const count = this.#position;
+    const floor = this.#limits === null ? 0 : (this.#limits.floor ?? count);
     return {
       count,
-      canUndo: count > (this.#limits === null ? 0 : (this.#limits.floor ?? count)),
+      canUndo: count > floor,
       canRedo: count < this.#moves.length,
+      history: { total: this.#moves.length, floor, markers: this.#markers },
       ...scheduleView(this.#schedule()),
     };
   }
 
   /** Runs `work` after the moves that were requested before it, so it never sees a replay in progress. */
   inTurn<Result>(work: () => Result | Promise<Result>): Promise<Result> {
+    return this.#enqueue(() => (this.isReplaying ? this.replay.idle().then(work) : work()));
+  }
+
+  /** Like `inTurn`, but later jumps do not wait while the nodes catch up for `work`. */
+  async read<Result>(work: () => Result | Promise<Result>): Promise<Result> {
+    await this.replay.idle();
+    return this.inTurn(work);
+  }
+
+  /** Returns the view between two moves. It does not wait for a replay. */
+  async windowView(): Promise<ClusterView> {
+    const { recorder } = this.#options;
+    return this.isReplaying ? recorder.windowView() : this.#enqueue(() => recorder.windowView());
+  }
+
+  #enqueue<Result>(work: () => Result | Promise<Result>): Promise<Result> {
     const result = this.#queue.then(work);
     this.#queue = result.catch(() => undefined);
     return result;
@@ -162,47 +189,63 @@ export class SandboxMoves {
     });
   }
 
-  /** Resolves to the line of the move. */
-  undo(): Promise<string> {
-    return this.inTurn(async () => {
-      const move = this.#moves[this.#position - 1];
-      if (move === undefined) throw new Error('There is no move to undo.');
-      if (this.#position <= (this.#limits?.floor ?? 0)) throw new Error(AT_FLOOR);
-      await this.#goTo(this.#position - 1);
-      return move.line;
-    });
+  /** Calls `each` for every item, with a function that makes a move. Only the final state is published. */
+  load<Item>(
+    items: readonly Item[],
+    each: (item: Item, index: number, make: SandboxMoves['make']) => Promise<void>,
+  ): Promise<void> {
+    const make: SandboxMoves['make'] = async (command, typed) =>
+      this.#append(moveLine(command, typed, this.#options.recorder.view()));
+    let done = 0;
+    return this.inTurn(() =>
+      this.replay.run({
+        progress: () => (done < items.length ? { done, total: items.length } : null),
+        advance: () => each(items[done] as Item, done++, make),
+      }),
+    );
   }
 
-  /** Resolves to the line of the move. */
-  redo(): Promise<string> {
-    return this.inTurn(async () => {
-      const move = this.#moves[this.#position];
-      if (move === undefined) throw new Error('There is no move to redo.');
-      await this.#goTo(this.#position + 1);
-      return move.line;
+  /** Resolves to a summary when the windows have the new view. A replay in progress continues to the new position. */
+  jump(command: JumpCommand): Promise<string> {
+    return this.#enqueue(async () => {
+      const { recorder } = this.#options;
+      const position = this.#position;
+      const floor = this.#limits?.floor ?? 0;
+      const { target, summary } = jumpTarget(command, this.#moves, { position, floor });
+      if (target === position) return summary;
+      this.#saveView();
+      this.#position = target;
+      if (!this.isReplaying)
+        this.#catchUp(position).catch(({ message }: Error) => recorder.notice(message, null));
+      const { lesson } = recorder.windowView();
+      const saved = this.#views[target];
+      if (saved?.step) recorder.hold({ ...saved, lesson, step: { ...saved.step, moves: this.view() } });
+      // A lesson checks the nodes themselves after each command.
+      if (lesson !== null) await this.replay.idle();
+      return summary;
     });
   }
 
   #schedule(): Schedule {
     return (
-      this.#moves[this.#position - 1]?.schedule ?? beginSchedule(PLAY_SEED, this.#options.recorder.view())
+      this.#moves[this.#position - 1]?.schedule ??
+      beginSchedule(PLAY_SEED, this.#views[0] ?? this.#options.recorder.view())
     );
   }
 
   /** A command that fails is a move only if it has changed the state, as a restart with a corrupt log does. */
   async #append(line: string, first?: ConsoleCommand): Promise<ConsoleReply> {
-    const { recorder, execute, publish } = this.#options;
-    if (this.#position >= MOVES_MAX)
-      throw new Error(
-        `The sandbox has reached its limit of ${counted(MOVES_MAX, 'move')}. Undo a move, or run "sandbox" to open a new sandbox.`,
-      );
+    const { execute, publish } = this.#options;
     const command = commandOf(line);
+    const isFull = this.#position >= MOVES_MAX;
+    if (isFull && command.type !== 'sandboxReset')
+      throw new Error(`${AT_LIMIT} Undo a move, or run "sandbox reset" to start again.`);
     if (this.#limits?.areRulesLocked && ['rule', 'sandboxReset'].includes(command.type))
       throw new Error(RULES_LOCKED);
-    const [before, previous] = [recorder.view(), this.#schedule()];
+    const [before, previous] = [this.#currentView(), this.#schedule()];
     const result = execute(first ?? command, line);
     const { reply = null, outcomes = [] } = (await result.catch(() => null)) ?? {};
-    const after = recorder.view();
+    const after = this.#currentView();
     const ok = reply?.ok === true;
     // The nodes' clocks advance while a request waits for a faulty disk.
     const hasWaited = reply !== null && before.nodes.some(({ disk }) => disk.length > 0);
@@ -211,66 +254,72 @@ export class SandboxMoves {
       command.type === 'sandboxReset'
         ? beginSchedule(PLAY_SEED, after)
         : advanceSchedule(previous, { line, ...effectsOf(command, outcomes) }, after);
-    this.#identities.splice(this.#position, Infinity, { clusterId: before.clusterId, feed: before.feed });
+    this.#views[this.#position] = before;
+    // A reset of a full sandbox replaces all moves of the user.
+    if (isFull) this.#position = Math.min(this.#limits?.floor ?? 0, MOVES_MAX - 1);
+    this.#views.splice(this.#position + 1, Infinity, after);
     this.#moves.splice(this.#position, Infinity, {
       line,
       ok,
       command,
       reply,
-      before: moveState(before),
-      after: moveState(after),
+      before: this.#views[this.#position] ?? before,
+      after,
       requestId: reply?.watchId,
       schedule,
+      markers: markersOf(this.#position + 1, before, after),
     });
     this.#position += 1;
+    this.#markers = listMarkers(this.#moves);
     publish();
-    return (await result).reply;
+    if (!isFull || reply === null) return (await result).reply;
+    const text = `${AT_LIMIT} The moves before the reset were discarded.`;
+    return { ...reply, lines: [...reply.lines, { tone: 'note', text }] };
   }
 
-  #keepIdentity(): void {
-    const { clusterId, feed } = this.#options.recorder.view();
-    this.#identities[this.#position] = { clusterId, feed };
+  #currentView(): ClusterView {
+    const { recorder, stepView } = this.#options;
+    return this.isReplaying ? { ...recorder.view(), step: stepView() } : recorder.view();
   }
 
-  #goTo(position: number): Promise<void> {
-    this.#keepIdentity();
-    return this.#show(position, position < this.#position);
+  #saveView(): void {
+    this.#views[this.#position] = this.#options.recorder.windowView();
   }
 
-  async #show(position: number, needsReset: boolean): Promise<void> {
-    const { recorder, requests, publish } = this.#options;
-    await requests.duringReplay(() =>
-      recorder.publishOnce(async () => {
-        this.#isReplaying = true;
-        await this.#replay(position, needsReset).finally(() => {
-          this.#isReplaying = false;
-          publish();
-        });
-        return this.#identities[position] ?? {};
-      }),
-    );
+  /** Takes the nodes from the position `from` to the current position, which can change meanwhile. */
+  #catchUp(from: number): Promise<void> {
+    this.#replayed = from;
+    return this.replay.run({
+      progress: () => {
+        const [done, total] = [this.#replayed, this.#position];
+        return done === total ? null : { done: done > total ? 0 : done, total };
+      },
+      advance: () => this.#replayNext(),
+      // A replay cannot reproduce wall-clock times or unique IDs.
+      changes: () => {
+        const { clusterId, feed } = this.#views[this.#position] ?? this.#options.recorder.view();
+        return { clusterId, feed };
+      },
+    });
   }
 
-  async #replay(position: number, needsReset: boolean): Promise<void> {
+  async #replayNext(): Promise<void> {
     const { execute } = this.#options;
-    if (needsReset) {
-      const prefix = this.#moves.slice(0, position);
-      this.#position = prefix.findLastIndex(({ command }) => command.type === 'sandboxReset') + 1;
+    const move = this.#moves[this.#replayed];
+    if (move === undefined || this.#replayed > this.#position) {
+      this.#replayed = this.madeSince(0).findLastIndex(({ command }) => command.type === 'sandboxReset') + 1;
       await execute({ type: 'sandboxReset' }, 'sandbox reset');
+      return;
     }
-    for (const { command, line, ok, requestId } of this.#moves.slice(this.#position, position)) {
-      this.#position += 1;
-      await execute(command, line, requestId).catch((error: Error) => {
-        if (!ok) return;
-        const number = this.#position--;
-        throw new Error(`The replay stopped before move ${number}, "${line}": ${error.message}`);
-      });
-    }
+    await execute(move.command, move.line, move.requestId).catch((error: Error) => {
+      if (!move.ok) return;
+      this.#position = this.#replayed;
+      throw new Error(
+        `The replay stopped before move ${this.#replayed + 1}, "${move.line}": ${error.message}`,
+      );
+    });
+    this.#replayed += 1;
   }
-}
-
-function moveState({ nodes, step }: ClusterView): MoveState {
-  return { nodes, step };
 }
 
 function commandOf(line: string): ConsoleCommand {

@@ -20,6 +20,8 @@ export class SandboxRouter {
   readonly #hosts: Hosts;
   #opened: WindowHost | null = null;
   #isOpening = false;
+  /** The link that is loading. Its sandbox is null until the nodes have started. */
+  #loading: { sandbox: WindowHost | null; isCanceled: boolean } | null = null;
 
   constructor(hosts: Hosts) {
     this.#hosts = hosts;
@@ -31,7 +33,9 @@ export class SandboxRouter {
   }
 
   /** Returns null unless the call opens or closes a sandbox. */
-  handle(channel: CallChannel, argument: unknown): Promise<ConsoleReply | undefined> | null {
+  handle(channel: CallChannel, argument: unknown): Promise<unknown> | null {
+    if (channel === 'sandbox:progress') return this.#loading?.sandbox?.call(channel, argument) ?? null;
+    if (channel === 'sandbox:cancel') return this.#cancel();
     if (channel === 'sandbox:load') {
       const { link } = parseCallArgument(channel, argument);
       const { nodes, kind } = decodeSandbox(link);
@@ -50,27 +54,40 @@ export class SandboxRouter {
       throw new Error('A sandbox is not available, because Quorumlab was started for an attached cluster.');
     if (this.#isOpening) throw new Error('A sandbox is already being opened.');
     this.#isOpening = true;
+    if (link !== undefined) this.#loading = { sandbox: null, isCanceled: false };
     try {
       const before = current();
       const { lesson } = await before.call('cluster:view', undefined);
       if (lesson?.ended === null && link === undefined) throw new Error('A lesson is running. End it first.');
       const sandbox = await own.openTemporary(nodes, { sandbox: kind });
       try {
-        if (link !== undefined) {
-          await sandbox.call('sandbox:load', { link });
+        if (this.#loading !== null) {
+          this.#loading.sandbox = sandbox;
+          if (!this.#loading.isCanceled) await sandbox.call('sandbox:load', { link });
+          if (this.#loading.isCanceled) return void (await sandbox.close());
+          this.#loading = null;
           if (before === own && lesson !== null) await own.call('lesson:stop', undefined);
         }
         if (current() !== before)
           throw new Error('The sandbox was not opened, because the window switched clusters.');
       } catch (error) {
         await sandbox.close();
+        if (this.#loading?.isCanceled) return;
         throw error;
       }
       this.#opened = sandbox;
       show(sandbox);
     } finally {
       this.#isOpening = false;
+      this.#loading = null;
     }
+  }
+
+  async #cancel(): Promise<undefined> {
+    if (this.#loading === null) return;
+    const { sandbox } = this.#loading;
+    this.#loading = { sandbox: null, isCanceled: true };
+    await sandbox?.close();
   }
 
   async #close(): Promise<undefined> {

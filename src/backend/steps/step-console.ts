@@ -17,14 +17,14 @@ import type { MoveResult, SandboxMoves } from './sandbox-moves.ts';
 import type { StepMode } from './step-mode.ts';
 import type { StepRequests } from './step-requests.ts';
 
-const SHOWN_CHARS_MAX = 100;
-
 export interface StepConsoleOptions {
   steps: StepMode;
   requests: StepRequests;
   /** Null outside a sandbox. */
   members: SandboxMembers | null;
   view: () => ClusterView;
+  /** Unlike `view`, it never shows a replay in progress. */
+  windowView: () => ClusterView;
   /** Executes a command without regard to step mode. */
   run: (command: ConsoleCommand) => Promise<ConsoleReply>;
 }
@@ -38,19 +38,19 @@ export class StepConsole {
 
   /** Performs a command that the mode allows, and appends the violations that it caused to the reply. */
   async perform(command: ConsoleCommand, line: string): Promise<ConsoleReply> {
-    const { steps } = this.#options;
-    const known = steps.isOn ? steps.view().violations.length : Number.POSITIVE_INFINITY;
+    const { steps, windowView } = this.#options;
+    const known = windowView().step?.violations.length ?? Number.POSITIVE_INFINITY;
     const reply =
       steps.moves === null
         ? (await this.execute(command, line)).reply
         : await this.#inSandbox(steps.moves, command, line);
-    const found = steps.isOn ? steps.view().violations.slice(known) : [];
+    const found = windowView().step?.violations.slice(known) ?? [];
     return { ...reply, lines: [...reply.lines, ...found.map(violationLine)] };
   }
 
   async #inSandbox(moves: SandboxMoves, command: ConsoleCommand, line: string): Promise<ConsoleReply> {
-    if (command.type === 'undo') return succeeded(done(`Undid: ${shortened(await moves.undo())}`));
-    if (command.type === 'redo') return succeeded(done(`Redid: ${shortened(await moves.redo())}`));
+    if (command.type === 'undo' || command.type === 'redo' || command.type === 'jump')
+      return succeeded(done(await moves.jump(command)));
     if (command.type === 'play') return succeeded(await this.#play(moves, command.moves));
     if (COMMAND_TABLE[command.type].isMove) return moves.make(command, line);
     // The view is incomplete while a replay is in progress.
@@ -128,12 +128,6 @@ export class StepConsole {
     }
     return lines;
   }
-}
-
-/** A move can contain a value of any length. */
-function shortened(line: string): string {
-  const [start = ''] = line.slice(0, SHOWN_CHARS_MAX).split('\n');
-  return start === line ? line : `${start}…`;
 }
 
 export function messageLines({ held, pending }: StepView): ConsoleLine[] {

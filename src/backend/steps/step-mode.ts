@@ -212,6 +212,7 @@ export class StepMode {
 
   close(): void {
     this.#isClosed = true;
+    this.moves?.replay.close();
     clearTimeout(this.#timer ?? undefined);
     this.#options.requests.cancelAll();
   }

@@ -25,7 +25,9 @@ function of<const Type extends string, Fields extends z.ZodRawShape>(types: Type
 
 export const commandSchema: z.ZodType<ConsoleCommand> = z.discriminatedUnion('type', [
   of(['killLeader', 'killLeaderStop', 'dismiss', 'repair', 'loadDemo', 'loadStop'], {}),
-  of(['settle', 'sandboxReset', 'sandboxClose', 'undo', 'redo'], {}),
+  of(['settle', 'sandboxReset', 'sandboxClose'], {}),
+  of(['undo', 'redo'], { moves: positive.max(MOVES_MAX).optional() }),
+  of(['jump'], { move: z.int().min(0).max(MOVES_MAX) }),
   of(['kill', 'pause', 'resume', 'stop', 'campaign', 'snapshot', 'wipe', 'timeout'], { target }),
   of(['restart'], { target, ifDown: flag }),
   of(['stepDown'], { target, successor: nodeId.nullable() }),

@@ -117,6 +117,7 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
   sandboxClose: { ...SANDBOX, isUndrafted: true, needsSandbox: 'No sandbox is open.' },
   undo: HISTORY,
   redo: HISTORY,
+  jump: HISTORY,
   play: HISTORY,
 };
 

@@ -28,8 +28,10 @@ export type SteppingCommand =
   | { type: 'sandboxClose' }
   /** `target` null: the leader. */
   | { type: 'retry'; target: NodeTarget | null }
-  | { type: 'undo' }
-  | { type: 'redo' }
+  | { type: 'undo'; moves?: number | undefined }
+  | { type: 'redo'; moves?: number | undefined }
+  /** `move`: the number of moves in effect afterwards. */
+  | { type: 'jump'; move: number }
   | { type: 'play'; moves: number };
 
 export type ConsoleCommand =

@@ -30,10 +30,13 @@ export function parseStepCommand(help: CommandHelp, words: readonly Word[]): Ste
       return { type: 'retry', target: words[0] ? targetOf(help, words[0].text) : null };
     case 'undo':
     case 'redo':
-      checkCount(help, words, 0, 0);
-      return { type: help.name };
+      return words.length === 0
+        ? { type: help.name }
+        : { type: help.name, moves: parseMoves(help, words, 1) };
+    case 'jump':
+      return { type: 'jump', move: parseMoves(help, words, 0) };
     case 'play':
-      return parsePlay(help, words);
+      return { type: 'play', moves: words.length === 0 ? 1 : parseMoves(help, words, 1) };
     default:
       checkCount(help, words, 0, 0);
       return { type: help.name === 'settle' ? 'settle' : 'messages' };
@@ -90,12 +93,12 @@ function parseSandbox(help: CommandHelp, words: readonly Word[]): SteppingComman
   return { type: 'sandboxOpen', nodes };
 }
 
-function parsePlay(help: CommandHelp, words: readonly Word[]): SteppingCommand {
-  checkCount(help, words, 0, 1);
-  const text = words[0]?.text ?? '1';
-  if (!/^[1-9]\d*$/.test(text) || Number(text) > MOVES_MAX)
-    wrongArguments(help, `Expected a number of moves from 1 to ${MOVES_MAX}.`);
-  return { type: 'play', moves: Number(text) };
+function parseMoves(help: CommandHelp, words: readonly Word[], min: number): number {
+  checkCount(help, words, 1, 1);
+  const text = words[0]?.text ?? '';
+  if (!/^\d+$/.test(text) || Number(text) < min || Number(text) > MOVES_MAX)
+    wrongArguments(help, `Expected a number of moves from ${min} to ${MOVES_MAX}.`);
+  return Number(text);
 }
 
 function parseRule(help: CommandHelp, words: readonly Word[]): SteppingCommand {

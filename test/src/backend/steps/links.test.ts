@@ -86,6 +86,32 @@ test.each([
   },
 );
 
+test('a jump after a link shows the view that the sender had at that move', async () => {
+  const [sender, receiver] = [await openSandbox(), await openSandbox()];
+  await sender.run('timeout n1, settle, set x 1, deliver all, kill n3, settle, get x');
+  const link = (await sender.host.call('link:create', undefined)).replace('sandbox=', '');
+  await receiver.host.call('sandbox:load', { link });
+  for (let move = 0; move <= 7; move++) {
+    for (const { run } of [sender, receiver]) await run(`jump ${move}`);
+    expect((await receiver.view()).step).toEqual((await sender.view()).step);
+  }
+});
+
+test('a long link reports its progress and can be canceled', async () => {
+  const { host, view } = await openWindow();
+  const { clusterId } = await view();
+  const loading = host.call('sandbox:load', {
+    link: linkOf(Array(1000).fill(['timeout n1', 'settle']).flat()),
+  });
+  const progress = () => host.call('sandbox:progress', undefined);
+  await expect
+    .poll(async () => (await progress())?.done, { interval: 1, timeout: 20_000 })
+    .toBeGreaterThan(0);
+  await host.call('sandbox:cancel', undefined);
+  await loading;
+  expect([await progress(), (await view()).clusterId]).toEqual([null, clusterId]);
+});
+
 test('every truncation of a link is detected', () => {
   for (let length = 0; length < VERSION_1.length; length++)
     expect(() => decodeSandbox(VERSION_1.slice(0, length))).toThrow('truncated or damaged');

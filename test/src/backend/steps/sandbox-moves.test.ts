@@ -73,6 +73,36 @@ describe('moves', () => {
     const after = await view();
     expect(batches.map((batch) => follows(before, batch))).toEqual([true]);
     expect(batches.reduce(reduceBatch, before)).toEqual(after);
+    expect(await host.call('sandbox:progress', undefined)).toEqual({ done: 0, total: 3 });
+    await run('messages');
+    const replayed = await view();
+    expect(batches.map(({ sequence }) => sequence - before.sequence)).toEqual([1, 2]);
+    expect(batches.reduce(reduceBatch, before)).toEqual(replayed);
+    expect(replayed.step).toEqual(after.step);
+  });
+
+  it('jumps to any move, and reads and moves wait for the nodes', async () => {
+    const [{ host, run, state }, direct] = [await openSandbox(), await openSandbox()];
+    await run('timeout n1, settle, set x 1, settle, set x 2, settle, kill n2');
+    await expect(run('undo 8')).rejects.toThrow('at most 7');
+    await expect(run('jump 8')).rejects.toThrow('from 0 to 7');
+    expect(await run('jump 0, redo 6, undo 2')).toBe('Undid 2 moves');
+    expect((await host.call('node:entries', { nodeId: 2, from: 1, count: 9 })).entries).toHaveLength(1);
+    await run('jump 7, jump 3, deliver all');
+    await direct.run('timeout n1, settle, set x 1, deliver all');
+    expect(await state()).toEqual(await direct.state());
+  });
+
+  it('marks elections, commits and violations until their moves are replaced', async () => {
+    const { run, view } = await openSandbox();
+    const markers = async () => (await view()).step?.moves?.history?.markers;
+    const election = { move: 2, kind: 'election', nodeId: 1, term: 1 };
+    await run('timeout n1, settle, set x 1, settle, timeout n1, settle, jump 1');
+    expect(await markers()).toEqual([election, { move: 4, kind: 'commit', index: 1 }]);
+    await run('rule one-vote off');
+    expect(await markers()).toEqual([]);
+    await run('timeout n2, settle');
+    expect(await markers()).toContainEqual({ move: 4, kind: 'violation' });
   });
 
   it('reports to the console what undo and redo do to a pending request', async () => {
@@ -83,12 +113,13 @@ describe('moves', () => {
     });
     await run('timeout n1, settle');
     const { watchId } = await execute('set x 1');
-    await run('settle, undo, undo, redo, redo');
+    await run('settle');
+    for (const line of ['undo', 'undo', 'redo', 'redo']) await run(`${line}, messages`);
     await view();
     expect(results).toEqual(['OK', 'The request was undone', 'OK'].map((text) => [watchId, text]));
   });
 
-  it('rejects a move beyond the limit', async () => {
+  it('rejects a move beyond the limit, except for a reset', async () => {
     const { run, view } = await openSandbox();
     await run(
       Array(MOVES_MAX - 2)
@@ -98,6 +129,8 @@ describe('moves', () => {
     expect(await run('play 5')).toContain('Stopped after 2 moves');
     await expect(run('heal')).rejects.toThrow('limit of 2,000 moves');
     expect((await view()).step?.moves?.count).toBe(MOVES_MAX);
+    expect(await run('sandbox reset')).toContain('discarded');
+    expect(await run('timeout n1, jump 0')).toBe('At move 0 of 2');
   });
 });
 

@@ -35,9 +35,11 @@ export async function openSandbox(nodes = 3, sandbox: SandboxKind = 'paper') {
   };
   /** The state that must depend only on the moves in effect. */
   const state = async () => {
+    // A command waits until the nodes have caught up with a jump.
+    await execute('messages');
     const { nodes: all, step, judgement } = await view();
     const logs = await Promise.all(all.map(({ process: { nodeId } }) => logOf(nodeId)));
-    const moves = { ...step?.moves, canRedo: undefined };
+    const moves = { ...step?.moves, canRedo: undefined, history: undefined };
     return { nodes: all.map(nodeState), logs, step: { ...step, moves }, broken: judgement?.broken?.message };
   };
   const logOf = (nodeId: number) =>
