@@ -167,6 +167,8 @@ export interface MovesView {
   timers: readonly { nodeId: NodeId; kind: 'election' | 'heartbeat'; atMs: number; remaining: number }[];
   /** The move that Play makes next. Null if nothing is due. */
   due: PlayedMove | null;
+  /** The number of deliveries that are due at about the same time, starting with `due`. Absent below 2. */
+  concurrent?: number;
 }
 
 /** The result of a read or write that was pending. */

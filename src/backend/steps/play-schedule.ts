@@ -35,6 +35,8 @@ export interface Schedule {
   readonly deliveries: readonly Delivery[];
   /** Null if no node is running and nothing can be delivered. */
   readonly due: PlayedMove | null;
+  /** The number of deliveries that are due before any timer, and within one message latency of `due`. */
+  readonly concurrent: number;
 }
 
 /** What a move did, as far as it affects the timers. */
@@ -47,7 +49,7 @@ export interface MoveEffects {
 
 /** `view` shows new nodes, which have sent nothing. */
 export function beginSchedule(seed: number, view: ClusterView): Schedule {
-  const empty: Schedule = { seed, moves: 0, timeMs: 0, timers: [], deliveries: [], due: null };
+  const empty: Schedule = { seed, moves: 0, timeMs: 0, timers: [], deliveries: [], due: null, concurrent: 0 };
   return advanceSchedule(empty, { line: '', restarted: null, delivered: [] }, { ...view, step: undefined });
 }
 
@@ -85,38 +87,43 @@ export function advanceSchedule(before: Schedule, move: MoveEffects, view: Clust
     lastOnLink.set(link, atMs);
     return { message, atMs };
   });
-  const due = firstDue({ timeMs, timers, deliveries }, view.nodes);
-  return { seed: before.seed, moves: before.moves + 1, timeMs, timers, deliveries, due };
+  const { due, concurrent } = firstDue({ timeMs, timers, deliveries }, view.nodes);
+  return { seed: before.seed, moves: before.moves + 1, timeMs, timers, deliveries, due, concurrent };
 }
 
-export function scheduleView(schedule: Schedule): Pick<MovesView, 'timeMs' | 'timers' | 'due'> {
-  const { timeMs, due } = schedule;
+export function scheduleView(
+  schedule: Schedule,
+): Pick<MovesView, 'timeMs' | 'timers' | 'due' | 'concurrent'> {
+  const { timeMs, due, concurrent } = schedule;
   const timers = schedule.timers.map(({ nodeId, kind, fromMs, atMs }) => ({
     nodeId,
     kind,
     atMs,
     remaining: (atMs - timeMs) / (atMs - fromMs),
   }));
-  return { timeMs, timers, due };
+  return { timeMs, timers, due, ...(concurrent > 1 && { concurrent }) };
 }
 
 /** At equal times, messages come before timers, and lower IDs first. A message to a paused node waits. */
 function firstDue(
   { timeMs, timers, deliveries }: Pick<Schedule, 'timeMs' | 'timers' | 'deliveries'>,
   nodes: readonly NodeView[],
-): PlayedMove | null {
+): Pick<Schedule, 'due' | 'concurrent'> {
   const isPaused = (id: NodeId): boolean =>
     nodes.some(({ process }) => process.nodeId === id && process.state === 'paused');
+  const arrivals = deliveries
+    .filter(({ message }) => !isPaused(message.to))
+    .map(({ message, atMs }) => ({ line: `deliver ${message.id}`, atMs: Math.max(atMs, timeMs) }));
   const candidates = [
-    ...deliveries
-      .filter(({ message }) => !isPaused(message.to))
-      .map(({ message, atMs }) => ({ line: `deliver ${message.id}`, atMs: Math.max(atMs, timeMs) })),
+    ...arrivals,
     ...timers.map(({ nodeId, atMs }) => ({ line: `timeout n${nodeId}`, atMs })),
   ];
-  return candidates.reduce<PlayedMove | null>(
+  const due = candidates.reduce<PlayedMove | null>(
     (first, each) => (first === null || each.atMs < first.atMs ? each : first),
     null,
   );
+  const untilMs = Math.min((due?.atMs ?? 0) + LATENCY_MS[1], ...timers.map(({ atMs }) => atMs));
+  return { due, concurrent: arrivals.filter(({ atMs }) => atMs <= untilMs).length };
 }
 
 function latencyMs(nodes: readonly NodeView[], message: HeldMessage, random: Random): number {

@@ -211,6 +211,17 @@ export class ClusterFeed {
     return () => this.#watchListeners.delete(listener);
   }
 
+  /** Runs `work`, which makes several sandbox moves, and shows their concurrent messages moving together. */
+  showTogether<Result>(work: () => Promise<Result>): Promise<Result> {
+    return this.#frames.gather(async () => {
+      const result = await work();
+      // The last batch can arrive just after the reply.
+      await new Promise<void>((resolve) => this.#host.setTimer(resolve, FRAME_MS));
+      this.#flush();
+      return result;
+    });
+  }
+
   /** Ends the subscription and all timers. */
   dispose(): void {
     this.#disposed = true;

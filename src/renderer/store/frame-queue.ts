@@ -3,6 +3,7 @@
 import type { StoreApi } from 'zustand/vanilla';
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { HeldMessage } from '../../../engine/protocol/control/stepping.ts';
+import { mergeConcurrent, withMergedOutcomes } from './concurrent-frames.ts';
 import type { Fate, MotionState } from './motion-store.ts';
 
 export const ARRIVE_MS = 520;
@@ -27,11 +28,15 @@ export class FrameQueue {
   #latest: ClusterView | null = null;
   /** Null while nothing is playing. */
   #cancelTimer: (() => void) | null = null;
+  /** The number of calls of `gather` in progress. */
+  #gathering = 0;
+  /** The last frame that `gather` produced. */
+  #merged: ClusterView | undefined;
 
   constructor(options: FrameQueueOptions) {
     this.#options = options;
     this.#unsubscribe = options.motion.subscribe(({ isPlaying }) => {
-      if (!isPlaying && this.#cancelTimer !== null && this.#latest !== null) this.jump(this.#latest);
+      if (!isPlaying && this.#cancelTimer !== null && this.#latest !== null) this.#skipTo(this.#latest);
     });
   }
 
@@ -50,21 +55,43 @@ export class FrameQueue {
       this.#stop();
       this.#show(this.#frames.shift() ?? view);
     }
-    if (this.#cancelTimer === null) this.#next();
+    if (this.#cancelTimer === null && this.#gathering === 0) this.#next();
+  }
+
+  /** Holds back the frames that arrive during `work`, and then moves their concurrent messages together. */
+  async gather<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#gathering += 1;
+    try {
+      return await work();
+    } finally {
+      this.#gathering -= 1;
+      if (this.#gathering === 0 && this.#cancelTimer === null && this.#shown !== null) {
+        this.#frames = mergeConcurrent(this.#shown, this.#frames);
+        const count = this.#latest?.step?.moves?.count;
+        this.#merged = this.#frames.find(({ step }) => step?.moves?.count === count);
+        this.#next();
+      }
+    }
   }
 
   /** Discards the waiting frames and shows `view` now. */
   jump(view: ClusterView): void {
+    this.#merged = undefined;
+    this.#skipTo(view);
+  }
+
+  #skipTo(view: ClusterView): void {
     this.#stop();
     this.#frames = [];
     this.#latest = view;
     this.#shown = view;
-    this.#options.show(view);
+    this.#options.show(withMergedOutcomes(view, this.#merged));
     this.#rest();
   }
 
   dispose(): void {
     this.#unsubscribe();
+    this.#shown = null;
     this.#stop();
     this.#rest();
   }
@@ -112,7 +139,7 @@ export class FrameQueue {
   #show(view: ClusterView): void {
     if (view === this.#shown) return;
     this.#shown = view;
-    this.#options.show(view);
+    this.#options.show(withMergedOutcomes(view, this.#merged));
   }
 
   #stop(): void {

@@ -20,9 +20,11 @@ interface LessonActionsOptions {
 
 export function lessonActions({ ask, bridge, notify }: LessonActionsOptions) {
   return {
-    /** The four actions of links reject with a message for the user. */
+    /** The actions of links reject with a message for the user. */
     createLink: () => bridge.call('link:create', undefined),
     loadSandbox: (link: string) => bridge.call('sandbox:load', { link }),
+    replayProgress: () => bridge.call('sandbox:progress', undefined),
+    cancelReplay: () => bridge.call('sandbox:cancel', undefined),
     loadLesson: (name: string, step: number | undefined) =>
       bridge.call('lesson:start', { name, step, replace: true }),
     lessonTexts: () => bridge.call('lesson:texts', undefined),

@@ -3,6 +3,7 @@ import { Check, SkipForward, TriangleAlert, X } from 'lucide-react';
 import type { LessonLine } from '../../../../engine/analysis/model/cluster-view.ts';
 import { parseExpectation } from '../../../shared/lessons/expectation.ts';
 import { milliseconds } from '../../model/text/format.ts';
+import { useInterface } from '../../store/panel-context.tsx';
 
 /** What was true when it was first looked at took no time. */
 const AT_ONCE_MS = 10;
@@ -89,6 +90,7 @@ interface QuestionProps {
 }
 
 export function Question({ ask, options, chosen, correct, onChoose }: QuestionProps) {
+  const hasKeys = useInterface(({ isPresenting }) => isPresenting) && onChoose !== undefined;
   const verdict = (number: number) =>
     number === correct ? 'right' : correct !== undefined && number === chosen ? 'wrong' : undefined;
   return (
@@ -104,7 +106,7 @@ export function Question({ ask, options, chosen, correct, onChoose }: QuestionPr
           data-verdict={verdict(position + 1)}
           onClick={() => onChoose?.(position + 1)}
         >
-          <span className="text-faint">{position + 1}</span> {option}
+          {hasKeys ? <kbd className="kbd float-right ml-2">key {position + 1}</kbd> : null} {option}
         </button>
       ))}
     </fieldset>

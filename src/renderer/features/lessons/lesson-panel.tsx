@@ -16,13 +16,13 @@ import {
   useView,
 } from '../../store/panel-context.tsx';
 import { pause } from '../step/play.ts';
-import { StepPanel } from '../step/step-panel.tsx';
+import { MessageList, StepPanel } from '../step/step-panel.tsx';
 import { NextLessonButton } from './lesson-ending.tsx';
 import { Line } from './lesson-lines.tsx';
 import { StallNotice } from './lesson-stall.tsx';
 import { StopContent } from './lesson-stop.tsx';
 import { useStepView } from './lesson-view.ts';
-import { rememberLesson } from './taken-lessons.ts';
+import { OPENING_LESSON, rememberLesson } from './taken-lessons.ts';
 import { useEndLesson } from './use-end-lesson.ts';
 import { type Steps, useSteps } from './use-steps.ts';
 
@@ -60,6 +60,8 @@ function Column({ lesson }: { lesson: LessonView }) {
         <div aria-live="polite" className="lesson-parts" data-testid="lesson-step">
           <StopContent lesson={lesson} steps={steps} />
         </div>
+        {/* The opening lesson does not introduce the fields of messages. */}
+        {isChallenge || isExploring ? null : <ScriptMessages startsOpen={name !== OPENING_LESSON} />}
       </ScrollRegion>
       {isChallenge || isExploring ? (
         <Messages hasMoves={isExploring || (isChallenge && prompt.moves.length > 0)} />
@@ -162,6 +164,17 @@ function Messages({ hasMoves }: { hasMoves: boolean }) {
     <div className="lesson-messages" data-keeps-motion>
       <StepPanel step={step} />
     </div>
+  );
+}
+
+/** The held messages during the script. They follow the text, so that they never displace it. */
+function ScriptMessages({ startsOpen }: { startsOpen: boolean }) {
+  const held = useView(({ step }) => step?.held) ?? [];
+  return (
+    <details className="lesson-in-flight" open={startsOpen} hidden={held.length === 0} data-keeps-motion>
+      <summary>Messages in flight ({held.length})</summary>
+      <MessageList held={held} hasButtons={false} />
+    </details>
   );
 }
 

@@ -1,4 +1,4 @@
-// The controls of a sandbox's bottom bar: Undo, Redo, Play, Next event and the speed.
+// The controls of a sandbox's bottom bar: the slider, Undo, Redo, Play, Next event and the speed.
 import { Pause, Play, Redo2, Undo2 } from 'lucide-react';
 import { useEffect } from 'react';
 import type { MovesView } from '../../../../engine/protocol/control/stepping.ts';
@@ -8,6 +8,7 @@ import { count } from '../../model/text/format.ts';
 import { SPEED_MAX, SPEED_MIN, setMotionSpeed, useMotionSpeed } from '../../store/motion-store.ts';
 import { useActions, useMode, usePanel, useView } from '../../store/panel-context.tsx';
 import { CONSOLE_INPUT_ID } from '../console/focus-console.ts';
+import { MoveSlider } from './move-slider.tsx';
 import { pause, play, useIsPlaying } from './play.ts';
 import { useIsInChallenge } from './use-step.ts';
 
@@ -16,7 +17,12 @@ export function MoveControls({ moves }: { moves: MovesView }) {
   const { actions } = panel;
   const disabled = useMode().time === 'past';
   const isPlaying = useIsPlaying();
-  const obstacle = useIsInChallenge()
+  const isInChallenge = useIsInChallenge();
+  const isScripted = useView(({ lesson }) => lesson?.ended === null) && !isInChallenge;
+  const { history } = moves;
+  // In a script, Back and Continue replace the slider until the reader makes a move.
+  const hasSlider = history !== undefined && (!isScripted || moves.canUndo || moves.canRedo);
+  const obstacle = isInChallenge
     ? 'In a challenge, you choose every move'
     : moves.due === null
       ? 'No node is running'
@@ -28,46 +34,51 @@ export function MoveControls({ moves }: { moves: MovesView }) {
     void actions.perform(command);
   };
   return (
-    <fieldset className="move-controls" aria-label="Moves" disabled={disabled}>
-      <Button
-        aria-label="Undo"
-        title="Undo (Ctrl+Z)"
-        disabled={!moves.canUndo}
-        onClick={once({ type: 'undo' })}
-      >
-        <Undo2 size={14} /> <span className="move-label">Undo</span>
-      </Button>
-      <Button
-        aria-label="Redo"
-        title="Redo (Ctrl+Shift+Z)"
-        disabled={!moves.canRedo}
-        onClick={once({ type: 'redo' })}
-      >
-        <Redo2 size={14} /> <span className="move-label">Redo</span>
-      </Button>
-      <Button
-        kind="primary"
-        className="w-17"
-        data-keeps-motion
-        title={obstacle ?? 'Let the timers run and the messages arrive'}
-        disabled={obstacle !== null}
-        onClick={() => (isPlaying ? pause() : void play(panel))}
-      >
-        {isPlaying ? <Pause size={12} fill="currentColor" /> : <Play size={12} fill="currentColor" />}
-        {isPlaying ? 'Pause' : 'Play'}
-      </Button>
-      <Button
-        title={obstacle ?? `Next: ${moves.due?.line}`}
-        disabled={obstacle !== null}
-        onClick={once({ type: 'play', moves: 1 })}
-      >
-        Next event
-      </Button>
-      <SpeedSlider />
-      <span className="min-w-13 text-dim" data-testid="move-count">
-        Move {count(moves.count)}
-      </span>
-    </fieldset>
+    <>
+      {hasSlider ? <MoveSlider position={moves.count} history={history} /> : null}
+      <fieldset className="move-controls" aria-label="Moves" disabled={disabled}>
+        <Button
+          aria-label="Undo"
+          title="Undo (Ctrl+Z)"
+          disabled={!moves.canUndo}
+          onClick={once({ type: 'undo' })}
+        >
+          <Undo2 size={14} /> <span className="move-label">Undo</span>
+        </Button>
+        <Button
+          aria-label="Redo"
+          title="Redo (Ctrl+Shift+Z)"
+          disabled={!moves.canRedo}
+          onClick={once({ type: 'redo' })}
+        >
+          <Redo2 size={14} /> <span className="move-label">Redo</span>
+        </Button>
+        <Button
+          kind="primary"
+          className="w-17"
+          data-keeps-motion
+          title={obstacle ?? 'Let the timers run and the messages arrive'}
+          disabled={obstacle !== null}
+          onClick={() => (isPlaying ? pause() : void play(panel))}
+        >
+          {isPlaying ? <Pause size={12} fill="currentColor" /> : <Play size={12} fill="currentColor" />}
+          {isPlaying ? 'Pause' : 'Play'}
+        </Button>
+        <Button
+          title={obstacle ?? `Next: ${moves.due?.line}`}
+          disabled={obstacle !== null}
+          onClick={once({ type: 'play', moves: 1 })}
+        >
+          Next event
+        </Button>
+        <SpeedSlider />
+        {hasSlider ? null : (
+          <span className="min-w-13 text-dim" data-testid="move-count">
+            Move {count(moves.count)}
+          </span>
+        )}
+      </fieldset>
+    </>
   );
 }
 

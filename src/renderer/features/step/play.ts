@@ -1,4 +1,4 @@
-// Play, which makes the sandbox's due moves one after the other, and the timers that drain in between.
+// Play, which makes the sandbox's due moves in order, and the timers that drain in between.
 import { create } from 'zustand';
 import type { MovesView } from '../../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../../engine/raft/types.ts';
@@ -38,7 +38,8 @@ export async function play({ cluster, actions }: Pick<Panel, 'cluster' | 'action
     const durationMs = Math.min(WAIT_MS_MAX, (toMs - moves.timeMs) * SLOWDOWN) / motionStore.getState().speed;
     usePlayState.setState({ wait: { count: moves.count, toMs, durationMs } });
     await new Promise((resolve) => setTimeout(resolve, durationMs));
-    if (!isRunning() || !(await actions.perform({ type: 'play', moves: 1 }))) break;
+    const makeMoves = () => actions.perform({ type: 'play', moves: moves.concurrent ?? 1 });
+    if (!isRunning() || !(await cluster.showTogether(makeMoves))) break;
     await motionEnded();
   }
   if (isRunning()) pause();

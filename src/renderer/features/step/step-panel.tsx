@@ -28,15 +28,8 @@ export function StepPanel({ step }: { step: StepView }) {
               : 'No message is held yet.'}
           </p>
         ) : (
-          <ul>
-            {held.slice(0, SHOWN_MESSAGES_MAX).map((message) => (
-              <MessageRow key={message.id} message={message} />
-            ))}
-          </ul>
+          <MessageList held={held} hasButtons />
         )}
-        {held.length > SHOWN_MESSAGES_MAX ? (
-          <p className="text-dim">{count(held.length - SHOWN_MESSAGES_MAX)} newer messages are not shown.</p>
-        ) : null}
         {held.some(({ type }) => type.startsWith('PreVote')) ? (
           <p className="text-small text-dim">
             A follower that knows a leader rejects pre-votes until you choose Time out on that follower.
@@ -54,6 +47,34 @@ export function StepPanel({ step }: { step: StepView }) {
         </p>
       )}
     </aside>
+  );
+}
+
+export function MessageList({ held, hasButtons }: Pick<StepView, 'held'> & { hasButtons: boolean }) {
+  return (
+    <>
+      <ul>
+        {held.slice(0, SHOWN_MESSAGES_MAX).map((message) => (
+          <li key={message.id} className="held-message" data-testid="held-message">
+            <div className="flex items-center gap-1">
+              <p className="min-w-0 flex-1 leading-3.5 font-semibold">{messageTitle(message)}</p>
+              {hasButtons ? <MessageButtons message={message} /> : null}
+            </div>
+            <p className="held-fields selectable">
+              {[...(hasButtons ? [`#${message.id}`] : []), ...messageFields(message)].map((field) => (
+                <span key={field}>{field} </span>
+              ))}
+            </p>
+          </li>
+        ))}
+      </ul>
+      {held.length > SHOWN_MESSAGES_MAX ? (
+        <p className="text-dim">{count(held.length - SHOWN_MESSAGES_MAX)} newer messages are not shown.</p>
+      ) : null}
+      {held.some(({ fields }) => String(fields.entries).includes('@')) ? (
+        <p className="text-small text-dim">Entries are written as index@term.</p>
+      ) : null}
+    </>
   );
 }
 
@@ -105,41 +126,32 @@ function BulkButtons({ canSettle }: { canSettle: boolean }) {
   );
 }
 
-function MessageRow({ message }: { message: HeldMessage }) {
+function MessageButtons({ message }: { message: HeldMessage }) {
   const { id } = message;
-  const title = messageTitle(message);
-  const name = `message ${id}, ${title}`;
+  const name = `message ${id}, ${messageTitle(message)}`;
   return (
-    <li className="held-message" data-testid="held-message">
-      <div className="flex items-center gap-1">
-        <p className="min-w-0 flex-1 leading-3.5 font-semibold">{title}</p>
-        <ActionButton
-          size="small"
-          kind="primary"
-          aria-label={`Deliver ${name}`}
-          command={{ type: 'deliver', messages: { id } }}
-        >
-          Deliver
-        </ActionButton>
-        <ActionButton size="small" aria-label={`Drop ${name}`} command={{ type: 'drop', messages: { id } }}>
-          Drop
-        </ActionButton>
-        <ActionButton
-          size="small"
-          data-shape="icon"
-          aria-label={`Duplicate ${name}`}
-          title="Duplicate"
-          command={{ type: 'duplicate', id }}
-        >
-          <CopyPlus size={13} />
-        </ActionButton>
-      </div>
-      <p className="held-fields selectable">
-        {[`#${id}`, ...messageFields(message)].map((field) => (
-          <span key={field}>{field} </span>
-        ))}
-      </p>
-    </li>
+    <>
+      <ActionButton
+        size="small"
+        kind="primary"
+        aria-label={`Deliver ${name}`}
+        command={{ type: 'deliver', messages: { id } }}
+      >
+        Deliver
+      </ActionButton>
+      <ActionButton size="small" aria-label={`Drop ${name}`} command={{ type: 'drop', messages: { id } }}>
+        Drop
+      </ActionButton>
+      <ActionButton
+        size="small"
+        data-shape="icon"
+        aria-label={`Duplicate ${name}`}
+        title="Duplicate"
+        command={{ type: 'duplicate', id }}
+      >
+        <CopyPlus size={13} />
+      </ActionButton>
+    </>
   );
 }
 

@@ -55,7 +55,7 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
             ) : (
               <p className="step-headline" title={headline.text}>
                 <span className="font-semibold">{headline.text}</span>{' '}
-                {headline.rule === null ? null : <span className="text-accent">{headline.rule}</span>}
+                {headline.rule === null ? null : <span className="text-dim">{headline.rule}</span>}
               </p>
             )}
           </div>
@@ -86,7 +86,7 @@ export function StepStrip({ step, nodes }: { step: StepView; nodes: ClusterView[
               <li key={position}>
                 <p className="eyebrow">{message === null ? 'Timeout' : messageTitle(message)}</p>
                 <p>{text}</p>
-                {rule === null ? null : <p className="text-accent">{rule}</p>}
+                {rule === null ? null : <p className="text-dim">{rule}</p>}
               </li>
             ))}
           </ol>

@@ -15,7 +15,7 @@ import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
 import { type Fate, motionStore } from '../../store/motion-store.ts';
 import { useActions, useMode } from '../../store/panel-context.tsx';
 import { useSkipOnInput } from '../motion/use-skip-on-input.ts';
-import { angleOf, entryTerms, heldWords, type Lane, placeHeld } from './held-places.ts';
+import { angleOf, type Lane, labelParts, placeHeld } from './held-places.ts';
 import { signColour } from './sign.ts';
 import '../../styles/motion.css';
 
@@ -87,8 +87,12 @@ function HeldLabel({ lane, message, motion, durationMs, delay }: HeldLabelProps)
     });
     return () => animation?.cancel();
   }, [motion, isReduced]);
-  const words = heldWords(message);
-  const later = isOldest && lane.messages.length > 1 ? ` +${lane.messages.length - 1}` : '';
+  const { words, entries, later } = labelParts(
+    message,
+    isOldest ? lane.messages.length - 1 : 0,
+    lane.isBrief,
+  );
+  const text = [words, entries?.text, later.trim()].filter(Boolean).join(' ') || 'Message';
   const isGone = motion === 'lost' || motion === 'dropped';
   const color = signColour({ type: message.type, body: message.fields, lost: isGone });
   return (
@@ -101,23 +105,21 @@ function HeldLabel({ lane, message, motion, durationMs, delay }: HeldLabelProps)
       data-brief={lane.isBrief}
       data-queued={!isOldest}
       data-motion={motion}
-      aria-label={`${words}${later}: deliver ${messageTitle(message)}`}
+      aria-label={`${text}: deliver ${messageTitle(message)}`}
       title={`Deliver ${messageTitle(message)}\n${messageFields(message).join(', ')}`}
       disabled={disabled || !isOldest}
       style={{ transform: at(lane.box), ['--sign' as string]: color }}
       onClick={() => perform({ type: 'deliver', messages: { id: message.id } })}
     >
-      {lane.isBrief ? null : words}
-      {entryTerms(message).map((term, position) => (
+      {words}
+      {entries === null ? null : (
         <span
-          // biome-ignore lint/suspicious/noArrayIndexKey: the entries of a message never change.
-          key={position}
           className="held-term"
-          style={{ background: `var(--term-${((term - 1) % TERM_COLORS) + 1})` }}
+          style={{ background: `var(--term-${((entries.term - 1) % TERM_COLORS) + 1})` }}
         >
-          {term}
+          {entries.text}
         </span>
-      ))}
+      )}
       {later}
       <ArrowRight size={11} strokeWidth={2.5} style={{ rotate: `${angleOf(lane.path)}rad` }} />
     </button>

@@ -23,7 +23,7 @@ export interface Lane {
 }
 
 const ARROW_WIDTH = 14;
-const TERM_WIDTH = 21;
+const ENTRIES_PADDING = 10;
 const GAP = 3;
 /** Badges and requests reach this far above and below a card. */
 const CARD_OVERHANG = 10;
@@ -32,19 +32,37 @@ const SHARES = [0.3, 0.36, 0.24, 0.42, 0.18, 0.48, 0.12, 0.54, 0.6, 0.66, 0.72, 
 /** Distances from the link in order of preference. */
 const OFFSETS = [0, 13, -13, 26, -26];
 
-/** Returns the terms of the entries that a message lists. */
-export function entryTerms({ fields }: HeldMessage): number[] {
-  return [...String(fields.entries ?? '').matchAll(/@(\d+)/g)].map(([, term]) => Number(term));
+interface LabelParts {
+  words: string;
+  /** The indexes of the entries, such as `entries 2–4`, and the term of the last one. */
+  entries: { text: string; term: number } | null;
+  /** The number of messages behind this one, such as `+2 more`. */
+  later: string;
 }
 
-export function heldWords({ type, fields }: HeldMessage): string {
-  return signWords({ type, body: fields });
+/** A label names entries by index. Their term is only a color. */
+export function labelParts({ type, fields }: HeldMessage, laterCount: number, isBrief: boolean): LabelParts {
+  const list = String(fields.entries ?? '');
+  const first = /\d+/.exec(list)?.[0];
+  const [, last, term] = [...list.matchAll(/(\d+)@(\d+)/g)].at(-1) ?? [];
+  const [noun, range] =
+    first === last ? ['entry', last] : ['entries', `${first}–${list.endsWith('…]') ? '…' : last}`];
+  const isAck = type === 'AppendEntriesResponse' && fields.success === true;
+  const ack = fields.matchIndex ? `ack to entry ${fields.matchIndex}` : 'ack';
+  return {
+    words: isBrief ? '' : isAck ? ack : signWords({ type, body: fields }),
+    entries:
+      range === undefined || term === undefined
+        ? null
+        : { text: isBrief ? range : `${noun} ${range}`, term: Number(term) },
+    later: laterCount === 0 ? '' : ` +${laterCount}${isBrief ? '' : ' more'}`,
+  };
 }
 
 function sizeOf(message: HeldMessage, laterCount: number, isBrief: boolean): Size {
-  const words = `${isBrief ? '' : heldWords(message)}${laterCount === 0 ? '' : ` +${laterCount}`}`;
-  const { width, height } = signSize(words);
-  const extras = ARROW_WIDTH + entryTerms(message).length * TERM_WIDTH - (isBrief ? 9 : 0);
+  const { words, entries, later } = labelParts(message, laterCount, isBrief);
+  const { width, height } = signSize(`${words}${entries?.text ?? ''}${later}`);
+  const extras = ARROW_WIDTH + (entries === null ? 0 : ENTRIES_PADDING) - (isBrief ? 9 : 0);
   return { width: width + extras + GAP, height: height + GAP };
 }
 

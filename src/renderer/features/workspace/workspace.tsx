@@ -4,6 +4,8 @@ import { Group, Panel, Separator } from 'react-resizable-panels';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
 import { useInterface, useIsSimulated, useMode, useTape } from '../../store/panel-context.tsx';
+import { OpeningOffer } from '../lessons/opening-offer.tsx';
+import { LinkProgress } from '../links/link-progress.tsx';
 import { focusTimeline } from '../timeline/focus-timeline.ts';
 import { Timeline } from '../timeline/timeline.tsx';
 import { JudgementBadge } from '../top-bar/judgement-badge.tsx';
@@ -37,7 +39,9 @@ export function Workspace() {
   return (
     <div className="workspace flex h-full flex-col">
       <TopBar />
+      <OpeningOffer />
       <SimulationNotice />
+      <LinkProgress />
       <ConnectionNotice />
       <main className="min-h-0 flex-1">
         {layout === 'stacked' ? (

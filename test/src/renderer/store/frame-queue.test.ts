@@ -79,6 +79,23 @@ test.each(['skip', 'jump'])('a %s shows the last view and discards the others', 
   expect(vi.getTimerCount()).toBe(0);
 });
 
+test('gathered deliveries move together and keep their outcomes, but a reply waits for its request', async () => {
+  const after = (count: number, held: number[]) =>
+    frame(held, {
+      outcomes: [{ nodeId: 2, text: '', rule: null, message: message(count) }],
+      moves: { count, canUndo: true, canRedo: false, timeMs: 0, timers: [], due: null },
+    });
+  const { queue, shown, moving } = open(after(0, [1, 2]));
+  await queue.gather(async () => {
+    for (const each of [after(1, [2, 3]), after(2, [3, 4]), after(3, [4]), after(4, [])]) queue.push(each);
+  });
+  expect(moving()).toEqual({ 1: 'delivered', 2: 'delivered' });
+  vi.advanceTimersByTime(ARRIVE_MS + DEPART_MS);
+  expect(moving()).toEqual({ 3: 'delivered', 4: 'delivered' });
+  vi.runAllTimers();
+  expect(shown.at(-1)?.step?.outcomes.map((outcome) => outcome.message?.id)).toEqual([3, 4]);
+});
+
 test('the picture is never more than FRAMES_MAX frames behind', () => {
   const { queue, shown } = open(frame([0]));
   for (let id = 1; id <= FRAMES_MAX + 10; id++) queue.push(frame([id]));

@@ -61,7 +61,7 @@ test('goes on when the reader does, and takes an answer', async () => {
   screen.getByRole('button', { name: 'Continue' }).click();
   expect(bridge.asked('lesson:next')).toEqual([{ choice: undefined }]);
   happen(lesson({ stop: stop(2, QUESTION), waitsFor: 'answer' }));
-  screen.getByRole('button', { name: '2 nobody' }).click();
+  screen.getByRole('button', { name: 'nobody' }).click();
   expect(bridge.asked('lesson:next').at(-1)).toEqual({ choice: 2 });
 });
 
