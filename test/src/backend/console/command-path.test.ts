@@ -75,7 +75,7 @@ test.each(['del --prefix job', 'at n1 txn then del --prefix job'])(
     expect(commandOf(line)).toEqual(commandOf(line.replace('--prefix', '"--prefix"')));
     const lines = ['timeout n1', 'settle', line, 'settle'];
     expect(() =>
-      parseLesson(JSON.stringify({ title: 'x', sandbox: true, steps: [{ do: lines }] })),
+      parseLesson(JSON.stringify({ title: 'x', sandbox: 'paper', steps: [{ do: lines }] })),
     ).not.toThrow();
     await host.call('sandbox:load', {
       link: encodeSandbox({ kind: 'paper', nodes: 3, moves: lines.map((line) => ({ line, ok: true })) }),
@@ -89,7 +89,7 @@ test('start leaves a running node alone, but restarts it in a lesson with a warn
   const { host, run, view } = await openSandbox();
   expect(await run('start n1')).toContain('already running');
   const warnings: string[] = [];
-  const lesson = parseLesson('title: x\nsandbox: true\nsteps:\n  - do: start n1', (text) =>
+  const lesson = parseLesson('title: x\nsandbox: paper\nsteps:\n  - do: start n1', (text) =>
     warnings.push(text),
   );
   await host.rehearse(lesson, () => {});
@@ -103,7 +103,7 @@ test('a lesson reports the cause of a rejection and of a mismatch', async () => 
     { do: 'at n1 set x 1', expect: 'refused' },
     { do: ['timeout n1', 'settle', 'set job "timed out"', 'settle'], expect: 'n1 stores job = done' },
   ];
-  await host.call('lesson:start', { text: JSON.stringify({ title: 'x', sandbox: true, steps }) });
+  await host.call('lesson:start', { text: JSON.stringify({ title: 'x', sandbox: 'paper', steps }) });
   await host.call('lesson:next', {});
   const { lesson } = await view();
   expect(lesson?.lines).toContainEqual(

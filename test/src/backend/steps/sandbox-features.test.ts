@@ -11,14 +11,18 @@ async function read({ run, view }: Sandbox, key: string): Promise<string | undef
 
 it('deduplicates a retry through a follower, and after a snapshot and a restart', async () => {
   const sandbox = await openSandbox();
-  await sandbox.run(`${ELECT}, incr x, incr x, settle, retry n2, settle, snapshot n1, restart n1, ${ELECT}`);
+  await sandbox.run(
+    `rule forwarding on, ${ELECT}, incr x, incr x, settle, retry n2, settle, snapshot n1, restart n1, ${ELECT}`,
+  );
   await sandbox.run('retry, settle');
   expect(await read(sandbox, 'x')).toBe('2');
 });
 
 it('does not report a stale read after the retry of a write that was overwritten', async () => {
   const sandbox = await openSandbox();
-  await sandbox.run(`${ELECT}, at n2 set x first, set x second, deliver n1 n3, deliver n3 n1, settle`);
+  await sandbox.run(
+    `rule forwarding on, ${ELECT}, at n2 set x first, set x second, deliver n1 n3, deliver n3 n1, settle`,
+  );
   await sandbox.run('retry, settle');
   expect(await read(sandbox, 'x')).toBe('"first"');
   expect((await sandbox.view()).step?.violations).toEqual([]);
@@ -87,7 +91,7 @@ it("makes moves of the window's membership calls, and saves them for the initial
 it('names the moves that a leader needs before it accepts a membership change', async () => {
   const { run } = await openSandbox();
   await expect(run(`${ELECT}, member add`)).rejects.toThrow('Write a value and settle first');
-  await run('set x 1, settle, member add, settle, kill n2');
+  await run('set x 1, settle, member add, drop n1 n4, settle, kill n2');
   await expect(run('member promote n4')).rejects.toThrow('Time out n1 and settle first');
   await run('timeout n1, settle, member promote n4');
 });
