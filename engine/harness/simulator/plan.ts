@@ -1,5 +1,6 @@
 // What one simulation will be like: size, timings, load and faults, all drawn from its seed. Swarm testing (Groce
 // et al., ISSTA 2012): each seed leaves out some kinds of faults altogether, so that none hides what others show.
+import { ALL_EXTENSIONS, type Extensions } from '../../raft/extensions.ts';
 import type { RaftOptions } from '../../raft/options.ts';
 import { Random } from '../../replica/platform/random.ts';
 import { drawLimits, type LimitsPlan } from './plan-limits.ts';
@@ -53,9 +54,10 @@ export function isFaultKind(name: string): name is FaultKind {
  * of the paper. `stale`: leaders that are cut off, stopped or slow go on serving reads while others write. `rot`: logs
  * whose ends were replaced lose entries to flipped bits. `lag`: followers fall behind what logs still hold. `members`: who
  * belongs to the cluster changes all the time, while leaders fail and links are cut. `disk`: snapshots are deferred,
- * segments are sparse, and disks fill up during snapshots and elections.
+ * segments are sparse, and disks fill up during snapshots and elections. `paper`: the seed's own plan with Figure 2's
+ * replication, as in a sandbox; no seed draws it.
  */
-export const THEMES = ['mixed', 'churn', 'stale', 'rot', 'lag', 'members', 'disk'] as const;
+export const THEMES = ['mixed', 'churn', 'stale', 'rot', 'lag', 'members', 'disk', 'paper'] as const;
 export type Theme = (typeof THEMES)[number];
 
 type CoreOptions = Omit<
@@ -162,7 +164,9 @@ export function drawPlan(seed: number, overrides: PlanOverrides = {}): Simulatio
   ]);
   // A separate stream, so that the seeds of the other themes keep their plans.
   const isDiskTheme = theme === 'mixed' && random.fork('disk theme').chance(1 / 4);
-  const drawn = leanTo(overrides.theme ?? (isDiskTheme ? 'disk' : theme), {
+  const seedTheme = isDiskTheme ? 'disk' : theme;
+  const isPaper = overrides.theme === 'paper';
+  const drawn = leanTo(isPaper ? seedTheme : (overrides.theme ?? seedTheme), {
     faults: drawFaults(random.fork('faults')),
     faultRate: random.pick([0.7, 1.5, 3]),
     turnTimeMax: random.pick([1, 1, 10, 60]),
@@ -177,6 +181,7 @@ export function drawPlan(seed: number, overrides: PlanOverrides = {}): Simulatio
   const isQuietHealing = random.fork('healing').chance(1 / 3);
   return {
     ...drawn,
+    ...(isPaper && { theme: 'paper', raft: { ...drawn.raft, extensions: drawPaperExtensions(new Random(seed).fork('paper')) } }),
     seed,
     limits: drawLimits(random.fork('limits'), { hasSparseSegments: drawn.theme === 'disk' }),
     spares: faults.has('members') ? random.fork('members').pick([1, 2, 3, 4]) : 0,
@@ -190,6 +195,18 @@ export function drawPlan(seed: number, overrides: PlanOverrides = {}): Simulatio
     linkTime: [Math.ceil(linkMax / 5), linkMax],
     syncTime: [Math.ceil(syncMax / 5), syncMax],
     clients: { ...drawn.clients, count: overrides.clients ?? drawn.clients.count },
+  };
+}
+
+/** Turns off all four extensions of replication in half of the seeds, and a random subset in the others. */
+function drawPaperExtensions(random: Random): Extensions {
+  const share = random.pick([0, 0.5]);
+  return {
+    ...ALL_EXTENSIONS,
+    pipelining: random.chance(share),
+    heartbeatMessages: random.chance(share),
+    forwarding: random.chance(share),
+    rejectionHints: random.chance(share),
   };
 }
 

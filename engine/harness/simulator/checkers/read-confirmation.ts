@@ -18,8 +18,8 @@ export class ReadConfirmation implements Checker {
   }
 
   messageLeft(_node: NodeView, message: Message): void {
-    if (message.type !== 'HeartbeatResponse') return;
-    this.#hasLeases ||= message.promiseMs !== undefined;
+    if (message.type === 'HeartbeatResponse') this.#hasLeases ||= message.promiseMs !== undefined;
+    else if (message.type !== 'AppendEntriesResponse' || message.rpc === undefined) return;
     this.#responses.set(message.to, (this.#responses.get(message.to) ?? 0) + 1);
   }
 

@@ -38,6 +38,18 @@ describe('simulated clusters', () => {
     expect(totals.operations).toBeGreaterThan(SEEDS.length * 20);
     expect(totals.undecided).toBe(0);
   });
+
+  it('stay safe and converge with the replication of Figure 2', { timeout: TIMEOUT_MS }, async () => {
+    const { simulate } = await importUnpatched();
+    const overrides = { theme: 'paper', nodes: 3, steps: 2000 } as const;
+    let runsWithoutHeartbeats = 0;
+    for (const seed of seedsFrom(1, 4)) {
+      const { violation, counts } = await simulate(drawPlan(seed, overrides));
+      expect(violation, replayCommand(seed, overrides)).toBeNull();
+      if (!counts.has('Heartbeat')) runsWithoutHeartbeats += 1;
+    }
+    expect(runsWithoutHeartbeats).toBeGreaterThan(0);
+  });
 });
 
 describe('one seed', () => {
