@@ -86,6 +86,23 @@ const PARTS = [
     ],
     replay: (seed) => `npm run sim -- --seed ${seed}`,
   },
+  {
+    name: 'simulator-paper',
+    what: 'the simulator with the replication of Figure 2, as in a sandbox',
+    commands: (seed) => [
+      {
+        args: [
+          '--import',
+          'tsx',
+          inProject('scripts', 'sim.ts'),
+          '--theme=paper',
+          '--seeds=300',
+          `--from=${seed}`,
+        ],
+      },
+    ],
+    replay: (seed) => `npm run sim -- --seed ${seed} --theme paper`,
+  },
   tests('raft', {
     what: 'the Raft core in isolation, with lossy links and disks',
     files: ['test/engine/raft/safety.test.ts'],
@@ -98,7 +115,10 @@ const PARTS = [
   }),
   tests('sandbox', {
     what: 'determinism, undo and safety of the sandbox on random moves',
-    files: ['test/src/backend/steps/sandbox-properties.test.ts'],
+    files: [
+      'test/src/backend/steps/sandbox-properties.test.ts',
+      'test/src/backend/steps/sandbox-figure-2.test.ts',
+    ],
     volume: 10,
   }),
   tests('window', {

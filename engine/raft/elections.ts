@@ -111,6 +111,13 @@ export function logEndOf({ log }: Core): LogEnd {
 
 export function handleRequestVoteResponse(core: Core, message: RequestVoteResponse): void {
   if (core.role !== 'candidate') return;
+  if (
+    message.voteGranted &&
+    !core.options.extensions.firstVoteResponseOnly &&
+    core.election.votes.get(message.from) === false
+  ) {
+    core.election.votes.delete(message.from);
+  }
   recordVote(core, message.from, message.voteGranted);
 }
 

@@ -79,6 +79,10 @@ function switchedExtensions(rules: () => SandboxRules): Extensions {
     get rejectionHints() {
       return rules()['rejection-hints'];
     },
+    // Version 1 links depend on this. It has no switch, so it follows the four that are on in those links.
+    get firstVoteResponseOnly() {
+      return this.pipelining && this.heartbeatMessages && this.forwarding && this.rejectionHints;
+    },
     preVoteTieBreak: false,
     preVoteRetry: false,
     earlyConcession: false,

@@ -2,9 +2,9 @@
 // the real peer connections, so that no node ever shares memory with another.
 import { PeerDecoder } from '../../protocol/peer/decoder.ts';
 import { encodeMessage } from '../../protocol/peer/frames.ts';
-import { unframedFieldsOf } from '../../raft/unframed-fields.ts';
 import { encodeHandshake } from '../../protocol/peer/handshake.ts';
 import type { Message, NodeId } from '../../raft/types.ts';
+import { unframedFieldsOf } from '../../raft/unframed-fields.ts';
 import type { Random } from '../../replica/platform/random.ts';
 
 export interface NetworkHost {
@@ -121,7 +121,9 @@ export class Network {
         return;
       }
       if (isStale) this.#host.count('stale message');
-      for (const decoded of this.#decode(link, { from, to, bytes })) {this.#host.deliver(Object.assign(decoded, unframedFieldsOf(message)));}
+      for (const decoded of this.#decode(link, { from, to, bytes })) {
+        this.#host.deliver(Object.assign(decoded, unframedFieldsOf(message)));
+      }
     });
   }
 

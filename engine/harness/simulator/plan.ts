@@ -181,7 +181,10 @@ export function drawPlan(seed: number, overrides: PlanOverrides = {}): Simulatio
   const isQuietHealing = random.fork('healing').chance(1 / 3);
   return {
     ...drawn,
-    ...(isPaper && { theme: 'paper', raft: { ...drawn.raft, extensions: drawPaperExtensions(new Random(seed).fork('paper')) } }),
+    ...(isPaper && {
+      theme: 'paper',
+      raft: { ...drawn.raft, extensions: drawPaperExtensions(new Random(seed).fork('paper')) },
+    }),
     seed,
     limits: drawLimits(random.fork('limits'), { hasSparseSegments: drawn.theme === 'disk' }),
     spares: faults.has('members') ? random.fork('members').pick([1, 2, 3, 4]) : 0,
@@ -207,6 +210,7 @@ function drawPaperExtensions(random: Random): Extensions {
     heartbeatMessages: random.chance(share),
     forwarding: random.chance(share),
     rejectionHints: random.chance(share),
+    firstVoteResponseOnly: false,
   };
 }
 

@@ -189,13 +189,22 @@ const CLOCKED: ReadonlySet<number> = new Set([
   MessageCode.RequestVoteResponse,
 ]);
 
-/** Decodes one whole frame of `encodeMessage`. The message does not refer to `frame`. */
-export function decodeMessage(frame: Uint8Array): Message {
-  return decodeFrame(frame, 0, frame.length, true);
+/**
+ * Decodes one whole frame of `encodeMessage`. The message does not refer to `frame`. Without `checksTermOrder`, the terms
+ * of entries may decrease.
+ */
+export function decodeMessage(frame: Uint8Array, checksTermOrder = true): Message {
+  return decodeFrame(frame, 0, frame.length, true, checksTermOrder);
 }
 
 /** The message in `bytes[start, end)`. `shared`: the bytes belong to the caller, so what the message keeps is copied. */
-function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: boolean): Message {
+function decodeFrame(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  shared: boolean,
+  checksTermOrder = true,
+): Message {
   const code = bytes[start + 8] as number;
   // The entries at the end have CRCs of their own.
   const summed = Math.min(end, start + (HEAD_BYTES_BEFORE_ENTRIES.get(code) ?? end - start));
@@ -217,7 +226,7 @@ function decodeFrame(bytes: Uint8Array, start: number, end: number, shared: bool
   const reader = new ByteReader(bytes, start + PEER_PREFIX_BYTES, end);
   if (code === MessageCode.AppendEntries) {
     if (flags !== 0) throw new DecodeError('unexpected flag on AppendEntries', start + 9);
-    return decodeAppendEntries(prefix, reader, shared);
+    return decodeAppendEntries(prefix, reader, shared, checksTermOrder);
   }
   if (code === MessageCode.Propose) {
     if (flags !== 0) throw new DecodeError('unexpected flag on Propose', start + 9);
@@ -313,7 +322,12 @@ function readRest(reader: ByteReader): Uint8Array {
   return reader.bytes.subarray(start, reader.end);
 }
 
-function decodeAppendEntries({ from, to, term }: Prefix, reader: ByteReader, shared: boolean): AppendEntries {
+function decodeAppendEntries(
+  { from, to, term }: Prefix,
+  reader: ByteReader,
+  shared: boolean,
+  checksTermOrder: boolean,
+): AppendEntries {
   const prevLogIndex = reader.u48();
   const prevLogTerm = reader.u48();
   const leaderCommit = reader.u48();
@@ -322,7 +336,7 @@ function decodeAppendEntries({ from, to, term }: Prefix, reader: ByteReader, sha
   let lastTerm = prevLogTerm;
   for (const { index, term: termThere } of entries) {
     // Terms rise along every log, and no leader has an entry of a later term than its own (paper §5.3).
-    if (termThere < lastTerm || termThere > term) {
+    if ((termThere < lastTerm && checksTermOrder) || termThere > term) {
       reader.fail(
         `entry ${index} has term ${termThere}, outside the range from the previous term ${lastTerm} to the leader's term ${term}`,
       );

@@ -285,7 +285,10 @@ function countResult(
   const isEarlier = isPreVote && message.voteGranted && message.term !== before.currentTerm + 1;
   if (isEarlier || before.role !== (isPreVote ? 'preCandidate' : 'candidate'))
     return say(`${name} ignored the reply, because it is no longer collecting these ${vote}s.`);
-  if (before.votes.some(({ id }) => id === message.from))
+  const [counted, countedNow] = [before, after].map(
+    ({ votes }) => votes.find(({ id }) => id === message.from)?.granted,
+  );
+  if (counted !== undefined && counted === countedNow)
     return say(`${name} ignored the reply, because it has already counted the answer of ${peer}.`, rule);
   if (after.role === before.role && !after.votes.some(({ id }) => id === message.from))
     return say(`${name} ignored the reply, because ${peer} is not a voter.`, rule);

@@ -27,7 +27,8 @@ export function capture(message: Message): CapturedMessage {
 
 export function messageOf(frame: string): Message {
   const [base64 = '', unframed] = frame.split(' ');
-  const message = decodeMessage(bytesFromByteString(atob(base64)));
+  // Only a sandbox sends unframed fields. Without its consistency check, the terms in a log can decrease.
+  const message = decodeMessage(bytesFromByteString(atob(base64)), unframed === undefined);
   return unframed === undefined ? message : Object.assign(message, JSON.parse(unframed) as UnframedFields);
 }
 

@@ -3,7 +3,13 @@
 
 type Request =
   | { type: 'RequestVote'; lastLogIndex: number; lastLogTerm: number }
-  | { type: 'AppendEntries'; prevLogIndex: number; prevLogTerm: number; entries: number[]; leaderCommit: number };
+  | {
+      type: 'AppendEntries';
+      prevLogIndex: number;
+      prevLogTerm: number;
+      entries: number[];
+      leaderCommit: number;
+    };
 type Body = Request | { type: 'reply'; ok: boolean; request: Request & { term: number } };
 export type Rpc = Body & { from: number; to: number; term: number };
 
@@ -18,6 +24,7 @@ export class Server {
   readonly id: number;
   readonly #peers: number[];
   #votes = new Set<number>();
+  #unanswered = new Set<number>();
 
   constructor(id: number, ids: number[]) {
     this.id = id;
@@ -38,9 +45,14 @@ export class Server {
     this.currentTerm += 1;
     this.votedFor = this.id;
     this.#votes = new Set([this.id]);
-    for (const to of this.#peers) {
-      this.#send(to, { type: 'RequestVote', lastLogIndex: this.log.length, lastLogTerm: this.log.at(-1) ?? 0 });
-    }
+    this.#unanswered = new Set(this.#peers);
+    for (const to of this.#peers) this.requestVote(to);
+  }
+
+  /** Choice: an unanswered request is retried (§5.1) when its receiver restarts. */
+  requestVote(to: number): void {
+    if (this.role !== 'candidate' || !this.#unanswered.has(to)) return;
+    this.#send(to, { type: 'RequestVote', lastLogIndex: this.log.length, lastLogTerm: this.log.at(-1) ?? 0 });
   }
 
   write(): void {
@@ -55,8 +67,12 @@ export class Server {
       this.votedFor = 0;
       this.#becomeFollower();
     }
+    if (rpc.type === 'reply' && rpc.request.type === 'RequestVote' && rpc.term === this.currentTerm) {
+      this.#unanswered.delete(rpc.from);
+    }
     if (rpc.type !== 'reply') {
-      const ok = rpc.term === this.currentTerm && (rpc.type === 'RequestVote' ? this.#vote(rpc) : this.#append(rpc));
+      const ok =
+        rpc.term === this.currentTerm && (rpc.type === 'RequestVote' ? this.#vote(rpc) : this.#append(rpc));
       this.#send(rpc.from, { type: 'reply', ok, request: rpc });
     } else if (rpc.request.term === this.currentTerm) {
       if (rpc.request.type === 'AppendEntries') this.#handleReply(rpc.from, rpc.request, rpc.ok);
@@ -79,7 +95,12 @@ export class Server {
     this.#broadcast();
   }
 
-  #append({ prevLogIndex, prevLogTerm, entries, leaderCommit }: Request & { type: 'AppendEntries' }): boolean {
+  #append({
+    prevLogIndex,
+    prevLogTerm,
+    entries,
+    leaderCommit,
+  }: Request & { type: 'AppendEntries' }): boolean {
     this.#becomeFollower();
     if (prevLogIndex > 0 && this.log[prevLogIndex - 1] !== prevLogTerm) return false;
     for (const [offset, term] of entries.entries()) {
@@ -89,7 +110,11 @@ export class Server {
     return true;
   }
 
-  #handleReply(from: number, { prevLogIndex, entries }: Request & { type: 'AppendEntries' }, ok: boolean): void {
+  #handleReply(
+    from: number,
+    { prevLogIndex, entries }: Request & { type: 'AppendEntries' },
+    ok: boolean,
+  ): void {
     const follower = this.followers.find(({ id }) => id === from);
     const index = ok ? prevLogIndex + entries.length : prevLogIndex;
     // Choice: a reply about an index that is already acknowledged is ignored.

@@ -21,7 +21,9 @@ function fieldsOf(rpc: Rpc): HeldMessage['fields'] {
   }
   const { ok, request } = rpc;
   if (request.type === 'RequestVote') return { voteGranted: ok };
-  return ok ? { success: true, matchIndex: request.prevLogIndex + request.entries.length } : { success: false };
+  return ok
+    ? { success: true, matchIndex: request.prevLogIndex + request.entries.length }
+    : { success: false };
 }
 
 function heldMessageOf([id, rpc]: [number, Rpc]): object {
@@ -31,7 +33,16 @@ function heldMessageOf([id, rpc]: [number, Rpc]): object {
 
 function statusOf({ role, currentTerm, votedFor, log, commitIndex, followers }: Server): object {
   const logTerms = log.flatMap((term, at) => (term === log[at - 1] ? [] : [[at + 1, term]]));
-  return { role, currentTerm, votedFor, logTerms, lastIndex: log.length, commitIndex, lastApplied: commitIndex, progress: followers };
+  return {
+    role,
+    currentTerm,
+    votedFor,
+    logTerms,
+    lastIndex: log.length,
+    commitIndex,
+    lastApplied: commitIndex,
+    progress: followers,
+  };
 }
 
 class Model {
@@ -47,8 +58,11 @@ class Model {
 
   /** Makes a random move and returns its console lines. */
   move(random: Random): string[] {
-    const lines = random.chance(Math.min(0.9, this.held.size / 3)) ? this.#moveMessage(random) : this.#moveServer(random);
-    for (const rpc of this.servers.flatMap(({ outbox }) => outbox.splice(0))) this.held.set(++this.#lastId, rpc);
+    const lines = random.chance(Math.min(0.9, this.held.size / 3))
+      ? this.#moveMessage(random)
+      : this.#moveServer(random);
+    for (const rpc of this.servers.flatMap(({ outbox }) => outbox.splice(0)))
+      this.held.set(++this.#lastId, rpc);
     return lines;
   }
 
@@ -57,6 +71,7 @@ class Model {
     const server = random.pick(leaders.length > 0 && random.chance(0.4) ? leaders : this.servers);
     if (random.chance(0.1)) {
       server.restart();
+      for (const other of this.servers) other.requestVote(server.id);
       return [`power-cut n${server.id}`, `restart n${server.id}`];
     }
     if (random.chance(server.role === 'leader' ? 0.8 : 0.2)) {
@@ -106,7 +121,10 @@ it.each(seedsFrom(SEED, 3 * VOLUME))('has the state and messages of Figure 2 (se
       await sandbox.execute(line);
     }
     const { nodes, step } = await sandbox.view();
-    expect(nodes.map(({ status }) => status?.raft), script.join(', ')).toMatchObject(model.servers.map(statusOf));
+    expect(
+      nodes.map(({ status }) => status?.raft),
+      script.join(', '),
+    ).toMatchObject(model.servers.map(statusOf));
     expect(step?.held, script.join(', ')).toEqual([...model.held].map(heldMessageOf));
   }
 });
