@@ -7,13 +7,7 @@ import { nodeName } from '../../model/text/appearance.ts';
 
 export type RequestKind = 'write' | 'read' | 'retry';
 
-interface ShownRequest {
-  line: string;
-  state: 'pending' | 'ok' | 'failed';
-  reply: string;
-}
-
-type Requests = Pick<StepView, 'pending' | 'finished' | 'requests'>;
+type Requests = Pick<StepView, 'finished' | 'requests'>;
 
 function commandOf(line: string): ConsoleCommand | null {
   const parsed = parseConsoleLine(line);
@@ -42,21 +36,6 @@ export function requestLine(
     .map((operation) => (operation?.command === 'set' ? Number(operation.value) : 0))
     .filter((value) => Number.isSafeInteger(value));
   return `at n${nodeId} set x ${Math.max(0, ...values) + 1}`;
-}
-
-/** Returns the finished requests, then the pending ones, each oldest first. */
-export function requestsOf({ pending, finished = [] }: Requests): ShownRequest[] {
-  return [
-    ...finished.map(
-      ({ line, ok, text }): ShownRequest => ({ line, state: ok ? 'ok' : 'failed', reply: text }),
-    ),
-    ...pending.map((line): ShownRequest => ({ line, state: 'pending', reply: 'pending' })),
-  ];
-}
-
-/** Returns a text such as `x←3: OK` or `Read x: pending`. */
-export function requestText({ line, reply }: ShownRequest): string {
-  return `${requestLabel(line)}: ${reply}`;
 }
 
 /** Returns a request in the notation of the log entries, such as `x←3`. */

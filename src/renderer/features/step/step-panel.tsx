@@ -6,13 +6,14 @@ import { ActionButton } from '../../components/action-button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { count } from '../../model/text/format.ts';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
-import { requestsOf, requestText } from './node-requests.ts';
+import { requestLabel } from './node-requests.ts';
 
 const SHOWN_MESSAGES_MAX = 100;
 
 export function StepPanel({ step }: { step: StepView }) {
   const { held, pending, holds } = step;
-  const answered = requestsOf(step).findLast(({ state }) => state !== 'pending');
+  // The client's card shows the replies, except in a recording that has no `requests`.
+  const answered = step.requests === undefined ? step.finished?.at(-1) : undefined;
   const list = useRef<HTMLElement>(null);
   const rememberFocus = useFocusAfterRemoval(list, held);
   return (
@@ -37,8 +38,11 @@ export function StepPanel({ step }: { step: StepView }) {
         ) : null}
       </ScrollRegion>
       {answered === undefined ? null : (
-        <p className="step-pending" title={`${answered.line}: ${answered.reply}`}>
-          Last completed operation: <span className="text-text">{requestText(answered)}</span>
+        <p className="step-pending" title={`${answered.line}: ${answered.text}`}>
+          Last completed operation:{' '}
+          <span className="text-text">
+            {requestLabel(answered.line)}: {answered.text}
+          </span>
         </p>
       )}
       {pending.length === 0 ? null : (

@@ -146,7 +146,7 @@ export function layoutTopology(
   const narrowWidth = Math.min(NARROW_CARD_WIDTH_MAX, Math.floor(region.width * NARROW_CARD_SHARE));
   const fallback: (typeof PREFERENCES)[number] =
     narrowWidth > 0 && area.width < NARROW_STAGE_WIDTH
-      ? [{ ...TINY, width: narrowWidth }, inRing]
+      ? [{ ...TINY, width: narrowWidth }, inNarrowRing]
       : [TINY, inRows];
   const [card, arrange] = preferences.find(([size, each]) => fits(ids, region, size, each)) ?? fallback;
   return withLinks([arrange(ids, region, card)], card, []);
@@ -209,6 +209,14 @@ function inRing(ids: readonly NodeId[], region: Box, card: CardSize): PlacedNode
   }));
 }
 
+/** Like `inRing`, but moves apart the pairs of cards at the top and the bottom. */
+function inNarrowRing(ids: readonly NodeId[], region: Box, card: CardSize): PlacedNode[] {
+  return inRing(ids, region, card).map(({ id, center: { x, y } }) => {
+    const distance = Math.max(Math.abs(x - region.x), card.width / 2 + CLEARANCE);
+    return { id, center: { x: region.x + Math.sign(Math.round(x - region.x)) * distance, y } };
+  });
+}
+
 /** Places the nodes from left to right, alternating between an upper and a lower row. */
 function inRows(ids: readonly NodeId[], region: Box, card: CardSize): PlacedNode[] {
   const xs = normalize(ids.map((_, position) => (ids.length % 2 === 0 ? position >> 1 : position)));
@@ -256,8 +264,10 @@ function withLinks(
   columns: readonly Column[],
 ): TopologyLayout {
   const nodes = groups.flat().sort((left, right) => left.id - right.id);
-  const crowded = groups.filter((group) =>
-    pairsOf(group).some(([left, right]) => isObstructed(left, right, group, card)),
+  const crowded = groups.filter(
+    (group) =>
+      new Set(group.map(({ center }) => Math.round(center.y))).size <= 2 &&
+      pairsOf(group).some(([left, right]) => isObstructed(left, right, group, card)),
   );
   const links = pairsOf(nodes).map(([left, right]) => {
     const group = groups.find((members) => members.includes(left) && members.includes(right));
