@@ -1,6 +1,6 @@
 title: "Challenge: logs that disagree"
 about: Without the consistency check, make two logs share an entry but differ before it (§5.3).
-sandbox: true
+sandbox: paper
 steps:
   - show: log
     do: [

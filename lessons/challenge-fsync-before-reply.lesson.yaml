@@ -1,6 +1,6 @@
 title: "Challenge: a write that disappears"
 about: Without fsync, lose a write that the cluster has acknowledged (Figure 2).
-sandbox: true
+sandbox: paper
 steps:
   - show: log
     do: [timeout n1, settle]

@@ -1,6 +1,6 @@
 title: "Challenge: two leaders"
 about: Without the one-vote rule, elect two leaders in one term (§5.2).
-sandbox: true
+sandbox: paper
 steps:
   - show: stage
     expect: [no leader, no violation]

@@ -1,6 +1,6 @@
 title: "Challenge: a stale read"
 about: Without read confirmation, make a read return a value that was already replaced (§8).
-sandbox: true
+sandbox: paper
 steps:
   - show: stage
     do: [timeout n1, settle, at n1 set x old, settle]

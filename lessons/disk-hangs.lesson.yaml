@@ -4,8 +4,8 @@ steps:
   - show: stage
     say: As extensions to Raft, each Quorumlab node monitors its own disk, and a leader can transfer its leadership. The leader's fsync calls are about to hang, while its process and network stay healthy.
   - ask: With these extensions, what will happen when the leader detects that its disk hangs?
-    options: [Writes stop until the disk is repaired, Another node becomes the leader, It acknowledges writes that no disk has]
-    answer: 2
+    options: [Another node becomes the leader, Writes stop until the disk is repaired, It acknowledges writes that no disk has]
+    answer: 1
     because: >-
       $former transferred leadership to $leader. Until then, entries were committed by the two followers, which form a
       majority. In basic Raft, a leader that keeps sending heartbeats would not be replaced.

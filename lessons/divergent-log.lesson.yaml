@@ -1,6 +1,6 @@
 title: Repair of a divergent log
 about: The consistency check finds a conflicting entry, and the leader replaces it (§5.3).
-sandbox: true
+sandbox: paper
 steps:
   - show: log
     say: n1 is elected and replicates one entry. It appends a second entry, but those messages are lost.
@@ -29,16 +29,17 @@ steps:
     do: deliver n1 n3
     expect: [n3 leads, n1 has log 1 1, n3 sends AppendEntries to n1]
     happened: >-
-      n3 lowered its nextIndex for n1, the index of the next entry to send. It sent entry 2, with prevLogIndex 1.
+      n3 decremented its nextIndex for n1, the index of the next entry to send. It sent entries 2 and 3, with
+      prevLogIndex 1.
   - ask: The logs agree at index 1, so the check will pass. What will n1 do with its own entry 2?
-    options: [Keep it, Move it to index 3, Replace it with the leader's entry]
-    answer: 3
+    options: [Replace it with the leader's entry, Keep it, Move it to index 3]
+    answer: 1
     because: >-
       A follower deletes an entry that conflicts with the leader's, and all entries after it (§5.3). The deleted entry
       was never committed.
     do: deliver n3 n1
-    expect: n1 has log 1 2
-    happened: n1 replaced its entry of term 1 with the entry of term 2.
+    expect: n1 has log 1 2 3
+    happened: n1 replaced its entry of term 1 with the entry of term 2, and appended entry 3.
   - say: The remaining messages and one heartbeat arrive.
     do: [settle, timeout n3, settle]
     expect: [n1 n2 n3 have log 1 2 3, n1 n2 n3 have commit index 3, keys equal, no violation]
@@ -64,7 +65,7 @@ steps:
       The leader takes a successful reply as proof that the logs agree up to the new entry (§5.3). Without the check,
       the reply proves nothing.
     do: [settle, timeout n3]
-    expect: [n3 has commit index 3, n1 has log 1 1 3, n3 sends Heartbeat to n1]
+    expect: [n3 has commit index 3, n1 has log 1 1 3, n3 sends AppendEntries to n1]
     happened: n3 committed entry 3 and sent a heartbeat with its commit index. Entry 2 on n1 is unchanged.
   - say: The heartbeat arrives, and each follower applies its own log.
     do: deliver all

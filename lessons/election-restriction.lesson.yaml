@@ -1,6 +1,6 @@
 title: The election restriction
 about: A candidate that lacks a committed entry cannot win (§5.4.1).
-sandbox: true
+sandbox: paper
 steps:
   - show: log
     say: n1 is elected and commits a write with n2. The message to n3 is lost.
@@ -45,8 +45,8 @@ steps:
     expect: [n3 has log 2, n2 has log 1, n3 sends AppendEntries to n2]
     happened: n3 appended the write at index 1 and sent it to n2.
   - ask: What will happen to the acknowledged entry on n2?
-    options: [n3 copies it from n2, It moves to index 2, It is overwritten]
-    answer: 3
+    options: [It is overwritten, n3 copies it from n2, It moves to index 2]
+    answer: 1
     because: >-
       Entries flow only from the leader to its followers, and a follower deletes entries that conflict with the
       leader's. That is safe only if every leader has all committed entries (§5.4.1).

@@ -1,6 +1,6 @@
 title: Figure 7
 about: Crashes leave seven different logs, and one leader repairs them all (§5.3).
-sandbox: true
+sandbox: paper
 nodes: 7
 steps:
   - show: log
@@ -66,39 +66,45 @@ steps:
     because: >-
       The log of n4 also ends in term 6 but is longer, and the log of n5 ends in term 7. The log of n7 is longer too,
       but it ends in term 3.
-    do: [deliver all, deliver all]
+    do: [deliver all, deliver n2 n1, deliver n3 n1, deliver n4 n1, deliver n5 n1, deliver n6 n1]
     expect: [n1 leads, n1 n2 n3 n6 n7 voted for n1, n4 n5 voted for nobody]
-    happened: n1 won term 8 at its fourth vote, and a fifth node voted for it too. It set nextIndex to 11 for every follower.
+    happened: n1 won term 8 at its fourth vote. It set nextIndex to 11 for every follower and sent its first heartbeats.
   - say: >-
-      The followers answer the first heartbeat, and n1 sends each an empty AppendEntries with prevLogIndex 10 and
-      prevLogTerm 6.
-    do: [deliver all, deliver all]
+      The last vote arrives while the heartbeats are in flight. Each heartbeat is an empty AppendEntries with
+      prevLogIndex 10 and prevLogTerm 6.
+    do: deliver n7 n1
     expect: [n1 has log 1 1 1 4 4 5 5 6 6 6, n1 sends AppendEntries to n4, n1 sends AppendEntries to n5]
     happened: >-
-      The requests are in flight. Only n4 and n5 have an entry of term 6 at index 10, so only they can pass the
+      Of the followers, only n4 and n5 have an entry of term 6 at index 10, so only they can pass the
       consistency check.
   - ask: n4 and n5 also have entries after index 10, which n1 lacks. Will this request delete them?
-    options: ["Yes, the logs must equal the leader's", "No, nothing conflicts with them yet"]
-    answer: 2
+    options: ["No, nothing conflicts with them yet", "Yes, the logs must equal the leader's"]
+    answer: 1
     because: A follower deletes an entry only when the leader sends a different entry for the same index (Figure 2).
     do: deliver all
     expect: [n4 has log 1 1 1 4 4 5 5 6 6 6 6, n5 has log 1 1 1 4 4 5 5 6 6 6 7 7]
     happened: n4 and n5 accepted the request and kept their extra entries. The other four followers rejected it.
-  - say: The replies reach n1.
-    do: deliver all
+  - say: >-
+      The replies reach n1. After each rejection, n1 decrements nextIndex and retries. Its requests to n2 and n3 are
+      delayed, while n6 and n7 keep rejecting theirs.
+    do: [
+      deliver all, deliver n1 n6, deliver n6 n1, deliver n1 n6, deliver n6 n1, deliver n1 n6, deliver n6 n1,
+      deliver n1 n6, deliver n6 n1, deliver n1 n7, deliver n7 n1, deliver n1 n7, deliver n7 n1, deliver n1 n7,
+      deliver n7 n1, deliver n1 n7, deliver n7 n1, deliver n1 n7, deliver n7 n1, deliver n1 n7, deliver n7 n1
+      ]
     expect: [n6 has log 1 1 1 4 4 4 4, n7 has log 1 1 1 2 2 2 3 3 3 3 3, n1 sends AppendEntries to n7]
     happened: >-
-      n1 lowered nextIndex for those four followers and sent one entry to each. Figure 2 goes back one index per
-      rejection; Quorumlab skips whole terms, an optimization like the one in §5.3.
-  - ask: n7 is about to receive entry 4 of term 4. How many of its 11 entries will it delete?
+      nextIndex is 6 for n6 after five rejections, and 4 for n7 after seven. Each request carries all entries from
+      nextIndex on.
+  - ask: n7 is about to receive entries 4 to 10. How many of its 11 entries will it delete?
     options: ["None", One, Eight]
     answer: 3
     because: A follower deletes the conflicting entry and all entries after it (Figure 2). None of them was committed.
-    do: deliver all
-    expect: [n7 has log 1 1 1 4, n6 has log 1 1 1 4 4 5]
+    do: [deliver n1 n6, deliver n1 n7]
+    expect: n6 n7 have log 1 1 1 4 4 5 5 6 6 6
     happened: >-
-      n7 deleted its entries 4 to 11, and n6 deleted its entries 6 and 7. Each stored the leader's entry instead.
-  - say: n1 sends the entries that are still missing.
+      n7 deleted its entries 4 to 11, and n6 deleted its entries 6 and 7. Each stored the leader's entries instead.
+  - say: In the same way, n1 sends n2 and n3 the entries that they lack.
     do: settle
     expect: [
       n1 n2 n3 n6 n7 have log 1 1 1 4 4 5 5 6 6 6, n4 has log 1 1 1 4 4 5 5 6 6 6 6, n5 has log 1 1 1 4 4 5 5 6 6 6 7 7

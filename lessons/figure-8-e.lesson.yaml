@@ -1,6 +1,6 @@
 title: Figure 8, the other ending
 about: An entry of the leader's own term commits the entries before it (§5.4.2).
-sandbox: true
+sandbox: paper
 nodes: 5
 steps:
   - show: log
@@ -14,7 +14,7 @@ steps:
   - say: n5 crashes. n1 restarts, wins term 4, copies entry 2 to n3, and appends entry 3.
     do: [
       kill n5, restart n1, timeout n1, drop all, timeout n1, deliver n1 n2, deliver n1 n3, deliver n2 n1, deliver n3 n1,
-      drop n1 n4, drop n1 n4, drop n1 n5, drop n1 n5, deliver all, deliver all, deliver all, deliver all, deliver n1 n3,
+      drop n1 n4, drop n1 n4, drop n1 n5, drop n1 n5, deliver all, deliver all, deliver n1 n3,
       deliver n3 n1, drop all, at n1 set x 4, drop n1 n4, drop n1 n5
       ]
     expect: [
@@ -53,16 +53,16 @@ steps:
     do: [timeout n2, deliver all, deliver all]
     expect: [n2 leads, n2 has term 6, n2 has log 1 2 4]
     happened: n2 won term 6. It has every committed entry.
-  - say: n2 checks the logs of its followers.
-    do: [deliver all, deliver all, deliver all, deliver all, deliver all, deliver all]
+  - say: n2 checks the logs of its followers with AppendEntries.
+    do: [deliver all, deliver all, deliver all, deliver all]
     expect: [n5 has log 1 3, n2 sends AppendEntries to n5]
     happened: >-
-      n2 found that the log of n5 agrees with its own only up to index 1. Entry 2, of term 2, is in flight to n5.
+      n4 and n5 each rejected two requests, so their nextIndex is 2. Entries 2 and 3 are in flight to them.
   - say: The requests arrive.
     do: deliver all
-    expect: n5 has log 1 2
+    expect: n5 has log 1 2 4
     happened: n5 replaced its entry of term 3, which was never committed.
-  - say: n2 sends the remaining entries and commits a new write.
+  - say: The replies arrive, and n2 commits a new write.
     do: [settle, at n2 set y 1, settle]
     expect: [n2 n3 n4 n5 have log 1 2 4 6, n2 has commit index 4, n2 stores x = 4, no violation]
     happened: >-

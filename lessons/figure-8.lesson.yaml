@@ -1,6 +1,6 @@
 title: Figure 8
 about: An entry of an earlier term is on a majority and is still overwritten (§5.4.2).
-sandbox: true
+sandbox: paper
 nodes: 5
 steps:
   - show: log
@@ -22,8 +22,8 @@ steps:
       ]
     expect: [n5 is dead, n1 leads, n1 has term 4, n2 n3 voted for n1, n1 has commit index 0]
     happened: n1 won term 4 with the votes of n2 and n3. Its commit index is 0, because a restart resets it (Figure 2).
-  - say: n1 checks the logs of n2 and n3.
-    do: [drop n1 n4, drop n1 n4, drop n1 n5, drop n1 n5, deliver all, deliver all, deliver all, deliver all]
+  - say: The first heartbeats of n1 reach only n2 and n3, which run the consistency check and reply.
+    do: [drop n1 n4, drop n1 n4, drop n1 n5, drop n1 n5, deliver all, deliver all]
     expect: [n1 n2 have log 1 2, n3 has log 1, n1 sends AppendEntries to n3]
     happened: n1 learned that n2 has entry 2 and that n3 does not. Entry 2 is in flight to n3.
   - ask: When this message arrives, three of five nodes will store entry 2. Will n1 commit it?
@@ -52,10 +52,10 @@ steps:
     do: [deliver all, deliver all]
     expect: [n5 leads, n2 n3 n4 voted for n5]
     happened: n2, n3 and n4 voted for n5, which leads term 5.
-  - say: n5 checks the logs of its followers.
-    do: [deliver all, deliver all, deliver all, deliver all]
+  - say: The first heartbeats of n5 fail the consistency check, and n5 retries.
+    do: [deliver all, deliver all]
     expect: [n2 n3 have log 1 2, n4 has log 1, n5 has log 1 3, n5 sends AppendEntries to n2]
-    happened: n5 found that the logs agree only up to index 1. Its own entry 2, of term 3, is in flight.
+    happened: n5 decremented nextIndex to 2 for n2, n3 and n4. Its own entry 2, of term 3, is in flight.
   - ask: What will n2 and n3 do with their entry 2?
     options: ["Keep it, because a majority stores it", Replace it]
     answer: 2
@@ -78,7 +78,7 @@ steps:
   - say: n5 crashes. n1 restarts, wins term 4 and sends entry 2 to n3.
     do: [
       kill n5, restart n1, timeout n1, drop all, timeout n1, deliver n1 n2, deliver n1 n3, deliver n2 n1, deliver n3 n1,
-      drop n1 n4, drop n1 n4, drop n1 n5, drop n1 n5, deliver all, deliver all, deliver all, deliver all
+      drop n1 n4, drop n1 n4, drop n1 n5, drop n1 n5, deliver all, deliver all
       ]
     expect: [n1 leads, n1 has term 4, n3 has log 1, n1 has commit index 0, n1 sends AppendEntries to n3]
     happened: Entry 2 is in flight to n3, as before.
@@ -99,8 +99,8 @@ steps:
     do: [deliver all, deliver all]
     expect: [n5 leads, n5 has log 1 3, violates committedEntryLost]
     happened: n5 leads term 5 without the committed entry.
-  - say: n5 checks the logs of its followers.
-    do: [deliver all, deliver all, deliver all, deliver all]
+  - say: The first heartbeats of n5 fail the consistency check, and n5 retries.
+    do: [deliver all, deliver all]
     expect: [n2 n3 have log 1 2, n5 sends AppendEntries to n2, n5 sends AppendEntries to n3]
     happened: n2 and n3 still store the committed entry. The entry of term 3 is in flight to them.
   - say: The requests arrive.

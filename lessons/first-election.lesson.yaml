@@ -1,6 +1,6 @@
 title: A first election
 about: A follower times out, collects votes and becomes the leader (§5.1, §5.2).
-sandbox: true
+sandbox: paper
 steps:
   - show: stage
     expect: [n1 follows, n2 follows, n3 follows, n1 n2 n3 have term 0]
@@ -25,14 +25,15 @@ steps:
       A candidate needs the votes of a majority of the whole cluster. Its own vote and the vote of n2 are two of three
       (§5.2).
     do: deliver n2 n1
-    expect: [n1 leads, n1 has term 1, n3 has term 0, n1 sends Heartbeat to n2, n1 sends Heartbeat to n3]
-    happened: n1 became the leader of term 1 and sent a heartbeat to each node.
+    expect: [n1 leads, n1 has term 1, n3 has term 0, n1 sends AppendEntries to n2, n1 sends AppendEntries to n3]
+    happened: >-
+      n1 became the leader of term 1 and sent each node a heartbeat, which is an AppendEntries request without entries.
   - say: The remaining messages arrive.
     do: settle
     expect: [n1 leads, n2 follows, n3 follows, n1 n2 n3 have term 1]
     happened: >-
-      Both followers received a heartbeat, which resets their election timers. In the paper, a heartbeat is an
-      AppendEntries request without entries; Quorumlab gives it its own message type.
+      Both followers received a heartbeat, which resets their election timers. The leader repeats its heartbeats to
+      prevent further elections (§5.2).
   - say: n1 crashes. Without heartbeats, the election timer of n2 expires.
     do: [kill n1, timeout n2]
     expect: [n1 is dead, n2 campaigns, n2 has term 2, no leader]

@@ -1,6 +1,6 @@
 title: Flapping leaders
 about: One broken link causes election after election, in a model of Cloudflare's incident of November 2020 (dissertation §9.6).
-sandbox: true
+sandbox: paper
 steps:
   - show: stage
     expect: no leader

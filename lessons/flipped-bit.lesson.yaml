@@ -8,8 +8,8 @@ steps:
     happened: $dead is down, and one record of its log is corrupt. The other two nodes still accept writes.
   - show: log
     ask: Basic Raft assumes reliable disks; Quorumlab adds checksums and log repair. What does the node do with the corrupt record when it restarts?
-    options: [It applies the record, It fails to start, It fetches the entries from the leader]
-    answer: 3
+    options: [It fetches the entries from the leader, It applies the record, It fails to start]
+    answer: 1
     because: >-
       The checksum exposes the corruption. The node keeps the entries before that record and fetches the rest from the
       leader. It does not vote until the repair is complete, because its vote could elect a node that lacks a

@@ -1,6 +1,6 @@
 title: Changing members with joint consensus
 about: A new node replaces the leader, and at no point can two majorities decide independently (§6, Figures 10 and 11).
-sandbox: true
+sandbox: paper
 steps:
   - show: stage
     do: [timeout n1, settle, set x 1, settle]
@@ -44,8 +44,8 @@ steps:
     expect: [n1 n2 have log 1 1 1 1, n1 has commit index 3, n1 leads, pending]
     happened: n1 and n2 store entry 4, but it is not committed.
   - ask: n4 acknowledges entry 4 too. What does n1 do?
-    options: [It remains the leader, It commits the entry and steps down]
-    answer: 2
+    options: [It commits the entry and steps down, It remains the leader]
+    answer: 1
     because: >-
       Once C_new is committed, its nodes can always elect a leader among themselves. A leader outside C_new steps down at
       that point (§6).

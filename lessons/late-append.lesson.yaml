@@ -1,24 +1,27 @@
 title: A late AppendEntries
 about: A delayed request must not shorten a follower's log (Figure 2, AppendEntries receiver step 3).
-sandbox: true
+sandbox: paper
 steps:
   - show: log
     say: n1 is elected and receives two writes.
     do: [timeout n1, settle, at n1 set x 1, at n1 set x 2]
     expect: [n1 leads, n1 has log 1 1, n2 n3 have an empty log]
-    happened: n1 appended entries 1 and 2, and sent each in its own AppendEntries request.
+    happened: >-
+      n1 sent each follower entry 1, and then entries 1 and 2. Both requests start at nextIndex, which stays at 1 until
+      the follower replies.
   - say: >-
-      The network duplicates the request that carries entry 1 to n2, and delays the copy. The requests to n3 are lost.
-    do: [duplicate 13, drop n1 n3, drop n1 n3]
+      The network duplicates the request that carries only entry 1 to n2, and delays the copy. The requests to n3 are
+      lost.
+    do: [duplicate 9, drop n1 n3, drop n1 n3]
     expect: [n2 n3 have an empty log, n1 sends AppendEntries to n2]
-    happened: "Three requests are in flight to n2: entry 1, entry 2, and entry 1 again."
-  - say: The first two requests reach n2, and n2 replies.
-    do: [deliver n1 n2, deliver n1 n2, deliver n2 n1, deliver n2 n1]
+    happened: "Three requests are in flight to n2: entry 1, entries 1 and 2, and entry 1 again."
+  - say: The first two requests reach n2. Its first reply is lost, but the second acknowledges both entries.
+    do: [deliver n1 n2, deliver n1 n2, drop n2 n1, deliver n2 n1]
     expect: [n1 n2 have log 1 1, n3 has an empty log, n1 has commit index 2, nothing pending]
     happened: n1 and n2 store both entries. n1 committed them, and both clients received their results.
   - ask: The late copy carries only entry 1, and its term is still current. What will n2 do with entry 2?
-    options: ["Delete it, because the request ends at entry 1", Keep it]
-    answer: 2
+    options: [Keep it, "Delete it, because the request ends at entry 1"]
+    answer: 1
     because: >-
       A follower deletes entries only at a conflict: the same index with a different term (Figure 2). It ignores entries
       that it already has, so a repeated request is harmless (§5.5).

@@ -1,6 +1,6 @@
 title: A new leader's no-op
 about: A new leader must commit an entry of its own term before it can answer reads (§8).
-sandbox: true
+sandbox: paper
 steps:
   - show: log
     say: n1 is elected and commits a write. It crashes before its next heartbeat.
@@ -36,8 +36,8 @@ steps:
     expect: [n2 leads, n2 has log 1 1 2, n2 has commit index 1, n2 sends AppendEntries to n3, pending]
     happened: n2 appended a no-op of term 2 as entry 3, and sent it to n3. The read is pending.
   - ask: What will n2 commit when n3 has stored the no-op and replied?
-    options: [Only the no-op, The write of x and the no-op]
-    answer: 2
+    options: [The write of x and the no-op, Only the no-op]
+    answer: 1
     because: >-
       The no-op has the leader's own term, so a majority commits it, together with all entries before it (§5.4.2).
     do: [deliver n2 n3, deliver n2 n3, deliver n3 n2, deliver n3 n2]

@@ -1,14 +1,16 @@
 title: Log replication and commit
 about: One write is appended, replicated, committed and applied (§5.3).
-sandbox: true
+sandbox: paper
 steps:
   - show: log
     say: n1 is elected.
     do: [timeout n1, settle]
     expect: [n1 leads, n1 has term 1, n1 n2 n3 have an empty log]
     happened: n1 leads term 1. Each node has a log, which is a numbered list of commands. All logs are empty.
-  - say: A client asks n1 to set x to 1.
-    do: at n1 set x 1
+  - say: A client asks n2 to set x to 1. A follower redirects clients to the leader (§5.1), so the client then asks n1.
+    do: at n2 set x 1
+    expect: [refused, n2 has an empty log]
+  - do: retry n1
     expect: [
       n1 has log 1, n2 n3 have an empty log, n1 has commit index 0, pending, n1 sends AppendEntries to n2,
       n1 sends AppendEntries to n3
@@ -40,7 +42,7 @@ steps:
     do: [deliver n1 n3, deliver n3 n1]
     expect: [n1 n2 n3 have log 1, n2 n3 have commit index 0, n2 stores no x, n3 stores no x]
     happened: All nodes store entry 1. The followers do not know yet that it is committed, so they have not applied it.
-  - say: n1 sends its next heartbeat, which carries its commit index.
+  - say: n1 sends its next heartbeat, which carries its commit index as leaderCommit.
     do: [timeout n1, deliver all]
     expect: [n1 n2 n3 have commit index 1, keys equal, n3 stores x = 1, no violation]
     happened: Both followers learned that entry 1 is committed and applied it. x is 1 on every node.

@@ -15,8 +15,8 @@ steps:
     expect: [n1 stores balance = 500, n2 stores balance = 500, n3 stores balance = 500]
     happened: The write was acknowledged, but its record is not durable on any node.
   - ask: A simulated power cut hits all nodes and empties the caches. What is the balance after they restart?
-    options: [It is 500, It is 100, The nodes do not start]
-    answer: 2
+    options: [It is 100, It is 500, The nodes do not start]
+    answer: 1
     because: >-
       Raft assumes that fsynced data survives. Each log is valid and merely ends earlier, so no checksum fails, and no
       node has a copy from which to repair the others.

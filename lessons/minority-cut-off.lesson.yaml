@@ -9,8 +9,8 @@ steps:
     expect: [writes within 2s, no election for 2s]
     happened: One follower is partitioned. $leader still leads term $term and accepts writes.
   - ask: The partitioned node's election timer expires repeatedly. With pre-vote, what happens to its term before it rejoins?
-    options: [It increases with each attempt, It stays the same, It is reset to zero]
-    answer: 2
+    options: [It stays the same, It increases with each attempt, It is reset to zero]
+    answer: 1
     because: >-
       No node received its PreVote requests, so it stayed in term $term and did not disrupt $leader when it rejoined.
       Without pre-vote, its term would increase with each attempt, and its return would force the leader to step down

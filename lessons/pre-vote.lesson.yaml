@@ -1,6 +1,6 @@
 title: Pre-vote
 about: An isolated follower deposes a healthy leader, unless it asks first (dissertation §9.6).
-sandbox: true
+sandbox: paper
 steps:
   - show: stage
     say: n1 is elected. Then n3 is partitioned from the other nodes, and its election timer expires twice.
@@ -27,7 +27,7 @@ steps:
       n1 leads term 1. With pre-vote, a node first asks whether the others would vote for it, and starts an election
       only if a majority would.
   - ask: The election timer of n3 is about to expire twice. What will its term be?
-    options: [1, 2, 3]
+    options: [Term 1, Term 2, Term 3]
     answer: 1
     because: A node increments its term only after a majority has granted its pre-vote (dissertation §9.6).
     do: [timeout n3, settle, timeout n3, settle]

@@ -1,6 +1,6 @@
 title: A retried write
 about: A client that gets no reply must retry, and the write must still be applied only once (§8).
-sandbox: true
+sandbox: paper
 steps:
   - show: stage
     do: [timeout n1, settle]
@@ -23,7 +23,7 @@ steps:
     expect: [n2 n3 have log 1 2, n2 has commit index 0, pending]
     happened: The logs of n2 and n3 now hold the increment twice.
   - ask: The next acknowledgement commits both entries. What will x be?
-    options: ["1", "2", The retry fails]
+    options: [x = 1, x = 2, The retry fails]
     answer: 1
     because: >-
       The state machine keeps each client's latest serial number and its reply. Entry 2 repeats that number, so the state
@@ -32,12 +32,15 @@ steps:
     expect: [n2 has commit index 2, answer 1, n2 stores x = 1, no violation]
     happened: n2 committed both entries, and the client received 1.
   - say: The same schedule runs on a new cluster, but the requests carry no client ID or serial number.
-    do: [sandbox reset, rule sessions off, timeout n1, settle, at n1 incr x, deliver n1 n2, deliver n1 n3, kill n1, drop all]
+    do: [
+      sandbox reset, rule sessions off, timeout n1, settle, at n1 incr x, deliver n1 n2, deliver n1 n3, kill n1,
+      drop all
+      ]
   - do: [timeout n2, deliver n2 n3, deliver n3 n2, drop all, retry n2, deliver n2 n3]
     expect: [n1 is dead, n2 leads, n2 n3 have log 1 2, n2 has commit index 0, pending]
     happened: Again, n1 has crashed, the client has retried, and two logs hold the increment twice.
   - ask: The client wanted one increment. What will x be this time?
-    options: ["1", "2", The retry fails]
+    options: [x = 1, x = 2, The retry fails]
     answer: 2
     because: >-
       Nothing marks entry 2 as a repetition. The logs agree, so replication is correct, but one operation took effect

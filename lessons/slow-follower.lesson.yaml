@@ -3,8 +3,8 @@ about: One of three nodes has a high network latency to the leader.
 steps:
   - show: stage
     ask: Every message between the leader and one follower is about to be delayed by 200 ms. The pre-vote extension keeps that follower from starting an election. How much will write latency increase?
-    options: [By 200 ms, By 400 ms, Not at all]
-    answer: 3
+    options: [Not at all, By 200 ms, By 400 ms]
+    answer: 1
     because: >-
       A write is committed as soon as a majority has stored it, and the leader and the other follower are a majority.
       The slow follower receives the same entries later (Raft paper §5.3).

@@ -1,6 +1,6 @@
 title: A follower that needs a snapshot
 about: A snapshot replaces committed entries, and the leader sends it to a follower that lacks them (§7, Figures 12 and 13).
-sandbox: true
+sandbox: paper
 steps:
   - show: stage
     do: [timeout n1, settle, set x 3, settle, kill n3]
@@ -24,21 +24,21 @@ steps:
     expect: [n1 has commit index 6, n3 has log 1, n3 is dead]
     happened: Entry 6 is committed. n3 is still down, with only entry 1.
   - ask: n3 restarts and needs entry 2 next. What does n1 send?
-    options: [AppendEntries with entry 6, Its snapshot, A request that n2 send the entries]
-    answer: 2
+    options: [Its snapshot, AppendEntries with entry 6, A request that n2 send the entries]
+    answer: 1
     because: >-
       n1 has discarded entry 2, and entry 6 would leave a gap. Data flows only from the leader to its followers, so n1
       sends InstallSnapshot (§7, Figure 13).
-  - do: restart n3
+  - do: [restart n3, timeout n1]
     expect: [n3 is up, n3 has log 1, n1 sends InstallSnapshot to n3]
-    happened: n1 sent InstallSnapshot to n3. This snapshot is small enough for one chunk.
+    happened: With its next heartbeat, n1 sent InstallSnapshot to n3. This snapshot is small enough for one chunk.
   - ask: The snapshot ends at index 5, beyond the log of n3. What does n3 do with its own log?
     options: [It keeps the log, It discards the log]
     answer: 2
     because: >-
       n3 has no entry with the snapshot's last index and term, so it discards its whole log and loads its state from the
       snapshot. With such an entry, it would keep the entries after it (Figure 13, steps 6 to 8).
-  - do: deliver n1 n3
+  - do: [deliver n1 n2, deliver n2 n1, deliver n1 n3, deliver n3 n1, deliver n1 n3]
     expect: [n3 has snapshot index 5, n3 has an empty log, n3 has commit index 5, n3 stores x = 0, n3 stores y = 9]
     happened: n3 has x = 0 and y = 9, although it never received entries 2 to 5.
   - ask: Entry 6 comes next, with prevLogIndex 5. n3 has no entry 5. Does the consistency check pass?

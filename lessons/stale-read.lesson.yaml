@@ -1,6 +1,6 @@
 title: A stale read
 about: A deposed leader must not answer a read from its own state (§8).
-sandbox: true
+sandbox: paper
 steps:
   - show: stage
     say: n1 is elected and sets x to "old".
@@ -16,13 +16,13 @@ steps:
     expect: [n2 has commit index 2, nothing pending, n2 stores x = new, n1 stores x = old]
     happened: n2 committed the write and replied to its client. On n1, x is still "old".
   - ask: A client is about to ask n1 for x. What will n1 do?
-    options: [Return "old", Return "new", Contact the other nodes first]
-    answer: 3
+    options: [Contact the other nodes first, Return "old", Return "new"]
+    answer: 1
     because: >-
       A read adds no log entry, so replication does not protect it. Before it answers, a leader must confirm with a
       round of heartbeats that a majority still follows it (§8).
     do: at n1 get x
-    expect: [pending, n1 leads, n1 sends Heartbeat to n2, n1 sends Heartbeat to n3]
+    expect: [pending, n1 leads, n1 sends AppendEntries to n2, n1 sends AppendEntries to n3]
     happened: n1 sent heartbeats, and the read is pending.
   - say: The heartbeats arrive.
     do: deliver all

@@ -1,6 +1,6 @@
 title: A split vote
 about: Two candidates tie, and one vote per term keeps both from winning (§5.2).
-sandbox: true
+sandbox: paper
 nodes: 4
 steps:
   - show: stage
@@ -15,8 +15,8 @@ steps:
     expect: [n1 n3 voted for n1, n2 n4 voted for n2]
     happened: n3 voted for n1, and n4 voted for n2.
   - ask: Next, n3 and n4 each receive the request of the other candidate. Will they grant it?
-    options: ["Yes, both candidates have the same term", "No, they have already voted in term 1"]
-    answer: 2
+    options: ["No, they have already voted in term 1", "Yes, both candidates have the same term"]
+    answer: 1
     because: A node votes for at most one candidate per term, in the order in which the requests arrive (§5.2).
     do: [deliver n2 n3, deliver n1 n4]
     expect: [n3 voted for n1, n4 voted for n2]
@@ -29,8 +29,8 @@ steps:
     expect: [no leader, n1 campaigns, n2 campaigns, n1 n3 voted for n1, n2 n4 voted for n2]
     happened: n1 and n2 are still candidates.
   - ask: The candidates will try again when their timers expire. What makes another tie unlikely?
-    options: [The lower node ID wins, Randomized election timeouts, The voters switch sides]
-    answer: 2
+    options: [Randomized election timeouts, The lower node ID wins, The voters switch sides]
+    answer: 1
     because: >-
       Each candidate draws a new random timeout for every election, so one node usually collects its votes before
       another timer expires (§5.2).

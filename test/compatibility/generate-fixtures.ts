@@ -170,7 +170,7 @@ if (/^ {2}(lesson, )?rehearse /m.test(help)) {
 }
 if (descendsFrom('46856717')) {
   for (const file of readdirSync(join(checkout, 'lessons'))) {
-    if (!/^sandbox: true$/m.test(readFileSync(join(checkout, 'lessons', file), 'utf8'))) continue;
+    if (!/^sandbox: (true|paper)$/m.test(readFileSync(join(checkout, 'lessons', file), 'utf8'))) continue;
     const name = `sandbox-${file.split('.')[0]}`;
     await generate(name, () => writeLesson(file, `${name}.yaml`));
   }

@@ -11,6 +11,7 @@ export interface LessonSource {
 
 /** The sections of the course, in order. */
 const SECTIONS: Readonly<Record<string, readonly string[]>> = {
+  Introduction: ['why-raft'],
   'Leader election': ['first-election', 'two-candidates'],
   'Log replication': ['log-replication', 'late-append', 'divergent-log', 'figure-7'],
   Safety: ['election-restriction', 'figure-8', 'figure-8-e', 'leader-noop', 'fsync'],
