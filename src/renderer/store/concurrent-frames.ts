@@ -19,14 +19,17 @@ export function mergeConcurrent(start: ClusterView, frames: readonly ClusterView
     if (
       frame.step !== undefined &&
       last?.step !== undefined &&
-      !last.step.hasNewViolation &&
       [last, frame].every((each) => deliversFrom(before, each))
     ) {
       const outcomes = [...last.step.outcomes, ...frame.step.outcomes];
-      merged[merged.length - 1] = { ...frame, step: { ...frame.step, outcomes } };
+      merged[merged.length - 1] = { ...frame, step: { ...frame.step, outcomes, ...violationOf(last) } };
     } else merged.push(frame);
   }
   return [...merged, ...incomplete];
+}
+
+function violationOf({ step }: ClusterView): { hasNewViolation?: true } {
+  return step?.hasNewViolation ? { hasNewViolation: true } : {};
 }
 
 function deliversFrom(before: ClusterView, { step, clusterId }: ClusterView): boolean {
@@ -42,6 +45,6 @@ export function withMergedOutcomes(view: ClusterView, merged: ClusterView | unde
   const isSameMove =
     step.moves?.count === moves?.count && step.outcomes.at(-1)?.message?.id === outcomes.at(-1)?.message?.id;
   return isSameMove && step.outcomes.length < outcomes.length
-    ? { ...view, step: { ...step, outcomes } }
+    ? { ...view, step: { ...step, outcomes, ...violationOf(merged) } }
     : view;
 }

@@ -40,13 +40,15 @@ interface LabelParts {
   later: string;
 }
 
-/** A label names entries by index. Their term is only a color. */
+/** A label names entries by index. It has no bare number, which the logs use for a term. */
 export function labelParts({ type, fields }: HeldMessage, laterCount: number, isBrief: boolean): LabelParts {
   const list = String(fields.entries ?? '');
   const first = /\d+/.exec(list)?.[0];
   const [, last, term] = [...list.matchAll(/(\d+)@(\d+)/g)].at(-1) ?? [];
   const [noun, range] =
-    first === last ? ['entry', last] : ['entries', `${first}–${list.endsWith('…]') ? '…' : last}`];
+    first === last
+      ? ['entry', isBrief ? `${last}@${term}` : last]
+      : ['entries', `${first}–${list.endsWith('…]') ? '…' : last}`];
   const isAck = type === 'AppendEntriesResponse' && fields.success === true;
   const ack = fields.matchIndex ? `ack to entry ${fields.matchIndex}` : 'ack';
   return {

@@ -90,9 +90,13 @@ function SimulationNotice() {
   const { cluster, host } = useMode();
   const isSimulated = useIsSimulated();
   return (cluster === 'recording' ? isSimulated : host === 'page') ? (
-    <p className="border-b border-line bg-sunken px-3 text-small text-dim" data-testid="simulation-notice">
+    <section
+      aria-label="Simulation"
+      className="border-b border-line bg-sunken px-3 text-small text-dim"
+      data-testid="simulation-notice"
+    >
       Processes, disks and the network are simulated. Timings are not measurements of a real cluster.
-    </p>
+    </section>
   ) : null;
 }
 

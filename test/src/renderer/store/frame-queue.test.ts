@@ -83,6 +83,7 @@ test('gathered deliveries move together and keep their outcomes, but a reply wai
   const after = (count: number, held: number[]) =>
     frame(held, {
       outcomes: [{ nodeId: 2, text: '', rule: null, message: message(count) }],
+      ...(count === 3 && { hasNewViolation: true }),
       moves: { count, canUndo: true, canRedo: false, timeMs: 0, timers: [], due: null },
     });
   const { queue, shown, moving } = open(after(0, [1, 2]));
@@ -94,6 +95,7 @@ test('gathered deliveries move together and keep their outcomes, but a reply wai
   expect(moving()).toEqual({ 3: 'delivered', 4: 'delivered' });
   vi.runAllTimers();
   expect(shown.at(-1)?.step?.outcomes.map((outcome) => outcome.message?.id)).toEqual([3, 4]);
+  expect(shown.at(-1)?.step?.hasNewViolation).toBe(true);
 });
 
 test('the picture is never more than FRAMES_MAX frames behind', () => {
