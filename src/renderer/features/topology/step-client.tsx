@@ -57,7 +57,8 @@ function RequestRow({ request }: { request: ClientRequest }) {
   return (
     <div className="client-request" title={`${line}: ${'text' in result ? result.text : text}`}>
       <p data-testid="request" data-result={result.kind}>
-        <b className="truncate">{requestLabel(line)}</b> <span className="truncate">{text}</span>
+        <b className="client-command truncate">{requestLabel(line)}</b>{' '}
+        <span className="truncate">{text}</span>
       </p>
       {identity === undefined ? null : (
         <small className="truncate">
