@@ -4,7 +4,7 @@ import { openSandbox } from '../steps/sandbox.ts';
 
 test('the lines get their replies, and a link reproduces their moves', async () => {
   const [sender, receiver] = [await openSandbox(), await openSandbox()];
-  await sender.run('timeout n1, settle');
+  await sender.run('rule forwarding on, timeout n1, settle');
   for (const [line, reply] of [
     ['at leader put u {"a": 1,  "b": 2}', 'OK'],
     ['strlen u', '17'],

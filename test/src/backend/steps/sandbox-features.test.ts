@@ -30,6 +30,7 @@ it('does not report a stale read after the retry of a write that was overwritten
 
 it('has no write to retry after a rejected write or an undo', async () => {
   const { run, execute } = await openSandbox();
+  await run('rule forwarding on');
   await execute('at n1 set x 1');
   await expect(run('retry n1')).rejects.toThrow('no write to retry');
   await expect(run(`${ELECT}, set x 1, undo, retry`)).rejects.toThrow('no write to retry');
@@ -91,7 +92,7 @@ it("makes moves of the window's membership calls, and saves them for the initial
 it('names the moves that a leader needs before it accepts a membership change', async () => {
   const { run } = await openSandbox();
   await expect(run(`${ELECT}, member add`)).rejects.toThrow('Write a value and settle first');
-  await run('set x 1, settle, member add, drop n1 n4, settle, kill n2');
+  await run('rule heartbeat-messages on, rule pipelining on, set x 1, settle, member add, settle, kill n2');
   await expect(run('member promote n4')).rejects.toThrow('Time out n1 and settle first');
   await run('timeout n1, settle, member promote n4');
 });
