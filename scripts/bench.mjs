@@ -1,6 +1,6 @@
 // `npm run bench [-- WHAT --seconds N …]`: builds when stale, then `quorumlab bench`.
 // `npm run bench -- desktop [--before DIR]` measures the desktop app instead.
-// `npm run bench -- sandbox --before DIR` compares replaying a move with a step of another build.
+// `npm run bench -- sandbox --before DIR` compares opening a link and Undo with another checkout.
 import { inProject, projectRoot } from './lib/paths.mjs';
 import { prepare } from './lib/prepare.mjs';
 import { runInForeground } from './lib/processes.mjs';

@@ -89,8 +89,9 @@ export class MemoryTransport implements PeerTransport {
   /** The round trip is not measured. */
   status(): readonly LinkStatus[] {
     return [...this.#links.values()].map(({ remote, outbound, totals }) => ({
-      ...totals,
+      // V8 copies several times faster if the spread does not come first.
       connected: remote !== null,
+      ...totals,
       queuedBytes: totals.queuedBytes + outbound.delayedBytes,
       sent: { ...totals.sent },
       received: { ...totals.received },

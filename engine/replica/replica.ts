@@ -355,7 +355,12 @@ export class Replica {
     const { config, clock, process, raft, store, keyspace } = this.#parts;
     const recovery = this.#recovery.status();
     const status = buildStatus({
-      ...{ config, clock, process, counters: this.#counters, lag: this.#lag, snapshots: this.#snapshots },
+      config,
+      clock,
+      process,
+      counters: this.#counters,
+      lag: this.#lag,
+      snapshots: this.#snapshots,
       members: this.members.addresses.list(),
       tickIntervalMs: tickIntervalMsOf(config),
       startedAt: this.#startedAt,

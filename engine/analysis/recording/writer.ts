@@ -61,14 +61,16 @@ export class TapeWriter {
         this.#statuses.set(status.nodeId, status);
         this.#sequences.set(status.nodeId, status.sequence);
         const state = stateChanges(before, status);
-        return { ...this.#about(status.nodeId, at), ...state, status: statusChanges(before, status) };
+        return Object.assign(this.#about(status.nodeId, at), state, {
+          status: statusChanges(before, status),
+        });
       }
       case 'event': {
         const { nodeId, sequence, event } = inTime(item.event, now);
         // A status that was quicker may know of more than this event.
         const isOld = sequence <= (this.#sequences.get(nodeId) ?? 0);
         if (FOLLOWED_AT_ONCE.has(event.type)) this.#statuses.delete(nodeId);
-        return { ...this.#about(nodeId, at), ...(isOld ? {} : stateIn(event)), event, sequence };
+        return Object.assign(this.#about(nodeId, at), isOld ? {} : stateIn(event), { event, sequence });
       }
       case 'process': {
         const { process } = item;
@@ -181,7 +183,8 @@ const HARD_STATE: ReadonlySet<string> = new Set(['currentTerm', 'votedFor']);
 
 function statusChanges(before: NodeStatus | undefined, status: NodeStatus): StatusChanges {
   const changes: Record<string, unknown> = {};
-  for (const [key, value] of Object.entries(status)) {
+  for (const key in status) {
+    const value = status[key as keyof NodeStatus];
     const old = before?.[key as keyof NodeStatus];
     const change = isRecord(value)
       ? changed(isRecord(old) ? old : {}, value)
@@ -199,6 +202,11 @@ function statusChanges(before: NodeStatus | undefined, status: NodeStatus): Stat
 
 /** The members of `now` that differ; null when none does. */
 function changed<T extends object>(before: Partial<T>, now: T): Partial<T> | null {
-  const changes = Object.entries(now).filter(([key, value]) => !sameJson(before[key as keyof T], value));
-  return changes.length === 0 ? null : (Object.fromEntries(changes) as Partial<T>);
+  let changes: Partial<T> | null = null;
+  for (const key in now) {
+    if (sameJson(before[key], now[key])) continue;
+    changes ??= {};
+    changes[key] = now[key];
+  }
+  return changes;
 }

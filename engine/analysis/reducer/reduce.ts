@@ -420,8 +420,14 @@ function applyFailover(draft: Draft, failover: FailoverGap): void {
 /** Compares by content. Each status brings new objects, most of them equal to the last ones. */
 export function sameJson(left: unknown, right: unknown): boolean {
   if (left === right) return true;
-  if (typeof left !== 'object' || typeof right !== 'object') return false;
-  // Most nodes have no faults.
-  if (Array.isArray(left) && Array.isArray(right) && left.length + right.length === 0) return true;
-  return JSON.stringify(left) === JSON.stringify(right);
+  if (typeof left !== 'object' || typeof right !== 'object' || left === null || right === null)
+    return Object.is(left, right);
+  if (Array.isArray(left) && Array.isArray(right))
+    return left.length === right.length && left.every((item, index) => sameJson(item, right[index]));
+  if (Array.isArray(left) || Array.isArray(right)) return false;
+  const first = left as Record<string, unknown>;
+  const second = right as Record<string, unknown>;
+  for (const key in first) if (!sameJson(first[key], second[key])) return false;
+  for (const key in second) if (first[key] === undefined && second[key] !== undefined) return false;
+  return true;
 }

@@ -103,18 +103,19 @@ function buildRaftStatus(sources: StatusSources, now: number): RaftStatus {
   sources.lag.observe(sources.raft, now);
   const { stableIndex, electionElapsedTicks, electionTimeoutTicks, ...status } = sources.raft;
   const { lastIndex } = status;
-  return {
-    ...status,
+  // Unlike a spread followed by new fields, Object.assign does not make V8 create a hidden class for each object.
+  return Object.assign(status, {
     electionElapsedMs: electionElapsedTicks * sources.tickIntervalMs,
     electionTimeoutMs: electionTimeoutTicks * sources.tickIntervalMs,
-    progress: status.progress.map((follower) => ({
-      ...follower,
-      lagEntries: Math.max(0, lastIndex - follower.matchIndex),
-      lagMs: sources.lag.lagMs(follower, lastIndex, now),
-      snapshot: sources.snapshots.progressOf(follower.id),
-      learner: status.configuration.learners.includes(follower.id),
-    })),
-  };
+    progress: status.progress.map((follower) =>
+      Object.assign({}, follower, {
+        lagEntries: Math.max(0, lastIndex - follower.matchIndex),
+        lagMs: sources.lag.lagMs(follower, lastIndex, now),
+        snapshot: sources.snapshots.progressOf(follower.id),
+        learner: status.configuration.learners.includes(follower.id),
+      }),
+    ),
+  });
 }
 
 export type OriginStatus = Pick<StatusReply, 'origin' | 'founding'>;

@@ -265,7 +265,7 @@ export class RunningNode {
     const injectedPlaces = this.#disk.injectedPlaces();
     return {
       ...status,
-      ...(preview && { keyspace: { ...status.keyspace, preview } }),
+      ...(preview && { keyspace: { preview, ...status.keyspace } }),
       ...(injectedDamage && { injectedDamage }),
       ...(Object.keys(injectedPlaces).length > 0 && { injectedPlaces }),
     };

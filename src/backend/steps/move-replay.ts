@@ -6,7 +6,7 @@ import type { ReplayProgress } from '../../../engine/protocol/control/stepping.t
 import type { Recorder } from '../recorder/recorder.ts';
 import type { PendingRequests } from './pending-requests.ts';
 
-const BUSY_MS_MAX = 20;
+const BUSY_MS_MAX = 40;
 
 export interface MoveReplayOptions {
   recorder: Pick<Recorder, 'view' | 'windowView' | 'hold' | 'release' | 'notice'>;

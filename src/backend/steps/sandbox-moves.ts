@@ -83,7 +83,8 @@ export class SandboxMoves {
   #moves: Move[] = [];
   /** By position, as it was when the sandbox left that position. */
   #views: ClusterView[] = [];
-  #markers: readonly MoveMarker[] = [];
+  /** Null after a new move. They are not listed for the intermediate states of a link. */
+  #markers: readonly MoveMarker[] | null = null;
   /** The number of moves in effect. The others can be redone. */
   #position = 0;
   /** The position of the nodes while they catch up. Infinity if they have executed moves that are not in the list. */
@@ -139,13 +140,14 @@ export class SandboxMoves {
   }
 
   view(): MovesView {
+    if (!this.isReplaying) this.#markers ??= listMarkers(this.#moves);
     const count = this.#position;
     const floor = this.#limits === null ? 0 : (this.#limits.floor ?? count);
     return {
       count,
       canUndo: count > floor,
       canRedo: count < this.#moves.length,
-      history: { total: this.#moves.length, floor, markers: this.#markers },
+      history: { total: this.#moves.length, floor, markers: this.#markers ?? [] },
       ...scheduleView(this.#schedule()),
     };
   }
@@ -270,7 +272,7 @@ export class SandboxMoves {
       markers: markersOf(this.#position + 1, before, after),
     });
     this.#position += 1;
-    this.#markers = listMarkers(this.#moves);
+    this.#markers = null;
     publish();
     if (!isFull || reply === null) return (await result).reply;
     const text = `${AT_LIMIT} The moves before the reset were discarded.`;

@@ -3,7 +3,7 @@ import type { NodeView } from '../../../engine/analysis/model/cluster-view.ts';
 import { ExitCode } from '../../../engine/protocol/control/control.ts';
 import type { EntryView } from '../../../engine/protocol/control/entry-view.ts';
 import type { KeyspaceStatus, RaftStatus } from '../../../engine/protocol/control/node-status.ts';
-import type { StepLog } from '../../../engine/protocol/control/stepping.ts';
+import type { StepEntry, StepLog } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { Supervisor } from '../cluster/supervisor.ts';
 
@@ -17,6 +17,8 @@ export class StepLogs {
   readonly #shared = new Map<string, string>();
   /** By `nodeId index@term`. They are read once a safety rule has been off. */
   readonly #own = new Map<string, string>();
+  /** The latest entry object of each index. Every move retains its view, so views share equal entries. */
+  readonly #entries = new Map<number, StepEntry>();
   /** The state of each log at the last refresh. */
   readonly #seen = new Map<NodeId, string>();
   /** The synced index at the last refresh. The status that a node sends as it loses power can overstate it. */
@@ -29,6 +31,7 @@ export class StepLogs {
   }
 
   clear(): void {
+    this.#entries.clear();
     for (const map of [this.#shared, this.#own, this.#seen, this.#synced, this.#snapshots]) map.clear();
   }
 
@@ -61,16 +64,26 @@ export class StepLogs {
     }
   }
 
+  #entry(nodeId: NodeId, position: Position, isSynced: boolean): StepEntry {
+    const { index, term } = position;
+    const known = this.#entries.get(index);
+    const isKnown = known?.term === term && known.isSynced === isSynced;
+    if (isKnown && this.#own.size === 0 && known.command !== UNKNOWN_COMMAND) return known;
+    const key = keyOf(position);
+    const command = this.#own.get(`${nodeId} ${key}`) ?? this.#shared.get(key) ?? UNKNOWN_COMMAND;
+    if (isKnown && known.command === command) return known;
+    const entry = { index, term, command, isSynced };
+    this.#entries.set(index, entry);
+    return entry;
+  }
+
   view(nodes: readonly NodeView[]): StepLog[] {
     return nodes.map(({ process: { nodeId, exit }, status, lastWords }) => {
       const known = status ?? lastWords;
       if (known === null) return { nodeId, snapshotIndex: 0, entries: [] };
-      const entries = positionsOf(known.raft).map((entry) => ({
-        ...entry,
-        command:
-          this.#own.get(`${nodeId} ${keyOf(entry)}`) ?? this.#shared.get(keyOf(entry)) ?? UNKNOWN_COMMAND,
-        isSynced: entry.index <= known.disk.syncedIndex,
-      }));
+      const entries = positionsOf(known.raft).map((position) =>
+        this.#entry(nodeId, position, position.index <= known.disk.syncedIndex),
+      );
       const snapshotIndex = known.raft.firstIndex - 1;
       const snapshotState =
         this.#snapshots.get(`${nodeId} ${snapshotIndex}`) ?? this.#snapshots.get(snapshotIndex);

@@ -8,9 +8,11 @@ export class SyncFigures {
   readonly #durationsMs = new Float64Array(RING_LENGTH);
   readonly #endedAt = new Float64Array(RING_LENGTH);
   #count = 0;
+  #percentiles: { p50Ms: number; p99Ms: number } | null = null;
 
   /** Milliseconds of one monotonic clock. */
   record(startedAt: number, endedAt: number): void {
+    this.#percentiles = null;
     const place = this.#count++ % RING_LENGTH;
     this.#durationsMs[place] = endedAt - startedAt;
     this.#endedAt[place] = endedAt;
@@ -18,12 +20,14 @@ export class SyncFigures {
 
   /** Milliseconds; 0 before the first sync. */
   percentiles(): { p50Ms: number; p99Ms: number } {
+    if (this.#percentiles !== null) return this.#percentiles;
     const since = (this.#endedAt[(this.#count - 1) % RING_LENGTH] ?? 0) - WINDOW_MS;
     const sorted = this.#durationsMs
       .subarray(0, this.#count)
       .filter((_, place) => (this.#endedAt[place] ?? 0) >= since)
       .sort();
-    return { p50Ms: at(sorted, 0.5), p99Ms: at(sorted, 0.99) };
+    this.#percentiles = { p50Ms: at(sorted, 0.5), p99Ms: at(sorted, 0.99) };
+    return this.#percentiles;
   }
 }
 
