@@ -182,8 +182,8 @@ export interface FinishedRequest {
 }
 
 export type RequestResult =
-  /** `lost`: the connection closed before a reply arrived. */
-  | { kind: 'pending' | 'lost' }
+  /** `lost`: the connection closed before a reply arrived. `unknown`: the node replied that the write may still commit. */
+  | { kind: 'pending' | 'lost' | 'unknown' }
   | { kind: 'ok' | 'error'; text: string }
   | { kind: 'redirect'; leaderId: NodeId | null };
 

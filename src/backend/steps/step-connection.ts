@@ -29,7 +29,7 @@ const SERIAL_NUMBER = 1;
 
 export class StepConnection implements KeyClient {
   readonly nodeId: NodeId;
-  /** Set once the node has redirected a request, or the connection has closed before a reply. */
+  /** Set once the node has redirected a request, or the outcome of a request is unknown. */
   interruption: RequestResult | null = null;
   readonly #link: NodeLink;
   readonly #onSend: () => void;
@@ -151,7 +151,10 @@ export class StepConnection implements KeyClient {
           this.interruption = { kind: 'redirect', leaderId };
           const message = `n${nodeId} is not the leader and ${leaderId === null ? 'knows no leader' : `redirected the client to n${leaderId}`}`;
           fail(message, { code: 'UNAVAILABLE', outcome: 'definite' });
-        } else fail(reply.message, reply);
+        } else {
+          if (reply.outcome === 'unknown') this.interruption = { kind: 'unknown' };
+          fail(reply.message, reply);
+        }
       };
       const line = encodeRequest(command, { forward: true, ...(isWrite && this.#nextIdentity()) }).slice(
         0,

@@ -59,6 +59,8 @@ export function resultText({ nodeId, result }: ClientRequest): string {
       return `waiting for ${name}`;
     case 'lost':
       return `no reply from ${name}`;
+    case 'unknown':
+      return `${name}: outcome unknown`;
     case 'redirect':
       return result.leaderId === null
         ? `${name} knows no leader`

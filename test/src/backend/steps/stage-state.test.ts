@@ -37,3 +37,9 @@ it('does not count a rejected request as a move in a sandbox that forwards', asy
   expect((await execute('at n2 set x 1')).ok).toBe(false);
   expect((await view()).step).toMatchObject({ requests: [], moves: { count: 0 } });
 });
+
+it('reports the outcome of a write to a deposed leader as unknown', async () => {
+  const { run, view } = await openSandbox();
+  await run('timeout n1, settle, set x 1, drop all, timeout n2, settle');
+  expect((await view()).step?.requests).toMatchObject([{ result: { kind: 'unknown' } }]);
+});
