@@ -6,15 +6,20 @@ steps:
     do: [timeout n1, settle, set x 1, settle]
     expect: [n1 leads, n1 has commit index 1, n1 n2 n3 have voters n1 n2 n3]
     happened: n1 leads, and the voters are n1, n2 and n3. This configuration is C_old.
-  - say: A new node, n4, is to replace n1. It first joins as a learner, which receives the log but does not count toward a majority.
+  - say: >-
+      A new node, n4, is to replace n1. It first joins as a learner, which receives the log but does not count toward a
+      majority.
     do: [member add n4, deliver n1 n2, deliver n2 n1]
     expect: [n1 has learners n4, n1 has voters n1 n2 n3, n1 has commit index 2, n4 has an empty log]
-    happened: Entry 2 adds the learner. n1 and n2 committed it while the log of n4 is still empty.
+    happened: >-
+      Entry 2 adds the learner. n1 and n2 committed it while the log of n4 is still empty, so n4 does not know yet that
+      it is a member.
   - say: n4 catches up. As a voter with an empty log, it could have delayed commits.
     do: settle
     expect: [n1 n2 n3 n4 have log 1 1, n4 has learners n4]
     happened: n4 has the whole log.
-  - ask: C_new is n2, n3 and n4. Suppose that each node switched directly to C_new, at its own time. What could go wrong?
+  - ask: >-
+      C_new is n2, n3 and n4. Suppose that each node switched directly to C_new, at its own time. What could go wrong?
     options: [Nothing, Two leaders could be elected in one term, n4 could lose its log]
     answer: 2
     because: >-
@@ -22,7 +27,9 @@ steps:
       shows this danger for a change from three nodes to five. Raft therefore passes through a joint configuration.
   - do: member replace n1 n4
     expect: [n1 has log 1 1 1, n1 has commit index 2, n1 has voters n1 n2 n3 and n2 n3 n4, n2 n3 n4 have voters n1 n2 n3]
-    happened: n1 appended the joint configuration C_old,new as entry 3. It uses that configuration already, before it is committed.
+    happened: >-
+      n1 appended the joint configuration C_old,new as entry 3. It uses that configuration already, before it is
+      committed.
   - ask: n2 stores entry 3 and acknowledges it. Is the entry then committed?
     options: ["Yes, n1 and n2 are a majority", "No, it also needs n3 or n4", "No, it needs all four nodes"]
     answer: 2

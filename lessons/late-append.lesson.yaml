@@ -12,13 +12,13 @@ steps:
   - say: >-
       The network duplicates the request that carries only entry 1 to n2, and delays the copy. The requests to n3 are
       lost.
-    do: [duplicate 9, drop n1 n3, drop n1 n3]
+    do: [drop n1 n3, drop n1 n3, duplicate 9]
     expect: [n2 n3 have an empty log, n1 sends AppendEntries to n2]
     happened: "Three requests are in flight to n2: entry 1, entries 1 and 2, and entry 1 again."
   - say: The first two requests reach n2. Its first reply is lost, but the second acknowledges both entries.
     do: [deliver n1 n2, deliver n1 n2, drop n2 n1, deliver n2 n1]
     expect: [n1 n2 have log 1 1, n3 has an empty log, n1 has commit index 2, nothing pending]
-    happened: n1 and n2 store both entries. n1 committed them, and both clients received their results.
+    happened: n1 and n2 store both entries. n1 committed them, and the client received both results.
   - ask: The late copy carries only entry 1, and its term is still current. What will n2 do with entry 2?
     options: [Keep it, "Delete it, because the request ends at entry 1"]
     answer: 1

@@ -32,7 +32,7 @@ steps:
     expect: [refused, n1 is dead]
   - do: settle
     expect: n2 n3 have log 1 2 2
-    happened: The record is torn on n1 and intact on n2 and n3. The client received an error, as before.
+    happened: The record is torn on n1 and intact on n2 and n3. The client received no reply, as before.
   - ask: n1 restarts, and n2 is elected. What are the balances on n1?
     options: ["Alice 70, Bob 100", "Alice 100, Bob 100", "Alice 70, Bob 130"]
     answer: 3
