@@ -22,10 +22,11 @@ export class SyncFigures {
   percentiles(): { p50Ms: number; p99Ms: number } {
     if (this.#percentiles !== null) return this.#percentiles;
     const since = (this.#endedAt[(this.#count - 1) % RING_LENGTH] ?? 0) - WINDOW_MS;
-    const sorted = this.#durationsMs
-      .subarray(0, this.#count)
-      .filter((_, place) => (this.#endedAt[place] ?? 0) >= since)
-      .sort();
+    const recent = this.#durationsMs.slice(0, this.#count);
+    let length = 0;
+    for (let place = 0; place < recent.length; place++)
+      if ((this.#endedAt[place] ?? 0) >= since) recent[length++] = recent[place] ?? 0;
+    const sorted = recent.subarray(0, length).sort();
     this.#percentiles = { p50Ms: at(sorted, 0.5), p99Ms: at(sorted, 0.99) };
     return this.#percentiles;
   }
