@@ -8,3 +8,6 @@ export function useOpenLesson(): ClusterView['lesson'] {
   const openTitle = useCluster(() => cluster.lesson?.title);
   return useView((view) => (view.lesson?.title === openTitle ? view.lesson : null));
 }
+
+/** The lesson for a reader who has never heard of Raft. */
+export const OPENING_LESSON = 'why-raft';

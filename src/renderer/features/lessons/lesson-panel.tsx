@@ -5,6 +5,7 @@ import type { LessonStop, LessonView } from '../../../../engine/analysis/model/l
 import { Button } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { SimulatedNote } from '../../components/simulated-note.tsx';
+import { OPENING_LESSON } from '../../components/use-open-lesson.ts';
 import { useIsMotionPlaying } from '../../store/motion-store.ts';
 import {
   useActions,
@@ -22,7 +23,7 @@ import { Line } from './lesson-lines.tsx';
 import { StallNotice } from './lesson-stall.tsx';
 import { StopContent } from './lesson-stop.tsx';
 import { useStepView } from './lesson-view.ts';
-import { OPENING_LESSON, rememberLesson } from './taken-lessons.ts';
+import { rememberLesson } from './taken-lessons.ts';
 import { useEndLesson } from './use-end-lesson.ts';
 import { type Steps, useSteps } from './use-steps.ts';
 

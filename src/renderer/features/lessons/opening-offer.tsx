@@ -2,10 +2,10 @@
 import { X } from 'lucide-react';
 import { useState } from 'react';
 import { Button, IconButton } from '../../components/button.tsx';
-import { useOpenLesson } from '../../components/use-open-lesson.ts';
+import { OPENING_LESSON, useOpenLesson } from '../../components/use-open-lesson.ts';
 import { useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { recall, remember } from '../../store/remember.ts';
-import { OPENING_LESSON, takenLessons } from './taken-lessons.ts';
+import { takenLessons } from './taken-lessons.ts';
 
 const DISMISSED = 'opening-offer-dismissed';
 

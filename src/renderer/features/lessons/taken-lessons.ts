@@ -1,9 +1,6 @@
 // The completed lessons. A built-in lesson is stored by name; files, and lessons of earlier releases, by title.
 import { recall, remember } from '../../store/remember.ts';
 
-/** The lesson for a reader who has never heard of Raft. */
-export const OPENING_LESSON = 'why-raft';
-
 const NAME = 'lessons-taken';
 /** Maps the titles that earlier releases stored to the current ones. */
 const RENAMED = new Map([
