@@ -3,10 +3,12 @@
 import { z } from 'zod';
 import { ENTRIES_READ_MAX } from '../../engine/protocol/control/entry-view.ts';
 import { PACE_MAX } from '../../engine/protocol/control/pace.ts';
+import { EXTENSIONS, SAFETY_RULES } from '../../engine/protocol/control/stepping.ts';
 import { commandSchema, nodeId } from './console/command-schema.ts';
 import type { CallArgument, CallChannel } from './contract.ts';
 import { KEYS_PAGE_MAX } from './key-view.ts';
 import { LINK_CHARACTERS_MAX } from './link-format.ts';
+import { SEARCH_SEED_MAX } from './what-if/report.ts';
 
 /** Milliseconds since 1970. */
 const moment = z.number().min(0);
@@ -73,9 +75,19 @@ export const CALL_SCHEMAS: { readonly [C in CallChannel]: z.ZodType<CallArgument
     })
     .optional(),
   'cluster:detach': nothing,
-  'sandbox:load': z.strictObject({ link: z.string().max(LINK_CHARACTERS_MAX) }),
+  'sandbox:load': z.strictObject({
+    link: z.string().max(LINK_CHARACTERS_MAX),
+    position: z.int().min(0).optional(),
+  }),
   'sandbox:progress': nothing,
   'sandbox:cancel': nothing,
+  'whatIf:search': z.strictObject({
+    rules: z.record(z.enum([...SAFETY_RULES, ...EXTENSIONS]), z.boolean()),
+    edits: z.partialRecord(z.enum(SAFETY_RULES), z.string().max(LINK_CHARACTERS_MAX)),
+    seed: z.int().min(0).max(SEARCH_SEED_MAX).optional(),
+  }),
+  'whatIf:progress': nothing,
+  'whatIf:cancel': nothing,
   'link:create': nothing,
   command: z.strictObject({ command: commandSchema, permitted }),
   'console:execute': z.strictObject({ line: z.string().max(CONSOLE_LINE_CHARACTERS_MAX), permitted }),

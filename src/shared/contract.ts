@@ -15,6 +15,7 @@ import type { NodeId } from '../../engine/raft/types.ts';
 import type { ConsoleCommand } from './console/command.ts';
 import type { DiskView } from './disk-view.ts';
 import type { KeyPage, KeyRecord, StoredBytes } from './key-view.ts';
+import type { WhatIfProgress, WhatIfReport, WhatIfRequest } from './what-if/report.ts';
 
 export interface ConsoleReply {
   ok: boolean;
@@ -148,13 +149,21 @@ export interface Calls {
   'cluster:detach': [undefined, undefined];
   /**
    * Shows a new sandbox with the moves of a link (see link-format.ts), and ends a running lesson. If it rejects, the window
-   * keeps its cluster.
+   * keeps its cluster. With `position`, the later moves are undone, so they can be redone.
    */
-  'sandbox:load': [{ link: string }, undefined];
+  'sandbox:load': [{ link: string; position?: number | undefined }, undefined];
   /** The progress of the link that is loading, or of the replay after a jump. Null if there is neither. */
   'sandbox:progress': [undefined, ReplayProgress | null];
   /** Cancels a pending `sandbox:load`, which then resolves. The window keeps its cluster. */
   'sandbox:cancel': [undefined, undefined];
+  /**
+   * Searches for a counterexample on another thread, and changes no cluster. Resolves to null if `whatIf:cancel`, another
+   * search or a switch of clusters cancels it. Rejects during a challenge, and if a sandbox does not confirm the finding.
+   */
+  'whatIf:search': [WhatIfRequest, WhatIfReport | null];
+  /** Null unless a search is running. */
+  'whatIf:progress': [undefined, WhatIfProgress | null];
+  'whatIf:cancel': [undefined, undefined];
   /** The fragment of a link to the open built-in lesson and its stop, or else to the moves of the sandbox. */
   'link:create': [undefined, string];
   /** Performs a command. A rejected command resolves to a failed reply. */

@@ -11,9 +11,12 @@ import { commandHandlers, failed, type Perform } from '../console/replies.ts';
 import { replayLink } from '../steps/replay-link.ts';
 import type { Parts } from './parts.ts';
 
-/** The other calls switch clusters, or apply only to an attached cluster. */
+/** The other calls switch clusters, run a search, or apply only to an attached cluster. */
 type Handlers = CallHandlers<
-  Exclude<CallChannel, 'cluster:attach' | 'cluster:detach' | 'sandbox:cancel' | 'node:lead'>
+  Exclude<
+    CallChannel,
+    'cluster:attach' | 'cluster:detach' | 'sandbox:cancel' | 'node:lead' | `whatIf:${string}`
+  >
 >;
 
 function needLinkTarget(): never {
@@ -43,10 +46,11 @@ export function createHandlers(parts: Parts, info: AppInfo, kind: SandboxKind | 
     'tape:outline': (request) => moves.read(() => usual['tape:outline'](request)),
     'tape:chunk': (request) => moves.read(() => usual['tape:chunk'](request)),
     'lesson:start': (request) => moves.replay.idle().then(() => usual['lesson:start'](request)),
-    'sandbox:load': async ({ link }) => {
+    'sandbox:load': async ({ link, position }) => {
       const decoded = decodeSandbox(link);
       if (decoded.kind !== kind) throw new Error('The link needs a new sandbox with other initial rules.');
       await replayLink(decoded, moves, () => recorder.view());
+      if (position !== undefined) await moves.jump({ type: 'jump', move: position });
       return undefined;
     },
     'link:create': () =>

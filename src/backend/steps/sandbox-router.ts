@@ -3,7 +3,7 @@
 import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
-import type { CallChannel, ConsoleReply } from '../../shared/contract.ts';
+import type { CallArgument, CallChannel, ConsoleReply } from '../../shared/contract.ts';
 import { parseCallArgument } from '../../shared/contract-schemas.ts';
 import { decodeSandbox } from '../../shared/link-format.ts';
 import type { WindowHost } from '../backend.ts';
@@ -37,9 +37,9 @@ export class SandboxRouter {
     if (channel === 'sandbox:progress') return this.#loading?.sandbox?.call(channel, argument) ?? null;
     if (channel === 'sandbox:cancel') return this.#cancel();
     if (channel === 'sandbox:load') {
-      const { link } = parseCallArgument(channel, argument);
-      const { nodes, kind } = decodeSandbox(link);
-      return this.#open(nodes, kind, link);
+      const load = parseCallArgument(channel, argument);
+      const { nodes, kind } = decodeSandbox(load.link);
+      return this.#open(nodes, kind, load);
     }
     const command = commandIn(channel, argument);
     if (command?.type === 'sandboxOpen')
@@ -48,7 +48,7 @@ export class SandboxRouter {
   }
 
   /** The moves of a `link` are made before the sandbox is shown, so the window does not animate them. */
-  async #open(nodes: number, kind: SandboxKind, link?: string): Promise<undefined> {
+  async #open(nodes: number, kind: SandboxKind, link?: CallArgument<'sandbox:load'>): Promise<undefined> {
     const { own, current, show } = this.#hosts;
     if (own.openTemporary === undefined)
       throw new Error('A sandbox is not available, because Quorumlab was started for an attached cluster.');
@@ -63,7 +63,7 @@ export class SandboxRouter {
       try {
         if (this.#loading !== null) {
           this.#loading.sandbox = sandbox;
-          if (!this.#loading.isCanceled) await sandbox.call('sandbox:load', { link });
+          if (!this.#loading.isCanceled) await sandbox.call('sandbox:load', link);
           if (this.#loading.isCanceled) return void (await sandbox.close());
           this.#loading = null;
           if (before === own && lesson !== null) await own.call('lesson:stop', undefined);

@@ -95,13 +95,18 @@ function clusterObstacle(command: ConsoleCommand, mode: Mode, view: ClusterView)
   }
 }
 
-function stepObstacle({ type }: ConsoleCommand, { step, lesson }: ClusterView): string | null {
+/** Returns whether the reader has a challenge to solve. */
+export function isInChallenge({ lesson }: Pick<ClusterView, 'lesson'>): boolean {
   const prompt = lesson?.stop?.prompt;
+  return prompt?.kind === 'challenge' && prompt.solvedBy === null;
+}
+
+function stepObstacle({ type }: ConsoleCommand, { step, lesson }: ClusterView): string | null {
   switch (type) {
     case 'rule':
     case 'reset':
     case 'sandboxReset':
-      return prompt?.kind === 'challenge' && prompt.solvedBy === null ? RULES_LOCKED : null;
+      return isInChallenge({ lesson }) ? RULES_LOCKED : null;
     case 'sandboxOpen':
       return unless(lesson?.ended !== null, 'A lesson is running. End it first.');
     case 'undo':
