@@ -37,7 +37,10 @@ const AREAS = {
     packages: ['prom-client', 'zod'],
     node: true,
   },
-  'engine/sandbox': { uses: ['engine/raft', 'engine/protocol', 'engine/replica', 'engine/memory'] },
+  'engine/sandbox': {
+    uses: ['engine/raft', 'engine/protocol', 'engine/replica', 'engine/memory'],
+    packages: ['acorn'],
+  },
   'engine/cluster': { uses: [...CLUSTER, 'engine/sandbox'], packages: ['get-port', 'zod'], node: true },
   'engine/lab': {
     uses: ['engine/protocol', 'engine/analysis', 'engine/cluster/local', 'engine/replica/platform/random.ts'],
@@ -45,14 +48,21 @@ const AREAS = {
   },
   'engine/harness': { uses: [...CLUSTER, 'engine/lab'], packages: ['get-port'], node: true },
   'src/shared': {
-    uses: ['engine/protocol', 'engine/analysis'],
+    uses: ['engine/protocol', 'engine/analysis', 'engine/sandbox/rule-language'],
     types: ['engine/raft'],
     packages: ['yaml', 'zod'],
   },
   'src/preload': { uses: ['src/shared'], packages: ['electron'] },
   'src/renderer': {
     // The window shows the text of safety-rules.ts.
-    uses: ['src/shared', 'engine/protocol', 'engine/analysis', 'engine/raft/safety-rules.ts'],
+    uses: [
+      'src/shared',
+      'engine/protocol',
+      'engine/analysis',
+      'engine/raft/safety-rules.ts',
+      'engine/sandbox/rule-language',
+      'engine/sandbox/rules.ts',
+    ],
     types: ['engine/raft'],
     packages: [
       'cmdk',

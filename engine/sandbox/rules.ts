@@ -1,13 +1,28 @@
 // The core options of a sandbox node: Figure 2 of the Raft paper, with switches for safety rules and extensions.
 // The `fsync-before-reply` switch is not here, because it acts on the node's disk.
-import type { SafetyRule, SandboxRules } from '../protocol/control/stepping.ts';
+import type {
+  EditableRule,
+  RuleCondition,
+  RuleDecision,
+  SafetyRule,
+  SandboxRules,
+} from '../protocol/control/stepping.ts';
 import type { ViolationHandler } from '../raft/assert.ts';
 import type { Extensions } from '../raft/extensions.ts';
 import { PRODUCTION_VARIANT, type RaftOptions, type RaftVariant } from '../raft/options.ts';
-import { RAFT_SAFETY_RULES, type SafetyRules } from '../raft/safety-rules.ts';
+import { type LogTerms, RAFT_SAFETY_RULES, type SafetyRules } from '../raft/safety-rules.ts';
+import type { CompiledEdits } from './rule-language/compile-rule.ts';
 
-/** Called when a node does something that the rule would have prevented. */
+/** Called when a node does something that the paper's rule would have prevented. */
 export type BypassListener = (rule: SafetyRule) => void;
+
+export interface EditOptions {
+  /** Called for every decision. An edit applies only while the rule's switch is on. */
+  edits?: () => CompiledEdits;
+  onDecision?: (decision: RuleDecision) => void;
+}
+
+const EMPTY_LOG: LogTerms = { lastIndex: 0, lastTerm: 0, termAt: () => null };
 
 /**
  * Returns the overrides for one incarnation of a sandbox node. `rules` is called for every decision, so switches can
@@ -17,9 +32,10 @@ export function sandboxRaftOptions(
   rules: () => SandboxRules,
   reportViolation: (message: string) => void,
   onBypass: BypassListener,
+  editOptions: EditOptions = {},
 ): Partial<RaftOptions> {
   return {
-    safetyRules: switchedSafetyRules(rules, onBypass),
+    safetyRules: switchedSafetyRules(rules, onBypass, editOptions),
     extensions: switchedExtensions(rules),
     explainGrantedVote: grantedVoteExplainer(onBypass),
     onViolation: reportOnce(reportViolation),
@@ -30,26 +46,51 @@ export function sandboxRaftOptions(
   };
 }
 
-function switchedSafetyRules(rules: () => SandboxRules, onBypass: BypassListener): SafetyRules {
+/** Returns the paper's safety rules as changed by the switches and edits. */
+export function switchedSafetyRules(
+  rules: () => SandboxRules,
+  onBypass: BypassListener,
+  { edits, onDecision }: EditOptions = {},
+): SafetyRules {
   const paper = RAFT_SAFETY_RULES;
-  const bypass = (rule: SafetyRule): boolean => {
-    if (rules()[rule]) return false;
-    onBypass(rule);
-    return true;
+  type Decide = (log: LogTerms, first: number, second: number) => boolean;
+  const changed =
+    (rule: EditableRule, original: Decide): Decide =>
+    (log, first, second) => {
+      if (!rules()[rule]) return true;
+      const edit = edits?.()[rule];
+      if (edit === undefined) return original(log, first, second);
+      const conditions: RuleCondition[] = [];
+      const result = edit({ log, first, second }, onDecision && conditions);
+      onDecision?.({ rule, conditions, result, paperResult: original(log, first, second) });
+      return result;
+    };
+  const reportingBypass = (rule: EditableRule, original: Decide): Decide => {
+    const decide = changed(rule, original);
+    return (log, first, second) => {
+      const result = decide(log, first, second);
+      if (result && !original(log, first, second)) onBypass(rule);
+      return result;
+    };
   };
+  const logMatches = reportingBypass('consistency-check', paper.logMatches);
+  const mayVoteFor = changed('one-vote', (_log, votedFor, candidateId) =>
+    paper.mayVoteFor(votedFor, candidateId),
+  );
   return {
-    // Even without the check, a log has no gaps.
+    // Whatever the rule is, a log has no gaps.
     logMatches: (log, prevLogIndex, prevLogTerm) =>
-      paper.logMatches(log, prevLogIndex, prevLogTerm) ||
-      (prevLogIndex <= log.lastIndex && bypass('consistency-check')),
+      prevLogIndex <= log.lastIndex && logMatches(log, prevLogIndex, prevLogTerm),
     // Another rule can still reject the vote, so these two report a bypass only when it is granted.
-    mayVoteFor: (votedFor, candidateId) => !rules()['one-vote'] || paper.mayVoteFor(votedFor, candidateId),
-    isCandidateUpToDate: (log, lastLogIndex, lastLogTerm) =>
-      !rules()['election-restriction'] || paper.isCandidateUpToDate(log, lastLogIndex, lastLogTerm),
-    mayCommit: (log, majorityIndex, currentTerm) =>
-      paper.mayCommit(log, majorityIndex, currentTerm) || bypass('current-term-commit'),
+    mayVoteFor: (votedFor, candidateId) => mayVoteFor(EMPTY_LOG, votedFor, candidateId),
+    isCandidateUpToDate: changed('election-restriction', paper.isCandidateUpToDate),
+    mayCommit: reportingBypass('current-term-commit', paper.mayCommit),
     // A lease proves nothing in a sandbox, where the user fires the timers.
-    mustConfirmLeadership: () => !bypass('read-confirmation'),
+    mustConfirmLeadership: () => {
+      const isOn = rules()['read-confirmation'];
+      if (!isOn) onBypass('read-confirmation');
+      return isOn;
+    },
   };
 }
 

@@ -3,18 +3,20 @@ import type { MemoryDirectory } from '../memory/memory-directory.ts';
 import { createMemoryHost, type MemoryHost, type MemoryHostOptions } from '../memory/memory-host.ts';
 import type { SandboxRules } from '../protocol/control/stepping.ts';
 import type { NodeVariant } from '../replica/node/node-variant.ts';
+import type { CompiledEdits } from './rule-language/compile-rule.ts';
 import { type BypassListener, sandboxRaftOptions } from './rules.ts';
 import { type PageCache, sandboxDisk, withCachedEntries } from './sandbox-disk.ts';
 import { previewState } from './state-preview.ts';
 
 interface SandboxHostOptions extends Pick<MemoryHostOptions, 'seed' | 'epochMs' | 'realTime'> {
   onBypass?: BypassListener;
+  edits?: () => CompiledEdits;
 }
 
 /** Nodes call `rules` for each decision, so a change applies immediately to running, paused and future nodes. */
 export function createSandboxHost(
   rules: () => SandboxRules,
-  { onBypass = () => {}, ...options }: SandboxHostOptions = {},
+  { onBypass = () => {}, edits = () => ({}), ...options }: SandboxHostOptions = {},
 ): MemoryHost {
   const caches = new WeakMap<MemoryDirectory, PageCache>();
   return createMemoryHost({
@@ -28,7 +30,7 @@ export function createSandboxHost(
     variantOf: (directory) => {
       const cache = caches.get(directory) ?? emptyCache(onBypass);
       caches.set(directory, cache);
-      return sandboxVariant(rules, cache, onBypass);
+      return sandboxVariant(rules, edits, cache, onBypass);
     },
   });
 }
@@ -43,9 +45,14 @@ function emptyCache(onBypass: BypassListener): PageCache {
   };
 }
 
-function sandboxVariant(rules: () => SandboxRules, cache: PageCache, onBypass: BypassListener): NodeVariant {
+function sandboxVariant(
+  rules: () => SandboxRules,
+  edits: () => CompiledEdits,
+  cache: PageCache,
+  onBypass: BypassListener,
+): NodeVariant {
   return {
-    raftOptions: (raiseDiverged) => sandboxRaftOptions(rules, raiseDiverged, onBypass),
+    raftOptions: (raiseDiverged) => sandboxRaftOptions(rules, raiseDiverged, onBypass, { edits }),
     wrapDisk: (disk) => sandboxDisk(disk, cache, () => rules()['fsync-before-reply']),
     withCachedEntries: (recovered) => withCachedEntries(recovered, cache),
     previewState,

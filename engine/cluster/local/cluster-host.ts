@@ -3,7 +3,7 @@
 
 import type { ClusterEngine } from '../../protocol/control/engine-profile.ts';
 import type { FolderFate } from '../../protocol/control/process-view.ts';
-import type { SafetyRule, SandboxRules } from '../../protocol/control/stepping.ts';
+import type { RuleEdits, SafetyRule, SandboxRules } from '../../protocol/control/stepping.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { LogPager } from '../../replica/storage/log/log-pager.ts';
 import type { NodeLauncher } from './node-launcher.ts';
@@ -97,9 +97,9 @@ export interface ClusterHost {
   idle(): Promise<void>;
   openReader(dataDir: string): DirectoryReader;
   /** Present only in a sandbox. The rules apply to running, paused and future nodes. */
-  readonly setRules?: ((rules: SandboxRules) => void) | undefined;
+  readonly setRules?: ((rules: SandboxRules, edits?: RuleEdits) => void) | undefined;
   /** The safety rules whose absence has changed a decision or lost an entry since the last reset. */
-  readonly bypassedRules?: ReadonlySet<SafetyRule>;
+  readonly bypassedRules?: BypassedRules;
 }
 
 /** The records of a new cluster's nodes, n1 and up. They keep the ports that they had. */
@@ -110,3 +110,6 @@ export function founders(count: number, known: readonly NodeRecord[] = []): Node
     return { nodeId, client, peer, joined: false, told: false, present: true };
   });
 }
+
+/** The state of each rule when it last allowed something that the paper forbids. */
+export type BypassedRules = ReadonlyMap<SafetyRule, 'off' | 'edited'>;

@@ -4,10 +4,16 @@ import { movedTo } from '../../analysis/model/recording-line.ts';
 import { createMemoryHost, type MemoryHost } from '../../memory/memory-host.ts';
 import type { RealTime } from '../../memory/scheduler.ts';
 import type { NodeMessage } from '../../protocol/control/control.ts';
-import { DEFAULT_RULES, type SafetyRule, type SandboxRules } from '../../protocol/control/stepping.ts';
+import {
+  DEFAULT_RULES,
+  type RuleEdits,
+  type SafetyRule,
+  type SandboxRules,
+} from '../../protocol/control/stepping.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { createMemoryFileSystem } from '../../replica/storage/files/memory-file-system.ts';
 import { LogPager } from '../../replica/storage/log/log-pager.ts';
+import { type CompiledEdits, compileEdits } from '../../sandbox/rule-language/compile-rule.ts';
 import { createSandboxHost } from '../../sandbox/sandbox-host.ts';
 import {
   type ClusterFolder,
@@ -43,10 +49,14 @@ interface MemoryCluster extends ClusterHost {
 
 export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptions): MemoryCluster {
   let rules = DEFAULT_RULES;
-  const bypassedRules = new Set<SafetyRule>();
+  let edits: CompiledEdits = {};
+  const bypassedRules = new Map<SafetyRule, 'off' | 'edited'>();
   const create = (): MemoryHost =>
     isSandbox
-      ? createSandboxHost(() => rules, { onBypass: (rule) => bypassedRules.add(rule) })
+      ? createSandboxHost(() => rules, {
+          edits: () => edits,
+          onBypass: (rule) => bypassedRules.set(rule, rule in edits ? 'edited' : 'off'),
+        })
       : createMemoryHost({
           realTime: REAL_TIME,
           epochMs: Date.now(),
@@ -65,7 +75,8 @@ export function openMemoryCluster({ nodes, isSandbox, seed }: MemoryClusterOptio
   );
   const choosePorts = () =>
     folder.nodes.filter(({ present }) => present).map(({ nodeId }) => portsOf(nodeId));
-  const setRules = (changed: SandboxRules): void => {
+  const setRules = (changed: SandboxRules, sources: RuleEdits = {}): void => {
+    edits = compileEdits(sources);
     rules = changed;
   };
   return {

@@ -3,6 +3,12 @@
 import type { MessageType, NodeId } from '../../raft/types.ts';
 import type { KeyspaceStatus } from './node-status.ts';
 
+export const EDITABLE_RULES = [
+  'one-vote',
+  'consistency-check',
+  'election-restriction',
+  'current-term-commit',
+] as const;
 export const SAFETY_RULES = [
   'one-vote',
   'consistency-check',
@@ -24,6 +30,26 @@ export const EXTENSIONS = [
 export type SafetyRule = (typeof SAFETY_RULES)[number];
 export type SandboxRule = SafetyRule | (typeof EXTENSIONS)[number];
 export type SandboxRules = Readonly<Record<SandboxRule, boolean>>;
+export type EditableRule = (typeof EDITABLE_RULES)[number];
+/** The source text of the edited rules. The switch of an edited rule is on. */
+export type RuleEdits = Readonly<Partial<Record<EditableRule, string>>>;
+
+/** A condition that an edited rule evaluated, such as `lastLogIndex >= myLastIndex` with the values `1 >= 2`. */
+export interface RuleCondition {
+  expression: string;
+  values: string;
+  result: boolean;
+}
+
+/** One evaluation of an edited rule. */
+export interface RuleDecision {
+  rule: EditableRule;
+  /** The test of each `if` on the path, and then the returned expression. */
+  conditions: readonly RuleCondition[];
+  result: boolean;
+  /** The result of the paper's rule for the same inputs. */
+  paperResult: boolean;
+}
 
 /** The rules of Figure 2 of the Raft paper, and the client sessions of §8. */
 export const DEFAULT_RULES: SandboxRules = {
@@ -90,7 +116,8 @@ export type StepCommand =
   | { type: 'hold'; next: NextMessage | null }
   | { type: 'settle' }
   | { type: 'timeout'; nodeId: NodeId }
-  | { type: 'rule'; rule: SandboxRule; isOn: boolean }
+  /** `expression` replaces an editable rule, and requires `isOn`. A command without one discards the rule's edit. */
+  | { type: 'rule'; rule: SandboxRule; isOn: boolean; expression?: string }
   | { type: 'sandboxReset' };
 
 /** The most important thing that happened in an outcome. `commit` is a leader's decision, not a follower's learning of it. */
@@ -108,6 +135,8 @@ export interface StepOutcome {
   /** The rule that decided it, such as `One vote per term (§5.2)`. */
   rule: string | null;
   effect?: StepEffect;
+  /** The edited rules that the node evaluated. `text` includes them. */
+  decisions?: readonly RuleDecision[];
 }
 
 export interface StepEntry {
@@ -221,8 +250,17 @@ export interface StepView {
   moves?: MovesView;
   /** Null outside a sandbox. */
   rules: SandboxRules | null;
-  /** What the checkers have found since the last reset. `allowedBy`: the safety rules whose absence had changed a decision by then. */
-  violations: readonly { rule: string; message: string; allowedBy: readonly SandboxRule[] }[];
+  /** Absent if no rule is edited. */
+  edits?: RuleEdits;
+  /** What the checkers have found since the last reset. */
+  violations: readonly {
+    rule: string;
+    message: string;
+    /** The safety rules that had allowed something by then which the paper forbids. */
+    allowedBy: readonly SandboxRule[];
+    /** The part of `allowedBy` that was edited and not turned off. Absent if it is empty. */
+    edited?: readonly SandboxRule[];
+  }[];
   /** The messages that will be held. Present only for the programs of `quorumlab lab`, whose timers keep running. */
   holds?: { all: boolean; next: readonly NextMessage[] };
 }

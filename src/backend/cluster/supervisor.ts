@@ -15,7 +15,7 @@ import {
   type ProcessView,
   TIMING_RESTART,
 } from '../../../engine/protocol/control/process-view.ts';
-import type { SandboxRules } from '../../../engine/protocol/control/stepping.ts';
+import type { RuleEdits, SandboxRules } from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import { actionWords } from './action-text.ts';
 import { DamageInjection } from './damage-injection.ts';
@@ -105,11 +105,11 @@ export class Supervisor {
   }
 
   /** Applies to running nodes and to every later start, including those after a reset. Rejects outside a sandbox. */
-  async setRules(rules: SandboxRules): Promise<void> {
+  async setRules(rules: SandboxRules, edits?: RuleEdits): Promise<void> {
     const { setRules } = this.#options;
     if (setRules === undefined)
       throw new Error('Rules can be changed only in a sandbox. Open one with "sandbox".');
-    setRules(rules);
+    setRules(rules, edits);
   }
 
   processes(): ProcessView[] {

@@ -54,7 +54,7 @@ export function createStepParts(context: Context): { steps: StepMode; stepConsol
   const steps: StepMode = new StepMode({
     isSandbox: options.sandbox !== undefined,
     initialRules: initialRules(options.sandbox ?? true),
-    bypassedRules: cluster.bypassedRules ?? new Set(),
+    bypassedRules: cluster.bypassedRules ?? new Map(),
     supervisor,
     recorder,
     judge,

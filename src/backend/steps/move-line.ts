@@ -5,6 +5,7 @@ import { nextNodeId } from '../../../engine/analysis/model/membership.ts';
 import { LINK_EFFECTS, type LinkEffect } from '../../../engine/protocol/control/faults.ts';
 import type { MessageChoice } from '../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
+import { ruleLine } from '../../shared/console/step-grammar.ts';
 import { nodeOf } from '../console/console.ts';
 import { predefinedName } from '../console/fault-commands.ts';
 
@@ -37,7 +38,7 @@ export function moveLine(command: ConsoleCommand, typed: string, view: ClusterVi
       if (typeof command.links !== 'string') return words('heal', ...command.links.map(name));
       return command.links === 'all' ? 'heal links' : 'heal cuts';
     case 'rule':
-      return words('rule', command.rule, command.isOn ? 'on' : 'off');
+      return ruleLine(command);
     case 'reset':
     case 'sandboxReset':
       return 'sandbox reset';

@@ -2,7 +2,12 @@
 
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import type { ConsoleLine } from '../../../engine/analysis/model/console-line.ts';
-import type { HeldMessage, StepOutcome, StepView } from '../../../engine/protocol/control/stepping.ts';
+import type {
+  HeldMessage,
+  SandboxRules,
+  StepOutcome,
+  StepView,
+} from '../../../engine/protocol/control/stepping.ts';
 import type { NodeId } from '../../../engine/raft/types.ts';
 import type { ConsoleCommand } from '../../shared/console/command.ts';
 import { COMMAND_TABLE, readsOnly } from '../../shared/console/command-table.ts';
@@ -85,7 +90,7 @@ export class StepConsole {
   async #reply(command: ConsoleCommand, line: string, requestId?: number): Promise<ConsoleReply> {
     const { steps, requests, members, view, run } = this.#options;
     if (command.type === 'messages') return succeeded(messageLines(steps.view()));
-    if (command.type === 'ruleList') return succeeded(Object.entries(steps.rules()).map(ruleLine));
+    if (command.type === 'ruleList') return succeeded(ruleLines(steps.rules(), view().step?.edits));
     if (command.type === 'retry') return requests.retry(command.target, requestId);
     if (command.type === 'sandboxOpen' || command.type === 'sandboxClose')
       throw new Error('Only the window can open or close a sandbox. In a lesson, set "sandbox: paper".');
@@ -144,15 +149,29 @@ function messageText({ id, from, to, type, term, fields }: HeldMessage): string 
   return `${String(id).padEnd(4)}n${from} → n${to}  ${type}  ${values.join(' ')}`;
 }
 
-function ruleLine([rule, isOn]: [string, boolean]): ConsoleLine {
-  return { tone: 'table', text: `${rule.padEnd(22)}${isOn ? 'on' : 'off'}` };
+function ruleLines(rules: SandboxRules, edits: Partial<Record<string, string>> = {}): ConsoleLine[] {
+  return Object.entries(rules).map(([rule, isOn]) => {
+    const state = isOn ? 'on' : 'off';
+    return {
+      tone: 'table',
+      text: rule.padEnd(22) + (rule in edits ? `= ${JSON.stringify(edits[rule])}` : state),
+    };
+  });
 }
 
 function outcomeLine({ text, rule }: StepOutcome): ConsoleLine {
   return { tone: 'ok', text: rule === null ? text : `${text} Rule: ${rule}` };
 }
 
-function violationLine({ rule, message, allowedBy }: StepView['violations'][number]): ConsoleLine {
-  const cause = allowedBy.length === 0 ? '' : `. Turned off: ${allowedBy.join(', ')}`;
+function violationLine({
+  rule,
+  message,
+  allowedBy,
+  edited = [],
+}: StepView['violations'][number]): ConsoleLine {
+  const listed = (label: string, rules: readonly string[]): string =>
+    rules.length === 0 ? '' : `. ${label}: ${rules.join(', ')}`;
+  const off = allowedBy.filter((name) => !edited.includes(name));
+  const cause = listed('Turned off', off) + listed('Edited', edited);
   return { tone: 'error', text: `Safety violation (${rule}): ${message}${cause}` };
 }

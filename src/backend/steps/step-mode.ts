@@ -2,9 +2,10 @@
 
 import { sameJson } from '../../../engine/analysis/reducer/reduce.ts';
 import type { Timer } from '../../../engine/client/timer.ts';
+import type { BypassedRules } from '../../../engine/cluster/local/cluster-host.ts';
 import {
+  type RuleEdits,
   SAFETY_RULES,
-  type SafetyRule,
   type SandboxRule,
   type SandboxRules,
   type StepCommand,
@@ -14,7 +15,7 @@ import {
 import type { Supervisor } from '../cluster/supervisor.ts';
 import type { LiveJudge } from '../recorder/live-checker.ts';
 import type { Recorder } from '../recorder/recorder.ts';
-import { allowedBy } from './allowed-by.ts';
+import { attributeViolation } from './allowed-by.ts';
 import { findDifferingEntries } from './differing-entries.ts';
 import { executeOnMessages, type StepResult, summarized } from './message-commands.ts';
 import type { PendingRequests } from './pending-requests.ts';
@@ -42,7 +43,7 @@ export interface StepModeOptions {
   isSandbox: boolean;
   /** The rules of a sandbox at its start and after a reset. */
   initialRules: SandboxRules;
-  bypassedRules: ReadonlySet<SafetyRule>;
+  bypassedRules: BypassedRules;
   supervisor: Supervisor;
   recorder: Recorder;
   judge: LiveJudge;
@@ -68,8 +69,9 @@ export class StepMode {
   #isMoving = false;
   readonly #logs: StepLogs;
   #rules: SandboxRules;
-  /** The safety rules that have been off since the last reset. */
-  readonly #turnedOff = new Set<SandboxRule>();
+  #edits: RuleEdits = {};
+  /** The rules that have been off or edited since the last reset. */
+  readonly #changedRules = new Set<SandboxRule>();
   #violations: StepView['violations'] = [];
   #published: StepView | null = null;
   #areClientsPaused = false;
@@ -110,6 +112,7 @@ export class StepMode {
       ...(finished.length > 0 && { finished }),
       ...(moves !== null && { moves: moves.view() }),
       rules: isSandbox ? this.#rules : null,
+      ...(Object.keys(this.#edits).length > 0 && { edits: this.#edits }),
       violations: this.#violations,
     };
   }
@@ -205,7 +208,8 @@ export class StepMode {
     this.#latest = {};
     this.#logs.clear();
     this.#violations = [];
-    this.#turnedOff.clear();
+    this.#changedRules.clear();
+    this.#edits = {};
     this.#rules = this.#options.initialRules;
     if (this.#options.isSandbox) void this.#options.supervisor.setRules(this.#rules).catch(console.error);
   }
@@ -234,7 +238,7 @@ export class StepMode {
     const { supervisor } = this.#options;
     supervisor.mustNotReset();
     if (command.type === 'step') return summarized(command.isOn ? await this.#enter() : await this.#leave());
-    if (command.type === 'rule') return summarized(await this.#setRule(command.rule, command.isOn));
+    if (command.type === 'rule') return summarized(await this.#setRule(command));
     if (command.type === 'sandboxReset') return summarized(await this.#resetSandbox());
     this.#mustBeOn();
     return executeOnMessages(command, {
@@ -264,7 +268,7 @@ export class StepMode {
   }
 
   #wasUnsafe(): boolean {
-    return SAFETY_RULES.some((rule) => this.#turnedOff.has(rule));
+    return SAFETY_RULES.some((rule) => this.#changedRules.has(rule));
   }
 
   /** A faulty disk can finish work in the background. */
@@ -301,12 +305,16 @@ export class StepMode {
     return summary;
   }
 
-  async #setRule(rule: SandboxRule, isOn: boolean): Promise<string> {
+  async #setRule({ rule, isOn, expression }: Extract<StepCommand, { type: 'rule' }>): Promise<string> {
     const rules = { ...this.rules(), [rule]: isOn };
-    await this.#options.supervisor.setRules(rules);
-    this.#rules = rules;
-    if (!isOn) this.#turnedOff.add(rule);
-    return this.#noted(`The rule ${rule} is ${isOn ? 'on' : 'off'}`);
+    const edits = Object.fromEntries(Object.entries(this.#edits).filter(([name]) => name !== rule));
+    if (expression !== undefined) edits[rule] = expression;
+    await this.#options.supervisor.setRules(rules, edits);
+    const discarded = rule in this.#edits ? ', and its edit was discarded' : '';
+    [this.#rules, this.#edits] = [rules, edits];
+    if (!isOn || expression !== undefined) this.#changedRules.add(rule);
+    if (expression !== undefined) return this.#noted(`The rule ${rule} is now ${JSON.stringify(expression)}`);
+    return this.#noted(`The rule ${rule} is ${isOn ? 'on' : 'off'}${discarded}`);
   }
 
   async #resetSandbox(): Promise<string> {
@@ -344,7 +352,7 @@ export class StepMode {
       judge.flush();
       const found = judge.findings
         .slice(this.#violations.length)
-        .map((finding) => ({ ...finding, allowedBy: allowedBy(finding.rule, this.#options.bypassedRules) }));
+        .map((finding) => ({ ...finding, ...attributeViolation(finding.rule, this.#options.bypassedRules) }));
       this.#violations = [...this.#violations, ...found];
       if (found.length > 0) this.#latest = { ...this.#latest, hasNewViolation: true };
     } else [this.#outcomes, this.#latest] = [[], {}];

@@ -71,7 +71,11 @@ export const commandSchema: z.ZodType<ConsoleCommand> = z.discriminatedUnion('ty
   of(['hold'], {
     next: z.strictObject({ from: target, to: target, type: z.enum(HOLDABLE_TYPES) }).nullable(),
   }),
-  of(['rule'], { rule: z.enum(SANDBOX_RULES), isOn: z.boolean() }),
+  of(['rule'], {
+    rule: z.enum(SANDBOX_RULES),
+    isOn: z.boolean(),
+    expression: z.string().exactOptional(),
+  }).refine(({ isOn, expression }) => isOn || expression === undefined, 'An edited rule must be on'),
   of(['retry'], { target: target.nullable() }),
   of(['play'], { moves: positive.max(MOVES_MAX) }),
   of(['sandboxOpen'], { nodes: z.int().min(SANDBOX_NODES.min).max(SANDBOX_NODES.max) }),

@@ -107,8 +107,13 @@ export const STEP_COMMANDS: readonly CommandHelp[] = [
       { name: 'name', kind: 'choice', choices: SANDBOX_RULES, optional: true },
       { ...onOrOff, optional: true },
     ],
-    summary: 'Turn a rule of Raft on or off in a sandbox, or list the rules.',
-    examples: ['rule one-vote off', 'rule pre-vote on', 'rule'],
+    summary: 'Turn a rule of Raft on or off in a sandbox, edit it with = "expression", or list the rules.',
+    examples: [
+      'rule one-vote off',
+      'rule pre-vote on',
+      'rule election-restriction = "lastLogIndex >= myLastIndex"',
+      'rule',
+    ],
   },
   {
     name: 'retry',

@@ -1,6 +1,12 @@
 // Parses the console commands of step mode and the sandbox.
-import { HOLDABLE_TYPES, type MessageChoice } from '../../../engine/protocol/control/stepping.ts';
-import { checkCount, nodeOf, targetOf, textOf, wrongArguments } from './arguments.ts';
+import {
+  EDITABLE_RULES,
+  HOLDABLE_TYPES,
+  type MessageChoice,
+  type SandboxRule,
+} from '../../../engine/protocol/control/stepping.ts';
+import { findRuleError } from '../../../engine/sandbox/rule-language/compile-rule.ts';
+import { checkCount, nodeOf, refuse, targetOf, textOf, wrongArguments } from './arguments.ts';
 import type { CommandHelp, SteppingCommand } from './command.ts';
 import type { Word } from './line.ts';
 import { MOVES_MAX, SANDBOX_NODES, SANDBOX_RULES } from './step-commands.ts';
@@ -103,10 +109,31 @@ function parseMoves(help: CommandHelp, words: readonly Word[], min: number): num
 
 function parseRule(help: CommandHelp, words: readonly Word[]): SteppingCommand {
   if (words.length === 0) return { type: 'ruleList' };
-  const name = textOf(help, words[0]).toLowerCase();
+  const [name, attached] = textOf(help, words[0]).toLowerCase().split('=');
   const rule =
     SANDBOX_RULES.find((known) => known === name) ??
     wrongArguments(help, `Unknown rule "${name}". Available rules: ${SANDBOX_RULES.join(', ')}.`);
+  if (attached !== undefined || words[1]?.text.startsWith('=')) return parseEdit(rule, words);
   checkCount(help, words, 2, 2);
   return { type: 'rule', rule, isOn: parseSwitch(help, words[1]) };
+}
+
+function parseEdit(name: SandboxRule, [, equals, source, extra]: readonly Word[]): SteppingCommand {
+  const rule =
+    EDITABLE_RULES.find((known) => known === name) ??
+    refuse(`The rule ${name} can only be turned on or off. Editable rules: ${EDITABLE_RULES.join(', ')}.`);
+  if (equals?.text !== '=' || source === undefined || extra !== undefined)
+    return refuse(`Put spaces around = and the expression in quotes: rule ${rule} = "EXPRESSION"`);
+  const error = findRuleError(rule, source.text);
+  return error === null ? { type: 'rule', rule, isOn: true, expression: source.text } : refuse(error.message);
+}
+
+/** Returns the console line that switches or edits a rule. */
+export function ruleLine({
+  rule,
+  isOn,
+  expression,
+}: Omit<Extract<SteppingCommand, { type: 'rule' }>, 'type'>): string {
+  if (expression === undefined) return `rule ${rule} ${isOn ? 'on' : 'off'}`;
+  return `rule ${rule} = "${expression.replace(/["\\\n\r\t]/g, (character) => JSON.stringify(character).slice(1, -1))}"`;
 }
