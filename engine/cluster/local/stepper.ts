@@ -3,14 +3,17 @@
 // the same IDs.
 import type { ProcessView } from '../../protocol/control/process-view.ts';
 import type { CapturedMessage, Explanation, StepRequest } from '../../protocol/control/step-request.ts';
-import type { HeldMessage, MessageChoice, StepOutcome } from '../../protocol/control/stepping.ts';
+import {
+  type HeldMessage,
+  type MessageChoice,
+  SETTLE_ROUNDS_MAX,
+  type StepOutcome,
+} from '../../protocol/control/stepping.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { type Held, HeldMessages } from './held-messages.ts';
 import type { LocalCluster } from './local-cluster.ts';
 import type { ManagedNode } from './managed-node.ts';
 
-/** Repairing a log takes two rounds per entry when each AppendEntries carries one. */
-const SETTLE_ROUNDS_MAX = 200;
 const FULL = 'Too many messages are held. Deliver or drop some';
 
 /** The owner must pass `nodeSettings` to each node that starts, and call `hold` and `processChanged`. */

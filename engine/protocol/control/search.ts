@@ -1,6 +1,6 @@
 // The request and the result of a search for a schedule that breaks a sandbox's rules. Plain data.
 import type { NodeId } from '../../raft/types.ts';
-import type { SafetyRule, SandboxRules } from './stepping.ts';
+import type { RuleEdits, SandboxRules } from './stepping.ts';
 
 export const SEARCH_BUDGET_MOVES = 1_000_000;
 export const SEARCH_SIZES: readonly number[] = [3, 4, 5];
@@ -9,7 +9,7 @@ export const SEARCH_SIZES: readonly number[] = [3, 4, 5];
 export interface SearchRequest {
   rules: SandboxRules;
   /** The source text of the edited rules, which must compile. */
-  edits: Readonly<Partial<Record<SafetyRule, string>>>;
+  edits: RuleEdits;
   seed: number;
   /** Excludes the moves that shrink a finding. */
   budgetMoves: number;

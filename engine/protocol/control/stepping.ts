@@ -93,6 +93,9 @@ export interface HeldMessage {
 /** One message by its ID, the oldest on a link, or all that are held now. */
 export type MessageChoice = { id: number } | { from: NodeId; to: NodeId } | 'all';
 
+/** Repairing a log takes two rounds per entry when each AppendEntries carries one. */
+export const SETTLE_ROUNDS_MAX = 200;
+
 export const HOLDABLE_TYPES = [
   'AppendEntries',
   'AppendEntriesResponse',
