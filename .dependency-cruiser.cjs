@@ -81,7 +81,13 @@ const AREAS = {
     ],
   },
   'src/backend': {
-    uses: ['src/shared', ...APPLICATION, 'engine/lab', 'engine/replica/platform/random.ts'],
+    uses: [
+      'src/shared',
+      ...APPLICATION,
+      'engine/sandbox/search',
+      'engine/lab',
+      'engine/replica/platform/random.ts',
+    ],
     types: ['engine/raft'],
     packages: ['env-paths', 'get-port', 'ws', 'zod'],
     node: true,
@@ -156,6 +162,7 @@ const ORDERS = {
     ['local'],
     ['cluster-backend.ts'],
     ['memory-backend.ts'],
+    ['what-if'],
     ['local-backend.ts', 'attached-backend.ts', 'lab-backend.ts'],
     ['switchable-backend.ts'],
   ],

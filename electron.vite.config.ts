@@ -18,6 +18,7 @@ const MAIN_ENTRIES = {
   'engine-node': resolve(root, 'engine/node/entry.ts'),
   'engine-etcd': resolve(root, 'engine/cluster/etcd/main.ts'),
   cli: resolve(root, 'src/cli/main.ts'),
+  search: resolve(root, 'src/backend/what-if/thread-entry.ts'),
   serve: resolve(root, 'src/cli/serve-entry.ts'),
 };
 

@@ -11,6 +11,7 @@ import type { ClusterEngine } from '../../engine/protocol/control/engine-profile
 export function programFiles(entryDir: string) {
   return {
     nodeEntry: join(entryDir, 'engine-node.js'),
+    searchEntry: join(entryDir, 'search.js'),
     preload: join(entryDir, '../preload/index.cjs'),
     rendererDir: join(entryDir, '../renderer'),
     lessonsDir: join(entryDir, '../../lessons'),

@@ -12,11 +12,14 @@ import { createHandlers } from './local/handlers.ts';
 import type { PanelHostOptions } from './local/options.ts';
 import { closeParts, createParts } from './local/parts.ts';
 import type { BackendPlatform } from './local/platform.ts';
+import type { MadeMove } from './steps/sandbox-moves.ts';
 import { TemporaryClusters } from './temporary-clusters.ts';
 
 export interface PanelHost extends WindowHost {
   /** Resolves when every node serves or has failed. */
   readonly started: Promise<void>;
+  /** Returns the moves in effect with their results. Empty outside a sandbox. */
+  madeMoves(): readonly MadeMove[];
   /** Runs a lesson without a reader. */
   rehearse(
     lesson: Lesson,
@@ -64,6 +67,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
       if (closing !== null) throw new Error('Quorumlab is closing.');
       return answerCall(handlers, channel, argument);
     },
+    madeMoves: () => parts.steps.moves?.madeSince(0) ?? [],
     rehearse: (lesson, tell, onComparison) =>
       parts.lessons.rehearse(lesson, parts.steps.moves, tell, onComparison),
     onBatch: (listener) => {

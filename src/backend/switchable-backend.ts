@@ -2,9 +2,10 @@
 import type { ClusterBatch } from '../../engine/analysis/model/cluster-view.ts';
 import type { AttachRequest, CallChannel, CallResult } from '../shared/contract.ts';
 import { parseCallArgument } from '../shared/contract-schemas.ts';
-import { MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
+import { answerCall, MEANT_FOR_ANOTHER, type WindowHost } from './backend.ts';
 import { LessonRouter } from './lessons/lesson-router.ts';
 import { SandboxRouter } from './steps/sandbox-router.ts';
+import { SearchRouter, type StartSearch } from './what-if/search-router.ts';
 
 type Batches = (batch: ClusterBatch) => void;
 
@@ -13,14 +14,18 @@ export interface SwitchableHostOptions {
   own: WindowHost;
   /** Rejects with a sentence when no member can be reached. */
   attach: (request: AttachRequest) => Promise<WindowHost>;
+  /** Without it, `whatIf:search` is rejected. */
+  startSearch?: StartSearch;
 }
 
-export function createSwitchableHost({ own, attach }: SwitchableHostOptions): WindowHost {
+export function createSwitchableHost({ own, attach, startSearch }: SwitchableHostOptions): WindowHost {
   let current = own;
   let attempt = 0;
   const subscribed = new Map<Batches, () => void>();
   const switched = new Set<() => void>();
+  const searches = new SearchRouter(() => current, startSearch);
   const show = (next: WindowHost) => {
+    searches.cancel();
     const before = current;
     current = next;
     for (const [listener, unsubscribe] of subscribed) {
@@ -42,6 +47,7 @@ export function createSwitchableHost({ own, attach }: SwitchableHostOptions): Wi
   const lessons = new LessonRouter({ own, current: () => current, show });
   const sandboxes = new SandboxRouter({ own, current: () => current, show });
   const call = async (channel: CallChannel, argument: unknown): Promise<unknown> => {
+    if (channel in searches.handlers) return answerCall(searches.handlers, channel, argument);
     const switching = sandboxes.handle(channel, argument);
     if (switching !== null) return switching;
     if (channel === 'cluster:attach') await attachTo(parseCallArgument(channel, argument));
@@ -76,6 +82,7 @@ export function createSwitchableHost({ own, attach }: SwitchableHostOptions): Wi
       return () => switched.delete(listener);
     },
     async close() {
+      searches.cancel();
       await Promise.all([current === own ? null : current.close(), own.close()]);
     },
     killNow: () => own.killNow(),

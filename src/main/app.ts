@@ -21,6 +21,7 @@ import {
 import type { WindowHost } from '../backend/backend.ts';
 import { createPanelHost } from '../backend/local-backend.ts';
 import { createSwitchableHost } from '../backend/switchable-backend.ts';
+import { searchThread } from '../backend/what-if/search-thread.ts';
 import { forwardBatches, registerCalls } from './ipc-transport.ts';
 import { installMenu } from './menu.ts';
 import { filesAmong, OpenedFiles } from './opened-files.ts';
@@ -147,6 +148,7 @@ async function start(): Promise<void> {
   });
   host = createSwitchableHost({
     own,
+    startSearch: searchThread(files.searchEntry),
     async attach(request) {
       const { createAttachedHost } = await import('../backend/attached-backend.ts');
       return createAttachedHost({ request, program, canDetach: true });

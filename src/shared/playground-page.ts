@@ -1,5 +1,7 @@
 // Builds the playground: one HTML file with the window, the backend in a worker, the lessons and the built-in recordings.
+import type { SearchRequest } from '../../engine/protocol/control/search.ts';
 import { inlineWindow } from './tape-page.ts';
+import type { SearchMessage } from './what-if/report.ts';
 import type { AnswerMessage, CallMessage, PushMessage } from './wire-messages.ts';
 
 export interface PlaygroundLesson {
@@ -21,10 +23,21 @@ export interface PlaygroundData {
   start: string;
 }
 
-/** The window sends `lessons` first, which starts the cluster. */
-export type ToWorker = { lessons: readonly PlaygroundLesson[] } | { isPaused: boolean } | CallMessage;
+/** The window sends `lessons` first, which starts the cluster. A second worker receives only `search`. */
+export type ToWorker =
+  | { lessons: readonly PlaygroundLesson[] }
+  | { isPaused: boolean }
+  | { search: SearchRequest }
+  | { searchId: number; message: SearchMessage }
+  | CallMessage;
 /** The worker sends `lagMs` when its clock resumes: the total duration of its pauses. */
-export type FromWorker = AnswerMessage | PushMessage | { lagMs: number };
+export type FromWorker = AnswerMessage | PushMessage | { lagMs: number } | SearchControl;
+
+/** Asks the window to start a worker for a search and to forward its messages. A null `search` terminates it. */
+export interface SearchControl {
+  searchId: number;
+  search: SearchRequest | null;
+}
 
 interface PlaygroundOptions {
   lessons: readonly PlaygroundLesson[];

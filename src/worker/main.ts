@@ -1,10 +1,14 @@
-// The playground's worker: runs the backend with a cluster in memory, and answers the window's calls.
+// The playground's worker: runs the backend with a cluster in memory, and answers the window's calls. A second
+// worker with the same script runs a search.
 import { VERSION } from '../../engine/protocol/control/version.ts';
 import type { WindowHost } from '../backend/backend.ts';
 import { createMemoryBackend } from '../backend/memory-backend.ts';
 import { createSwitchableHost } from '../backend/switchable-backend.ts';
+import { serveSearch } from '../backend/what-if/run-search.ts';
+import type { StartSearch } from '../backend/what-if/search-router.ts';
 import type { LessonBrief } from '../shared/contract.ts';
 import type { FromWorker, PlaygroundLesson, ToWorker } from '../shared/playground-page.ts';
+import type { SearchMessage } from '../shared/what-if/report.ts';
 import type { CallMessage } from '../shared/wire-messages.ts';
 import { installPausableClock } from './pausable-clock.ts';
 
@@ -16,6 +20,15 @@ crypto.randomUUID ??= () => {
   const hex = (length: number): string =>
     Array.from(crypto.getRandomValues(new Uint8Array(length)), (byte) => (byte % 16).toString(16)).join('');
   return `${hex(8)}-${hex(4)}-4${hex(3)}-8${hex(3)}-${hex(12)}`;
+};
+
+let latestSearch: { id: number; onMessage: (message: SearchMessage) => void } | null = null;
+
+const startSearch: StartSearch = (search, onMessage) => {
+  const searchId = (latestSearch?.id ?? 0) + 1;
+  latestSearch = { id: searchId, onMessage };
+  send({ searchId, search });
+  return () => send({ searchId, search: null });
 };
 
 async function startHost(lessons: readonly PlaygroundLesson[]): Promise<WindowHost> {
@@ -31,6 +44,7 @@ async function startHost(lessons: readonly PlaygroundLesson[]): Promise<WindowHo
   });
   const host = createSwitchableHost({
     own,
+    startSearch,
     attach: () => Promise.reject(new Error('This page cannot attach to a cluster. Use the desktop app.')),
   });
   host.onBatch((payload) => send({ push: 'cluster:batch', payload }));
@@ -73,6 +87,9 @@ async function answer({ id, channel, argument }: CallMessage): Promise<void> {
 self.onmessage = ({ data }: MessageEvent<ToWorker>) => {
   if ('lessons' in data) started = { host: startHost(data.lessons), lessons: data.lessons };
   else if ('channel' in data) void answer(data);
-  else if (data.isPaused) clock.pause();
+  else if ('search' in data) void serveSearch(data.search, (message) => self.postMessage(message));
+  else if ('searchId' in data) {
+    if (data.searchId === latestSearch?.id) latestSearch.onMessage(data.message);
+  } else if (data.isPaused) clock.pause();
   else send({ lagMs: clock.resume() });
 };

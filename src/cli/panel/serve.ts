@@ -16,6 +16,7 @@ import type { WindowHost } from '../../backend/backend.ts';
 import { createPanelHost } from '../../backend/local-backend.ts';
 import { createSwitchableHost } from '../../backend/switchable-backend.ts';
 import { type PanelServer, startPanelServer } from '../../backend/web/panel-server.ts';
+import { searchThread } from '../../backend/what-if/search-thread.ts';
 import type { AppInfo, AttachRequest } from '../../shared/contract.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { UnavailableError } from '../common/exit-code.ts';
@@ -105,6 +106,7 @@ async function serveHost(first: Promise<WindowHost>, flags: PageFlags, files: Pr
   const starting = first.then((own) =>
     createSwitchableHost({
       own,
+      startSearch: searchThread(files.searchEntry),
       attach: (request) => createAttachedHost({ request, program, canDetach: true }),
     }),
   );

@@ -1,6 +1,6 @@
 // The bridge to the playground's backend, which runs in a worker and is paused while the page is hidden.
 import type { Bridge } from '../../shared/contract.ts';
-import type { FromWorker, PlaygroundData, ToWorker } from '../../shared/playground-page.ts';
+import type { FromWorker, PlaygroundData, SearchControl, ToWorker } from '../../shared/playground-page.ts';
 import { createPushListeners } from './push-listeners.ts';
 
 const NO_WORKER =
@@ -12,13 +12,16 @@ export function createWorkerBridge({ worker: script, lessons }: PlaygroundData):
   let nextId = 1;
   let state: 'starting' | 'running' | 'failed' = 'starting';
   // A page from file:// or in a sandboxed frame can start a classic worker from a Blob, but not a module worker.
-  const worker = new Worker(URL.createObjectURL(new Blob([script], { type: 'text/javascript' })));
+  const url = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
+  const worker = new Worker(url);
   const send = (message: ToWorker): void => worker.postMessage(message);
+  const controlSearch = createSearchControl(url, send);
   const setLag = pauseWhileHidden((isPaused) => send({ isPaused }));
 
   worker.onmessage = ({ data }: MessageEvent<FromWorker>) => {
     state = 'running';
     if ('lagMs' in data) setLag(data.lagMs);
+    else if ('search' in data) controlSearch(data);
     else if ('push' in data) {
       listeners.deliver(data);
     } else {
@@ -46,6 +49,23 @@ export function createWorkerBridge({ worker: script, lessons }: PlaygroundData):
         pending.set(id, { resolve, reject });
       }),
     on: listeners.on,
+  };
+}
+
+/** The window starts the worker of a search, so the page does not depend on nested workers. */
+function createSearchControl(
+  url: string,
+  send: (message: ToWorker) => void,
+): (control: SearchControl) => void {
+  let worker: Worker | null = null;
+  return ({ searchId, search }) => {
+    worker?.terminate();
+    if (search === null) return;
+    worker = new Worker(url);
+    worker.onmessage = ({ data }) => send({ searchId, message: data });
+    worker.onerror = ({ message = 'its worker could not start. Reload the page.' }) =>
+      send({ searchId, message: { error: `The search failed: ${message}` } });
+    worker.postMessage({ search } satisfies ToWorker);
   };
 }
 

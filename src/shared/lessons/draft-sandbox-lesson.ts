@@ -13,7 +13,21 @@ export interface SavedMove {
   ok: boolean;
 }
 
+/** The texts of the lesson. A step ends with its `move`, counted from 1. */
+interface Narration {
+  title: string;
+  about: string;
+  steps: readonly { move: number; text: string }[];
+}
+
+const NO_NARRATION: Narration = {
+  title: 'My lesson',
+  about: 'The moves of a sandbox and their result.',
+  steps: [],
+};
+
 interface DraftStep {
+  say?: string;
   do?: string[];
   expect?: string[];
 }
@@ -23,6 +37,7 @@ export function draftSandboxLesson(
   moves: readonly SavedMove[],
   end: ClusterView,
   sandbox: SandboxKind,
+  narration: Narration = NO_NARRATION,
 ): string {
   if (moves.length === 0) throw new Error('The sandbox has no moves to save. Make a move first.');
   const steps: DraftStep[] = [];
@@ -33,15 +48,16 @@ export function draftSandboxLesson(
         `Move ${position + 1} cannot be saved, because it contains a line break or a lesson variable such as $leader. Undo it, and write it differently.`,
       );
     lines.push(line);
-    if (ok) continue;
-    steps.push({ do: lines, expect: ['refused'] });
+    const say = narration.steps.flatMap(({ move, text }) => (move === position + 1 ? text : [])).join(' ');
+    if (ok && say === '' && position < moves.length - 1) continue;
+    steps.push({ ...(say !== '' && { say }), do: lines, ...(!ok && { expect: ['refused'] }) });
     lines = [];
   }
-  steps.push({ ...(lines.length > 0 && { do: lines }), expect: expectationsOf(end) });
-  const about = 'The moves of a sandbox and their result.';
+  const last = moves.at(-1)?.ok ? steps.pop() : undefined;
+  steps.push({ ...last, expect: expectationsOf(end) });
   const lesson = {
-    title: 'My lesson',
-    about,
+    title: narration.title,
+    about: narration.about,
     nodes: end.nodes.length - countAdded(moves),
     sandbox,
     steps,

@@ -1,5 +1,10 @@
 // The result of a search for a counterexample, as the window and the command line receive it.
-import type { SearchProgress, SearchRequest } from '../../../engine/protocol/control/search.ts';
+import {
+  SEARCH_BUDGET_MOVES,
+  SEARCH_SIZES,
+  type SearchProgress,
+  type SearchRequest,
+} from '../../../engine/protocol/control/search.ts';
 import type { StepOutcome } from '../../../engine/protocol/control/stepping.ts';
 
 export const SEARCH_SEED_MAX = 2 ** 31;
@@ -19,7 +24,7 @@ interface Searched {
   headline: string;
   /** Sentences that state what was observed. */
   detail: string;
-  /** Sentences that list the rules, cluster sizes and seed of `request`. */
+  /** A sentence that lists the rules, cluster sizes and seed of `request`. */
   settings: string;
 }
 
@@ -50,8 +55,13 @@ export interface Counterexample extends Searched {
   divergence: Divergence | null;
   /** The argument of `sandbox:load`. */
   link: string;
-  /** The text of a lesson file. */
-  lesson: string;
 }
 
 export type WhatIfReport = Counterexample | (Searched & { verdict: 'nothingFound' });
+
+/** What the thread of a search sends. */
+export type SearchMessage = { progress: WhatIfProgress } | { report: WhatIfReport } | { error: string };
+
+export function searchRequestOf({ rules, edits, seed = 1 }: WhatIfRequest): SearchRequest {
+  return { rules, edits, seed, budgetMoves: SEARCH_BUDGET_MOVES, sizes: SEARCH_SIZES };
+}

@@ -1,0 +1,102 @@
+// Runs the search of `quorumlab what-if` and prints its report.
+import { writeFile } from 'node:fs/promises';
+import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
+import { DEFAULT_RULES, type SafetyRule } from '../../../engine/protocol/control/stepping.ts';
+import { UnconfirmedError } from '../../backend/what-if/confirm-finding.ts';
+import { runSearch } from '../../backend/what-if/run-search.ts';
+import { counted } from '../../shared/console/counted.ts';
+import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import { ruleLine } from '../../shared/console/step-grammar.ts';
+import { draftSandboxLesson } from '../../shared/lessons/draft-sandbox-lesson.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import {
+  type Counterexample,
+  searchRequestOf,
+  type WhatIfReport,
+  type WhatIfRequest,
+} from '../../shared/what-if/report.ts';
+import { CliExitCode, UnavailableError } from '../common/exit-code.ts';
+import { printJson, printLine, remark, showProgress } from '../common/terminal.ts';
+
+export interface WhatIfFlags {
+  seed: number;
+  out?: string;
+  json?: true;
+}
+
+export async function whatIf(
+  rule: SafetyRule,
+  expression: string | undefined,
+  { seed, out, json }: WhatIfFlags,
+): Promise<void> {
+  const request = searchRequestOf({ ...changeOf(rule, expression), seed });
+  const progress = showProgress();
+  const { report, end } = await runSearch(request, ({ moves }) =>
+    progress.show(`Searched ${counted(moves, 'move')}`),
+  )
+    .catch((error: unknown) => {
+      throw error instanceof UnconfirmedError ? new UnavailableError(error.message) : error;
+    })
+    .finally(() => progress.end());
+  if (!json) printLine(reportText(report));
+  if (out !== undefined) {
+    if (report.verdict === 'nothingFound' || end === undefined)
+      remark(`${out} was not written, because there is no counterexample.`);
+    else await writeLesson(out, report, end);
+  }
+  if (json) printJson(reportJson(report));
+  if (report.verdict !== 'nothingFound') process.exitCode = CliExitCode.negative;
+}
+
+function changeOf(rule: SafetyRule, expression: string | undefined): WhatIfRequest {
+  if (expression === undefined) return { rules: { ...DEFAULT_RULES, [rule]: false }, edits: {} };
+  const parsed = parseConsoleLine(ruleLine({ rule, isOn: true, expression }));
+  if (parsed.ok) return { rules: DEFAULT_RULES, edits: { [rule]: expression } };
+  throw new UsageError(
+    expression === 'off'
+      ? `to turn the rule off, omit the expression: quorumlab what-if ${rule}`
+      : parsed.message,
+  );
+}
+
+async function writeLesson(
+  path: string,
+  { lines, headline, detail, steps }: Counterexample,
+  end: ClusterView,
+): Promise<void> {
+  const moves = lines.map((line) => ({ line, ok: true }));
+  try {
+    await writeFile(path, draftSandboxLesson(moves, end, 'paper', { title: headline, about: detail, steps }));
+  } catch (error) {
+    throw new UsageError(`cannot write ${path}: ${(error as Error).message}`);
+  }
+  remark(`Wrote ${path}. Open it in the app, or run it with "quorumlab lesson".`);
+}
+
+function reportText(report: WhatIfReport): string {
+  const { headline, detail, settings } = report;
+  if (report.verdict === 'nothingFound') return [headline, detail, settings].join('\n');
+  const { move, outcome, paperOutcome } = report.divergence ?? {};
+  return [
+    headline,
+    '',
+    ...report.steps.map(({ text }, index) => `  ${index + 1}. ${text}`),
+    '',
+    detail,
+    ...(outcome && paperOutcome && outcome.text !== paperOutcome.text
+      ? [`Move ${move}: ${outcome.text}`, `With the paper's rule: ${paperOutcome.text}`]
+      : []),
+    '',
+    `Confirmed in a simulated cluster of ${report.nodes} nodes.`,
+    settings,
+  ].join('\n');
+}
+
+/** Selects the fields that are part of the command's stable output. */
+function reportJson(report: WhatIfReport): object {
+  const { verdict, headline, detail, searchedMoves, request } = report;
+  const common = { verdict, headline, detail, searchedMoves, request };
+  if (report.verdict === 'nothingFound') return common;
+  const { nodes, lines, steps, link } = report;
+  return { ...common, nodes, lines, steps, link };
+}

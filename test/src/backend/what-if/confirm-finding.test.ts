@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import type { StuckFinding, UnsafeFinding } from '../../../../engine/protocol/control/search.ts';
+import { DEFAULT_RULES } from '../../../../engine/protocol/control/stepping.ts';
+import { confirmFinding } from '../../../../src/backend/what-if/confirm-finding.ts';
+import { searchRequestOf } from '../../../../src/shared/what-if/report.ts';
+import { openSandbox } from '../steps/sandbox.ts';
+
+const PAPER = searchRequestOf({ rules: DEFAULT_RULES, edits: {} });
+const TWO_LEADERS: UnsafeFinding = {
+  verdict: 'unsafe',
+  violation: 'oneLeaderATerm',
+  nodes: 3,
+  lines: ['timeout n1', 'timeout n2', 'deliver n1 n3', 'deliver n2 n3', 'deliver n3 n1', 'deliver n3 n2'],
+  events: [],
+};
+const ELECTIONS = 'kill n3, timeout n1, settle, timeout n2, settle';
+const WRITE = `${ELECTIONS}, at n2 set x 1, settle`;
+
+function stuck(script: string, symptom: StuckFinding['symptom'] = 'noCommit'): StuckFinding {
+  return {
+    verdict: 'stuck',
+    symptom,
+    nodes: 3,
+    majority: [1, 2],
+    fromMove: 2,
+    lines: script.split(', '),
+    events: [],
+  };
+}
+
+test('a confirmed finding names the first differing move, and its link plays from the start', async () => {
+  const request = { ...PAPER, edits: { 'one-vote': '// "higher"\ncandidateId >= votedFor' } };
+  const { link, setupMoves, divergence } = await confirmFinding(request, TWO_LEADERS);
+  expect(divergence).toMatchObject({
+    move: 5,
+    outcome: { effect: { kind: 'vote' } },
+    paperOutcome: { effect: { kind: 'voteRefused' } },
+  });
+  const { host, view, run } = await openSandbox();
+  await host.call('sandbox:load', { link, position: setupMoves });
+  expect((await view()).step).toMatchObject({ edits: request.edits, violations: [], moves: { count: 1 } });
+  expect(await run('redo 6')).toContain('oneLeaderATerm');
+});
+
+test('a rule that never commits is confirmed as stuck', async () => {
+  const { end } = await confirmFinding({ ...PAPER, edits: { 'current-term-commit': 'false' } }, stuck(WRITE));
+  expect(end.step?.pending).toHaveLength(1);
+});
+
+test.each([
+  ['no violation of oneLeaderATerm', TWO_LEADERS],
+  ['cannot be replayed', { ...TWO_LEADERS, lines: ['deliver n1 n2'] }],
+  ['A write was committed', stuck(WRITE)],
+  ['No leader received a write', stuck(ELECTIONS)],
+  ['A leader was elected', stuck(ELECTIONS, 'noLeader')],
+  ['was dropped', stuck(`${ELECTIONS}, at n2 set x 1, drop all`)],
+  ['not running', stuck(`${ELECTIONS}, kill n1, at n2 set x 1`)],
+  ['n2 never fired', stuck('kill n3, timeout n1', 'noLeader')],
+])('a false finding is rejected: %s', async (reason, finding) => {
+  await expect(confirmFinding(PAPER, finding)).rejects.toThrow(reason);
+});
