@@ -2,15 +2,27 @@
 import { assert, throwViolation, type ViolationHandler } from './assert.ts';
 import { ALL_EXTENSIONS, type Extensions } from './extensions.ts';
 import { type LogTerms, RAFT_SAFETY_RULES, type SafetyRules } from './safety-rules.ts';
-import type { Configuration, ConfigurationCodec, NodeId, RequestVote, TransitionReason } from './types.ts';
+import type {
+  Configuration,
+  ConfigurationCodec,
+  NodeId,
+  PreVote,
+  RequestVote,
+  TransitionReason,
+} from './types.ts';
 
 /** The variant of Raft that a core runs. A real node sets none of these options. */
 export interface RaftVariant {
   extensions: Extensions;
   /** The paper's safety rules. */
   safetyRules: SafetyRules;
-  /** Returns the reason to report for a granted vote. `votedFor` is the value before that vote. */
-  explainGrantedVote: (request: RequestVote, votedFor: NodeId, log: LogTerms) => TransitionReason;
+  /** Returns the reason to report for a vote, given the one under the paper's rules. `votedFor` is the earlier value. */
+  explainVote: (
+    why: TransitionReason,
+    request: PreVote | RequestVote,
+    votedFor: NodeId,
+    log: LogTerms,
+  ) => TransitionReason;
   /** Called when an invariant fails. The default throws, which stops the node. */
   onViolation: ViolationHandler;
 }
@@ -18,7 +30,7 @@ export interface RaftVariant {
 export const PRODUCTION_VARIANT: Readonly<RaftVariant> = {
   extensions: ALL_EXTENSIONS,
   safetyRules: RAFT_SAFETY_RULES,
-  explainGrantedVote: () => ({ cause: { code: 'voteGranted' }, rule: 'E3' }),
+  explainVote: (why) => why,
   onViolation: throwViolation,
 };
 

@@ -17,7 +17,12 @@ export function handlePreVote(core: Core, message: PreVote): void {
     refuseOutdatedLog(core, message);
   const voteGranted = refusal === null;
   const why = refusal ?? { cause: { code: 'preVoteGranted' }, rule: 'E6' };
-  emitVote(core, message, voteGranted, why);
+  emitVote(
+    core,
+    message,
+    voteGranted,
+    core.options.explainVote(why, message, core.persistent.votedFor, core.log),
+  );
   if (voteGranted && core.options.extensions.preVoteTieBreak) yieldTo(core, message);
   const term = voteGranted ? message.term : core.persistent.currentTerm;
   core.send({ type: 'PreVoteResponse', to: message.from, term, voteGranted });

@@ -97,7 +97,8 @@ function handleRejection(core: Core, progress: Progress, message: AppendEntriesR
       wantSnapshot(core, progress);
       return;
     }
-    if (prevLogIndex !== progress.nextIndex - 1) return;
+    // At index 0, which only an edited rule rejects, a retry would repeat the same request forever.
+    if (prevLogIndex !== progress.nextIndex - 1 || prevLogIndex === 0) return;
     progress.probeAtNextIndex();
   }
   const hintIndex = message.hasNoHint

@@ -20,7 +20,8 @@ export function handleRequestVote(core: Core, message: RequestVote): void {
     refuseRivalOfLeader(core, message.from) ?? // Extension
     refuseOutdatedLog(core, message);
   const voteGranted = refusal === null;
-  const why = refusal ?? core.options.explainGrantedVote(message, core.persistent.votedFor, core.log);
+  const reason = refusal ?? { cause: { code: 'voteGranted' }, rule: 'E3' };
+  const why = core.options.explainVote(reason, message, core.persistent.votedFor, core.log);
   if (voteGranted) grantVote(core, message.from);
 
   emitVote(core, message, voteGranted, why);

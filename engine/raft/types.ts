@@ -303,6 +303,8 @@ export type Reason =
   | { code: 'preVoteGranted' | 'voteGranted' }
   | { code: 'oneVoteOff'; votedFor: NodeId }
   | { code: 'electionRestrictionOff' }
+  // Votes that an edited rule of a sandbox decided.
+  | { code: 'editAllowed' | 'editRejected' }
   // Rejected votes. etcd omits the optional parameters, and only etcd reports `termClosed`.
   | { code: 'staleTerm'; term?: number }
   | { code: 'logBehind'; candidateLogEnd?: LogEnd; logEnd?: LogEnd }

@@ -9,7 +9,7 @@ import type {
 } from '../protocol/control/stepping.ts';
 import type { ViolationHandler } from '../raft/assert.ts';
 import type { Extensions } from '../raft/extensions.ts';
-import { PRODUCTION_VARIANT, type RaftOptions, type RaftVariant } from '../raft/options.ts';
+import type { RaftOptions, RaftVariant } from '../raft/options.ts';
 import { type LogTerms, RAFT_SAFETY_RULES, type SafetyRules } from '../raft/safety-rules.ts';
 import type { CompiledEdits } from './rule-language/compile-rule.ts';
 
@@ -37,7 +37,7 @@ export function sandboxRaftOptions(
   return {
     safetyRules: switchedSafetyRules(rules, onBypass, editOptions),
     extensions: switchedExtensions(rules),
-    explainGrantedVote: grantedVoteExplainer(onBypass),
+    explainVote: voteExplainer(onBypass, editOptions),
     onViolation: reportOnce(reportViolation),
     // One entry per AppendEntries.
     messageBytesMax: 0,
@@ -135,17 +135,25 @@ function switchedExtensions(rules: () => SandboxRules): Extensions {
   };
 }
 
-/** Names the switch that allowed a vote which the paper's rules forbid. */
-function grantedVoteExplainer(onBypass: BypassListener): RaftVariant['explainGrantedVote'] {
-  return (request, votedFor, log) => {
+/** Attributes a vote to the switch or edit that decided it. */
+function voteExplainer(onBypass: BypassListener, { edits }: EditOptions): RaftVariant['explainVote'] {
+  return (why, request, votedFor, log) => {
+    const { code } = why.cause;
+    const { 'one-vote': voteEdit, 'election-restriction': logEdit } = edits?.() ?? {};
+    if ((code === 'alreadyVoted' && voteEdit) || (code === 'logBehind' && logEdit))
+      return { ...why, cause: { code: 'editRejected' } };
+    if (code !== 'voteGranted' && code !== 'preVoteGranted') return why;
     const isBehind = !RAFT_SAFETY_RULES.isCandidateUpToDate(log, request.lastLogIndex, request.lastLogTerm);
-    if (isBehind) onBypass('election-restriction');
-    if (!RAFT_SAFETY_RULES.mayVoteFor(votedFor, request.from)) {
-      onBypass('one-vote');
-      return { cause: { code: 'oneVoteOff', votedFor }, rule: 'E3' };
+    if (code === 'voteGranted') {
+      if (isBehind) onBypass('election-restriction');
+      if (!RAFT_SAFETY_RULES.mayVoteFor(votedFor, request.from)) {
+        onBypass('one-vote');
+        return { cause: voteEdit ? { code: 'editAllowed' } : { code: 'oneVoteOff', votedFor }, rule: 'E3' };
+      }
     }
-    if (isBehind) return { cause: { code: 'electionRestrictionOff' }, rule: 'E5' };
-    return PRODUCTION_VARIANT.explainGrantedVote(request, votedFor, log);
+    return isBehind
+      ? { cause: { code: logEdit ? 'editAllowed' : 'electionRestrictionOff' }, rule: 'E5' }
+      : why;
   };
 }
 

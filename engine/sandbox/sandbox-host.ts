@@ -52,7 +52,8 @@ function sandboxVariant(
   onBypass: BypassListener,
 ): NodeVariant {
   return {
-    raftOptions: (raiseDiverged) => sandboxRaftOptions(rules, raiseDiverged, onBypass, { edits }),
+    raftOptions: (raiseDiverged, onDecision) =>
+      sandboxRaftOptions(rules, raiseDiverged, onBypass, { edits, onDecision }),
     wrapDisk: (disk) => sandboxDisk(disk, cache, () => rules()['fsync-before-reply']),
     withCachedEntries: (recovered) => withCachedEntries(recovered, cache),
     previewState,

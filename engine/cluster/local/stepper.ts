@@ -118,16 +118,18 @@ export class Stepper {
   /** Delivers in rounds until nothing more can be delivered. `afterRound` gets the outcomes so far. */
   settle(
     afterRound?: (outcomes: readonly StepOutcome[], round: number) => Promise<void>,
+    deliveriesMax = Infinity,
   ): Promise<StepOutcome[]> {
     return this.#command(async () => {
       const outcomes: StepOutcome[] = [];
-      for (let round = 0; round < SETTLE_ROUNDS_MAX; round++) {
+      let round = 0;
+      for (; round < SETTLE_ROUNDS_MAX && outcomes.length < deliveriesMax; round++) {
         const delivered = await this.#deliverEach(this.#held.all);
         if (delivered.length === 0) return outcomes;
         outcomes.push(...delivered);
         await afterRound?.(outcomes, round);
       }
-      this.#options.onRemark(`Stopped delivering after ${SETTLE_ROUNDS_MAX} rounds`);
+      this.#options.onRemark(`Stopped delivering after ${round} rounds`);
       return outcomes;
     });
   }

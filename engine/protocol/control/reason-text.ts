@@ -26,6 +26,8 @@ const DISPLAYED: Texts = {
   voteGranted: () => 'first request in this term, and the log is up to date',
   oneVoteOff: ({ votedFor }) => `it already voted for n${votedFor} in this term, but one-vote is off`,
   electionRestrictionOff: () => "the candidate's log is behind, but election-restriction is off",
+  editAllowed: () => 'an edited rule allows this vote, although the paper’s rule forbids it',
+  editRejected: () => 'an edited rule does not allow this vote',
   staleTerm: ({ term }) =>
     `the voter had already reached ${term === undefined ? 'that term' : `term ${term}`}`,
   logBehind: ({ candidateLogEnd, logEnd }) =>

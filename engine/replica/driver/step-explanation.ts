@@ -1,8 +1,10 @@
 // Says what a node did in one step and which rule decided it. The sentences follow from what was observed, not from what
 // the rules prescribe, so they stay true in a sandbox that has turned a rule off.
+import { decisionText } from '../../protocol/control/decision-text.ts';
 import type { NodeEvent } from '../../protocol/control/node-status.ts';
 import { eventReasonText } from '../../protocol/control/reason-text.ts';
 import type { Explanation } from '../../protocol/control/step-request.ts';
+import type { RuleDecision } from '../../protocol/control/stepping.ts';
 import { quorumValue } from '../../raft/quorum.ts';
 import type { CoreStatus } from '../../raft/status.ts';
 import type {
@@ -16,6 +18,7 @@ import type {
   RequestVote,
   RequestVoteResponse,
 } from '../../raft/types.ts';
+import { byEdit, despite, RULES, say } from './step-rules.ts';
 
 export interface StepFacts {
   nodeId: NodeId;
@@ -23,38 +26,9 @@ export interface StepFacts {
   after: CoreStatus;
   events: readonly NodeEvent['event'][];
   sent: readonly Message[];
+  /** The evaluations of edited rules, which only a sandbox has. */
+  decisions?: readonly RuleDecision[];
   isWaitingForDisk: boolean;
-}
-
-const RULES = {
-  staleTerm: 'A message from an earlier term is rejected (§5.1)',
-  laterTerm: 'A later term makes a node a follower (§5.1)',
-  electionTimeout: 'Election timeout (§5.2)',
-  oneVote: 'One vote per term (§5.2)',
-  majority: 'A majority of votes elects a leader (§5.2)',
-  oneLeader: 'One leader per term (§5.2)',
-  heartbeat: 'Heartbeats prevent elections (§5.2)',
-  consistency: 'Consistency check (§5.3)',
-  conflict: "The leader's entries replace conflicting ones (§5.3)",
-  commit: "An entry of the leader's term is committed when a majority stores it (§5.3, §5.4.2)",
-  joint: 'Joint consensus needs a majority of each configuration (§6)',
-  restriction: 'Election restriction (§5.4.1)',
-  currentTerm: 'Only entries of the current term are committed by counting replicas (§5.4.2)',
-  snapshot: 'A snapshot replaces compacted entries (§7)',
-  read: 'A majority confirms the leader before a read (§8)',
-  preVote: 'Pre-vote (thesis §9.6)',
-  stickiness: 'A node that knows a leader does not help to replace it (thesis §4.2.3)',
-  checkQuorum: 'Check quorum (thesis §6.2)',
-  transfer: 'Leadership transfer (thesis §3.10)',
-} as const;
-
-function say(text: string, rule: keyof typeof RULES | null = null): Explanation {
-  return { text, rule: rule === null ? null : RULES[rule] };
-}
-
-/** As `say`, for a result that the rule forbids. */
-function despite(text: string, rule: keyof typeof RULES): Explanation {
-  return { text, rule: `Turned off: ${RULES[rule]}` };
 }
 
 export function explainTimeout(facts: StepFacts): Explanation {
@@ -86,12 +60,12 @@ export function explainDelivery(message: Message, facts: StepFacts): Explanation
 }
 
 function withSequel({ text, rule }: Explanation, facts: StepFacts): Explanation {
-  const { nodeId, before, after, isWaitingForDisk } = facts;
-  const sentences = [text];
+  const { nodeId, before, after, isWaitingForDisk, decisions = [] } = facts;
+  const sentences = [text, ...new Set(decisions.map(decisionText))];
   if (after.commitIndex > before.commitIndex)
     sentences.push(`n${nodeId} advanced its commitIndex to ${after.commitIndex}.`);
   if (isWaitingForDisk) sentences.push(`n${nodeId} is still waiting for its disk.`);
-  return { text: sentences.join(' '), rule };
+  return { text: sentences.join(' '), rule, ...(decisions.length > 0 && { decisions }) };
 }
 
 function timerResult({ nodeId, before, after, events, sent }: StepFacts): Explanation {
@@ -233,20 +207,21 @@ function voteResult(message: PreVote | RequestVote, { before, after, events }: S
   ];
   const behind = `the log of ${peer} (last entry ${theirs}) is less up-to-date than its own (${own})`;
   if (vote.granted) {
+    const allowed = vote.cause?.code === 'editAllowed' ? byEdit : despite;
     const isBehind =
       (message.lastLogTerm - before.lastLogTerm || message.lastLogIndex - before.lastIndex) < 0;
     if (isPreVote) {
       const would = `${name} would vote for ${peer} in term ${message.term}`;
       const yielded = after.role === before.role ? '' : ` It ended its own campaign in favor of ${peer}.`;
       return isBehind
-        ? despite(`${would}, although ${behind}.${yielded}`, 'restriction')
+        ? allowed(`${would}, although ${behind}.${yielded}`, 'restriction')
         : say(`${would}. Its own term is unchanged.${yielded}`, 'preVote');
     }
     const voted = `${name} voted for ${peer} in term ${message.term}`;
     const earlier = before.currentTerm === message.term ? before.votedFor : 0;
     if (earlier !== 0 && earlier !== message.from)
-      return despite(`${voted}, although it had already voted for n${earlier}.`, 'oneVote');
-    if (isBehind) return despite(`${voted}, although ${behind}.`, 'restriction');
+      return allowed(`${voted}, although it had already voted for n${earlier}.`, 'oneVote');
+    if (isBehind) return allowed(`${voted}, although ${behind}.`, 'restriction');
     return say(
       earlier === 0 ? `${voted}.` : `${name} repeated its vote for ${peer} in term ${message.term}.`,
       'oneVote',
@@ -254,6 +229,8 @@ function voteResult(message: PreVote | RequestVote, { before, after, events }: S
   }
   const refused = `${name} rejected the ${isPreVote ? 'pre-vote' : 'vote'} request of ${peer}`;
   switch (vote.cause?.code) {
+    case 'editRejected':
+      return byEdit(`${refused}.`, vote.rule === 'E3' ? 'oneVote' : 'restriction');
     case 'alreadyVoted': {
       const whom = vote.cause.votedFor === message.to ? 'itself' : `n${vote.cause.votedFor}`;
       return say(`${refused}, because it has already voted for ${whom} in term ${message.term}.`, 'oneVote');
@@ -306,7 +283,8 @@ function countResult(
   return say(`${name} counted the ${answer} of ${peer}. It has ${tally}, which is not ${majority}.`, rule);
 }
 
-function appendResult(message: AppendEntries, { before, after, events, sent }: StepFacts): Explanation {
+function appendResult(message: AppendEntries, facts: StepFacts): Explanation {
+  const { before, after, events, sent, decisions: [decision] = [] } = facts;
   const name = `n${message.to}`;
   const { prevLogIndex, prevLogTerm, entries } = message;
   const ownTerm = termAt(before, prevLogIndex);
@@ -314,6 +292,7 @@ function appendResult(message: AppendEntries, { before, after, events, sent }: S
     prevLogIndex > before.lastIndex
       ? `it has no entry at index ${prevLogIndex}`
       : `its entry at index ${prevLogIndex} ${ownTerm === null ? 'does not have term' : `has term ${ownTerm}, not`} ${prevLogTerm}`;
+  if (decision?.result === false) return byEdit(`${name} rejected the AppendEntries.`, 'consistency');
   if (sent.some((reply) => reply.type === 'AppendEntriesResponse' && !reply.success))
     return say(`${name} rejected the AppendEntries, because ${mismatch}.`, 'consistency');
   if (entries.length > 0 && prevLogIndex + entries.length > after.lastIndex)
@@ -327,7 +306,7 @@ function appendResult(message: AppendEntries, { before, after, events, sent }: S
       ? `${name} ${deleted}appended ${range(firstNew, after.lastIndex)}`
       : `${name} accepted the AppendEntries, which has no ${entries.length > 0 ? 'new ' : ''}entries`;
   if (ownTerm !== null && ownTerm !== prevLogTerm)
-    return despite(`${did}, although ${mismatch}.`, 'consistency');
+    return (decision ? byEdit : despite)(`${did}, although ${mismatch}.`, 'consistency');
   if (entries.length === 0) return say(`${did}, and reset its election timer.`, 'heartbeat');
   return say(`${did}.`, cut === undefined ? 'consistency' : 'conflict');
 }
@@ -343,7 +322,12 @@ function acknowledgementResult(message: AppendEntriesResponse, facts: StepFacts)
       return say(
         `${name} received a rejection at index ${message.prevLogIndex} and kept nextIndex ${nextIndexBefore} for ${peer}.`,
       );
-    const learned = `${name} learned that the log of ${peer} does not match at index ${message.prevLogIndex}`;
+    // An edited rule can reject a request although the logs match.
+    const isMatch =
+      message.conflictIndex === message.prevLogIndex &&
+      message.conflictTerm === (termAt(before, message.prevLogIndex) ?? 0);
+    const finding = isMatch ? `${peer} rejected the request` : `the log of ${peer} does not match`;
+    const learned = `${name} learned that ${finding} at index ${message.prevLogIndex}`;
     return say(
       `${learned}${retry ? `, and retried from index ${retry.prevLogIndex + 1}` : ''}.`,
       'consistency',
@@ -382,6 +366,11 @@ function acknowledgementResult(message: AppendEntriesResponse, facts: StepFacts)
       : say(recorded);
   const stored = `${recorded} A ${majority} stores entry ${index}`;
   const term = termAt(after, index);
+  if (facts.decisions?.length)
+    return byEdit(
+      `${stored}, ${isCommitted ? `and ${name} committed` : `but ${name} did not commit`} it.`,
+      'currentTerm',
+    );
   if (term === null || term === after.currentTerm) return say(`${stored}.`, rule);
   return isCommitted
     ? despite(`${stored}, and ${name} committed it although it is from term ${term}.`, 'currentTerm')

@@ -2,6 +2,7 @@
 import { diskFaultCost, type NodeFaults } from '../../protocol/control/faults.ts';
 import type { NodeEvent } from '../../protocol/control/node-status.ts';
 import type { Explanation } from '../../protocol/control/step-request.ts';
+import type { RuleDecision } from '../../protocol/control/stepping.ts';
 import type { Raft } from '../../raft/raft.ts';
 import type { Message, NodeId } from '../../raft/types.ts';
 import { type Clock, wait } from '../platform/clock.ts';
@@ -37,7 +38,7 @@ export class StepMode {
   #hold: HoldMessages | null = null;
   #timeoutsFrom = Number.NEGATIVE_INFINITY;
   /** What the step in progress has caused. */
-  #observed: { events: NodeEvent['event'][]; sent: Message[] } | null = null;
+  #observed: { events: NodeEvent['event'][]; sent: Message[]; decisions: RuleDecision[] } | null = null;
 
   constructor(parts: StepModeParts) {
     this.#parts = parts;
@@ -79,6 +80,10 @@ export class StepMode {
 
   observe(events: readonly NodeEvent[]): void {
     this.#observed?.events.push(...events.map(({ event }) => event));
+  }
+
+  observeDecision(decision: RuleDecision): void {
+    this.#observed?.decisions.push(decision);
   }
 
   async deliver(message: Message): Promise<Explanation> {
@@ -124,7 +129,7 @@ export class StepMode {
     const { raft, loop, events } = this.#parts;
     await this.quiesce();
     const before = raft.status();
-    const observed = { events: [], sent: [] };
+    const observed = { events: [], sent: [], decisions: [] };
     this.#observed = observed;
     events.watchMessages();
     act();

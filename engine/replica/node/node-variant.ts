@@ -1,6 +1,7 @@
 // The behavior in which a node may differ from a production node. Only engine/sandbox defines another variant: no setting,
 // flag or request selects one.
 import type { StatePreview } from '../../protocol/control/node-status.ts';
+import type { RuleDecision } from '../../protocol/control/stepping.ts';
 import type { RaftOptions } from '../../raft/options.ts';
 import type { Keyspace } from '../kv/keyspace.ts';
 import type { Recovered } from '../storage/types.ts';
@@ -8,7 +9,10 @@ import type { NodeDisk } from './node-disk.ts';
 
 export interface NodeVariant {
   /** Returns overrides for the core. `raiseDiverged` emits an `alarmRaised` event, and throws while the core is being created. */
-  raftOptions(raiseDiverged: (message: string) => void): Partial<RaftOptions>;
+  raftOptions(
+    raiseDiverged: (message: string) => void,
+    onDecision: (decision: RuleDecision) => void,
+  ): Partial<RaftOptions>;
   wrapDisk(disk: NodeDisk): NodeDisk;
   /** Adds the entries that `wrapDisk` restores from a simulated page cache. */
   withCachedEntries?(recovered: Recovered): Recovered;

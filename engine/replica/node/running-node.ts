@@ -125,7 +125,11 @@ export class RunningNode {
     };
     const bounds = {
       ...(voters !== null && { configuration: configurationOf(voters, config) }),
-      ...variant.raftOptions((message) => raiseDiverged(message)),
+      ...variant.raftOptions(
+        (message) => raiseDiverged(message),
+        // The replica does not exist yet while the core is being created.
+        (decision) => this.#replica?.steps.observeDecision(decision),
+      ),
     };
     const raft = createCore({ config, clock, recovered, keyspace, bounds });
     this.#raft = raft;

@@ -3,6 +3,9 @@ import type { Stepper } from '../../../engine/cluster/local/stepper.ts';
 import type { StepCommand, StepOutcome } from '../../../engine/protocol/control/stepping.ts';
 import { counted } from '../../shared/console/counted.ts';
 
+/** With an edited rule, every held message can start an endless exchange of rejections and retries. */
+const EDITED_DELIVERIES_MAX = 1000;
+
 export interface StepResult {
   summary: string;
   outcomes: readonly StepOutcome[];
@@ -10,6 +13,7 @@ export interface StepResult {
 
 interface MessageContext {
   stepper: Stepper;
+  hasEdits: boolean;
   afterRound: Parameters<Stepper['settle']>[0];
   /** Adds the text to the event log and returns it. */
   noted: (text: string) => string;
@@ -17,14 +21,14 @@ interface MessageContext {
 
 export async function executeOnMessages(
   command: Extract<StepCommand, { type: 'deliver' | 'settle' | 'timeout' | 'drop' | 'duplicate' }>,
-  { stepper, afterRound, noted }: MessageContext,
+  { stepper, hasEdits, afterRound, noted }: MessageContext,
 ): Promise<StepResult> {
   const heldBefore = stepper.held.length;
   switch (command.type) {
     case 'deliver':
     case 'settle': {
       const outcomes = await (command.type === 'settle'
-        ? stepper.settle(afterRound)
+        ? stepper.settle(afterRound, hasEdits ? EDITED_DELIVERIES_MAX : Infinity)
         : stepper.deliver(command.messages));
       return { summary: `Delivered ${counted(outcomes.length, 'message')}`, outcomes };
     }

@@ -243,6 +243,7 @@ export class StepMode {
     this.#mustBeOn();
     return executeOnMessages(command, {
       stepper: supervisor.stepper,
+      hasEdits: Object.keys(this.#edits).length > 0,
       afterRound: (outcomes, round) => this.#showRound(outcomes, round),
       noted: (text) => this.#noted(text),
     });

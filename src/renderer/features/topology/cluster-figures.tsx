@@ -4,10 +4,11 @@ import type { ClusterView } from '../../../../engine/analysis/model/cluster-view
 import { reports } from '../../../../engine/protocol/control/engine-profile.ts';
 import {
   DEFAULT_RULES,
+  EDITABLE_RULES,
   EXTENSIONS,
   OPTIMIZATIONS,
   SAFETY_RULES,
-  type SandboxRules,
+  type StepView,
 } from '../../../../engine/protocol/control/stepping.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { quorumSentence } from './member-text.ts';
@@ -18,7 +19,7 @@ export function ClusterFigures({ view }: { view: ClusterView }) {
   const knowsLinks = view.nodes.every(({ status }) => status === null || reports(status, 'links'));
   return (
     <>
-      {view.step ? <ChangedRules rules={view.step.rules} /> : null}
+      {view.step ? <ChangedRules step={view.step} /> : null}
       <p className="quorum" data-testid="quorum" data-joint={isJoint} data-holds={holds} title={why}>
         {isJoint ? 'Joint quorum' : 'Quorum'} <b>{majority}</b>{' '}
         <span className={holds ? '' : 'font-semibold text-bad'}>· {up}</span>
@@ -29,7 +30,7 @@ export function ClusterFigures({ view }: { view: ClusterView }) {
 }
 
 /** Names the switches of a sandbox that differ from their defaults, because a lesson hides the switches. */
-function ChangedRules({ rules }: { rules: SandboxRules | null }) {
+function ChangedRules({ step: { rules, edits } }: { step: StepView }) {
   if (rules === null) return null;
   // A recording that lacks these switches was made with all of them on.
   const isOptimized = OPTIMIZATIONS.every((rule) => rules[rule] !== false);
@@ -37,6 +38,7 @@ function ChangedRules({ rules }: { rules: SandboxRules | null }) {
   const text = [...SAFETY_RULES, ...EXTENSIONS]
     .filter((rule) => rules[rule] !== DEFAULT_RULES[rule] && !grouped.includes(rule))
     .map((rule) => `${RULE_TEXTS[rule].label}: ${rules[rule] ? 'on' : 'off'}`)
+    .concat(EDITABLE_RULES.flatMap((rule) => (edits?.[rule] ? `${RULE_TEXTS[rule].label}: edited` : [])))
     .concat(isOptimized ? ['Optimizations: on'] : [])
     .join(', ');
   return text === '' ? null : (

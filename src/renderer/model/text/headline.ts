@@ -47,17 +47,18 @@ export function isMilestone({ kind }: Headline): boolean {
   return kind === 'overwrite' || kind === 'commit' || kind === 'leader' || kind === 'stepDown';
 }
 
-function describe({ nodeId, effect, text, rule }: StepOutcome): Headline {
-  if (effect?.kind !== 'commit') return { kind: effect?.kind ?? 'other', text, rule };
+function describe({ nodeId, effect, text, rule, decisions }: StepOutcome): Headline {
+  if (effect?.kind !== 'commit' || decisions !== undefined)
+    return { kind: effect?.kind ?? 'other', text, rule };
   const { fromIndex, toIndex } = effect;
   const entries = fromIndex === toIndex ? `entry ${toIndex}` : `entries ${fromIndex} to ${toIndex}`;
   return { kind: 'commit', text: `${nodeName(nodeId)} committed ${entries}.`, rule };
 }
 
 /** A vote is split if every running voter has voted in the latest term, and none of several candidates has a majority. */
-function splitVote({ outcomes, rules }: StepView, nodes: readonly NodeView[]): Headline[] {
-  // Without this rule, a node can vote again.
-  if (rules?.['one-vote'] === false) return [];
+function splitVote({ outcomes, rules, edits }: StepView, nodes: readonly NodeView[]): Headline[] {
+  // Without the paper's rule, a node can vote again.
+  if (rules?.['one-vote'] === false || edits?.['one-vote'] !== undefined) return [];
   const states = nodes.flatMap(({ process: { nodeId }, status, lastWords }) => {
     const raft = (status ?? lastWords)?.raft;
     return raft === undefined ? [] : [{ ...raft, nodeId, isUp: status !== null }];

@@ -234,7 +234,7 @@ export function refusalWords(
   { candidate, logEnd, term }: Pick<Campaign, 'candidate' | 'logEnd' | 'term'>,
 ): string {
   if (rule === 'E6') return `the voter had already reached term ${term}`;
-  if (rule !== 'E5' || !own || !logEnd || compareLogs(own, logEnd) <= 0)
+  if (rule !== 'E5' || cause?.code === 'editRejected' || !own || !logEnd || compareLogs(own, logEnd) <= 0)
     return eventReasonText({ reason, cause });
   return behindWords(candidate, logEnd, own);
 }

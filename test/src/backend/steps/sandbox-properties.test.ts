@@ -1,8 +1,9 @@
 // Properties of the sandbox on seeded random schedules.
 import { expect, it } from 'vitest';
 import { BEARABLE_DISK_FAULTS } from '../../../../engine/protocol/control/faults.ts';
-import { EXTENSIONS, SAFETY_RULES } from '../../../../engine/protocol/control/stepping.ts';
+import { EDITABLE_RULES, EXTENSIONS, SAFETY_RULES } from '../../../../engine/protocol/control/stepping.ts';
 import { Random } from '../../../../engine/replica/platform/random.ts';
+import { RULE_DEFINITIONS } from '../../../../engine/sandbox/rule-language/editable-rules.ts';
 import { SEED, seedsFrom, VOLUME } from '../../../support/randomised.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';
 
@@ -88,6 +89,33 @@ it.each(seeds(2))('undo restores each earlier state, and redo each later one (se
   for (const expected of [...snapshots.slice(1), last]) {
     await sandbox.run('redo');
     expect(await snapshot()).toEqual(expected);
+  }
+});
+
+it.each(seeds(2))('no edited rule stops a node (seed %i)', async (seed) => {
+  const [sandbox, random] = [await openSandbox(3, seed % 2 === 0 || 'paper'), new Random(300 + seed)];
+  await sandbox.run(WITH_LEARNER);
+  for (let count = 0; count < 100; count++) {
+    const rule = random.pick(EDITABLE_RULES);
+    const {
+      mistakes,
+      parameters: [first, second],
+    } = RULE_DEFINITIONS[rule];
+    const sources = [
+      'true',
+      'true',
+      'false',
+      `${first} % 2 == ${second} / 0`,
+      random.pick(mistakes).expression,
+    ];
+    if (count % 5 === 0) await sandbox.run(`rule ${rule} = ${JSON.stringify(random.pick(sources))}`);
+    const line = await randomLine(sandbox, random, EXTENSIONS);
+    if (/^(kill|power-cut|stop|fault|member re)/.test(line)) continue;
+    await sandbox.execute(line);
+    const down = (await sandbox.view()).nodes
+      .map(({ process }) => process)
+      .filter(({ state }) => state !== 'running' && state !== 'paused');
+    expect(down, line).toEqual([]);
   }
 });
 
