@@ -13,6 +13,7 @@ import { encodeSandbox } from '../../shared/link-format.ts';
 import type { Counterexample, Divergence } from '../../shared/what-if/report.ts';
 import { compareMove } from '../lessons/compare-runs.ts';
 import { createMemoryBackend } from '../memory-backend.ts';
+import { markersOf } from '../steps/move-markers.ts';
 import type { MadeMove, MoveState } from '../steps/sandbox-moves.ts';
 
 export class UnconfirmedError extends Error {
@@ -124,10 +125,8 @@ function checkStuck({ nodes, majority, symptom }: StuckFinding, moves: readonly 
   if (writes.some(({ result }) => result.kind === 'ok')) return 'A write was committed.';
   if (symptom !== 'noLeader')
     return writes.some(({ result }) => result.kind === 'pending') ? null : 'No leader received a write.';
-  const hasLeader = moves.some(({ after }) =>
-    after.nodes.some(({ status }) => status?.raft.role === 'leader'),
-  );
-  return hasLeader ? 'A leader was elected.' : null;
+  const markers = moves.flatMap(({ before, after }, index) => markersOf(index, before, after));
+  return markers.some(({ kind }) => kind === 'election') ? 'A leader was elected.' : null;
 }
 
 async function findDivergence(

@@ -25,13 +25,13 @@ const VIOLATIONS: Readonly<Record<SearchViolation, string>> = {
   oneLeaderATerm: 'one term has two leaders',
   logsMatch: 'two logs violate Log Matching',
   committedEntryLost: 'a committed entry is lost',
-  linearizable: 'the client history is not linearizable',
+  linearizable: 'a read is not linearizable',
 };
 
 const SYMPTOMS: Readonly<Record<StuckFinding['symptom'], string>> = {
   noLeader: 'Each of them times out repeatedly, and none wins an election.',
-  noReplication: 'They elect a leader, but no new write reaches all of them.',
-  noCommit: 'They elect a leader and all store a new write, but it is not committed.',
+  noReplication: 'They have a leader, but no new write reaches all of them.',
+  noCommit: 'They have a leader and all store a new write, but it is not committed.',
 };
 
 export function describeSettings({ rules, edits, sizes, seed }: SearchRequest): string {
