@@ -84,6 +84,7 @@ const AREAS = {
     uses: [
       'src/shared',
       ...APPLICATION,
+      'engine/sandbox/given-logs',
       'engine/sandbox/search',
       'engine/lab',
       'engine/replica/platform/random.ts',

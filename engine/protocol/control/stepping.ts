@@ -243,6 +243,8 @@ export interface StepView {
   hasNewViolation?: true;
   /** Present only in a sandbox. */
   logs?: readonly StepLog[];
+  /** Set from a `logs` command until the next reset. */
+  hasGivenLogs?: true;
   /** Console reads and writes that cannot finish yet, such as `set x 1`. */
   pending: readonly string[];
   /** The latest results of requests that were pending, oldest first. Absent if there are none. */

@@ -6,9 +6,10 @@ import type { DemoLoad } from '../clients/demo-load.ts';
 import type { Workload } from '../clients/workload.ts';
 import type { MemberChanges } from '../cluster/member-changes.ts';
 import type { ConsoleWatches } from '../console/console-watches.ts';
+import { GivenLogs } from '../steps/given-logs.ts';
 import { PendingRequests } from '../steps/pending-requests.ts';
 import { SandboxMembers } from '../steps/sandbox-members.ts';
-import { SandboxMoves } from '../steps/sandbox-moves.ts';
+import { commandOf, SandboxMoves } from '../steps/sandbox-moves.ts';
 import { StepConsole, type StepConsoleOptions } from '../steps/step-console.ts';
 import { StepMode } from '../steps/step-mode.ts';
 import { StepRequests } from '../steps/step-requests.ts';
@@ -74,9 +75,18 @@ export function createStepParts(context: Context): { steps: StepMode; stepConsol
   context.events.on('cluster', () => stepRequests.forget());
   const members: SandboxMembers | null =
     moves && new SandboxMembers({ steps, requests, view, supervisor, host: cluster });
+  const givenLogs = new GivenLogs({
+    nodeCount: cluster.folder.nodes.length,
+    steps,
+    supervisor,
+    view,
+    execute: (line) => stepConsole.execute(commandOf(line), line),
+    resetClient: () => stepRequests.forget(),
+  });
   const stepConsole: StepConsole = new StepConsole({
     steps,
     requests: stepRequests,
+    givenLogs,
     members,
     view,
     windowView: () => recorder.windowView(),

@@ -5,6 +5,7 @@ import { nextNodeId } from '../../../engine/analysis/model/membership.ts';
 import { LINK_EFFECTS, type LinkEffect } from '../../../engine/protocol/control/faults.ts';
 import type { MessageChoice } from '../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand, NodeTarget } from '../../shared/console/command.ts';
+import { logsLine } from '../../shared/console/logs-grammar.ts';
 import { ruleLine } from '../../shared/console/step-grammar.ts';
 import { nodeOf } from '../console/console.ts';
 import { predefinedName } from '../console/fault-commands.ts';
@@ -39,6 +40,8 @@ export function moveLine(command: ConsoleCommand, typed: string, view: ClusterVi
       return command.links === 'all' ? 'heal links' : 'heal cuts';
     case 'rule':
       return ruleLine(command);
+    case 'logs':
+      return logsLine(command);
     case 'reset':
     case 'sandboxReset':
       return 'sandbox reset';

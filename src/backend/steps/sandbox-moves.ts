@@ -15,6 +15,7 @@ import { RULES_LOCKED } from '../../shared/console/state-obstacle.ts';
 import { MOVES_MAX } from '../../shared/console/step-commands.ts';
 import type { ConsoleReply } from '../../shared/contract.ts';
 import type { SavedMove } from '../../shared/lessons/draft-sandbox-lesson.ts';
+import { errorReply, succeeded } from '../console/replies.ts';
 import { type JumpCommand, jumpTarget } from './jump-target.ts';
 import { moveLine } from './move-line.ts';
 import { listMarkers, markersOf } from './move-markers.ts';
@@ -177,9 +178,19 @@ export class SandboxMoves {
 
   /** Executes a move and appends it. It is executed as its line, so that a link repeats it exactly. */
   make(command: ConsoleCommand, typed: string): Promise<ConsoleReply> {
+    if (command.type === 'logs') return this.#makeHidden(command);
     // Unlike `sandbox reset`, as which it is kept, `reset` ends a lesson.
     const first = command.type === 'reset' ? command : undefined;
     return this.inTurn(() => this.#append(moveLine(command, typed, this.#options.recorder.view()), first));
+  }
+
+  /** Makes a move whose intermediate states the windows do not receive. */
+  async #makeHidden(command: ConsoleCommand): Promise<ConsoleReply> {
+    let reply = succeeded([]);
+    await this.load([command], async (item, _, make) => {
+      reply = await make(item, '').catch(errorReply);
+    });
+    return reply;
   }
 
   /** Makes the move that the scheduler has due. */
@@ -242,7 +253,7 @@ export class SandboxMoves {
     const isFull = this.#position >= MOVES_MAX;
     if (isFull && command.type !== 'sandboxReset')
       throw new Error(`${AT_LIMIT} Undo a move, or run "sandbox reset" to start again.`);
-    if (this.#limits?.areRulesLocked && ['rule', 'sandboxReset'].includes(command.type))
+    if (this.#limits?.areRulesLocked && ['rule', 'logs', 'sandboxReset'].includes(command.type))
       throw new Error(RULES_LOCKED);
     const [before, previous] = [this.#currentView(), this.#schedule()];
     const result = execute(first ?? command, line);
@@ -253,7 +264,7 @@ export class SandboxMoves {
     const hasWaited = reply !== null && before.nodes.some(({ disk }) => disk.length > 0);
     if (!ok && !hasWaited && stateOf(before) === stateOf(after)) return (await result).reply;
     const schedule =
-      command.type === 'sandboxReset'
+      command.type === 'sandboxReset' || command.type === 'logs'
         ? beginSchedule(PLAY_SEED, after)
         : advanceSchedule(previous, { line, ...effectsOf(command, outcomes) }, after);
     this.#views[this.#position] = before;
@@ -324,7 +335,7 @@ export class SandboxMoves {
   }
 }
 
-function commandOf(line: string): ConsoleCommand {
+export function commandOf(line: string): ConsoleCommand {
   const parsed = parseConsoleLine(line);
   if (!parsed.ok) throw new Error(parsed.message);
   if (parsed.command === null) throw new Error('A move cannot be empty.');

@@ -1,13 +1,17 @@
 // Opens a sandbox in place of the cluster that the window shows, and returns to the user's cluster when it is closed.
 
-import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
-import type { ConsoleCommand } from '../../shared/console/command.ts';
+import { DEFAULT_RULES, type SandboxKind } from '../../../engine/protocol/control/stepping.ts';
+import type { ConsoleCommand, LogsCommand } from '../../shared/console/command.ts';
 import { parseConsoleLine } from '../../shared/console/grammar.ts';
+import { logsLine } from '../../shared/console/logs-grammar.ts';
+import { ruleLine } from '../../shared/console/step-grammar.ts';
 import type { CallArgument, CallChannel, ConsoleReply } from '../../shared/contract.ts';
 import { parseCallArgument } from '../../shared/contract-schemas.ts';
-import { decodeSandbox } from '../../shared/link-format.ts';
+import { decodeSandbox, encodeSandbox } from '../../shared/link-format.ts';
 import type { WindowHost } from '../backend.ts';
 import { errorReply, succeeded } from '../console/replies.ts';
+import { requirePlan, ruleChanges } from './given-logs.ts';
+import { builtLines } from './given-logs-text.ts';
 
 export interface Hosts {
   own: WindowHost;
@@ -19,6 +23,7 @@ export interface Hosts {
 export class SandboxRouter {
   readonly #hosts: Hosts;
   #opened: WindowHost | null = null;
+  #openedNodes = 0;
   #isOpening = false;
   /** The link that is loading. Its sandbox is null until the nodes have started. */
   #loading: { sandbox: WindowHost | null; isCanceled: boolean } | null = null;
@@ -42,6 +47,8 @@ export class SandboxRouter {
       return this.#open(nodes, kind, load);
     }
     const command = commandIn(channel, argument);
+    if (command?.type === 'logs' && this.isShown && command.logs.length !== this.#openedNodes)
+      return this.#openWithLogs(command).catch(errorReply);
     if (command?.type === 'sandboxOpen')
       return replyAfter(this.#open(command.nodes, 'paper'), `Opened a sandbox of ${command.nodes} nodes`);
     return command?.type === 'sandboxClose' ? replyAfter(this.#close(), 'Closed the sandbox') : null;
@@ -76,11 +83,27 @@ export class SandboxRouter {
         throw error;
       }
       this.#opened = sandbox;
+      this.#openedNodes = nodes;
       show(sandbox);
     } finally {
       this.#isOpening = false;
       this.#loading = null;
     }
+  }
+
+  /** Replaces the sandbox with one that has a node for each log, and the same rules. */
+  async #openWithLogs(command: LogsCommand): Promise<ConsoleReply> {
+    const plan = await requirePlan(command);
+    const before = this.#hosts.current();
+    const { step = {}, lesson } = await before.call('cluster:view', undefined);
+    if (lesson?.ended === null) throw new Error('A lesson is running. End it first.');
+    const nodes = command.logs.length;
+    const lines = [...ruleChanges(DEFAULT_RULES, step).map(ruleLine), logsLine(command)];
+    const link = encodeSandbox({ kind: 'paper', nodes, moves: lines.map((line) => ({ line, ok: true })) });
+    await this.#open(nodes, 'paper', { link });
+    if (this.#hosts.current() === before) throw new Error('Building the logs was canceled.');
+    const text = `A new sandbox of ${nodes} nodes has replaced the previous sandbox and its moves`;
+    return succeeded([...builtLines(plan), { tone: 'note', text }]);
   }
 
   async #cancel(): Promise<undefined> {
@@ -102,7 +125,7 @@ function commandIn(channel: CallChannel, argument: unknown): ConsoleCommand | nu
   if (channel !== 'console:execute') return null;
   const { line } = parseCallArgument('console:execute', argument);
   // Other lines can be megabytes long, and are not parsed twice.
-  const parsed = /^\s*["']?sandbox/i.test(line) ? parseConsoleLine(line) : null;
+  const parsed = /^\s*["']?(sandbox|logs)/i.test(line) ? parseConsoleLine(line) : null;
   return parsed?.ok ? parsed.command : null;
 }
 

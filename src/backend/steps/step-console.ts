@@ -16,6 +16,7 @@ import type { ConsoleReply } from '../../shared/contract.ts';
 import { done, nodeOf } from '../console/console.ts';
 import { isKeyCommand } from '../console/console-keys.ts';
 import { succeeded } from '../console/replies.ts';
+import type { GivenLogs } from './given-logs.ts';
 import { isMemberChange } from './move-line.ts';
 import type { SandboxMembers } from './sandbox-members.ts';
 import type { MoveResult, SandboxMoves } from './sandbox-moves.ts';
@@ -25,6 +26,7 @@ import type { StepRequests } from './step-requests.ts';
 export interface StepConsoleOptions {
   steps: StepMode;
   requests: StepRequests;
+  givenLogs: GivenLogs;
   /** Null outside a sandbox. */
   members: SandboxMembers | null;
   view: () => ClusterView;
@@ -91,6 +93,7 @@ export class StepConsole {
     const { steps, requests, members, view, run } = this.#options;
     if (command.type === 'messages') return succeeded(messageLines(steps.view()));
     if (command.type === 'ruleList') return succeeded(ruleLines(steps.rules(), view().step?.edits));
+    if (command.type === 'logs') return this.#options.givenLogs.build(command);
     if (command.type === 'retry') return requests.retry(command.target, requestId);
     if (command.type === 'sandboxOpen' || command.type === 'sandboxClose')
       throw new Error('Only the window can open or close a sandbox. In a lesson, set "sandbox: paper".');

@@ -67,6 +67,7 @@ export class StepMode {
   /** What the step view says about the latest move, apart from its outcomes. */
   #latest: Pick<StepView, 'action' | 'hasNewViolation'> = {};
   #isMoving = false;
+  #hasGivenLogs = false;
   readonly #logs: StepLogs;
   #rules: SandboxRules;
   #edits: RuleEdits = {};
@@ -107,6 +108,7 @@ export class StepMode {
       ...this.#latest,
       ...(this.#isMoving && { isMoving: true }),
       ...(isSandbox && { logs: this.#logs.view(recorder.view().nodes) }),
+      ...(this.#hasGivenLogs && { hasGivenLogs: true }),
       pending: requests.lines,
       requests: requests.recent,
       ...(finished.length > 0 && { finished }),
@@ -207,11 +209,20 @@ export class StepMode {
     this.#outcomes = [];
     this.#latest = {};
     this.#logs.clear();
+    this.#hasGivenLogs = false;
     this.#violations = [];
     this.#changedRules.clear();
     this.#edits = {};
     this.#rules = this.#options.initialRules;
     if (this.#options.isSandbox) void this.#options.supervisor.setRules(this.#rules).catch(console.error);
+  }
+
+  /** Discards the messages and requests that built given logs, and starts their IDs at 1 again. */
+  beginFromLogs(action: string): void {
+    this.#options.supervisor.stepper.clear();
+    this.#options.requests.cancelAll();
+    this.#latest = { action: `${this.#noted(action)}.` };
+    this.#hasGivenLogs = true;
   }
 
   close(): void {

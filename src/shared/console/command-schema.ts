@@ -4,6 +4,7 @@ import { diskFault, faultId, linkFault } from '../../../engine/protocol/control/
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { HOLDABLE_TYPES } from '../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand } from './command.ts';
+import { ENTRIES_MAX, LAST_TERM_MAX, TERM_MAX } from './logs-grammar.ts';
 import { MOVES_MAX, SANDBOX_NODES, SANDBOX_RULES } from './step-commands.ts';
 
 export const nodeId = z.int().min(1).max(1_000_000);
@@ -76,6 +77,13 @@ export const commandSchema: z.ZodType<ConsoleCommand> = z.discriminatedUnion('ty
     isOn: z.boolean(),
     expression: z.string().exactOptional(),
   }).refine(({ isOn, expression }) => isOn || expression === undefined, 'An edited rule must be on'),
+  of(['logs'], {
+    logs: z
+      .array(z.array(positive.max(TERM_MAX)).max(ENTRIES_MAX))
+      .min(SANDBOX_NODES.min)
+      .max(SANDBOX_NODES.max),
+    lastTerm: positive.max(LAST_TERM_MAX).nullable(),
+  }),
   of(['retry'], { target: target.nullable() }),
   of(['play'], { moves: positive.max(MOVES_MAX) }),
   of(['sandboxOpen'], { nodes: z.int().min(SANDBOX_NODES.min).max(SANDBOX_NODES.max) }),

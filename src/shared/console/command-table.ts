@@ -112,6 +112,7 @@ export const COMMAND_TABLE: Readonly<Record<ConsoleCommand['type'], CommandTrait
     needsNode: 'running',
     needsSandbox: `"retry" works only in a sandbox. ${OPEN_ONE}`,
   },
+  logs: { ...SANDBOX, isMove: true, needsSandbox: `"logs" sets the logs of a sandbox. ${OPEN_ONE}` },
   sandboxOpen: { ...SANDBOX, isUndrafted: true },
   sandboxReset: { ...SANDBOX, isMove: true, needsSandbox: `No sandbox is open. ${OPEN_ONE}` },
   sandboxClose: { ...SANDBOX, isUndrafted: true, needsSandbox: 'No sandbox is open.' },

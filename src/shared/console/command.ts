@@ -17,6 +17,14 @@ export type NodeTarget = { kind: 'node'; nodeId: NodeId } | { kind: 'leader' | '
 
 type Flag = boolean | undefined;
 
+export interface LogsCommand {
+  type: 'logs';
+  /** The terms of each node's entries. */
+  logs: readonly (readonly number[])[];
+  /** The last term that may have a leader. Null: the earliest in which the logs are possible. */
+  lastTerm: number | null;
+}
+
 /** A command of step mode or the sandbox. */
 export type SteppingCommand =
   | Exclude<StepCommand, { type: 'timeout' | 'hold' }>
@@ -24,6 +32,7 @@ export type SteppingCommand =
   | { type: 'timeout'; target: NodeTarget }
   | { type: 'messages' }
   | { type: 'ruleList' }
+  | LogsCommand
   | { type: 'sandboxOpen'; nodes: number }
   | { type: 'sandboxClose' }
   /** `target` null: the leader. */

@@ -104,6 +104,7 @@ export function isInChallenge({ lesson }: Pick<ClusterView, 'lesson'>): boolean 
 function stepObstacle({ type }: ConsoleCommand, { step, lesson }: ClusterView): string | null {
   switch (type) {
     case 'rule':
+    case 'logs':
     case 'reset':
     case 'sandboxReset':
       return isInChallenge({ lesson }) ? RULES_LOCKED : null;

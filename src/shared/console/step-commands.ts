@@ -116,6 +116,17 @@ export const STEP_COMMANDS: readonly CommandHelp[] = [
     ],
   },
   {
+    name: 'logs',
+    aliases: [],
+    group: 'steps',
+    arguments: [
+      { name: 'terms', kind: 'text', repeated: true, syntax: '<terms> | <terms> | … [--last-term <n>]' },
+    ],
+    summary:
+      'Start a sandbox again from the given logs: the terms of the entries of each node, or - for none.',
+    examples: ['logs 1 1 2 | 1 1 | 1 3', 'logs 1 | 1 | - --last-term 3'],
+  },
+  {
     name: 'retry',
     aliases: [],
     group: 'steps',

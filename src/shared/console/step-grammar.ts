@@ -9,6 +9,7 @@ import { findRuleError } from '../../../engine/sandbox/rule-language/compile-rul
 import { checkCount, nodeOf, refuse, targetOf, textOf, wrongArguments } from './arguments.ts';
 import type { CommandHelp, SteppingCommand } from './command.ts';
 import type { Word } from './line.ts';
+import { parseLogs } from './logs-grammar.ts';
 import { MOVES_MAX, SANDBOX_NODES, SANDBOX_RULES } from './step-commands.ts';
 
 export function parseStepCommand(help: CommandHelp, words: readonly Word[]): SteppingCommand {
@@ -31,6 +32,8 @@ export function parseStepCommand(help: CommandHelp, words: readonly Word[]): Ste
       return parseSandbox(help, words);
     case 'rule':
       return parseRule(help, words);
+    case 'logs':
+      return parseLogs(help, words);
     case 'retry':
       checkCount(help, words, 0, 1);
       return { type: 'retry', target: words[0] ? targetOf(help, words[0].text) : null };

@@ -73,7 +73,9 @@ export function draftSandboxLesson(
 
 /** The number of nodes that were added since the last reset. */
 function countAdded(moves: readonly SavedMove[]): number {
-  const sinceReset = moves.slice(moves.findLastIndex(({ line }) => line === 'sandbox reset') + 1);
+  const sinceReset = moves.slice(
+    moves.findLastIndex(({ line }) => line === 'sandbox reset' || line.startsWith('logs ')) + 1,
+  );
   return new Set(sinceReset.flatMap(({ line, ok }) => (ok && line.startsWith('member add ') ? line : [])))
     .size;
 }

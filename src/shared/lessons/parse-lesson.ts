@@ -63,7 +63,7 @@ export const STEP_FIELDS = [
   'expect',
   'happened',
 ];
-const LOCKED_COMMANDS = ['rule', 'sandboxReset', 'undo', 'redo', 'jump'];
+const LOCKED_COMMANDS = ['rule', 'logs', 'sandboxReset', 'undo', 'redo', 'jump'];
 
 /** Receives a message about text that is valid but probably not what the author meant. It starts with the line. */
 type Warn = (message: string) => void;

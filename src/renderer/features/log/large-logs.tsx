@@ -1,14 +1,20 @@
 // The logs of a sandbox, drawn as in the figures of the Raft paper.
 import { type KeyboardEvent, useLayoutEffect, useMemo, useState } from 'react';
+import { Button } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { useSize } from '../../components/use-size.ts';
 import { nodeName } from '../../model/text/appearance.ts';
-import { useView } from '../../store/panel-context.tsx';
+import { useMode, useView } from '../../store/panel-context.tsx';
+import { deferred } from '../workspace/deferred.tsx';
 import { EntryDetails } from './entry-details.tsx';
 import { type LargeRow, type LargeRows, largeRowsOf } from './large-log-rows.ts';
 import { logsOf, TERM_COLOURS } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
+import { VoteColumn } from './vote-column.tsx';
 import './large-logs.css';
+import './given-logs.css';
+
+const LogsDialog = deferred('LogsDialog');
 
 /** Widths in pixels. Columns shrink to fit the logs, and then scroll. */
 const NAME_WIDTH = 48;
@@ -21,6 +27,14 @@ export function LargeLogs() {
   const logs = useMemo(() => logsOf(view), [view]);
   const table = useMemo(() => largeRowsOf(view, logs), [view, logs]);
   const [chosen, setChosen] = useState<Chosen | null>(null);
+  const [isEditing, setEditing] = useState(false);
+  const [wantsVotes, setWantsVotes] = useState<boolean | null>(null);
+  const isInLesson = view.lesson?.ended === null;
+  const canEdit = useMode().time !== 'past' && !isInLesson;
+  const hasGivenLogs = view.step?.hasGivenLogs === true;
+  const offersVotes = !isInLesson || hasGivenLogs;
+  // The votes could reveal the answer to a lesson's question.
+  const showsVotes = offersVotes && (wantsVotes ?? (hasGivenLogs && !isInLesson));
   const { ref, size } = useSize<HTMLElement>();
   const { firstIndex, lastIndex, rows } = table;
   const room = Math.max(0, size.width - NAME_WIDTH - 10);
@@ -32,26 +46,42 @@ export function LargeLogs() {
   }, [ref, columns, width]);
   return (
     <div className="large-logs" data-testid="log" data-narrow={width < COLUMN_WIDTH.withCommandBeside}>
-      <ScrollRegion ref={ref} label="Logs of all nodes" className="large-logs-rows" onKeyDown={moveFocus}>
-        <div
-          style={{
-            width: NAME_WIDTH + columns * width,
-            ['--columns' as string]: `${NAME_WIDTH}px repeat(${columns}, ${width}px)`,
-            ['--rows' as string]: rows.length,
-          }}
-        >
-          <div className="large-log-ruler" aria-hidden="true">
-            <span className="large-log-name">index</span>
-            {indexes.map((index) => (
-              <span key={index}>{index}</span>
+      <div className="flex">
+        <ScrollRegion ref={ref} label="Logs of all nodes" className="large-logs-rows" onKeyDown={moveFocus}>
+          <div
+            style={{
+              width: NAME_WIDTH + columns * width,
+              ['--columns' as string]: `${NAME_WIDTH}px repeat(${columns}, ${width}px)`,
+              ['--rows' as string]: rows.length,
+            }}
+          >
+            <div className="large-log-ruler" aria-hidden="true">
+              <span className="large-log-name">index</span>
+              {indexes.map((index) => (
+                <span key={index}>{index}</span>
+              ))}
+            </div>
+            {rows.map((row) => (
+              <Row key={row.nodeId} row={row} indexes={indexes} onChoose={setChosen} />
             ))}
           </div>
-          {rows.map((row) => (
-            <Row key={row.nodeId} row={row} indexes={indexes} onChoose={setChosen} />
-          ))}
-        </div>
-      </ScrollRegion>
-      <Legend table={table} />
+        </ScrollRegion>
+        {showsVotes ? <VoteColumn view={view} logs={logs} /> : null}
+      </div>
+      <div className="large-logs-footer">
+        <Legend table={table} />
+        {offersVotes ? (
+          <Button size="small" aria-expanded={showsVotes} onClick={() => setWantsVotes(!showsVotes)}>
+            Who could win?
+          </Button>
+        ) : null}
+        {canEdit ? (
+          <Button size="small" onClick={() => setEditing(true)}>
+            Set logs…
+          </Button>
+        ) : null}
+      </div>
+      {isEditing && canEdit ? <LogsDialog rows={rows} onClose={() => setEditing(false)} /> : null}
       {chosen === null ? null : <EntryDetails logs={logs} chosen={chosen} onClose={() => setChosen(null)} />}
     </div>
   );

@@ -32,7 +32,8 @@ export function useLogs(): ShownLogs {
 function shownLogs(view: Pick<ClusterView, 'nodes' | 'step' | 'faultResult'> | null): ShownLogs {
   const logs = logsOf(view ?? { nodes: [] });
   // The text predicts which entries will be replaced, which holds only with all safety rules on.
-  const isUnsafe = SAFETY_RULES.some((rule) => view?.step?.rules?.[rule] === false);
+  const isUnsafe =
+    view?.step?.edits !== undefined || SAFETY_RULES.some((rule) => view?.step?.rules?.[rule] === false);
   // Third-party nodes may break those rules, and their conflicts are too many to list.
   const isSilent = view === null || isUnsafe || profilesIn(view).some(({ isPartial }) => isPartial);
   return { ...logs, unreplicated: isSilent ? '' : loneWords(view, logs).join(' · ') };

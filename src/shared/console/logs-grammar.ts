@@ -1,0 +1,47 @@
+// Parses and writes the `logs` command.
+import { wrongArguments } from './arguments.ts';
+import type { CommandHelp, LogsCommand } from './command.ts';
+import type { Word } from './line.ts';
+import { SANDBOX_NODES } from './step-commands.ts';
+
+export const ENTRIES_MAX = 20;
+export const TERM_MAX = 20;
+export const LAST_TERM_MAX = 30;
+
+export function parseLogs(help: CommandHelp, words: readonly Word[]): LogsCommand {
+  const [body = '', option, repeated] = words
+    .map(({ text }) => text)
+    .join(' ')
+    .split(/--last-term=?/i);
+  if (repeated !== undefined) wrongArguments(help, 'Specify --last-term once, after the logs.');
+  const parts = body.split('|');
+  const { min, max } = SANDBOX_NODES;
+  if (parts.length < min || parts.length > max)
+    wrongArguments(help, `Expected ${min} to ${max} logs, separated by "|".`);
+  const termOf = (text: string, place: string, limit: number): number =>
+    /^[1-9]\d*$/.test(text) && Number(text) <= limit
+      ? Number(text)
+      : wrongArguments(
+          help,
+          `Invalid term "${text.slice(0, 20)}" ${place}. Expected a number from 1 to ${limit}.`,
+        );
+  const logs = parts.map((part, node) => {
+    const terms = part.trim() === '-' ? [] : part.split(/[\s,]+/).filter(Boolean);
+    if (terms.length > ENTRIES_MAX)
+      wrongArguments(
+        help,
+        `The log of n${node + 1} has ${terms.length} entries. The limit is ${ENTRIES_MAX}.`,
+      );
+    return terms.map((text, at) => termOf(text, `at index ${at + 1} of n${node + 1}`, TERM_MAX));
+  });
+  return {
+    type: 'logs',
+    logs,
+    lastTerm: option === undefined ? null : termOf(option.trim(), 'after --last-term', LAST_TERM_MAX),
+  };
+}
+
+export function logsLine({ logs, lastTerm }: LogsCommand): string {
+  const line = `logs ${logs.map((log) => log.join(' ') || '-').join(' | ')}`;
+  return lastTerm === null ? line : `${line} --last-term ${lastTerm}`;
+}
