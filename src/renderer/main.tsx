@@ -16,6 +16,7 @@ import type { Notify } from './store/notify.ts';
 import { type Panel, PanelProvider } from './store/panel-context.tsx';
 import { hostTape, TapeCursor } from './store/tape-cursor.ts';
 import { reportVisibility } from './store/visibility.ts';
+import { carryWhatIfOver } from './store/what-if-store.ts';
 import { closableBridge } from './transport/closable-bridge.ts';
 import { findPageTape } from './transport/page-tape.ts';
 import { playgroundData } from './transport/playground-data.ts';
@@ -59,6 +60,7 @@ function showCluster(isPresenting: boolean): void {
     panel.cluster.dispose();
     setClockOrigin(null);
     toast.dismiss();
+    carryWhatIfOver();
     showCluster(panel.ui.getState().isPresenting);
   });
   // A new key discards the state of all components.

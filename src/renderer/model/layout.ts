@@ -13,6 +13,7 @@ export interface Selection {
   hasElection: boolean;
   /** The Disk tab is open beside the column. */
   hasDisk: boolean;
+  hasWhatIf: boolean;
   /** Also true for the recording of a sandbox. */
   isSandbox: boolean;
 }
@@ -20,7 +21,7 @@ export interface Selection {
 /** The panels of the right column. A lesson is shown below both. */
 interface Layout {
   upper: 'steps' | 'findings' | 'charts' | null;
-  lower: 'details' | 'inspector' | 'findings' | 'sandbox' | 'election' | 'disk' | 'events' | null;
+  lower: 'details' | 'inspector' | 'findings' | 'sandbox' | 'whatIf' | 'election' | 'disk' | 'events' | null;
 }
 
 export function layoutOf(mode: Mode, selection: Selection): Layout {
@@ -39,6 +40,7 @@ function restingLayout({ time }: Mode, selection: Selection): Layout {
   const lower = selection.hasDisk ? 'disk' : history;
   if (hasLesson)
     return { upper: isSandbox || hasSteps || selection.inspected ? null : 'charts', lower: null };
+  if (isSandbox && selection.hasWhatIf && time !== 'past') return { upper: null, lower: 'whatIf' };
   if (isSandbox) return { upper, lower: 'sandbox' };
   if (!hasReport) return { upper, lower };
   // Held messages cannot be released in the past, so the findings keep their place there.

@@ -76,6 +76,9 @@ export function createActions(options: ActionsOptions) {
     readDiskPage: (request: CallArgument<'disk:page'>) => bridge.call('disk:page', request),
     readDiskRecord: (request: CallArgument<'disk:record'>) => bridge.call('disk:record', request),
     predictRecovery: (nodeId: NodeId) => bridge.call('disk:recovery', { nodeId }),
+    searchSchedule: (request: CallArgument<'whatIf:search'>) => bridge.call('whatIf:search', request),
+    searchProgress: () => bridge.call('whatIf:progress', undefined),
+    cancelSearch: () => bridge.call('whatIf:cancel', undefined),
     /** Sends a command, or opens its confirmation. Resolves to true if it has succeeded. */
     perform,
     ...lines,

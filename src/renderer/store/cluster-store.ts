@@ -14,6 +14,7 @@ import { CommandLog } from '../../../engine/analysis/playback/command-log.ts';
 import { follows, reduceBatch } from '../../../engine/analysis/reducer/reduce.ts';
 import type { AppInfo, Bridge } from '../../shared/contract.ts';
 import { nameNodes, namesIn } from '../model/text/appearance.ts';
+import { browserHost, type FeedHost, FRAME_MS } from './feed-host.ts';
 import { FrameQueue } from './frame-queue.ts';
 import { motionStore } from './motion-store.ts';
 import { isRoutine } from './routine-items.ts';
@@ -50,20 +51,8 @@ export type WatchItem = Extract<ClusterItem, { type: 'watch' }>;
 /** `missed`: batches before these never came, and what watches saw in them is lost. */
 export type WatchListener = (items: readonly WatchItem[], missed: boolean) => void;
 
-/** The window's clock and frames, so that tests can turn them by hand. */
-export interface FeedHost {
-  /** Runs `callback` in the next frame, or after `delayMs` if that is later. */
-  requestFrame(callback: () => void, delayMs: number): void;
-  /** Returns the cancel. */
-  setTimer(callback: () => void, delayMs: number): () => void;
-  now(): number;
-  /** Whether the moves of step mode are played. Otherwise their results are shown at once. */
-  hasMotion?: boolean;
-}
-
 /** More batches than this between two frames: asking anew is cheaper than catching up. */
 export const WAITING_BATCHES_MAX = 200;
-const FRAME_MS = 16;
 /** Batches that only advance counters are drawn at most once in this time, because each update costs a layout and a paint. */
 export const ROUTINE_MS = 250;
 /** Lines of watches are gathered for so long. Drawn batch by batch, they could take longer than batches take to come. */
@@ -103,6 +92,8 @@ export class ClusterFeed {
   /** The delay of the earliest frame that has been requested; null if there is none. */
   #frameDelayMs: number | null = null;
   #flushedAt = Number.NEGATIVE_INFINITY;
+  /** The position to which a redo is shown with motion. */
+  #animatedMove: number | null = null;
   #loading = false;
   #disposed = false;
   readonly #missedListeners = new Set<() => void>();
@@ -222,6 +213,14 @@ export class ClusterFeed {
     });
   }
 
+  /** Runs `work`, during which a jump to the position `move` is shown with the motion of a new move. */
+  showAsMove<Result>(move: number, work: () => Promise<Result>): Promise<Result> {
+    this.#animatedMove = move;
+    return work().finally(() => {
+      this.#animatedMove = null;
+    });
+  }
+
   /** Ends the subscription and all timers. */
   dispose(): void {
     this.#disposed = true;
@@ -296,7 +295,8 @@ export class ClusterFeed {
       }
       const previous = next;
       next = reduceBatch(next, batch);
-      if (batch.items.at(-1)?.type === 'view') this.#keep(next, true);
+      if (batch.items.at(-1)?.type === 'view')
+        this.#keep(next, next.step?.moves?.count !== this.#animatedMove);
       else if (next.step !== previous.step) this.#keep(next);
       items.push(...batch.items);
       for (const item of batch.items) timed.push({ at: momentOf(item, batch.at), item });
@@ -383,20 +383,6 @@ export class ClusterFeed {
       this.#watch();
     }, RETRY_MS);
   }
-}
-
-function browserHost(): FeedHost {
-  return {
-    // A timer, because the browser would draw a whole frame for each call, though an idle window mostly stays as it is.
-    requestFrame: (callback, delayMs) =>
-      void setTimeout(callback, Math.max(delayMs, document.hidden ? 200 : FRAME_MS)),
-    setTimer: (callback, delayMs) => {
-      const timer = setTimeout(callback, delayMs);
-      return () => clearTimeout(timer);
-    },
-    now: () => Date.now(),
-    hasMotion: true,
-  };
 }
 
 function toShow(live: ClusterView): ClusterView {

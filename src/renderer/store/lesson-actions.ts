@@ -22,7 +22,7 @@ export function lessonActions({ ask, bridge, notify }: LessonActionsOptions) {
   return {
     /** The actions of links reject with a message for the user. */
     createLink: () => bridge.call('link:create', undefined),
-    loadSandbox: (link: string) => bridge.call('sandbox:load', { link }),
+    loadSandbox: (link: string, position?: number) => bridge.call('sandbox:load', { link, position }),
     replayProgress: () => bridge.call('sandbox:progress', undefined),
     cancelReplay: () => bridge.call('sandbox:cancel', undefined),
     loadLesson: (name: string, step: number | undefined) =>

@@ -1,5 +1,5 @@
 // A clock and frames that stand still until a test turns them.
-import type { FeedHost } from '../../../src/renderer/store/cluster-store.ts';
+import type { FeedHost } from '../../../src/renderer/store/feed-host.ts';
 import { START } from './sample-view.ts';
 
 export class HandTurnedHost implements FeedHost {

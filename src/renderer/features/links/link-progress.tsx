@@ -12,8 +12,8 @@ type Actions = Panel['actions'];
 /** The pending loads. A successful load never settles, because it replaces the panel and its actions. */
 const useLoads = create(() => ({ loads: new WeakMap<Actions, Promise<unknown>>() }));
 
-export async function loadWithProgress(actions: Actions, link: string): Promise<void> {
-  const load = actions.loadSandbox(link);
+export async function loadWithProgress(actions: Actions, link: string, position?: number): Promise<void> {
+  const load = actions.loadSandbox(link, position);
   useLoads.setState({ loads: new WeakMap([[actions, load]]) });
   await load.finally(() => useLoads.setState({ loads: new WeakMap() }));
 }
@@ -36,7 +36,7 @@ function ProgressDialog() {
   const { done, total } = progress;
   return (
     <Modal onClose={() => void cancelLoad(actions)} onInteractOutside={(event) => event.preventDefault()}>
-      <Dialog.Title className="text-figure font-semibold">Opening the link</Dialog.Title>
+      <Dialog.Title className="text-figure font-semibold">Opening the sandbox</Dialog.Title>
       <Dialog.Description className="mt-1 text-dim">
         Replayed {count(done)} of {count(total)} moves
       </Dialog.Description>

@@ -7,9 +7,10 @@ import { Button } from '../../components/button.tsx';
 import { count } from '../../model/text/format.ts';
 import { SPEED_MAX, SPEED_MIN, setMotionSpeed, useMotionSpeed } from '../../store/motion-store.ts';
 import { useActions, useMode, usePanel, useView } from '../../store/panel-context.tsx';
+import { useWhatIf } from '../../store/what-if-store.ts';
 import { CONSOLE_INPUT_ID } from '../console/focus-console.ts';
 import { MoveSlider } from './move-slider.tsx';
-import { pause, play, useIsPlaying } from './play.ts';
+import { pause, play, playUndone, useIsPlaying } from './play.ts';
 import { useIsInChallenge } from './use-step.ts';
 
 export function MoveControls({ moves }: { moves: MovesView }) {
@@ -19,12 +20,14 @@ export function MoveControls({ moves }: { moves: MovesView }) {
   const isPlaying = useIsPlaying();
   const isInChallenge = useIsInChallenge();
   const isScripted = useView(({ lesson }) => lesson?.ended === null) && !isInChallenge;
+  // A new move would discard the rest of a counterexample.
+  const followsSchedule = useWhatIf(({ loaded }) => loaded !== null) && moves.canRedo;
   const { history } = moves;
   // In a script, Back and Continue replace the slider until the reader makes a move.
   const hasSlider = history !== undefined && (!isScripted || moves.canUndo || moves.canRedo);
   const obstacle = isInChallenge
     ? 'In a challenge, you choose every move'
-    : moves.due === null
+    : moves.due === null && !followsSchedule
       ? 'No node is running'
       : null;
   usePauseOnChange();
@@ -57,17 +60,20 @@ export function MoveControls({ moves }: { moves: MovesView }) {
           kind="primary"
           className="w-17"
           data-keeps-motion
-          title={obstacle ?? 'Let the timers run and the messages arrive'}
+          title={
+            obstacle ??
+            (followsSchedule ? 'Play the remaining moves' : 'Let the timers run and the messages arrive')
+          }
           disabled={obstacle !== null}
-          onClick={() => (isPlaying ? pause() : void play(panel))}
+          onClick={() => (isPlaying ? pause() : void (followsSchedule ? playUndone : play)(panel))}
         >
           {isPlaying ? <Pause size={12} fill="currentColor" /> : <Play size={12} fill="currentColor" />}
           {isPlaying ? 'Pause' : 'Play'}
         </Button>
         <Button
-          title={obstacle ?? `Next: ${moves.due?.line}`}
+          title={obstacle ?? `Next: ${followsSchedule ? `move ${moves.count + 1}` : moves.due?.line}`}
           disabled={obstacle !== null}
-          onClick={once({ type: 'play', moves: 1 })}
+          onClick={once(followsSchedule ? { type: 'redo' } : { type: 'play', moves: 1 })}
         >
           Next event
         </Button>

@@ -8,6 +8,8 @@ import { type Panel, useView } from '../../store/panel-context.tsx';
 /** At normal speed, one virtual millisecond between two moves takes this many real ones. */
 const SLOWDOWN = 12;
 const WAIT_MS_MAX = 4000;
+/** The pause before each redone move at normal speed. */
+const REDO_WAIT_MS = 350;
 
 interface PlayState {
   /** Identifies the running loop. Null while paused. */
@@ -41,6 +43,20 @@ export async function play({ cluster, actions }: Pick<Panel, 'cluster' | 'action
     const makeMoves = () => actions.perform({ type: 'play', moves: moves.concurrent ?? 1 });
     if (!isRunning() || !(await cluster.showTogether(makeMoves))) break;
     await motionEnded();
+  }
+  if (isRunning()) pause();
+}
+
+/** Redoes the undone moves one by one. Resolves when Play is paused or none is left. */
+export async function playUndone({ cluster, actions }: Pick<Panel, 'cluster' | 'actions'>): Promise<void> {
+  const run = Symbol('redo');
+  const isRunning = (): boolean => usePlayState.getState().run === run;
+  const redo = () => actions.perform({ type: 'redo' }).finally(motionEnded);
+  usePlayState.setState({ run, wait: null });
+  while (isRunning()) {
+    await new Promise((resolve) => setTimeout(resolve, REDO_WAIT_MS / motionStore.getState().speed));
+    const moves = cluster.store.getState().view?.step?.moves;
+    if (!isRunning() || !moves?.canRedo || !(await cluster.showAsMove(moves.count + 1, redo))) break;
   }
   if (isRunning()) pause();
 }

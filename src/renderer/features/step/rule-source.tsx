@@ -36,7 +36,7 @@ function declarationOf(name: string): { comment: string; code: string } {
   return { comment: comment.replace(/^\s*\/?\*+/gm, '').trim(), code: code.trim() };
 }
 
-export function RuleSource({ rule }: { rule: SafetyRule }) {
+export function RuleSource({ rule, edit }: { rule: SafetyRule; edit?: string | undefined }) {
   const { label, source, effect } = RULE_TEXTS[rule];
   const { name, whenOff } = FUNCTIONS[rule];
   const { comment, code } = declarationOf(name);
@@ -64,6 +64,12 @@ export function RuleSource({ rule }: { rule: SafetyRule }) {
           </Dialog.Description>
           <p>{comment}</p>
           <pre>{code}</pre>
+          {edit === undefined ? null : (
+            <>
+              <p>This sandbox runs an edited rule instead:</p>
+              <pre className="max-h-40 overflow-y-auto">{edit}</pre>
+            </>
+          )}
           <p>
             With the switch off, {whenOff} {effect}
           </p>

@@ -6,12 +6,17 @@ import {
   initialRules,
   OPTIMIZATIONS,
   SAFETY_RULES,
+  type SafetyRule,
   type SandboxRule,
   type SandboxRules,
 } from '../../../../engine/protocol/control/stepping.ts';
+import { Button } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
+import { useOpenLesson } from '../../components/use-open-lesson.ts';
+import { isEditable } from '../../model/rule-draft.ts';
 import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
-import { useActions, useMode, useView } from '../../store/panel-context.tsx';
+import { useActions, useMode, usePanel, useView } from '../../store/panel-context.tsx';
+import { openWhatIf } from '../../store/what-if-store.ts';
 import { RuleSource } from './rule-source.tsx';
 import { useIsInChallenge } from './use-step.ts';
 
@@ -30,9 +35,7 @@ export function RuleSwitches() {
         </small>
       </h2>
       {SAFETY_RULES.map((rule) => (
-        <RuleSwitch key={rule} rule={rule} rules={rules} isLocked={isLocked}>
-          <RuleSource rule={rule} />
-        </RuleSwitch>
+        <SafetySwitch key={rule} rule={rule} rules={rules} isLocked={isLocked} />
       ))}
       <h2 className="mt-1 font-semibold">Extensions</h2>
       {OTHER_EXTENSIONS.map((rule) => (
@@ -51,6 +54,32 @@ interface RuleSwitchProps {
   rules: SandboxRules;
   isLocked: boolean;
   children?: ReactNode;
+}
+
+function SafetySwitch({ rule, rules, isLocked }: RuleSwitchProps & { rule: SafetyRule }) {
+  const panel = usePanel();
+  const edit = useView(({ step }) => (isEditable(rule) ? step?.edits?.[rule] : undefined));
+  const hasLesson = useOpenLesson() !== null;
+  const canSearch = useMode().time !== 'past' && !hasLesson;
+  return (
+    <>
+      <RuleSwitch rule={rule} rules={rules} isLocked={isLocked}>
+        <RuleSource rule={rule} edit={edit} />
+      </RuleSwitch>
+      {edit !== undefined || (canSearch && !rules[rule]) ? (
+        <div className="mb-1 flex items-center justify-between gap-2 pl-8">
+          <span className="truncate text-warn" title={edit}>
+            {edit === undefined ? 'Turned off' : `Edited: ${edit}`}
+          </span>
+          {canSearch ? (
+            <Button size="small" onClick={() => void openWhatIf(panel, rule)}>
+              Try to break it…
+            </Button>
+          ) : null}
+        </div>
+      ) : null}
+    </>
+  );
 }
 
 function RuleSwitch({ rule, rules, isLocked, children }: RuleSwitchProps) {

@@ -145,11 +145,15 @@ function ViolationList({ violations, onClose }: Pick<StepView, 'violations'> & {
   );
 }
 
-function Cause({ allowedBy }: StepView['violations'][number]): string {
+function Cause({ allowedBy, edited = [] }: StepView['violations'][number]): string {
   const liars = useView(({ feed }) => listed(liarsIn(episodesIn(feed)).map(nodeName)));
   if (allowedBy.length === 0 && liars !== '')
     return `Earlier, fsync succeeded without writing on ${liars}. Raft relies on fsync.`;
   if (allowedBy.length === 0) return 'No safety rule was bypassed. The cause is unknown.';
-  const names = allowedBy.map((rule) => `"${RULE_TEXTS[rule].label}" (${RULE_TEXTS[rule].source})`);
-  return `Allowed by turning off ${listed(names)}.`;
+  const cause = (verb: string, rules: typeof allowedBy): string[] => {
+    const names = rules.map((rule) => `"${RULE_TEXTS[rule].label}" (${RULE_TEXTS[rule].source})`);
+    return names.length === 0 ? [] : [`by ${verb} ${listed(names)}`];
+  };
+  const off = allowedBy.filter((rule) => !edited.includes(rule));
+  return `Allowed ${listed([...cause('turning off', off), ...cause('editing', edited)])}.`;
 }

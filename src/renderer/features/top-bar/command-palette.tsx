@@ -19,7 +19,9 @@ import {
   useView,
 } from '../../store/panel-context.tsx';
 import { SHIPPED } from '../../store/shipped-recordings.ts';
+import { openWhatIf } from '../../store/what-if-store.ts';
 import { focusConsole } from '../console/focus-console.ts';
+import { useCanOpenWhatIf } from '../what-if/what-if-button.tsx';
 import { useTabs } from './use-tabs.ts';
 
 interface PaletteItem {
@@ -52,7 +54,14 @@ function PaletteList({ close }: { close: () => void }) {
     label: paletteLabel,
     run: () => openTab(panel.ui, id),
   }));
-  const all = [...clusterItems(panel, mode, view), ...windowItems(panel, mode), ...tabs];
+  const all: PaletteItem[] = [...clusterItems(panel, mode, view), ...windowItems(panel, mode), ...tabs];
+  if (useCanOpenWhatIf())
+    all.push({
+      group: 'Window',
+      label: 'What if?',
+      hint: 'edit a rule of Raft and try to break it',
+      run: () => void openWhatIf(panel),
+    });
   const [typed, setTyped] = useState('');
   const items = found(all, typed);
   const groups = [...new Set(items.map(({ group }) => group))];

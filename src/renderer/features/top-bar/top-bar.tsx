@@ -20,6 +20,7 @@ import { LoadControl } from '../load/load-control.tsx';
 import { RecordingsMenu } from '../recordings/recordings-menu.tsx';
 import { HoldControl } from '../step/lab-controls.tsx';
 import { TimingControl, TimingLabel } from '../timing/timing-control.tsx';
+import { WhatIfButton } from '../what-if/what-if-button.tsx';
 import { HealthSummary } from './health.tsx';
 import { JudgementBadge } from './judgement-badge.tsx';
 import { MoreMenu } from './more-menu.tsx';
@@ -58,6 +59,7 @@ export function TopBar() {
         {time !== 'past' && !isPresenting && !hasLesson ? <SaveAsPage /> : null}
         {cluster === 'sandbox' && time !== 'past' && !isPresenting && isFull ? <RecordingsMenu /> : null}
         {cluster === 'lab' ? <HoldControl /> : cluster === 'own' ? <TimingControl /> : <TimingLabel />}
+        <WhatIfButton />
         {cluster === 'own' || cluster === 'sandbox' ? (
           <Button onClick={() => ui.setState({ overlay: 'lessons' })}>Lessons</Button>
         ) : null}

@@ -21,6 +21,7 @@ import { RulesPopover } from '../step/rules-popover.tsx';
 import { SandboxPanel } from '../step/sandbox-panel.tsx';
 import { StepPanel } from '../step/step-panel.tsx';
 import { CommandPalette } from '../top-bar/command-palette.tsx';
+import { WhatIfPanel } from '../what-if/what-if-panel.tsx';
 
 export const PARTS = {
   AttachDialog,
@@ -45,4 +46,5 @@ export const PARTS = {
   SandboxPanel,
   SideCharts,
   StepPanel,
+  WhatIfPanel,
 };

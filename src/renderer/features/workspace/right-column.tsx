@@ -5,6 +5,7 @@ import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { layoutOf } from '../../model/layout.ts';
 import { useDiagnosis, useFindings, useSelectedFinding } from '../../store/findings.ts';
 import { useInterface, useIsSandbox, useMode, useTape, useView } from '../../store/panel-context.tsx';
+import { useWhatIf } from '../../store/what-if-store.ts';
 import { DiskSlot, useIsDiskOpen } from '../disk/disk-slot.tsx';
 import { ElectionPanel } from '../results/election-panel.tsx';
 import { useColumnElection } from '../results/election-place.ts';
@@ -18,6 +19,7 @@ const LessonPanel = deferred('LessonPanel');
 const LessonReport = deferred('LessonReport');
 const SandboxPanel = deferred('SandboxPanel');
 const StepPanel = deferred('StepPanel');
+const WhatIfPanel = deferred('WhatIfPanel');
 
 export function RightColumn() {
   const isPresenting = useInterface((state) => state.isPresenting);
@@ -41,11 +43,13 @@ export function RightColumn() {
   const step = useView((view) => view.step);
   const election = useColumnElection();
   const isDiskOpen = useIsDiskOpen();
+  const hasWhatIf = useWhatIf(({ isOpen }) => isOpen);
   const isStacked = useLayout() === 'stacked';
   const { upper, lower } = layoutOf(mode, {
     inspected,
     isPresenting,
     isSandbox,
+    hasWhatIf,
     hasLesson: lesson !== null,
     hasReport: hasFindings || isTest,
     hasElection: election !== null,
@@ -60,6 +64,7 @@ export function RightColumn() {
     inspector: <Inspector />,
     sandbox: <SandboxPanel events={<EventsPanel />} />,
     election: election && <ElectionPanel election={election} />,
+    whatIf: <WhatIfPanel />,
     disk: <DiskSlot />,
     events: <EventsPanel />,
   };

@@ -10,6 +10,7 @@ const NOTHING: Selection = {
   hasSteps: false,
   hasElection: false,
   hasDisk: false,
+  hasWhatIf: false,
   isSandbox: false,
 };
 
@@ -24,6 +25,7 @@ test.each<[Mode['time'], Partial<Selection>, string | null, string | null]>([
   ['running', { hasDisk: true, hasLesson: true }, 'charts', null],
   ['stepping', { isSandbox: true, hasSteps: true, hasReport: true }, 'steps', 'sandbox'],
   ['running', { hasSteps: true, hasReport: true }, 'steps', 'findings'],
+  ['past', { isSandbox: true, hasSteps: true, hasWhatIf: true }, 'steps', 'sandbox'],
   ['past', { hasSteps: true, hasReport: true }, 'findings', 'events'],
 ])('%s with %j shows %s above %s', (time, selection, upper, lower) => {
   expect(layoutOf({ ...modeOf(null, null), time }, { ...NOTHING, ...selection })).toEqual({ upper, lower });
