@@ -14,7 +14,7 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   Introduction: ['why-raft'],
   'Leader election': ['first-election', 'two-candidates'],
   'Log replication': ['log-replication', 'late-append', 'divergent-log', 'figure-7'],
-  Safety: ['election-restriction', 'figure-8', 'figure-8-e', 'leader-noop', 'fsync'],
+  Safety: ['election-restriction', 'longest-log', 'figure-8', 'figure-8-e', 'leader-noop', 'fsync'],
   Clients: ['stale-read', 'retried-write'],
   'Snapshots and membership': ['snapshot', 'joint-consensus'],
   Availability: ['pre-vote', 'flapping-leaders'],
