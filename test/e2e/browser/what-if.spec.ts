@@ -1,0 +1,49 @@
+// The What if panel in the playground, from an edited rule to a link with its counterexample.
+import { execFile } from 'node:child_process';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, test } from '@playwright/test';
+import { encodeSandbox } from '../../../src/shared/link-format.ts';
+import { PanelPage } from '../panel-page.ts';
+
+const CLI = resolve(import.meta.dirname, '../../../out/main/cli.js');
+const RULE = 'lastLogIndex >= myLastIndex';
+const SLOW = { timeout: 60_000 };
+
+test('the counterexample of an edited rule plays, and reopens from a link', async ({ page }, testInfo) => {
+  const file = testInfo.outputPath('raft.html');
+  await promisify(execFile)(process.execPath, [CLI, 'playground', '--out', file]);
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  const moves = ['timeout n2', 'settle'].map((line) => ({ line, ok: true }));
+  await page.goto(`${pathToFileURL(file)}#sandbox=${encodeSandbox({ kind: 'paper', nodes: 3, moves })}`);
+  const panel = new PanelPage(page);
+  const editor = page.getByLabel('A node may vote for a candidate if:');
+  const [verdict, violation] = [page.getByTestId('verdict'), page.getByTestId('step-violation')];
+  await panel.button('Undo').click();
+  await page.getByRole('slider', { name: 'Speed' }).press('End');
+  await panel.button('What if?').click();
+
+  await editor.fill('lastLogIndex >= myLength');
+  await expect(page.getByTestId('rule-error').locator('mark')).toHaveText('myLength');
+  await editor.fill(RULE);
+  await panel.button('Try to break it').click();
+  await expect(verdict).toHaveAttribute('data-verdict', 'unsafe', SLOW);
+  await expect(violation).toContainText('Allowed by editing "Election restriction"', SLOW);
+  await expect(verdict.locator('li button').last()).toHaveAttribute('aria-current', 'step');
+  const cards = await panel.cards();
+  await panel.button('Copy link').click();
+  await expect(page.getByText('Link copied')).toBeVisible();
+  const link = await page.evaluate(() => navigator.clipboard.readText());
+
+  await editor.fill('true');
+  await expect(verdict).toBeHidden();
+  await panel.button('Back to my moves').click();
+  await expect(page.getByTestId('move-count')).toHaveText('Move 1 of 2');
+
+  await page.goto(link);
+  await expect(violation).toContainText('Allowed by editing');
+  expect(await panel.cards()).toEqual(cards);
+  await panel.button('Try to break it…').click();
+  await expect(editor).toHaveValue(RULE);
+});
