@@ -1,4 +1,4 @@
-// `npm run shots [-- FOLDER]`: records the README's animations of a live failover and of Figure 8, in both themes.
+// `npm run shots [-- FOLDER [NAME]]`: records the README's animations, `failover` and `what-if`, in both themes.
 // Runs under a virtual display where there is none.
 /// <reference lib="dom" />
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -17,8 +17,7 @@ const SIZE = { width: 1440, height: 900 };
 const FRAME_MS = 200;
 const MOTION_FRAME_MS = 80;
 const READING_MS = 2000;
-/** The recorded stops of the lesson, and the correct option of each question among them. @type {{ firstStop: number, lastStop: number, answers: Record<number, number> }} */
-const FIGURE_8 = { firstStop: 6, lastStop: 14, answers: { 6: 2, 10: 1, 13: 2 } };
+const EDITED_RULE = 'lastLogIndex >= myLastIndex';
 const LAST_FRAME_MS = 2500;
 /** The charts fill up before the recording starts. */
 const WARM_UP_MS = 12_000;
@@ -37,37 +36,33 @@ async function recordUntil(page, shots, frameMs, isDone) {
   }
 }
 
-/** Takes the Figure 8 lesson, and records it from the replication of entry 2 to its overwrite. @param {Page} page */
-async function filmFigure8(page) {
-  const lesson = page.getByTestId('lesson');
-  const reach = async (/** @type {number} */ stop) => {
-    await page.locator(`[data-testid="lesson"][data-stop="${stop}"]:not([data-prompt="running"])`).waitFor();
-    await lesson.getByText('Skip animation').waitFor({ state: 'hidden', timeout: LIMIT_MS });
-  };
-  const advance = async (/** @type {number} */ stop) => {
-    const option = FIGURE_8.answers[stop];
-    const next = lesson.getByRole('button', { name: 'Continue', exact: true });
-    await (option === undefined ? next : lesson.locator('button.lesson-option').nth(option - 1)).click();
-    await page.mouse.move(SIZE.width / 4, 2);
-    await reach(stop + 1);
-  };
-  await page.emulateMedia({ reducedMotion: 'reduce' });
-  await page.getByRole('button', { name: 'Lessons', exact: true }).click();
-  await page.locator('[data-lesson="figure-8"]').click();
-  await reach(1);
-  for (let stop = 1; stop < FIGURE_8.firstStop; stop++) await advance(stop);
-  await page.emulateMedia({ reducedMotion: 'no-preference' });
+/** Edits the election restriction, and records the search and its counterexample. @param {Page} page */
+async function filmWhatIf(page) {
   /** @type {Shot[]} */
   const shots = [];
-  for (let stop = FIGURE_8.firstStop; stop < FIGURE_8.lastStop; stop++) {
-    shots.push({ png: await page.screenshot(), durationMs: READING_MS });
-    let isReached = false;
-    const reached = advance(stop).finally(() => {
-      isReached = true;
+  const hold = async (/** @type {number} */ durationMs) =>
+    shots.push({ png: await page.screenshot(), durationMs });
+  await page.getByRole('button', { name: 'What if?' }).click();
+  const editor = page.getByTestId('what-if').getByRole('textbox');
+  await editor.click();
+  await hold(READING_MS);
+  await editor.selectText();
+  await hold(READING_MS / 4);
+  await editor.fill(EDITED_RULE);
+  await hold(READING_MS);
+  await page.getByRole('button', { name: 'Try to break it' }).click();
+  await page.mouse.move(SIZE.width / 4, 2);
+  let isOver = false;
+  const over = page
+    .getByTestId('step-violation')
+    .waitFor({ timeout: LIMIT_MS })
+    .finally(() => {
+      isOver = true;
     });
-    await Promise.all([reached, recordUntil(page, shots, MOTION_FRAME_MS, () => isReached)]);
-  }
-  shots.push({ png: await page.screenshot(), durationMs: READING_MS });
+  await Promise.all([over, recordUntil(page, shots, MOTION_FRAME_MS, () => isOver)]);
+  await page.waitForTimeout(READING_MS);
+  await hold(READING_MS);
+  await hold(LAST_FRAME_MS);
   return shots;
 }
 
@@ -84,8 +79,6 @@ async function filmFailover(page) {
     await page.mouse.move(SIZE.width / 4, 2);
   };
   await page.getByTestId('health').and(page.locator('[data-level="good"]')).waitFor({ timeout: LIMIT_MS });
-  // A clicked button passes the focus on, and its outline would distract.
-  await page.addStyleTag({ content: '* { outline: none !important }' });
   await page.waitForTimeout(WARM_UP_MS);
   await record(600);
   await click(/^Kill leader/);
@@ -142,6 +135,11 @@ async function changesIn(png) {
   return { png: btoa(text), x: left, y: top };
 }
 
+const wanted = process.argv[3];
+const films = Object.entries({ failover: filmFailover, 'what-if': filmWhatIf }).filter(
+  ([name]) => name === (wanted ?? name),
+);
+
 /** @param {string} folder @param {string} dataDir @param {'dark' | 'light'} colorScheme */
 async function takeShots(folder, dataDir, colorScheme) {
   const runtime = await resolveElectronRuntime();
@@ -158,18 +156,20 @@ async function takeShots(folder, dataDir, colorScheme) {
       BrowserWindow.getAllWindows()[0]?.setContentSize(width, height);
     }, SIZE);
     await window.emulateMedia({ colorScheme });
-    const failover = await encode(window, await filmFailover(window));
-    await writeFile(join(folder, `failover-${colorScheme}.png`), failover);
-    await window.reload();
-    await window.addStyleTag({ content: '* { outline: none !important }' });
-    const figure8 = await encode(window, await filmFigure8(window));
-    await writeFile(join(folder, `figure-8-${colorScheme}.png`), figure8);
+    for (const [name, film] of films) {
+      await window.getByTestId('health').waitFor({ timeout: LIMIT_MS });
+      // A clicked button passes the focus on, and its outline would distract.
+      await window.addStyleTag({ content: '* { outline: none !important }' });
+      await writeFile(join(folder, `${name}-${colorScheme}.png`), await encode(window, await film(window)));
+      await window.reload();
+    }
   } finally {
     await app.close();
   }
 }
 
 runMain(async () => {
+  if (films.length === 0) throw new Error(`Unknown animation "${wanted}". Use failover or what-if.`);
   if (process.platform === 'linux' && !process.env.DISPLAY && !process.env.WAYLAND_DISPLAY) {
     const again = [process.execPath, ...process.argv.slice(1)];
     return await runInForeground('xvfb-run', ['-a', '-s', '-screen 0 1600x1000x24', ...again], {
