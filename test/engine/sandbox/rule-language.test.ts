@@ -14,10 +14,10 @@ import {
 } from '../../../engine/sandbox/rule-language/compile-rule.ts';
 import { RULE_DEFINITIONS } from '../../../engine/sandbox/rule-language/editable-rules.ts';
 import { switchedSafetyRules } from '../../../engine/sandbox/rules.ts';
-import { SEED, VOLUME } from '../../support/randomised.ts';
+import { property } from '../../support/property.ts';
 
 const RULE = 'current-term-commit';
-const RUNS = { seed: SEED, numRuns: 200 * VOLUME };
+const RUNS = { runs: 200 };
 const logOf = (terms: number[]): LogTerms => ({
   lastIndex: terms.length,
   lastTerm: terms.at(-1) ?? 0,
@@ -52,8 +52,9 @@ const program = join('if(', condition, '){return', condition, '} }else', 'return
 );
 
 it('agrees with JavaScript, in the result and in the values that it shows', () => {
-  fc.assert(
-    fc.property(program, inputs, (source, given) => {
+  property(
+    fc.tuple(program, inputs),
+    ([source, given]) => {
       const { log, first, second } = given;
       const trace: RuleCondition[] = [];
       const result = compileRule(RULE, source)(given, trace);
@@ -69,25 +70,20 @@ it('agrees with JavaScript, in the result and in the values that it shows', () =
         names,
       );
       expect([result, trace[0]?.result, result]).toEqual([...expected]);
-    }),
+    },
     RUNS,
   );
 });
 
 it('either locates an error in damaged text or returns a boolean', () => {
-  fc.assert(
-    fc.property(
-      program,
-      fc.nat(150),
-      fc.nat(5),
-      fc.string({ maxLength: 3 }),
-      (valid, at, removed, inserted) => {
-        const source = valid.slice(0, at) + inserted + valid.slice(at + removed);
-        const error = findRuleError(RULE, source);
-        if (error === null) expect(compileRule(RULE, source)(INPUTS, [])).toBeTypeOf('boolean');
-        else expect(0 <= error.start && error.start <= error.end && error.end <= source.length).toBe(true);
-      },
-    ),
+  property(
+    fc.tuple(program, fc.nat(150), fc.nat(5), fc.string({ maxLength: 3 })),
+    ([valid, at, removed, inserted]) => {
+      const source = valid.slice(0, at) + inserted + valid.slice(at + removed);
+      const error = findRuleError(RULE, source);
+      if (error === null) expect(compileRule(RULE, source)(INPUTS, [])).toBeTypeOf('boolean');
+      else expect(0 <= error.start && error.start <= error.end && error.end <= source.length).toBe(true);
+    },
     RUNS,
   );
 });
@@ -101,12 +97,13 @@ it("has the paper's version of each rule, and mistakes that compile", () => {
     () => {},
     { edits: () => edits },
   );
-  fc.assert(
-    fc.property(inputs, ({ log, first, second }) => {
+  property(
+    inputs,
+    ({ log, first, second }) => {
       expect(edited.mayVoteFor(first, second)).toBe(RAFT_SAFETY_RULES.mayVoteFor(first, second));
       for (const name of ['logMatches', 'isCandidateUpToDate', 'mayCommit'] as const)
         expect(edited[name](log, first, second)).toBe(RAFT_SAFETY_RULES[name](log, first, second));
-    }),
+    },
     RUNS,
   );
   for (const rule of EDITABLE_RULES)
