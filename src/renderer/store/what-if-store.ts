@@ -39,10 +39,10 @@ export const useWhatIf = create<WhatIfState>(() => ({
   afterSwitch: null,
 }));
 
-/** Resets the panel, unless it has requested this switch of clusters. */
+/** Resets the panel, unless it has requested this switch of clusters. The saved sandboxes always remain. */
 export function carryWhatIfOver(): void {
-  useWhatIf.setState(({ afterSwitch }) =>
-    afterSwitch === null ? useWhatIf.getInitialState() : { ...afterSwitch, afterSwitch: null },
+  useWhatIf.setState(({ afterSwitch, saved }) =>
+    afterSwitch === null ? { ...useWhatIf.getInitialState(), saved } : { ...afterSwitch, afterSwitch: null },
   );
 }
 
@@ -54,7 +54,7 @@ export async function openWhatIf({ actions, cluster, tape, ui }: Panel, wanted?:
   const { rules, edits = {} } = cluster.store.getState().view?.step ?? {};
   if (!rules || cluster.lesson !== null) {
     if (useWhatIf.getState().afterSwitch !== null) return;
-    useWhatIf.setState({ afterSwitch: { ...useWhatIf.getInitialState(), ...opened } });
+    useWhatIf.setState({ afterSwitch: { ...opened, loaded: null } });
     if (!(await actions.perform({ type: 'sandboxOpen', nodes: SANDBOX_NODES.usual })))
       useWhatIf.setState({ afterSwitch: null });
     return;
@@ -63,7 +63,7 @@ export async function openWhatIf({ actions, cluster, tape, ui }: Panel, wanted?:
   useWhatIf.setState((state) => {
     const rule = wanted ?? [state.rule, ...SAFETY_RULES].find((each) => changed.includes(each)) ?? state.rule;
     const drafts = { ...state.drafts };
-    if (changed.includes(rule)) delete drafts[rule];
+    if (wanted !== undefined) delete drafts[wanted];
     return { ...opened, rule, drafts };
   });
 }

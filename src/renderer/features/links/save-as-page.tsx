@@ -32,7 +32,7 @@ export function SaveAsPage(props: ButtonProps) {
       onClick={() => void save()}
       {...props}
     >
-      <FileDown size={14} /> <span className="move-label">Save as page</span>
+      <FileDown size={14} /> <span className="move-label narrow:hidden">Save as page</span>
     </Button>
   );
 }

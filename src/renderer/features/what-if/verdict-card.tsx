@@ -34,6 +34,11 @@ function Schedule({ report, base }: { report: Counterexample; base: RuleSettings
     void showSchedule(panel, { link: played, position: setupMoves }, base, 'play');
   return (
     <>
+      {divergence !== null && loaded === divergence.paperLink ? (
+        <p className="font-semibold text-accent">
+          For comparison, the sandbox shows the paper's rule up to move {divergence.move}.
+        </p>
+      ) : null}
       <ol>
         {steps.map((step, index) => (
           <li key={`${step.move} ${step.text}`}>
@@ -51,11 +56,6 @@ function Schedule({ report, base }: { report: Counterexample; base: RuleSettings
       </ol>
       <p>{report.detail}</p>
       {divergence === null ? null : <Difference divergence={divergence} onShow={show(divergence.move)} />}
-      {divergence !== null && loaded === divergence.paperLink ? (
-        <p className="font-semibold text-accent">
-          The sandbox now uses the paper's rule, and stops after move {divergence.move}.
-        </p>
-      ) : null}
       <div className="what-if-row">
         <Button size="small" onClick={play(link)}>
           {loaded === link ? 'Play again' : 'Play the counterexample'}

@@ -10,6 +10,7 @@ import {
 } from '../../../../engine/protocol/control/stepping.ts';
 import { findRuleError } from '../../../../engine/sandbox/rule-language/compile-rule.ts';
 import type { WhatIfProgress } from '../../../shared/what-if/report.ts';
+import { ActionButton } from '../../components/action-button.tsx';
 import { Button, dropSecondClick, IconButton } from '../../components/button.tsx';
 import { MenuButton } from '../../components/menu.tsx';
 import {
@@ -92,7 +93,7 @@ export function WhatIfPanel() {
       <OtherChanges settings={settings} rule={rule} />
       <div className="what-if-row" onClickCapture={dropSecondClick}>
         <Button
-          kind={isRunning ? 'plain' : 'primary'}
+          kind={isRunning || report !== null ? 'plain' : 'primary'}
           className="flex-1"
           disabled={error !== null}
           onClick={isRunning ? cancel : () => void search()}
@@ -135,6 +136,8 @@ function useMountAction(): RefObject<HTMLElement | null> {
     if (onMount === 'focus') return element.current?.focus();
     const verdict = element.current?.querySelector<HTMLElement>('[data-verdict]');
     (verdict ?? element.current)?.focus({ preventScroll: true });
+    // In a low window, the verdict starts in the middle of the panel.
+    if (verdict) element.current?.scrollTo({ top: verdict.offsetTop - element.current.clientHeight / 2 });
     watchForNewMoves(panel);
     if (onMount === 'play') void playUndone(panel);
   }, [panel]);
@@ -151,7 +154,15 @@ function Header() {
         <Button size="small" onClick={() => void restoreSandbox(panel)}>
           <Undo2 size={12} /> Back to my moves
         </Button>
-      ) : null}
+      ) : (
+        <ActionButton
+          size="small"
+          title="Delete the sandbox and return to your cluster"
+          command={{ type: 'sandboxClose' }}
+        >
+          Close sandbox
+        </ActionButton>
+      )}
       <IconButton
         name="Close What if"
         hint="Show the messages and switches"
