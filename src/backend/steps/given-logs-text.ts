@@ -49,7 +49,7 @@ function reasonText(reason: Impossibility): string {
     case 'prefix':
       return `: ${reason.nodes.map(nameOf).join(' and ')} differ at index ${reason.index}, but both have an entry of term ${reason.term} there or later. Up to such an entry, a log is a copy of the log of that term's only leader (§5.3).`;
     case 'election':
-      return `: no leader could have written the entries of term ${reason.term}. In every history that retains the earlier entries, no node with the preceding log can win a majority (§5.4.1).`;
+      return `: no leader could have written the entries of term ${reason.term}. No history that fits the rest of the logs lets a node with the preceding entries win that term (§5.4.1).`;
     case 'tooEarly':
       return ` by term ${reason.lastTerm}: no sequence of leaders up to that term produces them. Raise or omit --last-term.`;
   }

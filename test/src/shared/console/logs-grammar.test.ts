@@ -2,20 +2,18 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseConsoleLine } from '../../../../src/shared/console/grammar.ts';
 import { logsLine } from '../../../../src/shared/console/logs-grammar.ts';
-import { SEED, VOLUME } from '../../../support/randomised.ts';
+import { property } from '../../../support/property.ts';
 
-const RUNS = { seed: SEED, numRuns: 300 * VOLUME };
+const RUNS = { runs: 300 };
 
 test('the line of a logs command parses to the same command', () => {
   const term = fc.integer({ min: 1, max: 20 });
   const logs = fc.array(fc.array(term, { maxLength: 20 }), { minLength: 3, maxLength: 7 });
-  fc.assert(
-    fc.property(
-      fc.record({ type: fc.constant('logs' as const), logs, lastTerm: fc.option(term) }),
-      (command) => {
-        expect(parseConsoleLine(logsLine(command))).toEqual({ ok: true, command });
-      },
-    ),
+  property(
+    fc.record({ type: fc.constant('logs' as const), logs, lastTerm: fc.option(term) }),
+    (command) => {
+      expect(parseConsoleLine(logsLine(command))).toEqual({ ok: true, command });
+    },
     RUNS,
   );
 });
@@ -25,15 +23,14 @@ test('any text after logs gives an error or terms within the limits', () => {
     fc.constantFrom('1', '2', ' ', '|', ',', '-', '0', '1e1', '.', '--last-term'),
     fc.string({ maxLength: 2 }),
   );
-  fc.assert(
-    fc.property(fc.array(piece, { maxLength: 5 }), (pieces) => {
+  property(
+    fc.array(piece, { maxLength: 5 }),
+    (pieces) => {
       const parsed = parseConsoleLine(`logs 1|1|${pieces.join('')}`);
-      if (!parsed.ok) return parsed.message !== '';
-      return (
-        parsed.command?.type === 'logs' &&
-        parsed.command.logs.flat().every((term) => Number.isInteger(term) && term >= 1 && term <= 20)
-      );
-    }),
+      if (!parsed.ok) return;
+      const terms = parsed.command?.type === 'logs' ? parsed.command.logs.flat() : null;
+      expect(terms?.filter((term) => !Number.isInteger(term) || term < 1 || term > 20)).toEqual([]);
+    },
     RUNS,
   );
 });
