@@ -7,7 +7,11 @@ import type { MoveMarker } from '../../../engine/protocol/control/stepping.ts';
 const MARKERS_PER_KIND_MAX = 100;
 
 /** Returns the markers of the move with the number `move`, from the states around it. */
-export function markersOf(move: number, before: ClusterView, after: ClusterView): MoveMarker[] {
+export function markersOf(
+  move: number,
+  before: Pick<ClusterView, 'nodes' | 'step'>,
+  after: Pick<ClusterView, 'nodes' | 'step'>,
+): MoveMarker[] {
   const markers: MoveMarker[] = [];
   for (const { status } of after.nodes) {
     if (status?.raft.role !== 'leader') continue;
@@ -37,6 +41,6 @@ export function listMarkers(moves: readonly { markers: readonly MoveMarker[] }[]
   });
 }
 
-function highestCommitIndex({ nodes }: ClusterView): number {
+function highestCommitIndex({ nodes }: Pick<ClusterView, 'nodes' | 'step'>): number {
   return Math.max(0, ...nodes.map(({ status, lastWords }) => (status ?? lastWords)?.raft.commitIndex ?? 0));
 }

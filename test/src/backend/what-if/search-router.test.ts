@@ -47,9 +47,10 @@ steps:
   - goal: Elect n1.
     expect: n1 leads
     solution: [timeout n1, settle]`;
+  const promptKind = async () => (await host.call('cluster:view', undefined)).lesson?.stop?.prompt?.kind;
   await host.call('lesson:start', { text });
-  await expect
-    .poll(async () => (await host.call('cluster:view', undefined)).lesson?.stop?.prompt?.kind)
-    .toBe('challenge');
+  await expect.poll(promptKind).toBe('note');
+  await host.call('lesson:next', {});
+  await expect.poll(promptKind).toBe('challenge');
   await expect(host.call('whatIf:search', REQUEST)).rejects.toThrow('during a challenge');
 });
