@@ -1,4 +1,5 @@
 // `npm run bench -- sandbox [--before DIR] [--rounds N]`: compares opening a link and Undo with another checkout.
+// With `--search`, it measures the counterexample search instead.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -11,7 +12,7 @@ import { median } from './lib/desktop-cost.mjs';
 import { projectRoot } from './lib/paths.mjs';
 import { PlainError, runMain, step } from './lib/terminal.mjs';
 
-const USAGE = 'Usage: npm run bench -- sandbox [--before DIR] [--rounds N]';
+const USAGE = 'Usage: npm run bench -- sandbox [--search] [--before DIR] [--rounds N]';
 /** An election and 249 writes. */
 const MOVES = Array.from({ length: 250 }, (_, n) => [
   n === 0 ? 'timeout n1' : `set k${n} v`,
@@ -21,10 +22,24 @@ const PAYLOAD = Buffer.from(JSON.stringify([5, ...MOVES])).toString('base64url')
 /** Every release sends the same messages for a version 1 link. */
 const LINK = `1.${crc32(PAYLOAD).toString(16).padStart(8, '0')}.${PAYLOAD}`;
 
+const CASES = {
+  link: {
+    entry: 'src/backend/memory-backend.ts',
+    script: 'sandbox-cost.mjs',
+    missing: 'has no sandbox in memory. Use a checkout of release c6bcb8ed or later.',
+  },
+  search: {
+    entry: 'engine/sandbox/search/search.ts',
+    script: 'search-cost.mjs',
+    missing: 'has no counterexample search. Use a later checkout.',
+  },
+};
+
 function readFlags() {
   try {
     return parseArgs({
       options: {
+        search: { type: 'boolean' },
         before: { type: 'string' },
         rounds: { type: 'string', default: '3' },
         help: { type: 'boolean', short: 'h' },
@@ -35,17 +50,22 @@ function readFlags() {
   }
 }
 
-/** @param {string} root @param {string} outfile */
-async function bundleBackend(root, outfile) {
-  const entry = join(root, 'src', 'backend', 'memory-backend.ts');
-  if (!existsSync(entry))
-    throw new PlainError(`${root} has no sandbox in memory. Use a checkout of release c6bcb8ed or later.`);
-  await build({ entryPoints: [entry], bundle: true, format: 'esm', target: 'es2023', outfile });
+/** @param {typeof CASES.link} benchmark @param {string} root @param {string} outfile */
+async function bundleCase({ entry, missing }, root, outfile) {
+  if (!existsSync(join(root, entry))) throw new PlainError(`${root} ${missing}`);
+  const contents = `export * from './${entry}'; export * from './engine/protocol/control/stepping.ts';`;
+  await build({
+    stdin: { contents, resolveDir: root },
+    bundle: true,
+    format: 'esm',
+    target: 'es2023',
+    outfile,
+  });
 }
 
-/** @param {string} bundle @returns {Promise<Record<string, number>>} */
-async function measure(bundle) {
-  const script = join(projectRoot, 'scripts', 'lib', 'sandbox-cost.mjs');
+/** @param {typeof CASES.link} benchmark @param {string} bundle @returns {Promise<Record<string, number>>} */
+async function measure(benchmark, bundle) {
+  const script = join(projectRoot, 'scripts', 'lib', benchmark.script);
   const { stdout } = await promisify(execFile)(process.execPath, ['--expose-gc', script, bundle, LINK]);
   return JSON.parse(stdout);
 }
@@ -60,6 +80,7 @@ runMain(async () => {
   if (flags.help) return void process.stdout.write(`${USAGE}\n`);
   if (!/^[1-9]\d*$/.test(flags.rounds))
     throw new PlainError(`--rounds: "${flags.rounds}" is not a positive integer.\n${USAGE}`);
+  const benchmark = flags.search ? CASES.search : CASES.link;
   const roots = { ...(flags.before !== undefined && { before: resolve(flags.before) }), now: projectRoot };
   const directory = await mkdtemp(join(tmpdir(), 'quorumlab-bench-'));
   const subjects = Object.entries(roots).map(([name, root]) => ({
@@ -68,10 +89,10 @@ runMain(async () => {
     rounds: /** @type {Record<string, number>[]} */ ([]),
   }));
   try {
-    for (const { root, bundle } of subjects) await bundleBackend(root, bundle);
+    for (const { root, bundle } of subjects) await bundleCase(benchmark, root, bundle);
     for (let round = 1; round <= Number(flags.rounds); round++)
       await step(`measuring round ${round} of ${flags.rounds}`, async () => {
-        for (const { bundle, rounds } of subjects) rounds.push(await measure(bundle));
+        for (const { bundle, rounds } of subjects) rounds.push(await measure(benchmark, bundle));
       });
   } finally {
     await rm(directory, { recursive: true, force: true });

@@ -121,6 +121,11 @@ const PARTS = [
     ],
     volume: 10,
   }),
+  tests('search', {
+    what: 'the counterexample search on wrong and safe rules, with each schedule replayed in a sandbox',
+    files: ['test/engine/sandbox/search.test.ts'],
+    volume: 10,
+  }),
   tests('window', {
     what: "the window's actions and verdicts under random faults, compared with a separate client and the disks",
     files: ['test/src/window/truth.test.ts'],

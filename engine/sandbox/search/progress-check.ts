@@ -2,10 +2,13 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { World } from './world.ts';
 
-/** The number of times that each node may time out. Raft needs at most three: to learn the term, to win, and to retry. */
-const ATTEMPTS = 6;
-/** Repairing a log takes at most four rounds per entry. */
-const ROUNDS_PER_ENTRY = 4;
+/** A rule that needs several elections or writes in a row is slow, but not stuck. */
+const CONSECUTIVE_ATTEMPTS = 5;
+
+/** Returns the nodes of the attempts that a schedule shows. A node may need its first one to learn the current term. */
+export function firstAttempts(majority: readonly NodeId[]): NodeId[] {
+  return [...majority, ...majority];
+}
 
 /** Leaves only the majority running, and no message held. */
 export function isolateMajority(world: World, majority: readonly NodeId[]): void {
@@ -15,21 +18,21 @@ export function isolateMajority(world: World, majority: readonly NodeId[]): void
 
 /** Fires the node's timer and, if it then leads, sends it a write. No message is lost. */
 export function attemptWrite(world: World, id: NodeId): void {
-  const roundsMax = ROUNDS_PER_ENTRY * (world.node(id).log.length + 3);
   world.act('timeout', id);
-  world.settle(roundsMax);
-  if (world.act('write', id)) world.settle(roundsMax);
+  world.settle();
+  if (world.act('write', id)) world.settle();
 }
 
 /** Continues the run, and returns whether it ends with no new write committed and no violation. */
 export function isStuck(world: World, majority: readonly NodeId[]): boolean {
   const { writeCount } = world;
   isolateMajority(world, majority);
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    for (const id of majority) {
-      attemptWrite(world, id);
-      if (world.violation !== null || (world.node(id).applied?.value ?? 0) > writeCount) return false;
-    }
-  }
-  return true;
+  const fails = (id: NodeId): boolean => {
+    attemptWrite(world, id);
+    return world.violation === null && (world.node(id).applied?.value ?? 0) <= writeCount;
+  };
+  if (!firstAttempts(majority).every(fails)) return false;
+  // Messages that outlast a `settle` are an endless exchange of requests and rejections.
+  if (world.held.length > 0) return true;
+  return majority.flatMap((id) => Array<NodeId>(CONSECUTIVE_ATTEMPTS).fill(id)).every(fails);
 }

@@ -21,7 +21,7 @@ export function runRandomly(world: World, random: Random): void {
   };
   for (let rounds = random.within([4, 9]); rounds > 0 && world.violation === null; rounds--) {
     const [leader = 1, ...others] = random.shuffled(world.setup.ids);
-    if (random.chance(mix.rival)) world.act('timeout', random.pick(others));
+    if (random.chance(mix.rival)) campaign(world, random.pick(others), others);
     if (!world.leads(leader) || random.chance(0.6)) elect(world, leader, others);
     if (random.chance(mix.rival)) for (const id of others) collectVotes(world, id, world.setup.ids);
     do lead(world, random, leader, mix);
@@ -39,15 +39,33 @@ function elect(world: World, candidate: NodeId, voters: readonly NodeId[]): void
   world.act('restart', candidate);
   // The first attempt may only teach the candidate the current term.
   for (let attempt = 0; attempt < 2 && !world.leads(candidate); attempt++) {
-    world.act('timeout', candidate);
+    campaign(world, candidate, voters);
     collectVotes(world, candidate, voters);
   }
 }
 
+function campaign(world: World, candidate: NodeId, voters: readonly NodeId[]): void {
+  const { raft } = world.node(candidate);
+  const { rules } = world.setup;
+  // With these extensions, a follower that has a leader rejects other candidates.
+  if (rules['pre-vote'] || rules['check-quorum']) {
+    for (const voter of voters) {
+      if (voter === candidate || world.leads(voter) || !world.node(voter).raft?.hasLeader) continue;
+      world.act('kill', voter);
+      world.act('restart', voter);
+    }
+  }
+  world.act('timeout', candidate);
+  for (const voter of voters) if (raft?.role === 'preCandidate') call(world, candidate, voter, 'PreVote');
+}
+
 function collectVotes(world: World, candidate: NodeId, voters: readonly NodeId[]): void {
   const { raft } = world.node(candidate);
-  for (const voter of voters) if (raft?.role === 'preCandidate') call(world, candidate, voter, 'PreVote');
-  for (const voter of voters) if (raft?.role === 'candidate') call(world, candidate, voter, 'RequestVote');
+  for (const voter of voters) {
+    // A leader that votes for its rival would be a confusing example of a double vote.
+    const isRival = world.leads(voter) && world.node(voter).term === raft?.currentTerm;
+    if (raft?.role === 'candidate' && !isRival) call(world, candidate, voter, 'RequestVote');
+  }
 }
 
 function lead(world: World, random: Random, leader: NodeId, mix: Mix): void {
@@ -91,11 +109,9 @@ function nextRequest(world: World, leader: NodeId, follower: NodeId): Held | und
 
 function disturb(world: World, random: Random, mix: Mix): void {
   const { ids, rules } = world.setup;
-  // With these extensions, a follower votes only after it has lost its leader.
-  const crash = rules['pre-vote'] || rules['check-quorum'] ? 0.7 : mix.crash;
   for (const id of ids) {
     if (random.chance(mix.read)) world.act('read', id);
-    if (!random.chance(crash)) continue;
+    if (!random.chance(mix.crash)) continue;
     world.act(rules['fsync-before-reply'] ? 'kill' : 'power-cut', id);
     world.act('restart', id);
   }

@@ -12,12 +12,16 @@ export type Failure = { setup: Setup; moves: readonly Move[] } & (
 
 /** Removing pairs takes cubic time. */
 const PAIRS_MOVES_MAX = 40;
+/** Bounds the work for a rule under which each replay exchanges thousands of messages. */
+const REPLAYED_MOVES_MAX = 100_000;
 
 /** Yields after each replay. */
 export function* shrink(failure: Failure): Generator<void, Failure> {
   let best = failure;
+  const cost = { moves: 0 };
   const remove = (isRemoved: (at: number) => boolean): boolean => {
-    const shorter = reproduce({ ...best, moves: best.moves.filter((_, at) => !isRemoved(at)) });
+    if (cost.moves > REPLAYED_MOVES_MAX) return false;
+    const shorter = reproduce({ ...best, moves: best.moves.filter((_, at) => !isRemoved(at)) }, cost);
     best = shorter ?? best;
     return shorter !== null;
   };
@@ -41,15 +45,16 @@ export function* shrink(failure: Failure): Generator<void, Failure> {
     if (best.moves.length === before && before <= PAIRS_MOVES_MAX) yield* removePairs();
   }
   // An edited rule can depend on the IDs.
-  return reproduce(renumber(best)) ?? best;
+  return reproduce(renumber(best), cost) ?? best;
 }
 
 /** Returns the failure without its impossible moves, or null if it does not occur. */
-function reproduce(failure: Failure): Failure | null {
+function reproduce(failure: Failure, cost: { moves: number }): Failure | null {
   const world = replay(failure.setup, failure.moves);
   const moves = [...world.trace];
   const fails =
     failure.verdict === 'unsafe' ? world.violation === failure.violation : isStuck(world, failure.majority);
+  cost.moves += world.trace.length;
   return fails ? { ...failure, moves } : null;
 }
 

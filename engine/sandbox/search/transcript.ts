@@ -6,15 +6,11 @@ import type {
   StuckFinding,
   UnsafeFinding,
 } from '../../protocol/control/search.ts';
-import { SETTLE_ROUNDS_MAX } from '../../protocol/control/stepping.ts';
 import type { Entry, NodeId } from '../../raft/types.ts';
-import { attemptWrite, isolateMajority } from './progress-check.ts';
+import { attemptWrite, firstAttempts, isolateMajority } from './progress-check.ts';
 import { isWrite } from './safety-check.ts';
 import type { Failure } from './shrink.ts';
 import { type Held, type Move, replay, World, type WorldNode } from './world.ts';
-
-/** A schedule shows only the first attempts of the progress check. */
-const ATTEMPTS_SHOWN = 2;
 
 export function transcribe(failure: Failure): UnsafeFinding | StuckFinding {
   const world = new RecordedWorld(failure.setup);
@@ -25,8 +21,7 @@ export function transcribe(failure: Failure): UnsafeFinding | StuckFinding {
   isolateMajority(world, majority);
   const fromMove = world.lines.length + 1;
   const { writeCount } = world;
-  for (let attempt = 0; attempt < ATTEMPTS_SHOWN; attempt++)
-    for (const id of majority) attemptWrite(world, id);
+  for (const id of firstAttempts(majority)) attemptWrite(world, id);
   return {
     verdict: 'stuck',
     majority,
@@ -86,7 +81,7 @@ class RecordedWorld extends World {
   override settle(): void {
     if (this.held.length > 0) this.lines.push('settle');
     this.#isSettling = true;
-    super.settle(SETTLE_ROUNDS_MAX);
+    super.settle();
     this.#isSettling = false;
   }
 

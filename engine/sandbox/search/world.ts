@@ -1,7 +1,7 @@
 // Production Raft cores under the moves of a sandbox, without its disks, clients and views. The same moves hold the
 // same messages, under the same IDs, as in a sandbox.
 import type { SearchRequest, SearchViolation } from '../../protocol/control/search.ts';
-import type { SandboxRules } from '../../protocol/control/stepping.ts';
+import { type SandboxRules, SETTLE_ROUNDS_MAX } from '../../protocol/control/stepping.ts';
 import { configurationCodec } from '../../protocol/operations/configuration-codec.ts';
 import { DEFAULT_RAFT_OPTIONS, type RaftOptions } from '../../raft/options.ts';
 import { Raft } from '../../raft/raft.ts';
@@ -136,8 +136,8 @@ export class World {
   }
 
   /** Delivers in rounds, until no message is held or the limit is reached. */
-  settle(roundsMax: number): void {
-    for (let round = 0; round < roundsMax && this.held.length > 0; round++) {
+  settle(): void {
+    for (let round = 0; round < SETTLE_ROUNDS_MAX && this.held.length > 0; round++) {
       for (const held of [...this.held]) this.deliver(held);
     }
   }

@@ -32,4 +32,5 @@ export const VARIANTS: readonly Variant[] = [
     'lastLogTerm > myLastTerm || lastLogTerm == myLastTerm && lastLogIndex >= myLastIndex',
   ],
   ['nothingFound', 'current-term-commit', 'termAt(N) >= currentTerm - 1'],
+  ['nothingFound', 'current-term-commit', 'termAt(N - 1) == currentTerm'],
 ];
