@@ -121,8 +121,10 @@ export type LessonPrompt =
 export interface ChallengePrompt {
   kind: 'challenge';
   goal: string;
-  /** The rule that is off, if the lesson names one. */
+  /** The rule that is off or edited, if the lesson names one. */
   rule: SandboxRule | null;
+  /** Set if the challenge has this edit of the rule instead of turning it off. */
+  expression?: string;
   /** The hints that have been revealed. */
   hints: readonly string[];
   hintsLeft: number;
@@ -138,6 +140,8 @@ export interface ChallengePrompt {
 export interface ComparisonPrompt {
   kind: 'comparison';
   rule: SandboxRule;
+  /** Set if the challenge has this edit of the rule instead of turning it off. */
+  expression?: string;
   solvedBy: 'reader' | 'solution';
   moves: readonly string[];
   /** The sandbox shows the state after this move. Null if every move had the same result with the rule on. */

@@ -2,7 +2,7 @@
 import type { ComparisonPrompt } from '../../../engine/analysis/model/lesson-view.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { type LessonCluster, LessonRun, type Tell } from '../../shared/lessons/run-lesson.ts';
-import { scriptOf } from '../../shared/lessons/script.ts';
+import { challengeEdit, scriptOf } from '../../shared/lessons/script.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
 import { repeatWithRule } from './challenge-attempt.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
@@ -33,6 +33,7 @@ export async function rehearseSandbox(
     onComparison?.({
       kind: 'comparison',
       rule,
+      ...challengeEdit(lesson, instruction.step),
       solvedBy: 'solution',
       moves: solution.map(({ line }) => line),
       difference,

@@ -252,7 +252,15 @@ export class SandboxLesson {
     this.#forgetState();
     const difference = await repeatWithRule(attempt, rule, { moves: this.#moves, cluster: this.#cluster });
     const moves = attempt.moves.map(({ line }) => line);
-    return { kind: 'comparison', rule, solvedBy: attempt.solvedBy, moves, difference };
+    const { expression } = attempt.instruction;
+    return {
+      kind: 'comparison',
+      rule,
+      ...(expression !== undefined && { expression }),
+      solvedBy: attempt.solvedBy,
+      moves,
+      difference,
+    };
   }
 
   async #playSolution({ start, instruction: { step, challenge, expect } }: Attempt): Promise<void> {
@@ -261,7 +269,7 @@ export class SandboxLesson {
   }
 
   async #challengePrompt(attempt: Attempt): Promise<Extract<LessonPrompt, { kind: 'challenge' }>> {
-    const { step, challenge, expect } = attempt.instruction;
+    const { step, challenge, expect, expression } = attempt.instruction;
     // The last command of a solution may have been refused, and is then not a move.
     const reply = attempt.solvedBy === 'solution' ? this.#run.memory.reply : attemptReply(attempt);
     const outcomes = await this.#run.evaluate(expect, reply);
@@ -270,6 +278,7 @@ export class SandboxLesson {
       kind: 'challenge',
       goal: this.#run.fill(challenge.goal),
       rule: challenge.rule,
+      ...(expression !== undefined && { expression }),
       hints,
       hintsLeft: challenge.hints.length - hints.length,
       moves: attempt.moves.map(({ line }) => line),

@@ -261,15 +261,17 @@ function eventText(event: LessonEvent): string {
   }
 }
 
-function comparisonText({ rule, moves, difference }: ComparisonPrompt): string {
-  const rerun = `\nThe solution ran again with the rule ${rule} on.`;
+function comparisonText({ rule, expression, moves, difference }: ComparisonPrompt): string {
+  const [restored, offLabel, onLabel] =
+    expression === undefined ? ['on', 'rule off:', 'rule on: '] : ['as in the paper', 'edited:', 'paper: '];
+  const rerun = `\nThe solution ran again with the rule ${rule} ${restored}.`;
   if (difference === null) return `${rerun} Every move had the same result.`;
   const { move, line, changes, outcome } = difference;
   const rows = changes.map((change) => changeRow(change, messagesText));
   return [
     `${rerun} The rule made the difference at move ${move} of ${moves.length}, "${line}".`,
     ...(outcome === null ? [] : [outcome.on.text]),
-    ...rows.map(([name, off, on]) => `${name}\n    rule off: ${off}\n    rule on:  ${on}`),
+    ...rows.map(([name, off, on]) => `${name}\n    ${offLabel} ${off}\n    ${onLabel} ${on}`),
   ].join('\n  ');
 }
 

@@ -1,4 +1,6 @@
 // Expands the steps of a lesson into a flat list of instructions, which fixes the points at which a reader stops.
+import { parseConsoleLine } from '../console/grammar.ts';
+import { ruleLine } from '../console/step-grammar.ts';
 import type { Challenge, Lesson, Question } from './lesson.ts';
 
 /** `step` counts from 1. */
@@ -6,9 +8,9 @@ export type Instruction = { step: number } & (
   | { type: 'show'; view: string }
   | { type: 'say' | 'happened'; text: string }
   | { type: 'ask'; question: Question }
-  /** `isSetup`: it only turns off the rule of a challenge. */
+  /** `isSetup`: it only turns off or edits the rule of a challenge. */
   | { type: 'act'; lines: readonly string[]; expect: readonly string[]; isSetup?: true }
-  | { type: 'challenge'; challenge: Challenge; expect: readonly string[] }
+  | { type: 'challenge'; challenge: Challenge; expect: readonly string[]; expression?: string }
   /** `pause` shows a result that would otherwise be replaced unseen. */
   | { type: 'answer' | 'pause' | 'end' }
   /** These follow a challenge. `resume` puts the sandbox into the state after the solution. */
@@ -63,9 +65,13 @@ export function scriptOf({ steps }: Lesson): Script {
       add({ step, type: 'ask', question });
       isQuestionOpen = true;
     }
-    if (challenge?.rule)
-      add({ step, type: 'act', lines: [`rule ${challenge.rule} off`], expect: [], isSetup: true });
-    if (challenge !== undefined) add({ step, type: 'challenge', challenge, expect });
+    if (challenge?.rule) {
+      const edit = challengeEdit({ steps }, step);
+      const line = ruleLine({ rule: challenge.rule, isOn: 'expression' in edit, ...edit });
+      add({ step, type: 'act', lines: [line], expect: [], isSetup: true });
+    }
+    if (challenge !== undefined)
+      add({ step, type: 'challenge', challenge, expect, ...challengeEdit({ steps }, step) });
     else if (isActive) add({ step, type: 'act', lines, expect });
     if (happened !== undefined) add({ step, type: 'happened', text: happened });
     if (challenge !== undefined) {
@@ -78,6 +84,19 @@ export function scriptOf({ steps }: Lesson): Script {
   answer(steps.length);
   add({ step: steps.length, type: 'end' });
   return script;
+}
+
+/** Returns the edit that earlier steps have made to the rule of the challenge in `step`, if any. */
+export function challengeEdit({ steps }: Pick<Lesson, 'steps'>, step: number): { expression?: string } {
+  const rule = steps[step - 1]?.challenge?.rule;
+  let expression: string | undefined;
+  for (const line of steps.slice(0, step - 1).flatMap((each) => each.do)) {
+    const parsed = parseConsoleLine(line);
+    const command = parsed.ok ? parsed.command : null;
+    if (command?.type === 'sandboxReset') expression = undefined;
+    if (command?.type === 'rule' && command.rule === rule) expression = command.expression;
+  }
+  return expression === undefined ? {} : { expression };
 }
 
 /** The number of stops in a script or in its beginning. A challenge is one stop, whether it is solved or not. */

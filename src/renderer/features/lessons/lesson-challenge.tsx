@@ -3,7 +3,7 @@ import { Lightbulb, Play, RotateCcw } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';
 import type { ChallengePrompt } from '../../../../engine/analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
-import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
+import { comparedStates, RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { useActions, useMode } from '../../store/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
 
@@ -11,7 +11,8 @@ import { Part } from './lesson-part.tsx';
 export function Challenge({ prompt, description }: { prompt: ChallengePrompt; description: ReactNode }) {
   const actions = useActions();
   const { time } = useMode();
-  const { goal, rule, hints, hintsLeft, moves, solvedBy } = prompt;
+  const { goal, rule, expression, hints, hintsLeft, moves, solvedBy } = prompt;
+  const { changed, restored } = comparedStates(expression);
   const newestHint = useRef<HTMLLIElement>(null);
   useEffect(() => {
     if (hints.length > 0) newestHint.current?.scrollIntoView({ block: 'nearest' });
@@ -29,7 +30,9 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
         {description}
         {rule === null ? null : (
           <Part label="Next">
-            <p>The same moves run again with the rule "{RULE_TEXTS[rule].label}" on.</p>
+            <p>
+              The same moves run again with the rule "{RULE_TEXTS[rule].label}" {restored}.
+            </p>
           </Part>
         )}
       </>
@@ -41,7 +44,14 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
         <p className="lesson-lead">{goal}</p>
         {rule === null ? null : (
           <p className="lesson-aside">
-            The rule "{RULE_TEXTS[rule].label}" ({RULE_TEXTS[rule].source}) is off.
+            The rule "{RULE_TEXTS[rule].label}" ({RULE_TEXTS[rule].source}) is {changed}
+            {expression === undefined ? (
+              '.'
+            ) : (
+              <>
+                : <code className="[font-variant-ligatures:none]">{expression}</code>
+              </>
+            )}
           </p>
         )}
         <fieldset className="flex flex-wrap gap-1.5" disabled={time === 'past'}>

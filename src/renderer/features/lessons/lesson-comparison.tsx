@@ -4,15 +4,20 @@ import type { ComparisonPrompt } from '../../../../engine/analysis/model/lesson-
 import type { HeldMessage } from '../../../../engine/protocol/control/stepping.ts';
 import { changeRow } from '../../../shared/lessons/change-row.ts';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
-import { RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
+import { comparedStates, RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { Part } from './lesson-part.tsx';
 
-export function Comparison({ prompt: { rule, solvedBy, moves, difference } }: { prompt: ComparisonPrompt }) {
+export function Comparison({
+  prompt: { rule, expression, solvedBy, moves, difference },
+}: {
+  prompt: ComparisonPrompt;
+}) {
   const { label, source } = RULE_TEXTS[rule];
-  const rerun = `${solvedBy === 'reader' ? 'Your' : "The solution's"} moves ran again with "${label}" (${source}) on.`;
+  const { changed, restored } = comparedStates(expression);
+  const rerun = `${solvedBy === 'reader' ? 'Your' : "The solution's"} moves ran again with "${label}" (${source}) ${restored}.`;
   if (difference === null) {
     return (
-      <Part label="With the rule on">
+      <Part label={`With the rule ${restored}`}>
         <p>{rerun} Every move had the same result.</p>
       </Part>
     );
@@ -22,7 +27,7 @@ export function Comparison({ prompt: { rule, solvedBy, moves, difference } }: { 
   const isDelivery = message != null && line === `deliver ${message.id}`;
   return (
     <>
-      <Part label="With the rule on">
+      <Part label={`With the rule ${restored}`}>
         <p className="lesson-lead">
           The rule made the difference at move {move} of {moves.length},{' '}
           {isDelivery ? `the delivery of ${messageTitle(message)}` : <code>{line}</code>}.
@@ -31,7 +36,7 @@ export function Comparison({ prompt: { rule, solvedBy, moves, difference } }: { 
         <p className="lesson-aside">{rerun} They stopped after this move.</p>
       </Part>
       {outcome?.off == null ? null : (
-        <Part label="With the rule off">
+        <Part label={`With the rule ${changed}`}>
           <p>{outcome.off.text}</p>
         </Part>
       )}
@@ -39,8 +44,8 @@ export function Comparison({ prompt: { rule, solvedBy, moves, difference } }: { 
         <thead>
           <tr>
             <th scope="col">After move {move}</th>
-            <th scope="col">Rule off</th>
-            <th scope="col">Rule on</th>
+            <th scope="col">Rule {changed}</th>
+            <th scope="col">Rule {restored}</th>
           </tr>
         </thead>
         <tbody>

@@ -1,5 +1,6 @@
 // The text of one stop: what happened, and then the prediction or the next action.
 import type { LessonPrompt, LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
+import { comparedStates } from '../../model/text/sandbox-rules.ts';
 import { useMode } from '../../store/panel-context.tsx';
 import { Challenge } from './lesson-challenge.tsx';
 import { Comparison } from './lesson-comparison.tsx';
@@ -126,5 +127,7 @@ function announcedBy(prompt: LessonPrompt): string | null {
   if (prompt.kind === 'next') return prompt.text;
   if (prompt.kind !== 'challenge') return null;
   if (prompt.solvedBy === null) return `Goal: ${prompt.goal}`;
-  return prompt.rule === null ? null : 'The same moves run again with the rule on.';
+  return prompt.rule === null
+    ? null
+    : `The same moves run again with the rule ${comparedStates(prompt.expression).restored}.`;
 }

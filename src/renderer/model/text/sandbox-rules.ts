@@ -88,3 +88,10 @@ export const RULE_TEXTS: Record<SandboxRule, RuleText> = {
 };
 
 export const SANDBOX_SIZES = [3, 4, 5, 6, 7] as const;
+
+/** Names the two states of a rule that a challenge compares. `expression` is the challenge's edit, if any. */
+export function comparedStates(expression: string | undefined): { changed: string; restored: string } {
+  return expression === undefined
+    ? { changed: 'off', restored: 'on' }
+    : { changed: 'edited', restored: 'as in the paper' };
+}

@@ -251,3 +251,17 @@ it('restarts a lesson on running nodes after healing them, and refuses Back', as
   await reaches(first);
   expect((await view()).nodes.map(({ process }) => process.state)).toEqual(['running', 'running', 'running']);
 });
+
+it('keeps an earlier edit in a challenge, and compares it with the rule of the paper', async () => {
+  const expression = 'candidateId >= votedFor';
+  const { stop, call, next, view } = await take(`
+  - do: rule one-vote = "${expression}"
+  - goal: Elect two leaders.
+    rule: one-vote
+    solution: [timeout n1, timeout n2, deliver n1 n3, deliver n2 n3, deliver n3 n1, deliver n3 n2]
+    expect: violates oneLeaderATerm`);
+  expect((await stop()).prompt).toMatchObject({ kind: 'challenge', expression });
+  expect((await view()).step.edits).toEqual({ 'one-vote': expression });
+  await call('solve');
+  expect((await next()).prompt).toMatchObject({ kind: 'comparison', expression, difference: { move: 4 } });
+});
