@@ -46,6 +46,7 @@ export type ScheduleFact = { nodeId: NodeId } & (
   /** A leader committed `entries`. `holders`: the other nodes that store the last of them. */
   | { kind: 'committed'; entries: readonly ScheduleEntry[]; holders: readonly NodeId[] }
   | { kind: 'crashed'; isPowerCut: boolean; lost: readonly ScheduleEntry[] }
+  | { kind: 'restarted' }
   | { kind: 'read'; value: number | null }
 );
 

@@ -30,8 +30,8 @@ const VIOLATIONS: Readonly<Record<SearchViolation, string>> = {
 
 const SYMPTOMS: Readonly<Record<StuckFinding['symptom'], string>> = {
   noLeader: 'Each of them times out repeatedly, and none wins an election.',
-  noReplication: 'They have a leader, but no new write reaches all of them.',
-  noCommit: 'They have a leader and all store a new write, but it is not committed.',
+  noReplication: 'They time out in turn. A leader appends a new write, but it does not reach all of them.',
+  noCommit: 'They time out in turn. A leader copies a new write to all of them, but it is not committed.',
 };
 
 export function describeSettings({ rules, edits, sizes, seed }: SearchRequest): string {
@@ -142,6 +142,8 @@ function clauseOf(run: Run): string {
     case 'crashed':
       if (event.lost.length > 0) return `loses ${entriesText(event.lost)} in a power cut`;
       return event.isPowerCut ? 'loses power' : 'crashes';
+    case 'restarted':
+      return 'restarts';
     case 'read':
       return `answers a read of x with ${event.value ?? 'no value'}`;
   }
