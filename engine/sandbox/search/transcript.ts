@@ -117,6 +117,7 @@ class RecordedWorld extends World {
       yield { kind: 'copied', nodeId, leaderId: move.from, entries: added, replaced: removed };
     else if (raft === null && before.raft !== null)
       yield { kind: 'crashed', nodeId, isPowerCut: move.kind === 'power-cut', lost: removed };
+    else if (raft !== null && before.raft === null) yield { kind: 'restarted', nodeId };
     if (servedReads > before.servedReads) yield { kind: 'read', nodeId, value: applied?.value ?? null };
   }
 
