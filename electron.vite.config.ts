@@ -133,6 +133,8 @@ const renderer: UserConfig['renderer'] = {
     minify: true,
     // The preloader would look for the chunks in a saved page.
     modulePreload: false,
+    // A saved page cannot load the separate style sheet of a deferred chunk.
+    cssCodeSplit: false,
     // A saved page inlines the style sheet, so the fonts must be inside it.
     assetsInlineLimit: (file) => file.endsWith('.woff2'),
     chunkSizeWarningLimit: 2000,

@@ -32,7 +32,6 @@ import { restoreSandbox, showSchedule, watchForNewMoves } from './show-schedule.
 import { useSearch } from './use-search.ts';
 import { VerdictCard } from './verdict-card.tsx';
 import { closeWhatIf } from './what-if-button.tsx';
-import '../../styles/what-if.css';
 
 export function WhatIfPanel() {
   const panel = usePanel();
