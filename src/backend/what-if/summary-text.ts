@@ -86,13 +86,10 @@ export function summarySteps(finding: UnsafeFinding | StuckFinding): SummaryStep
   const move = finding.lines.length;
   if (finding.verdict === 'unsafe')
     return steps.map((step) => (step === steps.at(-1) ? { ...step, move } : step));
-  const restarts = finding.majority
-    .filter((id) => events.findLast(({ nodeId }) => nodeId === id)?.kind === 'crashed')
-    .map((id) => `n${id} restarts. `);
   return [
     ...steps,
     {
-      text: `${restarts.join('')}Only ${namesOf(finding.majority)} are running. ${SYMPTOMS[finding.symptom]}`,
+      text: `Only ${namesOf(finding.majority)} are running. ${SYMPTOMS[finding.symptom]}`,
       move,
     },
   ];
