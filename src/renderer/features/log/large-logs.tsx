@@ -5,16 +5,14 @@ import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { useSize } from '../../components/use-size.ts';
 import { nodeName } from '../../model/text/appearance.ts';
 import { useMode, useView } from '../../store/panel-context.tsx';
-import { deferred } from '../workspace/deferred.tsx';
 import { EntryDetails } from './entry-details.tsx';
 import { type LargeRow, type LargeRows, largeRowsOf } from './large-log-rows.ts';
+import { LogsDialog } from './logs-dialog.tsx';
 import { logsOf, TERM_COLOURS } from './node-logs.ts';
 import type { Chosen } from './paint-log.ts';
 import { VoteColumn } from './vote-column.tsx';
 import './large-logs.css';
 import './given-logs.css';
-
-const LogsDialog = deferred('LogsDialog');
 
 /** Widths in pixels. Columns shrink to fit the logs, and then scroll. */
 const NAME_WIDTH = 48;

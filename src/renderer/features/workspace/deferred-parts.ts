@@ -12,7 +12,6 @@ import { LessonList } from '../lessons/lesson-list.tsx';
 import { LessonPanel } from '../lessons/lesson-panel.tsx';
 import { LessonReport } from '../lessons/lesson-report.tsx';
 import { LogPanel } from '../log/log-panel.tsx';
-import { LogsDialog } from '../log/logs-dialog.tsx';
 import { MembersPanel } from '../members/members-panel.tsx';
 import { CallTable } from '../messages/call-table.tsx';
 import { MessagesPanel } from '../messages/messages-panel.tsx';
@@ -39,7 +38,6 @@ export const PARTS = {
   LessonPanel,
   LessonReport,
   LogPanel,
-  LogsDialog,
   MembersPanel,
   MessagesPanel,
   RulesPopover,
