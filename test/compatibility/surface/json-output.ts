@@ -116,6 +116,9 @@ export async function jsonOutputEntries(
     add(line, await runCli(cli, line, '--json'));
     await run(line, file('lesson.yaml', LESSON));
   }
+  // Only the build has the search's worker.
+  if (pending.delete('what-if'))
+    await runServer('what-if', 'election-restriction', 'lastLogIndex >= myLastIndex');
   const port = await freeFirstPort();
   await runServer('cluster', '--ephemeral', '--nodes', '1', '--base-port', `${port}`);
   await runServer(
