@@ -95,10 +95,15 @@ export class SandboxRouter {
   async #openWithLogs(command: LogsCommand): Promise<ConsoleReply> {
     const plan = await requirePlan(command);
     const before = this.#hosts.current();
-    const { step = {}, lesson } = await before.call('cluster:view', undefined);
+    const { step, lesson } = await before.call('cluster:view', undefined);
     if (lesson?.ended === null) throw new Error('A lesson is running. End it first.');
     const nodes = command.logs.length;
-    const lines = [...ruleChanges(DEFAULT_RULES, step).map(ruleLine), logsLine(command)];
+    const rules = ruleChanges(DEFAULT_RULES, step ?? {}).map(ruleLine);
+    if ((step?.moves?.history?.total ?? 0) > rules.length && !command.mayDiscard)
+      throw new Error(
+        `This sandbox needs ${this.#openedNodes} logs, not ${nodes}. To replace it and discard your moves, add --discard.`,
+      );
+    const lines = [...rules, logsLine(command)];
     const link = encodeSandbox({ kind: 'paper', nodes, moves: lines.map((line) => ({ line, ok: true })) });
     await this.#open(nodes, 'paper', { link });
     if (this.#hosts.current() === before) throw new Error('Building the logs was canceled.');

@@ -83,6 +83,7 @@ export const commandSchema: z.ZodType<ConsoleCommand> = z.discriminatedUnion('ty
       .min(SANDBOX_NODES.min)
       .max(SANDBOX_NODES.max),
     lastTerm: positive.max(LAST_TERM_MAX).nullable(),
+    mayDiscard: z.boolean().exactOptional(),
   }),
   of(['retry'], { target: target.nullable() }),
   of(['play'], { moves: positive.max(MOVES_MAX) }),

@@ -23,6 +23,8 @@ export interface LogsCommand {
   logs: readonly (readonly number[])[];
   /** The last term that may have a leader. Null: the earliest in which the logs are possible. */
   lastTerm: number | null;
+  /** A sandbox of another size may replace the current one and its moves. */
+  mayDiscard?: boolean;
 }
 
 /** A command of step mode or the sandbox. */

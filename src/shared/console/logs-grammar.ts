@@ -9,7 +9,8 @@ export const TERM_MAX = 20;
 export const LAST_TERM_MAX = 30;
 
 export function parseLogs(help: CommandHelp, words: readonly Word[]): LogsCommand {
-  const [body = '', option, repeated] = words
+  const others = words.filter(({ text }) => text.toLowerCase() !== '--discard');
+  const [body = '', option, repeated] = others
     .map(({ text }) => text)
     .join(' ')
     .split(/--last-term=?/i);
@@ -38,6 +39,7 @@ export function parseLogs(help: CommandHelp, words: readonly Word[]): LogsComman
     type: 'logs',
     logs,
     lastTerm: option === undefined ? null : termOf(option.trim(), 'after --last-term', LAST_TERM_MAX),
+    ...(others.length < words.length && { mayDiscard: true }),
   };
 }
 

@@ -120,7 +120,12 @@ export const STEP_COMMANDS: readonly CommandHelp[] = [
     aliases: [],
     group: 'steps',
     arguments: [
-      { name: 'terms', kind: 'text', repeated: true, syntax: '<terms> | <terms> | … [--last-term <n>]' },
+      {
+        name: 'terms',
+        kind: 'text',
+        repeated: true,
+        syntax: '<terms> | <terms> | … [--last-term <n>] [--discard]',
+      },
     ],
     summary:
       'Start a sandbox again from the given logs: the terms of the entries of each node, or - for none.',

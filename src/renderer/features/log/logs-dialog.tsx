@@ -36,7 +36,7 @@ export function LogsDialog({ rows, onClose }: { rows: readonly LargeRow[]; onClo
     if (logs.some((log) => log.includes('|')))
       return setFailure({ line, text: 'Enter one log in each field, without "|".' });
     setBuilding(true);
-    const { ok, lines } = await execute(line);
+    const { ok, lines } = await execute(logs.length === rows.length ? line : `${line} --discard`);
     setBuilding(false);
     if (ok) onClose();
     else setFailure({ line, text: lines.map(({ text }) => text.split(' Usage:')[0]).join(' ') });

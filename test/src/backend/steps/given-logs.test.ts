@@ -84,6 +84,10 @@ test('the logs of Figure 7 replace a smaller sandbox and keep its rules', async 
   const view = () => host.call('cluster:view', undefined);
   expect(await logsOf({ view })).toBe(FIGURE_7);
   expect((await view()).step).toMatchObject({ rules: { 'one-vote': false }, violations: [] });
+  expect(await host.call('console:execute', { line: 'logs 1 | 1 | 1' })).toMatchObject({ ok: false });
+  expect(await logsOf({ view })).toBe(FIGURE_7);
+  await host.call('console:execute', { line: 'logs 1 | 1 | 1 --discard' });
+  expect(await logsOf({ view })).toBe('1 | 1 | 1');
 });
 
 test.each(['on', 'off', '= "lastLogIndex >= myLastIndex"'])(
