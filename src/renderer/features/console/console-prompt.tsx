@@ -118,7 +118,6 @@ function tooLongWords(length: number, isPage: boolean): string {
 }
 
 function onKey(event: React.KeyboardEvent<HTMLInputElement>, prompt: Prompt): void {
-  if (event.nativeEvent.isComposing) return;
   if (event.key === 'Enter') prompt.submit();
   else if (event.key === 'ArrowUp') prompt.recall('older');
   else if (event.key === 'ArrowDown') prompt.recall('newer');

@@ -1,6 +1,7 @@
 // The links between an election and an apply, up to the one that broke. A click on a link shows its evidence.
 import { Check, CircleHelp, Minus, X } from 'lucide-react';
 import type { DiagnosisView, FindingView, LinkView } from '../../../../engine/analysis/model/finding-view.ts';
+import { scrollInPage } from '../../components/host-page.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { showFinding } from '../../store/show-finding.ts';
 import { WitnessList } from './witness-list.tsx';
@@ -36,15 +37,11 @@ export function LinkChain({ diagnosis: { links, undecided }, selected }: LinkCha
   );
 }
 
-function reveal(row: HTMLElement | null): void {
-  row?.scrollIntoView({ block: 'nearest' });
-}
-
 function Row({ link, isSelected }: { link: LinkView; isSelected: boolean }) {
   const panel = usePanel();
   const { Icon, label, color } = STATUSES[link.status];
   return (
-    <li ref={isSelected ? reveal : undefined}>
+    <li ref={isSelected ? scrollInPage : undefined}>
       <button
         type="button"
         className="chain-link"

@@ -3,6 +3,7 @@ import { Lightbulb, Play, RotateCcw } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';
 import type { ChallengePrompt } from '../../../../engine/analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
+import { scrollInPage } from '../../components/host-page.ts';
 import { comparedStates, RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { useActions, useMode } from '../../store/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
@@ -15,7 +16,7 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
   const { changed, restored } = comparedStates(expression);
   const newestHint = useRef<HTMLLIElement>(null);
   useEffect(() => {
-    if (hints.length > 0) newestHint.current?.scrollIntoView({ block: 'nearest' });
+    if (hints.length > 0) scrollInPage(newestHint.current);
   }, [hints.length]);
   if (solvedBy !== null) {
     return (

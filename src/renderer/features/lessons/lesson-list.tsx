@@ -4,6 +4,7 @@ import { Dialog } from 'radix-ui';
 import { useEffect, useRef, useState } from 'react';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
+import { focusInPage, scrollInPage } from '../../components/host-page.ts';
 import { Modal } from '../../components/modal.tsx';
 import { pickFile } from '../../store/files.ts';
 import { useActions, useCluster, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
@@ -44,7 +45,10 @@ function Lessons({ close }: { close: () => void }) {
   // While a temporary cluster is shown, the size of the user's cluster is unknown.
   const ownNodes = useCluster(({ info, view }) => (info?.isStandIn ? undefined : view?.nodes.length));
   useEffect(() => {
-    if (lessons.length > 0) list.current?.querySelector<HTMLElement>('[data-next="true"]')?.focus();
+    if (lessons.length === 0) return;
+    const next = list.current?.querySelector<HTMLElement>('[data-next="true"]');
+    focusInPage(next);
+    scrollInPage(next);
   }, [lessons]);
   const start = async (which: Parameters<typeof actions.startLesson>[0], isSandbox = false) => {
     const slower = pace === '' || isSandbox ? {} : { pace: Number(pace) };

@@ -3,6 +3,7 @@ import { ArrowLeft, ArrowRight, LoaderCircle, SkipForward, Undo2 } from 'lucide-
 import { type ComponentProps, Fragment, type RefObject, useEffect, useRef } from 'react';
 import type { LessonStop, LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
+import { focusInPage } from '../../components/host-page.ts';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { SimulatedNote } from '../../components/simulated-note.tsx';
 import { OPENING_LESSON } from '../../components/use-open-lesson.ts';
@@ -99,7 +100,7 @@ function useFocusOnStop(stopKey: string): RefObject<HTMLElement | null> {
       if (focused !== document.body && focused !== step && !focused?.matches(':disabled')) return;
       // An option never gets the focus, so that a second Enter does not answer an unread question.
       const forward = column.current?.querySelector<HTMLElement>('[data-forward]:enabled');
-      (forward ?? step).focus({ preventScroll: true });
+      focusInPage(forward ?? step);
     });
     return () => clearTimeout(timer);
   }, [stopKey, hasOverlay]);

@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { Call } from '../../../../engine/analysis/model/call.ts';
 import { Button } from '../../components/button.tsx';
 import { Fields, ReceiverState, Reply, routeOf } from '../../components/call-parts.tsx';
+import { scrollInPage } from '../../components/host-page.ts';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { nodeName } from '../../model/text/appearance.ts';
 import { clockTime, count } from '../../model/text/format.ts';
@@ -45,7 +46,7 @@ export function CallTable() {
   // biome-ignore lint/correctness/useExhaustiveDependencies: the current row is found in the rendered table.
   useLayoutEffect(() => {
     const block = picked?.key === currentKey ? 'nearest' : 'center';
-    scroller.current?.querySelector('[aria-current="true"]')?.scrollIntoView?.({ block });
+    scrollInPage(scroller.current?.querySelector('[aria-current="true"]'), block);
   }, [currentKey, filter]);
   const more = (side: 'before' | 'after', label: string) => (
     <Button

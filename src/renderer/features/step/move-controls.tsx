@@ -4,6 +4,7 @@ import { useEffect } from 'react';
 import type { MovesView } from '../../../../engine/protocol/control/stepping.ts';
 import type { ConsoleCommand } from '../../../shared/console/command.ts';
 import { Button } from '../../components/button.tsx';
+import { isShortcut } from '../../components/keyboard.ts';
 import { count } from '../../model/text/format.ts';
 import { SPEED_MAX, SPEED_MIN, setMotionSpeed, useMotionSpeed } from '../../store/motion-store.ts';
 import { useActions, useMode, usePanel, useView } from '../../store/panel-context.tsx';
@@ -121,7 +122,7 @@ function useUndoKeys(canUndo: boolean, canRedo: boolean): void {
   const actions = useActions();
   useEffect(() => {
     const onKey = (event: KeyboardEvent): void => {
-      if (!(event.ctrlKey || event.metaKey) || event.altKey || event.key.toLowerCase() !== 'z') return;
+      if (!isShortcut(event, 'z')) return;
       if (keepsUndo(event.target)) return;
       event.preventDefault();
       pause();

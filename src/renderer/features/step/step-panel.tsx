@@ -3,6 +3,7 @@ import { CopyPlus } from 'lucide-react';
 import { type RefObject, useLayoutEffect, useRef } from 'react';
 import type { HeldMessage, NextMessage, StepView } from '../../../../engine/protocol/control/stepping.ts';
 import { ActionButton } from '../../components/action-button.tsx';
+import { focusInPage } from '../../components/host-page.ts';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { count } from '../../model/text/format.ts';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
@@ -167,7 +168,7 @@ function useFocusAfterRemoval(list: RefObject<HTMLElement | null>, held: StepVie
     focused.current = null;
     if (document.activeElement !== document.body) return;
     const next = held.length === 0 ? list.current : list.current?.querySelector('button');
-    next?.focus({ preventScroll: true });
+    focusInPage(next);
   }, [list, held]);
   return () => {
     focused.current = document.activeElement;

@@ -1,6 +1,8 @@
 export const TIMELINE_ID = 'timeline';
 
+import { focusInPage } from '../../components/host-page.ts';
+
 /** Its keys work while it has the focus: Space holds what plays, the arrows step. */
 export function focusTimeline(): void {
-  document.getElementById(TIMELINE_ID)?.focus({ preventScroll: true });
+  focusInPage(document.getElementById(TIMELINE_ID));
 }

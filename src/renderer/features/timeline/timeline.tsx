@@ -1,5 +1,6 @@
 // The timeline: the roles and terms of all nodes, and the cursor that all views follow. While live, it is one compact row.
 import type { KeyboardEvent } from 'react';
+import { shortcutKey } from '../../components/keyboard.ts';
 import { usePast } from '../../components/use-past.ts';
 import { usePanel, useTape } from '../../store/panel-context.tsx';
 import { RecordingsMenu } from '../recordings/recordings-menu.tsx';
@@ -18,7 +19,8 @@ export function Timeline({ aside }: { aside?: React.ReactNode }) {
     const isWriting = event.target instanceof HTMLInputElement;
     if (isWriting || event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
     const isSlider = event.target instanceof Element && event.target.getAttribute('role') === 'slider';
-    if (onTimelineKey(event, { tape, isSlider, fits: marks.fits })) event.preventDefault();
+    const pressed = { key: shortcutKey(event), shiftKey: event.shiftKey };
+    if (onTimelineKey(pressed, { tape, isSlider, fits: marks.fits })) event.preventDefault();
   };
   return (
     <section className="timeline" aria-label="Timeline" onKeyDown={onKeyDown}>

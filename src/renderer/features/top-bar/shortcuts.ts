@@ -1,6 +1,7 @@
 // The window's keyboard. Whatever is typed belongs to the console, wherever the focus is, unless a field or a menu
 // takes it: so no single key ever does anything to the cluster.
 import { useEffect } from 'react';
+import { isShortcut, stopCompositionKey } from '../../components/keyboard.ts';
 import { closeInspector } from '../../store/interface-store.ts';
 import { type Panel, usePanel } from '../../store/panel-context.tsx';
 import { CONSOLE_INPUT_ID, focusConsole } from '../console/focus-console.ts';
@@ -30,12 +31,12 @@ export function useShortcuts(): void {
   useEffect(() => {
     let letterAt = Number.NEGATIVE_INFINITY;
     const onKey = (event: KeyboardEvent) => {
-      if (event.defaultPrevented || event.isComposing) return;
+      if (event.defaultPrevented) return;
       // The space of `help kill n1` would close a dialog, and the rest of the line be carried out.
       const isInLine = event.key === ' ' && event.timeStamp - letterAt < LINE_PAUSE_MS_MAX;
       if (isInLine && isButtonOfDialog(event.target)) event.preventDefault();
       else if (event.key !== ' ' && event.key.length === 1) letterAt = event.timeStamp;
-      if ((event.ctrlKey || event.metaKey) && !event.altKey && event.key.toLowerCase() === 'k') {
+      if (isShortcut(event, 'k')) {
         event.preventDefault();
         const { overlay } = panel.ui.getState();
         panel.ui.setState({ overlay: overlay === 'palette' ? null : 'palette' });
@@ -47,7 +48,7 @@ export function useShortcuts(): void {
     };
     /** Before anything else, so that a tooltip under the pointer does not take the key for itself. */
     const onEscape = (event: KeyboardEvent) => {
-      if (event.key !== 'Escape' || event.isComposing || isOpen() || takesEscape(event.target)) return;
+      if (event.key !== 'Escape' || isOpen() || takesEscape(event.target)) return;
       const { at, range } = panel.tape.store.getState();
       const { why, selectedNode, detailsId } = panel.ui.getState();
       if (detailsId !== null) closeInspector(panel.ui);
@@ -55,9 +56,11 @@ export function useShortcuts(): void {
       else if (why !== null || selectedNode !== null) closeInspector(panel.ui);
       else panel.ui.setState({ isPresenting: false });
     };
+    window.addEventListener('keydown', stopCompositionKey, { capture: true });
     window.addEventListener('keydown', onEscape, { capture: true });
     document.addEventListener('keydown', onKey);
     return () => {
+      window.removeEventListener('keydown', stopCompositionKey, { capture: true });
       window.removeEventListener('keydown', onEscape, { capture: true });
       document.removeEventListener('keydown', onKey);
     };
@@ -77,8 +80,8 @@ function onButton({ tape }: Panel, event: KeyboardEvent, button: HTMLButtonEleme
 
 /** The key stands for a character, or begins one: an accent that waits for its letter, an input method, a paste. */
 function isWriting(event: KeyboardEvent): boolean {
-  if (event.getModifierState('AltGraph')) return event.key.length === 1;
-  if (event.ctrlKey || event.metaKey) return event.key.toLowerCase() === 'v' && !event.altKey;
+  if (event.getModifierState('AltGraph')) return event.key.length === 1 || event.key === 'Dead';
+  if (event.ctrlKey || event.metaKey) return isShortcut(event, 'v');
   if (event.altKey) return false;
   // The space bar presses the button and scrolls the list that have the focus.
   if (event.key === ' ') return event.target === document.body;

@@ -1,5 +1,7 @@
 // The top bar's button for the What if panel.
+
 import { Button } from '../../components/button.tsx';
+import { focusInPage } from '../../components/host-page.ts';
 import { useMode, usePanel, useView } from '../../store/panel-context.tsx';
 import { openWhatIf, useWhatIf } from '../../store/what-if-store.ts';
 
@@ -7,7 +9,7 @@ const BUTTON_ID = 'what-if-button';
 
 export function closeWhatIf(): void {
   useWhatIf.setState({ isOpen: false });
-  document.getElementById(BUTTON_ID)?.focus({ preventScroll: true });
+  focusInPage(document.getElementById(BUTTON_ID));
 }
 
 export function useCanOpenWhatIf(): boolean {

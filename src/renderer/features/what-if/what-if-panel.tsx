@@ -12,6 +12,7 @@ import { findRuleError } from '../../../../engine/sandbox/rule-language/compile-
 import type { WhatIfProgress } from '../../../shared/what-if/report.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { Button, dropSecondClick, IconButton } from '../../components/button.tsx';
+import { focusInPage, scrollInPage } from '../../components/host-page.ts';
 import { MenuButton } from '../../components/menu.tsx';
 import {
   changedRules,
@@ -132,9 +133,12 @@ function useMountAction(): RefObject<HTMLElement | null> {
     const { onMount } = useWhatIf.getState();
     if (onMount === null) return;
     useWhatIf.setState({ onMount: null });
-    if (onMount === 'focus') return element.current?.focus();
+    if (onMount === 'focus') {
+      focusInPage(element.current);
+      return scrollInPage(element.current);
+    }
     const verdict = element.current?.querySelector<HTMLElement>('[data-verdict]');
-    (verdict ?? element.current)?.focus({ preventScroll: true });
+    focusInPage(verdict ?? element.current);
     // In a low window, the verdict starts in the middle of the panel.
     if (verdict) element.current?.scrollTo({ top: verdict.offsetTop - element.current.clientHeight / 2 });
     watchForNewMoves(panel);

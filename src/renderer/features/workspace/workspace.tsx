@@ -1,6 +1,7 @@
 // The layout of the window: top bar, stage, log strip, drawer, right column and timeline.
 import { useLayoutEffect, useRef } from 'react';
 import { Group, Panel, Separator } from 'react-resizable-panels';
+import { focusInPage } from '../../components/host-page.ts';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
 import { useInterface, useIsSimulated, useMode, useTape } from '../../store/panel-context.tsx';
@@ -82,7 +83,7 @@ function useReplayFocus(isPast: boolean): void {
     wasPast.current = isPast;
     if (document.activeElement !== document.body) return;
     if (isPast) focusTimeline();
-    else document.querySelector<HTMLElement>('.experiment.result')?.focus({ preventScroll: true });
+    else focusInPage(document.querySelector<HTMLElement>('.experiment.result'));
   }, [isPast]);
 }
 
