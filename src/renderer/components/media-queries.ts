@@ -12,3 +12,4 @@ function createMediaHook(query: string): () => boolean {
 
 export const useReducedMotion = createMediaHook('(prefers-reduced-motion: reduce)');
 export const usePrefersLight = createMediaHook('(prefers-color-scheme: light)');
+export const useForcedColors = createMediaHook('(forced-colors: active)');

@@ -1,6 +1,7 @@
 // A modal dialog with a backdrop. It is open while it is mounted.
 import { Dialog } from 'radix-ui';
 import { useState } from 'react';
+import { focusInPage, mayTakeFocus } from './host-page.ts';
 
 export function Modal({
   onClose,
@@ -8,17 +9,19 @@ export function Modal({
   ...content
 }: Dialog.DialogContentProps & { onClose: () => void }) {
   const [opener] = useState(() => document.activeElement);
+  // A link can open a dialog while the user works in the host page. A focus trap would interrupt that work.
+  const [takesFocus] = useState(mayTakeFocus);
   // The dialog's action may already have moved the focus elsewhere.
   const restoreFocus = (): void => {
-    if (document.activeElement === document.body && opener instanceof HTMLElement)
-      opener.focus({ preventScroll: true });
+    if (document.activeElement === document.body && opener instanceof HTMLElement) focusInPage(opener);
   };
   return (
-    <Dialog.Root open onOpenChange={() => onClose()}>
+    <Dialog.Root open modal={takesFocus} onOpenChange={() => onClose()}>
       <Dialog.Portal>
-        <Dialog.Overlay className="backdrop" />
+        {takesFocus ? <Dialog.Overlay className="backdrop" /> : <div className="backdrop" />}
         <Dialog.Content
           className={`dialog floating ${className}`}
+          onOpenAutoFocus={(event) => takesFocus || event.preventDefault()}
           onCloseAutoFocus={restoreFocus}
           {...content}
         />

@@ -6,6 +6,7 @@ import type { RefObject } from 'react';
 import { saveFile } from '../store/files.ts';
 import { useActions } from '../store/panel-context.tsx';
 import { IconButton } from './button.tsx';
+import { resolvedColour } from './use-canvas.ts';
 
 export interface SaveImageButtonProps {
   /** The element to save. Descendants with a `data-no-image` attribute are left out. */
@@ -22,7 +23,7 @@ export function SaveImageButton({ target, subject }: SaveImageButtonProps) {
       pixelRatio: 2,
       // Unlike the default list, this one has the custom properties, from which SVG shapes take their colors.
       includeStyleProperties: [...document.documentElement.computedStyleMap().keys()],
-      backgroundColor: getComputedStyle(document.documentElement).getPropertyValue('--surface'),
+      backgroundColor: resolvedColour('--surface'),
       filter: (node) => !(node instanceof HTMLElement && node.hasAttribute('data-no-image')),
     });
     if (image === null) throw new Error('The browser returned no image.');

@@ -1,6 +1,7 @@
 // A canvas that is painted anew with each render, in CSS pixels and in the colours of the theme.
 import { useEffect, useMemo, useRef } from 'react';
 import type { Size } from '../model/cluster/topology-layout.ts';
+import { useForcedColors } from './media-queries.ts';
 import { useTheme } from './theme.ts';
 
 /** The font of all texts on canvases. */
@@ -12,6 +13,7 @@ type Paint = (brush: CanvasRenderingContext2D, colour: (token: string) => string
 export function useCanvas({ width, height }: Size, paint: Paint) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const theme = useTheme();
+  const isForced = useForcedColors();
   // biome-ignore lint/correctness/useExhaustiveDependencies: the colours are the theme's.
   const colour = useMemo(() => {
     const known = new Map<string, string>();
@@ -20,7 +22,7 @@ export function useCanvas({ width, height }: Size, paint: Paint) {
       known.set(token, value);
       return value;
     };
-  }, [theme]);
+  }, [theme, isForced]);
   useEffect(() => {
     const element = canvas.current;
     if (element === null || width <= 0 || height <= 0) return;
@@ -37,9 +39,11 @@ export function useCanvas({ width, height }: Size, paint: Paint) {
   return canvas;
 }
 
-/** A token may stand for another one. */
+/** Returns a token's color. System colors are resolved, because they differ on a canvas and in a saved image. */
 export function resolvedColour(token: string): string {
-  const value = getComputedStyle(document.documentElement).getPropertyValue(token).trim();
-  const other = /^var\((--[\w-]+)\)$/.exec(value)?.[1];
-  return other === undefined ? value : resolvedColour(other);
+  const probe = document.head.appendChild(document.createElement('span'));
+  probe.style.color = `var(${token})`;
+  const { color } = getComputedStyle(probe);
+  probe.remove();
+  return color;
 }

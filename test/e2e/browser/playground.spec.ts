@@ -61,6 +61,13 @@ test('one file runs a failover and Figure 8, and its links restore a sandbox', a
   await expect(panel.node(5)).toHaveAttribute('data-role', 'leader');
   await expect(panel.node(5)).toHaveAttribute('data-term', '5');
 
+  await test.step('a contrast theme sets the background and keeps the colors of roles', async () => {
+    await page.emulateMedia({ forcedColors: 'active', colorScheme: 'dark' });
+    await expect(page.locator('body')).toHaveCSS('background-color', 'rgb(0, 0, 0)');
+    await expect(panel.node(5)).toHaveCSS('forced-color-adjust', 'none');
+    await page.emulateMedia({ forcedColors: null, colorScheme: null });
+  });
+
   const server = createServer(({ url }, response) => {
     if (url === '/course/raft/') response.setHeader('Content-Type', 'text/html').end(html);
     else response.writeHead(404).end();

@@ -238,3 +238,26 @@ test('the space of a typed line presses no button of a dialog; a space by itself
   fireEvent.keyDown(button, { key: 'p' });
   expect(fireEvent.keyDown(button, { key: ' ' })).toBe(false);
 });
+
+test('a shortcut follows a Latin letter, and the position of any other letter', async () => {
+  const { ui } = await openPanel(<Keyboard />);
+  const opensPalette = (init: KeyboardEventInit) => {
+    act(() => ui.setState({ overlay: null }));
+    fireEvent.keyDown(document.body, { ctrlKey: true, ...init });
+    return ui.getState().overlay === 'palette';
+  };
+  expect(opensPalette({ key: 'л', code: 'KeyK' })).toBe(true);
+  expect(opensPalette({ key: 'K', code: 'KeyV' })).toBe(true);
+  expect(opensPalette({ key: 't', code: 'KeyK' })).toBe(false);
+  expect(opensPalette({ key: 'л', code: 'KeyK', altKey: true })).toBe(false);
+});
+
+test('the Escape that ends a composition does not close a dialog', async () => {
+  const { ui } = await openPanel(<Keyboard />);
+  act(() => ui.setState({ overlay: 'shortcuts' }));
+  fireEvent.keyDown(document.body, { key: 'Escape', isComposing: true });
+  fireEvent.keyDown(document.body, { key: 'Escape', keyCode: 229 });
+  expect(ui.getState().overlay).toBe('shortcuts');
+  fireEvent.keyDown(document.body, { key: 'Escape' });
+  expect(ui.getState().overlay).toBeNull();
+});
