@@ -1,7 +1,7 @@
 import { Tooltip } from 'radix-ui';
 import { useEffect } from 'react';
 import { Toaster } from 'sonner';
-import { DrawingGuard } from './components/drawing-guard.tsx';
+import { DialogGuard, DrawingGuard } from './components/drawing-guard.tsx';
 import { useTheme } from './components/theme.ts';
 import { PermissionDialog } from './features/attach/permission-dialog.tsx';
 import { DropArea } from './features/recordings/drop-area.tsx';
@@ -56,24 +56,28 @@ export function App() {
   return (
     <Tooltip.Provider delayDuration={350} skipDelayDuration={150}>
       <DrawingGuard>{isOpening ? <Opening /> : ready ? <Workspace /> : <Connecting />}</DrawingGuard>
-      <DropArea />
-      <InputDialog />
-      <WarningDialog />
-      <ShortcutsDialog />
-      <CompareDialog />
-      <CommandPalette />
-      <LessonList />
-      <AttachDialog />
-      <PermissionDialog />
-      <Toaster
-        theme={theme}
-        position="bottom-right"
-        offset={{ bottom: 124, right: 16 }}
-        visibleToasts={4}
-        // Below menus, which open in the same corner, and above the backdrop of a dialog.
-        style={{ zIndex: 45 }}
-        toastOptions={{ unstyled: true, classNames: { toast: 'toast' }, duration: 7000 }}
-      />
+      <div translate="no">
+        <DropArea />
+        <InputDialog />
+        <WarningDialog />
+        <DialogGuard>
+          <ShortcutsDialog />
+          <CompareDialog />
+          <CommandPalette />
+          <LessonList />
+          <AttachDialog />
+        </DialogGuard>
+        <PermissionDialog />
+        <Toaster
+          theme={theme}
+          position="bottom-right"
+          offset={{ bottom: 124, right: 16 }}
+          visibleToasts={4}
+          // Below menus, which open in the same corner, and above the backdrop of a dialog.
+          style={{ zIndex: 45 }}
+          toastOptions={{ unstyled: true, classNames: { toast: 'toast' }, duration: 7000 }}
+        />
+      </div>
     </Tooltip.Provider>
   );
 }

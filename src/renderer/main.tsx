@@ -5,6 +5,7 @@ import { createRoot } from 'react-dom/client';
 import { toast } from 'sonner';
 import type { Bridge } from '../shared/contract.ts';
 import { App } from './app.tsx';
+import { excludePortalsFromTranslation } from './components/prose.tsx';
 import { openLink } from './features/links/open-link.ts';
 import { playPageTape } from './features/recordings/play-page-tape.ts';
 import { setClockOrigin } from './model/text/format.ts';
@@ -29,6 +30,16 @@ if (root === null) {
   throw new Error('the page has no #root');
 }
 
+if (
+  document.querySelector('style')?.sheet === null &&
+  document.querySelector('link[rel="stylesheet"]') === null
+) {
+  root.textContent =
+    "This site's Content Security Policy blocks the page's styles. Save the file and open it in a browser.";
+  throw new Error('the inline style sheet is blocked');
+}
+
+excludePortalsFromTranslation();
 const reactRoot = createRoot(root);
 const pageTape = findPageTape();
 const host = pageTape?.bridge ?? resolveBridge();

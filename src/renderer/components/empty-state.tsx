@@ -8,7 +8,10 @@ export function EmptyState(props: {
   action?: ReactNode;
 }) {
   return (
-    <div className="flex h-full min-h-24 flex-col items-center justify-center-safe gap-1 px-4 py-2 text-center">
+    <div
+      translate="no"
+      className="flex h-full min-h-24 flex-col items-center justify-center-safe gap-1 px-4 py-2 text-center"
+    >
       <div className="mb-1 text-faint [@media(max-height:760px)]:hidden">{props.icon}</div>
       <p className="text-title font-medium">{props.title}</p>
       {props.children === undefined ? null : <p className="max-w-96 text-dim">{props.children}</p>}

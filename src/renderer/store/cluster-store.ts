@@ -23,7 +23,7 @@ export type Connection =
   | { state: 'connecting' }
   | { state: 'live' }
   /** No answer, and the picture, if there is one, grows old. `since`: milliseconds since the epoch. */
-  | { state: 'lost'; since: number; message: string };
+  | { state: 'lost'; since: number; message: string; isTimeout: boolean };
 
 export interface ClusterState {
   connection: Connection;
@@ -63,6 +63,8 @@ export const ANSWER_WITHIN_MS = 3000;
 export const RETRY_MS = 1000;
 /** A batch may have been under way so long. */
 const CLOCKS_APART_MS = 2000;
+
+class ResponseTimeout extends Error {}
 
 export class ClusterFeed {
   readonly store: StoreApi<ClusterState> = createStore<ClusterState>(() => ({
@@ -349,7 +351,7 @@ export class ClusterFeed {
       this.#keep(view, wasLost);
       if (hasMissed) for (const listener of this.#missedListeners) listener();
     } catch (error) {
-      if (!this.#disposed) this.#lose(error instanceof Error ? error.message : String(error));
+      if (!this.#disposed) this.#lose(error);
     } finally {
       this.#loading = false;
     }
@@ -362,16 +364,19 @@ export class ClusterFeed {
       this.#bridge.call('app:info', undefined),
     ]);
     return new Promise((resolve, reject) => {
-      const late = () => reject(new Error('The backend did not respond within 3 seconds.'));
+      const late = () => reject(new ResponseTimeout('The backend did not respond within 3 seconds.'));
       const cancel = this.#host.setTimer(late, ANSWER_WITHIN_MS);
       answer.then(resolve, reject).finally(cancel);
     });
   }
 
-  #lose(message: string): void {
+  #lose(error: unknown): void {
+    const message = error instanceof Error ? error.message : String(error);
     const { connection } = this.store.getState();
     const since = connection.state === 'lost' ? connection.since : this.#heardAt;
-    this.store.setState({ connection: { state: 'lost', since, message } });
+    this.store.setState({
+      connection: { state: 'lost', since, message, isTimeout: error instanceof ResponseTimeout },
+    });
   }
 
   /** Dead nodes say nothing, so silence alone proves nothing: ask. */

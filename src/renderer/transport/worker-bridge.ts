@@ -4,22 +4,23 @@ import type { FromWorker, PlaygroundData, SearchControl, ToWorker } from '../../
 import { createPushListeners } from './push-listeners.ts';
 
 const NO_WORKER =
-  'The simulated cluster could not start. Open this page in a current browser that allows Web Workers.';
+  "The browser did not start a Web Worker. The site's Content Security Policy may block it. Save the file and open it in a current browser.";
 
 export function createWorkerBridge({ worker: script, lessons }: PlaygroundData): Bridge {
   const pending = new Map<number, { resolve: (result: never) => void; reject: (error: Error) => void }>();
   const listeners = createPushListeners();
   let nextId = 1;
-  let state: 'starting' | 'running' | 'failed' = 'starting';
+  let isRunning = false;
+  let failure: Error | null = null;
   // A page from file:// or in a sandboxed frame can start a classic worker from a Blob, but not a module worker.
   const url = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
-  const worker = new Worker(url);
-  const send = (message: ToWorker): void => worker.postMessage(message);
+  const worker = startWorker(url, receive, fail);
+  const send = (message: ToWorker): void => worker?.postMessage(message);
   const controlSearch = createSearchControl(url, send);
   const setLag = pauseWhileHidden((isPaused) => send({ isPaused }));
 
-  worker.onmessage = ({ data }: MessageEvent<FromWorker>) => {
-    state = 'running';
+  function receive({ data }: MessageEvent<FromWorker>): void {
+    isRunning = true;
     if ('lagMs' in data) setLag(data.lagMs);
     else if ('search' in data) controlSearch(data);
     else if ('push' in data) {
@@ -30,26 +31,44 @@ export function createWorkerBridge({ worker: script, lessons }: PlaygroundData):
       if (data.ok) call?.resolve(data.result as never);
       else call?.reject(new Error(data.message));
     }
-  };
-  worker.onerror = () => {
+  }
+  function fail(reason: string): void {
     // A running worker survives an uncaught error, and the browser logs it.
-    if (state === 'running') return;
-    state = 'failed';
-    for (const call of pending.values()) call.reject(new Error(NO_WORKER));
+    if (isRunning) return;
+    failure = new Error(reason);
+    for (const call of pending.values()) call.reject(failure);
     pending.clear();
-  };
+  }
   send({ lessons });
 
   return {
     call: (channel, argument) =>
       new Promise((resolve, reject) => {
-        if (state === 'failed') throw new Error(NO_WORKER);
+        if (failure !== null) throw failure;
         const id = nextId++;
         send({ id, channel, argument });
         pending.set(id, { resolve, reject });
       }),
     on: listeners.on,
   };
+}
+
+/** Depending on the browser and the policy, a blocked worker throws or emits an error without a message. */
+function startWorker(
+  url: string,
+  onMessage: (event: MessageEvent) => void,
+  onError: (reason: string) => void,
+): Worker | null {
+  try {
+    const worker = new Worker(url);
+    worker.onmessage = onMessage;
+    worker.onerror = ({ message }) =>
+      onError(message ? `${message}. Reload the page in a current browser.` : NO_WORKER);
+    return worker;
+  } catch {
+    onError(NO_WORKER);
+    return null;
+  }
 }
 
 /** The window starts the worker of a search, so the page does not depend on nested workers. */
@@ -61,11 +80,12 @@ function createSearchControl(
   return ({ searchId, search }) => {
     worker?.terminate();
     if (search === null) return;
-    worker = new Worker(url);
-    worker.onmessage = ({ data }) => send({ searchId, message: data });
-    worker.onerror = ({ message = 'its worker could not start. Reload the page.' }) =>
-      send({ searchId, message: { error: `The search failed: ${message}` } });
-    worker.postMessage({ search } satisfies ToWorker);
+    worker = startWorker(
+      url,
+      ({ data }) => send({ searchId, message: data }),
+      (reason) => send({ searchId, message: { error: `The search failed. ${reason}` } }),
+    );
+    worker?.postMessage({ search } satisfies ToWorker);
   };
 }
 

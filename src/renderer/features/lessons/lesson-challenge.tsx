@@ -1,9 +1,11 @@
 // A challenge: its goal, the hints that were requested, and its success.
+
 import { Lightbulb, Play, RotateCcw } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';
 import type { ChallengePrompt } from '../../../../engine/analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
 import { scrollInPage } from '../../components/host-page.ts';
+import { Prose } from '../../components/prose.tsx';
 import { comparedStates, RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { useActions, useMode } from '../../store/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
@@ -22,18 +24,18 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
     return (
       <>
         <Part label={solvedBy === 'reader' ? 'Challenge solved' : 'The solution'} tone="good">
-          <p className="lesson-lead">
+          <Prose className="lesson-lead">
             {solvedBy === 'reader' ? 'You' : 'The solution'} reached the goal in {moves.length}{' '}
             {moves.length === 1 ? 'move' : 'moves'}.
-          </p>
-          <p className="lesson-aside">{goal}</p>
+          </Prose>
+          <Prose className="lesson-aside">{goal}</Prose>
         </Part>
         {description}
         {rule === null ? null : (
           <Part label="Next">
-            <p>
+            <Prose>
               The same moves run again with the rule "{RULE_TEXTS[rule].label}" {restored}.
-            </p>
+            </Prose>
           </Part>
         )}
       </>
@@ -42,18 +44,21 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
   return (
     <>
       <Part label="Your goal">
-        <p className="lesson-lead">{goal}</p>
+        <Prose className="lesson-lead">{goal}</Prose>
         {rule === null ? null : (
-          <p className="lesson-aside">
+          <Prose className="lesson-aside">
             The rule "{RULE_TEXTS[rule].label}" ({RULE_TEXTS[rule].source}) is {changed}
             {expression === undefined ? (
               '.'
             ) : (
               <>
-                : <code className="[font-variant-ligatures:none]">{expression}</code>
+                :{' '}
+                <code translate="no" className="[font-variant-ligatures:none]">
+                  {expression}
+                </code>
               </>
             )}
-          </p>
+          </Prose>
         )}
         <fieldset className="flex flex-wrap gap-1.5" disabled={time === 'past'}>
           <Button disabled={hintsLeft === 0} onClick={() => void actions.revealHint()}>
@@ -77,7 +82,7 @@ export function Challenge({ prompt, description }: { prompt: ChallengePrompt; de
             {hints.map((hint, position) => (
               // biome-ignore lint/suspicious/noArrayIndexKey: hints are only added
               <li key={position} ref={position === hints.length - 1 ? newestHint : undefined}>
-                {hint}
+                <Prose>{hint}</Prose>
               </li>
             ))}
           </ol>

@@ -3,6 +3,7 @@
 import type { ComparisonPrompt } from '../../../../engine/analysis/model/lesson-view.ts';
 import type { HeldMessage } from '../../../../engine/protocol/control/stepping.ts';
 import { changeRow } from '../../../shared/lessons/change-row.ts';
+import { Prose } from '../../components/prose.tsx';
 import { messageFields, messageTitle } from '../../model/text/held-messages.ts';
 import { comparedStates, RULE_TEXTS } from '../../model/text/sandbox-rules.ts';
 import { Part } from './lesson-part.tsx';
@@ -18,7 +19,7 @@ export function Comparison({
   if (difference === null) {
     return (
       <Part label={`With the rule ${restored}`}>
-        <p>{rerun} Every move had the same result.</p>
+        <Prose>{rerun} Every move had the same result.</Prose>
       </Part>
     );
   }
@@ -28,24 +29,30 @@ export function Comparison({
   return (
     <>
       <Part label={`With the rule ${restored}`}>
-        <p className="lesson-lead">
+        <Prose className="lesson-lead">
           The rule made the difference at move {move} of {moves.length},{' '}
-          {isDelivery ? `the delivery of ${messageTitle(message)}` : <code>{line}</code>}.
-        </p>
-        {outcome === null ? null : <p>{outcome.on.text}</p>}
-        <p className="lesson-aside">{rerun} They stopped after this move.</p>
+          {isDelivery ? `the delivery of ${messageTitle(message)}` : <code translate="no">{line}</code>}.
+        </Prose>
+        {outcome === null ? null : <Prose>{outcome.on.text}</Prose>}
+        <Prose className="lesson-aside">{rerun} They stopped after this move.</Prose>
       </Part>
       {outcome?.off == null ? null : (
         <Part label={`With the rule ${changed}`}>
-          <p>{outcome.off.text}</p>
+          <Prose>{outcome.off.text}</Prose>
         </Part>
       )}
       <table className="lesson-changes">
         <thead>
           <tr>
-            <th scope="col">After move {move}</th>
-            <th scope="col">Rule {changed}</th>
-            <th scope="col">Rule {restored}</th>
+            <Prose as="th" scope="col">
+              After move {move}
+            </Prose>
+            <Prose as="th" scope="col">
+              Rule {changed}
+            </Prose>
+            <Prose as="th" scope="col">
+              Rule {restored}
+            </Prose>
           </tr>
         </thead>
         <tbody>
@@ -54,9 +61,11 @@ export function Comparison({
             .map(([name, off, on], position) => (
               // biome-ignore lint/suspicious/noArrayIndexKey: the list is replaced as a whole
               <tr key={position}>
-                <th scope="row">{name}</th>
-                <td>{off}</td>
-                <td>{on}</td>
+                <Prose as="th" scope="row">
+                  {name}
+                </Prose>
+                <td translate="no">{off}</td>
+                <td translate="no">{on}</td>
               </tr>
             ))}
         </tbody>

@@ -1,10 +1,12 @@
 // The end of a lesson: its result, the questions to review, and the next lesson of the course.
+
 import { ArrowRight, History } from 'lucide-react';
 import { useState } from 'react';
 import { tallyWords } from '../../../../engine/analysis/model/lesson-text.ts';
 import type { LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
 import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
+import { Prose } from '../../components/prose.tsx';
 import { useMode, usePanel } from '../../store/panel-context.tsx';
 import { Part } from './lesson-part.tsx';
 import { useLessons } from './use-lessons.ts';
@@ -17,7 +19,7 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
   if (!ended.held && !ended.hasSkips) {
     return (
       <Part label="The lesson failed" tone="bad">
-        <p>{ended.why ?? 'A command or a check failed.'}</p>
+        <Prose>{ended.why ?? 'A command or a check failed.'}</Prose>
       </Part>
     );
   }
@@ -31,23 +33,23 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
     <>
       <Part label="Lesson complete" tone="good">
         {questions.length === 0 ? null : (
-          <p className="lesson-lead">
+          <Prose className="lesson-lead">
             {questions.length - wrong.length} of {questions.length} correct
             {skipped === 0 ? '' : `, ${skipped} not answered`}.
-          </p>
+          </Prose>
         )}
         {ended.hasSkips ? <p className="lesson-aside">Some commands or checks were skipped.</p> : null}
-        {ended.tally === undefined ? null : <p className="lesson-aside">{tallyWords(ended.tally)}</p>}
+        {ended.tally === undefined ? null : <Prose className="lesson-aside">{tallyWords(ended.tally)}</Prose>}
         {wrong.map((question) => {
           const number = questions.indexOf(question) + 1;
           return (
             <details key={number} className="lesson-aside">
               <summary>Review question {number}</summary>
-              <p className="my-1">{question.ask}</p>
+              <Prose className="my-1">{question.ask}</Prose>
               {question.answer === null ? null : (
-                <p className="lesson-because mb-1">
+                <Prose className="lesson-because mb-1">
                   <strong>{question.options[question.answer.option - 1]}.</strong> {question.answer.because}
-                </p>
+                </Prose>
               )}
               {isSandbox ? null : (
                 <Button onClick={() => void replay(question.at)}>
@@ -60,8 +62,8 @@ export function Ending({ lesson: { name, ended, lines } }: { lesson: LessonView 
       </Part>
       {following === undefined ? null : (
         <Part label="Next in the course">
-          <p className="lesson-lead">{following.title}</p>
-          <p className="lesson-aside">{following.about}</p>
+          <Prose className="lesson-lead">{following.title}</Prose>
+          <Prose className="lesson-aside">{following.about}</Prose>
         </Part>
       )}
     </>
@@ -81,7 +83,8 @@ export function NextLessonButton({ name }: { name: string | undefined }) {
   };
   return (
     <Button kind="primary" data-forward disabled={isStarting} onClick={() => void open()}>
-      {following === undefined ? 'All lessons' : 'Next lesson'} <ArrowRight size={14} />
+      <Prose as="span">{following === undefined ? 'All lessons' : 'Next lesson'}</Prose>
+      <ArrowRight size={14} />
     </Button>
   );
 }

@@ -1,7 +1,9 @@
 // The lines of a lesson: texts, questions, commands and checked expectations.
+
 import { Check, SkipForward, TriangleAlert, X } from 'lucide-react';
 import type { LessonLine } from '../../../../engine/analysis/model/cluster-view.ts';
 import { parseExpectation } from '../../../shared/lessons/expectation.ts';
+import { Prose } from '../../components/prose.tsx';
 import { milliseconds } from '../../model/text/format.ts';
 import { useInterface } from '../../store/panel-context.tsx';
 
@@ -19,9 +21,9 @@ export function expectationLabel(text: string): string {
 export function Explanations({ lines, position }: { lines: readonly LessonLine[]; position: number }) {
   return lines.map((line, own) =>
     line.kind === 'question' && line.answer !== null && (line.answer.afterLine ?? own) === position ? (
-      <p key={line.at} className="lesson-because">
+      <Prose key={line.at} className="lesson-because">
         <strong>{verdictOf(line, line.answer.option)}</strong> {line.answer.because}
-      </p>
+      </Prose>
     ) : null,
   );
 }
@@ -35,15 +37,15 @@ function verdictOf({ chosen, options }: QuestionLine, correct: number): string {
 export function Line({ line, isTimed }: { line: LessonLine; isTimed: boolean }) {
   switch (line.kind) {
     case 'said':
-      return <p className="lesson-said">{line.text}</p>;
+      return <Prose className="lesson-said">{line.text}</Prose>;
     case 'question':
       return (
         <Question ask={line.ask} options={line.options} chosen={line.chosen} correct={line.answer?.option} />
       );
     case 'did':
       return (
-        <p className="lesson-did" data-ok={line.ok}>
-          <code>{line.line}</code>
+        <p className="lesson-did" translate="no" data-ok={line.ok}>
+          <code translate="no">{line.line}</code>
           {line.reply === '' ? null : <span>{line.reply}</span>}
         </p>
       );
@@ -53,6 +55,7 @@ export function Line({ line, isTimed }: { line: LessonLine; isTimed: boolean }) 
       return (
         <p
           className="lesson-expected"
+          translate="no"
           data-held={line.held}
           data-skipped={line.isSkipped}
           data-violation={isViolation}
@@ -95,9 +98,10 @@ export function Question({ ask, options, chosen, correct, onChoose }: QuestionPr
     number === correct ? 'right' : correct !== undefined && number === chosen ? 'wrong' : undefined;
   return (
     <fieldset className="lesson-question">
-      <legend>{ask}</legend>
+      <Prose as="legend">{ask}</Prose>
       {options.map((option, position) => (
-        <button
+        <Prose
+          as="button"
           key={option}
           type="button"
           className="lesson-option"
@@ -106,8 +110,13 @@ export function Question({ ask, options, chosen, correct, onChoose }: QuestionPr
           data-verdict={verdict(position + 1)}
           onClick={() => onChoose?.(position + 1)}
         >
-          {hasKeys ? <kbd className="kbd float-right ml-2">key {position + 1}</kbd> : null} {option}
-        </button>
+          {hasKeys ? (
+            <kbd translate="no" className="kbd float-right ml-2">
+              key {position + 1}
+            </kbd>
+          ) : null}{' '}
+          {option}
+        </Prose>
       ))}
     </fieldset>
   );

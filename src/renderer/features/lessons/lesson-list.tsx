@@ -1,4 +1,5 @@
 // The course: the built-in lessons in order, with the completed ones marked. It also opens lesson files.
+
 import { Check, Download, FolderOpen } from 'lucide-react';
 import { Dialog } from 'radix-ui';
 import { useEffect, useRef, useState } from 'react';
@@ -6,6 +7,7 @@ import type { LessonBrief } from '../../../shared/contract.ts';
 import { Button } from '../../components/button.tsx';
 import { focusInPage, scrollInPage } from '../../components/host-page.ts';
 import { Modal } from '../../components/modal.tsx';
+import { Prose } from '../../components/prose.tsx';
 import { pickFile } from '../../store/files.ts';
 import { useActions, useCluster, useInterface, useMode, usePanel } from '../../store/panel-context.tsx';
 import { takenLessons } from './taken-lessons.ts';
@@ -19,7 +21,7 @@ export function LessonList() {
   const close = () => ui.setState({ overlay: null });
   if (!open) return null;
   return (
-    <Modal onClose={close} className="lesson-list">
+    <Modal onClose={close} className="lesson-list" translate="yes">
       <Dialog.Title className="text-figure font-semibold">Lessons</Dialog.Title>
       <Dialog.Description className="mt-1 text-dim">
         The course follows the Raft paper in a simulated sandbox, one message at a time. The last two sections
@@ -82,16 +84,24 @@ function Lessons({ close }: { close: () => void }) {
           disabled={refusal !== null || isStarting}
           onClick={() => void start({ name }, sandbox)}
         >
-          <span className="lesson-number" data-taken={isTaken(lesson)}>
+          <span className="lesson-number" translate="no" data-taken={isTaken(lesson)}>
             {isTaken(lesson) ? <Check size={14} aria-label="Completed" /> : lessons.indexOf(lesson) + 1}
           </span>
           <span className="font-semibold">{title}</span>
-          <span className="text-small text-accent">{lesson === upNext ? 'Up next' : ''}</span>
-          <span className="col-span-2 text-dim">{about}</span>
+          <Prose as="span" className="text-small text-accent">
+            {lesson === upNext ? 'Up next' : ''}
+          </Prose>
+          <Prose as="span" className="col-span-2 text-dim">
+            {about}
+          </Prose>
           {refusal !== null ? (
-            <span className="col-span-2 text-dim">Unavailable: {refusal}.</span>
+            <Prose as="span" className="col-span-2 text-dim">
+              Unavailable: {refusal}.
+            </Prose>
           ) : !sandbox && (ownNodes ?? nodes) !== nodes ? (
-            <span className="col-span-2 text-dim">Runs on a temporary {nodes}-node cluster.</span>
+            <Prose as="span" className="col-span-2 text-dim">
+              Runs on a temporary {nodes}-node cluster.
+            </Prose>
           ) : null}
         </button>
       </li>
@@ -102,10 +112,12 @@ function Lessons({ close }: { close: () => void }) {
     return (
       <section key={heading} aria-label={heading} className="not-first:mt-4">
         <div className="mb-1.5 flex items-baseline gap-2">
-          <h3 className="text-title font-semibold">{heading}</h3>
-          <span className="text-dim">
+          <Prose as="h3" className="text-title font-semibold">
+            {heading}
+          </Prose>
+          <Prose as="span" className="text-dim">
             {members.filter(isTaken).length} of {members.length} completed
-          </span>
+          </Prose>
           {members.some(({ sandbox }) => !sandbox) ? (
             <label className="ml-auto flex items-center gap-2 whitespace-nowrap text-dim">
               Cluster speed
@@ -129,11 +141,11 @@ function Lessons({ close }: { close: () => void }) {
   };
   return (
     <>
-      {(failure ?? error) === null ? null : <p className="mt-3 text-bad">{failure ?? error}</p>}
+      {(failure ?? error) === null ? null : <Prose className="mt-3 text-bad">{failure ?? error}</Prose>}
       <div ref={list} className="lesson-course" data-testid="lessons">
         {[...new Set(lessons.map((lesson) => lesson.section))].map(section)}
       </div>
-      <p role="status" className="mb-2 min-h-5 truncate text-dim">
+      <p role="status" translate="no" className="mb-2 min-h-5 truncate text-dim">
         {isStarting ? 'Starting…' : runningTitle === null ? '' : `Starting a lesson ends "${runningTitle}".`}
       </p>
       <div className="flex flex-wrap items-center gap-2">

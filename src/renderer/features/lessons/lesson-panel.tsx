@@ -1,9 +1,11 @@
 // The column of the running lesson. It shows one stop at a time.
+
 import { ArrowLeft, ArrowRight, LoaderCircle, SkipForward, Undo2 } from 'lucide-react';
 import { type ComponentProps, Fragment, type RefObject, useEffect, useRef } from 'react';
 import type { LessonStop, LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
 import { Button } from '../../components/button.tsx';
 import { focusInPage } from '../../components/host-page.ts';
+import { Prose } from '../../components/prose.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { SimulatedNote } from '../../components/simulated-note.tsx';
 import { OPENING_LESSON } from '../../components/use-open-lesson.ts';
@@ -163,7 +165,7 @@ function Progress({ stop: { number, count } }: { stop: LessonStop }) {
 function Messages({ hasMoves }: { hasMoves: boolean }) {
   const step = useView((view) => view.step);
   return step === undefined || (!hasMoves && step.held.length === 0) ? null : (
-    <div className="lesson-messages" data-keeps-motion>
+    <div className="lesson-messages" translate="no" data-keeps-motion>
       <StepPanel step={step} />
     </div>
   );
@@ -173,7 +175,13 @@ function Messages({ hasMoves }: { hasMoves: boolean }) {
 function ScriptMessages({ startsOpen }: { startsOpen: boolean }) {
   const held = useView(({ step }) => step?.held) ?? [];
   return (
-    <details className="lesson-in-flight" open={startsOpen} hidden={held.length === 0} data-keeps-motion>
+    <details
+      className="lesson-in-flight"
+      translate="no"
+      open={startsOpen}
+      hidden={held.length === 0}
+      data-keeps-motion
+    >
       <summary>Messages in flight ({held.length})</summary>
       <MessageList held={held} hasButtons={false} />
     </details>
@@ -183,7 +191,7 @@ function ScriptMessages({ startsOpen }: { startsOpen: boolean }) {
 function Details({ stop }: { stop: LessonStop | undefined }) {
   if (stop === undefined || stop.details.length + stop.upcoming.length === 0) return null;
   return (
-    <details className="lesson-details">
+    <details className="lesson-details" translate="no">
       <summary>Commands and checks of this step</summary>
       <ScrollRegion label="Commands and checks" className="lesson-lines selectable">
         {stop.details.map((line, position) => (
@@ -192,7 +200,7 @@ function Details({ stop }: { stop: LessonStop | undefined }) {
         ))}
         {stop.upcoming.length === 0 ? null : (
           <p className="text-dim">
-            Next: <code>{stop.upcoming.join('; ')}</code>
+            Next: <code translate="no">{stop.upcoming.join('; ')}</code>
           </p>
         )}
       </ScrollRegion>
@@ -248,6 +256,12 @@ function ForwardButtons({ lesson, steps }: { lesson: LessonView; steps: Steps })
 }
 
 /** It skips the motion itself. Otherwise one click would both skip the motion and continue. */
-function Forward(props: ComponentProps<typeof Button>) {
-  return <Button kind="primary" data-forward data-keeps-motion {...props} />;
+function Forward({ children, ...props }: ComponentProps<typeof Button>) {
+  return (
+    <Button kind="primary" data-forward data-keeps-motion {...props}>
+      <Prose as="span" className="inline-flex items-center gap-[inherit]">
+        {children}
+      </Prose>
+    </Button>
+  );
 }

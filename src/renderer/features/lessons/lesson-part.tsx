@@ -1,5 +1,7 @@
 // A labelled part of a stop, such as "What happened" or "Predict".
+
 import type { ReactNode } from 'react';
+import { Prose } from '../../components/prose.tsx';
 
 interface PartProps {
   label: string;
@@ -10,7 +12,7 @@ interface PartProps {
 export function Part({ label, tone, children }: PartProps) {
   return (
     <div className="lesson-part" data-tone={tone}>
-      <h3>{label}</h3>
+      <Prose as="h3">{label}</Prose>
       {children}
     </div>
   );

@@ -1,5 +1,7 @@
 // Explains why a lesson cannot continue by itself. The panel's footer holds Retry and Skip.
+
 import type { LessonStall } from '../../../../engine/analysis/model/cluster-view.ts';
+import { Prose } from '../../components/prose.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { expectationLabel } from './lesson-lines.tsx';
 
@@ -8,11 +10,11 @@ export function StallNotice({ stall }: { stall: LessonStall }) {
   return (
     <ScrollRegion label="Lesson notice" className="lesson-stall selectable">
       <div role="status" data-testid="lesson-stall">
-        <strong>{title}</strong>
+        <Prose as="strong">{title}</Prose>
         {[...new Set(details)].map((detail) => (
-          <p key={detail}>{detail}</p>
+          <Prose key={detail}>{detail}</Prose>
         ))}
-        <p className="text-dim">{advice}</p>
+        <Prose className="text-dim">{advice}</Prose>
       </div>
     </ScrollRegion>
   );

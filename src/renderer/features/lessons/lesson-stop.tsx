@@ -1,5 +1,7 @@
 // The text of one stop: what happened, and then the prediction or the next action.
+
 import type { LessonPrompt, LessonView } from '../../../../engine/analysis/model/lesson-view.ts';
+import { Prose } from '../../components/prose.tsx';
 import { comparedStates } from '../../model/text/sandbox-rules.ts';
 import { useMode } from '../../store/panel-context.tsx';
 import { Challenge } from './lesson-challenge.tsx';
@@ -16,10 +18,10 @@ export function StopContent({ lesson, steps }: { lesson: LessonView; steps: Step
   if (ownMoves > 0) {
     return (
       <Part label="You have left the script" tone="warn">
-        <p>
+        <Prose>
           You have made {ownMoves === 1 ? '1 move' : `${ownMoves} moves`} of your own. Try anything you like.
           Returning to the lesson undoes your moves.
-        </p>
+        </Prose>
       </Part>
     );
   }
@@ -28,7 +30,7 @@ export function StopContent({ lesson, steps }: { lesson: LessonView; steps: Step
   const description =
     happened === null ? null : (
       <Part label={isStart && !isResult ? 'The situation' : 'What happened'}>
-        <p>{happened}</p>
+        <Prose>{happened}</Prose>
       </Part>
     );
   // A verdict or a goal comes first, so that it is visible in a low window.
@@ -51,13 +53,13 @@ function Prompt({ prompt, lesson, steps }: { prompt: LessonPrompt; lesson: Lesso
     case 'next':
       return prompt.text === null ? null : (
         <Part label="Next">
-          <p className="lesson-lead">{prompt.text}</p>
+          <Prose className="lesson-lead">{prompt.text}</Prose>
         </Part>
       );
     case 'note':
       return (
         <Part label="Note">
-          <p>{prompt.text}</p>
+          <Prose>{prompt.text}</Prose>
         </Part>
       );
     case 'question':
@@ -88,16 +90,16 @@ function Answer({ prompt }: { prompt: Extract<LessonPrompt, { kind: 'answer' }> 
   const label = chosen === null ? 'The answer' : isCorrect ? 'Correct' : 'Not quite';
   return (
     <Part label={label} tone={chosen === null ? undefined : isCorrect ? 'good' : 'bad'}>
-      <p className="lesson-aside">{ask}</p>
+      <Prose className="lesson-aside">{ask}</Prose>
       {chosen === null || isCorrect ? null : (
-        <p className="lesson-option" data-verdict="wrong">
+        <Prose className="lesson-option" data-verdict="wrong">
           <small>You chose</small> {options[chosen - 1]}
-        </p>
+        </Prose>
       )}
-      <p className="lesson-option" data-verdict="right">
+      <Prose className="lesson-option" data-verdict="right">
         {isCorrect ? null : <small>The answer is</small>} {options[correct - 1]}
-      </p>
-      <p>{because}</p>
+      </Prose>
+      <Prose>{because}</Prose>
     </Part>
   );
 }
@@ -118,7 +120,7 @@ function InProgress({ steps: { stop, choice } }: { steps: Steps }) {
     : 'The lesson is starting. It needs a cluster that has a leader and accepts writes.';
   return (
     <Part label="In progress">
-      <p>{stop.number === 0 ? startText : (announcedBy(prompt) ?? 'Watch the nodes.')}</p>
+      <Prose>{stop.number === 0 ? startText : (announcedBy(prompt) ?? 'Watch the nodes.')}</Prose>
     </Part>
   );
 }

@@ -23,7 +23,7 @@ export function Timeline({ aside }: { aside?: React.ReactNode }) {
     if (onTimelineKey(pressed, { tape, isSlider, fits: marks.fits })) event.preventDefault();
   };
   return (
-    <section className="timeline" aria-label="Timeline" onKeyDown={onKeyDown}>
+    <section translate="no" className="timeline" aria-label="Timeline" onKeyDown={onKeyDown}>
       {isCompact ? null : <TimelineHead marks={marks} />}
       <div className="timeline-row">
         <PlaybackState isCompact={isCompact} />

@@ -40,7 +40,10 @@ export function TopBar() {
     ui.setState(isPresenting ? { isPresenting: false } : { isPresenting: true, drawer: 'closed' });
   };
   return (
-    <header className="top-bar flex h-12 shrink-0 items-center gap-4 narrow:gap-3 border-b border-line bg-surface px-3">
+    <header
+      translate="no"
+      className="top-bar flex h-12 shrink-0 items-center gap-4 narrow:gap-3 border-b border-line bg-surface px-3"
+    >
       <div className="flex min-w-0 flex-1 items-center gap-4 narrow:gap-3">
         <Mark />
         {test !== null ? (

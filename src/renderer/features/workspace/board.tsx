@@ -1,4 +1,5 @@
 // The stage and the logs below it.
+import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { useIsSandbox } from '../../store/panel-context.tsx';
 import { useIsDiskOpen } from '../disk/disk-slot.tsx';
 import { LargeLogs } from '../log/large-logs.tsx';
@@ -12,9 +13,11 @@ export function Board() {
   return (
     <div className="board">
       <div className="min-h-0 flex-1">
-        <Stage />
+        <DrawingGuard>
+          <Stage />
+        </DrawingGuard>
       </div>
-      {isDiskOpen ? null : logs}
+      {isDiskOpen ? null : <DrawingGuard isBar>{logs}</DrawingGuard>}
     </div>
   );
 }

@@ -1,4 +1,5 @@
 // What the window shows while it has no cluster view, or an outdated one.
+
 import { LoaderCircle, Unplug } from 'lucide-react';
 import { Button } from '../../components/button.tsx';
 import { EmptyState } from '../../components/empty-state.tsx';
@@ -6,6 +7,7 @@ import { useWallTime } from '../../components/use-now.ts';
 import { duration } from '../../model/text/format.ts';
 import { pickFile } from '../../store/files.ts';
 import { useActions, useCluster, useInterface, useMode, useTape } from '../../store/panel-context.tsx';
+import { playgroundData } from '../../transport/playground-data.ts';
 
 export function Opening() {
   const failure = useTape((state) => state.failure);
@@ -27,24 +29,28 @@ export function Opening() {
 export function Connecting() {
   const actions = useActions();
   const connection = useCluster((state) => state.connection);
-  if (connection.state === 'lost') {
+  const isPage = playgroundData() !== undefined;
+  if (connection.state === 'lost' && !connection.isTimeout) {
     return (
       <EmptyState
         icon={<Unplug size={24} />}
-        title="Cannot connect to Quorumlab"
+        title={isPage ? 'The simulated cluster could not start' : 'Cannot connect to Quorumlab'}
         action={
           <Button onClick={() => pickFile((file) => void actions.openRecording(file))}>
             Open a recording
           </Button>
         }
       >
-        {connection.message} The window retries every second. If the process has exited, start it again.
+        {connection.message}
+        {isPage ? '' : ' The window retries every second. If the process has exited, start it again.'}
       </EmptyState>
     );
   }
   return (
     <EmptyState icon={<LoaderCircle size={24} className="animate-spin" />} title="Starting the cluster">
-      The nodes open their logs and elect a leader.
+      {connection.state === 'lost'
+        ? 'The cluster has not responded yet. This device may be busy. The window keeps waiting.'
+        : 'The nodes open their logs and elect a leader.'}
     </EmptyState>
   );
 }
@@ -60,10 +66,14 @@ export function ConnectionNotice() {
   return (
     <div
       role="alert"
+      translate="no"
       className="flex items-center gap-2 border-b border-line bg-bad/15 px-4 py-1.5 font-medium text-bad"
     >
       <Unplug size={14} aria-hidden="true" />
-      The connection to Quorumlab was lost. {age}The window retries every second.
+      {playgroundData() === undefined
+        ? 'The connection to Quorumlab was lost.'
+        : 'The simulated cluster is not responding.'}{' '}
+      {age}The window retries every second.
     </div>
   );
 }

@@ -1,10 +1,12 @@
 // The drawer below the stage. Closed, it is one line with the console prompt and the tabs.
 // In a sandbox, that line also has the controls of the moves.
+
 import { ChevronDown, ChevronUp, Maximize2, Minimize2 } from 'lucide-react';
 import { Tabs } from 'radix-ui';
 import { type ComponentType, createElement, type ReactNode, useEffect } from 'react';
 import { Group, Panel, Separator } from 'react-resizable-panels';
 import { Button, IconButton } from '../../components/button.tsx';
+import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
 import { type DrawerState, openTab, type Tab } from '../../store/interface-store.ts';
 import {
@@ -62,6 +64,7 @@ export function Drawer({ children }: { children: ReactNode }) {
     <Tabs.Root
       value={shown?.id ?? ''}
       onValueChange={(value) => openTab(ui, value as Tab)}
+      translate="no"
       activationMode="manual"
       className="flex h-full flex-col"
     >
@@ -84,7 +87,7 @@ export function Drawer({ children }: { children: ReactNode }) {
             minSize={120}
           >
             <Tabs.Content value={shown.id} className="relative h-full bg-surface" tabIndex={-1}>
-              {createElement(BODIES[shown.id])}
+              <DrawingGuard key={shown.id}>{createElement(BODIES[shown.id])}</DrawingGuard>
             </Tabs.Content>
           </Panel>
         )}

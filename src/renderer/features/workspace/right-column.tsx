@@ -1,4 +1,5 @@
 // The right column, with the panels that `layoutOf` chooses.
+import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
 import { useOpenLesson } from '../../components/use-open-lesson.ts';
@@ -77,15 +78,26 @@ export function RightColumn() {
       data-lower={lesson ? 'lesson' : (lower ?? 'none')}
       style={upper || (lesson && lower) ? undefined : { gridTemplateRows: 'minmax(0, 1fr)' }}
     >
-      {upper && <div className="min-h-0">{panels[upper]}</div>}
+      {upper && (
+        <div className="min-h-0" translate="no">
+          <DrawingGuard key={upper}>{panels[upper]}</DrawingGuard>
+        </div>
+      )}
       <div
         className={`relative min-h-0 border-line ${upper ? 'border-t' : ''} ${lesson ? 'border-b' : ''}`}
         hidden={lower === null}
+        translate="no"
       >
         <div id={INSPECTOR_SLOT_ID} className="h-full" hidden={lower !== 'details'} />
-        {lower && panels[lower]}
+        <DrawingGuard key={lower}>{lower && panels[lower]}</DrawingGuard>
       </div>
-      {lesson && <div className="min-h-0">{lesson}</div>}
+      {lesson && (
+        <div className="min-h-0">
+          <DrawingGuard key={mode.cluster === 'recording' ? report?.at : liveLesson?.title}>
+            {lesson}
+          </DrawingGuard>
+        </div>
+      )}
     </div>
   );
 }

@@ -1,6 +1,8 @@
 // The layout of the window: top bar, stage, log strip, drawer, right column and timeline.
+
 import { useLayoutEffect, useRef } from 'react';
 import { Group, Panel, Separator } from 'react-resizable-panels';
+import { DrawingGuard } from '../../components/drawing-guard.tsx';
 import { focusInPage } from '../../components/host-page.ts';
 import { INSPECTOR_SLOT_ID } from '../../components/inspector-slot.tsx';
 import { useLayout } from '../../components/use-layout.ts';
@@ -33,13 +35,17 @@ export function Workspace() {
   useReplayFocus(time === 'past');
   if (!hasNodes) return <ClientHistory />;
   const board = (
-    <Drawer>
-      <Board />
-    </Drawer>
+    <DrawingGuard>
+      <Drawer>
+        <Board />
+      </Drawer>
+    </DrawingGuard>
   );
   return (
     <div className="workspace flex h-full flex-col">
-      <TopBar />
+      <DrawingGuard isBar>
+        <TopBar />
+      </DrawingGuard>
       <OpeningOffer />
       <SimulationNotice />
       <LinkProgress />
@@ -48,7 +54,9 @@ export function Workspace() {
         {layout === 'stacked' ? (
           <>
             <div>{board}</div>
-            <RightColumn />
+            <DrawingGuard>
+              <RightColumn />
+            </DrawingGuard>
           </>
         ) : (
           <Group
@@ -65,12 +73,18 @@ export function Workspace() {
               minSize={isPresenting || layout === 'compact' ? 300 : 320}
               maxSize={640}
             >
-              <RightColumn />
+              <DrawingGuard>
+                <RightColumn />
+              </DrawingGuard>
             </Panel>
           </Group>
         )}
       </main>
-      {hasTimeline ? <Timeline aside={<JudgementBadge />} /> : null}
+      {hasTimeline ? (
+        <DrawingGuard isBar>
+          <Timeline aside={<JudgementBadge />} />
+        </DrawingGuard>
+      ) : null}
     </div>
   );
 }
@@ -106,15 +120,23 @@ function ClientHistory() {
   const hasLive = useTape((state) => state.hasLive);
   const hasDetails = useInterface(({ detailsId }) => detailsId !== null);
   return (
-    <div className="flex h-full flex-col">
-      <TopBar />
+    <div translate="no" className="flex h-full flex-col">
+      <DrawingGuard isBar>
+        <TopBar />
+      </DrawingGuard>
       <main className="flex min-h-0 flex-1 bg-surface">
         <div className="min-w-0 flex-1">
-          <MessagesPanel />
+          <DrawingGuard>
+            <MessagesPanel />
+          </DrawingGuard>
         </div>
         <div id={INSPECTOR_SLOT_ID} className="w-85 border-l border-line" hidden={!hasDetails} />
       </main>
-      {hasLive ? <Timeline /> : null}
+      {hasLive ? (
+        <DrawingGuard isBar>
+          <Timeline />
+        </DrawingGuard>
+      ) : null}
     </div>
   );
 }

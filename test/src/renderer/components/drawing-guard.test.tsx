@@ -1,7 +1,10 @@
 // A picture that cannot be drawn does not leave an empty window.
+
 import { act, fireEvent, screen } from '@testing-library/react';
 import { expect, test, vi } from 'vitest';
+import { App } from '../../../../src/renderer/app.tsx';
 import { DrawingGuard } from '../../../../src/renderer/components/drawing-guard.tsx';
+import * as topology from '../../../../src/renderer/features/topology/topology.tsx';
 import { useCluster } from '../../../../src/renderer/store/panel-context.tsx';
 import { settled } from '../hand-turned-host.ts';
 import { openPanel } from '../open-panel.tsx';
@@ -28,4 +31,17 @@ test('a moment that cannot be drawn says so, and leads back to live', async () =
   await act(settled);
   expect(screen.getByText('the cluster')).toBeDefined();
   vi.restoreAllMocks();
+});
+
+test('a failed panel leaves the rest of the window live, and can be retried', async () => {
+  vi.spyOn(console, 'error').mockImplementation(() => {});
+  vi.spyOn(topology, 'Topology').mockImplementation(() => {
+    throw new Error('no such field');
+  });
+  await openPanel(<App />);
+  expect(screen.getByText('no such field')).toBeDefined();
+  expect(screen.getByTestId('moment').textContent).toBe('Live');
+  vi.restoreAllMocks();
+  fireEvent.click(screen.getByText('Retry'));
+  expect(screen.queryByText('no such field')).toBeNull();
 });

@@ -99,6 +99,7 @@ test('a bridge that fails is lost since the last word, keeps the old picture, an
     state: 'lost',
     since: START,
     message: 'The panel has ended.',
+    isTimeout: false,
   });
   expect(commitOf1()).toBe(118);
   bridge.broken = null;
@@ -113,6 +114,7 @@ test('a bridge that never answers is lost too', async () => {
   expect(feed.store.getState().connection).toMatchObject({
     state: 'lost',
     message: 'The backend did not respond within 3 seconds.',
+    isTimeout: true,
   });
 });
 

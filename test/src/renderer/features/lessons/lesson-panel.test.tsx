@@ -209,3 +209,25 @@ test('choosing another lesson ends the running one first', async () => {
   const channels = bridge.calls.map(({ channel }) => channel).filter((name) => name.startsWith('lesson:st'));
   expect(channels).toEqual(['lesson:stop', 'lesson:start']);
 });
+
+test('a translator reaches only the lesson, whose text stays current', async () => {
+  const { happen } = await openPanel(<App />);
+  const show = (prompt: LessonPrompt, ownMoves = 0) => {
+    happen(lesson({ stop: stop(1, prompt, { ownMoves }), waitsFor: 'next' }));
+    for (const parent of document.body.querySelectorAll(':not(font)')) {
+      if (parent.closest('[translate="no"]') !== null) continue;
+      for (const node of parent.childNodes) {
+        if (!(node instanceof Text) || node.data.trim() === '') continue;
+        expect(parent.closest('.lesson'), node.data).not.toBeNull();
+        node.replaceWith(
+          Object.assign(document.createElement('font'), { textContent: node.data.toUpperCase() }),
+        );
+      }
+    }
+    return screen.getByTestId('lesson').textContent;
+  };
+  expect(show(NOTE)).toMatch(/N1 LEADS.*CONTINUE/);
+  expect(show(NOTE, 1)).toMatch(/1 MOVE OF.*RETURN TO THE LESSON/);
+  expect(show(NOTE, 2)).toContain('2 MOVES OF');
+  expect(show(QUESTION)).toMatch(/WHO LEADS NEXT.*CONTINUE/);
+});
