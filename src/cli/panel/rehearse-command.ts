@@ -43,7 +43,7 @@ Examples:
   quorumlab lesson leader-dies --engine etcd
 
 Exit codes:
-  0  all checks passed
+  0  nothing failed
   1  a command or an expectation failed; the output shows what was observed
   2  the lesson or an option is invalid, or the recording could not be written
   3  the cluster did not start, or accepted no writes before the first step`,

@@ -21,6 +21,7 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { LessonError, parseLesson } from '../../shared/lessons/parse-lesson.ts';
 import { repliedLines } from '../../shared/lessons/replied-lines.ts';
 import type { LessonEvent } from '../../shared/lessons/run-lesson.ts';
+import { successText } from '../../shared/lessons/success-text.ts';
 import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode, UnavailableError } from '../common/exit-code.ts';
@@ -55,8 +56,11 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
   }
   const names = flags.all ? await lessonNames(flags.lessonsDir) : name === undefined ? [] : [name];
   if (names.length === 0) return list(flags);
+  let warnings = 0;
   // All lessons are read first, so that an error in one is found before the first begins.
-  const all = await Promise.all(names.map(async (each) => ({ name: each, lesson: await load(each, flags) })));
+  const all = await Promise.all(
+    names.map(async (each) => ({ name: each, lesson: await load(each, flags, () => warnings++) })),
+  );
   const lessons = all.filter(({ name: each, lesson }) => canBeTaken(each, lesson, flags));
   for (const file of [flags.tape, flags.report]) {
     if (file === undefined) continue;
@@ -73,6 +77,7 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
   const files = new RehearsalFiles(flags);
   whenNpmEnds(() => process.kill(process.pid, 'SIGTERM'));
   let failures = 0;
+  let checksPassed = 0;
   for (const { name: each, lesson } of lessons) {
     const times: Times = new Map();
     try {
@@ -90,16 +95,17 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
             `${each}, run ${round} of ${flags.repeat}: ${held ? 'passed' : `failed (--seed ${firstSeed + round - 1})`}`,
           );
       }
+      for (const held of times.values()) checksPassed += held.all.length;
     } finally {
       if (flags.repeat > 1) printSpread(each, times, flags);
     }
   }
   const runs = lessons.length * flags.repeat;
-  if (flags.json) printJson({ event: 'verdict', runs, failures });
+  if (flags.json) printJson({ event: 'verdict', runs, failures, checksPassed, warnings });
   else
     printLine(
       failures === 0
-        ? pc.green('All checks passed.')
+        ? (checksPassed > 0 && warnings === 0 ? pc.green : pc.yellow)(successText(checksPassed, warnings))
         : pc.red(`${failures} of ${counted(runs, 'run')} failed.`),
     );
   if (failures > 0) process.exitCode = CliExitCode.negative;
@@ -130,7 +136,7 @@ async function list(flags: RehearseFlags): Promise<void> {
   }
 }
 
-async function load(name: string, flags: RehearseFlags): Promise<Lesson> {
+async function load(name: string, flags: RehearseFlags, onWarning?: () => void): Promise<Lesson> {
   const isFile = /[\\/]|\.ya?ml$/.test(name);
   const reading = isFile ? readText(createReadStream(name), 'document') : readLesson(flags.lessonsDir, name);
   const text = await reading.catch((error: Error) => {
@@ -141,7 +147,11 @@ async function load(name: string, flags: RehearseFlags): Promise<Lesson> {
     );
   });
   try {
-    return parseLesson(text, (warning) => remark(`warning: ${name}, ${warning}`));
+    return parseLesson(text, (warning) => {
+      remark(`warning: ${name}, ${warning}`);
+      if (flags.json) printJson({ lesson: name, event: 'warning', message: warning });
+      onWarning?.();
+    });
   } catch (error) {
     if (error instanceof LessonError) throw new UsageError(`${name}, ${error.message}`);
     throw error;

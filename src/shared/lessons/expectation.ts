@@ -8,6 +8,7 @@ import { leaderOf } from '../../../engine/analysis/model/leader.ts';
 import type { Alarm } from '../../../engine/protocol/control/node-status.ts';
 import type { NodeId, Role } from '../../../engine/raft/types.ts';
 import { unitMs } from '../console/durations.ts';
+import { normalizeSpaces, STORES_PATTERN, unquote } from './expected-values.ts';
 import { describeReply, type Reply, repliesIn } from './replies.ts';
 import { SPEED_EXPECTATIONS } from './speed-expectations.ts';
 import { type Condition, STATE_EXPECTATIONS } from './state-expectations.ts';
@@ -15,6 +16,8 @@ import { type Condition, STATE_EXPECTATIONS } from './state-expectations.ts';
 export interface Expectation {
   /** As it was written. */
   text: string;
+  /** The normalized text without its time limit. */
+  condition: string;
   /** The expectation as the window describes it, without its time limit. */
   label: string;
   /** Whether it checks the reply to the step's last command. */
@@ -256,7 +259,9 @@ export const EXPECTATIONS: readonly Kind[] = [
     label: ([, value]) => `The reply is ${value}`,
     time: AT_ONCE,
     holds: ({ reply }, [, value = '']) =>
-      repliesIn(reply).some(({ text }) => text === value || text === JSON.stringify(value)),
+      repliesIn(reply).some(({ text }) =>
+        [value, unquote(value)].some((each) => text === each || text === JSON.stringify(each)),
+      ),
     instead: ({ reply }) => (reply === null ? 'the step has no command' : describeReply(reply)),
   },
   {
@@ -292,10 +297,16 @@ export const EXPECTATIONS: readonly Kind[] = [
   },
   {
     example: 'n1 stores color = blue',
-    pattern: /^(n\d+) stores (?:(\S+) = (.+)|no (\S+))$/,
+    pattern: STORES_PATTERN,
     label: ([text]) => text,
-    inquire: (requests, [, node = '', key, value = null, absentKey = '']) =>
-      requests.compareValue(node, key ?? absentKey, value),
+    inquire: async (requests, [, node = '', key, value = null, absentKey = '']) => {
+      const compare = (expected: string | null) =>
+        requests.compareValue(node, unquote(key ?? absentKey), expected);
+      const unquoted = value && unquote(value);
+      const problem = await compare(unquoted);
+      // The quotes may be part of the stored value.
+      return problem === null || unquoted === value ? problem : (await compare(value)) && problem;
+    },
     ...NO_PROBLEM,
   },
   ...SPEED_EXPECTATIONS,
@@ -304,8 +315,8 @@ export const EXPECTATIONS: readonly Kind[] = [
 
 /** Returns an error that lists all expectations when the text is not one of them. */
 export function parseExpectation(text: string): Expectation | { error: string } {
-  const { words, kind, amount, unit } = partsOf(text.trim().replace(/\s+/g, ' '));
-  if (!words.startsWith('answer ') && /\bn0+\b/.test(words))
+  const { words, kind, amount, unit } = partsOf(normalizeSpaces(text));
+  if (/\bn0+\b/.test(words.replace(/(^answer| stores) .*/, '')))
     return { error: `invalid node in "${text}": nodes are numbered from n1.` };
   for (const known of EXPECTATIONS) {
     const match = known.pattern.exec(words);
@@ -322,6 +333,7 @@ export function parseExpectation(text: string): Expectation | { error: string } 
     const time = said === null || known.time === AT_ONCE ? usual : said;
     return {
       text,
+      condition: words,
       label: known.label(match),
       isAboutReply: known.time === AT_ONCE,
       needsClient: known.needsClient === true,
@@ -350,7 +362,7 @@ function partsOf(text: string): { words: string; kind: string | undefined; amoun
     return { words: `answer${value}`, kind: undefined, amount: 0, unit: '' };
   }
   const words = ALARMS.reduce(
-    (all, alarm) => all.replace(alarm.toLowerCase(), alarm),
+    (all, alarm) => all.replace(new RegExp(`^alarm ${alarm}`, 'i'), `alarm ${alarm}`),
     condition.replace(/^n\d+ stores |^.*/i, (start) => start.toLowerCase()),
   );
   return { words, kind, amount: Number(time?.[2]), unit };

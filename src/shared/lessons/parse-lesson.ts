@@ -1,7 +1,7 @@
 // Parses the file of a lesson. An error names the line, the column and what would be valid. A file with an error anywhere does
 // not run at all.
 
-import { isMap, isScalar, isSeq, LineCounter, parseDocument, type Scalar, visit, type YAMLMap } from 'yaml';
+import { isMap, isScalar, isSeq, type LineCounter, type Scalar, type YAMLMap } from 'yaml';
 import { printable } from '../../../engine/protocol/bytes/printable.ts';
 import { PACE_MAX } from '../../../engine/protocol/control/pace.ts';
 import { SAFETY_RULES } from '../../../engine/protocol/control/stepping.ts';
@@ -9,31 +9,21 @@ import { COMMAND_TABLE } from '../console/command-table.ts';
 import { parseConsoleLine } from '../console/grammar.ts';
 import { parseExpectation } from './expectation.ts';
 import { type Challenge, type Lesson, type Question, type Step, VIEWS } from './lesson.ts';
+import { LessonError, parseYaml } from './lesson-yaml.ts';
 import { NAMES, sampleText, unknownName } from './texts.ts';
+import { vacuousChecks } from './vacuous-checks.ts';
 import {
   commentAfter,
-  DEPTH_MAX,
   hasOpenCurlyQuote,
   isFolded,
   lostFirstWord,
-  tooDeepAt,
+  nonTextAdvice,
+  splitAtComma,
+  swallowedKeys,
 } from './yaml-pitfalls.ts';
 
-export class LessonError extends Error {
-  override readonly name = 'LessonError';
-  /** Both counted from 1. */
-  readonly line: number;
-  readonly column: number;
+export { LessonError };
 
-  constructor(line: number, column: number, message: string) {
-    super(`line ${line}, column ${column}: ${printable(message)}`);
-    this.line = line;
-    this.column = column;
-  }
-}
-
-/** A file of this size is read in half a second. */
-const CHARACTERS_MAX = 100_000;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
 const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/;
 const NODES_MAX = 7;
@@ -70,64 +60,10 @@ type Warn = (message: string) => void;
 
 /** Throws a LessonError. */
 export function parseLesson(text: string, warn: Warn = () => {}): Lesson {
-  if (text.length > CHARACTERS_MAX) {
-    throw new LessonError(
-      1,
-      1,
-      `a lesson can have at most ${CHARACTERS_MAX.toLocaleString('en-US')} characters`,
-    );
-  }
-  const tooDeep = tooDeepAt(text);
-  if (tooDeep !== null) {
-    const before = text.slice(0, tooDeep).split('\n');
-    throw new LessonError(
-      before.length,
-      before.at(-1)?.length || 1,
-      `the nesting exceeds the limit of ${DEPTH_MAX} levels`,
-    );
-  }
-  const lines = new LineCounter();
-  // The reader looks for members that are there twice: the library takes minutes for a file with thousands of them.
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: false });
-  const problem = document.errors[0];
-  if (problem !== undefined) {
-    const { line, col } = lines.linePos(problem.pos[0]);
-    if (problem.code === 'MULTIPLE_DOCS')
-      throw new LessonError(
-        line,
-        col,
-        'a lesson is one YAML document; remove the "---" or "..." that starts another',
-      );
-    const source = text.split('\n')[line - 1] ?? '';
-    if (source.startsWith('```'))
-      throw new LessonError(
-        line,
-        1,
-        'this line is a Markdown code fence. Remove the lines that start with ```',
-      );
-    if (/^[\s-]*\w+:\u00a0/.test(source))
-      throw new LessonError(
-        line,
-        source.indexOf(':') + 2,
-        'a no-break space follows the colon. Replace it with a space',
-      );
-    const advice =
-      problem.code === 'TAB_AS_INDENT'
-        ? ''
-        : '. Put quotes around text that contains a colon, a # or a quote';
-    throw new LessonError(line, col, `${problem.message}${advice}`);
-  }
-  visit(document, {
-    Alias(_key, { range, source }) {
-      const { line, col } = lines.linePos(range?.[0] ?? 0);
-      throw new LessonError(
-        line,
-        col,
-        `YAML aliases such as *${source} are not supported. Repeat the value, or put quotes around text that starts with *`,
-      );
-    },
-  });
-  return new Reader(lines, text, warn).lesson(document.contents);
+  const { root, lines } = parseYaml(text);
+  const lesson = new Reader(lines, text, warn).lesson(root);
+  for (const warning of vacuousChecks(lesson)) warn(printable(warning));
+  return lesson;
 }
 
 /** Where something stands in the file. */
@@ -251,13 +187,6 @@ class Reader {
         this.#refuse(map.get(stray, true), `"${stray}" is part of a question, but "ask" is missing`);
       return null;
     }
-    const list: unknown = map.get('options', true);
-    const split = isSeq(list) && list.flow ? list.items.filter(isScalar).find(hasOpenCurlyQuote) : undefined;
-    if (split !== undefined)
-      this.#refuse(
-        split,
-        'this option opens a curly quote and does not close it, because a comma ends the option. Use straight quotes (")',
-      );
     const options = this.#texts(map, 'options').map(({ text }) => text);
     if (options.length < 2)
       this.#refuse(map.get('options', true) ?? map, 'a question needs at least two "options"');
@@ -362,22 +291,40 @@ class Reader {
   #texts(map: YAMLMap, field: string): { text: string; place: Place }[] {
     const node = map.get(field, true) as unknown;
     if (node === undefined) return [];
+    if (isSeq(node) && node.flow && (field === 'options' || field === 'hints'))
+      this.#checkCommas(node.items.filter(isScalar), field);
     const items = isSeq(node) ? node.items : [node];
     return items.map((item) => ({ text: this.#scalar(item, field), place: item as Place }));
   }
 
+  #checkCommas(items: readonly Scalar[], field: 'options' | 'hints'): void {
+    const curly = items.find(hasOpenCurlyQuote);
+    const split = splitAtComma(items, this.#source);
+    if (curly !== undefined) {
+      const message = `an item of "${field}" opens a curly quote and does not close it, because a comma ends the item. Use straight quotes (")`;
+      if (field === 'options') this.#refuse(curly, message);
+      this.#warnAt(curly, message);
+    } else if (split !== null)
+      this.#warnAt(
+        items[0],
+        `YAML splits "${split}" at the comma, so "${field}" has ${items.length} items. Put quotes around each item`,
+      );
+  }
+
   /** The same, and a text of several lines (`|`) is as many items. */
   #lines(map: YAMLMap, field: string): { text: string; place: Place }[] {
-    return this.#texts(map, field).flatMap(({ text, place }) =>
+    const lines = this.#texts(map, field).flatMap(({ text, place }) =>
       text.split('\n').flatMap((line) => (line.trim() === '' ? [] : { text: line.trim(), place })),
     );
+    if (lines.length === 0 && map.has(field))
+      this.#warnAt(map.get(field, true), `"${field}" is empty. Fill it in or remove it`);
+    return lines;
   }
 
   #scalar(node: unknown, field: string): string {
     if (!isScalar(node) || node.value === null || node.value === undefined) {
-      const isComment = isScalar(node) && commentAfter(node, this.#source) !== null;
-      const advice = isComment ? '. Put quotes around text that starts with #' : '';
-      return this.#refuse(node as Place, `"${field}" must be text${advice}`);
+      const advice = nonTextAdvice(node, this.#source);
+      return this.#refuse(node as Place, `"${field}" must be text${advice === null ? '' : `. ${advice}`}`);
     }
     this.#checkLostText(node, field);
     // As it is written: 1.50 stays 1.50.
@@ -389,7 +336,12 @@ class Reader {
 
   #checkLostText(node: Scalar, field: string): void {
     const isProse = !['do', 'solution', 'expect', 'show', 'rule'].includes(field);
-    const warn = (message: string): void => this.#warn(`line ${this.#at(node).line}: ${printable(message)}`);
+    const warn = (message: string): void => this.#warnAt(node, message);
+    for (const { key, offset } of swallowedKeys(node, this.#source, [...STEP_FIELDS, ...LESSON_FIELDS]))
+      this.#warnAt(
+        { range: [offset, offset, offset] },
+        `"${key}:" is part of the text of "${field}" and has no effect. If it is a key, indent it less; otherwise break the line elsewhere`,
+      );
     const lost = isProse ? lostFirstWord(node) : null;
     if (lost !== null)
       this.#refuse(
@@ -411,12 +363,19 @@ class Reader {
     const unknown = unknownName(text);
     if (unknown === null) return;
     const known = Object.keys(NAMES).map((name) => `$${name}`);
-    this.#refuse(place, `unknown variable $${unknown}; valid variables are ${known.join(', ')}`);
+    this.#refuse(
+      place,
+      `unknown variable $${unknown}; valid variables are ${known.join(', ')}. Outside commands, write $$${unknown} for the text $${unknown}`,
+    );
   }
 
   #at(place: Place | null | undefined): { line: number; column: number } {
     const { line, col } = this.#lineCounter.linePos(place?.range?.[0] ?? 0);
     return { line: Math.max(1, line), column: Math.max(1, col) };
+  }
+
+  #warnAt(place: Place | undefined, message: string): void {
+    this.#warn(`line ${this.#at(place).line}: ${printable(message)}`);
   }
 
   #refuse(place: Place | null | undefined, message: string): never {

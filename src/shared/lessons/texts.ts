@@ -103,9 +103,12 @@ export const NAMES: Readonly<Record<string, Name>> = {
 const NODE_NAMES = ['leader', 'former', 'dead', 'paused', 'newest'];
 const NODES_NAMES = ['followers', 'holders'];
 
-/** `$leader leads` -> `n2 leads`. */
+/** `$leader leads` -> `n2 leads`, and `$$HOME` -> `$HOME`. */
 export function fillText(text: string, seen: Observation): string {
-  return replaceNames(text, (name) => NAMES[name]?.value(seen) ?? '');
+  const unescaped = text.replace(/\$\$([a-z]{2,})/gi, (written, name: string) =>
+    Object.hasOwn(NAMES, name) ? written : `$${name}`,
+  );
+  return replaceNames(unescaped, (name) => NAMES[name]?.value(seen) ?? '');
 }
 
 /** The same for a command, which takes one node: the first of several that are dead or paused. */
@@ -138,9 +141,10 @@ function replaceNames(text: string, nameValue: (name: string) => string): string
   );
 }
 
-/** The first name in a text that is not one of NAMES, or null. */
+/** The first name in a text that is not one of NAMES, or null. A single letter, as in `$n$`, and `$$word` are text. */
 export function unknownName(text: string): string | null {
-  for (const [, name = ''] of text.matchAll(/\$([a-z]+)/gi)) if (!Object.hasOwn(NAMES, name)) return name;
+  for (const [, name = ''] of text.matchAll(/(?<!\$)\$([a-z]{2,})/gi))
+    if (!Object.hasOwn(NAMES, name)) return name;
   return null;
 }
 

@@ -1,5 +1,5 @@
 // Detects YAML that does not mean what the author of a lesson probably intended, or that is too costly to parse.
-import { Lexer, Parser, type Scalar } from 'yaml';
+import { isCollection, isMap, isScalar, Lexer, Parser, type Scalar } from 'yaml';
 
 /** A valid lesson has four levels. */
 export const DEPTH_MAX = 32;
@@ -41,4 +41,47 @@ export function hasOpenCurlyQuote({ type, value }: Scalar): boolean {
   const text = String(value);
   if (text.startsWith('‘') && !/’(?!\p{L})/u.test(text)) return true;
   return /[“„]/.test(text) && (text.match(/[“”„]/g)?.length ?? 0) % 2 === 1;
+}
+
+/** The lines of a text, after its first, that start like one of `keys`. `offset` is the position in the source. */
+export function swallowedKeys(
+  { range }: Scalar,
+  source: string,
+  keys: readonly string[],
+): { key: string; offset: number }[] {
+  if (!range) return [];
+  return [...source.slice(range[0], range[1]).matchAll(/\n[ \t{-]*(\w+):/g)]
+    .map(({ 1: key = '', index }) => ({ key, offset: range[0] + index + 1 }))
+    .filter(({ key }) => keys.includes(key));
+}
+
+/** The first two adjacent items of a bracketed list that look like one text with a comma, as written, or null. */
+export function splitAtComma(items: readonly Scalar[], source: string): string | null {
+  const isYesOrNo = (item: Scalar): boolean => /^(yes|no|true|false)$/i.test(item.source ?? '');
+  const firstYesOrNo = items.find(isYesOrNo);
+  const hasSpaces = /,\s/.test(source.slice(items[0]?.range?.[0], items.at(-1)?.range?.[1]));
+  for (const [position, item] of items.entries()) {
+    const next = items[position + 1];
+    if (item.type !== 'PLAIN' || next?.type !== 'PLAIN' || isYesOrNo(next)) continue;
+    const [left, right] = [item.source ?? '', next.source ?? ''];
+    const both = source.slice(item.range?.[0], next.range?.[1]);
+    // Names such as n1, commitIndex and "x = 1" start in lower case even at the start of an item.
+    const continuesSentence = /^\p{Lu}/u.test(left) && /^\p{Ll}+(?![\p{L}\d]| =)/u.test(right);
+    const givesReason = item === firstYesOrNo && /^\P{Lu}.*\s/u.test(right);
+    if (continuesSentence || givesReason || (hasSpaces && /\d,\d/.test(both)))
+      return both.replace(/\s+/g, ' ');
+  }
+  return null;
+}
+
+/** Advice for a value that YAML did not read as text, or null. */
+export function nonTextAdvice(node: unknown, source: string): string | null {
+  if (isScalar(node))
+    return commentAfter(node, source) === null ? null : 'Put quotes around text that starts with #';
+  if (!isCollection(node)) return null;
+  const first = source[node.range?.[0] ?? 0];
+  if (first === '[' || first === '{') return `Put quotes around text that starts with ${first}`;
+  return isMap(node)
+    ? 'YAML reads the words before a colon as a key. Put quotes around text that contains a colon'
+    : null;
 }

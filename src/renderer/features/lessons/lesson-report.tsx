@@ -2,6 +2,7 @@
 import { X } from 'lucide-react';
 import type { LessonView } from '../../../../engine/analysis/model/cluster-view.ts';
 import { tallyWords } from '../../../../engine/analysis/model/lesson-text.ts';
+import { successText } from '../../../shared/lessons/success-text.ts';
 import { Button, IconButton } from '../../components/button.tsx';
 import { ScrollRegion } from '../../components/scroll-region.tsx';
 import { milliseconds } from '../../model/text/format.ts';
@@ -38,7 +39,7 @@ export function LessonReport({ lesson: { title, lines, ended } }: { lesson: Less
           {ended === null
             ? 'The lesson did not finish.'
             : ended.held
-              ? 'All checks passed.'
+              ? successText(lines.filter(({ kind }) => kind === 'expected').length, null)
               : ended.hasSkips
                 ? 'Some checks were skipped.'
                 : 'The lesson failed.'}

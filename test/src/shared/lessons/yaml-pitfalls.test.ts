@@ -1,8 +1,16 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { parseExpectation } from '../../../../src/shared/lessons/expectation.ts';
+import {
+  type ClusterRequests,
+  type Observation,
+  parseExpectation,
+} from '../../../../src/shared/lessons/expectation.ts';
 import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
+import { successText } from '../../../../src/shared/lessons/success-text.ts';
+import { fillText } from '../../../../src/shared/lessons/texts.ts';
 
+const question = (options: string) => `{ ask: Q, options: [${options}], answer: 1, because: B }`;
+const challenge = (keys: string) => `{ goal: G, solution: settle, ${keys} }\nsandbox: paper`;
 const lessonWith = (step: string) => `title: T\nsteps:\n  - ${step}\n`;
 
 function warningsOf(text: string) {
@@ -16,6 +24,16 @@ test.each([
   ['do: delete a #b', /"#b" is a YAML comment/],
   ['do: delete x\n      status', /^line 3: YAML joins the lines of "do"/],
   ['do: >\n      delete x\n      status', /YAML joins/],
+  ['say: >-\n      Watch.\n      expect: n2 leads', /^line 5: "expect:" is part of the text of "say"/],
+  ['say: Watch.\n      expect:n2 leads', /^line 4: "expect:"/],
+  ['{ do: heal, expect: [] }', /"expect" is empty/],
+  [question('It is lost, but only once, It survives'), /splits "It is lost, but only once"/],
+  [question('yes, n1 has it, no'), /has 3 items/],
+  [question('1,000, 20'), /splits "1,000"/],
+  [challenge('hints: [“First, wait.”], expect: n1 leads'), /curly quote/],
+  [challenge('expect: no violation'), /does not depend on reaching the goal/],
+  ['{ do: set color blue, expect: n1 stores no “color” }', /no command of the lesson uses/],
+  ['expect: no election for 3s\nsandbox: paper', /checked only once/],
 ])('warns about %j', (step, warning) => {
   expect(warningsOf(lessonWith(step))).toEqual([expect.stringMatching(warning)]);
 });
@@ -26,6 +44,9 @@ test.each([
   'do: heal # why',
   'do: |\n      heal\n      status',
   'do: >\n      heal',
+  question('yes, no, it depends'),
+  question('Nothing, commitIndex'),
+  'say: $n$ nodes in $$HOME',
 ])('does not warn about %j', (step) => {
   expect(warningsOf(lessonWith(step))).toEqual([]);
 });
@@ -46,6 +67,8 @@ test.each([
   ['"a\\e\\nb": 1', 'unknown key "a\\u001b\\nb"'],
   ['expect: n0 is up', 'numbered from n1'],
   ['expect: writes within 2 weeks', 'needs one of the units'],
+  [question('Tip: wait, B'), 'contains a colon'],
+  ['say: In $HOME', 'write $$HOME'],
 ])('rejects %j', (step, message) => {
   expect(() => parseLesson(lessonWith(step))).toThrow(message);
 });
@@ -64,4 +87,40 @@ test.each([
   ['answer valid for 2 days', { label: 'The reply is valid for 2 days' }],
 ])('understands %s', (text, expected) => {
   expect(parseExpectation(text)).toMatchObject(expected);
+});
+
+test.each([
+  ['n1 stores no "my key"', false],
+  ["n1 stores no 'nospace'", false],
+  ['n1  stores "my key" = "a  b" within 1s', true],
+  ['n1 stores "my key" = "a b"', false],
+  ['n1 stores nospace = n0 is "up"', true],
+  ['n1 stores quoted = "a"', true],
+  ['n1 stores empty = ""', true],
+  ['n1 stores missing = ""', false],
+  ["answer 'a  b'", true],
+  ['answer "a b"', false],
+])('evaluates %s as %s', async (text, expected) => {
+  const stored: Record<string, string> = {
+    'my key': 'a  b',
+    nospace: 'n0 is "up"',
+    quoted: '"a"',
+    empty: '',
+  };
+  const parsed = parseExpectation(text);
+  if ('error' in parsed) throw new Error(parsed.error);
+  const problem = await parsed.inquire?.({
+    compareValue: async (_node, key, value) => ((stored[key] ?? null) === value ? null : 'differs'),
+  } as ClusterRequests);
+  expect(parsed.holds({ problem, reply: { ok: true, text: '"a  b"' } } as Observation)).toBe(expected);
+});
+
+test('shows dollar signs that are not variables', () => {
+  expect(fillText('$n$ $$f$$ $$HOME $former', { former: 2 } as Observation)).toBe('$n$ $$f$$ $HOME n2');
+});
+
+test('reports that all checks passed only if some ran and there is no warning', () => {
+  expect(successText(2, 0)).toBe('All checks passed.');
+  expect(successText(0, 0)).toBe('No expectation was checked.');
+  expect(successText(2, 1)).toMatch(/^2 checks passed\. .* 1 warning/);
 });

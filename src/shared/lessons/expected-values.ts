@@ -1,0 +1,25 @@
+// Reads the keys and values of expectations, which are quoted as in console commands.
+import { splitWords } from '../console/line.ts';
+
+const KEY = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\S+`;
+
+/** Captures the node, then the key and the value, or the key that must be absent. */
+export const STORES_PATTERN = new RegExp(`^(n\\d+) stores (?:(${KEY}) = (.+)|[Nn][Oo] (${KEY}))$`);
+
+/** Returns the content of a text that is one quoted word. Any other text is returned unchanged. */
+export function unquote(text: string): string {
+  const [word] = splitWords(text, 1);
+  return word?.quoted && !word.open && word.end === text.length ? word.text : text;
+}
+
+/** Trims the text and replaces white space outside quotes with single spaces. */
+export function normalizeSpaces(text: string): string {
+  return splitWords(text)
+    .map(({ start, end, open }, position, words) => {
+      const space = start === words[position - 1]?.end ? '' : ' ';
+      const written = text.slice(start, end);
+      return space + (open ? written.replace(/\s+/g, ' ') : written);
+    })
+    .join('')
+    .trim();
+}
