@@ -27,7 +27,7 @@ function everyCommand(command: Command): Command[] {
 
 describe('in bash', () => {
   test('commands, subcommands, options and choices are completed', async () => {
-    expect(await bash('w')).toEqual(['watch', 'wal']);
+    expect(await bash('wa')).toEqual(['watch', 'wal']);
     expect(await bash('wal', '')).toEqual(expect.arrayContaining(['dump', 'verify', 'repair']));
     expect(await bash('-e', '7001', 'set', '--only')).toEqual(['--only-if']);
     expect(await bash('set', 'k', 'v', '--only-if', '')).toEqual(['absent', 'present']);

@@ -37,7 +37,7 @@ function commandsIn(text: string): string[] {
 }
 
 function words(command: string): string[] {
-  return Array.from(command.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word);
+  return Array.from(command.matchAll(/(['"])(.*?)\1|\S+/g), ([word, , quoted]) => quoted ?? word);
 }
 
 test.each([...new Set(texts.flatMap(commandsIn))])('quorumlab %s', async (command) => {
