@@ -19,13 +19,14 @@ export function scrollInPage(
   let isCentered = block === 'center';
   for (let parent = element.parentElement; parent !== null; parent = parent.parentElement) {
     if (parent.scrollHeight <= parent.clientHeight) continue;
-    const { overflowY, scrollPaddingTop } = getComputedStyle(parent);
+    const { overflowY, scrollPaddingTop, scrollPaddingBottom } = getComputedStyle(parent);
     if (overflowY !== 'auto' && overflowY !== 'scroll') continue;
     const zoom = parent.currentCSSZoom || 1;
     const box = element.getBoundingClientRect();
     const top = (box.top - parent.getBoundingClientRect().top) / zoom - parent.clientTop;
     const toTop = top - (Number.parseFloat(scrollPaddingTop) || 0);
-    const toBottom = top + box.height / zoom - parent.clientHeight;
+    const toBottom =
+      top + box.height / zoom - parent.clientHeight + (Number.parseFloat(scrollPaddingBottom) || 0);
     parent.scrollTop += isCentered ? (toTop + toBottom) / 2 : Math.min(toTop, Math.max(0, toBottom));
     isCentered = false;
   }

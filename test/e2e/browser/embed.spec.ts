@@ -27,11 +27,23 @@ test('a lesson works by touch in a sandboxed iframe and on a phone', async ({ pa
   page.on('pageerror', (error) => errors.push(error));
 
   await page.goto(`${ORIGIN}/slide.html`);
-  await takeThreeStops(page.frameLocator('iframe').locator('html'));
+  const frame = page.frameLocator('iframe').locator('html');
+  await takeThreeStops(frame);
+  await expect(frame.getByRole('slider', { name: 'Speed' })).toBeInViewport();
+  await expect(frame.getByRole('list', { name: 'Legend of the logs' })).toBeInViewport();
+  await expect(frame.getByTestId('health')).toBeInViewport();
 
-  await page.setViewportSize({ width: 390, height: 740 });
+  await page.setViewportSize({ width: 390, height: 664 });
   await page.goto(`${ORIGIN}/playground.html#lesson=figure-8`);
   await takeThreeStops(page.locator('html'));
+
+  await page.goto(`${ORIGIN}/playground.html#lesson=challenge-election-restriction`);
+  const goal = page.getByTestId('pinned-prompt');
+  await expect(goal).toContainText('Commit a write');
+  await expect(goal).toBeInViewport({ ratio: 0.99 });
+  await goal.tap();
+  await expect(page.getByRole('button', { name: 'Show me' })).toBeInViewport({ ratio: 0.99 });
+  await expect(goal).toBeHidden();
   expect(errors).toEqual([]);
 });
 

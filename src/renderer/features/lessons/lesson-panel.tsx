@@ -26,6 +26,7 @@ import { Line } from './lesson-lines.tsx';
 import { StallNotice } from './lesson-stall.tsx';
 import { StopContent } from './lesson-stop.tsx';
 import { useStepView } from './lesson-view.ts';
+import { PinnedPrompt } from './pinned-prompt.tsx';
 import { rememberLesson } from './taken-lessons.ts';
 import { useEndLesson } from './use-end-lesson.ts';
 import { type Steps, useSteps } from './use-steps.ts';
@@ -74,6 +75,7 @@ function Column({ lesson }: { lesson: LessonView }) {
       )}
       {stall === undefined ? null : <StallNotice stall={stall} />}
       <footer className="lesson-foot">
+        {isRunning || isExploring ? null : <PinnedPrompt prompt={prompt} column={column} />}
         <Button title="Previous step (←)" disabled={!steps.canGoBack} onClick={steps.back}>
           <ArrowLeft size={14} /> Back
         </Button>

@@ -5,13 +5,8 @@ import { useEffect, useRef } from 'react';
 import type { ClusterItem } from '../../../../engine/analysis/model/cluster-view.ts';
 import { useReducedMotion } from '../../components/media-queries.ts';
 import { linkStates } from '../../model/cluster/links.ts';
-import {
-  type Box,
-  messagePath,
-  overlaps,
-  pointAt,
-  type TopologyLayout,
-} from '../../model/cluster/topology-layout.ts';
+import { messagePath } from '../../model/cluster/message-path.ts';
+import { type Box, overlaps, pointAt, type TopologyLayout } from '../../model/cluster/topology-layout.ts';
 import { usePanel } from '../../store/panel-context.tsx';
 import { EMPTY_PLAN, type Flight, isOutdated, planFlights } from './flights.ts';
 import { signSize, signWords } from './sign.ts';

@@ -1,5 +1,5 @@
 // The held messages on the links of the stage. Each direction of a link shows its oldest message, which a click delivers.
-import { ArrowRight } from 'lucide-react';
+import { ArrowRight, Mail } from 'lucide-react';
 import { useLayoutEffect, useMemo, useRef } from 'react';
 import { useStore } from 'zustand';
 import type { HeldMessage } from '../../../../engine/protocol/control/stepping.ts';
@@ -92,7 +92,9 @@ function HeldLabel({ lane, message, motion, durationMs, delay }: HeldLabelProps)
     isOldest ? lane.messages.length - 1 : 0,
     lane.isBrief,
   );
-  const text = [words, entries?.text, later.trim()].filter(Boolean).join(' ') || 'Message';
+  const hasQueueIcon = lane.isBrief && later !== '';
+  const text =
+    [words, entries?.text, later.trim(), hasQueueIcon && 'queued'].filter(Boolean).join(' ') || 'Message';
   const isGone = motion === 'lost' || motion === 'dropped';
   const color = signColour({ type: message.type, body: message.fields, lost: isGone });
   return (
@@ -121,6 +123,7 @@ function HeldLabel({ lane, message, motion, durationMs, delay }: HeldLabelProps)
         </span>
       )}
       {later}
+      {hasQueueIcon ? <Mail size={11} strokeWidth={2.5} /> : null}
       <ArrowRight size={11} strokeWidth={2.5} style={{ rotate: `${angleOf(lane.path)}rad` }} />
     </button>
   );

@@ -22,7 +22,7 @@ export interface Lane {
   isBrief: boolean;
 }
 
-const ARROW_WIDTH = 14;
+const ICON_WIDTH = 14;
 const ENTRIES_PADDING = 10;
 const GAP = 3;
 /** Badges and requests reach this far above and below a card. */
@@ -31,12 +31,18 @@ const CARD_OVERHANG = 10;
 const SHARES = [0.3, 0.36, 0.24, 0.42, 0.18, 0.48, 0.12, 0.54, 0.6, 0.66, 0.72, 0.8, 0.06];
 /** Distances from the link in order of preference. */
 const OFFSETS = [0, 13, -13, 26, -26];
+const GRID_STEP = 5;
+const GRID = Array.from({ length: 61 }, (_, step) => (step - 30) * GRID_STEP);
+/** Displacements from the middle of a link that has no free place, nearest first. */
+const DISPLACEMENTS = GRID.flatMap((x) => GRID.map((y) => ({ x, y }))).sort(
+  (left, right) => Math.hypot(left.x, left.y) - Math.hypot(right.x, right.y),
+);
 
 interface LabelParts {
   words: string;
   /** The indexes of the entries, such as `entries 2–4`, and the term of the last one. */
   entries: { text: string; term: number } | null;
-  /** The number of messages behind this one, such as `+2 more`. */
+  /** The number of messages behind this one, such as `+2 messages`. A brief label has an icon for the noun. */
   later: string;
 }
 
@@ -57,14 +63,16 @@ export function labelParts({ type, fields }: HeldMessage, laterCount: number, is
       range === undefined || term === undefined
         ? null
         : { text: isBrief ? range : `${noun} ${range}`, term: Number(term) },
-    later: laterCount === 0 ? '' : ` +${laterCount}${isBrief ? '' : ' more'}`,
+    later:
+      laterCount === 0 ? '' : ` +${laterCount}${isBrief ? '' : laterCount === 1 ? ' message' : ' messages'}`,
   };
 }
 
 function sizeOf(message: HeldMessage, laterCount: number, isBrief: boolean): Size {
   const { words, entries, later } = labelParts(message, laterCount, isBrief);
   const { width, height } = signSize(`${words}${entries?.text ?? ''}${later}`);
-  const extras = ARROW_WIDTH + (entries === null ? 0 : ENTRIES_PADDING) - (isBrief ? 9 : 0);
+  const icons = isBrief && laterCount > 0 ? 2 : 1;
+  const extras = icons * ICON_WIDTH + (entries === null ? 0 : ENTRIES_PADDING) - (isBrief ? 9 : 0);
   return { width: width + extras + GAP, height: height + GAP };
 }
 
@@ -87,6 +95,20 @@ export function placeHeld(
     Math.abs(box.y - stage.height / 2) <= (stage.height - box.height) / 2 &&
     !taken.some((other) => overlaps(box, other));
 
+  const bareCards = cards.map((card) => ({ ...card, height }));
+  /** Moves a label off its link. On a full stage, it overlaps another label rather than a card. */
+  const displace = (lane: Lane, taken: readonly Box[]): Lane => {
+    const middle = pointAt(lane.path, 0.5);
+    // The grid includes the center line of the stage, which is free between two rows of cards.
+    const gridY = middle.y - ((middle.y - stage.height / 2) % GRID_STEP);
+    for (const obstacles of [taken, bareCards]) {
+      for (const { x, y } of DISPLACEMENTS) {
+        const box = { ...lane.box, x: Math.round(middle.x + x), y: Math.round(gridY + y) };
+        if (isFree(box, obstacles)) return { ...lane, share: 0.5, box };
+      }
+    }
+    return lane;
+  };
   const attempt = (
     forms: readonly boolean[],
     obstacles: readonly Box[],
@@ -102,7 +124,9 @@ export function placeHeld(
         const size = sizeOf(oldest, messages.length - 1, isBrief);
         return placesOn(path, size).map((place) => ({ ...place, messages, path, isBrief }));
       });
-      const lane = options.find(({ box }) => isFree(box, taken)) ?? (mustPlace ? options[0] : undefined);
+      const lane =
+        options.find(({ box }) => isFree(box, taken)) ??
+        (mustPlace && options[0] ? displace(options[0], taken) : undefined);
       if (lane === undefined) return null;
       lanes.push(lane);
       taken.push(lane.box);
@@ -112,8 +136,8 @@ export function placeHeld(
   const all = [...cards, ...reserved];
   const roomy = attempt([false, true], all, false);
   if (roomy !== null) return roomy;
-  // On a very small stage, a label may cover the edge of a card.
-  const lanes = attempt([true], all, false) ?? attempt([true], [], true) ?? [];
+  // On a very small stage, a label may cover a badge.
+  const lanes = attempt([true], all, false) ?? attempt([true], [...bareCards, ...reserved], true) ?? [];
   // Every lane has a place now, so a label gets its words back if there is room.
   for (const [position, lane] of lanes.entries()) {
     const [oldest, ...later] = lane.messages;

@@ -36,6 +36,8 @@ export interface NodeCardProps {
   isQuiet: boolean;
 }
 
+/** A narrower card needs the room of the countdown ring for its role. */
+const RING_CARD_WIDTH_MIN = 120;
 const METRIC_COUNTS: Record<Density, number> = { full: 3, compact: 2, small: 2, tiny: 1 };
 
 export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: NodeCardProps) {
@@ -91,6 +93,7 @@ export function NodeCard({ node, content, walledPeers, center, card, isQuiet }: 
         data-stale={content.isStaleLeader}
         data-superseded={content.isSuperseded}
         data-labeled-steps={isStepping && isWide}
+        data-narrow={card.width < RING_CARD_WIDTH_MIN}
         data-quiet={isQuiet}
         data-density={card.density}
         data-membership={content.membership ?? 'voter'}

@@ -1,8 +1,8 @@
 // The labels of messages on the stage.
 import type { TapeMessage } from '../../../../engine/analysis/timeline/messages.ts';
+import { messagePath } from '../../model/cluster/message-path.ts';
 import {
   type Box,
-  messagePath,
   overlaps,
   type Point,
   pointAt,

@@ -143,13 +143,21 @@ export function layoutTopology(
     width: area.width - inset - 2 * MARGIN,
     height: area.height - 2 * MARGIN,
   };
-  const narrowWidth = Math.min(NARROW_CARD_WIDTH_MAX, Math.floor(region.width * NARROW_CARD_SHARE));
-  const fallback: (typeof PREFERENCES)[number] =
-    narrowWidth > 0 && area.width < NARROW_STAGE_WIDTH
-      ? [{ ...TINY, width: narrowWidth }, inNarrowRing]
-      : [TINY, inRows];
-  const [card, arrange] = preferences.find(([size, each]) => fits(ids, region, size, each)) ?? fallback;
+  const [card, arrange] =
+    preferences.find(([size, each]) => fits(ids, region, size, each)) ?? narrowCards(ids.length, region);
   return withLinks([arrange(ids, region, card)], card, []);
+}
+
+/** Narrows the smallest card until it fits: in a ring if the region is narrow and high enough, or else in two rows. */
+function narrowCards(count: number, region: Size): readonly [CardSize, Arrangement] {
+  if (region.width <= 0) return [TINY, inRows];
+  const pairs = Math.ceil(count / 2);
+  if (region.width + 2 * MARGIN < NARROW_STAGE_WIDTH && region.height >= pairs * (TINY.height + CLEARANCE)) {
+    const width = Math.min(NARROW_CARD_WIDTH_MAX, Math.floor(region.width * NARROW_CARD_SHARE));
+    return [{ ...TINY, width }, inNarrowRing];
+  }
+  const width = Math.min(TINY.width, Math.floor((region.width + CLEARANCE) / pairs) - CLEARANCE);
+  return [{ ...TINY, width }, inRows];
 }
 
 function layoutSides(
@@ -209,11 +217,17 @@ function inRing(ids: readonly NodeId[], region: Box, card: CardSize): PlacedNode
   }));
 }
 
-/** Like `inRing`, but moves apart the pairs of cards at the top and the bottom. */
+/** Like `inRing`, but gives each pair of cards its own row and keeps the middle free for messages. */
 function inNarrowRing(ids: readonly NodeId[], region: Box, card: CardSize): PlacedNode[] {
-  return inRing(ids, region, card).map(({ id, center: { x, y } }) => {
-    const distance = Math.max(Math.abs(x - region.x), card.width / 2 + CLEARANCE);
-    return { id, center: { x: region.x + Math.sign(Math.round(x - region.x)) * distance, y } };
+  const reach = reachIn(region, card);
+  const lastRow = Math.ceil(ids.length / 2) - 1;
+  const rows = ids.map((_, position) => Math.min(position, 2 * lastRow + 1 - position));
+  const ys = normalize(rows);
+  return ids.map((id, position) => {
+    const side = position === 0 && ids.length % 2 === 1 ? 0 : position <= lastRow ? -1 : 1;
+    const isInset = lastRow > 1 && (rows[position] === 0 || rows[position] === lastRow);
+    const distance = isInset ? Math.max(0.7 * reach.x, card.width / 2 + CLEARANCE) : reach.x;
+    return { id, center: { x: region.x + side * distance, y: region.y + (ys[position] ?? 0) * reach.y } };
   });
 }
 
@@ -369,31 +383,4 @@ export function placeLabel(
   return (
     boxes.find((box) => !coversCard(layout, box) && !taken.some((other) => overlaps(box, other))) ?? null
   );
-}
-
-export interface MessagePath {
-  path: LinkPath;
-  /** False if the label would cover a card anywhere on the link. The message is then drawn as a dot. */
-  fitsLabel: boolean;
-  isOnMainSide: boolean;
-}
-
-/** Returns the part of a link on which a message's label covers no card, or null if the link is not drawn. */
-export function messagePath(
-  layout: TopologyLayout,
-  { from, to }: { from: NodeId; to: NodeId },
-  label: Size,
-): MessagePath | null {
-  const link = layout.links.find(({ a, b }) => (a === from && b === to) || (a === to && b === from));
-  if (link === undefined || link.crossesWall) return null;
-  const path = link.a === from ? link.path : { ...link.path, start: link.path.end, end: link.path.start };
-  const isFree = (share: number) => !coversCard(layout, { ...pointAt(path, share), ...label });
-  const { isOnMainSide } = link;
-  if (!isFree(0.5)) return { path, fitsLabel: false, isOnMainSide };
-  const lastFree = (step: number): Point => {
-    let share = 0.5;
-    while (Math.abs(share - 0.5) < 0.48 && isFree(share + step)) share += step;
-    return pointAt(path, share);
-  };
-  return { path: { ...path, start: lastFree(-0.02), end: lastFree(0.02) }, fitsLabel: true, isOnMainSide };
 }

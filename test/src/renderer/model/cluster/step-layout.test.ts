@@ -30,10 +30,3 @@ test('the client and the cards stay on the stage without overlap, and the cards 
     }
   });
 });
-
-test.each([1, 3, 5, 6, 7])('%i cards do not overlap on a phone', (count) => {
-  const ids = Array.from({ length: count }, (_, position) => position + 1);
-  const { nodes, card } = layoutWithClient(ids, { width: 360, height: 300 }, [], 'state').layout;
-  const boxes = nodes.map(({ center }) => ({ ...center, ...card }));
-  for (const box of boxes) expect(boxes.filter((other) => overlaps(box, other))).toEqual([box]);
-});

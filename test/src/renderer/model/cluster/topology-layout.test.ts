@@ -1,10 +1,10 @@
 // @vitest-environment node
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { messagePath } from '../../../../../src/renderer/model/cluster/message-path.ts';
 import {
   type Box,
   layoutTopology,
-  messagePath,
   overlaps,
   placeLabel,
   pointAt,
