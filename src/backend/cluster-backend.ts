@@ -5,7 +5,9 @@ import type { SandboxKind } from '../../engine/protocol/control/stepping.ts';
 import type { AppInfo } from '../shared/contract.ts';
 import type { Lesson } from '../shared/lessons/lesson.ts';
 import type { LessonEvent } from '../shared/lessons/run-lesson.ts';
+import type { LessonWork } from '../shared/link-format.ts';
 import { answerCall, type WindowHost } from './backend.ts';
+import type { GoalResult } from './lessons/check-goals.ts';
 import type { LessonEnd } from './lessons/perform-lesson.ts';
 import type { ComparisonListener } from './lessons/rehearse-sandbox.ts';
 import { createHandlers } from './local/handlers.ts';
@@ -20,6 +22,8 @@ export interface PanelHost extends WindowHost {
   readonly started: Promise<void>;
   /** Returns the moves in effect with their results. Empty outside a sandbox. */
   madeMoves(): readonly MadeMove[];
+  /** Replays a student's moves in each challenge. It needs a new sandbox. */
+  checkGoals(lesson: Lesson, goals: LessonWork['goals']): Promise<GoalResult[]>;
   /** Runs a lesson without a reader. */
   rehearse(
     lesson: Lesson,
@@ -68,6 +72,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
       return answerCall(handlers, channel, argument);
     },
     madeMoves: () => parts.steps.moves?.madeSince(0) ?? [],
+    checkGoals: (lesson, goals) => parts.lessons.checkGoals(lesson, goals, parts.steps.moves),
     rehearse: (lesson, tell, onComparison) =>
       parts.lessons.rehearse(lesson, parts.steps.moves, tell, onComparison),
     onBatch: (listener) => {

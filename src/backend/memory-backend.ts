@@ -5,6 +5,7 @@ import { initialRules } from '../../engine/protocol/control/stepping.ts';
 import { SANDBOX_NODES } from '../shared/console/step-commands.ts';
 import { createClusterBackend, type PanelHost } from './cluster-backend.ts';
 import type { LessonSource } from './lessons/lesson-catalog.ts';
+import { WorkRecords } from './lessons/work-record.ts';
 import type { PanelHostOptions } from './local/options.ts';
 import { memoryPlatform } from './local/platform.ts';
 
@@ -24,11 +25,12 @@ export async function createMemoryBackend(options: MemoryBackendOptions): Promis
     throw new Error(`A sandbox has ${min} to ${max} nodes.`);
   const cluster = openMemoryCluster({ nodes, isSandbox: sandbox !== undefined, seed });
   if (sandbox) cluster.setRules?.(initialRules(sandbox));
-  return createClusterBackend(options, {
+  const shared = { ...options, workRecords: options.workRecords ?? new WorkRecords() };
+  return createClusterBackend(shared, {
     cluster,
     platform: memoryPlatform(cluster.connect, lessons),
     system,
     openTemporary: (count, kind) =>
-      createMemoryBackend({ ...options, nodes: count, sandbox: kind, isStandIn: true }),
+      createMemoryBackend({ ...shared, nodes: count, sandbox: kind, isStandIn: true }),
   });
 }

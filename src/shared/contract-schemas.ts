@@ -28,6 +28,7 @@ const secret = z.string().max(10_000).optional();
 
 const pace = z.int().min(1).max(PACE_MAX);
 const lessonOptions = {
+  work: z.string().optional(),
   pace: pace.optional(),
   step: z.int().min(1).optional(),
   replace: z.boolean().optional(),

@@ -164,7 +164,7 @@ export interface Calls {
   /** Null unless a search is running. */
   'whatIf:progress': [undefined, WhatIfProgress | null];
   'whatIf:cancel': [undefined, undefined];
-  /** The fragment of a link to the open built-in lesson and its stop, or else to the moves of the sandbox. */
+  /** The fragment of a link to the open built-in lesson and its stop, or else to the sandbox, with the reader's work. */
   'link:create': [undefined, string];
   /** Performs a command. A rejected command resolves to a failed reply. */
   command: [{ command: ConsoleCommand } & Permitted, ConsoleReply];
@@ -237,6 +237,8 @@ export interface Calls {
       pace?: number | undefined;
       step?: number | undefined;
       replace?: boolean | undefined;
+      /** The `work` of a link, which is restored. */
+      work?: string | undefined;
     },
     undefined,
   ];

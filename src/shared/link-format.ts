@@ -27,18 +27,44 @@ export interface SandboxLink {
   moves: readonly SavedMove[];
 }
 
-export type LinkTarget =
+/** `work` is the argument of `decodeWork`. */
+export type LinkTarget = { work?: string | undefined } & (
   | { kind: 'lesson'; name: string; step: number | undefined }
   /** `link` is the argument of `decodeSandbox`. */
-  | { kind: 'sandbox'; link: string };
+  | { kind: 'sandbox'; link: string }
+);
 
 const content = z.tuple([z.int()], z.string());
+const savedMoves = z.array(z.string().transform(parseMove)).max(MOVES_MAX);
+/** A step of the lesson file, from 1. */
+const stepKey = z.string().regex(/^[1-9]\d{0,5}$/);
+const goalWork = z.object({
+  moves: savedMoves,
+  isSolved: z.boolean(),
+  hints: z.int().min(0),
+  /** `shownAfter`: after the reader had solved the challenge. `skipped`: played by a link to a later step. */
+  solution: z.enum(['unseen', 'shown', 'shownAfter', 'skipped']),
+});
+const lessonWork = z.object({
+  /** The checksum of the lesson. */
+  version: z.string(),
+  /** Keeps the work of two readers apart when one window opens both links. */
+  id: z.int(),
+  answers: z.record(stepKey, z.object({ choice: z.int().min(1).nullable(), wasSkipped: z.boolean() })),
+  goals: z.record(stepKey, goalWork),
+  /** The moves in effect at the link's stop. */
+  current: z.union([z.literal('solution'), savedMoves]),
+});
+
+export type GoalWork = z.infer<typeof goalWork>;
+export type LessonWork = z.infer<typeof lessonWork>;
 
 /** Returns null if the fragment names nothing to open. Throws if its step is not a number. */
 export function parseFragment(fragment: string): LinkTarget | null {
   const parameters = new URLSearchParams(fragment.replace(/^#/, ''));
   const [link, name, step] = [parameters.get('sandbox'), parameters.get('lesson'), parameters.get('step')];
-  if (link !== null) return { kind: 'sandbox', link };
+  const work = parameters.get('work') ?? undefined;
+  if (link !== null) return { kind: 'sandbox', link, work };
   if (name === null) {
     parameters.delete('embed');
     if (parameters.toString() === '') return null;
@@ -46,23 +72,47 @@ export function parseFragment(fragment: string): LinkTarget | null {
   }
   if (step !== null && !/^[1-9]\d{0,5}$/.test(step))
     throw new Error('The step in the link must be a number from 1. Correct or remove "step".');
-  return { kind: 'lesson', name, step: step === null ? undefined : Number(step) };
+  return { kind: 'lesson', name, step: step === null ? undefined : Number(step), work };
 }
 
 /** Returns the fragment without "#". */
 export function formatFragment(target: LinkTarget): string {
-  if (target.kind === 'sandbox') return `sandbox=${target.link}`;
-  const lesson = `lesson=${encodeURIComponent(target.name)}`;
-  return target.step === undefined ? lesson : `${lesson}&step=${target.step}`;
+  const work = target.work === undefined ? '' : `&work=${target.work}`;
+  if (target.kind === 'sandbox') return `sandbox=${target.link}${work}`;
+  const step = target.step === undefined ? '' : `&step=${target.step}`;
+  return `lesson=${encodeURIComponent(target.name)}${step}${work}`;
+}
+
+export function encodeSandbox({ kind, nodes, moves }: SandboxLink): string {
+  return encode(kind === 'paper' ? 2 : 1, JSON.stringify([nodes, ...moves.map(formatMove)]));
+}
+
+export function encodeWork(work: LessonWork): string {
+  // Every array is a list of moves.
+  return encode(
+    1,
+    JSON.stringify(work, (_, value: unknown) => (Array.isArray(value) ? value.map(formatMove) : value)),
+  );
+}
+
+export function decodeWork(link: string): LessonWork {
+  return decode(link, ['1'], lessonWork);
+}
+
+function formatMove({ line, ok }: SavedMove): string {
+  return ok ? line : FAILED + line;
+}
+
+function parseMove(line: string): SavedMove {
+  return line.startsWith(FAILED) ? { line: line.slice(1), ok: false } : { line, ok: true };
 }
 
 /** Throws if the link would be too long to open. */
-export function encodeSandbox({ kind, nodes, moves }: SandboxLink): string {
-  const json = JSON.stringify([nodes, ...moves.map(({ line, ok }) => (ok ? line : FAILED + line))]);
+function encode(version: number, json: string): string {
   const bytes = new TextEncoder().encode(json);
   const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
   const payload = base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-  const link = `${kind === 'paper' ? 2 : 1}.${checksumOf(payload)}.${payload}`;
+  const link = `${version}.${checksumOf(payload)}.${payload}`;
   if (link.length > LINK_CHARACTERS_MAX)
     throw new Error(
       `The moves need more than the ${LINK_CHARACTERS_MAX} characters of a link. Undo long moves, or save the sandbox as a lesson.`,
@@ -72,37 +122,34 @@ export function encodeSandbox({ kind, nodes, moves }: SandboxLink): string {
 
 /** Checks the encoding and the limits. Whether each line is a move is decided in the replay. */
 export function decodeSandbox(link: string): SandboxLink {
-  if (link.length > LINK_CHARACTERS_MAX)
-    throw new Error(`The link is longer than the limit of ${LINK_CHARACTERS_MAX} characters.`);
-  const version = /^(\d{1,6})\./.exec(link)?.[1];
-  if (version !== undefined && version !== '1' && version !== '2')
-    throw new Error(
-      `The link has format version ${version}, and this page reads versions 1 and 2. Open it in a newer playground.`,
-    );
-  const [, checksum, payload] = /^[12]\.([0-9a-f]{8})\.([\w-]+)$/.exec(link) ?? [];
-  if (payload === undefined || checksum !== checksumOf(payload)) throw new Error(DAMAGED);
-  const [nodes, ...lines] = contentOf(payload);
+  const [nodes, ...lines] = decode(link, ['1', '2'], content);
   const { min, max } = SANDBOX_NODES;
   if (nodes < min || nodes > max)
     throw new Error(`The link asks for ${nodes} nodes, but a sandbox has ${min} to ${max}.`);
   if (lines.length > MOVES_MAX)
     throw new Error(`The link has ${lines.length} moves, but a sandbox holds at most ${MOVES_MAX}.`);
-  const moves = lines.map((line) =>
-    line.startsWith(FAILED) ? { line: line.slice(1), ok: false } : { line, ok: true },
-  );
-  return { kind: version === '2' ? 'paper' : true, nodes, moves };
+  return { kind: link.startsWith('2.') ? 'paper' : true, nodes, moves: lines.map(parseMove) };
 }
 
-function contentOf(payload: string): z.infer<typeof content> {
+function decode<Content>(link: string, versions: readonly string[], schema: z.ZodType<Content>): Content {
+  if (link.length > LINK_CHARACTERS_MAX)
+    throw new Error(`The link is longer than the limit of ${LINK_CHARACTERS_MAX} characters.`);
+  const version = /^(\d{1,6})\./.exec(link)?.[1];
+  if (version !== undefined && !versions.includes(version))
+    throw new Error(
+      `The link has format version ${version}, and this release reads up to version ${versions.at(-1)}. Open it in a newer playground.`,
+    );
+  const [, checksum, payload] = /^\d\.([0-9a-f]{8})\.([\w-]+)$/.exec(link) ?? [];
+  if (payload === undefined || checksum !== checksumOf(payload)) throw new Error(DAMAGED);
   try {
     const binary = atob(payload.replaceAll('-', '+').replaceAll('_', '/'));
     const bytes = Uint8Array.from(binary, (character) => character.charCodeAt(0));
-    return content.parse(JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)));
+    return schema.parse(JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)));
   } catch {
     throw new Error(DAMAGED);
   }
 }
 
-function checksumOf(payload: string): string {
+export function checksumOf(payload: string): string {
   return crc32(new TextEncoder().encode(payload)).toString(16).padStart(8, '0');
 }

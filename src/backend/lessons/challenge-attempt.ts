@@ -19,7 +19,7 @@ export interface Attempt {
 }
 
 /** What `answer` and `refused` check: the reply to the last move, and the requests that any move has finished. */
-export function attemptReply({ moves }: Attempt): Reply | null {
+export function attemptReply({ moves }: Pick<Attempt, 'moves'>): Reply | null {
   const last = moves.at(-1);
   const finished = moves.flatMap(({ before, after }) => finishedBetween(before, after));
   return last === undefined ? null : { ...replyOf(last), finished };

@@ -9,6 +9,7 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { plainEvent } from '../../shared/lessons/replied-lines.ts';
 import { isStepping } from '../../shared/lessons/run-lesson.ts';
 import type { LessonEvent, LessonReader, StallChoice } from '../../shared/lessons/run-types.ts';
+import type { LessonWork } from '../../shared/link-format.ts';
 import type { Workload } from '../clients/workload.ts';
 import { errorWords } from '../cluster/error-text.ts';
 import type { Timing } from '../cluster/timing.ts';
@@ -58,6 +59,7 @@ export class ClusterLesson {
     transcript: LessonTranscript,
     notice: string | null,
     firstStop = 1,
+    saved?: LessonWork,
   ) {
     this.#options = options;
     this.#timing = options.timing();
@@ -73,8 +75,9 @@ export class ClusterLesson {
         signal.throwIfAborted();
         transcript.stopAt(stop);
         if (stop.prompt.kind === 'end') return;
-        if (stop.number < firstStop) transcript.leaveStop();
-        else await this.#wait();
+        if (stop.number >= firstStop) return this.#wait();
+        transcript.skipQuestion(saved);
+        transcript.leaveStop();
       },
       choose: (stall) => this.#choose(stall),
       withdraw: () => this.#withdraw(),

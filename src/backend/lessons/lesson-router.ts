@@ -48,7 +48,11 @@ export class LessonRouter {
       // A failed restart closes the lesson.
       if (isTemporary && current() === host && !(await hasLesson())) show(own);
       if (!(error instanceof NeedsNewCluster)) throw error;
-      await this.start({ ...parseCallArgument('lesson:start', this.#request), step: undefined });
+      await this.start({
+        ...parseCallArgument('lesson:start', this.#request),
+        step: undefined,
+        work: undefined,
+      });
     }
   }
 

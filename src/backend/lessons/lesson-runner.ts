@@ -7,9 +7,11 @@ import type { CallArgument, LessonBrief } from '../../shared/contract.ts';
 import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { isStepping, type LessonEvent, type StallChoice } from '../../shared/lessons/run-lesson.ts';
 import { countStops, scriptOf } from '../../shared/lessons/script.ts';
+import { encodeWork, type LessonWork } from '../../shared/link-format.ts';
 import type { Timing } from '../cluster/timing.ts';
 import { lessonRefusal } from '../cluster/unsupported.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
+import { checkGoals, type GoalResult } from './check-goals.ts';
 import { ClusterLesson, type ClusterLessonOptions, nodeIdsOf } from './cluster-lesson.ts';
 import { type LessonSource, lessonGroup, lessonNames, lessonSection, readLesson } from './lesson-catalog.ts';
 import { LessonTranscript } from './lesson-transcript.ts';
@@ -22,6 +24,7 @@ import {
 } from './perform-lesson.ts';
 import { type ComparisonListener, rehearseSandbox } from './rehearse-sandbox.ts';
 import { SandboxLesson } from './sandbox-lesson.ts';
+import { readWork, type WorkRecord, WorkRecords } from './work-record.ts';
 
 export interface LessonRunnerOptions extends ClusterLessonOptions {
   /** The built-in lessons. */
@@ -30,10 +33,12 @@ export interface LessonRunnerOptions extends ClusterLessonOptions {
   sandbox: Lesson['sandbox'];
   /** Whether the cluster was created for one lesson and is deleted with it. */
   isTemporary: boolean;
+  workRecords?: WorkRecords | undefined;
   onChange: (lesson: LessonView | null) => void;
 }
 
 interface Started {
+  record: WorkRecord;
   lesson: Lesson;
   /** Null for a file. */
   name: string | null;
@@ -59,6 +64,7 @@ export class NeedsNewCluster extends Error {
 
 export class LessonRunner {
   readonly #options: LessonRunnerOptions;
+  readonly #records: WorkRecords;
   #run: ClusterLesson | SandboxLesson | null = null;
   /** The open lesson. It stays set while the cluster is healed for a restart. */
   #started: Started | null = null;
@@ -67,6 +73,7 @@ export class LessonRunner {
 
   constructor(options: LessonRunnerOptions) {
     this.#options = options;
+    this.#records = options.workRecords ?? new WorkRecords();
   }
 
   /** Removes what an earlier panel could not, because nobody led when it closed. Lessons wait for that. */
@@ -105,11 +112,12 @@ export class LessonRunner {
 
   /** Rejects if the lesson is invalid, and with NeedsNewCluster if it does not fit the cluster's members. */
   async start(
-    { pace, step = 1, replace, ...which }: CallArgument<'lesson:start'>,
+    { pace, step = 1, replace, work, ...which }: CallArgument<'lesson:start'>,
     moves: SandboxMoves | null = null,
   ): Promise<void> {
     const text = 'text' in which ? which.text : await readLesson(this.#options.lessons, which.name);
     const lesson = await loadLesson(text);
+    const saved = work === undefined ? undefined : readWork(work, lesson);
     const stops = countStops(scriptOf(lesson));
     if (step > stops)
       throw new Error(`"${lesson.title}" has no step ${step}. Choose one from 1 to ${stops}.`);
@@ -125,9 +133,10 @@ export class LessonRunner {
     const name = 'name' in which ? which.name : null;
     const paced = { ...lesson, pace: pace ?? lesson.pace };
     await this.#begin(
-      { lesson: paced, name, moves },
+      { lesson: paced, name, moves, record: this.#records.open(lesson, saved) },
       name === null ? warningOf(paced, this.#options.timing()) : null,
       step,
+      saved,
     );
   }
 
@@ -166,6 +175,23 @@ export class LessonRunner {
     await this.#run?.resolveStall(choice);
   }
 
+  /** Returns the `work` of a link to the open lesson, if the reader has done any. */
+  encodeWork(): string | undefined {
+    const work = this.#started?.record.save(
+      this.#run instanceof SandboxLesson ? this.#run.currentMoves() : [],
+    );
+    return work ? encodeWork(work) : undefined;
+  }
+
+  async checkGoals(
+    lesson: Lesson,
+    goals: LessonWork['goals'],
+    moves: SandboxMoves | null,
+  ): Promise<GoalResult[]> {
+    if (moves === null) throw new Error('Goals can be checked only in a sandbox.');
+    return checkGoals(lesson, goals, { cluster: sandboxCluster(this.#options), moves });
+  }
+
   /** Throws unless a sandbox lesson is open. */
   inSandbox(): SandboxLesson {
     if (this.#run instanceof SandboxLesson) return this.#run;
@@ -198,17 +224,17 @@ export class LessonRunner {
     return this.#ending;
   }
 
-  async #begin(started: Started, notice: string | null, firstStop = 1): Promise<void> {
-    const { moves } = started;
+  async #begin(started: Started, notice: string | null, firstStop = 1, saved?: LessonWork): Promise<void> {
+    const { moves, record } = started;
     const transcript = new LessonTranscript(started.lesson, this.#options.onChange, started);
     this.#started = started;
     if (moves === null)
-      this.#run = new ClusterLesson(started.lesson, this.#options, transcript, notice, firstStop);
+      this.#run = new ClusterLesson(started.lesson, this.#options, transcript, notice, firstStop, saved);
     else {
-      const run = new SandboxLesson(started.lesson, { ...this.#options, moves, transcript });
+      const run = new SandboxLesson(started.lesson, { ...this.#options, moves, transcript, record });
       this.#run = run;
       await run.begin(notice);
-      await run.skipTo(firstStop);
+      await run.skipTo(firstStop, saved);
     }
   }
 

@@ -11,8 +11,11 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { repliedLines } from '../../shared/lessons/replied-lines.ts';
 import type { LessonEvent, ScriptStop } from '../../shared/lessons/run-types.ts';
 import { countStops, scriptOf } from '../../shared/lessons/script.ts';
+import type { LessonWork } from '../../shared/link-format.ts';
+import type { WorkRecord } from './work-record.ts';
 
 export class LessonTranscript {
+  readonly #record: WorkRecord | undefined;
   readonly #onChange: (lesson: LessonView) => void;
   #view: LessonView;
   /** Whether the reader has seen the details, so that the next command replaces them. */
@@ -23,9 +26,14 @@ export class LessonTranscript {
   #isClosed = false;
 
   /** Only a transcript with a `reader` has stops. `name` is that of a built-in lesson. */
-  constructor(lesson: Lesson, onChange: (lesson: LessonView) => void, reader?: { name: string | null }) {
+  constructor(
+    lesson: Lesson,
+    onChange: (lesson: LessonView) => void,
+    reader?: { name: string | null; record?: WorkRecord },
+  ) {
     const { title, about, steps } = lesson;
     this.#onChange = onChange;
+    this.#record = reader?.record;
     const nothing = { lines: [], waitsFor: null, ended: null };
     this.#view = { at: wallClockMs(), title, about, step: 1, steps: steps.length, ...nothing };
     const stop: LessonStop = { ...BEFORE_FIRST_STOP, count: countStops(scriptOf(lesson)) };
@@ -89,7 +97,15 @@ export class LessonTranscript {
     if (choice > prompt.options.length)
       throw new Error(`There is no option ${choice}. Choose one from 1 to ${prompt.options.length}.`);
     this.changeQuestion({ chosen: choice });
+    this.#record?.addAnswer(this.#view.step, choice);
     return true;
+  }
+
+  /** Answers the open question as in `saved`, or records that it was skipped. */
+  skipQuestion(saved: LessonWork | undefined): void {
+    const { step, stop } = this.#view;
+    if (stop?.prompt.kind === 'question' && !this.accept(saved?.answers[step]?.choice ?? undefined))
+      this.#record?.addAnswer(step, null);
   }
 
   leaveStop(canGoBack = false): void {

@@ -12,16 +12,20 @@ import {
   type StallChoice,
 } from '../../shared/lessons/run-lesson.ts';
 import { type Instruction, isStop, type Script, scriptOf } from '../../shared/lessons/script.ts';
+import type { LessonWork } from '../../shared/link-format.ts';
 import { errorWords } from '../cluster/error-text.ts';
+import { replayMoves } from '../steps/replay-link.ts';
 import type { MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
 import { type Attempt, attemptReply, repeatWithRule } from './challenge-attempt.ts';
 import type { LessonTranscript } from './lesson-transcript.ts';
 import { type PerformLessonOptions, sandboxCluster } from './perform-lesson.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
+import type { WorkRecord } from './work-record.ts';
 
 export interface SandboxLessonOptions extends PerformLessonOptions {
   moves: SandboxMoves;
   transcript: LessonTranscript;
+  record: WorkRecord;
 }
 
 interface Checkpoint {
@@ -42,6 +46,7 @@ export class SandboxLesson {
   readonly #transcript: LessonTranscript;
   readonly #cluster: LessonCluster;
   readonly #run: LessonRun;
+  readonly #record: WorkRecord;
   readonly #closing = new AbortController();
   #origin: Checkpoint | null = null;
   #stops: Checkpoint[] = [];
@@ -60,6 +65,7 @@ export class SandboxLesson {
     const { signal } = this.#closing;
     this.#script = scriptOf(lesson);
     this.#moves = options.moves;
+    this.#record = options.record;
     this.#transcript = options.transcript;
     this.#cluster = sandboxCluster({ ...options, signal });
     this.#run = new LessonRun(this.#cluster, (event) => this.#transcript.add(plainEvent(event)), {
@@ -86,13 +92,32 @@ export class SandboxLesson {
     });
   }
 
-  /** Continues to the stop with this number. It answers no question, and plays the solution of a challenge. */
-  async skipTo(number: number): Promise<void> {
-    for (;;) {
-      const current = this.#current;
-      if (current === null || !this.isUnderWay || (current.view.stop?.number ?? number) >= number) return;
-      await (current.attempt?.solvedBy === null ? this.solve() : this.#inTurn(() => this.#leave(current)));
+  /** Continues to the stop with this number and restores `saved`. An unsolved challenge gets its solution. */
+  async skipTo(number: number, saved?: LessonWork): Promise<void> {
+    for (const [step, { hints }] of Object.entries(saved?.goals ?? {})) this.#hints.set(Number(step), hints);
+    for (let current = this.#current; current !== null; current = this.#current) {
+      if (!this.isUnderWay || (current.view.stop?.number ?? number) >= number)
+        return saved && this.#replay(saved.current);
+      this.#transcript.skipQuestion(saved);
+      if (current.attempt?.solvedBy === null) {
+        const goal = saved?.goals[current.attempt.instruction.step];
+        if (goal?.isSolved) await this.#replay(goal.moves);
+        if (this.#current === current) await this.solve('skipped');
+      } else await this.#inTurn(() => this.#leave(current));
     }
+  }
+
+  #replay(moves: LessonWork['current']): Promise<void> {
+    if (moves === 'solution') return this.solve();
+    return this.asReader(() => replayMoves(moves, this.#moves, () => this.#run.observe()));
+  }
+
+  /** Returns the reader's moves at this stop. At a solved challenge, these are the moves that solved it. */
+  currentMoves(): LessonWork['current'] {
+    if (this.#current === null) return [];
+    const { attempt, position, mark } = this.#current;
+    if (this.#script[position]?.type !== 'solved') return [...this.#moves.madeSince(mark.position)];
+    return attempt?.solvedBy === 'reader' ? [...attempt.moves] : 'solution';
   }
 
   /** Between two stops, it returns to the earlier one. */
@@ -127,12 +152,14 @@ export class SandboxLesson {
     return this.asReader(() => {
       const { step, challenge } = this.#openChallenge().attempt.instruction;
       this.#hints.set(step, Math.min(challenge.hints.length, (this.#hints.get(step) ?? 0) + 1));
+      this.#record.addHints(step, this.#hints.get(step) ?? 0);
     });
   }
 
-  solve(): Promise<void> {
+  solve(cause: 'shown' | 'skipped' = 'shown'): Promise<void> {
     return this.#inTurn(() => {
       const { attempt, position } = this.#openChallenge();
+      this.#record.addSolution(attempt.instruction.step, cause);
       return this.#drive(async () => {
         await this.#playSolution(attempt);
         this.#attempt = {
@@ -297,8 +324,9 @@ export class SandboxLesson {
     const attempt = { ...current.attempt, moves };
     const prompt = await this.#challengePrompt(attempt);
     if (moves.length === 0) return this.#update({ ...stop, prompt });
-    if (!prompt.checks.every(({ held }) => held))
-      return this.#update({ ...stop, prompt, happened: null, details: [] });
+    const isSolved = prompt.checks.every(({ held }) => held);
+    this.#record.addMoves(attempt.instruction.step, moves, isSolved);
+    if (!isSolved) return this.#update({ ...stop, prompt, happened: null, details: [] });
     this.#attempt = { ...attempt, solvedBy: 'reader' };
     await this.#drive(() => {
       this.#forgetState();

@@ -197,6 +197,7 @@ function createLessons(
     dial: context.platform.dial,
     sandbox: options.sandbox ?? false,
     isTemporary: options.isStandIn === true,
+    workRecords: options.workRecords,
     engine: cluster.folder.engine,
     workload,
     panelConsole,

@@ -24,10 +24,15 @@ function needLinkTarget(): never {
 }
 
 /** Returns null unless a built-in lesson is open. */
-function lessonFragment({ recorder }: Parts): string | null {
+function lessonFragment({ recorder, lessons }: Parts): string | null {
   const { lesson } = recorder.view();
   if (lesson?.name === undefined) return null;
-  return formatFragment({ kind: 'lesson', name: lesson.name, step: lesson.stop?.number || undefined });
+  return formatFragment({
+    kind: 'lesson',
+    name: lesson.name,
+    step: lesson.stop?.number || undefined,
+    work: lessons.encodeWork(),
+  });
 }
 
 export function createHandlers(parts: Parts, info: AppInfo, kind: SandboxKind | undefined): Handlers {
@@ -61,6 +66,7 @@ export function createHandlers(parts: Parts, info: AppInfo, kind: SandboxKind | 
           formatFragment({
             kind: 'sandbox',
             link: encodeSandbox({ kind, nodes: nodes.length, moves: moves.list }),
+            work: parts.lessons.encodeWork(),
           })
         );
       }),

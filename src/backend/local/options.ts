@@ -2,10 +2,13 @@ import type { MemberSource } from '../../../engine/cluster/attach/member-source.
 import type { SandboxKind } from '../../../engine/protocol/control/stepping.ts';
 import { Random } from '../../../engine/replica/platform/random.ts';
 import type { AppInfo } from '../../shared/contract.ts';
+import type { WorkRecords } from '../lessons/work-record.ts';
 import type { TapeLimits } from '../recorder/recording-ring.ts';
 
 /** The options that do not depend on where the nodes run. */
 export interface PanelHostOptions {
+  /** The reader's work on lessons, if it must outlast this cluster. */
+  workRecords?: WorkRecords;
   /** Runs sandbox nodes, which are always in memory and in step mode. */
   sandbox?: SandboxKind | undefined;
   /** Reads the members that were started elsewhere. Absent in memory, where no other program can join. */

@@ -1,4 +1,4 @@
-// Makes the moves of a link in a new sandbox. The link is untrusted.
+// Makes the moves of a link in a sandbox. The link is untrusted.
 
 import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts';
 import { COMMAND_TABLE } from '../../shared/console/command-table.ts';
@@ -19,13 +19,29 @@ export async function replayLink(
   if (moves.position > 0 || view().nodes.length !== link.nodes)
     throw new Error(`The link needs a new sandbox of ${link.nodes} nodes.`);
   await moves.load(link.moves, (move, index, make) =>
-    replayMove(move, moves, make).catch(({ message }: Error) => {
-      const line = shortened(move.line, SHOWN_CHARS_MAX);
-      throw new Error(
-        `Move ${index + 1}, "${line}", cannot be replayed: ${shortened(message, REASON_CHARS_MAX)}`,
-      );
-    }),
+    replayMove(move, moves, make).catch(failureOf(move, index)),
   );
+}
+
+/** Like `replayLink`, but continues from the present state, and publishes the view before each call of `onMove`. */
+export async function replayMoves(
+  list: readonly SavedMove[],
+  moves: SandboxMoves,
+  onMove: () => void,
+): Promise<void> {
+  for (const [index, move] of list.entries()) {
+    await replayMove(move, moves, (command, line) => moves.make(command, line)).catch(failureOf(move, index));
+    onMove();
+  }
+}
+
+function failureOf(move: SavedMove, index: number): (error: Error) => never {
+  return ({ message }) => {
+    const line = shortened(move.line, SHOWN_CHARS_MAX);
+    throw new Error(
+      `Move ${index + 1}, "${line}", cannot be replayed: ${shortened(message, REASON_CHARS_MAX)}`,
+    );
+  };
 }
 
 async function replayMove(

@@ -28,6 +28,12 @@ export function addRehearse(program: Command): void {
     )
     .addOption(new Option('--tape <file>', 'alias of --recording').hideHelp())
     .option('--report <page>', 'save the same run as an HTML report with its steps and recording')
+    .addOption(
+      new Option(
+        '--link <link>',
+        "report the answers and replay the moves in a student's playground link",
+      ).conflicts(['all', 'repeat', 'pace', 'seed', 'engine', 'recording', 'tape', 'report']),
+    )
     .option('--json', 'print one line of JSON per event')
     .addHelpText(
       'after',
@@ -41,12 +47,15 @@ Examples:
   quorumlab lesson ./slow-disks.yaml --repeat 10
   quorumlab lesson two-slow-disks --report report.html
   quorumlab lesson leader-dies --engine etcd
+  quorumlab lesson ./week-3.yaml --link 'playground.html#lesson=week-3&step=4&work=...'
 
 Exit codes:
   0  nothing failed
   1  a command or an expectation failed; the output shows what was observed
   2  the lesson or an option is invalid, or the recording could not be written
-  3  the cluster did not start, or accepted no writes before the first step`,
+  3  the cluster did not start, or accepted no writes before the first step
+
+With --link, 0 means that the lesson has goals and the student's own moves reach all of them.`,
     )
     .action(async (name: string | undefined, { recording, ...flags }: LessonFlags) => {
       const { rehearse } = await import('./rehearse.ts');

@@ -25,8 +25,8 @@ export function lessonActions({ ask, bridge, notify }: LessonActionsOptions) {
     loadSandbox: (link: string, position?: number) => bridge.call('sandbox:load', { link, position }),
     replayProgress: () => bridge.call('sandbox:progress', undefined),
     cancelReplay: () => bridge.call('sandbox:cancel', undefined),
-    loadLesson: (name: string, step: number | undefined) =>
-      bridge.call('lesson:start', { name, step, replace: true }),
+    loadLesson: (name: string, step: number | undefined, work: string | undefined) =>
+      bridge.call('lesson:start', { name, step, work, replace: true }),
     lessonTexts: () => bridge.call('lesson:texts', undefined),
     lessons: () => bridge.call('lesson:list', undefined),
     readLessonFile: (file: File) => readLessonFile(file, notify),

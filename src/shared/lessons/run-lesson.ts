@@ -158,6 +158,11 @@ export class LessonRun {
     };
   }
 
+  /** Updates names such as `$former` after a move that the script has not made. */
+  observe(): void {
+    this.#observe();
+  }
+
   /** Checks expectations in step mode without reporting them. */
   async evaluate(expect: readonly string[], reply: Observation['reply']): Promise<Outcome[]> {
     this.#reply = reply;

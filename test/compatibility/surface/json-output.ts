@@ -47,6 +47,12 @@ const HISTORY = `{"process":0,"type":"invoke","f":"write","key":"x","value":1,"t
 `;
 const LESSON =
   'title: Sample\nabout: One write.\nnodes: 1\nsteps:\n  - say: Write a key.\n    do: set k 1\n    expect: writes within 30s\n';
+const ASSIGNMENT = `title: Sample
+sandbox: paper
+steps:
+  - { ask: Who leads?, options: [n1, No node], answer: 2, because: The cluster is new. }
+  - { goal: Elect n1., solution: [timeout n1, settle], expect: n1 leads }
+`;
 const RECORDING = '{"tape":1,"nodes":["1"]}\n{"t":0.5,"n":"1","term":3,"role":"leader"}\n';
 
 /** `commands` are the commands that have the flag. Stops the cluster, whose data is in `directory`. */
@@ -115,6 +121,7 @@ export async function jsonOutputEntries(
     // Only the build finds the built-in lessons.
     add(line, await runCli(cli, line, '--json'));
     await run(line, file('lesson.yaml', LESSON));
+    await run(line, file('assignment.yaml', ASSIGNMENT), '--link', '#lesson=assignment');
   }
   // Only the build has the search's worker.
   if (pending.delete('what-if'))

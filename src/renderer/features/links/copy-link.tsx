@@ -1,6 +1,7 @@
-// Copies a link to the open lesson and its step, or to the moves of the sandbox.
+// Copies a link to the open lesson and its step with the reader's work, or to the moves of the sandbox.
 import { Link } from 'lucide-react';
 import { toast } from 'sonner';
+import { formatFragment, parseFragment } from '../../../shared/link-format.ts';
 import { Button, type ButtonProps } from '../../components/button.tsx';
 import { useActions, useCluster, useMode } from '../../store/panel-context.tsx';
 import { showLinkDialog } from './link-dialog.tsx';
@@ -23,16 +24,23 @@ export function CopyLink(props: ButtonProps) {
 }
 
 async function offerLink(fragment: string): Promise<void> {
-  const link = `${location.href.split('#')[0]}#${fragment}`;
+  const [page] = location.href.split('#');
+  const link = `${page}#${fragment}`;
+  const target = parseFragment(fragment);
+  const plainLink = target?.work && `${page}#${formatFragment({ ...target, work: undefined })}`;
   try {
     await navigator.clipboard.writeText(link);
   } catch {
     const text = 'This page cannot use the clipboard. Copy the link from the field.';
-    return showLinkDialog({ title: 'Copy link', text, link });
+    return showLinkDialog({ title: 'Copy link', text, link, plainLink });
   }
   const description =
     location.protocol === 'file:'
       ? 'It names a file on this computer. On another computer, append the part from "#" to the address of the playground.'
       : undefined;
+  if (plainLink) {
+    const text = `The link contains your first answers, your moves, and your use of hints and Show me. ${description ?? ''}`;
+    return showLinkDialog({ title: 'Link copied', text, link, plainLink });
+  }
   toast.success('Link copied', { id: 'link-copied', description });
 }

@@ -9,6 +9,8 @@ interface LinkMessage {
   text: string;
   /** Shown selected, for copying by hand. */
   link?: string;
+  /** The same link without the reader's work. */
+  plainLink?: string | undefined;
 }
 
 let closeShown: (() => void) | null = null;
@@ -18,7 +20,16 @@ export function closeLinkDialog(): void {
   closeShown = null;
 }
 
-export function showLinkDialog({ title, text, link }: LinkMessage): void {
+function LinkField({ label, link }: { label: string; link: string }) {
+  return (
+    <label className="mt-3 block">
+      <span className="text-dim">{label}</span>
+      <input className="field mt-1 w-full" readOnly value={link} onFocus={(event) => event.target.select()} />
+    </label>
+  );
+}
+
+export function showLinkDialog({ title, text, link, plainLink }: LinkMessage): void {
   closeLinkDialog();
   const root = createRoot(document.createElement('div'));
   closeShown = () => root.unmount();
@@ -26,15 +37,8 @@ export function showLinkDialog({ title, text, link }: LinkMessage): void {
     <Modal onClose={closeLinkDialog}>
       <Dialog.Title className="text-figure font-semibold">{title}</Dialog.Title>
       <Dialog.Description className="mt-1 wrap-anywhere text-text">{text}</Dialog.Description>
-      {link === undefined ? null : (
-        <input
-          className="field mt-3 w-full"
-          aria-label="Link"
-          readOnly
-          value={link}
-          onFocus={(event) => event.target.select()}
-        />
-      )}
+      {link ? <LinkField label={plainLink ? 'Link with your work' : 'Link'} link={link} /> : null}
+      {plainLink ? <LinkField label="Plain link to this step" link={plainLink} /> : null}
       <div className="mt-5 flex justify-end">
         <Dialog.Close asChild>
           <Button>Close</Button>

@@ -31,10 +31,10 @@ async function open({ actions }: Panel, target: LinkTarget): Promise<void> {
     decodeSandbox(target.link);
     return loadWithProgress(actions, target.link);
   }
-  const { name, step } = target;
+  const { name, step, work } = target;
   if (!(await actions.lessons()).some((lesson) => lesson.name === name))
     throw new Error(
       `This page has no lesson "${name.slice(0, NAME_CHARS_MAX)}". Check the link, or choose a lesson from the list.`,
     );
-  return actions.loadLesson(name, step);
+  return actions.loadLesson(name, step, work);
 }

@@ -1,0 +1,74 @@
+// Replays a student's moves in each challenge of a lesson. The link's own claim that a goal was reached is ignored.
+import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { type LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
+import { scriptOf } from '../../shared/lessons/script.ts';
+import type { GoalWork, LessonWork } from '../../shared/link-format.ts';
+import { replayMoves } from '../steps/replay-link.ts';
+import type { SandboxMoves } from '../steps/sandbox-moves.ts';
+import { attemptReply } from './challenge-attempt.ts';
+import { awaitSandbox } from './prepare-lesson.ts';
+import { UNTOUCHED_GOAL } from './work-record.ts';
+
+export interface GoalResult extends Pick<GoalWork, 'hints' | 'solution'> {
+  step: number;
+  goal: string;
+  moves: string[];
+  /** `assisted`: the moves reach the goal, but the solution was played first. */
+  result: 'reached' | 'assisted' | 'notReached' | 'notAttempted' | 'invalid' | 'notChecked';
+  reason: string | null;
+}
+
+type Verdict = Pick<GoalResult, 'result' | 'reason'>;
+
+export async function checkGoals(
+  lesson: Lesson,
+  goals: LessonWork['goals'],
+  { cluster, moves }: { cluster: LessonCluster; moves: SandboxMoves },
+): Promise<GoalResult[]> {
+  await awaitSandbox(cluster);
+  const run = new LessonRun(cluster, () => {}, undefined);
+  const results: GoalResult[] = [];
+  let failure: Verdict | null = null;
+  for (const instruction of scriptOf(lesson)) {
+    const { step } = instruction;
+    if (instruction.type === 'challenge') {
+      const work = goals[step] ?? UNTOUCHED_GOAL;
+      results.push({
+        step,
+        goal: run.fill(instruction.challenge.goal),
+        ...(failure ?? (await checkGoal(work, instruction.expect, run, moves))),
+        moves: work.moves.map(({ line }) => line),
+        hints: work.hints,
+        solution: work.solution,
+      });
+    }
+    if (failure === null && !(await run.perform(instruction)))
+      failure = { result: 'notChecked', reason: `The lesson itself fails at step ${step}.` };
+  }
+  return results;
+}
+
+/** Returns the sandbox and the run to the start of the challenge afterwards. */
+async function checkGoal(
+  work: GoalWork,
+  expect: readonly string[],
+  run: LessonRun,
+  moves: SandboxMoves,
+): Promise<Verdict> {
+  if (work.moves.length === 0) return { result: 'notAttempted', reason: null };
+  const [start, memory] = [moves.mark(), run.memory];
+  moves.limit({ floor: start.position, areRulesLocked: true });
+  try {
+    await replayMoves(work.moves, moves, () => run.observe());
+    const outcomes = await run.evaluate(expect, attemptReply({ moves: moves.madeSince(start.position) }));
+    const unmet = outcomes.filter(({ held }) => !held).map(({ text, instead }) => `${text}: ${instead}`);
+    if (unmet.length > 0) return { result: 'notReached', reason: unmet.join('; ') };
+    return { result: ['shown', 'skipped'].includes(work.solution) ? 'assisted' : 'reached', reason: null };
+  } catch (error) {
+    return { result: 'invalid', reason: (error as Error).message };
+  } finally {
+    moves.limit(null);
+    await moves.restore(start);
+    run.memory = memory;
+  }
+}

@@ -1,0 +1,135 @@
+// lesson --link: reports the answers and goals in a student's link.
+import { printable } from '../../../engine/protocol/bytes/printable.ts';
+import { VERSION } from '../../../engine/protocol/control/version.ts';
+import type { GoalResult } from '../../backend/lessons/check-goals.ts';
+import { lessonFiles } from '../../backend/lessons/lesson-files.ts';
+import { readWork } from '../../backend/lessons/work-record.ts';
+import { createMemoryBackend } from '../../backend/memory-backend.ts';
+import { counted } from '../../shared/console/counted.ts';
+import type { Lesson } from '../../shared/lessons/lesson.ts';
+import { type LessonWork, parseFragment } from '../../shared/link-format.ts';
+import { UsageError } from '../../shared/usage-error.ts';
+import { pc } from '../common/colours.ts';
+import { CliExitCode } from '../common/exit-code.ts';
+import { printJson, printLine } from '../common/terminal.ts';
+import type { RehearseFlags } from './rehearse.ts';
+
+interface AnswerResult {
+  step: number;
+  ask: string;
+  options: readonly string[];
+  chosen: number | null;
+  correct: number;
+  result: keyof typeof ANSWER_TEXT;
+}
+
+const ANSWER_TEXT = {
+  correct: 'Correct',
+  wrong: 'Wrong',
+  unanswered: 'Not answered',
+  skipped: 'Not counted, because a link to a later step skipped the question',
+};
+const GOAL_TEXT: Record<GoalResult['result'], string> = {
+  reached: 'Reached',
+  assisted: 'Not counted',
+  notReached: 'Not reached',
+  notAttempted: 'Not attempted',
+  invalid: 'Invalid moves',
+  notChecked: 'Not checked',
+};
+const SOLUTION_TEXT: Record<GoalResult['solution'], string> = {
+  unseen: 'Show me not used',
+  shown: 'Show me used',
+  shownAfter: 'Show me used afterwards',
+  skipped: 'solution played by a link to a later step',
+};
+
+export async function checkLink(
+  name: string,
+  lesson: Lesson,
+  link: string,
+  flags: RehearseFlags,
+): Promise<void> {
+  const work = workIn(link, lesson);
+  const answers = answerResults(lesson, work);
+  const goals = await goalResults(lesson, work, flags);
+  const correct = answers.filter(({ result }) => result === 'correct').length;
+  const reached = goals.filter(({ result }) => result === 'reached').length;
+  const passed = goals.length > 0 && reached === goals.length;
+  if (!passed) process.exitCode = CliExitCode.negative;
+  if (flags.json)
+    return printJson({ lesson: name, event: 'work', hasWork: work !== null, passed, answers, goals });
+  printLine(pc.bold(lesson.title));
+  for (const each of [...answers, ...goals].sort((left, right) => left.step - right.step)) {
+    const mark = ['correct', 'reached'].includes(each.result) ? pc.green('✓') : pc.red('✗');
+    const lines = 'ask' in each ? answerLines(each) : goalLines(each);
+    printLine(`\n${mark} ${lines.join('\n  ')}`);
+  }
+  printLine('');
+  if (work === null) printLine('The link contains no work. Ask for a link that was copied after the lesson.');
+  if (answers.length > 0) printLine(`${correct} of ${counted(answers.length, 'first answer')} correct.`);
+  printLine(
+    goals.length === 0
+      ? 'The lesson has no goals, so nothing was replayed.'
+      : `${reached} of ${counted(goals.length, 'goal')} reached by the student's own moves.`,
+  );
+}
+
+/** Returns null for a plain link to a lesson. */
+function workIn(link: string, lesson: Lesson): LessonWork | null {
+  try {
+    const target = parseFragment(link.slice(link.indexOf('#') + 1).trim());
+    if (target?.work !== undefined) return readWork(target.work, lesson);
+    if (target?.kind === 'lesson') return null;
+  } catch (error) {
+    throw new UsageError(`--link: ${(error as Error).message}`);
+  }
+  throw new UsageError('--link: The link names no lesson. Choose Copy link while the lesson is open.');
+}
+
+function answerResults({ steps }: Lesson, work: LessonWork | null): AnswerResult[] {
+  return steps.flatMap(({ question }, index) => {
+    if (question === null) return [];
+    const { ask, options, answer: correct } = question;
+    const { choice: chosen = null, wasSkipped = false } = work?.answers[index + 1] ?? {};
+    const result = chosen === null ? 'unanswered' : chosen === correct ? 'correct' : 'wrong';
+    return { step: index + 1, ask, options, chosen, correct, result: wasSkipped ? 'skipped' : result };
+  });
+}
+
+async function goalResults(
+  lesson: Lesson,
+  work: LessonWork | null,
+  flags: RehearseFlags,
+): Promise<GoalResult[]> {
+  const { nodes, sandbox, steps } = lesson;
+  if (!sandbox || !steps.some(({ challenge }) => challenge)) return [];
+  const host = await createMemoryBackend({
+    nodes,
+    sandbox,
+    lessons: lessonFiles(flags.lessonsDir),
+    system: process.platform,
+    host: 'browser',
+    version: VERSION,
+    runtime: `Node.js ${process.versions.node}`,
+  });
+  return host.started.then(() => host.checkGoals(lesson, work?.goals ?? {})).finally(() => host.close());
+}
+
+function answerLines({ ask, options, chosen, correct, result }: AnswerResult): string[] {
+  return [
+    `Question: ${ask}`,
+    `${ANSWER_TEXT[result]}${chosen === null ? '' : `: ${options[chosen - 1]}`}`,
+    ...(result === 'wrong' ? [`Expected: ${options[correct - 1]}`] : []),
+  ];
+}
+
+/** Line feeds in the student's text are escaped too, so that it cannot imitate a line of the report. */
+function goalLines({ goal, result, reason, moves, hints, solution }: GoalResult): string[] {
+  return [
+    `Goal: ${goal}`,
+    `${GOAL_TEXT[result]}: ${counted(moves.length, 'move')}, ${counted(hints, 'hint')}, ${SOLUTION_TEXT[solution]}`,
+    ...moves.map((line) => `${pc.dim('>')} ${printable(line)}`),
+    ...(reason === null ? [] : [printable(reason)]),
+  ];
+}
