@@ -47,11 +47,13 @@ const HISTORY = `{"process":0,"type":"invoke","f":"write","key":"x","value":1,"t
 `;
 const LESSON =
   'title: Sample\nabout: One write.\nnodes: 1\nsteps:\n  - say: Write a key.\n    do: set k 1\n    expect: writes within 30s\n';
+/** The unquoted "#" causes a warning, which has its own fields. */
 const ASSIGNMENT = `title: Sample
 sandbox: paper
 steps:
   - { ask: Who leads?, options: [n1, No node], answer: 2, because: The cluster is new. }
   - { goal: Elect n1., solution: [timeout n1, settle], expect: n1 leads }
+  - say: Node #1 leads.
 `;
 const RECORDING = '{"tape":1,"nodes":["1"]}\n{"t":0.5,"n":"1","term":3,"role":"leader"}\n';
 
