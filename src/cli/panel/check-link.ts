@@ -12,7 +12,6 @@ import { UsageError } from '../../shared/usage-error.ts';
 import { pc } from '../common/colours.ts';
 import { CliExitCode } from '../common/exit-code.ts';
 import { printJson, printLine } from '../common/terminal.ts';
-import type { RehearseFlags } from './rehearse.ts';
 
 interface AnswerResult {
   step: number;
@@ -48,7 +47,7 @@ export async function checkLink(
   name: string,
   lesson: Lesson,
   link: string,
-  flags: RehearseFlags,
+  flags: { json?: true; lessonsDir: string },
 ): Promise<void> {
   const work = workIn(link, lesson);
   const answers = answerResults(lesson, work);
@@ -100,7 +99,7 @@ function answerResults({ steps }: Lesson, work: LessonWork | null): AnswerResult
 async function goalResults(
   lesson: Lesson,
   work: LessonWork | null,
-  flags: RehearseFlags,
+  flags: { json?: true; lessonsDir: string },
 ): Promise<GoalResult[]> {
   const { nodes, sandbox, steps } = lesson;
   if (!sandbox || !steps.some(({ challenge }) => challenge)) return [];
