@@ -21,8 +21,7 @@ export function SaveImageButton({ target, subject }: SaveImageButtonProps) {
     if (target.current === null) return;
     const image = await toBlob(target.current, {
       pixelRatio: 2,
-      // Unlike the default list, this one has the custom properties, from which SVG shapes take their colors.
-      includeStyleProperties: [...document.documentElement.computedStyleMap().keys()],
+      includeStyleProperties: styleProperties(),
       backgroundColor: resolvedColour('--surface'),
       filter: (node) => !(node instanceof HTMLElement && node.hasAttribute('data-no-image')),
     });
@@ -39,4 +38,11 @@ export function SaveImageButton({ target, subject }: SaveImageButtonProps) {
       }
     />
   );
+}
+
+/** Includes the custom properties, from which SVG shapes take their colors. */
+function styleProperties(): string[] {
+  const root = document.documentElement;
+  // Firefox has no style map, but lists custom properties in the computed style.
+  return [...(root.computedStyleMap?.().keys() ?? getComputedStyle(root))];
 }
