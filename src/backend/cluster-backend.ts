@@ -9,7 +9,7 @@ import type { LessonWork } from '../shared/link-format.ts';
 import { answerCall, type WindowHost } from './backend.ts';
 import type { GoalResult } from './lessons/check-goals.ts';
 import type { LessonEnd } from './lessons/perform-lesson.ts';
-import type { ComparisonListener } from './lessons/rehearse-sandbox.ts';
+import type { FindingListener } from './lessons/rehearse-sandbox.ts';
 import { createHandlers } from './local/handlers.ts';
 import type { PanelHostOptions } from './local/options.ts';
 import { closeParts, createParts } from './local/parts.ts';
@@ -28,7 +28,7 @@ export interface PanelHost extends WindowHost {
   rehearse(
     lesson: Lesson,
     tell: (event: LessonEvent) => void,
-    onComparison?: ComparisonListener,
+    onFinding?: FindingListener,
   ): Promise<LessonEnd>;
 }
 
@@ -73,8 +73,7 @@ export function createClusterBackend(options: PanelHostOptions, environment: Env
     },
     madeMoves: () => parts.steps.moves?.madeSince(0) ?? [],
     checkGoals: (lesson, goals) => parts.lessons.checkGoals(lesson, goals, parts.steps.moves),
-    rehearse: (lesson, tell, onComparison) =>
-      parts.lessons.rehearse(lesson, parts.steps.moves, tell, onComparison),
+    rehearse: (lesson, tell, onFinding) => parts.lessons.rehearse(lesson, parts.steps.moves, tell, onFinding),
     onBatch: (listener) => {
       const unsubscribe = parts.recorder.subscribeWindow(listener);
       windows.add(listener);

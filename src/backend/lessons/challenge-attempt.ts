@@ -3,7 +3,7 @@ import type { ClusterView } from '../../../engine/analysis/model/cluster-view.ts
 import type { ComparisonPrompt } from '../../../engine/analysis/model/lesson-view.ts';
 import type { SandboxRule } from '../../../engine/protocol/control/stepping.ts';
 import { finishedBetween, type Reply } from '../../shared/lessons/replies.ts';
-import type { LessonCluster } from '../../shared/lessons/run-lesson.ts';
+import type { LessonCluster, LessonRun } from '../../shared/lessons/run-lesson.ts';
 import type { Instruction } from '../../shared/lessons/script.ts';
 import type { MadeMove, MovesMark, SandboxMoves } from '../steps/sandbox-moves.ts';
 import { compareMove, replyOf } from './compare-runs.ts';
@@ -23,6 +23,16 @@ export function attemptReply({ moves }: Pick<Attempt, 'moves'>): Reply | null {
   const last = moves.at(-1);
   const finished = moves.flatMap(({ before, after }) => finishedBetween(before, after));
   return last === undefined ? null : { ...replyOf(last), finished };
+}
+
+/** Returns a warning if the goal holds already. Call it at the start of a challenge. */
+export async function trivialGoalWarning(run: LessonRun, expect: readonly string[]): Promise<string | null> {
+  const { memory } = run;
+  const outcomes = await run.evaluate(expect, null);
+  run.memory = memory;
+  return outcomes.every(({ held }) => held)
+    ? 'the goal holds before any move, so an unrelated move reaches it. Add an expectation that the solution makes true'
+    : null;
 }
 
 /** Leaves the sandbox after the first move whose result differs, or after the last move. */

@@ -5,7 +5,7 @@ import { scriptOf } from '../../shared/lessons/script.ts';
 import type { GoalWork, LessonWork } from '../../shared/link-format.ts';
 import { replayMoves } from '../steps/replay-link.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
-import { attemptReply } from './challenge-attempt.ts';
+import { attemptReply, trivialGoalWarning } from './challenge-attempt.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
 import { UNTOUCHED_GOAL } from './work-record.ts';
 
@@ -56,6 +56,7 @@ async function checkGoal(
   moves: SandboxMoves,
 ): Promise<Verdict> {
   if (work.moves.length === 0) return { result: 'notAttempted', reason: null };
+  const warning = await trivialGoalWarning(run, expect);
   const [start, memory] = [moves.mark(), run.memory];
   moves.limit({ floor: start.position, areRulesLocked: true });
   try {
@@ -63,7 +64,10 @@ async function checkGoal(
     const outcomes = await run.evaluate(expect, attemptReply({ moves: moves.madeSince(start.position) }));
     const unmet = outcomes.filter(({ held }) => !held).map(({ text, instead }) => `${text}: ${instead}`);
     if (unmet.length > 0) return { result: 'notReached', reason: unmet.join('; ') };
-    return { result: ['shown', 'skipped'].includes(work.solution) ? 'assisted' : 'reached', reason: null };
+    return {
+      result: ['shown', 'skipped'].includes(work.solution) ? 'assisted' : 'reached',
+      reason: warning && `Warning: ${warning}.`,
+    };
   } catch (error) {
     return { result: 'invalid', reason: (error as Error).message };
   } finally {

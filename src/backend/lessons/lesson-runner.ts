@@ -22,7 +22,7 @@ import {
   removeLessonKeys,
   sandboxCluster,
 } from './perform-lesson.ts';
-import { type ComparisonListener, rehearseSandbox } from './rehearse-sandbox.ts';
+import { type FindingListener, rehearseSandbox } from './rehearse-sandbox.ts';
 import { SandboxLesson } from './sandbox-lesson.ts';
 import { readWork, type WorkRecord, WorkRecords } from './work-record.ts';
 
@@ -254,7 +254,7 @@ export class LessonRunner {
     lesson: Lesson,
     moves: SandboxMoves | null,
     tell: (event: LessonEvent) => void,
-    onComparison?: ComparisonListener,
+    onFinding?: FindingListener,
   ): Promise<LessonEnd> {
     this.#mustMakeSense(lesson);
     await this.#ending;
@@ -271,7 +271,7 @@ export class LessonRunner {
               lesson,
               { cluster: sandboxCluster(this.#options), moves },
               report,
-              onComparison,
+              onFinding,
             ),
           };
     transcript.show({ ended: { ...end, why: null } });

@@ -4,10 +4,10 @@ import type { Lesson } from '../../shared/lessons/lesson.ts';
 import { type LessonCluster, LessonRun, type Tell } from '../../shared/lessons/run-lesson.ts';
 import { challengeEdit, scriptOf } from '../../shared/lessons/script.ts';
 import type { SandboxMoves } from '../steps/sandbox-moves.ts';
-import { repeatWithRule } from './challenge-attempt.ts';
+import { repeatWithRule, trivialGoalWarning } from './challenge-attempt.ts';
 import { awaitSandbox } from './prepare-lesson.ts';
 
-export type ComparisonListener = (comparison: ComparisonPrompt) => void;
+export type FindingListener = (finding: ComparisonPrompt | { kind: 'warning'; message: string }) => void;
 
 /**
  * Resolves to true if the lesson reached its end. The solution of each challenge is repeated with its rule on, and the
@@ -17,20 +17,28 @@ export async function rehearseSandbox(
   lesson: Lesson,
   sandbox: { cluster: LessonCluster; moves: SandboxMoves },
   tell: Tell,
-  onComparison?: ComparisonListener,
+  onFinding?: FindingListener,
 ): Promise<boolean> {
   const { cluster, moves } = sandbox;
   await awaitSandbox(cluster);
   const run = new LessonRun(cluster, tell, undefined);
   let start = moves.mark();
   for (const instruction of scriptOf(lesson)) {
-    if (instruction.type === 'challenge') start = moves.mark();
+    if (instruction.type === 'challenge') {
+      start = moves.mark();
+      const warning = await trivialGoalWarning(run, instruction.expect);
+      if (warning !== null)
+        onFinding?.({
+          kind: 'warning',
+          message: `line ${lesson.steps[instruction.step - 1]?.line}: ${warning}`,
+        });
+    }
     if (!(await run.perform(instruction))) return false;
     const rule = lesson.steps[instruction.step - 1]?.challenge?.rule;
     if (instruction.type !== 'compare' || !rule) continue;
     const [solved, solution] = [moves.mark(), moves.madeSince(start.position)];
     const difference = await repeatWithRule({ start, moves: solution }, rule, sandbox);
-    onComparison?.({
+    onFinding?.({
       kind: 'comparison',
       rule,
       ...challengeEdit(lesson, instruction.step),

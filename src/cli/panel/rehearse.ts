@@ -93,6 +93,7 @@ export async function rehearse(name: string | undefined, flags: RehearseFlags): 
           ...{ flags, files, times },
           seed: firstSeed + round - 1,
           isQuiet: round > 1,
+          onWarning: () => warnings++,
         }).catch((error: Error) => {
           throw new UnavailableError(`could not run ${each}: ${error.message}`);
         });
@@ -143,6 +144,11 @@ async function list(flags: RehearseFlags): Promise<void> {
   }
 }
 
+function printWarning(name: string, message: string, flags: RehearseFlags): void {
+  remark(`warning: ${name}, ${message}`);
+  if (flags.json) printJson({ lesson: name, event: 'warning', message });
+}
+
 async function load(name: string, flags: RehearseFlags, onWarning?: () => void): Promise<Lesson> {
   const isFile = /[\\/]|\.ya?ml$/.test(name);
   const reading = isFile ? readText(createReadStream(name), 'document') : readLesson(flags.lessonsDir, name);
@@ -155,8 +161,7 @@ async function load(name: string, flags: RehearseFlags, onWarning?: () => void):
   });
   try {
     return parseLesson(text, (warning) => {
-      remark(`warning: ${name}, ${warning}`);
-      if (flags.json) printJson({ lesson: name, event: 'warning', message: warning });
+      printWarning(name, warning, flags);
       onWarning?.();
     });
   } catch (error) {
@@ -173,13 +178,14 @@ interface Run {
   files: RehearsalFiles;
   times: Times;
   isQuiet: boolean;
+  onWarning: () => void;
   seed: number;
 }
 
 async function takeLesson(
   name: string,
   lesson: Lesson,
-  { flags, files, times, isQuiet, seed }: Run,
+  { flags, files, times, isQuiet, seed, onWarning }: Run,
 ): Promise<boolean> {
   const host = await createPanelHost({
     ...{
@@ -211,10 +217,15 @@ async function takeLesson(
       if (flags.json) printJson({ lesson: name, event: event.type, ...event, type: undefined });
       else if (!isQuiet) printLine(eventText(event));
     };
-    const { held, tally } = await host.rehearse(paced, onEvent, (comparison) => {
-      const { rule, moves, difference } = comparison;
+    const { held, tally } = await host.rehearse(paced, onEvent, (finding) => {
+      if (finding.kind === 'warning') {
+        if (isQuiet) return;
+        printWarning(name, finding.message, flags);
+        return onWarning();
+      }
+      const { rule, moves, difference } = finding;
       if (flags.json) printJson({ lesson: name, event: 'comparison', rule, moves, difference });
-      else if (!isQuiet) printLine(comparisonText(comparison));
+      else if (!isQuiet) printLine(comparisonText(finding));
     });
     if (isQuiet && !held && !flags.json) for (const event of lastStep) printLine(eventText(event));
     if (tally && flags.json) printJson({ lesson: name, event: 'tally', ...tally });

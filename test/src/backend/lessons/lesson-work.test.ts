@@ -1,6 +1,7 @@
 // A student's work in a link: recording it, reopening it, and checking it with `lesson --link`.
 import { expect, onTestFinished, test } from 'vitest';
 import { createSwitchableHost } from '../../../../src/backend/switchable-backend.ts';
+import { parseLesson } from '../../../../src/shared/lessons/parse-lesson.ts';
 import { decodeWork, encodeWork, parseFragment } from '../../../../src/shared/link-format.ts';
 import { runHere } from '../../../integration/cluster/run-here.ts';
 import { openSandbox } from '../steps/sandbox.ts';
@@ -74,6 +75,23 @@ test('the first answer is reported and restored, and a lesson without goals is n
   const { code, stdout } = await check(link, 'first-election', '--json');
   expect([code, JSON.parse(stdout).answers[0].chosen]).toEqual([1, 1]);
   expect(await (await openPage(link)).prompt()).toMatchObject({ chosen: 1 });
+});
+
+test.each([
+  ['no leader', 1],
+  ['n1 has term 1', 0],
+])('the goal "%s" gets %i warnings that it holds before any move', async (goal, count) => {
+  const { host } = await openSandbox(3);
+  const lesson = parseLesson(
+    `{ title: T, about: A, sandbox: paper, steps: [{ goal: G, solution: timeout n1, expect: ${goal} }] }`,
+  );
+  const kinds: string[] = [];
+  await host.rehearse(
+    lesson,
+    () => {},
+    ({ kind }) => kinds.push(kind),
+  );
+  expect(kinds).toEqual(Array(count).fill('warning'));
 });
 
 test('forbidden moves, another lesson and a truncated link are rejected', async () => {

@@ -205,7 +205,7 @@ describe('challenges', () => {
     const end = await host.rehearse(
       lesson,
       () => {},
-      ({ difference }) => differences.push(difference),
+      (finding) => finding.kind === 'comparison' && differences.push(finding.difference),
     );
     expect(end).toEqual({ held: true });
     expect(differences).toMatchObject([
