@@ -152,18 +152,18 @@ function consoleActions(
   };
   let entryId = 0;
   const clearConsole = () => ui.setState({ consoleEntries: [] });
-  const addEntry = (line: string, reply: ConsoleReply | null): number => {
-    const entry = { id: ++entryId, line, reply, watched: [], forgotten: 0 };
+  const addEntry = (line: string, reply: ConsoleReply | null, isQuiet = false): number => {
+    const entry = { id: ++entryId, line, reply, watched: [], forgotten: 0, isQuiet };
     ui.setState((state) => ({
       consoleEntries: [...state.consoleEntries, entry].slice(-CONSOLE_ENTRIES_MAX),
     }));
     return entry.id;
   };
   /** Adds the line and its reply to the console. Never rejects. */
-  const execute = async (line: string): Promise<ConsoleReply> => {
+  const execute = async (line: string, { isQuiet = false } = {}): Promise<ConsoleReply> => {
     // Help is of no use as one line, but a presentation keeps its stage.
     if (shortCommandOf(line)?.type === 'help' && !ui.getState().isPresenting) openTab(ui, 'console');
-    const id = addEntry(line, null);
+    const id = addEntry(line, null, isQuiet);
     ui.setState((state) => ({ consoleLines: remembered(historyOf(state.consoleLines), line).lines }));
     const reply = await run(line).catch(refusal);
     ui.setState((state) => ({

@@ -29,6 +29,8 @@ export interface ConsoleEntry {
   watched: readonly ConsoleLine[];
   /** Lines that are not kept any more. */
   forgotten: number;
+  /** Omits the entry from the prompt, because the control that sent it shows the result. */
+  isQuiet?: boolean;
 }
 
 /** Work on many keys, or how it ended. */

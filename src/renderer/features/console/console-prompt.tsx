@@ -21,9 +21,11 @@ export function ConsolePrompt() {
   const { cluster, time, host } = useMode();
   const { ui } = usePanel();
   const latest = useInterface(({ consoleEntries, consoleText, drawer, tab }) =>
-    consoleText === '' && (drawer === 'closed' || tab !== 'console') ? consoleEntries.at(-1) : undefined,
+    consoleText === '' && (drawer === 'closed' || tab !== 'console')
+      ? consoleEntries.findLast(({ isQuiet }) => !isQuiet)
+      : undefined,
   );
-  const isUsed = useInterface(({ consoleEntries }) => consoleEntries.length > 0);
+  const isUsed = useInterface(({ consoleEntries }) => consoleEntries.some(({ isQuiet }) => !isQuiet));
   const echo = latest?.line.slice(0, ECHO_CHARS_MAX);
   const listId = useId();
   const hintId = useId();

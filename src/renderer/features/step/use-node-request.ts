@@ -11,7 +11,7 @@ export function useNodeRequest(nodeId: NodeId): (kind: RequestKind) => void {
     async (kind) => {
       const before = cluster.store.getState().view?.step;
       if (before === undefined) return;
-      const { ok, lines } = await actions.execute(requestLine(kind, nodeId, before));
+      const { ok, lines } = await actions.execute(requestLine(kind, nodeId, before), { isQuiet: true });
       if (ok) return;
       await motionEnded();
       const after = cluster.store.getState().view?.step;
